@@ -7,7 +7,8 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Endpoint } from '../lab/cluster/adapters/endpoint.ts';
-import { chooseCluster } from '../lab/cluster/choose-cluster.ts';
+import { nodeSpec } from '../lab/cluster/node-spec.ts';
+import { buildNode } from '../lab/prepare/build-node.ts';
 import type { Cluster } from '../lab/cluster/cluster.ts';
 import { makeFolder } from '../lab/support/make-folder.ts';
 import { median, temporaryDirectory } from './session.ts';
@@ -22,7 +23,7 @@ const timeoutMs = 10_000;
 const logs = temporaryDirectory('raft-lab-bench-disks');
 
 async function startCluster(kind: 'process' | 'docker', disks: 'loop' | 'recorder'): Promise<Cluster> {
-  const { create, source } = await chooseCluster({ cluster: kind }, () => undefined);
+  const { create, source } = await buildNode(nodeSpec({ cluster: kind }));
   const runId = `bench-${process.pid}-${kind}-${disks}`;
   await makeFolder(join(logs, runId));
   process.env.RAFT_LAB_DISKS = disks;

@@ -16,13 +16,13 @@ import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { Worker } from 'node:worker_threads';
-import type { NodeChoice } from '../lab/cluster/choose-cluster.ts';
+import { nodeSpec, type NodeOptions } from '../lab/cluster/node-spec.ts';
 import { testCaseOf } from '../lab/conformance/reproducer/replay.ts';
 import { readReproducer, type Reproducer } from '../lab/conformance/reproducer/reproducer.ts';
 import { NodeLauncher } from '../lab/conformance/runner/node-launcher.ts';
 import { isHandwritten } from '../lab/conformance/steps/steps.ts';
 import { TestRunner } from '../lab/conformance/runner/test-runner.ts';
-import { chooseNode } from '../lab/course/choose-node.ts';
+import { buildNode } from '../lab/prepare/build-node.ts';
 import { home, median, writeResults } from './session.ts';
 
 /**
@@ -61,10 +61,8 @@ const { values: options } = parseArgs({
   },
 });
 
-type Choice = Omit<NodeChoice, 'cluster'>;
-
 /** Correct nodes in TypeScript, Python and Go. */
-const correctNodes: readonly Choice[] = [
+const correctNodes: readonly NodeOptions[] = [
   {},
   { cmd: `python3 ${join(home, 'examples/python/node.py')}` },
   { cmd: `python3 ${join(home, 'lab/conformance/testdata/other-design.py')}` },
@@ -94,9 +92,9 @@ function raftLab(...argv: readonly string[]): string {
  * Replays a reproducer repeatedly and returns each outcome. Against a correct node, half of the replays run
  * alongside a busy loop, to provoke false alarms.
  */
-async function replayOutcomes(reproducer: Reproducer, choice: Choice): Promise<readonly string[]> {
-  const node = await chooseNode({ cluster: 'process', ...choice }, () => undefined);
-  await using nodes = await NodeLauncher.prepare({ ...node, env: {} });
+async function replayOutcomes(reproducer: Reproducer, choice: NodeOptions): Promise<readonly string[]> {
+  const node = await buildNode(nodeSpec({ cluster: 'process', ...choice }));
+  await using nodes = await NodeLauncher.prepare(node);
   await using runner = new TestRunner(nodes);
   // Each call of `replay` does the same as `raft-lab replay --times 1`.
   const replay = () => runner.run(testCaseOf(reproducer), { confirms: isHandwritten(reproducer) });

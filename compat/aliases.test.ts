@@ -7,7 +7,7 @@ import { expect, jest, test } from '@jest/globals';
 import * as lab from '../lab/index.ts';
 import * as labJest from '../lab/jest/index.ts';
 import { ConformanceResults } from '../lab/testkit/run-conformance-tests.ts';
-import { choiceFrom } from '../lab/testkit/settings.ts';
+import { specFrom } from '../lab/testkit/settings.ts';
 import { TestCluster } from '../lab/testkit/test-cluster.ts';
 
 const member = (object: object, name: string): unknown => Reflect.get(object, name);
@@ -26,18 +26,18 @@ test.each([
 ])('the matcher %s behaves like %s', (oldName, name) => {
   // Both matchers reject this value: one because an empty suite is inconclusive, the other because it expects
   // a different type. The error names the matcher that really ran.
-  const matchers = expect(new ConformanceResults([], 3, ''));
+  const matchers = expect(new ConformanceResults({ checks: [] }, ''));
   expect(member(matchers, name)).toThrow(name);
   expect(member(matchers, oldName)).toThrow(name);
 });
 
 test('the verdict of a result keeps its released values', () => {
-  const results = new ConformanceResults([], 3, '');
+  const results = new ConformanceResults({ checks: [] }, '');
   expect([results.outcome, member(results, 'verdict')]).toEqual(['inconclusive', 'undecided']);
 });
 
-test.each(['adapter', 'speaks'])('the setting `%s` selects the adapter', (setting) => {
-  expect(choiceFrom({ command: 'etcd', [setting]: 'etcd' })).toMatchObject({ adapter: 'etcd' });
+test.each(['adapter', 'speaks'])('the setting `%s` selects the adapter', async (setting) => {
+  expect(await specFrom({ command: 'etcd', [setting]: 'etcd' })).toMatchObject({ adapter: 'etcd' });
 });
 
 test('`inflict` calls `injectFault`', () => {

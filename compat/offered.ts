@@ -12,7 +12,7 @@ import { everyCommand } from '../lab/cli/commands.ts';
 import { contractSections, features } from '../lab/conformance/api/doctor.ts';
 import { formerMutants, formerSections, removedMutants } from '../lab/support/former-names.ts';
 import { rubricFileSchema } from '../lab/grade/rubric/rubric.ts';
-import { manifestSchema } from '../lab/grade/submission/submission.ts';
+import { manifestSchema } from '../lab/formats/manifest.ts';
 import { classLineSchema, jobLineSchema } from '../lab/grade/work/journal-lines.ts';
 import { historyEventSchema } from '../lab/formats/history/history.ts';
 import { mutants } from '../lab/support/mutants.ts';

@@ -2,13 +2,13 @@ import { join } from 'node:path';
 import { storedInfo } from '../lab/cli/report.ts';
 import { readHistory } from '../lab/formats/history/read-history.ts';
 import { readStoredPlan } from '../lab/formats/plan/read-plan-file.ts';
-import { renderResults, type Results } from '../lab/results/report/results.ts';
-import { judgeAndReport } from '../lab/results/run-store/stored-run.ts';
+import type { Results } from '../lab/results/report/results.ts';
+import { checkRun } from '../lab/stages/check-run.ts';
 
 /** Checks a stored run as `raft-lab check` does, and writes the reports into its folder. */
 export async function recheckRun(folder: string): Promise<Results> {
   const plan = await readStoredPlan(join(folder, 'plan.json'));
   const { events: history } = await readHistory(join(folder, 'history.jsonl'));
-  const { judgement, info } = await judgeAndReport({ plan, history }, await storedInfo(folder, history));
-  return JSON.parse(JSON.stringify(renderResults(judgement, info))) as Results;
+  const { evidence } = await checkRun({ plan, history }, await storedInfo(folder, history));
+  return JSON.parse(JSON.stringify(evidence.results)) as Results;
 }

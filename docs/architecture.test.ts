@@ -36,6 +36,10 @@ const planted: Record<string, { file: string; imports: string }> = {
     file: 'lab/run/nemesis/x.ts',
     imports: '../../cluster/process/x.ts',
   },
+  'entry-points-test-only-through-stages': {
+    file: 'lab/testkit/x.ts',
+    imports: '../conformance/runner/test-node.ts',
+  },
   'verdicts-never-touch-a-cluster': { file: 'lab/results/report/x.ts', imports: '../../run/a.ts' },
   'grades-never-touch-a-cluster': { file: 'lab/grade/score/x.ts', imports: '../../run/a.ts' },
   'packages-have-one-entry-point': { file: 'workloads/x.ts', imports: '../checker/model.ts' },
@@ -45,6 +49,7 @@ const otherFiles: Record<string, string> = {
   'lab/run/b.ts': "import './a.ts';",
   'lab/run/d.test.ts': '',
   'lab/index.ts': '',
+  'lab/conformance/runner/test-node.ts': '',
   'lab/formats/history/main.ts': '',
   'lab/results/serve/main.ts': '',
   'lab/conformance/fuzz/main.ts': '',

@@ -5,7 +5,7 @@ import { expect, test } from '@jest/globals';
 import { parse } from 'yaml';
 import { readRubric } from '../lab/grade/rubric/read-rubric.ts';
 import { pointsOf, rubricFileSchema } from '../lab/grade/rubric/rubric.ts';
-import { manifestSchema } from '../lab/grade/submission/submission.ts';
+import { manifestSchema } from '../lab/formats/manifest.ts';
 import { fencesIn } from './testing/markdown.ts';
 
 const page = readFileSync(new URL('grading.md', import.meta.url), 'utf8');

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { suiteFailure } from '../lab/conformance/report/suite-failure.ts';
 import { caseNamed } from '../lab/conformance/reproducer/replay-case.ts';
-import { savedReproducerFile } from '../lab/grade/drill/saved-reproducers.ts';
+import { savedReproducerFile } from '../lab/stages/saved-failures.ts';
 import { renderFailure } from '../lab/results/report/render-failure.ts';
 import { runCasesInVirtualTime } from '../lab/sim/conformance.ts';
 import { mutantNamed } from '../lab/support/mutants.ts';

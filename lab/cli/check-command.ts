@@ -6,7 +6,9 @@ import { labCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
 import { readStoredPlan } from '../formats/plan/read-plan-file.ts';
 import { shellWord } from '../support/shell-word.ts';
-import { report, storedInfo } from './report.ts';
+import { checkRun } from '../stages/check-run.ts';
+import { logLine } from './log-line.ts';
+import { printRun, storedInfo } from './report.ts';
 import {
   addExpectedFailuresOptions,
   openExpectedFailures,
@@ -50,7 +52,12 @@ export function defineCheck(command: Command, finish: (exitCode: number) => void
       const { events, note, rest } = await readHistory(join(directory, 'history.jsonl'));
       const info = await storedInfo(directory, events);
       const notes = [...(info.notes ?? []), ...(note === undefined ? [] : [note])];
-      finish(await report({ plan, history: events, rest }, { json, expected, info: { ...info, notes } }));
+      const checked = await checkRun(
+        { plan, history: events, rest },
+        { ...info, notes },
+        { expected, logLine },
+      );
+      finish(await printRun(checked, { json, expected }));
     });
 }
 

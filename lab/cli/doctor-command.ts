@@ -1,74 +1,66 @@
+/** `raft-lab doctor`: runs the stage `api`, with all its checks. */
 import type { Command } from 'commander';
+import { commandFor, describeNode, type NodeOptions } from '../cluster/node-spec.ts';
 import {
-  apiFailure,
-  checksOfSystems,
-  clusterToExamine,
-  examine,
-  exitCodeOf,
+  countFindings,
   findingsToJson,
-  renderSummary,
   renderCheckLine,
   renderFinding,
-  countFindings,
-  type CheckFinding,
+  renderSummary,
 } from '../conformance/api/doctor.ts';
-import { chooseNode } from '../course/choose-node.ts';
-import { planOptionsForAdapter } from '../cluster/adapters/load-adapter.ts';
-import { describeNode } from './describe-node.ts';
+import { buildNode } from '../prepare/build-node.ts';
+import { findNode } from '../prepare/find-node.ts';
+import { openStore } from '../prepare/own-folders.ts';
+import { apiStage } from '../stages/api-stage.ts';
+import { asRequired, exitCodeOf } from '../stages/result.ts';
 import { interruptSignal } from './interrupt.ts';
-import { flag, labCommand } from '../support/lab-command.ts';
-import { clusterOption } from './option-values.ts';
-import { addNodeOptions, addAdapterOption, sameNode, type NodeOptions } from './run-options.ts';
 import { logLine, printerFor, printLine } from './log-line.ts';
-import { printCase, printFailure, verboseOption } from './print-failure.ts';
+import { clusterOption } from './option-values.ts';
+import { printCase, printFailure, testedLine, verboseOption } from './print-failure.ts';
+import { addAdapterOption, addFolderArgument, addNodeOptions, addOutOption } from './run-options.ts';
 
 interface DoctorOptions extends NodeOptions {
-  readonly cluster: 'auto' | 'docker' | 'process';
+  readonly out?: string;
   readonly json: boolean;
   readonly verbose: boolean;
 }
 
-const readyTimeoutMs = 10_000;
-
 export function defineDoctor(command: Command, finish: (exitCode: number) => void): void {
-  addAdapterOption(addNodeOptions(command, 'test'))
+  addOutOption(addAdapterOption(addNodeOptions(addFolderArgument(command), 'test')))
     .addOption(clusterOption())
     .option('--json', 'print the findings as JSON on standard output', false)
     .addOption(verboseOption())
-    .action(async (options: DoctorOptions) => finish(await doctor(options)));
+    .action(async (folder: string | undefined, options: DoctorOptions) =>
+      finish(await doctor({ ...options, folder })),
+    );
 }
 
 async function doctor(options: DoctorOptions): Promise<number> {
+  const spec = await findNode(options, { command: 'doctor' });
+  const out = await openStore(options.out);
   using interrupt = interruptSignal();
-  const chosen = await chooseNode(options, logLine, interrupt.signal);
+  const context = { out, logLine, signal: interrupt.signal };
+  const node = await buildNode(spec, { ...context, prefersContainers: true });
   const print = printerFor(options.json);
-  await using cleanup = new AsyncDisposableStack();
-  const cluster = await clusterToExamine(cleanup, chosen, {
-    runId: `doctor-${process.pid}-${Date.now().toString(36)}`,
-    env: options.env,
-    ...(await planOptionsForAdapter(options.adapter)).times,
-    readyTimeoutMs,
+  print(
+    `Testing the API of ${describeNode(spec)}, ${node.kind === 'docker' ? 'in three containers' : 'as three processes'}`,
+  );
+  const result = await apiStage(node, context, {
+    onFinding(finding) {
+      // Failures are logged in full, because the screen explains only the first one.
+      const render = finding.outcome === 'fail' ? renderFinding : renderCheckLine;
+      if (!options.json) printCase(render(finding), options);
+    },
   });
-  print(`Testing the API of ${describeNode(options, chosen.kind)}`);
-  const checks = options.adapter === undefined ? undefined : checksOfSystems;
-  const findings: CheckFinding[] = [];
-  for await (const finding of examine(cluster, { checks, signal: interrupt.signal })) {
-    findings.push(finding);
-    // Failures are logged in full, because the screen explains only the first one, and there is no report.
-    const render = finding.outcome === 'fail' ? renderFinding : renderCheckLine;
-    if (!options.json) printCase(render(finding), options);
-  }
-  const node = sameNode(options, options.env);
-  const where = flag('--cluster', options.cluster === 'auto' ? undefined : options.cluster);
-  const failure = apiFailure(findings, [labCommand, 'doctor', ...node, ...where].join(' '));
-  if (options.json) printLine(findingsToJson(findings).trimEnd());
-  else if (failure === undefined)
-    print(`\n${renderSummary(findings, [labCommand, 'test', ...node].join(' '))}`);
+  const { findings } = result.evidence;
+  const exitCode = exitCodeOf(asRequired(result));
+  if (options.json) printLine(findingsToJson(findings, exitCode).trimEnd());
+  else if (result.screen === undefined)
+    print(`\n${renderSummary(findings, exitCode, commandFor('test', spec))}`);
   else {
     printCase(countFindings(findings), options);
-    printFailure(failure);
+    printFailure(result.screen);
   }
-  // After a failure, the replay command names the node.
-  if (failure === undefined) print(`Tested: ${describeNode(options, chosen.kind)}`);
-  return exitCodeOf(findings);
+  if (options.json || result.screen === undefined) print(testedLine(spec, 'doctor'));
+  return exitCode;
 }

@@ -1,7 +1,7 @@
 /** `raft-lab drill`: runs the parts of a rubric as stages, and resumes where the last call stopped. */
 import type { Command } from 'commander';
-import { chooseNode } from '../course/choose-node.ts';
-import type { SingleNode } from '../conformance/runner/node-launcher.ts';
+import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import { commandFor, describeNode, nodeArguments, type NodeOptions } from '../cluster/node-spec.ts';
 import { diskFaultItems, diskFaultNotice } from '../grade/disk-fault-items.ts';
 import {
   itemKey,
@@ -11,36 +11,34 @@ import {
   skippedKey,
   writePassed,
 } from '../grade/drill/passed-items.ts';
-import { courseRubric, defaultRubric, readRubric } from '../grade/rubric/read-rubric.ts';
+import { partStages, partsNamed, rubricFor } from '../grade/drill/rubric-stages.ts';
 import type { Item, Part } from '../grade/rubric/rubric.ts';
 import type { ItemStatus } from '../grade/score/item-status.ts';
 import { probeDisks } from '../grade/work/probe-disks.ts';
-import { nodeRecord } from '../results/run-store/node-record.ts';
+import { findNode } from '../prepare/find-node.ts';
+import { openStore } from '../prepare/own-folders.ts';
+import { withSavedReproducers } from '../stages/last-failure.ts';
+import { asRequired, skippedStage } from '../stages/result.ts';
+import type { Stage } from '../stages/stage.ts';
+import { buildForBothClocks } from '../stages/verify.ts';
 import type { Skip } from '../support/check-outcome.ts';
-import { flag, labCommand } from '../support/lab-command.ts';
-import { describeNode } from './describe-node.ts';
+import { flag } from '../support/lab-command.ts';
 import { interruptSignal } from './interrupt.ts';
 import { logLine, printerFor } from './log-line.ts';
-import { clusterOption, type ClusterChoice } from './option-values.ts';
-import { addNodeOptions, sameNode, type NodeOptions } from './run-options.ts';
-import { withSavedReproducers } from './stages/last-failure.ts';
-import { partsNamed, rubricStages } from './stages/rubric-stages.ts';
-import { runStages } from './stages/run-stages.ts';
-import { notSimulated, type Stage, type StageContext } from './stages/stage.ts';
+import { clusterOption } from './option-values.ts';
+import { addFolderArgument, addNodeOptions, addOutOption } from './run-options.ts';
+import { showStages } from './show-stages.ts';
 
 interface DrillOptions extends NodeOptions {
-  readonly cluster: ClusterChoice;
   readonly part?: string;
   readonly fromStart: boolean;
   readonly rubric?: string;
-  readonly out: string;
+  readonly out?: string;
   readonly json: boolean;
 }
 
-const defaultOut = 'store';
-
 export function defineDrill(command: Command, finish: (exitCode: number) => void): void {
-  addNodeOptions(command, 'drill')
+  addOutOption(addNodeOptions(addFolderArgument(command), 'drill'))
     .addOption(clusterOption())
     .option('--part <name>', 'run only this part, such as election')
     .option('--from-start', 'start over instead of resuming where the last drill stopped', false)
@@ -48,64 +46,54 @@ export function defineDrill(command: Command, finish: (exitCode: number) => void
       '--rubric <file>',
       'the rubric to drill (default: the built-in one, or the course rubric with --course)',
     )
-    .option('--out <directory>', 'where runs are stored', defaultOut)
     .option('--json', 'print the results as JSON on standard output', false)
-    .action(async (options: DrillOptions) => finish(await drill(options)));
+    .action(async (folder: string | undefined, options: DrillOptions) =>
+      finish(await drill({ ...options, folder })),
+    );
 }
 
 async function drill(options: DrillOptions): Promise<number> {
-  const { cluster, cmd, image, mutant, variant, course, hint, env, out, fromStart, json } = options;
-  const rubric = await readRubric(options.rubric ?? (course === undefined ? defaultRubric : courseRubric));
+  const { fromStart, json } = options;
+  const spec = await findNode(options, { command: 'drill' });
+  const rubric = await rubricFor(spec, options.rubric);
   const only = partsNamed(options.part, rubric);
-  const flags = flagsOf(options);
-  const key = flags.join(' ');
+  const out = await openStore(options.out);
+  const flags = [
+    ...flag('--rubric', options.rubric),
+    ...flag('--out', options.out === 'store' ? undefined : options.out),
+  ];
+  // Earlier releases had no flag for the reference node, and the progress that they stored still counts.
+  const key = [...nodeArguments(spec).filter((word) => word !== '--reference'), ...flags].join(' ');
   const passed = fromStart ? new Set<string>() : await readPassed(out, key);
   const isResuming = only === undefined && passed.size > 0;
 
   using interrupt = interruptSignal();
-  const { signal } = interrupt;
-  const choice = { cluster, cmd, image, mutant, variant, course, hint };
-  const node = { ...(await chooseNode(choice, logLine, signal)), choice, env };
-  const command = [labCommand, 'drill', ...flags].join(' ');
-  const context: StageContext = {
-    choice,
-    env,
-    record: nodeRecord(choice, node, env),
-    node: () => Promise.resolve(node),
-    out,
-    command,
-    signal,
-    simulated: notSimulated,
-    isCoursework: true,
-    isThorough: false,
-    expected: undefined,
-  };
+  const context = { out, logLine, signal: interrupt.signal };
+  const built = await buildForBothClocks(spec, { ...context, prefersContainers: true });
+  const { node } = built;
   const noDiskFaults = await announceSkips(partsLeft(rubric, passed, only), node, json);
   // An earlier drill may have skipped rubric items because disk faults were unavailable. If they are still
   // unavailable, do not rerun those items.
   const carried = noDiskFaults === undefined || only !== undefined ? [] : skippedIn(passed);
-  const stages = [
-    ...(await rubricStages(context, partsLeft(rubric, new Set([...passed, ...carried]), only), {
-      isSelected: only !== undefined,
+  const groups = [
+    ...partStages(node, rubric, only, {
+      done: new Set([...passed, ...carried]),
       onResult: (part, item, status) => writePassed(out, key, remember(passed, part, item, status)),
-    })),
-    ...(noDiskFaults === undefined || carried.length === 0 ? [] : [skippedEarlier(carried, noDiskFaults)]),
+    }),
+    ...(noDiskFaults === undefined || carried.length === 0 ? [] : [[skippedEarlier(carried, noDiskFaults)]]),
   ];
+  const command = commandFor('drill', spec, ...flags);
   const resuming =
     '\nResuming after the items that passed in earlier drills. Use --from-start to start over.';
-  const next = only === undefined ? [labCommand, 'verify', ...sameNode(choice, env)].join(' ') : command;
-  const { exitCode, isComplete } = await runStages(
-    fromStart ? stages : await withSavedReproducers(context, stages),
-    {
-      title: `Drilling ${describeNode(choice, node.kind, 'drill')}${isResuming ? resuming : ''}`,
-      rerun: [command, ...flag('--part', only?.join())].join(' '),
-      afterPass: ['', `Next: ${next}`],
-      json,
-      signal,
-    },
-  );
-  // Reset the progress, so that the next drill starts over.
-  if (isComplete && only === undefined) await writePassed(out, key, new Set());
+  const all = fromStart ? groups : await withSavedReproducers(node, out, groups);
+  const { exitCode, screen } = await showStages(built, all, context, {
+    title: `Drilling ${describeNode(spec)}${isResuming ? resuming : ''}`,
+    rerun: [command, ...flag('--part', only?.join())].join(' '),
+    afterPass: ['', `Next: ${only === undefined ? commandFor('verify', spec) : command}`],
+    json,
+  });
+  // Every stage has passed or was skipped, so the next drill starts over.
+  if (screen === undefined && only === undefined) await writePassed(out, key, new Set());
   return exitCode;
 }
 
@@ -120,10 +108,10 @@ function remember(marks: Set<string>, part: Part, item: Item, status: ItemStatus
 
 /** @param keys rubric items, as `part/item` */
 function skippedEarlier(keys: readonly string[], skip: Skip): Stage {
-  const notTested = keys.map((what) => ({ what, ...skip }));
+  const checks = keys.flatMap((key) => skippedStage(key, 'machine', skip).checks);
   return {
     name: 'disk faults',
-    run: () => Promise.resolve({ outcome: 'skipped', exitCode: 3, summary: skip.reason, notTested }),
+    run: () => Promise.resolve(asRequired({ checks, summary: skip.reason, evidence: undefined })),
   };
 }
 
@@ -132,21 +120,11 @@ function skippedEarlier(keys: readonly string[], skip: Skip): Stage {
  */
 async function announceSkips(
   parts: readonly Part[],
-  node: SingleNode,
+  node: BuiltNode,
   json: boolean,
 ): Promise<Skip | undefined> {
   const items = diskFaultItems(parts, node.labSyncsWrites === true);
   const skip = items.length === 0 ? undefined : await probeDisks(node);
   if (skip !== undefined) printerFor(json)(diskFaultNotice(items, skip));
   return skip;
-}
-
-/** Returns the flags that select the same node and rubric again. */
-function flagsOf({ cluster, env, rubric, out, ...node }: DrillOptions): string[] {
-  return [
-    ...flag('--cluster', cluster === 'auto' ? undefined : cluster),
-    ...sameNode(node, env),
-    ...flag('--rubric', rubric),
-    ...flag('--out', out === defaultOut ? undefined : out),
-  ];
 }

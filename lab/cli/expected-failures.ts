@@ -3,7 +3,6 @@ import type { Command } from 'commander';
 import type { Comparison, ExpectedFailures } from '../check/expected/expected-failures.ts';
 import { readExpectedFailures } from '../conformance/expected/read-file.ts';
 import { updateExpectedFailures } from '../conformance/expected/update-file.ts';
-import { flag } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
 import { openOutputFile } from '../support/open-output-file.ts';
 import { logLine } from './log-line.ts';
@@ -33,11 +32,6 @@ export async function openExpectedFailures({
     throw usage(`--update-expected-failures needs a file to write. Add ${fileFlag} expected-failures.yaml.`);
   if (isUpdating && file !== undefined) await openOutputFile(file, fileFlag);
   return readExpectedFailures(file, isUpdating);
-}
-
-/** Returns the flag that a printed command needs to accept the same failures. */
-export function sameExpectedFailures(list: ExpectedFailures | undefined): string[] {
-  return flag(fileFlag, list?.file);
 }
 
 /** Writes the file if the user asked for that. */

@@ -7,16 +7,17 @@ import { chmod, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import type { Manifest } from '../formats/manifest.ts';
 import { buildLimits } from '../cluster/build-watch.ts';
 import { describeWithEngine } from '../cluster/docker/testing/test-engine.ts';
 import { livingProcesses } from '../cluster/process/proc.ts';
 import { describeAsRoot } from '../cluster/testdata/as-root.ts';
 import { eventually } from '../cluster/testdata/eventually.ts';
-import { limitedCommand } from '../grade/submission/limited-command.ts';
+import { limitedCommand } from '../prepare/limited-command.ts';
 import { smallRubric } from '../grade/testdata/small-class.ts';
 import { noEvidence } from '../grade/work/job.ts';
 import { Journal } from '../grade/work/journal.ts';
-import type { Manifest, Submission } from '../grade/submission/submission.ts';
+import type { Submission } from '../grade/submission/submission.ts';
 import { prepare } from '../grade/work/prepare.ts';
 import type { GradingCluster } from '../grade/work/task.ts';
 

@@ -1,18 +1,17 @@
 /** `raft-lab sim --course DIR --go-test PATTERN`: runs the course's own tests in virtual time, by seed. */
-import { reportProgress } from '../course/choose-node.ts';
+import { reportProgress } from '../support/report-progress.ts';
 import { buildTests, type TestProgram } from '../course/go-test/build-tests.ts';
 import { listTests, type RunOptions } from '../course/go-test/run-test.ts';
 import { emptyTally, searchSeeds, type Problem, type Tally } from '../course/go-test/search-seeds.ts';
-import { labCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
 import { shellWord } from '../support/shell-word.ts';
 import { inconclusiveExitCode } from './exit-codes.ts';
 import { interruptSignal } from './interrupt.ts';
 import { logLine, printLine } from './log-line.ts';
 import { printCase, printFailure } from './print-failure.ts';
-import { seedMax } from './option-values.ts';
+import { seedMax } from '../formats/plan/generate/generate-plan.ts';
 import { progressLine } from './progress-line.ts';
-import { sameNode } from './run-options.ts';
+import { commandFor, nodeSpec } from '../cluster/node-spec.ts';
 
 interface GoTestOptions {
   readonly course: string;
@@ -94,7 +93,7 @@ function outcomeOf({ runs }: Tally, wasInterrupted: boolean): keyof typeof exitC
 
 function replayCommand({ course, env, stalls }: GoTestOptions, { test, seeds }: Problem): string {
   const flags = `--go-test ${shellWord(`^${test}$`)} --seed ${seeds[0]}`;
-  return `${[labCommand, 'sim', ...sameNode({ course }, env)].join(' ')} ${flags}${stalls ? '' : ' --no-stalls'}`;
+  return `${commandFor('sim', nodeSpec({ course, env }))} ${flags}${stalls ? '' : ' --no-stalls'}`;
 }
 
 function describeProblem(problem: Problem): string {

@@ -3,9 +3,6 @@ import { Option } from 'commander';
 import { usage } from '../support/lab-error.ts';
 import { generatedKinds, adviceForUnknownFault, type FaultKind } from '../formats/plan/plan.ts';
 
-/** The largest seed. */
-export const seedMax = 2 ** 32 - 1;
-
 /** An option that takes a whole number in [low, high]. */
 export function numberOption(
   flags: string,
@@ -39,9 +36,8 @@ export function durationOption(flags: string, description: string): Option {
   });
 }
 
-/** Nodes run in containers or as processes. `auto` prefers containers if a container engine is available. */
+/** Nodes run in containers or as processes. */
 export const clusterKinds = ['auto', 'docker', 'process'] as const;
-export type ClusterChoice = (typeof clusterKinds)[number];
 export const clusterOption = (): Option =>
   new Option('--cluster <kind>', 'where nodes run').choices(clusterKinds).default('auto');
 

@@ -3,26 +3,29 @@ import { ManualDriver } from '../run/manual-driver.ts';
 import { manualPlan } from '../formats/plan/generate/manual-plan.ts';
 import { randomSeed } from '../formats/plan/generate/generate-plan.ts';
 import { planOptionsForAdapter } from '../cluster/adapters/load-adapter.ts';
+import { findNode } from '../prepare/find-node.ts';
 import { executeRun } from './execute-run.ts';
-import { clusterOption, numberOption, rateOption, type ClusterChoice } from './option-values.ts';
-import { addRunOptions, type RunOptions } from './run-options.ts';
+import { clusterOption, numberOption, rateOption } from './option-values.ts';
+import { addFolderArgument, addRunOptions, type RunOptions } from './run-options.ts';
 
 interface PlayOptions extends RunOptions {
-  readonly cluster: ClusterChoice;
   readonly nodes: number;
   readonly rate: number;
 }
 
 export function definePlay(command: Command, finish: (exitCode: number) => void): void {
-  command
+  addFolderArgument(command)
     .addOption(clusterOption())
     .addOption(numberOption('--nodes <count>', 'number of nodes; one more can be added later', [1, 9], 5))
     .addOption(rateOption(1_000, 20));
-  addRunOptions(command).action(async (options: PlayOptions) => finish(await play(options)));
+  addRunOptions(command).action(async (folder: string | undefined, options: PlayOptions) =>
+    finish(await play({ ...options, folder })),
+  );
 }
 
 async function play(options: PlayOptions): Promise<number> {
   const { nodes, rate } = options;
+  const spec = await findNode(options, { command: 'play' });
   const plan = manualPlan({
     seed: randomSeed(),
     nodes,
@@ -32,5 +35,5 @@ async function play(options: PlayOptions): Promise<number> {
   });
   const driver = new ManualDriver(plan);
   void driver.work(plan.workload);
-  return executeRun({ ...options, plan, choice: options, driver });
+  return executeRun(spec, { ...options, plan, driver });
 }

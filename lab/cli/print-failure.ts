@@ -1,8 +1,12 @@
 /** Prints a failure so that it fits on one screen, together with everything that the command printed before. */
+import { join, relative } from 'node:path';
 import { Option } from 'commander';
-import type { FailureScreen } from '../results/report/failure-screen.ts';
+import { describeNode, type NodeSpec } from '../cluster/node-spec.ts';
+import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
 import { renderFailure, screenLines } from '../results/report/render-failure.ts';
 import type { TerminalOptions } from '../results/report/terminal-style.ts';
+import { labCommand } from '../support/lab-command.ts';
+import { labRoot } from '../support/lab-root.ts';
 import { logLine, printLine, rowsPrinted } from './log-line.ts';
 
 /** With fewer lines left than this, the earlier output scrolls away, and the failure gets the whole screen. */
@@ -12,7 +16,27 @@ export function printFailure(screen: FailureScreen): void {
   printLine('');
   const left = screenLines - rowsPrinted();
   const lines = process.stdout.isTTY && left >= linesMin ? left : screenLines - 1;
-  printLine(renderFailure(screen, { ...terminalOptions(), lines }));
+  printLine(
+    renderFailure({ ...screen, links: screen.links.map(withDocsPath) }, { ...terminalOptions(), lines }),
+  );
+}
+
+/** The labels of the links to the lab's documentation. */
+const docsLabels = ['contract', 'read'];
+
+/** Makes a link to the documentation valid in the current folder, which is usually that of the node. */
+function withDocsPath([label, text]: Row): Row {
+  if (!docsLabels.includes(label)) return [label, text];
+  const path = join(labRoot, text);
+  const near = relative('.', path);
+  return [label, near.length < path.length ? near : path];
+}
+
+/** Names the node after a pass. If that is the lab's own, the line also shows how to test another. */
+export function testedLine(spec: NodeSpec, command: string): string {
+  const advice =
+    spec.program.kind === 'reference' ? `. To test yours: ${labCommand} ${command} --cmd './my-node'` : '';
+  return `Tested: ${describeNode(spec)}${advice}`;
 }
 
 export function terminalOptions(): TerminalOptions {

@@ -11,21 +11,21 @@ import { addReproducerOptions, replayReproducers } from './replay-reproducers.ts
 import { executeRun } from './execute-run.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { readNodeRecord } from '../results/run-store/node-record.ts';
-import { chosenNode } from './chosen-node.ts';
-import { clusterKinds, type ClusterChoice } from './option-values.ts';
+import { recordedNode } from '../stages/recorded-node.ts';
+import { openStore } from '../prepare/own-folders.ts';
+import { clusterKinds } from './option-values.ts';
 import { addRunOptions, type RunOptions } from './run-options.ts';
 import { usage } from '../support/lab-error.ts';
 import { addExpectedFailuresOptions } from './expected-failures.ts';
 
 interface ReplayOptions extends RunOptions {
-  readonly cluster?: ClusterChoice;
   readonly times: number;
   readonly junit?: string;
   readonly verbose: boolean;
 }
 
 /** `runFlags` apply only to replaying a stored run. `reproducerFlags` apply only to reproducer files. */
-const runFlags = ['--out', '--first-port', '--keep-going', '--no-shrink', '--open', '--json'];
+const runFlags = ['--first-port', '--keep-going', '--no-shrink', '--open', '--json'];
 const reproducerFlags = ['--times', '--junit'];
 
 export function defineReplay(command: Command, finish: (exitCode: number) => void): void {
@@ -52,7 +52,7 @@ function replay(command: Command, paths: Paths, options: ReplayOptions): Promise
   const run = paths.find((path) => !isReproducer(path));
   if (run === undefined) {
     rejectFlags(command, runFlags, `applies only to a run, but ${paths[0]} is a reproducer file`);
-    return replayReproducers(paths, { ...options, cluster: options.cluster ?? 'auto' });
+    return replayReproducers(paths, options);
   }
   if (paths.length > 1)
     throw usage(
@@ -87,16 +87,22 @@ async function replayRun(path: string, options: ReplayOptions): Promise<number> 
   const run = directoryOf(path);
   const record = await readNodeRecord(run);
   if (record?.simulated !== undefined && options.cluster === undefined) {
-    const { choice, env } = chosenNode(run, record, options);
-    const { course, hint } = choice;
-    // Loaded lazily, because the simulator is slow to load.
-    const { replayCourseRun } = await import('./sim-course-run.ts');
-    if (course !== undefined)
-      return replayCourseRun(run, { ...options, ...record.simulated, course, hint, env });
+    const { program, env } = await recordedNode(run, record, options);
+    if (program.kind === 'course') {
+      // Loaded lazily, because the simulator is slow to load.
+      const { replayCourseRun } = await import('./sim-course-run.ts');
+      const choice = { course: program.folder, hint: program.hint, env };
+      return replayCourseRun(run, {
+        ...options,
+        ...record.simulated,
+        ...choice,
+        out: await openStore(options.out),
+      });
+    }
   }
   const { plan, pins, diskFaultsOptional } = await readRecorded(run);
-  const { choice, env } = chosenNode(run, record, options);
-  return executeRun({ ...options, env, plan, choice, diskFaultsOptional, replayed: { run, pins } });
+  const spec = await recordedNode(run, record, options);
+  return executeRun(spec, { ...options, plan, diskFaultsOptional, replayed: { run, pins } });
 }
 
 /**

@@ -52,11 +52,8 @@ test('rejects a file that names no node, and a file in another format', async ()
 test('asks for --cmd if the recorded folder is missing, and otherwise prints the recorded command', async () => {
   const withNodeIn = async (name: string, nodeFolder: string): ReturnType<typeof raftLab> => {
     const file = join(directory, name);
-    const node = nodeRecord(
-      { cmd: 'no-such-program --flag', directory: nodeFolder },
-      { kind: 'process' },
-      {},
-    );
+    const program = { kind: 'command', argv: ['no-such-program', '--flag'], directory: nodeFolder } as const;
+    const node = nodeRecord({ spec: { program, cluster: 'process', env: {} }, program, kind: 'process' });
     await writeReproducer(file, { ...lostLog, node });
     return raftLab(['replay', file]);
   };

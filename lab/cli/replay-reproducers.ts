@@ -1,44 +1,42 @@
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
-import { chooseNode, requireReadable } from '../course/choose-node.ts';
+import type { Comparison } from '../check/expected/expected-failures.ts';
+import { describeNode, namesProgram, type NodeOptions, type NodeSpec } from '../cluster/node-spec.ts';
+import { describeInconclusive } from '../conformance/harness/outcome.ts';
+import {
+  renderReplay,
+  renderSteps,
+  replaysToJunit,
+  type ReplayedFile,
+} from '../conformance/report/render-reproducer.ts';
+import { caseNamed } from '../conformance/reproducer/replay-case.ts';
+import { defaultReplays, readReproducer, type Reproducer } from '../conformance/reproducer/reproducer.ts';
+import { compareReplays } from '../conformance/runner/expected-results.ts';
+import { absentPeers } from '../conformance/steps/absent-peers.ts';
+import { buildNode } from '../prepare/build-node.ts';
+import { openStore } from '../prepare/own-folders.ts';
+import { comparisonLines, comparisonRows } from '../results/report/comparison.ts';
+import { untestedRow, type FailureScreen } from '../results/report/failure-screen.ts';
+import { recordedNode, recordedNotice } from '../stages/recorded-node.ts';
+import { replayStage } from '../stages/replay-stage.ts';
+import { asRequired, countExpected, exitCodeOf, outcomeOf, type StageResult } from '../stages/result.ts';
+import { requireFakePeers } from '../stages/run-cases.ts';
 import { usage } from '../support/lab-error.ts';
 import { openOutputFile } from '../support/open-output-file.ts';
 import { replaceFile } from '../support/replace-file.ts';
-import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
-import { clusterKindForSuite } from '../conformance/runner/test-node.ts';
-import { renderNotTestable } from '../conformance/report/render-results.ts';
-import { absentPeers } from '../conformance/steps/absent-peers.ts';
-import { caseNamed } from '../conformance/reproducer/replay-case.ts';
-import { replayReproducer, testCaseOf, defaultReplays } from '../conformance/reproducer/replay.ts';
-import {
-  exitCodeOfReplays,
-  replaysToJunit,
-  renderReplay,
-  renderSteps,
-  replayFailure,
-  type ReplayedFile,
-} from '../conformance/report/render-reproducer.ts';
-import { readReproducer, type Reproducer } from '../conformance/reproducer/reproducer.ts';
-import { describeInconclusive, type CheckName } from '../conformance/harness/outcome.ts';
-import { resultWithoutRun, type TestResult } from '../conformance/runner/test-result.ts';
-import { chosenNode, type NamedNode } from './chosen-node.ts';
-import { interruptSignal } from './interrupt.ts';
-import { clusterOption, numberOption } from './option-values.ts';
-import { addNodeOptions, addAdapterOption, type NodeOptions } from './run-options.ts';
-import { logLine, printLine } from './log-line.ts';
-import { printCase, printFailure, verboseOption } from './print-failure.ts';
-import { untestedRow, type FailureScreen } from '../results/report/failure-screen.ts';
-import type { Comparison, ExpectedFailures } from '../check/expected/expected-failures.ts';
-import { compareReplays, failsAsExpected } from '../conformance/runner/expected-results.ts';
-import { comparisonLines, comparisonRows } from '../results/report/comparison.ts';
 import {
   openExpectedFailures,
   updateIfRequested,
   type ExpectedFailuresOptions,
 } from './expected-failures.ts';
+import { interruptSignal } from './interrupt.ts';
+import { logLine, printLine } from './log-line.ts';
+import { clusterOption, numberOption } from './option-values.ts';
+import { printCase, printFailure, verboseOption } from './print-failure.ts';
+import { addAdapterOption, addNodeOptions, addOutOption } from './run-options.ts';
 
 interface ReproducerOptions extends NodeOptions, ExpectedFailuresOptions {
-  readonly cluster: 'auto' | 'docker' | 'process';
+  readonly out?: string;
   readonly times: number;
   readonly junit?: string;
   readonly verbose: boolean;
@@ -47,7 +45,7 @@ interface ReproducerOptions extends NodeOptions, ExpectedFailuresOptions {
 /** Defines the hidden command `raft-lab again`, which is the former name of `raft-lab replay FILES`. */
 export function defineAgain(command: Command, finish: (exitCode: number) => void): void {
   command.argument('<files...>', 'reproducer files, such as my-bug.json');
-  addReproducerOptions(addAdapterOption(addNodeOptions(command, 'replay them against')))
+  addReproducerOptions(addOutOption(addAdapterOption(addNodeOptions(command, 'replay them against'))))
     .addOption(clusterOption())
     .action(async (files: readonly string[], options: ReproducerOptions) =>
       finish(await replayReproducers(files, options)),
@@ -81,18 +79,24 @@ export async function replayReproducers(
   if (junit !== undefined && files.some((file) => resolve(file) === resolve(junit)))
     throw usage(`--junit would overwrite the reproducer ${junit}. Choose another path.`);
   if (junit !== undefined) await openOutputFile(junit, '--junit');
+  const out = await openStore(options.out);
   using interrupt = interruptSignal();
+  const context = { out, expected, logLine, signal: interrupt.signal };
   const replays: Replay[] = [];
-  for (const { file, reproducer, node } of prepared) {
+  for (const { file, reproducer, spec } of prepared) {
     for (const { message } of absentPeers(reproducer.voters, reproducer.steps)) logLine(`Note: ${message}.`);
-    if (node.notice !== undefined) logLine(node.notice);
+    if (reproducer.node !== undefined && !namesProgram(options)) logLine(recordedNotice(file, spec));
     const startMs = performance.now();
-    const result = await replayFile(reproducer, node, options, { signal: interrupt.signal, expected });
-    const ms = performance.now() - startMs;
-    const isExpected = failsAsExpected(expected, result);
-    replays.push({ file, result, ms, reproducer, isExpected });
+    const stage = await replayStage(await buildNode(spec, context), context, {
+      file,
+      reproducer,
+      times: options.times,
+    });
+    requireFakePeers(stage.evidence);
+    const { result } = stage.evidence;
+    replays.push({ file, result, ms: performance.now() - startMs, reproducer, spec, stage });
     if (files.length > 1)
-      printCase(`${file}: ${isExpected ? 'failed as expected' : result.outcome}`, options);
+      printCase(`${file}: ${countExpected(stage) > 0 ? 'failed as expected' : result.outcome}`, options);
     if (interrupt.signal.aborted) break;
   }
   const comparison = compareReplays(
@@ -109,16 +113,19 @@ export async function replayReproducers(
       'Free some disk space, or choose another path with --junit.',
     );
   await updateIfRequested(expected, comparison);
-  return comparison?.exitCode ?? exitCodeOfReplays(replays);
+  return exitCodeOf({ checks: replays.flatMap(({ stage }) => asRequired(stage).checks) });
 }
 
 interface Replay extends ReplayedFile {
   readonly reproducer: Reproducer;
-  readonly isExpected: boolean;
+  readonly spec: NodeSpec;
+  readonly stage: StageResult;
 }
 
-function describeReplay({ file, reproducer, result, ms, isExpected }: Replay): string {
-  return [file, renderSteps(reproducer), renderReplay(result, ms, isExpected)].join('\n');
+function describeReplay({ file, reproducer, result, ms, spec, stage }: Replay): string {
+  const outcome = renderReplay(result, ms, countExpected(stage) > 0);
+  const links = (stage.screen?.links ?? []).map(([label, text]) => `      ${label} ${text}`);
+  return [file, renderSteps(reproducer), outcome, `      tested ${describeNode(spec)}`, ...links].join('\n');
 }
 
 /** Explains the first new failure, and counts the other replays. */
@@ -126,10 +133,9 @@ function firstFailure(
   replays: readonly Replay[],
   comparison: Comparison | undefined,
 ): FailureScreen | undefined {
-  const [first, ...others] = replays.flatMap(({ file, reproducer, result, isExpected }) => {
-    const screen = isExpected ? undefined : replayFailure(reproducer, result, file);
-    return screen === undefined ? [] : { file, screen };
-  });
+  const [first, ...others] = replays.flatMap(({ file, stage }) =>
+    outcomeOf(stage) === 'failed' && stage.screen !== undefined ? { file, screen: stage.screen } : [],
+  );
   if (first === undefined) return undefined;
   const passed = replays.filter(({ result }) => result.outcome === 'passed').length;
   const inconclusive = replays.flatMap(({ file: name, result }) =>
@@ -153,30 +159,7 @@ function firstFailure(
 async function prepare(file: string, options: ReproducerOptions) {
   const reproducer = await readReproducer(file);
   for (const step of reproducer.steps) if (step.do === 'question') caseNamed(step.name);
-  return { file, reproducer, node: chosenNode(file, reproducer.node, options) };
-}
-
-async function replayFile(
-  reproducer: Reproducer,
-  { choice, env }: NamedNode,
-  { times, cluster }: ReproducerOptions,
-  { signal, expected }: { readonly signal: AbortSignal; readonly expected: ExpectedFailures | undefined },
-): Promise<TestResult<CheckName>> {
-  const node = await chooseNode(
-    { ...choice, cluster: clusterKindForSuite(choice.image, cluster) },
-    logLine,
-    signal,
-  );
-  requireReadable(node);
-  try {
-    return await replayReproducer(reproducer, { ...node, env }, { times, signal, expected });
-  } catch (error) {
-    if (!(error instanceof NodeNotTestable)) throw error;
-    return resultWithoutRun(testCaseOf(reproducer), {
-      outcome: 'inconclusive',
-      precondition: 'n1 runs',
-      seen: renderNotTestable(error),
-      wasOverloaded: error.wasOverloaded,
-    });
-  }
+  // One node starts faster as a process, wherever it ran when the file was recorded.
+  const spec = await recordedNode(file, reproducer.node, { ...options, cluster: options.cluster ?? 'auto' });
+  return { file, reproducer, spec };
 }

@@ -1,25 +1,12 @@
 /** Options that several commands share: the node under test, and how a run is stored and shown. */
 import type { Command } from 'commander';
-import type { NodeChoice } from '../cluster/choose-cluster.ts';
-import { flag, nodeFlags } from '../support/lab-command.ts';
 import { adapterNames } from '../cluster/adapters/load-adapter.ts';
-import { isSecret } from '../results/run-store/node-record.ts';
+import type { NodeOptions } from '../cluster/node-spec.ts';
 import { addFlagAlias } from './flag-alias.ts';
 import { environmentEntry, numberOption } from './option-values.ts';
 
-export interface NodeOptions {
-  readonly cmd?: string;
-  readonly course?: string;
-  readonly hint?: string;
-  readonly image?: string;
-  readonly mutant?: string;
-  readonly variant?: string;
-  readonly adapter?: string;
-  readonly env: Readonly<Record<string, string>>;
-}
-
 export interface RunOptions extends NodeOptions {
-  readonly out: string;
+  readonly out?: string;
   readonly firstPort?: number;
   readonly keepGoing: boolean;
   /** Whether to open the run's live page in a browser. */
@@ -27,6 +14,13 @@ export interface RunOptions extends NodeOptions {
   readonly json: boolean;
   /** Whether a failure is shrunk to a reproducer. */
   readonly shrink: boolean;
+}
+
+export function addFolderArgument(command: Command): Command {
+  return command.argument(
+    '[folder]',
+    "a folder with a raft-lab.json, or with a raft.go for MIT's course or TinyKV (default: this folder)",
+  );
 }
 
 /** @param verb the first word of the flags' help texts, such as `test` or `drill` */
@@ -42,6 +36,7 @@ export function addNodeOptions(command: Command, verb: string): Command {
       'with --course: a file that explains your RPC fields, if the lab cannot infer them',
     )
     .option('--image <image>', `${verb} this container image as the node, or run --cmd in it`)
+    .option('--reference', `${verb} the lab's reference node, even if this folder has a node`)
     .option('--mutant <name>', `${verb} the reference node with this deliberate bug (docs/mutants.md)`)
     .option('--variant <names>', `${verb} the reference node with these legal behaviours (docs/variants.md)`)
     .option(
@@ -61,22 +56,15 @@ export function addAdapterOption(command: Command): Command {
   return addFlagAlias(command, '--adapter', '--speaks');
 }
 
-/**
- * Returns the command-line flags that select this node, quoted for the shell. Secret values are replaced by
- * "…".
- */
-export function sameNode(choice: Omit<NodeChoice, 'cluster'>, env: NodeOptions['env']): string[] {
-  return [
-    ...nodeFlags(choice),
-    ...Object.entries(env).flatMap(([name, value]) =>
-      flag('--env', isSecret(name) ? `${name}=…` : `${name}=${value}`),
-    ),
-  ];
+export function addOutOption(command: Command): Command {
+  return command.option(
+    '--out <directory>',
+    'where runs, reports and reproducers are stored (default: store)',
+  );
 }
 
 export function addRunOptions(command: Command): Command {
-  return addAdapterOption(addNodeOptions(command, 'test'))
-    .option('--out <directory>', 'where runs are stored', 'store')
+  return addOutOption(addAdapterOption(addNodeOptions(command, 'test')))
     .addOption(numberOption('--first-port <port>', 'process cluster: the first port to use', [1_024, 65_000]))
     .option(
       '--keep-going',

@@ -7,9 +7,7 @@ import { notTestableScreen } from '../conformance/report/suite-failure.ts';
 import { numberedSteps } from '../results/report/failure-screen.ts';
 import { caseNamed } from '../conformance/reproducer/replay-case.ts';
 import { checkNameSchema, scenarioOfCase, writeReproducer } from '../conformance/reproducer/reproducer.ts';
-import type { SingleNode } from '../conformance/runner/node-launcher.ts';
 import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
-import { clusterKindForSuite } from '../conformance/runner/test-node.ts';
 import { describeNoReproducer, type NoReproducer } from '../conformance/shrink/no-reproducer.ts';
 import { failedRun } from '../conformance/shrink/failed-run.ts';
 import {
@@ -19,10 +17,18 @@ import {
   type Shrunk,
   type ShrinkRunOptions,
 } from '../conformance/shrink/shrink-run.ts';
-import { chooseNode, requireReadable } from '../course/choose-node.ts';
+import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import { describeNode, namesProgram, type NodeOptions } from '../cluster/node-spec.ts';
+import { buildNode } from '../prepare/build-node.ts';
+import { requireFakePeers, whyNoFakePeers } from '../stages/run-cases.ts';
 import { readHistory } from '../formats/history/read-history.ts';
 import { readStoredPlan } from '../formats/plan/read-plan-file.ts';
-import { nodeRecord, nodeRecordSchema, readNodeRecord } from '../results/run-store/node-record.ts';
+import {
+  nodeRecord,
+  nodeRecordSchema,
+  readNodeRecord,
+  type NodeRecord,
+} from '../results/run-store/node-record.ts';
 import { judgeStored } from '../results/run-store/stored-run.ts';
 import { replayCommand, labCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
@@ -30,18 +36,17 @@ import { openOutputFile } from '../support/open-output-file.ts';
 import { parseJson } from '../support/parse-json.ts';
 import { readText } from '../support/read-text.ts';
 import { crashPointSchema } from '../conformance/steps/steps.ts';
-import { chosenNode, type NamedNode } from './chosen-node.ts';
+import { recordedNode, recordedNotice } from '../stages/recorded-node.ts';
 import { addFlagAlias } from './flag-alias.ts';
 import { interruptSignal } from './interrupt.ts';
 import { clusterOption, durationOption } from './option-values.ts';
-import { addNodeOptions, addAdapterOption, type NodeOptions } from './run-options.ts';
+import { addNodeOptions, addAdapterOption } from './run-options.ts';
 import { logLine } from './log-line.ts';
 import { printFailure } from './print-failure.ts';
 import { reportedJudgement, withExpectedFailures } from '../check/expected/compare-run.ts';
 import { readStoredResults } from '../results/run-store/stored-results.ts';
 
 interface ShrinkOptions extends NodeOptions {
-  readonly cluster: 'auto' | 'docker' | 'process';
   readonly out: string;
   readonly timeLimit: number;
 }
@@ -79,7 +84,7 @@ async function shrinkStoredRun(run: string, options: ShrinkOptions): Promise<num
   // Leave out the failures that the run's report lists as expected, so that the reproducer shows a new one.
   const stored = (await readStoredResults(folder))?.expectedFailures ?? undefined;
   const expected = stored && { file: stored.file, entries: stored.expected };
-  return searchWith(chosenNode(run, await readNodeRecord(folder), options), options, async (node, limits) => {
+  return searchWith(run, await readNodeRecord(folder), options, async (node, limits) => {
     const judgement = withExpectedFailures(await judgeStored({ plan, history }, folder), expected);
     return shrinkRun(failedRun(reportedJudgement(judgement)), node, limits);
   });
@@ -114,9 +119,8 @@ async function shrinkSuite(folder: string, options: ShrinkOptions): Promise<numb
   const [first] = failed;
   if (first === undefined) return report({ reason: 'not-failed' }, options);
   await openOutputFile(options.out, '--out');
-  const { cmd, course, image, mutant, variant } = options;
   const record = suite.data.node;
-  if ((cmd ?? course ?? image ?? mutant ?? variant ?? record) === undefined) {
+  if (record === undefined && !namesProgram(options)) {
     logLine(
       'Warning: this reproducer was not replayed. To confirm it, name the node with --cmd, --course or --image.',
     );
@@ -132,39 +136,41 @@ async function shrinkSuite(folder: string, options: ShrinkOptions): Promise<numb
   // case that fails reliably becomes the reproducer.
   const groups = failed.map(({ name, crash }) => [scenarioOfCase(caseNamed(name), crash?.point)]);
   const violations = failed.map(({ name, rule }) => rule ?? caseNamed(name).rule);
-  return searchWith(chosenNode(folder, record, options), options, (node, limits) =>
+  return searchWith(folder, record, options, (node, limits) =>
     shrinkCandidates(groups, violations, node, limits),
   );
 }
 
 /** Prepares the node, runs the search, and reports its outcome. Returns the exit code. */
 async function searchWith(
-  { choice, env, notice }: NamedNode,
+  from: string,
+  recorded: NodeRecord | undefined,
   options: ShrinkOptions,
-  search: (node: SingleNode, limits: ShrinkRunOptions) => Promise<Shrunk | NoReproducer>,
+  search: (node: BuiltNode, limits: ShrinkRunOptions) => Promise<Shrunk | NoReproducer>,
 ): Promise<number> {
+  const spec = await recordedNode(from, recorded, options);
   await openOutputFile(options.out, '--out');
-  if (notice !== undefined) logLine(notice);
+  if (recorded !== undefined && !namesProgram(options)) logLine(recordedNotice(from, spec));
   using interrupt = interruptSignal();
   const { signal } = interrupt;
-  const cluster = clusterKindForSuite(choice.image, options.cluster);
-  const node = await chooseNode({ ...choice, cluster }, logLine, signal);
-  requireReadable(node);
-  const record = nodeRecord(choice, node, env);
+  const node = await buildNode(spec, { logLine, signal });
+  if (node.unmapped !== undefined) requireFakePeers({ obstacle: await whyNoFakePeers(node) });
+  const limits = { record: nodeRecord(node), signal, timeLimitMs: options.timeLimit };
   try {
-    return await report(
-      await search({ ...node, env }, { record, signal, timeLimitMs: options.timeLimit }),
-      options,
-    );
+    return await report(await search(node, limits), options, describeNode(spec));
   } catch (error) {
     if (!(error instanceof NodeNotTestable)) throw error;
-    printFailure(notTestableScreen(error));
+    printFailure({ ...notTestableScreen(error), node: describeNode(spec) });
     return noReproducerExitCode;
   }
 }
 
 /** Writes and prints the reproducer, or prints why there is none. Returns the exit code. */
-async function report(outcome: Shrunk | NoReproducer, { out }: ShrinkOptions): Promise<number> {
+async function report(
+  outcome: Shrunk | NoReproducer,
+  { out }: ShrinkOptions,
+  node?: string,
+): Promise<number> {
   if ('reason' in outcome) {
     logLine(describeNoReproducer(outcome));
     return noReproducerExitCode;
@@ -177,6 +183,7 @@ async function report(outcome: Shrunk | NoReproducer, { out }: ShrinkOptions): P
       : `Shrunk from ${runSteps} steps to ${reproducer.steps.length}.`;
   printFailure({
     headline: reproducer.seen,
+    ...(node !== undefined && { node }),
     steps: numberedSteps(describeSteps(reproducer.steps)),
     facts: [['reproducer', found]],
     links: [['replay', replayCommand(out)]],

@@ -1,16 +1,10 @@
 /** `raft-lab sim`: tests the reference core or a student's code in the deterministic simulator. */
 import { availableParallelism } from 'node:os';
 import { Option, type Command } from 'commander';
+import { seedMax } from '../formats/plan/generate/generate-plan.ts';
 import { usage } from '../support/lab-error.ts';
 import { simDefaults } from '../sim/sim-plan.ts';
-import {
-  durationOption,
-  environmentEntry,
-  nemesisList,
-  numberOption,
-  rateOption,
-  seedMax,
-} from './option-values.ts';
+import { durationOption, environmentEntry, nemesisList, numberOption, rateOption } from './option-values.ts';
 import { verboseOption } from './print-failure.ts';
 import { msPerSecond, type SimCommandOptions } from './sim-options.ts';
 

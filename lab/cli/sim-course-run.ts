@@ -1,15 +1,16 @@
 /** What the commands that simulate a student's code share: the build, and the report of one run. */
 import { join } from 'node:path';
+import { commandFor, nodeSpec } from '../cluster/node-spec.ts';
 import { CannotSimulate } from '../course/not-simulated.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { readStoredPlan } from '../formats/plan/read-plan-file.ts';
 import { buildForSimulator, type BuiltCourse, type CourseChoice } from '../sim/course/build-for-simulator.ts';
 import { explainCourseRun, type ExplainRunOptions } from '../sim/course-search/explain-course-run.ts';
-import { flag, labCommand } from '../support/lab-command.ts';
+import { checkRun } from '../stages/check-run.ts';
+import { flag } from '../support/lab-command.ts';
 import { interruptSignal } from './interrupt.ts';
 import { logLine } from './log-line.ts';
-import { report } from './report.ts';
-import { sameNode } from './run-options.ts';
+import { printRun } from './report.ts';
 
 type ReportOptions = ExplainRunOptions & { readonly json: boolean };
 type RunFlags = CourseChoice & Pick<ReportOptions, 'stalls' | 'reliable' | 'shrink' | 'out' | 'json'>;
@@ -25,7 +26,7 @@ export async function buildForSim(choice: CourseChoice, signal: AbortSignal): Pr
 
 /** Returns the start of a command that simulates the same code again. */
 export function simCommand({ course, hint, env = {} }: CourseChoice): string {
-  return [labCommand, 'sim', ...sameNode({ course, hint }, env)].join(' ');
+  return commandFor('sim', nodeSpec({ course, hint, env }));
 }
 
 export function scheduleFlags({ stalls, reliable = false }: Pick<RunFlags, 'stalls' | 'reliable'>): string[] {
@@ -51,5 +52,5 @@ export async function reportCourseRun(
 ): Promise<number> {
   const { run, info } = await explainCourseRun(built, plan, { ...options, onProgress });
   logLine(`seed ${plan.seed}, digest ${run.digest}: ${run.judgement.verdict}`);
-  return await report(run, { json: options.json, judgement: run.judgement, info });
+  return await printRun(await checkRun(run, info, { logLine }, run.judgement), { json: options.json });
 }

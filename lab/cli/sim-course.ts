@@ -10,7 +10,7 @@ import { openOutput } from '../support/make-folder.ts';
 import { inconclusiveExitCode } from './exit-codes.ts';
 import { interruptSignal } from './interrupt.ts';
 import { logLine } from './log-line.ts';
-import { seedMax } from './option-values.ts';
+import { seedMax } from '../formats/plan/generate/generate-plan.ts';
 import { progressLine } from './progress-line.ts';
 import { buildForSim, reportCourseRun, scheduleFlags, simCommand } from './sim-course-run.ts';
 import { msPerSecond, type SimCommandOptions } from './sim-options.ts';

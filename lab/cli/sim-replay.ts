@@ -5,7 +5,8 @@ import { simulate } from '../sim/sim-run.ts';
 import { labCommand } from '../support/lab-command.ts';
 import type { Row } from '../results/report/failure-screen.ts';
 import { logLine } from './log-line.ts';
-import { report } from './report.ts';
+import { checkRun } from '../stages/check-run.ts';
+import { printRun } from './report.ts';
 import { msPerSecond, replayCommand, runOptions, type SimCommandOptions } from './sim-options.ts';
 import { replaceFile } from '../support/replace-file.ts';
 import { createRunDirectory } from '../results/run-store/run-directory.ts';
@@ -35,27 +36,23 @@ export async function replay(
   );
   const verdict = finding === undefined ? 'pass' : `${finding.property}: ${finding.message}`;
   logLine(`seed ${seed}, digest ${digest}: ${verdict}`, 'progress');
-  await report(
-    { plan, history },
-    {
-      json: options.json,
-      judgement,
-      counts,
-      info: {
-        runId: directory.runId,
-        cluster: 'sim',
-        node: mutant === undefined ? 'reference-core' : `reference-core (${mutant.name})`,
-        directory: join(options.out, directory.runId),
-        durationsMs: { start: 0, run: Math.round(virtualSeconds * msPerSecond) },
-        replay: replayCommand(options, seed),
-        command: labCommand,
-        // The playground has no variants.
-        ...(options.variant === undefined && {
-          playground: `docs/playground.html#${mutant === undefined ? '' : `mutant=${mutant.name}&`}seed=${seed}`,
-        }),
-        notes: [`Simulated in virtual time. The digest of all events is ${digest}.`],
-      },
-    },
-  );
+  const info = {
+    runId: directory.runId,
+    cluster: 'sim',
+    node: mutant === undefined ? 'reference-core' : `reference-core (${mutant.name})`,
+    directory: join(options.out, directory.runId),
+    durationsMs: { start: 0, run: Math.round(virtualSeconds * msPerSecond) },
+    replay: replayCommand(options, seed),
+    command: labCommand,
+    // The playground has no variants.
+    ...(options.variant === undefined && {
+      playground: `docs/playground.html#${mutant === undefined ? '' : `mutant=${mutant.name}&`}seed=${seed}`,
+    }),
+    notes: [`Simulated in virtual time. The digest of all events is ${digest}.`],
+  } as const;
+  await printRun(await checkRun({ plan, history }, info, { logLine }, judgement), {
+    json: options.json,
+    counts,
+  });
   return outcome.exitCode;
 }

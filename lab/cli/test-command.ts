@@ -1,26 +1,20 @@
 import { Option, type Command } from 'commander';
-import { generatePlan, randomSeed, type PlanOptions } from '../formats/plan/generate/generate-plan.ts';
-import { type FaultKind, generatedKinds } from '../formats/plan/plan.ts';
-import { readPlanFile } from '../formats/plan/read-plan-file.ts';
-import { requestedPlan } from '../formats/plan/generate/requested-plan.ts';
-import { usage } from '../support/lab-error.ts';
-import { unsupportedFaultsOf, planOptionsForAdapter } from '../cluster/adapters/load-adapter.ts';
 import { worthwhileRuns } from '../check/notes/power-estimate.ts';
+import type { NodeSpec } from '../cluster/node-spec.ts';
+import { generatePlan, randomSeed, seedMax } from '../formats/plan/generate/generate-plan.ts';
+import { requestedPlan } from '../formats/plan/generate/requested-plan.ts';
+import { generatedKinds, type FaultKind } from '../formats/plan/plan.ts';
+import { readPlanFile } from '../formats/plan/read-plan-file.ts';
+import { findNode } from '../prepare/find-node.ts';
+import { defaultRun, planRequest } from '../stages/random-runs.ts';
+import { usage } from '../support/lab-error.ts';
 import { executeRun } from './execute-run.ts';
-import {
-  clusterOption,
-  nemesisList,
-  numberOption,
-  rateOption,
-  seedMax,
-  type ClusterChoice,
-} from './option-values.ts';
-import { addRunOptions, type RunOptions } from './run-options.ts';
-import { logLine } from './log-line.ts';
 import { addExpectedFailuresOptions } from './expected-failures.ts';
+import { logLine } from './log-line.ts';
+import { clusterOption, nemesisList, numberOption, rateOption } from './option-values.ts';
+import { addFolderArgument, addRunOptions, type RunOptions } from './run-options.ts';
 
 interface TestOptions extends RunOptions {
-  readonly cluster: ClusterChoice;
   readonly nodes: number;
   readonly time: number;
   readonly rate: number;
@@ -34,11 +28,18 @@ interface TestOptions extends RunOptions {
 }
 
 export function defineTest(command: Command, finish: (exitCode: number) => void): void {
-  command
+  addFolderArgument(command)
     .addOption(clusterOption())
-    .addOption(numberOption('--nodes <count>', 'number of nodes', [1, 15], 5))
-    .addOption(numberOption('--time <seconds>', 'duration of the workload and faults', [1, 86_400], 60))
-    .addOption(rateOption(100_000, 400))
+    .addOption(numberOption('--nodes <count>', 'number of nodes', [1, 15], defaultRun.nodes))
+    .addOption(
+      numberOption(
+        '--time <seconds>',
+        'duration of the workload and faults',
+        [1, 86_400],
+        defaultRun.durationMs / 1_000,
+      ),
+    )
+    .addOption(rateOption(100_000, defaultRun.rate))
     .addOption(
       numberOption(
         '--concurrency <clients>',
@@ -60,13 +61,16 @@ export function defineTest(command: Command, finish: (exitCode: number) => void)
     .option('--plan <file>', 'run this plan (YAML or JSON) instead of a random one')
     .option('--thorough', 'repeat with new seeds while that is likely to find more bugs', false);
   addExpectedFailuresOptions(addRunOptions(command)).action(
-    async (options: Omit<TestOptions, 'hasTimeOption'>) =>
-      finish(await test({ ...options, hasTimeOption: command.getOptionValueSource('time') !== 'default' })),
+    async (folder: string | undefined, options: Omit<TestOptions, 'hasTimeOption'>) =>
+      finish(
+        await test({ ...options, folder, hasTimeOption: command.getOptionValueSource('time') !== 'default' }),
+      ),
   );
 }
 
 async function test(options: TestOptions): Promise<number> {
-  if (!options.thorough) return testOnce(options);
+  const spec = await findNode(options, { command: 'test' });
+  if (!options.thorough) return testOnce(spec, options);
   if (options.plan !== undefined)
     throw usage('--thorough generates a new plan for each run, so it cannot be combined with --plan.');
   const runs = worthwhileRuns();
@@ -78,27 +82,27 @@ async function test(options: TestOptions): Promise<number> {
     const open = options.open && run === 1;
     // On a terminal, the summaries of passed runs would push a later failure off the screen.
     const isQuietIfPassed = process.stdout.isTTY && run < runs;
-    const exitCode = await testOnce({ ...options, seed, open, isQuietIfPassed });
+    const exitCode = await testOnce(spec, { ...options, seed, open, isQuietIfPassed });
     if (exitCode !== 0) return exitCode;
   }
   logLine(`${runs} runs passed. In our measurements (docs/power.md), further runs rarely find more bugs.`);
   return 0;
 }
 
-async function testOnce(options: TestOptions & { readonly isQuietIfPassed?: boolean }): Promise<number> {
+async function testOnce(
+  spec: NodeSpec,
+  options: TestOptions & { readonly isQuietIfPassed?: boolean },
+): Promise<number> {
   const { nodes, rate, concurrency, nemesis, plan: file, seed = randomSeed() } = options;
   const isDefaultPlan = nemesis === generatedKinds && file === undefined;
-  const leftOut = isDefaultPlan ? await unsupportedFaultsOf(options.adapter) : [];
-  const kinds = nemesis.filter((kind) => !leftOut.includes(kind));
-  const wanted: PlanOptions = {
+  const { options: wanted, leftOut } = await planRequest(spec, {
     seed,
     nodes,
     durationMs: options.time * 1_000,
-    kinds,
+    kinds: isDefaultPlan ? undefined : nemesis,
     rate,
     ...(concurrency === undefined ? {} : { concurrency }),
-    ...(await planOptionsForAdapter(options.adapter)),
-  };
+  });
   const { plan, notes } =
     file === undefined
       ? requestedPlan(wanted, { hasNemesisOption: !isDefaultPlan, hasTimeOption: options.hasTimeOption })
@@ -109,5 +113,5 @@ async function testOnce(options: TestOptions & { readonly isQuietIfPassed?: bool
     notes.push(
       `This system does not guarantee that writes survive a power cut, so the plan has no ${leftOut.join(' and no ')}. Use --nemesis to request them.`,
     );
-  return executeRun({ ...options, plan, choice: options, notes, diskFaultsOptional: isDefaultPlan });
+  return executeRun(spec, { ...options, plan, notes, diskFaultsOptional: isDefaultPlan });
 }

@@ -45,29 +45,31 @@ const checkIntervalMs = 200;
 export type MeasureDisk = () => Promise<DiskUse>;
 
 export class BuildWatch implements Disposable {
-  readonly #limits: BuildLimits;
+  readonly #limits: BuildLimits | undefined;
   readonly #signal: AbortSignal;
-  readonly #measure: MeasureDisk;
+  readonly #measure: MeasureDisk | undefined;
   readonly #over = new AbortController();
   readonly #interrupt = () => this.#over.abort('grading was interrupted');
-  readonly #timeLimit: NodeJS.Timeout;
+  readonly #timeLimit: NodeJS.Timeout | undefined;
   #nextCheck: NodeJS.Timeout | undefined;
   #output = '';
   #printedBytes = 0;
   #isTimedOut = false;
 
-  constructor(limits: BuildLimits, signal: AbortSignal, measure: MeasureDisk) {
+  /** Without limits, it only collects the output and follows the signal. */
+  constructor(limits: BuildLimits | undefined, signal: AbortSignal, measure?: MeasureDisk) {
     this.#limits = limits;
     this.#signal = signal;
     this.#measure = measure;
-    const { timeMs } = limits;
-    this.#timeLimit = setTimeout(() => {
-      this.#isTimedOut = !this.#over.signal.aborted;
-      this.#over.abort(`it did not finish within ${timeMs / 1_000} s`);
-    }, timeMs);
+    this.#timeLimit =
+      limits &&
+      setTimeout(() => {
+        this.#isTimedOut = !this.#over.signal.aborted;
+        this.#over.abort(`it did not finish within ${limits.timeMs / 1_000} s`);
+      }, limits.timeMs);
     signal.addEventListener('abort', this.#interrupt);
     if (signal.aborted) this.#interrupt();
-    void this.#check();
+    if (limits !== undefined) void this.#check();
   }
 
   /**
@@ -87,7 +89,7 @@ export class BuildWatch implements Disposable {
   }
 
   write(chunk: Buffer | string): void {
-    const { outputBytes } = this.#limits;
+    const { outputBytes = Infinity } = this.#limits ?? {};
     this.#printedBytes += chunk.length;
     this.#output = (this.#output + chunk.toString()).slice(-outputKeptCharacters);
     if (this.#printedBytes > outputBytes)
@@ -105,7 +107,7 @@ export class BuildWatch implements Disposable {
       signal.addEventListener('abort', onAbort);
       if (signal.aborted) onAbort();
     });
-    return (await Promise.race([exceeded, ended])) ?? this.#exceededDiskLimit(await this.#measure());
+    return (await Promise.race([exceeded, ended])) ?? (await this.#exceededDiskLimit());
   }
 
   [Symbol.dispose](): void {
@@ -116,12 +118,14 @@ export class BuildWatch implements Disposable {
   }
 
   async #check(): Promise<void> {
-    const problem = this.#exceededDiskLimit(await this.#measure());
+    const problem = await this.#exceededDiskLimit();
     if (problem !== undefined) this.#over.abort(problem);
     if (!this.#over.signal.aborted) this.#nextCheck = setTimeout(() => void this.#check(), checkIntervalMs);
   }
 
-  #exceededDiskLimit({ bytes, files }: DiskUse): string | undefined {
+  async #exceededDiskLimit(): Promise<string | undefined> {
+    if (this.#limits === undefined || this.#measure === undefined) return undefined;
+    const { bytes, files } = await this.#measure();
     const { diskBytes, files: filesMax } = this.#limits;
     if (bytes > diskBytes) return `it wrote more than ${diskBytes / mebibyte} MiB`;
     return files > filesMax ? `it created more than ${filesMax} files` : undefined;

@@ -5,7 +5,8 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { chooseCluster } from '../cluster/choose-cluster.ts';
+import { nodeSpec } from '../cluster/node-spec.ts';
+import { buildNode } from '../prepare/build-node.ts';
 import { casesWithoutCrashPoints } from './cases/all-cases.ts';
 import type { TestResult } from './runner/test-result.ts';
 import { failedCases } from './runner/suite-result.ts';
@@ -29,11 +30,11 @@ if (!canRun)
   'a correct node with a different design passes %s',
   async (variant) => {
     const command = `python3 ${join(import.meta.dirname, 'testdata/other-design.py')} ${variant}`;
-    const node = await chooseCluster({ cluster: 'process', cmd: command }, () => undefined);
+    const node = await buildNode(nodeSpec({ cluster: 'process', cmd: command }));
     // The variants share their storage, so its crash points are tried only once.
     const cases = isNightly && variant === '' ? undefined : casesWithoutCrashPoints;
     const results: TestResult[] = [];
-    for await (const result of testNode({ ...node, env: {} }, { cases })) results.push(result);
+    for await (const result of testNode(node, { cases })) results.push(result);
     expect(failedCases(results).map((result) => renderSuiteResult([result], 'raft-lab'))).toEqual([]);
     expect(results.filter(({ outcome }) => outcome === 'passed').length).toBeGreaterThan(passedMin);
   },

@@ -3,6 +3,7 @@
  * journal.
  */
 import { join } from 'node:path';
+import { runReproducer } from '../stages/cluster-stage.ts';
 import { jobAttemptsMax } from '../support/overload.ts';
 import { describeSkip } from '../support/check-outcome.ts';
 import { labCommand, replayCommand } from '../support/lab-command.ts';
@@ -23,7 +24,6 @@ import { isOpen } from './work/attempts.ts';
 import type { Journal } from './work/journal.ts';
 import {
   buildLogOf,
-  reproducerFile,
   type GradingClock,
   type GradingCluster,
   type TaskFolders,
@@ -182,7 +182,7 @@ function taskOf(
         replayedFrom: copy,
         // Only a submission's first failure is shrunk to a reproducer, because shrinking takes half a minute
         // and the student should fix that failure first.
-        again: hasFailed ? undefined : replayCommand(join(out, run, reproducerFile)),
+        again: hasFailed ? undefined : replayCommand(join(out, run, runReproducer)),
         ...about,
       };
     }

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
-import { runInto } from '../results/run-store/stored-run.ts';
+import { runInto } from '../results/run-store/run-into.ts';
 import { judge } from '../check/verdict.ts';
 import { realConditions } from './world/conditions.ts';
 import { SimCluster } from './world/sim-cluster.ts';

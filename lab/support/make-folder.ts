@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, rmdir, stat } from 'node:fs/promises';
+import { chmod, mkdir, mkdtemp, readdir, rmdir, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { LabError, messageOf } from './lab-error.ts';
 
@@ -48,4 +48,20 @@ export async function openOutput(out: string): Promise<void> {
 
 function codeOf(error: unknown): string | undefined {
   return (error as NodeJS.ErrnoException).code;
+}
+
+/**
+ * Makes all subfolders readable and writable, so that they can be deleted. Some builds leave read-only
+ * folders behind, such as Go's module cache.
+ * @param withFiles whether the files become writable too, so that a build can replace them
+ */
+export async function makeFoldersWritable(directory: string, withFiles = false): Promise<void> {
+  const entries = await readdir(directory, { withFileTypes: true }).catch(() => []);
+  for (const entry of entries) {
+    const path = join(directory, entry.name);
+    if (withFiles && entry.isFile()) await chmod(path, (await stat(path)).mode | 0o200);
+    if (!entry.isDirectory()) continue;
+    await chmod(path, 0o755);
+    await makeFoldersWritable(path, withFiles);
+  }
 }

@@ -13,6 +13,7 @@ import type { ReproducerResult } from './replay-reproducer.ts';
 import type { ConformanceResults } from './run-conformance-tests.ts';
 import type { RunHistory } from './run-history.ts';
 import type { ScenarioResult } from './run-scenario.ts';
+import type { VerifyResult } from './verify.ts';
 
 /** Asserts that the history is linearizable: each key behaves like a single register. */
 export function assertLinearizable(history: RunHistory): void {
@@ -33,7 +34,9 @@ export function assertRecoversWithin(history: RunHistory, ms: number): void {
 }
 
 /** Asserts that the node passed the scenario, the conformance tests or the reproducer. */
-export function assertPassed(result: ScenarioResult | ConformanceResults | ReproducerResult): void {
+export function assertPassed(
+  result: VerifyResult | ScenarioResult | ConformanceResults | ReproducerResult,
+): void {
   requirePassed(result);
 }
 

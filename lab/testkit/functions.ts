@@ -1,4 +1,6 @@
 /** The functions that the testkit exports, each with its parameters. */
+import * as z from 'zod';
+import { stageNames } from '../stages/verify.ts';
 import { anyMs, matching, text } from './argument-schemas.ts';
 import * as assertions from './assertions.ts';
 import type { Signature } from './check-arguments.ts';
@@ -12,6 +14,7 @@ import { runWorkload as workload } from './run-workload.ts';
 import { nodeSettings, scenario, specialFields, workloadSettings } from './settings-schemas.ts';
 import { startCluster as start } from './start-cluster.ts';
 import { TestCluster } from './test-cluster.ts';
+import { verify as allStages, VerifyResult } from './verify.ts';
 
 const settings = nodeSettings(specialFields);
 const exampleSettings = "{ command: './my-node' }";
@@ -54,6 +57,16 @@ export const replayReproducer = guard('replayReproducer', replay, {
   example: `'bug.json', ${exampleSettings}`,
 });
 
+const stage = z.enum(stageNames);
+
+export const verify = guard('verify', allStages, {
+  parameters: {
+    settings: nodeSettings({ ...specialFields, stage: z.union([stage, z.array(stage).min(1)]), part: text }),
+  },
+  ignores: ['rate', 'only'],
+  example: "{ folder: 'my-raft', stage: 'api' }",
+});
+
 export const history = matching(
   'the result of cluster.history(), runWorkload or runPlan',
   (value) => value instanceof RunHistory,
@@ -76,8 +89,10 @@ export const assertRecoversWithin = guard('assertRecoversWithin', assertions.ass
 
 export const assertPassed = guard('assertPassed', assertions.assertPassed, {
   parameters: {
-    result: matching('the result of runScenario, runConformanceTests or replayReproducer', (value) =>
-      [ScenarioResult, ConformanceResults, ReproducerResult].some((kind) => value instanceof kind),
+    result: matching('the result of verify, runScenario, runConformanceTests or replayReproducer', (value) =>
+      [VerifyResult, ScenarioResult, ConformanceResults, ReproducerResult].some(
+        (kind) => value instanceof kind,
+      ),
     ),
   },
   example: `await runScenario(scenarios.isolatedLeader, ${exampleSettings})`,

@@ -9,8 +9,7 @@ import {
 import { recoversFrom } from '../check/properties/recovers.ts';
 import { twoLeaders } from '../check/properties/status/one-leader.ts';
 import { isScripted } from '../formats/history/operations.ts';
-import { describeFailure } from './describe-failure.ts';
-import type { RunHistory } from './run-history.ts';
+import { describeRun, type RunHistory } from './run-history.ts';
 
 /** The result of a check. `toString` returns the message for a test that expected another outcome. */
 export interface TestOutcome {
@@ -49,7 +48,7 @@ function checkProperty(history: RunHistory, propertyOf: (run: RunHistory) => Pro
     properties: readonly PropertyResult[],
   ): TestOutcome => ({
     outcome,
-    toString: () => `${prefix}${describeFailure(run, properties)}`,
+    toString: () => `${prefix}${describeRun(run, properties)}`,
   });
   if (property.verdict === 'fail') return result('failed', '', [property]);
   const needed = [...preconditions.flatMap((precondition) => run.property(precondition) ?? []), property];

@@ -15,6 +15,7 @@ export {
   runScenario,
   runWorkload,
   startCluster,
+  verify,
 } from './functions.ts';
 export { matchers, type RunMatchers } from './matchers.ts';
 export type { HistoryEvent, Status } from '../formats/history/history.ts';
@@ -35,3 +36,4 @@ export type { WorkloadSettings } from './run-workload.ts';
 export type { NodeSettings } from './settings.ts';
 export type { ClusterSettings } from './start-cluster.ts';
 export type { PartitionOptions, Targets, TestCluster } from './test-cluster.ts';
+export type { VerifyResult, VerifySettings } from './verify.ts';

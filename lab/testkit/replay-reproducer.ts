@@ -1,33 +1,33 @@
 /** Replays a reproducer from a user's test, as a regression test for a bug that was found earlier. */
+import { describeNode } from '../cluster/node-spec.ts';
+import { renderReplay, renderSteps } from '../conformance/report/render-reproducer.ts';
+import { readReproducer } from '../conformance/reproducer/reproducer.ts';
+import { compareReplays } from '../conformance/runner/expected-results.ts';
+import { replayStage } from '../stages/replay-stage.ts';
+import { asRequired, countExpected, skippedChecks, type StageResult } from '../stages/result.ts';
 import type { Skip } from '../support/check-outcome.ts';
-import { replayReproducer as replayAgainst } from '../conformance/reproducer/replay.ts';
-import { renderReplay, renderSteps, replayFailure } from '../conformance/report/render-reproducer.ts';
-import { readReproducer, type Reproducer } from '../conformance/reproducer/reproducer.ts';
-import type { CheckName } from '../conformance/harness/outcome.ts';
-import type { TestResult } from '../conformance/runner/test-result.ts';
-import { withNode, type ConformanceSettings } from './run-conformance-tests.ts';
-import { readExpectedFailures } from '../conformance/expected/read-file.ts';
-import { compareReplays, failsAsExpected } from '../conformance/runner/expected-results.ts';
-import { renderFailure } from '../results/report/render-failure.ts';
 import { printComparison } from './print-comparison.ts';
+import {
+  requireTestable,
+  testOutcomeOf,
+  withNode,
+  type ConformanceSettings,
+} from './run-conformance-tests.ts';
+import { renderScreen } from './run-history.ts';
 
 /** The result of `replayReproducer`, for `toPassReproducer`. */
 export class ReproducerResult {
-  readonly #test: Reproducer;
-  readonly #result: TestResult<CheckName>;
-  readonly #isExpected: boolean;
+  readonly #stage: Pick<StageResult, 'checks'>;
+  readonly #report: string;
 
-  constructor(test: Reproducer, result: TestResult<CheckName>, isExpected = false) {
-    this.#test = test;
-    this.#result = result;
-    this.#isExpected = isExpected;
+  constructor(stage: Pick<StageResult, 'checks'>, report: string) {
+    this.#stage = asRequired(stage);
+    this.#report = report;
   }
 
   /** `failed` if the node has a bug that is not expected, and `inconclusive` if the steps could not be run. */
   get outcome(): 'passed' | 'failed' | 'inconclusive' {
-    if (this.#isExpected) return 'passed';
-    const { outcome } = this.#result;
-    return outcome === 'skipped' ? 'inconclusive' : outcome;
+    return testOutcomeOf(this.#stage);
   }
 
   /** @deprecated Use `outcome`. */
@@ -39,13 +39,11 @@ export class ReproducerResult {
    * Why a step was skipped, if one was. The outcome is then `inconclusive`, which fails `toPassReproducer`.
    */
   get skipped(): Skip | undefined {
-    return this.#result.outcome === 'skipped' ? this.#result.skipped : undefined;
+    return skippedChecks(this.#stage).map(({ reason, remedy }) => ({ reason, remedy }))[0];
   }
 
   toString(): string {
-    const failure = this.#isExpected ? undefined : replayFailure(this.#test, this.#result);
-    if (failure !== undefined) return renderFailure(failure);
-    return `${renderSteps(this.#test)}\n${renderReplay(this.#result, this.#result.ms, this.#isExpected)}`;
+    return this.#report;
   }
 }
 
@@ -57,9 +55,14 @@ export async function replayReproducer(
   file: string,
   settings: Omit<ConformanceSettings, 'only'> = {},
 ): Promise<ReproducerResult> {
-  const test = await readReproducer(file);
-  const expected = await readExpectedFailures(settings.expectedFailures);
-  const result = await withNode(settings, (node, signal) => replayAgainst(test, node, { signal, expected }));
-  printComparison(compareReplays(expected, [result]));
-  return new ReproducerResult(test, result, failsAsExpected(expected, result));
+  const reproducer = await readReproducer(file);
+  return withNode(settings, async (node, context) => {
+    const stage = await replayStage(node, context, { file, reproducer });
+    requireTestable(stage, stage.evidence);
+    const { result } = stage.evidence;
+    printComparison(compareReplays(context.expected, [result]));
+    const outcome = renderReplay(result, result.ms, countExpected(stage) > 0);
+    const plain = [renderSteps(reproducer), outcome, `      tested ${describeNode(node.spec)}`].join('\n');
+    return new ReproducerResult(stage, stage.screen === undefined ? plain : renderScreen(stage.screen));
+  });
 }

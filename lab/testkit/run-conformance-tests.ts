@@ -1,35 +1,24 @@
 /** Runs the Raft conformance tests from a user's test, against one real node with simulated peers. */
-import type { Skip } from '../support/check-outcome.ts';
-import { chooseNode, requireReadable } from '../course/choose-node.ts';
-import { usage } from '../support/lab-error.ts';
-import { exitCodeOf } from '../conformance/runner/suite-result.ts';
-import type { TestResult } from '../conformance/runner/test-result.ts';
-import { toStoredCaseResult, type StoredCaseResult } from '../conformance/runner/stored-result.ts';
-import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
-import { testNode, clusterKindForSuite } from '../conformance/runner/test-node.ts';
-import type { SingleNode } from '../conformance/runner/node-launcher.ts';
+import { join } from 'node:path';
+import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import { describeNode } from '../cluster/node-spec.ts';
 import { selectCases } from '../conformance/cases/all-cases.ts';
-import { renderSuiteResult, renderNotTestable, renderSkipped } from '../conformance/report/render-results.ts';
-import { choiceFrom, type NodeSettings } from './settings.ts';
-import { outOfTime } from './test-time.ts';
-import { readExpectedFailures } from '../conformance/expected/read-file.ts';
-import { compareSuite } from '../conformance/runner/expected-results.ts';
+import { renderSkipped, renderSuiteResult } from '../conformance/report/render-results.ts';
+import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
+import { buildNode } from '../prepare/build-node.ts';
+import { conformanceStage } from '../stages/conformance-stage.ts';
+import { asRequired, exitCodeOf, outcomeOf, skippedChecks, type StageResult } from '../stages/result.ts';
+import { requireFakePeers, type CaseRun } from '../stages/run-cases.ts';
+import type { StageContext } from '../stages/stage.ts';
+import type { Skip } from '../support/check-outcome.ts';
+import { usage } from '../support/lab-error.ts';
+import { nameOfTest } from './open-run.ts';
 import { printComparison } from './print-comparison.ts';
+import { renderScreen } from './run-history.ts';
+import { contextFrom, specFrom, type NodeSettings } from './settings.ts';
+import { outOfTime } from './test-time.ts';
 
-export interface ConformanceSettings extends Pick<
-  NodeSettings,
-  | 'cluster'
-  | 'command'
-  | 'course'
-  | 'hint'
-  | 'image'
-  | 'mutant'
-  | 'variant'
-  | 'adapter'
-  | 'speaks'
-  | 'env'
-  | 'expectedFailures'
-> {
+export interface ConformanceSettings extends Omit<NodeSettings, 'seed' | 'keepGoing'> {
   /** Runs only one section of the Raft paper ("5.4"), one Raft rule or one test case. By default, all run. */
   readonly only?: string;
   /** Tries every crash point (docs/crash-points.md), instead of the few that are most likely to fail. */
@@ -38,13 +27,11 @@ export interface ConformanceSettings extends Pick<
 
 /** The results of `runConformanceTests`, for `toPassConformanceTests`. */
 export class ConformanceResults {
-  readonly #results: readonly StoredCaseResult[];
-  readonly #exitCode: 0 | 1 | 3;
+  readonly #stage: Pick<StageResult, 'checks'>;
   readonly #report: string;
 
-  constructor(results: readonly StoredCaseResult[], exitCode: 0 | 1 | 3, report: string) {
-    this.#results = results;
-    this.#exitCode = exitCode;
+  constructor(stage: Pick<StageResult, 'checks'>, report: string) {
+    this.#stage = asRequired(stage);
     this.#report = report;
   }
 
@@ -53,19 +40,17 @@ export class ConformanceResults {
    * results are not sufficient for a pass.
    */
   get outcome(): 'passed' | 'failed' | 'inconclusive' {
-    return ({ 0: 'passed', 1: 'failed', 3: 'inconclusive' } as const)[this.#exitCode];
+    return testOutcomeOf(this.#stage);
   }
 
   /** @deprecated Use `outcome`. */
   get verdict(): 'kept' | 'broken' | 'undecided' {
-    return ({ 0: 'kept', 1: 'broken', 3: 'undecided' } as const)[this.#exitCode];
+    return ({ passed: 'kept', failed: 'broken', inconclusive: 'undecided' } as const)[this.outcome];
   }
 
   /** The test cases that were skipped. They fail `toPassConformanceTests` only if no other test case ran. */
   get skipped(): readonly (Skip & { readonly name: string })[] {
-    return this.#results.flatMap((caseResult) =>
-      caseResult.outcome === 'not-asked' ? { name: caseResult.question.name, ...caseResult.skipped } : [],
-    );
+    return skippedChecks(this.#stage).map(({ name, reason, remedy }) => ({ name, reason, remedy }));
   }
 
   toString(): string {
@@ -83,39 +68,47 @@ export async function runConformanceTests({
   ...settings
 }: ConformanceSettings = {}): Promise<ConformanceResults> {
   const cases = selectCases(only);
-  const expected = await readExpectedFailures(settings.expectedFailures);
-  const results: TestResult[] = [];
-  await withNode(settings, async (node, signal) => {
-    for await (const caseResult of testNode(node, { cases, signal, expected, isThorough }))
-      results.push(caseResult);
+  return withNode(settings, async (node, context) => {
+    const folder = join(context.out, `rules-${nameOfTest() ?? node.name}`);
+    const stage = await conformanceStage(node, { ...context, isThorough }, { cases, folder });
+    const { run, results, command, report, comparison } = stage.evidence;
+    requireTestable(stage, run);
+    // Print the skipped test cases, because a test runner shows no message for a passing test.
+    for (const paragraph of renderSkipped(results))
+      process.stderr.write(`runConformanceTests: ${paragraph}\n`);
+    printComparison(comparison);
+    const text =
+      stage.screen !== undefined && outcomeOf(stage) === 'failed'
+        ? renderScreen(stage.screen)
+        : `${renderSuiteResult(results, command, comparison)}\nTested: ${describeNode(node.spec)}\nReport: ${report}`;
+    return new ConformanceResults({ checks: stage.checks.slice(0, results.length) }, text);
   });
-  // Print the skipped test cases, because a test runner shows no message for a passing test.
-  for (const paragraph of renderSkipped(results)) process.stderr.write(`runConformanceTests: ${paragraph}\n`);
-  const comparison = compareSuite(expected, results);
-  printComparison(comparison);
-  return new ConformanceResults(
-    results.map(toStoredCaseResult),
-    comparison?.exitCode ?? exitCodeOf(results),
-    renderSuiteResult(results, 'npx raft-lab rules', comparison),
-  );
 }
 
-/**
- * Builds the node and passes it to `work`, with a signal that aborts shortly before the test times out.
- */
+/** A test passes only with exit code 0, so a result that was skipped as a whole is inconclusive. */
+export function testOutcomeOf(stage: Pick<StageResult, 'checks'>): 'passed' | 'failed' | 'inconclusive' {
+  if (outcomeOf(stage) === 'failed') return 'failed';
+  return outcomeOf(stage) === 'passed' && exitCodeOf(stage) === 0 ? 'passed' : 'inconclusive';
+}
+
+/** Like `startCluster`, the functions that run test cases reject with the verdict if the node does not start. */
+export function requireTestable({ screen }: StageResult, run: Pick<CaseRun, 'obstacle'>): void {
+  requireFakePeers(run);
+  if (run.obstacle instanceof NodeNotTestable)
+    throw usage(screen ? renderScreen(screen) : run.obstacle.message);
+}
+
+/** Builds the node and passes it to `work`, with a signal that aborts shortly before the test times out. */
 export async function withNode<Result>(
-  { env = {}, ...node }: Omit<ConformanceSettings, 'only'>,
-  work: (node: SingleNode, signal: AbortSignal) => Promise<Result>,
+  settings: NodeSettings,
+  work: (node: BuiltNode, context: StageContext) => Promise<Result>,
 ): Promise<Result> {
   using time = outOfTime();
-  const choice = choiceFrom({ ...node, cluster: clusterKindForSuite(node.image, node.cluster) });
-  const chosen = await chooseNode(choice, (line) => process.stderr.write(`${line}\n`));
-  requireReadable(chosen);
+  const spec = await specFrom(settings);
+  const context = await contextFrom(settings, time.signal);
   try {
-    const result = await work({ ...chosen, env }, time.signal);
+    return await work(await buildNode(spec, context), context);
+  } finally {
     time.signal.throwIfAborted();
-    return result;
-  } catch (error) {
-    throw error instanceof NodeNotTestable ? usage(renderNotTestable(error)) : error;
   }
 }

@@ -1,11 +1,14 @@
 import { join } from 'node:path';
 import * as z from 'zod';
-import type { RunInfo } from '../results/report/run-info.ts';
+import type { FailureScreen } from '../results/report/failure-screen.ts';
+import { renderFailure } from '../results/report/render-failure.ts';
+import { runScreen } from '../stages/check-run.ts';
+import { testedOf, type RunInfo } from '../results/report/run-info.ts';
 import type { HistoryEvent } from '../formats/history/history.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import type { Run } from '../check/facts/facts.ts';
 import type { PropertyResult, SkippedCheck } from '../check/property.ts';
-import { propertyNames, type Judgement, type OverallVerdict } from '../check/verdict.ts';
+import { overall, propertyNames, type Judgement, type OverallVerdict } from '../check/verdict.ts';
 import { noArguments } from './check-arguments.ts';
 import { guardMethods } from './guard.ts';
 
@@ -56,4 +59,22 @@ export class RunHistory implements Run {
   property(name: string): PropertyResult | undefined {
     return this.judgement.properties.find((property) => property.name === name);
   }
+}
+
+/** A CI log may be all that the reader has, so a message gets more lines than a terminal's screen. */
+const messageLines = 60;
+
+export function renderScreen(screen: FailureScreen): string {
+  return renderFailure(screen, { lines: messageLines });
+}
+
+/** Explains the given properties of a run, as the command line does if they did not pass. */
+export function describeRun(run: RunHistory, properties: readonly PropertyResult[]): string {
+  const { judgement, info, report } = run;
+  const open = properties.filter(({ verdict }) => verdict !== 'pass');
+  if (open.length === 0) return `Tested: ${testedOf(info)}\nReport: ${report}`;
+  // A crash may explain why the cluster did not respond.
+  const alive = run.property('alive');
+  const shown = alive?.verdict === 'fail' && !open.includes(alive) ? [...open, alive] : open;
+  return renderScreen(runScreen({ ...judgement, ...overall(shown), properties: shown }, info));
 }

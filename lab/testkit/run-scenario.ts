@@ -3,8 +3,7 @@ import { describeSkip, type Skip } from '../support/check-outcome.ts';
 import { withoutFeature } from '../check/properties/skips.ts';
 import { PreconditionError } from '../run/precondition-error.ts';
 import { RunOver } from '../run/run-over.ts';
-import { describeFailure } from './describe-failure.ts';
-import type { RunHistory } from './run-history.ts';
+import { describeRun, type RunHistory } from './run-history.ts';
 import type { Scenario } from './scenario.ts';
 import type { NodeSettings } from './settings.ts';
 import { startCluster, type ClusterSettings } from './start-cluster.ts';
@@ -58,14 +57,14 @@ export async function runScenarioOn(cluster: TestCluster, scenario: Scenario): P
   const { properties } = judged.judgement;
   if (judged.verdict === 'fail') {
     const failed = properties.filter(({ verdict }) => verdict === 'fail');
-    return new ScenarioResult('failed', `${name} failed.\n\n${describeFailure(judged, failed)}`, history);
+    return new ScenarioResult('failed', `${name} failed.\n\n${describeRun(judged, failed)}`, history);
   }
   if (judged.verdict === 'pass' && unreached === undefined)
-    return new ScenarioResult('passed', `${name} passed.\n\n${describeFailure(judged, [])}`, history);
+    return new ScenarioResult('passed', `${name} passed.\n\n${describeRun(judged, [])}`, history);
   const reason = unreached instanceof PreconditionError ? `: ${unreached.message}` : '.';
   return new ScenarioResult(
     'inconclusive',
-    `${name} is inconclusive${reason}\n\n${describeFailure(judged, properties)}`,
+    `${name} is inconclusive${reason}\n\n${describeRun(judged, properties)}`,
     history,
   );
 }

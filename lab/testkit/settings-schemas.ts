@@ -27,6 +27,8 @@ const clusterFields = {
       ? isText(value[0]) && value.every((word) => typeof word === 'string')
       : isText(value),
   ),
+  folder: text,
+  reference: z.boolean(),
   course: text,
   hint: text,
   image: text,
@@ -56,7 +58,8 @@ export function nodeSettings(ownFields: Readonly<Record<string, z.ZodType>>): z.
       const settings = value as Readonly<Record<string, unknown>>;
       const unset = ownNodeFields.find((field) => field in settings);
       if (unset === undefined) return;
-      if ([...ownNodeFields, 'mutant', 'variant'].some((field) => settings[field] !== undefined)) return;
+      if ([...ownNodeFields, 'reference', 'mutant', 'variant'].some((field) => settings[field] !== undefined))
+        return;
       context.addIssue({
         code: 'custom',
         path: [unset],

@@ -1,15 +1,20 @@
 /** A test's settings for the node and its cluster. */
-import type { NodeChoice } from '../cluster/choose-cluster.ts';
-import { usage } from '../support/lab-error.ts';
 import type { Adapter } from '../cluster/adapters/adapter.ts';
+import type { NodeSpec, SpellOption } from '../cluster/node-spec.ts';
+import { readExpectedFailures } from '../conformance/expected/read-file.ts';
+import { findNode } from '../prepare/find-node.ts';
+import { openStore } from '../prepare/own-folders.ts';
+import type { StageContext } from '../stages/stage.ts';
 
 /**
- * Selects the node and its cluster. Without `command`, `course`, `image` or `mutant`, the reference node is
- * tested.
+ * Selects the node and its cluster. Without `folder`, `command`, `course`, `image` or `mutant`, the node in the
+ * working directory is tested, or the reference node if there is none.
  */
 export interface NodeSettings {
   /** Default `auto`: containers if a container engine is available and `command` is not set without `image`. */
   readonly cluster?: 'process' | 'docker' | 'auto';
+  /** A folder with a `raft-lab.json` or a `raft.go`, as for `raft-lab verify`. With `command`, where that starts. */
+  readonly folder?: string;
   /**
    * The command that starts a node, as a string or an argv. It runs without a shell, in the working
    * directory.
@@ -27,6 +32,8 @@ export interface NodeSettings {
    * instead of the entrypoint.
    */
   readonly image?: string;
+  /** Tests the reference node, even if the working directory has a node. */
+  readonly reference?: boolean;
   /**
    * The name of a deliberate bug to enable in the reference node, such as `stale-reads`, to see a test fail.
    */
@@ -57,20 +64,21 @@ export interface NodeSettings {
 /** Returns the `adapter` setting, falling back to the deprecated name of that setting. */
 export function adapterOf(
   settings: Partial<Record<'adapter' | 'speaks', string | Adapter>>,
-): NodeChoice['adapter'] {
+): NodeSpec['adapter'] {
   return settings.adapter ?? settings.speaks;
 }
 
+const asSetting: SpellOption = (option) => (option === 'cmd' ? 'command' : option);
+
 /** @throws LabError `usage` if the settings contradict each other */
-export function choiceFrom(settings: NodeSettings): NodeChoice {
-  const { cluster = 'auto', command, course, hint, image, mutant, variant } = settings;
-  if (mutant !== undefined && (command ?? image) !== undefined)
-    throw usage(
-      `mutant and ${command === undefined ? 'image' : 'command'} both select the node. Set only one of them.`,
-    );
-  if (command !== undefined && image === undefined && cluster === 'docker')
-    throw usage('In containers, a command needs an image to run in. Set image as well.');
-  if (image !== undefined && cluster === 'process')
-    throw usage("image needs containers. Set cluster: 'docker', or use command instead.");
-  return { cluster, cmd: command, course, hint, image, mutant, variant, adapter: adapterOf(settings) };
+export function specFrom(settings: NodeSettings, isRequired = false): Promise<NodeSpec> {
+  const { cluster, folder, command: cmd, course, hint, image, reference, mutant, variant, env } = settings;
+  const options = { cluster, folder, cmd, course, hint, image, reference, mutant, variant, env };
+  return findNode({ ...options, adapter: adapterOf(settings) }, { isRequired, spell: asSetting });
+}
+
+export async function contextFrom(settings: NodeSettings, signal: AbortSignal): Promise<StageContext> {
+  const expected = await readExpectedFailures(settings.expectedFailures);
+  const logLine = (line: string): void => void process.stderr.write(`${line}\n`);
+  return { out: await openStore(settings.out), signal, expected, logLine };
 }

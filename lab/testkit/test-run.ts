@@ -4,9 +4,8 @@ import { ManualDriver } from '../run/manual-driver.ts';
 import type { RunOutcome } from '../run/run.ts';
 import { RunOver } from '../run/run-over.ts';
 import { usage } from '../support/lab-error.ts';
-import { describeFailure } from './describe-failure.ts';
 import type { OpenRun } from './open-run.ts';
-import type { RunHistory } from './run-history.ts';
+import { describeRun, type RunHistory } from './run-history.ts';
 import { outOfTime } from './test-time.ts';
 
 /**
@@ -50,9 +49,7 @@ export class TestRun {
     const outcome = await this.#outcome;
     if (outcome.failure !== undefined) throw outcome.failure;
     const history = await this.#opened.finish(outcome, this.plan);
-    throw new Error(
-      `The cluster did not start.\n\n${describeFailure(history, history.judgement.properties)}`,
-    );
+    throw new Error(`The cluster did not start.\n\n${describeRun(history, history.judgement.properties)}`);
   }
 
   /**
@@ -68,7 +65,7 @@ export class TestRun {
         throw error;
       const history = await this.history();
       const failed = history.judgement.properties.filter(({ verdict }) => verdict === 'fail');
-      throw new RunOver(error.why, `The evidence:\n\n${describeFailure(history, failed)}`);
+      throw new RunOver(error.why, `The evidence:\n\n${describeRun(history, failed)}`);
     }
   }
 

@@ -21,14 +21,14 @@ export const notBoundByContract: Skip = {
 export function withoutFeature(feature: string): Skip {
   return {
     reason: `no node lists the feature "${feature}"`,
-    remedy: 'Implement the feature, and list it in GET /status (docs/contract.md).',
+    remedy: 'The feature is optional. A node that has it lists it in GET /status (docs/contract.md).',
   };
 }
 
 export function withoutStatusFields(fields: string): Skip {
   return {
     reason: `the nodes do not report ${fields}`,
-    remedy: 'Report it in GET /status (docs/contract.md).',
+    remedy: 'That is optional. A node can report it in GET /status (docs/contract.md).',
   };
 }
 

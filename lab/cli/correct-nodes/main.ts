@@ -4,9 +4,10 @@
  * combinations of variants, each for one round. Each round's result is saved, so that `--resume` can continue after an interruption.
  */
 import { spawn } from 'node:child_process';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { chooseNode } from '../../course/choose-node.ts';
+import { nodeSpec } from '../../cluster/node-spec.ts';
+import { buildNode } from '../../prepare/build-node.ts';
 import { usage } from '../../support/lab-error.ts';
 import { replaceFile } from '../../support/replace-file.ts';
 import { randomVariants } from '../../support/variants.ts';
@@ -14,8 +15,8 @@ import { selectCases } from '../../conformance/cases/all-cases.ts';
 import type { TestCase } from '../../conformance/harness/test-case.ts';
 import { casesOf } from '../../sim/campaign/variant-campaign.ts';
 import { failedCases } from '../../conformance/runner/suite-result.ts';
-import type { TestResult } from '../../conformance/runner/test-result.ts';
-import { testNode } from '../../conformance/runner/test-node.ts';
+import { NodeNotTestable } from '../../conformance/runner/node-not-testable.ts';
+import { requireFakePeers, runCases } from '../../stages/run-cases.ts';
 import { renderSuiteResult } from '../../conformance/report/render-results.ts';
 import { interruptSignal } from '../interrupt.ts';
 import { readResults } from '../read-results.ts';
@@ -113,22 +114,20 @@ logLine(`${allRounds.length} rounds, ${failed.length} with a false positive. The
 process.exitCode = failed.length > 0 ? 1 : 0;
 
 async function runRound({ name, cases, ...choice }: CorrectNode, round: number): Promise<Round> {
-  const node = await chooseNode({ cluster: 'process', ...choice }, logLine);
+  const node = await buildNode(nodeSpec({ cluster: 'process', ...choice }), { logLine });
   const loops = Array.from({ length: round % 2 === 0 ? busyLoops : 0 }, () =>
     spawn(process.execPath, ['-e', busyLoop]),
   );
-  const began = performance.now();
-  const results: TestResult[] = [];
-  try {
-    for await (const result of testNode({ ...node, env: {} }, { cases, signal: interrupt.signal }))
-      results.push(result);
-  } finally {
+  const run = await runCases(node, { out: dirname(file), signal: interrupt.signal }, cases).finally(() => {
     for (const loop of loops) loop.kill('SIGKILL');
-  }
+  });
+  if (run.obstacle instanceof NodeNotTestable) throw run.obstacle;
+  requireFakePeers(run);
+  const { results, ms } = run;
   return {
     node: name,
     round,
-    seconds: Math.round((performance.now() - began) / 1_000),
+    seconds: Math.round(ms / 1_000),
     passed: results.filter(({ outcome }) => outcome === 'passed').length,
     falsePositive: failedCases(results).length > 0 ? renderSuiteResult(results, name) : '',
     inconclusive: results.flatMap((result) =>

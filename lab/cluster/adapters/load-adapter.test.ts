@@ -7,7 +7,7 @@ import { etcd } from './etcd.ts';
 import {
   adapterFor,
   unsupportedFaultsOf,
-  requirePeerProtocol,
+  withoutPeerProtocol,
   planOptionsForAdapter,
 } from './load-adapter.ts';
 
@@ -37,15 +37,15 @@ test('excludes power cuts and disk failures for a system that acknowledges unflu
 });
 
 test('requires a supported peer protocol, and lists the choices in the error', async () => {
-  await expect(requirePeerProtocol('nats')).rejects.toThrow(/nats.*`wire`.*rpc, etcd, hashicorp-raft/);
+  expect(withoutPeerProtocol('nats').message).toMatch(/nats.*`wire`.*rpc, etcd, hashicorp-raft/);
   const file = join(folder, 'wired.mjs');
   const wired = (wire: string) =>
     `const call = () => 0; export const adapter = { launch: call, read: call, write: call, compareAndSet: call, status: call, wire: ${wire} };`;
   await writeFile(file, wired('"hashicorp"'));
-  await expect(requirePeerProtocol(file)).rejects.toThrow(/wire:.*rpc, etcd, hashicorp-raft.*"hashicorp"/);
+  await expect(adapterFor(file)).rejects.toThrow(/wire:.*rpc, etcd, hashicorp-raft.*"hashicorp"/);
   const right = join(folder, 'right.mjs');
   await writeFile(right, wired('{ library: "hashicorp-raft", firstByte: 1 }'));
-  await requirePeerProtocol(right);
+  expect(await adapterFor(right)).toHaveProperty('wire.library', 'hashicorp-raft');
 });
 
 test.each([

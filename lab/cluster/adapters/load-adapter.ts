@@ -1,7 +1,7 @@
 /** Loads adapters: built-in ones by name, and a user's from a file. */
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { messageOf, usage } from '../../support/lab-error.ts';
+import { messageOf, usage, type LabError } from '../../support/lab-error.ts';
 import type { PlanOptions } from '../../formats/plan/generate/generate-plan.ts';
 import type { FaultKind } from '../../formats/plan/plan.ts';
 import { protocolNames } from '../protocols/known-protocols.ts';
@@ -31,19 +31,17 @@ export async function planOptionsForAdapter(
  * Returns the kinds of fault that are off by default for this adapter. They are off because the system's
  * documentation does not guarantee that data survives them.
  */
-export async function unsupportedFaultsOf(source: string | undefined): Promise<readonly FaultKind[]> {
+export async function unsupportedFaultsOf(
+  source: string | Adapter | undefined,
+): Promise<readonly FaultKind[]> {
   const { acknowledgesUnflushed } = source === undefined ? {} : await adapterFor(source);
   return acknowledgesUnflushed === true ? ['power-cut', 'failing-disk'] : [];
 }
 
-/**
- * Throws unless the adapter names a peer protocol that the fake peers support.
- * @throws LabError `usage`
- */
-export async function requirePeerProtocol(source: string): Promise<void> {
-  if ((await adapterFor(source)).wire !== undefined) return;
-  throw usage(
-    `The conformance tests need the peer protocol, but the adapter ${source} has no \`wire\` field. Set it to one of ${protocolNames.join(', ')} (docs/adapter.md, docs/rpc.md). "raft-lab test" works without it.`,
+/** Returns the error for an adapter that names no peer protocol, which the fake peers need. */
+export function withoutPeerProtocol(source: string | Adapter): LabError {
+  return usage(
+    `The conformance tests need the peer protocol, but the adapter${typeof source === 'string' ? ` ${source}` : ''} has no \`wire\` field. Set it to one of ${protocolNames.join(', ')} (docs/adapter.md, docs/rpc.md). "raft-lab test" works without it.`,
   );
 }
 

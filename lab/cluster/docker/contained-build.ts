@@ -3,6 +3,7 @@
  * submission's folder and a small `/tmp`. It is removed afterwards, even if the lab is killed.
  */
 import { randomBytes } from 'node:crypto';
+import type { HostConfig } from 'dockerode';
 import { BuildWatch, type BuildEnd, type BuildLimits } from '../build-watch.ts';
 import { diskUseOf } from '../process/disk-bytes.ts';
 import { Watchdog } from '../watchdog/watchdog.ts';
@@ -32,7 +33,8 @@ export interface ContainedBuild {
   readonly directory: string;
   /** The container image in which the build runs. Defaults to the lab's base image. */
   readonly image: string | undefined;
-  readonly limits: BuildLimits;
+  /** Undefined for the user's own project, whose build also has a network. */
+  readonly limits: BuildLimits | undefined;
   readonly signal: AbortSignal;
 }
 
@@ -55,21 +57,11 @@ export async function containedBuild(build: ContainedBuild): Promise<BuildEnd> {
       .withEnvironment({ HOME: homeInside })
       .withFolder(folder)
       .withEntrypoint(['/bin/sh', '-c', line])
-      .withHostConfig({
-        ...cpuLimit(info),
-        Memory: limits.memoryBytes,
-        MemorySwap: limits.memoryBytes,
-        PidsLimit: limits.processes,
-        Ulimits: [
-          ...(hardened.Ulimits ?? []),
-          { Name: 'fsize', Soft: limits.fileBytes, Hard: limits.fileBytes },
-          { Name: 'core', Soft: 0, Hard: 0 },
-        ],
-        Tmpfs: { '/tmp': `rw,exec,nosuid,nodev,size=${temporaryBytes},mode=1777` },
-      });
+      .withHostConfig(limits === undefined ? unlimited : limited(limits, info));
     await container.start();
     const failed = container.waitForEnd().then(({ code, isOutOfMemory }) => {
-      if (isOutOfMemory) return `it needed more than ${limits.memoryBytes / 2 ** 20} MiB of memory`;
+      if (isOutOfMemory && limits !== undefined)
+        return `it needed more than ${limits.memoryBytes / 2 ** 20} MiB of memory`;
       return code === 0
         ? undefined
         : `it exited with exit code ${code}${code === notFoundExitCode ? notFound(image) : ''}`;
@@ -87,6 +79,31 @@ export async function containedBuild(build: ContainedBuild): Promise<BuildEnd> {
     release();
   }
 }
+
+function limited(limits: BuildLimits, info: EngineCpus): HostConfig {
+  return {
+    ...cpuLimit(info),
+    Memory: limits.memoryBytes,
+    MemorySwap: limits.memoryBytes,
+    PidsLimit: limits.processes,
+    Ulimits: [
+      ...(hardened.Ulimits ?? []),
+      { Name: 'fsize', Soft: limits.fileBytes, Hard: limits.fileBytes },
+      { Name: 'core', Soft: 0, Hard: 0 },
+    ],
+    Tmpfs: { '/tmp': `rw,exec,nosuid,nodev,size=${temporaryBytes},mode=1777` },
+  };
+}
+
+const unlimited: HostConfig = {
+  NetworkMode: 'default',
+  ReadonlyRootfs: false,
+  Memory: 0,
+  MemorySwap: 0,
+  PidsLimit: 0,
+  Ulimits: [],
+  Tmpfs: {},
+};
 
 function notFound(image: string): string {
   return `: a program is missing from the image ${image}. Set \`buildImage\` to an image that has it, or build in the Dockerfile`;

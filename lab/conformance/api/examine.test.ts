@@ -2,13 +2,14 @@ import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { describe, expect, test } from '@jest/globals';
+import { exitCodeOfFindings } from '../../stages/testdata/exit-codes.ts';
 import { NodeStartError } from '../../cluster/cluster.ts';
 import { catalogue } from './catalogue.ts';
 import type { Check } from './check.ts';
 import { connectionChecks } from './checks/connections.ts';
 import { followerChecks } from './checks/followers.ts';
 import { examine, type ExamineOptions } from './examine.ts';
-import { exitCodeOf, type CheckFinding } from './finding.ts';
+import type { CheckFinding } from './finding.ts';
 import { plantedFaults, problem, refusing } from './testdata/faults.ts';
 import { FaultyCluster } from './testdata/faulty-cluster.ts';
 import { allowedVariants } from './testdata/allowed-variants.ts';
@@ -37,7 +38,7 @@ describe('the doctor passes a node that', () => {
       const findings = await findingsOf(cluster);
       expect(findings.filter(isApplicable).filter(({ outcome }) => outcome !== 'pass')).toEqual([]);
       expect(findings.map(({ check }) => check)).toEqual(catalogue.map(({ name }) => name));
-      expect(exitCodeOf(findings)).toBe(0);
+      expect(exitCodeOfFindings(findings)).toBe(0);
     },
   );
 });
@@ -75,7 +76,7 @@ describe('planted faults', () => {
       expect(failed.map(({ check }) => check)).toEqual(fails);
       if (hint !== undefined) expect(failed.map((finding) => finding.hint)).toEqual(fails.map(() => hint));
       expect(findings.map(({ check }) => check)).toEqual(catalogue.map(({ name }) => name));
-      expect(exitCodeOf(findings)).toBe(1);
+      expect(exitCodeOfFindings(findings)).toBe(1);
     },
   );
 
@@ -145,7 +146,7 @@ describe('an examination', () => {
       { check: 'sigterm-ends-it', cause: 'lab', reason: expect.stringContaining(message) },
       { check: 'restart-keeps-data', cause: 'lab' },
     ]);
-    expect(exitCodeOf(findings)).toBe(4);
+    expect(exitCodeOfFindings(findings)).toBe(4);
   });
 
   test('throws if the lab cannot start the nodes', async () => {
@@ -166,7 +167,7 @@ describe('an examination', () => {
       // The reason must state how many requests timed out (twenty-odd), and the timeout (5 s).
       reason: expect.stringMatching(/^2\d\b.*\b5 s\b/),
     });
-    expect(exitCodeOf(findings)).toBe(1);
+    expect(exitCodeOfFindings(findings)).toBe(1);
     expect(cluster.clock.nowNs() / 1e9).toBeLessThan(180);
   });
 
@@ -191,7 +192,7 @@ describe('an examination', () => {
         ...catalogue.filter(({ feature }) => feature !== undefined).map(({ name }) => name),
       ].sort(byCatalogue),
     );
-    expect(exitCodeOf(findings)).toBe(0);
+    expect(exitCodeOfFindings(findings)).toBe(0);
   });
 
   test('can be interrupted', async () => {

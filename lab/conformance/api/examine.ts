@@ -3,10 +3,7 @@
  * The doctor always terminates, because every wait has a timeout. Nodes that crash are restarted between
  * checks.
  */
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import type { ChosenCluster } from '../../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../../cluster/choose-cluster.ts';
 import type { Cluster, ClusterOptions } from '../../cluster/cluster.ts';
 import type { NodeOutput } from '../../results/report/node-output.ts';
 import { killOnAbort } from '../kill-on-abort.ts';
@@ -45,21 +42,16 @@ export const examinedEnvironment = { RAFT_RPC: 'on' };
 
 /**
  * Creates the cluster on which the checks run.
- * @param cleanup the stack whose disposal removes the cluster, and its logs unless `logDirectory` is given
+ * @param cleanup the stack whose disposal removes the cluster
  */
 export async function clusterToExamine(
   cleanup: AsyncDisposableStack,
-  { create, source }: ChosenCluster,
-  options: Pick<ClusterOptions, 'runId' | 'env' | 'readyTimeoutMs'> & {
-    readonly logDirectory?: string | undefined;
-  },
+  { create, source }: BuiltNode,
+  options: Pick<ClusterOptions, 'runId' | 'env' | 'readyTimeoutMs' | 'logDirectory'>,
 ): Promise<Cluster> {
-  const logDirectory = options.logDirectory ?? (await mkdtemp(join(tmpdir(), 'raft-lab-doctor-')));
-  if (options.logDirectory === undefined)
-    cleanup.defer(() => rm(logDirectory, { recursive: true, force: true }));
-  else await clearLogs(logDirectory, nodes);
+  await clearLogs(options.logDirectory, nodes);
   const env = { ...examinedEnvironment, ...options.env };
-  return cleanup.use(await create({ ...examinedCluster, ...options, source, logDirectory, env }));
+  return cleanup.use(await create({ ...examinedCluster, ...options, source, env }));
 }
 
 /** Reads what the nodes printed. Call this after the cluster was disposed of, which completes the files. */

@@ -48,17 +48,3 @@ export interface SkippedCheck extends CheckInfo {
 }
 
 export type CheckFinding = PassedCheck | FailedCheck | SkippedCheck;
-
-/**
- * Returns the exit code of `raft-lab doctor`. The first case that applies decides:
- * - 1: a check failed.
- * - 4: an error occurred in the lab itself.
- * - 3: an earlier failure prevented checks from running, or every check was skipped.
- * - 0: none of the above.
- */
-export function exitCodeOf(findings: readonly CheckFinding[]): 0 | 1 | 3 | 4 {
-  if (findings.some(({ outcome }) => outcome === 'fail')) return 1;
-  const causes = findings.flatMap((finding) => (finding.outcome === 'not-tried' ? finding.cause : []));
-  if (causes.includes('lab')) return 4;
-  return causes.includes('earlier-failure') || causes.length === findings.length ? 3 : 0;
-}

@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { exitCodeOfFindings } from '../../stages/testdata/exit-codes.ts';
 import { expectGolden } from '../../support/testing/golden.ts';
 import { renderFailure } from '../../results/report/render-failure.ts';
 import { examinedOf } from '../testdata/examined.ts';
@@ -41,11 +42,16 @@ const failed: CheckFinding = {
   output: `first line\n${'line\n'.repeat(30)}panic: index out of range\n`,
 };
 
+const asJson = (findings: readonly CheckFinding[]): unknown =>
+  JSON.parse(findingsToJson(findings, exitCodeOfFindings(findings)));
+
 describe('findings as text', () => {
   test('match the golden file', () => {
     const blocked: CheckFinding = { ...skipped, cause: 'earlier-failure' };
     const manySkipped = ['a', 'b', 'c', 'd', 'e', 'f', 'g'].map((check) => ({ ...skipped, check }));
-    const summaries = [manySkipped, [blocked], [labFailed]].map((rest) => renderSummary([passed, ...rest]));
+    const summaries = [manySkipped, [blocked], [labFailed]].map((rest) =>
+      renderSummary([passed, ...rest], exitCodeOfFindings([passed, ...rest]), 'raft-lab test'),
+    );
     const failure = apiFailure([passed, skipped, failed, { ...failed, check: 'four' }], 'raft-lab doctor');
     const screen = failure && renderFailure(failure);
     const lines = [...[passed, skipped, failed].map(renderFinding), ...summaries, screen, ''];
@@ -61,13 +67,13 @@ describe('findings as text', () => {
 });
 
 test('findings as JSON include all fields and the exit code', () => {
-  expect(JSON.parse(findingsToJson([passed, failed]))).toEqual({ exitCode: 1, findings: [passed, failed] });
-  expect(JSON.parse(findingsToJson([labFailed]))).toMatchObject({ exitCode: 4 });
-  expect(JSON.parse(findingsToJson([passed, skipped]))).toMatchObject({ exitCode: 0 });
+  expect(asJson([passed, failed])).toEqual({ exitCode: 1, findings: [passed, failed] });
+  expect(asJson([labFailed])).toMatchObject({ exitCode: 4 });
+  expect(asJson([passed, skipped])).toMatchObject({ exitCode: 0 });
 });
 
 test('the exit code is 3 if the node prevented checks from running, or all were skipped', () => {
   const blocked: CheckFinding = { ...skipped, cause: 'earlier-failure' };
-  expect(JSON.parse(findingsToJson([passed, blocked]))).toMatchObject({ exitCode: 3 });
-  expect(JSON.parse(findingsToJson([skipped]))).toMatchObject({ exitCode: 3 });
+  expect(asJson([passed, blocked])).toMatchObject({ exitCode: 3 });
+  expect(asJson([skipped])).toMatchObject({ exitCode: 3 });
 });

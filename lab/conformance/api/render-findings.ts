@@ -1,8 +1,9 @@
 /** Formats findings as terminal text and as JSON. */
+import type { ExitCode } from '../../check/verdict.ts';
 import { describeSkip } from '../../support/check-outcome.ts';
 import { countPassed } from './api-failure.ts';
 import { failureLines, failureOf } from './failure.ts';
-import { exitCodeOf, type CheckFinding } from './finding.ts';
+import type { CheckFinding } from './finding.ts';
 
 const mark = { pass: 'ok  ', fail: 'FAIL', 'not-tried': 'skip' } as const;
 
@@ -30,7 +31,7 @@ const namesMax = 5;
  * Formats the summary if no check has failed: the skipped checks, the counts, and what to do next.
  * @param test the command that tests the same node under faults
  */
-export function renderSummary(findings: readonly CheckFinding[], test = 'raft-lab test'): string {
+export function renderSummary(findings: readonly CheckFinding[], exitCode: ExitCode, test: string): string {
   const skipped = findings.filter((finding) => finding.outcome === 'not-tried');
   const skipLines = [...Map.groupBy(skipped, describeSkip)].map(([why, group]) => {
     const more = group.length > namesMax ? ` and ${group.length - namesMax} more` : '';
@@ -42,7 +43,7 @@ export function renderSummary(findings: readonly CheckFinding[], test = 'raft-la
     ...skipLines,
     ...(bySection === '' ? [] : [`Passed ${bySection}`]),
     '',
-    `${countFindings(findings)}. ${conclusionOf(findings, test)}`,
+    `${countFindings(findings)}. ${conclusionOf(exitCode, test)}`,
   ].join('\n');
 }
 
@@ -52,8 +53,7 @@ export function countFindings(findings: readonly CheckFinding[]): string {
   return `${count('pass')} passed, ${count('fail')} failed, ${count('not-tried')} skipped`;
 }
 
-function conclusionOf(findings: readonly CheckFinding[], test: string): string {
-  const exitCode = exitCodeOf(findings);
+function conclusionOf(exitCode: ExitCode, test: string): string {
   if (exitCode === 0)
     return `The node satisfies the contract in every check that ran. Next, test it under faults: ${test}`;
   return exitCode === 4
@@ -62,6 +62,6 @@ function conclusionOf(findings: readonly CheckFinding[], test: string): string {
 }
 
 /** Formats all findings as the JSON object `{exitCode, findings}`. */
-export function findingsToJson(findings: readonly CheckFinding[]): string {
-  return `${JSON.stringify({ exitCode: exitCodeOf(findings), findings }, undefined, 2)}\n`;
+export function findingsToJson(findings: readonly CheckFinding[], exitCode: ExitCode): string {
+  return `${JSON.stringify({ exitCode, findings }, undefined, 2)}\n`;
 }

@@ -3,7 +3,8 @@
  * so the size of a reproducer depends on the machine's load. fuzz.test.ts checks the size in virtual time.
  */
 import { expect, test } from '@jest/globals';
-import { chooseCluster } from '../../cluster/choose-cluster.ts';
+import { nodeSpec } from '../../cluster/node-spec.ts';
+import { buildNode } from '../../prepare/build-node.ts';
 import { nodesAtATime } from '../runner/test-node.ts';
 import { NodeLauncher } from '../runner/node-launcher.ts';
 import { suiteFailure } from '../report/suite-failure.ts';
@@ -13,9 +14,8 @@ import { isNightly } from '../../support/testing/nightly.ts';
 const limitMs = 600_000;
 
 async function search(ms: number, mutant?: string): Promise<FuzzResult> {
-  const chosen = await chooseCluster({ cluster: 'process', mutant }, () => undefined);
+  const node = await buildNode(nodeSpec({ cluster: 'process', mutant }));
   const interrupted = new AbortController().signal;
-  const node = { ...chosen, env: {} };
   await using nodes = await NodeLauncher.prepare(node);
   const options = { firstSeed: 1, atATime: nodesAtATime(node), record: undefined, interrupted };
   return await fuzz(nodes, { ...options, signal: AbortSignal.timeout(ms) });

@@ -77,13 +77,6 @@ export interface ReplayedFile {
   readonly ms: number;
 }
 
-/** Returns the exit code as docs/results.md defines it: 1 for a failure, 3 for a skipped or inconclusive replay. */
-export function exitCodeOfReplays(replays: readonly ReplayedFile[]): 0 | 1 | 3 {
-  const has = (outcome: TestResult['outcome']): boolean =>
-    replays.some(({ result }) => result.outcome === outcome);
-  return has('failed') ? 1 : has('inconclusive') || has('skipped') ? 3 : 0;
-}
-
 export function replaysToJunit(replays: readonly ReplayedFile[], comparison?: Comparison): string {
   const ms = replays.reduce((sum, replay) => sum + replay.ms, 0);
   const cases = replays.map(({ file: name, result }): JunitCase => {

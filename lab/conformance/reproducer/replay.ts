@@ -1,12 +1,14 @@
 /** Replays a reproducer against a real node. */
+import type { BuiltNode } from '../../cluster/choose-cluster.ts';
 import { usage } from '../../support/lab-error.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
-import { NodeLauncher, type SingleNode } from '../runner/node-launcher.ts';
+import { NodeLauncher } from '../runner/node-launcher.ts';
 import type { TestResult } from '../runner/test-result.ts';
 import { TestRunner, type TestTarget } from '../runner/test-runner.ts';
 import { stepsCase } from '../steps/steps-case.ts';
 import { crashPointOf, isHandwritten, missingFeature, type Scenario } from '../steps/steps.ts';
+import { defaultReplays } from './reproducer.ts';
 import { caseNamed } from './replay-case.ts';
 import type { ExpectedFailures } from '../../check/expected/expected-failures.ts';
 import { failsAsExpected, runPastExpected } from '../runner/expected-results.ts';
@@ -23,11 +25,6 @@ interface ReplayOptions {
 }
 
 /**
- * By default, a reproducer is replayed this many times. That is enough to trigger most timing-dependent bugs.
- */
-export const defaultReplays = 5;
-
-/**
  * Returns the test case to run for a reproducer. If the reproducer names a handwritten test case, returns
  * that test case. Any other reproducer lists steps, from which a new test case is built.
  */
@@ -42,7 +39,7 @@ export function testCaseOf(scenario: Scenario): TestCase<CheckName> {
  */
 export async function replayReproducer(
   scenario: Scenario,
-  node: SingleNode,
+  node: BuiltNode,
   options: ReplayOptions = {},
 ): Promise<TestResult<CheckName>> {
   await using launcher = await NodeLauncher.prepare(node);

@@ -122,3 +122,8 @@ export function writeReproducer(path: string, reproducer: Reproducer): Promise<v
   const compact = text.replace(/"steps": \[\n.*?\n {2}\]/s, () => `"steps": [\n${steps}\n  ]`);
   return replaceFile(path, compact);
 }
+
+/**
+ * By default, a reproducer is replayed this many times. That is enough to trigger most timing-dependent bugs.
+ */
+export const defaultReplays = 5;

@@ -1,6 +1,7 @@
 /** Nodes whose file operations the recorder cannot follow. */
 import { expect, test } from '@jest/globals';
-import { chooseCluster } from '../../cluster/choose-cluster.ts';
+import { nodeSpec } from '../../cluster/node-spec.ts';
+import { buildNode } from '../../prepare/build-node.ts';
 import { referenceCommand, referenceNodeDirectory } from '../../cluster/reference-node.ts';
 import { hasLoopDevices } from '../../cluster/testdata/loop-devices.ts';
 import { selectDisks } from '../../cluster/testdata/select-disks.ts';
@@ -12,9 +13,9 @@ import type { TestResult } from './test-result.ts';
 async function resultsAfter(script: string, mutant?: string): Promise<TestResult[]> {
   const argv = referenceCommand(process.execPath, await referenceNodeDirectory(), mutant);
   const cmd = ['sh', '-c', `${script}\nexec "$@"`, 'sh', ...argv] as const;
-  const node = await chooseCluster({ cluster: 'process', cmd }, () => undefined);
+  const node = await buildNode(nodeSpec({ cluster: 'process', cmd }));
   const results: TestResult[] = [];
-  for await (const result of testNode({ ...node, env: {} }, { cases: selectCases('log-survives-restart') }))
+  for await (const result of testNode(node, { cases: selectCases('log-survives-restart') }))
     results.push(result);
   return results;
 }

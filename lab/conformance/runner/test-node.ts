@@ -1,10 +1,11 @@
 /** Runs the conformance suite against a real node, in a process or a container. */
 import { availableParallelism } from 'node:os';
+import type { BuiltNode } from '../../cluster/choose-cluster.ts';
 import { IncompleteRecord } from '../../cluster/disks/recording.ts';
 import { isRoot } from '../../cluster/process/sandbox-user.ts';
 import { allCases } from '../cases/all-cases.ts';
 import type { TestCase } from '../harness/test-case.ts';
-import { NodeLauncher, type SingleNode } from './node-launcher.ts';
+import { NodeLauncher } from './node-launcher.ts';
 import { endsSuite, runSuite, type SuiteOptions } from './run-suite.ts';
 import type { TestResult } from './test-result.ts';
 import { TestRunner } from './test-runner.ts';
@@ -23,20 +24,8 @@ interface TestNodeOptions extends Pick<SuiteOptions, 'expected' | 'isThorough' |
 const nodesPerCore = { process: 5, docker: 2 };
 
 /** Returns how many nodes can be tested in parallel on this machine. */
-export function nodesAtATime({ kind }: Pick<SingleNode, 'kind'>): number {
+export function nodesAtATime({ kind }: Pick<BuiltNode, 'kind'>): number {
   return nodesPerCore[kind] * availableParallelism();
-}
-
-/**
- * Chooses between processes and containers. `auto` prefers processes, because they start faster. Processes
- * require Linux, and cannot run an image.
- */
-export function clusterKindForSuite(
-  image: string | undefined,
-  wanted: 'auto' | 'process' | 'docker' = 'auto',
-): 'process' | 'docker' {
-  if (wanted !== 'auto') return wanted;
-  return image === undefined && process.platform === 'linux' ? 'process' : 'docker';
 }
 
 /**
@@ -44,7 +33,7 @@ export function clusterKindForSuite(
  * operations, root repeats those test cases on loop devices. So a node cannot avoid a power cut that way.
  * @throws NodeNotTestable if the node does not start or respond
  */
-export async function* testNode(node: SingleNode, options: TestNodeOptions = {}): AsyncGenerator<TestResult> {
+export async function* testNode(node: BuiltNode, options: TestNodeOptions = {}): AsyncGenerator<TestResult> {
   const cases: TestCase[] = [];
   for await (const result of runCases(node, options)) {
     if (isRoot() && needsLoopDisk(result)) cases.push(result.testCase);
@@ -52,7 +41,7 @@ export async function* testNode(node: SingleNode, options: TestNodeOptions = {})
     if (endsSuite(result, options)) return;
   }
   if (cases.length === 0) return;
-  const create: SingleNode['create'] = (cluster) => node.create({ ...cluster, prefersLoopDisks: true });
+  const create: BuiltNode['create'] = (cluster) => node.create({ ...cluster, prefersLoopDisks: true });
   yield* runCases({ ...node, create }, { ...options, cases });
 }
 
@@ -63,7 +52,7 @@ function needsLoopDisk(result: TestResult): boolean {
 }
 
 async function* runCases(
-  node: SingleNode,
+  node: BuiltNode,
   { cases = allCases, readyTimeoutMs, ...options }: TestNodeOptions,
 ): AsyncGenerator<TestResult> {
   await using launcher = await NodeLauncher.prepare(node, readyTimeoutMs);

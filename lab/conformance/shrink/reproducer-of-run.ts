@@ -1,4 +1,5 @@
 /** Searches briefly for a reproducer, right after a run has failed. */
+import type { BuiltNode } from '../../cluster/choose-cluster.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import type { ReproducerInfo } from '../../results/report/run-info.ts';
 import type { NodeRecord } from '../../results/run-store/node-record.ts';
@@ -6,7 +7,6 @@ import { replayCommand } from '../../support/lab-command.ts';
 import { LabError, messageOf } from '../../support/lab-error.ts';
 import { describeSteps } from '../report/describe-steps.ts';
 import { writeReproducer } from '../reproducer/reproducer.ts';
-import type { SingleNode } from '../runner/node-launcher.ts';
 import { NodeNotTestable } from '../runner/node-not-testable.ts';
 import { failedRun } from './failed-run.ts';
 import { noReproducerLines } from './no-reproducer.ts';
@@ -39,7 +39,7 @@ interface ReproducerOfRunOptions {
  */
 export async function reproducerOfRun(
   judgement: Judgement,
-  node: SingleNode,
+  node: BuiltNode,
   { file, again = replayCommand(file), record, signal, logLine, onError = logLine }: ReproducerOfRunOptions,
 ): Promise<ReproducerInfo | undefined> {
   if (signal.aborted) return undefined;

@@ -1,11 +1,12 @@
 /** Searches for a scenario that reproduces a failure, by trying scenarios against a real node. */
+import type { BuiltNode } from '../../cluster/choose-cluster.ts';
 import type { NodeRecord } from '../../results/run-store/node-record.ts';
 import { withTimeLimit } from '../../support/with-time-limit.ts';
 import type { CrashPoint } from '../harness/crash-plan.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import { caseNamed } from '../reproducer/replay-case.ts';
 import { scenarioOfCase, createReproducer, type Reproducer } from '../reproducer/reproducer.ts';
-import { NodeLauncher, type SingleNode } from '../runner/node-launcher.ts';
+import { NodeLauncher } from '../runner/node-launcher.ts';
 import { nodesAtATime } from '../runner/test-node.ts';
 import { TestRunner } from '../runner/test-runner.ts';
 import { candidatesOf, type Candidate } from './candidates.ts';
@@ -42,7 +43,7 @@ export interface ShrinkRunOptions {
  */
 export async function shrinkRun(
   run: FailedRun | Unshrinkable,
-  node: SingleNode,
+  node: BuiltNode,
   options: ShrinkRunOptions,
 ): Promise<Shrunk | NoReproducer> {
   if (typeof run === 'string') return { reason: run };
@@ -79,7 +80,7 @@ export function labelled(reproducer: Reproducer, { observed }: Pick<FailedRun, '
 export async function shrinkCandidates(
   groups: readonly (readonly Candidate[])[],
   violations: readonly CheckName[],
-  node: SingleNode,
+  node: BuiltNode,
   { record, signal, timeLimitMs }: ShrinkRunOptions,
 ): Promise<Shrunk | NoReproducer> {
   await using nodes = await NodeLauncher.prepare(node);

@@ -1,12 +1,14 @@
 /** Steps that need a disk fault, on a machine that cannot inject one. These tests run in virtual time. */
 import { expect, test } from '@jest/globals';
+import { checkOfCase } from '../../stages/case-checks.ts';
+import { asRequired, exitCodeOf } from '../../stages/result.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 import { simulatedSingleNode } from '../../sim/conformance.ts';
 import { withoutRoot } from '../../sim/testdata/without-root.ts';
 import { withoutDiskFaults } from '../../support/check-outcome.ts';
 import { fuzz } from '../fuzz/fuzz.ts';
-import { exitCodeOfReplays, replaysToJunit, renderReplay } from '../report/render-reproducer.ts';
+import { replaysToJunit, renderReplay } from '../report/render-reproducer.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import type { TestResult } from '../runner/test-result.ts';
 import { TestRunner, type TestTarget } from '../runner/test-runner.ts';
@@ -36,7 +38,8 @@ test.each<[string, readonly Step[]]>([
   const result = await run(steps, targetWithoutRoot('never-flushes'));
   expect(result).toMatchObject({ outcome: 'skipped', skipped: withoutDiskFaults('no root') });
   const files = [{ file: 'a.json', result, ms: 1 }];
-  expect(exitCodeOfReplays(files)).toBe(3);
+  const check = checkOfCase({ program: { kind: 'reference' } }, {}, result);
+  expect(exitCodeOf(asRequired({ checks: [check] }))).toBe(3);
   expect(renderReplay(result, 1)).toContain('sudo');
   expect(replaysToJunit(files)).toMatch(/<skipped message="[^"]*sudo/);
 });

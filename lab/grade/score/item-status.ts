@@ -34,7 +34,7 @@ export interface ItemEvidence extends Omit<JobEvidence, 'smallTest'> {
 export type ItemStatus =
   | { readonly state: 'earned'; readonly shown: readonly ItemEvidence[] }
   | { readonly state: 'lost'; readonly why: string; readonly shown: readonly ItemEvidence[] }
-  | { readonly state: 'unsupported'; readonly why: string }
+  | { readonly state: 'unsupported'; readonly why: string; readonly reason?: string }
   | { readonly state: 'not-graded'; readonly why: string }
   | { readonly state: 'skipped'; readonly why: string; readonly skipped: JobSkip }
   | { readonly state: 'pending'; readonly next: Job | undefined };
@@ -141,6 +141,7 @@ function checksStatus(
     return {
       state: 'unsupported',
       why: itemChecks[0]?.text ?? 'The doctor command has no check for this rubric item.',
+      ...(itemChecks[0]?.reason !== undefined && { reason: itemChecks[0].reason }),
     };
   const examined = sumCounts([{ checks: passed.length }, ...passed.map((check) => check.examined)]);
   return { state: 'earned', shown: [{ ...noEvidence, examined }] };
@@ -150,9 +151,9 @@ export function skippedStatus(skipped: JobSkip): ItemStatus {
   return { state: 'skipped', why: `Not tested: ${describeSkip(skipped)}`, skipped };
 }
 
-function findingOf({ check, says, text, failure }: CheckResult): JobFinding {
+function findingOf({ check, says, text, failure, output = [] }: CheckResult): JobFinding {
   const report = failure === undefined ? text : failureLines(failure).join('\n');
-  return { property: check, summary: says, details: report.split('\n') };
+  return { property: check, summary: says, details: [...report.split('\n'), ...output] };
 }
 
 /** Returns one job for each seed. */
@@ -193,10 +194,8 @@ function planStatus(part: string, item: PlanItem, progress: SubmissionProgress):
 }
 
 function unsupported(missingFeatures: readonly string[]): ItemStatus {
-  return {
-    state: 'unsupported',
-    why: `Not tried: the node does not list ${missingFeatures.map((feature) => `"${feature}"`).join(' and ')} among the features in its status.`,
-  };
+  const reason = `the node does not list ${missingFeatures.map((feature) => `"${feature}"`).join(' and ')} among the features in its status.`;
+  return { state: 'unsupported', why: `Not tried: ${reason}`, reason };
 }
 
 function runs(count: number): string {

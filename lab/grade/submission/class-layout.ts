@@ -16,9 +16,16 @@ import {
   type StudentEntries,
   type ListOptions,
 } from './class-entries.ts';
-import { intendedName, isArchive, isBackup, isClutter, isManifest, manifestName } from './file-names.ts';
+import {
+  intendedName,
+  isArchive,
+  isBackup,
+  isClutter,
+  isManifest,
+  manifestName,
+} from '../../prepare/file-names.ts';
 import { studentsAmong } from './lms-names.ts';
-import { raftName } from './raft-sources.ts';
+import { raftName } from '../../prepare/raft-sources.ts';
 import { unpack } from './unpack.ts';
 
 interface ClassLayout extends ClassEntries {

@@ -12,7 +12,8 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { copySubmission, makeFoldersWritable } from './copy-submission.ts';
+import { copySubmission } from './copy-submission.ts';
+import { makeFoldersWritable } from '../../support/make-folder.ts';
 
 test('read-only folders of a build are made writable, but link targets are not', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'raft-lab-copy-'));

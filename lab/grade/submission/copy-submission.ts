@@ -1,9 +1,10 @@
-import { chmod, cp, readdir, rename, rm } from 'node:fs/promises';
+import { cp, readdir, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { giveToSandboxUser, isRoot } from '../../cluster/process/sandbox-user.ts';
 import { repairPrograms } from '../../cluster/process/repair-programs.ts';
 import { makeWorkFolder } from '../../cluster/process/work-folder.ts';
-import { isLeftOut } from './file-names.ts';
+import { makeFoldersWritable } from '../../support/make-folder.ts';
+import { isLeftOut } from '../../prepare/file-names.ts';
 
 /**
  * Copies a submission, so that it can be built and run without changing the original. When grading as root,
@@ -45,18 +46,4 @@ export async function replaceCopy(to: string, fill: (temporary: string) => Promi
   await fill(temporary);
   if (isRoot()) await giveToSandboxUser(temporary);
   await rename(temporary, to);
-}
-
-/**
- * Makes all subfolders readable and writable, so that they can be deleted. Some builds leave read-only
- * folders behind, such as Go's module cache.
- */
-export async function makeFoldersWritable(directory: string): Promise<void> {
-  const entries = await readdir(directory, { withFileTypes: true }).catch(() => []);
-  for (const entry of entries) {
-    if (!entry.isDirectory()) continue;
-    const folder = join(directory, entry.name);
-    await chmod(folder, 0o755);
-    await makeFoldersWritable(folder);
-  }
 }

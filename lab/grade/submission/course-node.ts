@@ -3,9 +3,9 @@ import { hash } from 'node:crypto';
 import { basename, dirname, join } from 'node:path';
 import { readFolder, type FolderEntry } from '../../support/read-folder.ts';
 import { contentDigest } from './content-digest.ts';
-import { intendedName } from './file-names.ts';
-import { hasTinyKvModule, type Candidate } from './find-node.ts';
-import { areVersions, isGoFile, raftName, readPackage, type GoFile } from './raft-sources.ts';
+import { intendedName } from '../../prepare/file-names.ts';
+import { hasTinyKvModule, type Candidate } from '../../prepare/candidates.ts';
+import { areVersions, isGoFile, raftName, readPackage, type GoFile } from '../../prepare/raft-sources.ts';
 import { stageFiles } from './staging.ts';
 import { submissionLimits, type ManifestProblem } from './submission.ts';
 

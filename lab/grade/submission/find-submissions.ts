@@ -3,7 +3,7 @@ import { usage } from '../../support/lab-error.ts';
 import { inParallel } from '../../cluster/network/in-parallel.ts';
 import type { StudentEntries, IgnoredEntry } from './class-entries.ts';
 import { layoutOf } from './class-layout.ts';
-import { looseKey } from './file-names.ts';
+import { looseKey } from '../../prepare/file-names.ts';
 import { readSubmission, type ReadSubmission } from './read-submission.ts';
 import { shareOf, type Share } from './share.ts';
 import type { Submission } from './submission.ts';

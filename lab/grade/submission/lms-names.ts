@@ -1,6 +1,6 @@
 /** Parses the file names that learning management systems (LMS) use when they export students' uploads. */
-import { isArchive, isManifest } from './file-names.ts';
-import { isGoFile, raftName } from './raft-sources.ts';
+import { isArchive, isManifest } from '../../prepare/file-names.ts';
+import { isGoFile, raftName } from '../../prepare/raft-sources.ts';
 
 export interface Upload {
   readonly system: 'Canvas' | 'Moodle' | 'Blackboard';

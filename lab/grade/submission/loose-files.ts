@@ -1,8 +1,8 @@
 /** Collects the loose files of one student into a folder, under their original names. */
 import { fileOf, type ClassEntry } from './class-entries.ts';
-import { isManifest } from './file-names.ts';
+import { isManifest } from '../../prepare/file-names.ts';
 import { nameBeforeResubmission } from './lms-names.ts';
-import { areVersions, isGoFile, readGoFile, type GoFile } from './raft-sources.ts';
+import { areVersions, isGoFile, readGoFile, type GoFile } from '../../prepare/raft-sources.ts';
 import { stageFiles, type StagedFile } from './staging.ts';
 
 interface Gathered {

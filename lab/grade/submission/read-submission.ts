@@ -9,14 +9,15 @@ import { basename } from 'node:path';
 import { LabError } from '../../support/lab-error.ts';
 import { printableName } from '../../support/printable-name.ts';
 import { fileOf, type ClassEntry, type StudentEntries, type IgnoredEntry } from './class-entries.ts';
-import { isManifest, manifestName, someNames, stemOf } from './file-names.ts';
+import { isManifest, manifestName, someNames, stemOf } from '../../prepare/file-names.ts';
 import { gatherFiles } from './loose-files.ts';
-import { raftName } from './raft-sources.ts';
+import { raftName } from '../../prepare/raft-sources.ts';
 import { haveSameFiles } from './same-files.ts';
 import { selectNode, unreadable, within, type Selection } from './select-node.ts';
-import { nameMax, type Submission } from './submission.ts';
+import { nameMax } from '../../formats/manifest.ts';
+import type { Submission } from './submission.ts';
 
-export { isLeftOut, leftOut } from './file-names.ts';
+export { isLeftOut, leftOut } from '../../prepare/file-names.ts';
 
 export interface ReadSubmission extends Submission {
   /**

@@ -7,11 +7,12 @@ import { LabError, messageOf } from '../../support/lab-error.ts';
 import { FolderError, readFolder, type FolderEntry } from '../../support/read-folder.ts';
 import { courseNode } from './course-node.ts';
 import { contentDigest } from './content-digest.ts';
-import { isLeftOut, manifestName, someNames } from './file-names.ts';
-import { findCandidates, ownEntries, type Candidate } from './find-node.ts';
+import { isLeftOut, manifestName, someNames } from '../../prepare/file-names.ts';
+import { findCandidates, ownEntries, type Candidate } from '../../prepare/candidates.ts';
 import { studentsAmong } from './lms-names.ts';
-import { readManifest } from './read-manifest.ts';
-import { submissionLimits, type Manifest, type ManifestProblem } from './submission.ts';
+import { readManifest } from '../../prepare/read-manifest.ts';
+import type { Manifest } from '../../formats/manifest.ts';
+import { submissionLimits, type ManifestProblem } from './submission.ts';
 import { unpack } from './unpack.ts';
 
 export interface Selection {

@@ -1,4 +1,5 @@
 /** Test fixtures: a rubric with three parts, and submissions with chosen job outcomes. */
+import type { Manifest } from '../../formats/manifest.ts';
 import { jobAttemptsMax } from '../../support/overload.ts';
 import { withoutDiskFaults } from '../../support/check-outcome.ts';
 import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
@@ -11,7 +12,7 @@ import {
 } from '../work/job.ts';
 import type { Rubric } from '../rubric/rubric.ts';
 import { gradeOf, type Grade } from '../score/grade.ts';
-import type { Manifest, Submission } from '../submission/submission.ts';
+import type { Submission } from '../submission/submission.ts';
 
 const plan = generatePlan({ seed: 0, nodes: 3, durationMs: 1_000, kinds: [], rate: 10 });
 const planItem = (name: string, points: number, seeds: readonly number[], needs: readonly string[] = []) =>

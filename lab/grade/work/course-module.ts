@@ -6,8 +6,10 @@ import { notCompiled } from '../../course/not-simulated.ts';
 import { courseProgram, writeBridgeInto } from '../../course/write-bridge.ts';
 import { loadCourseProgram } from '../../sim/course/course-program.ts';
 import { LabError } from '../../support/lab-error.ts';
-import { copySubmission, makeFoldersWritable, removeLinks } from '../submission/copy-submission.ts';
-import { limitedCommand } from '../submission/limited-command.ts';
+import { copySubmission, removeLinks } from '../submission/copy-submission.ts';
+import { makeFoldersWritable } from '../../support/make-folder.ts';
+import { runBuild } from '../../prepare/run-build.ts';
+import { limitedCommand } from '../../prepare/limited-command.ts';
 import type { GradingCluster, TaskFolders } from './task.ts';
 
 /** The module's path in the built copy of a submission. */
@@ -41,10 +43,7 @@ export async function buildModule(build: CourseBuild): Promise<string | undefine
       line = await writeBridgeInto(temporary, course, { buildsHere: cluster === 'process', target: 'wasm' });
       if (cluster === 'process') end = await limitedCommand(line, temporary, limits, signal);
     });
-    // Imported lazily, because the container engine's client is slow to load.
-    end ??= await (
-      await import('../../cluster/docker/contained-build.ts')
-    ).containedBuild({ line, directory, image, limits, signal });
+    end ??= await runBuild({ line, directory, cluster, image, limits, signal });
     if (end.problem !== undefined) return notCompiled(end.output || end.problem).reason;
     const bytes = await readModuleFile(join(directory, courseProgram));
     if (bytes === undefined) return `its WebAssembly build is larger than ${moduleBytesMax / 2 ** 20} MiB`;

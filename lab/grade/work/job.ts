@@ -5,7 +5,9 @@
 import * as z from 'zod';
 import { failureSchema } from '../../conformance/api/doctor.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
+import type { Row } from '../../results/report/failure-screen.ts';
 import { reproducerInfo } from '../../results/report/run-info.ts';
+import type { CourseProgram } from '../../sim/course/course-program.ts';
 
 export type Job =
   /** Copies the submission and builds it. */
@@ -65,6 +67,10 @@ const checkSchema = z.strictObject({
   seen: z.string().optional(),
   /** The human-readable report. */
   text: z.string(),
+  /** Why the check does not apply to the node, if it lacks a feature. */
+  reason: z.string().optional(),
+  /** For a failed check: the node's exception, and the path of its output in the submission's folder of results. */
+  output: z.array(z.string()).optional(),
   /** The command that replays the check, if it is a test case that failed in virtual time. */
   replay: z.string().optional(),
   /** The details of the failure, if this is a failed check of `raft-lab doctor`. */
@@ -79,6 +85,23 @@ const clock = {
   /** Why the job, or some of its test cases, ran in real time instead. */
   whyRealTime: z.string().optional(),
 };
+
+/** @param program the program that ran in virtual time, if any did */
+export function clockFields(
+  program: Pick<CourseProgram, 'goVersion' | 'isPrintSafe'> | undefined,
+  whyRealTime: string | undefined,
+): Pick<JobEvidence, keyof typeof clock> {
+  // The edits of Go's runtime change the runs, as another version of Go does.
+  const edits = program?.isPrintSafe === true ? '' : ' (unedited runtime)';
+  return {
+    ...(program && { simulatedWith: `${program.goVersion}${edits}` }),
+    ...(whyRealTime !== undefined && { whyRealTime }),
+  };
+}
+
+export function outputLines(exception: readonly Row[], path: string): string[] {
+  return [...exception, ['output', path] as const].map(([label, text]) => `${label.padEnd(9)} ${text}`);
+}
 
 const evidence = {
   ...clock,

@@ -2,21 +2,17 @@
  * The worker process, which runs grading tasks one at a time. It is a separate process, so that a large
  * history or a crash does not affect other submissions. It exits when its parent does.
  */
-import { rm } from 'node:fs/promises';
+import { basename, dirname } from 'node:path';
+import { clusterStage } from '../../stages/cluster-stage.ts';
+import { replayCommand } from '../../support/lab-command.ts';
 import { LabError, messageOf } from '../../support/lab-error.ts';
-import { fillRunDirectory } from '../../results/run-store/run-directory.ts';
-import { runInto } from '../../results/run-store/stored-run.ts';
-import { judge } from '../../check/verdict.ts';
-import { runConformanceJob } from './run-conformance.ts';
 import { ensureHome } from './build-environment.ts';
-import { examineContract } from './examine-contract.ts';
-import type { JobOutcome } from './job.ts';
-import { gradedClusterOptions, gradedNode, nodeUnderTest } from './node-under-test.ts';
-import { ownImage, prepare } from './prepare.ts';
-import { runPlan } from './run-plan.ts';
-import { simulateCases, simulatePlan } from './simulate-job.ts';
-import type { WorkerResponse, WorkerRequest } from './task.ts';
 import { calibrationOf, calibrationPlan, type Calibration } from './calibration.ts';
+import type { JobOutcome } from './job.ts';
+import { gradedNode, nodeUnderTest } from './node-under-test.ts';
+import { ownImage, prepare } from './prepare.ts';
+import { runTask } from './run-task.ts';
+import type { WorkerRequest, WorkerResponse } from './task.ts';
 
 /** Aborts the current task. */
 let stop = new AbortController();
@@ -41,7 +37,7 @@ async function handleRequest(request: WorkerRequest, signal: AbortSignal): Promi
       return calibration === undefined ? { kind: 'stopped' } : { kind: 'calibration', calibration };
     }
     const outcome = await outcomeOf(request, signal);
-    return outcome === undefined || signal.aborted ? { kind: 'stopped' } : { kind: 'outcome', outcome };
+    return signal.aborted ? { kind: 'stopped' } : { kind: 'outcome', outcome };
   } catch (error) {
     if (signal.aborted) return { kind: 'stopped' };
     const isLabError = error instanceof LabError || !(error instanceof Error);
@@ -52,7 +48,7 @@ async function handleRequest(request: WorkerRequest, signal: AbortSignal): Promi
 async function outcomeOf(
   { task, folders, widening }: Extract<WorkerRequest, { kind: 'task' }>,
   signal: AbortSignal,
-): Promise<JobOutcome | undefined> {
+): Promise<JobOutcome> {
   if (task.kind === 'prepare') return prepare(task, folders, signal);
   // Build the submission's container image if this machine does not have it. The image may have been built on
   // another machine, or removed since.
@@ -62,23 +58,7 @@ async function outcomeOf(
       'image',
       `the submission's image built successfully before, but the rebuild failed: ${image.problem}`,
     );
-  const node = await nodeUnderTest(task.submission, task.cluster, folders.copy);
-  switch (task.kind) {
-    case 'contract':
-      return examineContract(node, widening, signal);
-    case 'rules': {
-      const inRealTime = (names: readonly string[]) => runConformanceJob(node, names, widening, signal);
-      return task.simulation === undefined
-        ? inRealTime(task.questions)
-        : simulateCases(task.questions, { ...task.simulation, folders, signal }, inRealTime);
-    }
-    case 'plan': {
-      const inRealTime = () => runPlan(node, task, folders.outputs, widening, signal);
-      return task.simulation === undefined
-        ? inRealTime()
-        : simulatePlan(task, { ...task.simulation, folders, signal }, inRealTime);
-    }
-  }
+  return runTask(await nodeUnderTest(task, folders.copy), task, folders, widening, signal);
 }
 
 const readyFactor = 4;
@@ -91,19 +71,17 @@ async function calibrate(
   { cluster, runDirectory }: Extract<WorkerRequest, { kind: 'calibrate' }>,
   signal: AbortSignal,
 ): Promise<Calibration | undefined> {
-  const node = await gradedNode({ cluster });
-  await rm(runDirectory, { recursive: true, force: true });
-  await fillRunDirectory(runDirectory, calibrationPlan);
-  const outcome = await runInto(runDirectory, node, {
+  const context = { out: dirname(runDirectory), signal, limitFactor: readyFactor };
+  const fixed = { runId: basename(runDirectory), replay: replayCommand(runDirectory) };
+  const stage = await clusterStage(await gradedNode(cluster), context, {
     plan: calibrationPlan,
-    clusterOptions: gradedClusterOptions({ factor: readyFactor }),
-    signal,
+    fixed,
     keepGoing: true,
   });
-  await outcome.removed;
+  const { outcome, judgement } = stage.evidence;
   if (outcome.interrupted) return undefined;
   if (outcome.failure !== undefined) throw outcome.failure;
-  const { facts, properties } = judge({ plan: calibrationPlan, history: outcome.history });
+  const { facts, properties } = judgement;
   const broken = properties.find(({ verdict, concern }) => verdict === 'fail' && concern === 'safety');
   if (broken !== undefined)
     throw new LabError(

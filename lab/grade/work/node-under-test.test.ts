@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Manifest } from '../submission/submission.ts';
+import type { Manifest } from '../../formats/manifest.ts';
 import { clusterOf } from './node-under-test.ts';
 
 test.each<[Partial<Manifest>, process: string, docker: string | undefined]>([

@@ -1,18 +1,13 @@
-import { randomBytes } from 'node:crypto';
-import { chooseCluster, type ChosenCluster, type NodeChoice } from '../../cluster/choose-cluster.ts';
+/** Describes a submission's built copy as a node. */
+import type { BuiltNode } from '../../cluster/choose-cluster.ts';
+import type { Program } from '../../cluster/node-spec.ts';
 import { courseProgram } from '../../course/write-bridge.ts';
-import type { SingleNode } from '../../conformance/runner/node-launcher.ts';
-import type { SubmissionRecord, Manifest } from '../submission/submission.ts';
-import type { Widening } from './calibration.ts';
-import type { GradingCluster } from './task.ts';
-
-const readyTimeoutMs = 10_000;
-
-export interface NodeUnderTest extends ChosenCluster, Pick<SingleNode, 'labSyncsWrites'> {
-  readonly choice: NodeChoice;
-  /** Extra environment variables for each node. */
-  readonly env: Readonly<Record<string, string>>;
-}
+import type { Manifest } from '../../formats/manifest.ts';
+import { buildNode } from '../../prepare/build-node.ts';
+import { manifestProgram } from '../../prepare/build-project.ts';
+import { imageOf } from '../../prepare/run-build.ts';
+import type { SubmissionRecord } from '../submission/submission.ts';
+import type { GradingCluster, Task } from './task.ts';
 
 /**
  * The container image in which a student's raft.go is built. The built node also runs in this image, although
@@ -20,49 +15,35 @@ export interface NodeUnderTest extends ChosenCluster, Pick<SingleNode, 'labSyncs
  */
 export const goImage = 'golang:1.26';
 
-/**
- * Returns the image tag for a submission. It depends on the content digest, so each version is built once.
- */
-export const imageOf = (digest: string): string => `raft-lab/submission:${digest}`;
-
-/**
- * Returns the options for running a submission's node, including the kind of cluster to run it in.
- * @param directory the folder of the built copy of the submission
- */
-export async function nodeUnderTest(
-  { manifest, digest }: SubmissionRecord,
-  preferred: GradingCluster,
-  directory: string,
-): Promise<NodeUnderTest> {
+/** @param directory the folder of the built copy of the submission */
+export async function nodeUnderTest(task: Task, directory: string): Promise<BuiltNode> {
+  const { manifest, digest } = task.submission;
   if ('problem' in manifest) throw new TypeError('there is nothing to run');
-  const cluster = clusterOf(manifest, preferred) ?? preferred;
-  const { command, dockerfile, mutant, course } = manifest;
-  if (course !== undefined) {
-    const cmd = [`./${courseProgram}`] as const;
-    const image = cluster === 'docker' ? (manifest.buildImage ?? goImage) : undefined;
-    return { ...(await gradedNode({ cluster, cmd, image, directory }, 'course')), labSyncsWrites: true };
-  }
-  if (cluster === 'process' && command !== undefined)
-    return gradedNode({ cluster, cmd: command, directory }, [command].flat().join(' '));
-  const image = dockerfile === undefined ? manifest.image : imageOf(digest);
-  return gradedNode({ cluster, image, mutant }, image);
+  const cluster = clusterOf(manifest, task.cluster) ?? task.cluster;
+  const image = cluster === 'docker' ? (manifest.buildImage ?? goImage) : undefined;
+  const programIn = (folder: string): Program =>
+    manifest.course === undefined
+      ? manifestProgram(manifest, {
+          directory: folder,
+          tag: imageOf(digest),
+          runsCommand: cluster === 'process',
+        })
+      : { kind: 'command', argv: [`./${courseProgram}`], directory: folder, image };
+  const node = await gradedNode(cluster, programIn(directory));
+  // A replay starts on the grader's machine, which need not be this one.
+  const program = programIn(task.kind === 'plan' ? task.replayedFrom : directory);
+  const submitted = task.simulation && ({ kind: 'course', folder: task.simulation.folder } as const);
+  const spec = { ...node.spec, program: submitted ?? program };
+  return { ...node, spec, program, labSyncsWrites: manifest.course !== undefined };
 }
 
-/**
- * Returns the node that `choice` describes. A choice without a command or an image means the reference node.
- */
-export async function gradedNode(choice: NodeChoice, name?: string): Promise<NodeUnderTest> {
-  const chosen = await chooseCluster(
-    { ...choice, isUntrusted: true },
-    (line) => void process.stderr.write(`${line}\n`),
-  );
-  return { ...chosen, name: name ?? chosen.name, choice, env: {} };
-}
-
-/** Returns the options shared by all clusters that grading starts. */
-export function gradedClusterOptions({ factor }: Pick<Widening, 'factor'>) {
-  const runId = `grade-${process.pid}-${randomBytes(4).toString('hex')}`;
-  return { runId, readyTimeoutMs: readyTimeoutMs * factor };
+/** Without a program, returns the reference node. */
+export function gradedNode(
+  cluster: GradingCluster,
+  program: Program = { kind: 'reference' },
+): Promise<BuiltNode> {
+  const logLine = (line: string): void => void process.stderr.write(`${line}\n`);
+  return buildNode({ program, cluster, env: {} }, { isUntrusted: true, logLine });
 }
 
 /**

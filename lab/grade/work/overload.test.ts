@@ -1,33 +1,34 @@
 /** An overloaded machine must not cost points. Both the nodes and the CPU waits are simulated. */
-import { describe, expect, test } from '@jest/globals';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, test } from '@jest/globals';
 import { NodeStartError, type Cluster } from '../../cluster/cluster.ts';
 import { FaultyCluster, type Fault } from '../../conformance/api/testdata/faulty-cluster.ts';
 import { itemStatus } from '../score/item-status.ts';
 import { examined, progress } from '../testdata/small-class.ts';
-import { runConformanceJob } from './run-conformance.ts';
-import { examineContract } from './examine-contract.ts';
-import type { NodeUnderTest } from './node-under-test.ts';
-import { despiteOverload, type Load } from './overload.ts';
+import type { BuiltNode } from '../../cluster/choose-cluster.ts';
+import { checksIn } from '../../conformance/api/doctor.ts';
+import { apiStage } from '../../stages/api-stage.ts';
+import { contractOutcome } from './contract-job.ts';
+import { runRulesJob } from './rules-job.ts';
+import { despiteOverload, type Load } from '../../stages/overload.ts';
 
-const unscaled = { factor: 1 };
-const { signal } = new AbortController();
+const context = {
+  out: mkdtempSync(join(tmpdir(), 'raft-lab-overload-')),
+  signal: new AbortController().signal,
+};
+afterAll(() => rmSync(context.out, { recursive: true }));
 
-function nodeWith(fault: Fault, isStarved: boolean): NodeUnderTest {
+function nodeWith(fault: Fault, isStarved: boolean): BuiltNode {
   const create = (): Promise<Cluster> => {
     const cluster = new FaultyCluster(fault);
     const processorWaitMs = (): number => (isStarved ? cluster.clock.nowNs() / 1e6 : 0);
     return Promise.resolve(Object.assign(cluster, { processorWaitMs }));
   };
-  const source = { kind: 'command', argv: ['node'] } as const;
-  return {
-    kind: 'process',
-    create,
-    source,
-    name: 'node',
-    reason: undefined,
-    choice: { cluster: 'process' },
-    env: {},
-  };
+  const program = { kind: 'command', argv: ['node'], directory: '.' } as const;
+  const spec = { program, cluster: 'process', env: {} } as const;
+  return { spec, program, kind: 'process', create, source: program, name: 'node' };
 }
 
 describe('a node that does not respond in the conformance tests', () => {
@@ -50,8 +51,7 @@ describe('a node that does not respond in the conformance tests', () => {
     ['is not graded on an overloaded machine', true, 'not-graded'],
     ['loses the points on an idle machine', false, 'lost'],
   ])('%s', async (_, isStarved, state) => {
-    const rules = await runConformanceJob(nodeWith(silent, isStarved), item.questions, unscaled, signal);
-    if (rules === undefined) throw new Error('the job was interrupted');
+    const { outcome: rules } = await runRulesJob(nodeWith(silent, isStarved), context, item.questions);
     expect(itemStatus('p', item, progress({ contract: examined({}, ['rpc']), rules }))).toMatchObject({
       state,
     });
@@ -74,8 +74,9 @@ describe('the doctor', () => {
     ['does not wait longer on an idle machine', 30_000, false, 'fail'],
     ['fails a node that never becomes leader, even on an overloaded machine', Infinity, true, 'fail'],
   ])('%s', async (_, ms, isStarved, expected) => {
-    const outcome = await examineContract(nodeWith(leaderless(ms), isStarved), unscaled, signal, ['status']);
-    const checks = outcome?.verdict === 'examined' ? outcome.checks : [];
+    const node = nodeWith(leaderless(ms), isStarved);
+    const outcome = contractOutcome(await apiStage(node, context, { checks: checksIn(['status']) }));
+    const checks = outcome.verdict === 'examined' ? outcome.checks : [];
     expect(checks.find(({ check }) => check === 'one-leader')?.outcome).toBe(expected);
   });
 });

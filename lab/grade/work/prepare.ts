@@ -1,23 +1,22 @@
 import { writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { makeFolder } from '../../support/make-folder.ts';
 import { buildLimits, type BuildEnd } from '../../cluster/build-watch.ts';
 import { whyGoFailed } from '../../course/go-environment.ts';
 import { writeBridgeInto } from '../../course/write-bridge.ts';
-import { copySubmission, makeFoldersWritable, removeLinks } from '../submission/copy-submission.ts';
-import { limitedCommand, whyNotStarted } from '../submission/limited-command.ts';
+import { copySubmission, removeLinks } from '../submission/copy-submission.ts';
+import { makeFolder, makeFoldersWritable } from '../../support/make-folder.ts';
+import { limitedCommand, whyNotStarted } from '../../prepare/limited-command.ts';
+import { buildImage, imageOf, lastLines, runBuild } from '../../prepare/run-build.ts';
 import { programOnPath } from '../submission/work-folder.ts';
 import { buildModule } from './course-module.ts';
 import { noEvidence, failedOutcome, inconclusiveOutcome, type JobOutcome } from './job.ts';
-import type { SubmissionRecord } from '../submission/submission.ts';
 import { LabError } from '../../support/lab-error.ts';
-import { clusterOf, goImage, imageOf, nodeUnderTest } from './node-under-test.ts';
+import { clusterOf, goImage, nodeUnderTest } from './node-under-test.ts';
 import { whyEngineFailed, whyNoSpace, whyNotInstalled, whyToolIsMissing } from './build-environment.ts';
-import { despiteOverload, describeOverload, startLoadMeter } from './overload.ts';
-import type { GradingCluster, TaskFolders, Task } from './task.ts';
+import { despiteOverload, describeOverload, startLoadMeter } from '../../stages/overload.ts';
+import type { TaskFolders, Task } from './task.ts';
 
-const outputLinesMax = 25;
 /** `spawn` errors that indicate a shortage of resources, not a problem with the command. */
 const shortages = /\b(EAGAIN|ENOMEM|EMFILE|ENFILE)$/;
 
@@ -65,7 +64,7 @@ async function prepareOnce(
     );
   const logFile = join(outputs, log);
   await makeFolder(dirname(logFile));
-  const { buildImage, image, course } = manifest;
+  const { image, course } = manifest;
   const limits = { ...buildLimits, timeMs: buildSeconds * 1_000 };
   /**
    * Saves the build output to the log file. Resolves with the job's outcome if the build failed, and with
@@ -96,17 +95,8 @@ async function prepareOnce(
     return failedOutcome('build', error.message);
   }
   if (build !== undefined) {
-    if (cluster === 'docker') {
-      // Imported lazily, because the container engine's client is slow to load.
-      const { containedBuild } = await import('../../cluster/docker/contained-build.ts');
-      end = await containedBuild({
-        line: build,
-        directory: copy,
-        image: buildImage ?? image ?? (course === undefined ? undefined : goImage),
-        limits,
-        signal,
-      });
-    } else end ??= await limitedCommand(build, copy, limits, signal);
+    const inImage = manifest.buildImage ?? image ?? (course === undefined ? undefined : goImage);
+    end ??= await runBuild({ line: build, directory: copy, cluster, image: inImage, limits, signal });
     await makeFoldersWritable(copy);
     // The message omits the build command for a student's raft.go, because the lab generated that command and
     // it would not help the student.
@@ -124,14 +114,14 @@ async function prepareOnce(
       (problem) => `Its image does not build (builds have no network access): ${problem}`,
     ));
   if (failure !== undefined) return failure;
-  const outcome = await tryCommand(submission, cluster, copy);
+  const outcome = await tryCommand(task, copy);
   if (outcome.verdict !== 'pass' || course === undefined || task.simulation === undefined) return outcome;
   const whyRealTime = await buildModule({
     source,
     copy,
     course,
     cluster,
-    image: buildImage ?? goImage,
+    image: manifest.buildImage ?? goImage,
     limits,
     signal,
   });
@@ -149,8 +139,7 @@ export async function ownImage(
 ): Promise<BuildEnd | undefined> {
   if ('problem' in manifest || manifest.dockerfile === undefined) return undefined;
   if (clusterOf(manifest, cluster) !== 'docker') return undefined;
-  const { buildSubmissionImage } = await import('../../cluster/docker/images/submission-image.ts');
-  return buildSubmissionImage({
+  return buildImage({
     directory: copy,
     dockerfile: manifest.dockerfile,
     tag: imageOf(digest),
@@ -161,14 +150,10 @@ export async function ownImage(
 }
 
 /** Checks that the submission's node can be started. */
-async function tryCommand(
-  submission: SubmissionRecord,
-  cluster: GradingCluster,
-  copy: string,
-): Promise<JobOutcome> {
+async function tryCommand(task: Task, copy: string): Promise<JobOutcome> {
   let source;
   try {
-    ({ source } = await nodeUnderTest(submission, cluster, copy));
+    ({ source } = await nodeUnderTest(task, copy));
   } catch (error) {
     if (!(error instanceof LabError && error.code === 'usage')) throw error;
     return failedOutcome('raft-lab.json', error.message);
@@ -190,12 +175,4 @@ async function tryCommand(
     'start',
     `Its command cannot be started: ${problem}, running ${source.argv.join(' ')}`,
   );
-}
-
-/** Returns the end of the output of a build. */
-export function lastLines(output: string): string[] {
-  return output
-    .split('\n')
-    .filter((line) => line.trim() !== '')
-    .slice(-outputLinesMax);
 }

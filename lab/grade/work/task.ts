@@ -55,9 +55,6 @@ export function buildLogOf(id: string): string {
   return join('submissions', id, 'build.log');
 }
 
-/** The file name of a failure's reproducer, in the folder of its run. */
-export const reproducerFile = 'small-test.json';
-
 export interface TaskFolders {
   /** The original submission. */
   readonly source: string;

@@ -26,6 +26,8 @@ export interface FailureScreen {
   readonly verdict?: 'fail' | 'undecided' | 'error';
   /** What went wrong, in one sentence. */
   readonly headline: string;
+  /** The node that was tested. */
+  readonly node?: string;
   /** An exception or a panic that a node printed, and its position in the source. */
   readonly exception?: readonly Row[];
   readonly steps?: readonly ScreenStep[];

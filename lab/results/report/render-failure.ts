@@ -14,7 +14,7 @@ export interface FailureOptions extends TerminalOptions {
   readonly lines?: number;
 }
 
-type Part = Exclude<keyof FailureScreen, 'verdict' | 'links'>;
+type Part = Exclude<keyof FailureScreen, 'verdict' | 'node' | 'links'>;
 
 /** The parts from top to bottom. An empty line follows each paragraph, and the links come last. */
 const paragraphs: readonly (readonly Part[])[] = [
@@ -53,7 +53,10 @@ export function renderFailure(
     omitted: (count, noun) => `… ${count} more ${noun}${count === 1 ? '' : 's'}${where}`,
   };
   const fit = fitters(screen, layout);
-  const links = screen.links.map(([label, text]) => rowHead(label, layout) + text);
+  const node = screen.node === undefined ? [] : [truncated(screen.node, layout.columns - rowIndent)];
+  const links = [...node.map((text): Row => ['node', text]), ...screen.links].map(
+    ([label, text]) => rowHead(label, layout) + text,
+  );
   const used = paragraphs.filter((parts) => parts.some((part) => fit[part](1).length > 0));
   let left = lines - used.length - links.flatMap((link) => rowsOf(link, layout.columns)).length;
   const shown = new Map<Part, readonly string[]>();

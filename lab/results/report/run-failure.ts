@@ -10,7 +10,7 @@ import { comparisonRows } from './comparison.ts';
 import { exitIn, linesWithoutException } from './crash-lines.ts';
 import type { FailureScreen, Row, ScreenStep } from './failure-screen.ts';
 import { runOutput, withNodeOutput } from './node-output.ts';
-import { checkCommand, nextCommand, type RunInfo } from './run-info.ts';
+import { checkCommand, nextCommand, testedOf, type RunInfo } from './run-info.ts';
 
 const labels = {
   observed: { en: 'observed', zh: '现象' },
@@ -63,6 +63,7 @@ export function runFailure(
       ['note', source?.stalls ?? ''],
       ['similar', info.known ?? ''],
     ],
+    node: testedOf(info),
     links: links(info),
   };
   return withNodeOutput(screen, { ...runOutput(judgement, info), atExit });

@@ -10,6 +10,8 @@ export interface RunInfo {
   readonly cluster: 'docker' | 'process' | 'sim';
   /** A description of the node under test: a command line, an image, or the reference node and its mutant. */
   readonly node: string;
+  /** The same node as a verdict names it, if that differs from `node`. */
+  readonly tested?: string | undefined;
   /** The path of the run's directory, as the user would type it. */
   readonly directory: string;
   readonly durationsMs: { readonly start: number; readonly run: number; readonly check: number };
@@ -56,4 +58,8 @@ export function nextCommand(info: RunInfo): string {
 /** Returns the command that checks the stored run again. */
 export function checkCommand({ command, directory, expectedFailures }: RunInfo): string {
   return [command, 'check', directory, ...flag('--expected-failures', expectedFailures)].join(' ');
+}
+
+export function testedOf({ tested, node }: RunInfo): string {
+  return tested ?? (node === 'reference' ? 'the reference node' : node);
 }

@@ -5,7 +5,7 @@ import type { Judgement } from '../../check/verdict.ts';
 import type { Language } from '../story/text.ts';
 import { ruleViolationNote, headline } from './headline.ts';
 import { exceptionRows, runOutput } from './node-output.ts';
-import { checkCommand, type RunInfo } from './run-info.ts';
+import { checkCommand, testedOf, type RunInfo } from './run-info.ts';
 import type { Results } from './results.ts';
 import { describeProxy, groupSkips } from './skips.ts';
 import { reportedJudgement } from '../../check/expected/compare-run.ts';
@@ -84,6 +84,7 @@ export function renderSummary(
     ),
     '',
     ...(compared.length === 0 ? [] : [...compared, '']),
+    ...fact('node', testedOf(info)),
     ...fact('unreached', describeUnreached(info.search, unreachedShownMax)),
     ...fact('survived', judgement.verdict === 'pass' ? describeSurvived(results.survived) : ''),
     ...fact('requests', operationsLine(results)),

@@ -2,9 +2,10 @@ import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { choiceOf, nodeFile, nodeRecord, readNodeRecord, testedNode } from './node-record.ts';
+import { nodeSpec, type Program } from '../../cluster/node-spec.ts';
+import { nodeFile, nodeRecord, readNodeRecord, recordedSpec, testedNode } from './node-record.ts';
 
-const inFolder = { cmd: ['python3', 'node.py'], directory: '/home/user/raft' } as const;
+const inFolder = { cmd: ['python3', 'node.py'], folder: '/home/user/raft' } as const;
 
 test.each([
   ['process', inFolder, 'python3 node.py'],
@@ -12,8 +13,9 @@ test.each([
   ['docker', { image: 'my-node:1' }, 'my-node:1'],
   ['process', { mutant: 'stale-reads' }, 'stale-reads'],
 ] as const)('records a node of a %s cluster for replay: %j', (kind, choice, words) => {
-  const record = nodeRecord(choice, { kind }, {});
-  expect(choiceOf(record)).toEqual({ cluster: kind, ...choice });
+  const spec = nodeSpec({ cluster: kind, ...choice });
+  const record = nodeRecord({ spec, program: spec.program as Program, kind });
+  expect(recordedSpec(record)).toEqual(spec);
   expect(testedNode(record)).toBe(words);
 });
 

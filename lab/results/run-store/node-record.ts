@@ -8,7 +8,8 @@ import { join, resolve } from 'node:path';
 import * as z from 'zod';
 import { messageOf, usage } from '../../support/lab-error.ts';
 import { adapterNames } from '../../cluster/adapters/load-adapter.ts';
-import { argvOf, type ChosenCluster, type NodeChoice } from '../../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../../cluster/choose-cluster.ts';
+import { isSecret, type NodeSpec, type Program } from '../../cluster/node-spec.ts';
 import { ifPresent } from './if-present.ts';
 
 export const nodeFile = 'node.json';
@@ -42,6 +43,8 @@ export const nodeRecordSchema = z.strictObject({
       image: z.string().optional(),
     }),
   ]),
+  /** The folder of the manifest from which the node was built. A replay builds it again. */
+  project: z.string().optional(),
   /**
    * The adapter that translates requests to the node's own API: the name of a built-in adapter, or the path
    * of an adapter file. Absent if the node implements the lab's HTTP API directly.
@@ -58,55 +61,33 @@ export const nodeRecordSchema = z.strictObject({
 });
 export type NodeRecord = z.infer<typeof nodeRecordSchema>;
 
-const secretName = /TOKEN|SECRET|PASSWORD|PASSWD|PASSPHRASE|CREDENTIAL|PRIVATE|API_?KEY|_KEY$|^KEY$/i;
-
-/** Returns whether a variable's name suggests a secret. The values of such variables are never stored. */
-export function isSecret(name: string): boolean {
-  return secretName.test(name);
-}
-
-export function nodeRecord(
-  choice: Omit<NodeChoice, 'cluster'>,
-  { kind }: Pick<ChosenCluster, 'kind'>,
-  env: Readonly<Record<string, string>>,
-): NodeRecord {
+export function nodeRecord({
+  spec,
+  program,
+  kind,
+}: Pick<BuiltNode, 'spec' | 'program' | 'kind'>): NodeRecord {
+  const { adapter, env } = spec;
   const entries = Object.entries(env);
+  // Paths are absolute, since a replay may run in another directory.
   return {
     version: 1,
     cluster: kind,
-    node: nodeOf(choice),
-    // Only an adapter's name or path can be stored. An adapter object passed by a Jest test is left out.
-    ...(typeof choice.adapter === 'string' && { speaks: adapterReference(choice.adapter) }),
+    node: storedProgram(program),
+    ...(spec.program.kind === 'project' && { project: resolve(spec.program.folder) }),
+    // Only an adapter's name or path can be stored. An adapter object passed by a test is left out.
+    ...(typeof adapter === 'string' && {
+      speaks: adapterNames.includes(adapter) ? adapter : resolve(adapter),
+    }),
     env: Object.fromEntries(entries.filter(([name]) => !isSecret(name))),
     withheld: entries.map(([name]) => name).filter(isSecret),
   };
 }
 
-/** Makes the path of an adapter file absolute, since a replay may run in another directory. */
-function adapterReference(speaks: string): string {
-  return adapterNames.includes(speaks) ? speaks : resolve(speaks);
-}
-
-function nodeOf(choice: Omit<NodeChoice, 'cluster'>): NodeRecord['node'] {
-  const { cmd, directory, image, mutant, variant, course, hint } = choice;
-  if (course !== undefined)
-    return {
-      kind: 'course',
-      folder: resolve(course),
-      ...(hint !== undefined && { hint: resolve(hint) }),
-      ...(image !== undefined && { image }),
-    };
-  if (cmd !== undefined) {
-    const [program, ...args] = argvOf(cmd);
-    const inside = image === undefined ? {} : { image };
-    return { kind: 'command', argv: [program, ...args], directory: directory ?? process.cwd(), ...inside };
-  }
-  if (image !== undefined) return { kind: 'image', image };
-  return {
-    kind: 'reference',
-    ...(mutant === undefined ? {} : { mutant }),
-    ...(variant !== undefined && { variant }),
-  };
+function storedProgram(program: Program): NodeRecord['node'] {
+  if (program.kind === 'command') return { ...program, argv: [...program.argv] };
+  if (program.kind !== 'course') return program;
+  const { folder, hint } = program;
+  return { ...program, folder: resolve(folder), hint: hint === undefined ? undefined : resolve(hint) };
 }
 
 /** Returns a short description of the node under test. */
@@ -123,24 +104,9 @@ export function testedNode({ node }: NodeRecord): string {
   }
 }
 
-/**
- * Converts a `node.json` record to the options that start the same node again, in the same kind of cluster.
- */
-export function choiceOf({ speaks, ...record }: NodeRecord): NodeChoice {
-  return { ...nodeChoiceOf(record), ...(speaks !== undefined && { adapter: speaks }) };
-}
-
-function nodeChoiceOf({ cluster, node }: Pick<NodeRecord, 'cluster' | 'node'>): NodeChoice {
-  switch (node.kind) {
-    case 'reference':
-      return { cluster, mutant: node.mutant, variant: node.variant };
-    case 'command':
-      return { cluster, cmd: node.argv, directory: node.directory, image: node.image };
-    case 'image':
-      return { cluster, image: node.image };
-    case 'course':
-      return { cluster, course: node.folder, hint: node.hint, image: node.image };
-  }
+/** Returns the recorded node, in the same kind of cluster and without its secrets. */
+export function recordedSpec({ node, cluster, speaks, env }: NodeRecord): NodeSpec {
+  return { program: node, cluster, adapter: speaks, env };
 }
 
 /**

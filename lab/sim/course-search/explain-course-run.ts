@@ -1,5 +1,6 @@
 /** Stores one simulated run of a student's code like that of a real cluster, and explains its failure. */
 import { join } from 'node:path';
+import { describeNode } from '../../cluster/node-spec.ts';
 import { withoutComments } from '../../course/go-source.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { SearchInfo } from '../../results/report/search-info.ts';
@@ -45,8 +46,10 @@ export async function explainCourseRun(
   const { program, folder, choice } = built;
   const { stalls, reliable, out, replay, signal, search, notes = [] } = options;
   const run = await runWithStacks(program, plan, options);
+  const course = { kind: 'course', folder: choice.course, hint: choice.hint } as const;
+  const spec = { program: course, cluster: 'process', env: program.env } as const;
   const record = {
-    ...nodeRecord({ course: choice.course, hint: choice.hint }, { kind: 'process' }, program.env),
+    ...nodeRecord({ spec, program: course, kind: 'process' }),
     simulated: { stalls, ...(reliable === true && { reliable }) },
   };
   const directory = await createRunDirectory(out, 'sim-course', plan, record);
@@ -63,6 +66,7 @@ export async function explainCourseRun(
       runId: directory.runId,
       cluster: 'sim',
       node: testedNode(record),
+      tested: describeNode(spec),
       replay,
       source,
       search,

@@ -1,6 +1,6 @@
 /** Builds a student's folder for the simulator, or finds out why it has to be tested in real time. */
 import { buildCourseWasm } from '../../course/build-wasm.ts';
-import { reportProgress } from '../../course/choose-node.ts';
+import { reportProgress } from '../../support/report-progress.ts';
 import { readCourseFolder, type CourseFolder } from '../../course/course-folder.ts';
 import { readHints } from '../../course/mapping.ts';
 import { CannotSimulate, type NotSimulated } from '../../course/not-simulated.ts';

@@ -13,18 +13,21 @@ export interface Build {
   readonly buildArguments?: Readonly<Record<string, string>>;
 }
 
-/** Limits and monitoring for an untrusted Dockerfile. */
+/** Limits and monitoring for a Dockerfile that is not the lab's. */
 export interface Supervision {
-  readonly memoryBytes: number;
+  /** Undefined for the user's own Dockerfile, which has no limit and may use the network. */
+  readonly memoryBytes: number | undefined;
   readonly onEvent: (event: unknown) => void;
   readonly signal: AbortSignal;
 }
 
 /**
  * Builds an image with Docker's classic builder, which every container engine has. The Dockerfile's commands
- * run without a network. Rejects with `LabError('image')`.
+ * run without a network, unless they are the user's own. Rejects with `LabError('image')`.
  */
 export async function buildImage(engine: Docker, build: Build, supervision?: Supervision): Promise<void> {
+  const memory = supervision?.memoryBytes;
+  const isOwn = supervision !== undefined && memory === undefined;
   try {
     const stream = await engine.buildImage(
       { context: build.context, src: [build.dockerfile, ...build.files] },
@@ -33,12 +36,9 @@ export async function buildImage(engine: Docker, build: Build, supervision?: Sup
         dockerfile: build.dockerfile,
         buildargs: { ...build.buildArguments },
         forcerm: true,
-        networkmode: 'none',
-        ...(supervision && {
-          memory: supervision.memoryBytes,
-          memswap: supervision.memoryBytes,
-          abortSignal: supervision.signal,
-        }),
+        ...(isOwn ? {} : { networkmode: 'none' }),
+        ...(memory !== undefined && { memory, memswap: memory }),
+        ...(supervision && { abortSignal: supervision.signal }),
       },
     );
     await followImage(engine, stream, supervision);

@@ -16,35 +16,40 @@ import { hasImage } from './pull-image.ts';
 const ignoreFile = '.dockerignore';
 const ignoreFileBytesMax = 65_536;
 
-interface SubmissionImage {
+export interface SubmissionImage {
   /** The folder with a copy of the submission. No running process may still be using it. */
   readonly directory: string;
   readonly dockerfile: string;
   readonly tag: string;
-  readonly limits: BuildLimits;
+  /** Undefined for the user's own project. It is built with a network, even if its tag exists. */
+  readonly limits: BuildLimits | undefined;
+  /** Files and folders that are no part of the build's context, relative to `directory`. */
+  readonly leftOut?: readonly string[];
   readonly signal: AbortSignal;
 }
 
 /** Rejects with `LabError('engine')` if no container engine is available. */
 export async function buildSubmissionImage(image: SubmissionImage): Promise<BuildEnd> {
-  const { directory, dockerfile, tag, limits, signal } = image;
+  const { directory, dockerfile, tag, limits, leftOut = [], signal } = image;
   const engine = await requireEngine();
-  if (await hasImage(engine, tag)) return { problem: undefined, output: '' };
-  await dropOddIgnoreFile(directory);
+  if (limits !== undefined && (await hasImage(engine, tag))) return { problem: undefined, output: '' };
+  if (limits !== undefined) await dropOddIgnoreFile(directory);
   const name = normalize(dockerfile);
-  const files = await filesIn(directory);
+  const files = (await filesIn(directory)).filter(
+    (file) => !leftOut.some((path) => file === path || file.startsWith(`${path}/`)),
+  );
   if (!files.includes(name)) return { problem: `there is no file ${dockerfile} in the folder`, output: '' };
-  const step = new BuildStep(engine, limits.processes);
-  using watch = new BuildWatch(limits, signal, () => step.diskUse());
+  const step = limits && new BuildStep(engine, limits.processes);
+  using watch = new BuildWatch(limits, signal, step && (() => step.diskUse()));
   const onEvent = (event: unknown): void => {
     const text = textOf(event);
-    step.read(text);
+    step?.read(text);
     watch.write(text);
   };
   const problem = buildImage(
     engine,
     { tag, context: directory, dockerfile: name, files: files.filter((file) => file !== name) },
-    { memoryBytes: limits.memoryBytes, onEvent, signal: watch.over },
+    { memoryBytes: limits?.memoryBytes, onEvent, signal: watch.over },
   ).then(() => undefined, messageOf);
   return { problem: await watch.until(problem), output: watch.output };
 }

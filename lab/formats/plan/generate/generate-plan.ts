@@ -193,3 +193,5 @@ function coverageNeeds(
 export function randomSeed(): number {
   return seededRandom(Date.now() >>> 0).int(0, 2 ** 32 - 1);
 }
+
+export const seedMax = 2 ** 32 - 1;

@@ -1,0 +1,73 @@
+/** Shows the stages of `verify` and `drill` while they run, and then their verdict. */
+import { describeNode } from '../cluster/node-spec.ts';
+import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
+import type { StageGroups, Verdict } from '../stages/run-stages.ts';
+import { formatLine, stageLine, verdictLines } from '../stages/stage-lines.ts';
+import { verdictToJson } from '../stages/stage-reports.ts';
+import type { Stage, StageContext } from '../stages/stage.ts';
+import { verifyStages, type BothClocks } from '../stages/verify.ts';
+import { printerFor, printLine } from './log-line.ts';
+import { printFailure, terminalOptions } from './print-failure.ts';
+import { progressLine } from './progress-line.ts';
+
+interface Presentation {
+  readonly title: string;
+  /** Whether standard output is reserved for the results as JSON. */
+  readonly json: boolean;
+  /** The command that runs the same stages again. */
+  readonly rerun: string;
+  /** Further commands that are shown below a failure. */
+  readonly afterFailure?: readonly Row[];
+  /** Lines that are shown if no stage failed. */
+  readonly afterPass: readonly string[];
+}
+
+export async function showStages(
+  built: BothClocks,
+  groups: StageGroups,
+  context: StageContext,
+  { title, json, rerun, afterFailure = [], afterPass }: Presentation,
+): Promise<Verdict> {
+  const print = printerFor(json);
+  print(title);
+  const verdict = await withProgress(built, groups, context, print);
+  const { exitCode } = verdict;
+  const screen: FailureScreen | undefined = verdict.screen && {
+    ...verdict.screen,
+    links: [
+      ...verdict.screen.links,
+      [exitCode === 1 || exitCode === 2 ? 'after a fix' : 'rerun', rerun],
+      ...afterFailure,
+    ],
+  };
+  const node = describeNode(built.node.spec);
+  if (json) printLine(verdictToJson(node, { ...verdict, screen }));
+  else if (screen !== undefined) printFailure(screen);
+  else print(['', ...verdictLines(node, verdict, terminalOptions()), ...afterPass].join('\n'));
+  return verdict;
+}
+
+async function withProgress(
+  built: BothClocks,
+  groups: StageGroups,
+  context: StageContext,
+  print: (line: string) => void,
+): Promise<Verdict> {
+  const running = new Map<Stage, { readonly beganMs: number; readonly summary: string }>();
+  using _ = progressLine(() =>
+    [...running]
+      .map(([{ name }, { beganMs, summary }]) =>
+        formatLine({ name, summary, ms: performance.now() - beganMs }, 'running', terminalOptions()),
+      )
+      .join('\n'),
+  );
+  return await verifyStages(built, groups, context, {
+    onProgress(stage, summary) {
+      running.set(stage, { beganMs: running.get(stage)?.beganMs ?? performance.now(), summary });
+    },
+    onEnd(stage, result) {
+      running.delete(stage);
+      if (result !== undefined) print(stageLine(result, terminalOptions()));
+    },
+  });
+}

@@ -1,0 +1,36 @@
+/** Converts the result of the stage `api` into the outcome of a grading job. */
+import { failureOf, renderFinding, type CheckFinding } from '../../conformance/api/doctor.ts';
+import type { ApiEvidence } from '../../stages/api-stage.ts';
+import type { StageResult } from '../../stages/result.ts';
+import { inconclusiveOutcome, outputLines, type CheckResult, type JobOutcome } from './job.ts';
+
+/** The outcome also records the features that all nodes list in their status. */
+export function contractOutcome({ checks, screen, evidence }: StageResult<ApiEvidence>): JobOutcome {
+  const { findings, features } = evidence;
+  const open = checks
+    .filter((check) => check.outcome === 'inconclusive')
+    .find(({ cause }) => cause !== 'node');
+  const failed = findings.find(({ outcome }) => outcome === 'fail');
+  if (open !== undefined && failed === undefined)
+    return inconclusiveOutcome(findings.length === 0 ? 'contract' : open.name, open.reason);
+  const output = outputLines(screen?.exception ?? [], 'api/nodes');
+  const stored = findings.map((finding) => ({ ...resultOf(finding), ...(finding === failed && { output }) }));
+  return { verdict: 'examined', checks: stored, features: [...features] };
+}
+
+function resultOf(finding: CheckFinding): CheckResult {
+  const { check, says, link, outcome } = finding;
+  return {
+    check,
+    says,
+    section: link.slice(link.indexOf('#') + 1),
+    outcome,
+    ...(finding.outcome === 'not-tried' ? { cause: finding.cause } : {}),
+    ...(finding.outcome === 'not-tried' && finding.cause === 'impossible'
+      ? { skipped: { reason: finding.reason, remedy: finding.remedy } }
+      : {}),
+    ...(finding.outcome === 'pass' ? { examined: finding.examined } : {}),
+    text: renderFinding(finding),
+    ...(finding.outcome === 'fail' ? { failure: failureOf(finding) } : {}),
+  };
+}

@@ -1,0 +1,131 @@
+/**
+ * Runs conformance test cases against a submission, and converts their results to the check results of a
+ * grading job.
+ */
+import { join } from 'node:path';
+import { describeRule } from '../../check/invariants/catalogue.ts';
+import type { BuiltNode } from '../../cluster/choose-cluster.ts';
+import { allCases } from '../../conformance/cases/all-cases.ts';
+import { describeInconclusive } from '../../conformance/harness/outcome.ts';
+import { realNode } from '../../conformance/harness/settings.ts';
+import type { TestCase } from '../../conformance/harness/test-case.ts';
+import { outputFile } from '../../conformance/report/case-output.ts';
+import { renderNotTestable } from '../../conformance/report/render-results.ts';
+import { renderTranscript } from '../../conformance/report/transcript-lines.ts';
+import { NodeNotTestable } from '../../conformance/runner/node-not-testable.ts';
+import type { PassedOrSkipped, TestResult } from '../../conformance/runner/test-result.ts';
+import { exceptionRows } from '../../results/report/node-output.ts';
+import { conformanceStage, type ConformanceEvidence } from '../../stages/conformance-stage.ts';
+import type { StageResult } from '../../stages/result.ts';
+import { requireFakePeers } from '../../stages/run-cases.ts';
+import type { StageContext } from '../../stages/stage.ts';
+import { describeSkip } from '../../support/check-outcome.ts';
+import { clockFields, outputLines, type CheckResult, type JobOutcome } from './job.ts';
+
+interface RulesJob {
+  readonly outcome: JobOutcome & { readonly verdict: 'examined' };
+  readonly stage: StageResult<ConformanceEvidence>;
+}
+
+type TestedNode = Pick<BuiltNode, 'labSyncsWrites'>;
+const folder = 'rules';
+
+/** @param replayCase the command that replays a test case in virtual time, without the name of the test case */
+export async function runRulesJob(
+  node: BuiltNode,
+  context: StageContext,
+  names: readonly string[],
+  replayCase?: string,
+): Promise<RulesJob> {
+  const cases = allCases.filter(({ name }) => names.includes(name));
+  const stage = await conformanceStage(node, context, { cases, folder: join(context.out, folder) });
+  const { results, simulated, obstacle } = stage.evidence.run;
+  if (node.unmapped === undefined) requireFakePeers(stage.evidence.run);
+  // The checks are in the order of the test suite, which tests basic behaviour first. The first failure shown is
+  // then the likely cause of the others.
+  const checks = cases.map((testCase): CheckResult => {
+    const result = results.find(({ testCase: { name } }) => name === testCase.name);
+    if (result === undefined) return notRun(testCase, node, obstacle);
+    const check = toCheckResult(result, node);
+    const isReplayed = check.outcome === 'fail' && replayCase !== undefined && simulated.has(testCase.name);
+    return isReplayed ? { ...check, replay: `${replayCase} ${testCase.name}` } : check;
+  });
+  const real = results.map(({ testCase }) => testCase.name).filter((name) => !simulated.has(name));
+  const whyRealTime =
+    context.virtual && real.length > 0 ? `the simulator cannot decide ${real.join(', ')}` : undefined;
+  return {
+    stage,
+    outcome: { verdict: 'examined', checks, features: [], ...clockFields(context.virtual, whyRealTime) },
+  };
+}
+
+function notRun(
+  testCase: TestCase,
+  node: TestedNode,
+  obstacle: ConformanceEvidence['run']['obstacle'],
+): CheckResult {
+  if (obstacle instanceof NodeNotTestable)
+    return notTried(testCase, causeOf(obstacle, node), renderNotTestable(obstacle));
+  if (obstacle === undefined) throw new TypeError(`${testCase.name} has no result`);
+  const skipped = { reason: obstacle.reason, remedy: obstacle.remedy };
+  return withoutViolation(testCase, { outcome: 'skipped', skipped, skipCause: 'unmapped' });
+}
+
+function toCheckResult(result: TestResult, node: TestedNode): CheckResult {
+  const { testCase, outcome } = result;
+  switch (outcome) {
+    case 'passed':
+    case 'skipped':
+      return withoutViolation(testCase, result);
+    case 'failed': {
+      const { rule, expected, seen, transcript, ownResult } = result;
+      // The node violated a different Raft rule than the one that this test case is about. Another rubric
+      // item grades that rule, so no points are lost here.
+      if (ownResult !== undefined) return withoutViolation(testCase, ownResult, seen);
+      // An advisory test case checks recommended behaviour. Failing it costs no points here, because
+      // `doesHarm` found that a cluster of such nodes would still be safe.
+      if (testCase.isAdvice === true)
+        return { ...aboutOf(testCase), outcome: 'pass', text: seen, examined: { hints: 1 } };
+      const lines = [
+        describeRule(rule),
+        `expected  ${expected}`,
+        `seen      ${seen}`,
+        ...renderTranscript(transcript),
+      ];
+      const exception = exceptionRows({ logs: new Map([[realNode, result.output ?? '']]) });
+      const output =
+        result.output === undefined ? [] : outputLines(exception, outputFile(folder, testCase.name));
+      return { ...aboutOf(testCase), section: rule, outcome: 'fail', seen, text: lines.join('\n'), output };
+    }
+    case 'inconclusive':
+      return notTried(testCase, causeOf(result, node), `Inconclusive: ${describeInconclusive(result)}`);
+  }
+}
+
+function withoutViolation(testCase: TestCase, result: PassedOrSkipped, text = ''): CheckResult {
+  if (result.outcome === 'passed')
+    return { ...aboutOf(testCase), outcome: 'pass', text, examined: result.examined };
+  const { skipped, skipCause } = result;
+  if (skipCause === 'node')
+    return { ...notTried(testCase, 'feature', `Skipped: ${skipped.reason}`), reason: skipped.reason };
+  const lacks = skipCause === 'disk-faults' ? { lacks: skipCause } : {};
+  return { ...notTried(testCase, skipCause, describeSkip(skipped)), skipped: { ...skipped, ...lacks } };
+}
+
+/**
+ * Blames the lab for an inconclusive test if the machine was overloaded, so that the student loses no points.
+ * For a student's raft.go the cause is `unexplained`, because the lab's translation of the messages may be at
+ * fault. The item's plan then decides (`testFor`).
+ */
+function causeOf({ wasOverloaded }: { readonly wasOverloaded: boolean }, node: TestedNode): string {
+  if (wasOverloaded) return 'lab';
+  return node.labSyncsWrites === true ? 'unexplained' : 'earlier-failure';
+}
+
+function notTried(testCase: TestCase, cause: string, text: string): CheckResult {
+  return { ...aboutOf(testCase), outcome: 'not-tried', cause, text };
+}
+
+function aboutOf({ name, rule, says }: TestCase): Pick<CheckResult, 'check' | 'section' | 'says'> {
+  return { check: name, section: rule, says };
+}

@@ -1,0 +1,79 @@
+/** Runs a grading task on a built submission. Only the files of a task that did not pass are kept. */
+import { rm } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import type { BuiltNode } from '../../cluster/choose-cluster.ts';
+import { checksIn, contractSections } from '../../conformance/api/doctor.ts';
+import { loadCourseProgram } from '../../sim/course/course-program.ts';
+import { apiStage } from '../../stages/api-stage.ts';
+import { withReproducer } from '../../stages/cluster-stage.ts';
+import type { StageResult } from '../../stages/result.ts';
+import type { StageContext } from '../../stages/stage.ts';
+import { widenedPlan, type Widening } from './calibration.ts';
+import { contractOutcome } from './contract-job.ts';
+import { readModule } from './course-module.ts';
+import type { JobOutcome } from './job.ts';
+import { runPlanJob } from './plan-job.ts';
+import { runRulesJob } from './rules-job.ts';
+import { buildLogOf, type PlanTask, type Task, type TaskFolders } from './task.ts';
+
+const noModule = 'the submission was rebuilt on a machine that cannot build it for WebAssembly';
+
+export async function runTask(
+  node: BuiltNode,
+  task: Exclude<Task, { kind: 'prepare' }>,
+  { copy, outputs }: TaskFolders,
+  widening: Widening,
+  signal: AbortSignal,
+): Promise<JobOutcome> {
+  const isSimulated = task.simulation !== undefined && task.kind !== 'contract';
+  const bytes = isSimulated ? await readModule(copy) : undefined;
+  const clock = isSimulated && bytes === undefined ? { whyRealTime: noModule } : {};
+  const context = {
+    out: join(outputs, dirname(buildLogOf(task.submission.id))),
+    signal,
+    limitFactor: widening.factor,
+    virtual: bytes && loadCourseProgram(bytes),
+  };
+  switch (task.kind) {
+    case 'contract': {
+      const stage = await apiStage(node, context, { checks: checksIn(contractSections) });
+      await removeIfPassed(stage, join(context.out, 'api'));
+      return contractOutcome(stage);
+    }
+    case 'rules': {
+      const { outcome, stage } = await runRulesJob(
+        node,
+        context,
+        task.questions,
+        task.simulation?.replayCase,
+      );
+      // A retry runs only some of the test cases, and must not remove the output of the others.
+      await removeIfPassed(stage, join(context.out, 'rules', 'rules.html'));
+      return { ...outcome, ...clock };
+    }
+    case 'plan':
+      return { ...(await runPlanTask(node, { ...context, out: outputs }, task, widening)), ...clock };
+  }
+}
+
+async function removeIfPassed({ screen }: StageResult, path: string): Promise<void> {
+  if (screen === undefined) await rm(path, { recursive: true, force: true });
+}
+
+async function runPlanTask(
+  node: BuiltNode,
+  context: StageContext,
+  { plan, judgedBy, run, replay, again }: PlanTask,
+  widening: Widening,
+): Promise<JobOutcome> {
+  const job = { plan, realPlan: widenedPlan(plan, widening), judgedBy, fixed: { runId: run, replay } };
+  const { outcome, stage } = await runPlanJob(node, context, job);
+  const { directory, cluster } = stage.evidence.info;
+  if (outcome.verdict === 'pass' && outcome.remarks.length === 0)
+    for (const name of ['history.jsonl', 'nodes', 'report.html'])
+      await rm(join(directory, name), { recursive: true, force: true });
+  if (outcome.verdict !== 'fail' || again === undefined || cluster === 'sim') return outcome;
+  const { info, shrinkErrors = [] } = (await withReproducer(node, context, stage, { again })).evidence;
+  if (info.reproducer !== undefined) return { ...outcome, smallTest: info.reproducer };
+  return shrinkErrors.length === 0 ? outcome : { ...outcome, reproducerError: shrinkErrors.join('\n') };
+}

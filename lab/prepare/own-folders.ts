@@ -1,0 +1,58 @@
+/** Chooses where the lab writes, so that it leaves nothing in a folder that is not the user's own. */
+import { hash } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { access, constants, readdir, stat, writeFile } from 'node:fs/promises';
+import { isAbsolute, join, relative, resolve } from 'node:path';
+import { ownTemporaryFolder } from '../cluster/process/work-folder.ts';
+import { openOutput } from '../support/make-folder.ts';
+
+const defaultStore = 'store';
+
+/** Whether the user owns the folder and has not made it read-only. Root could write to any folder. */
+export async function isOwnFolder(path: string): Promise<boolean> {
+  try {
+    await access(path, constants.W_OK);
+    const { uid, mode } = await stat(path);
+    return uid === (process.getuid?.() ?? uid) && (mode & constants.S_IWUSR) !== 0;
+  } catch {
+    return false;
+  }
+}
+
+/** Returns a path in the user's temporary folder that stands in for `folder`. It is the same in every call. */
+export async function standInFor(folder: string, purpose: string): Promise<string> {
+  const name = `${purpose}-${hash('sha256', resolve(folder)).slice(0, 8)}`;
+  return join(await ownTemporaryFolder(`raft-lab-${process.getuid?.()}`), name);
+}
+
+/**
+ * Creates the folder for reports and reproducers, and returns its path.
+ * @param out the value of `--out`
+ */
+export async function openStore(out: string | undefined): Promise<string> {
+  const isNew = out === undefined && !existsSync(defaultStore);
+  const isUsable = out !== undefined || (await isOwnFolder(isNew ? '.' : defaultStore));
+  const store = isUsable ? (out ?? defaultStore) : await standInFor('.', 'store');
+  await openOutput(store);
+  // The folder is usually inside the user's repository, and must not show up in `git status`.
+  if (isNew && isUsable) await writeFile(join(store, '.gitignore'), '*\n');
+  return store;
+}
+
+const labEntry = /^(?:\d{8}T\d{6}-.*|latest|drill-mistakes|drill\.json|junit\.xml|summary\.md)$/;
+/** A folder of reports has one of these files. */
+const labReports = ['rules.json', 'api.json', 'reproducer.json', 'journal.jsonl'];
+
+/**
+ * Lists the lab's own output in a project, relative to its folder. The rest of `store` belongs to the project,
+ * which may have a package of that name.
+ */
+export async function labOutputIn(folder: string, out = defaultStore): Promise<string[]> {
+  const stores = new Set([defaultStore, relative(folder, out)]);
+  const found = [];
+  for (const store of [...stores].filter((path) => !path.startsWith('..') && !isAbsolute(path)))
+    for (const name of await readdir(join(folder, store)).catch(() => []))
+      if (labEntry.test(name) || labReports.some((file) => existsSync(join(folder, store, name, file))))
+        found.push(join(store, name));
+  return found;
+}

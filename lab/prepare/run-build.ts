@@ -1,0 +1,72 @@
+/** Runs the steps of a manifest's build, for the user's own project and for a graded submission. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { Socket } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { BuildWatch, type BuildEnd, type BuildLimits } from '../cluster/build-watch.ts';
+import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import type { SubmissionImage } from '../cluster/docker/images/submission-image.ts';
+import { killGroup, processGroupOf } from '../cluster/process/process-group.ts';
+import { Watchdog } from '../cluster/watchdog/watchdog.ts';
+import { endOf, limitedCommand } from './limited-command.ts';
+
+interface BuildCommand {
+  /** A shell command. */
+  readonly line: string;
+  readonly directory: string;
+  readonly cluster: BuiltNode['kind'];
+  /** The image in which the build runs, if the nodes run in containers. */
+  readonly image: string | undefined;
+  /** Undefined for the user's own project, which is built as their shell would build it. */
+  readonly limits: BuildLimits | undefined;
+  readonly signal: AbortSignal;
+}
+
+const outputLinesMax = 25;
+/** How long to wait for the last output of a build whose pipes stay open, because it started a daemon. */
+const lastOutputMs = 200;
+
+// The modules for containers are imported lazily, because the engine's client is slow to load.
+export async function runBuild(build: BuildCommand): Promise<BuildEnd> {
+  const { line, directory, cluster, limits, signal } = build;
+  if (cluster === 'docker')
+    return (await import('../cluster/docker/contained-build.ts')).containedBuild(build);
+  return limits === undefined ? shellCommand(build) : limitedCommand(line, directory, limits, signal);
+}
+
+export async function buildImage(image: SubmissionImage): Promise<BuildEnd> {
+  return (await import('../cluster/docker/images/submission-image.ts')).buildSubmissionImage(image);
+}
+
+/** Returns the tag of the image that the lab builds from a Dockerfile. */
+export const imageOf = (digest: string): string => `raft-lab/submission:${digest}`;
+
+/** Has no limits and the whole environment. A daemon that a finished build started, such as Gradle's, keeps running. */
+async function shellCommand({ line, directory, signal }: BuildCommand): Promise<BuildEnd> {
+  await using watchdog = await Watchdog.start();
+  using watch = new BuildWatch(undefined, signal);
+  const child = spawn('/bin/sh', ['-c', line], {
+    cwd: directory,
+    detached: true,
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
+  const pipes = [child.stdout, child.stderr];
+  for (const pipe of pipes) pipe.on('data', (chunk: Buffer) => watch.write(chunk));
+  const closed = once(child, 'close').catch(() => undefined);
+  const group = child.pid === undefined ? undefined : processGroupOf(child.pid);
+  const release = group && watchdog.guard({ kind: 'process-group', ...group });
+  const problem = await watch.until(endOf(child));
+  if (signal.aborted && group !== undefined) await killGroup(group);
+  release?.();
+  await Promise.race([closed, sleep(lastOutputMs)]);
+  for (const pipe of pipes) if (pipe instanceof Socket) pipe.unref();
+  return { problem, output: watch.output };
+}
+
+/** Returns the end of the output of a build. */
+export function lastLines(output: string): string[] {
+  return output
+    .split('\n')
+    .filter((line) => line.trim() !== '')
+    .slice(-outputLinesMax);
+}

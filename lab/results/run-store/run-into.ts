@@ -1,0 +1,46 @@
+/** Runs a plan, and stores the run in a folder. */
+import { basename, join } from 'node:path';
+import { factsOf } from '../../check/facts/facts.ts';
+import { isStuck } from '../../check/properties/available.ts';
+import { unmetRequirements } from '../../check/properties/coverage.ts';
+import type { BuiltNode } from '../../cluster/choose-cluster.ts';
+import { requireValidPlan } from '../../formats/plan/read-plan.ts';
+import { historyFile } from '../../run/history-file.ts';
+import { run, type RunOutcome, type RunSettings } from '../../run/run.ts';
+import { checkNeeds } from './check-needs.ts';
+
+type OwnSettings = 'createCluster' | 'clusterOptions' | 'lacking' | 'isStuck' | 'checkNeeds' | 'openHistory';
+
+interface StoredRunSettings extends Omit<RunSettings, OwnSettings> {
+  /** Overrides of the default cluster options. */
+  readonly clusterOptions?: Partial<RunSettings['clusterOptions']>;
+}
+
+/** Runs a plan on the chosen cluster, and writes the history and the node logs to `directory`. */
+export async function runInto(
+  directory: string,
+  { create, source }: Pick<BuiltNode, 'create' | 'source'>,
+  { clusterOptions, ...settings }: StoredRunSettings,
+): Promise<RunOutcome> {
+  const { plan } = settings;
+  // Do not validate the plan of a replay, for which `pins` is set. That plan may come from the simulator, or
+  // from an earlier release that validated less strictly.
+  if (settings.pins === undefined) requireValidPlan(plan);
+  return run({
+    ...settings,
+    createCluster: create,
+    clusterOptions: {
+      // Append the process id, because runs in different output folders on one host can have the same name.
+      runId: `${basename(directory)}-${process.pid}`,
+      source,
+      logDirectory: join(directory, 'nodes'),
+      env: {},
+      readyTimeoutMs: 10_000,
+      ...clusterOptions,
+    },
+    lacking: (history) => unmetRequirements({ plan, history }),
+    checkNeeds: (history) => checkNeeds({ plan, history }),
+    ...(settings.keepGoing === true ? {} : { isStuck: (history) => isStuck(factsOf({ plan, history })) }),
+    openHistory: (onFailure) => historyFile(join(directory, 'history.jsonl'), onFailure),
+  });
+}

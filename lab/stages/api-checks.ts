@@ -1,0 +1,33 @@
+/** Converts the findings of the API checks into the checks of a stage. */
+import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import type { CheckFinding, CheckSkipCause } from '../conformance/api/finding.ts';
+import type { CheckResult } from './result.ts';
+import { featureSkip } from './stage.ts';
+
+export function apiChecks(
+  node: Pick<BuiltNode, 'program'>,
+  findings: readonly CheckFinding[],
+): CheckResult[] {
+  const hasFailure = findings.some(({ outcome }) => outcome === 'fail');
+  return findings.map((finding) => checkOf(node, finding, hasFailure));
+}
+
+const skipCauses = {
+  feature: 'feature',
+  unreported: 'feature',
+  impossible: 'machine',
+  'no-evidence': 'no-evidence',
+  'earlier-failure': 'earlier-failure',
+} as const satisfies Record<Exclude<CheckSkipCause, 'lab'>, string>;
+
+function checkOf(node: Pick<BuiltNode, 'program'>, finding: CheckFinding, hasFailure: boolean): CheckResult {
+  const { check: name } = finding;
+  if (finding.outcome === 'pass') return { name, outcome: 'passed' };
+  if (finding.outcome === 'fail') return { name, outcome: 'failed', concern: 'safety', seen: finding.seen };
+  const { cause, reason, remedy } = finding;
+  if (cause === 'lab') return { name, outcome: 'inconclusive', cause, reason };
+  if (cause === 'earlier-failure' && !hasFailure)
+    return { name, outcome: 'inconclusive', cause: 'node', reason };
+  const skip = skipCauses[cause] === 'feature' ? featureSkip(node, finding) : { reason, remedy };
+  return { name, outcome: 'skipped', cause: skipCauses[cause], ...skip };
+}

@@ -1,0 +1,199 @@
+/** The stage `api`: single requests that check the node contract. */
+import { randomBytes } from 'node:crypto';
+import { join } from 'node:path';
+import { planOptionsForAdapter } from '../cluster/adapters/load-adapter.ts';
+import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import { commandFor, describeNode } from '../cluster/node-spec.ts';
+import { apiFailure } from '../conformance/api/api-failure.ts';
+import { catalogue, checksOfSystems } from '../conformance/api/catalogue.ts';
+import type { Check } from '../conformance/api/check.ts';
+import { nodesElectLeader } from '../conformance/api/checks/start.ts';
+import { clusterToExamine, examine, examinedOutput } from '../conformance/api/examine.ts';
+import { exchange, featuresIn, jsonObjectOf } from '../conformance/api/exchange.ts';
+import type { CheckFinding } from '../conformance/api/finding.ts';
+import { defaultLimits } from '../conformance/api/limits.ts';
+import { findingsToJson } from '../conformance/api/render-findings.ts';
+import type { FailureScreen } from '../results/report/failure-screen.ts';
+import { withNodeOutput, type NodeOutput } from '../results/report/node-output.ts';
+import { replaceFile } from '../support/replace-file.ts';
+import { apiChecks } from './api-checks.ts';
+import {
+  describeOverload,
+  despiteOverload,
+  startLoadMeter,
+  type Load,
+  type TimedAttempt,
+} from './overload.ts';
+import { asRequired, countOf, exitCodeOf, inconclusiveStage, type StageResult } from './result.ts';
+import { writeStageReports } from './stage-reports.ts';
+import { interrupted, readyTimeoutMs, warnAboutCleanup, withNode, type StageContext } from './stage.ts';
+
+export interface ApiOptions {
+  /** By default, all that apply to the node. */
+  readonly checks?: readonly Check[] | undefined;
+  /** Whether the node may be a student's unfinished work, which should fail soon if it elects no leader. */
+  readonly isCoursework?: boolean;
+  readonly onFinding?: (finding: CheckFinding) => void;
+}
+
+export interface ApiEvidence {
+  /** Empty if the machine was overloaded in every attempt. */
+  readonly findings: readonly CheckFinding[];
+  /** The features that all nodes list in their status. */
+  readonly features: readonly string[];
+}
+
+/** The rubrics' plans have the same limit. */
+const courseworkLeaderMs = 5_000;
+
+/** Repeats the checks with longer limits if overload may explain a failure. The reports are in `<out>/api`. */
+export async function apiStage(
+  node: BuiltNode,
+  context: StageContext,
+  options: ApiOptions = {},
+): Promise<StageResult<ApiEvidence>> {
+  const folder = join(context.out, 'api');
+  const logDirectory = join(folder, 'nodes');
+  const beganMs = performance.now();
+  const examined = await despiteOverload((more) =>
+    examineOnce(node, { ...context, limitFactor: (context.limitFactor ?? 1) * more }, options, logDirectory),
+  );
+  const evidence = examined === 'overloaded' ? { findings: [], features: [] } : examined;
+  if (context.signal.aborted && evidence.findings.every(({ outcome }) => outcome !== 'fail'))
+    throw interrupted('before all API checks had run');
+  const { screen, ...rest } =
+    examined === 'overloaded'
+      ? inconclusiveStage('api', 'overload', describeOverload('an API check ran out of time'))
+      : conclude(node, examined.findings, await examinedOutput(logDirectory), options);
+  const result = { ...rest, screen: screen && withNode(screen, node), evidence };
+  await replaceFile(
+    join(folder, 'api.json'),
+    findingsToJson(evidence.findings, exitCodeOf(asRequired(result))),
+  );
+  const report = await writeStageReports(folder, describeNode(node.spec), [
+    { ...asRequired(result), name: 'api', ms: performance.now() - beganMs },
+  ]);
+  return {
+    ...result,
+    screen: result.screen && { ...result.screen, links: [...result.screen.links, ['report', report]] },
+  };
+}
+
+async function examineOnce(
+  node: BuiltNode,
+  context: StageContext & { readonly limitFactor: number },
+  options: ApiOptions,
+  logDirectory: string,
+): Promise<TimedAttempt<ApiEvidence>> {
+  const { adapter, env } = node.spec;
+  const cleanup = new AsyncDisposableStack();
+  try {
+    const cluster = await clusterToExamine(cleanup, node, {
+      runId: `api-${process.pid}-${randomBytes(4).toString('hex')}`,
+      readyTimeoutMs: readyTimeoutMs(context),
+      ...(await planOptionsForAdapter(adapter)).times,
+      env,
+      logDirectory,
+    });
+    const checks = options.checks ?? (adapter === undefined ? catalogue : checksOfSystems);
+    return await runChecks(cluster, context, { ...options, checks });
+  } finally {
+    await cleanup.disposeAsync().catch((error: unknown) => warnAboutCleanup(context, error));
+  }
+}
+
+async function runChecks(
+  cluster: Cluster,
+  { limitFactor, stopsAtFailure, signal, onProgress }: StageContext & { readonly limitFactor: number },
+  { checks, isCoursework, onFinding }: ApiOptions & { readonly checks: readonly Check[] },
+): Promise<TimedAttempt<ApiEvidence>> {
+  const leaderMs = isCoursework === true ? courseworkLeaderMs : defaultLimits.leaderMs;
+  const baseLimits = Object.entries({ ...defaultLimits, leaderMs });
+  const limits = Object.fromEntries(baseLimits.map(([name, ms]) => [name, ms * limitFactor]));
+  const findings: CheckFinding[] = [];
+  const timeouts: Load[] = [];
+  using meter = startLoadMeter(cluster);
+  for await (const finding of examine(cluster, { limits, checks, signal })) {
+    const load = meter.lap();
+    findings.push(finding);
+    if (!signal.aborted) onFinding?.(finding);
+    onProgress?.(
+      `${findings.length} of ${checks.length} checks; now ${checks[findings.length]?.name ?? 'done'}`,
+    );
+    if (mayBeTimeout(finding, load.ms, Math.min(leaderMs, defaultLimits.callMs))) timeouts.push(load);
+    if (stopsAtFailure === true && finding.outcome === 'fail') break;
+  }
+  // A failure that overload may explain must be confirmed, which an aborted stage cannot do.
+  if (signal.aborted)
+    return { result: { findings: timeouts.length > 0 ? [] : findings, features: [] }, timeouts: [] };
+  if (findings.some((finding) => finding.outcome === 'not-tried' && finding.cause === 'lab'))
+    return { result: { findings, features: [] }, timeouts: [] };
+  const request = { method: 'GET', path: '/status', timeoutMs: limitFactor * defaultLimits.callMs } as const;
+  const statuses = await Promise.all(
+    cluster.nodes.map((name) => exchange(name, cluster.endpoint(name, 'observer'), request)),
+  );
+  // Without this, a node on an overloaded machine would seem to have no features.
+  if (statuses.every(({ outcome }) => outcome.kind === 'none' && outcome.code === 'timeout'))
+    timeouts.push(meter.lap());
+  const features = [...featuresIn(statuses.filter((status) => jsonObjectOf(status) !== undefined))];
+  return { result: { findings, features }, timeouts };
+}
+
+const serverError = 500;
+
+/**
+ * Returns whether a slow machine could explain why a check did not pass. That is the case if the check hit a
+ * time limit, or if the node's last response was "no leader" or "outcome unknown". Any other wrong response
+ * that came in time would be wrong on a fast machine too.
+ */
+function mayBeTimeout(finding: CheckFinding, ms: number, limitMs: number): boolean {
+  if (finding.outcome === 'pass') return false;
+  if (finding.outcome === 'not-tried') return ms >= limitMs;
+  const last = finding.exchanges.at(-1)?.outcome;
+  return ms >= limitMs || (last?.kind === 'answer' && last.answer.status > serverError);
+}
+
+function conclude(
+  node: BuiltNode,
+  findings: readonly CheckFinding[],
+  output: NodeOutput,
+  { isCoursework = false }: ApiOptions,
+): Omit<StageResult, 'evidence'> {
+  const failed = findings.find((finding) => finding.outcome === 'fail');
+  const checks = apiChecks(node, findings);
+  const command = commandFor('doctor', node.spec);
+  const screen = apiFailure(findings, command, output);
+  if (failed !== undefined && screen !== undefined) {
+    const summary = `the check ${failed.check} failed`;
+    const isFirstStep = isCoursework && failed.check === nodesElectLeader.name;
+    return { checks, summary, screen: isFirstStep ? withFirstStep(screen, failed.seen) : screen };
+  }
+  const open = checks.filter((check) => check.outcome === 'inconclusive');
+  const first = open.find(({ cause }) => cause === 'lab') ?? open[0];
+  if (first === undefined)
+    return {
+      checks,
+      summary: `${countOf(checks.filter(({ outcome }) => outcome === 'passed').length, 'check')} passed`,
+    };
+  const stage = inconclusiveStage(
+    'api',
+    first.cause,
+    `The API check ${first.name} did not run: ${first.reason}.`,
+  );
+  return {
+    ...stage,
+    checks,
+    screen: withNodeOutput({ ...stage.screen, links: [['replay', command]] }, output),
+  };
+}
+
+/** A node without a leader, such as a new starter, gets its next step. */
+function withFirstStep(screen: FailureScreen, seen: string): FailureScreen {
+  const next = 'Your nodes start. Next, elect one leader (Raft §5.2, and lab 1 of the course).';
+  return {
+    ...screen,
+    headline: `${nodesElectLeader.name}: the nodes did not agree on a leader`,
+    facts: [['seen', seen], ...(screen.facts ?? []), ['next', next]],
+  };
+}

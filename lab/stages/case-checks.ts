@@ -1,0 +1,102 @@
+/** Converts the results of test cases and reproducers into the checks of a stage. */
+import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import { NodeStartError } from '../cluster/cluster.ts';
+import { describeInconclusive, type CheckName } from '../conformance/harness/outcome.ts';
+import type { TestCase } from '../conformance/harness/test-case.ts';
+import { saveOutput } from '../conformance/report/case-output.ts';
+import { notTestableScreen } from '../conformance/report/suite-failure.ts';
+import { failsAsExpected } from '../conformance/runner/expected-results.ts';
+import type { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
+import { resultWithoutRun, type TestResult } from '../conformance/runner/test-result.ts';
+import type { FailureScreen } from '../results/report/failure-screen.ts';
+import type { CheckResult } from './result.ts';
+import { featureSkip, type StageContext } from './stage.ts';
+
+const skipCauses = {
+  node: 'feature',
+  'disk-faults': 'machine',
+  unmapped: 'machine',
+  'no-evidence': 'no-evidence',
+} as const;
+
+export function checkOfCase(
+  node: Pick<BuiltNode, 'program'>,
+  { expected }: Pick<StageContext, 'expected'>,
+  result: TestResult<CheckName>,
+): CheckResult {
+  const { name, isAdvice } = result.testCase;
+  switch (result.outcome) {
+    case 'passed':
+      return { name, outcome: 'passed' };
+    case 'failed': {
+      if (isAdvice === true) return { name, outcome: 'passed' };
+      const isExpected = failsAsExpected(expected, result);
+      return { name, outcome: 'failed', concern: 'safety', seen: result.seen, isExpected };
+    }
+    case 'skipped': {
+      const cause = skipCauses[result.skipCause];
+      const skip = cause === 'feature' ? featureSkip(node, result.skipped) : result.skipped;
+      return { name, outcome: 'skipped', cause, ...skip };
+    }
+    case 'inconclusive': {
+      const cause = result.wasOverloaded ? 'overload' : 'node';
+      return { name, outcome: 'inconclusive', cause, reason: describeInconclusive(result) };
+    }
+  }
+}
+
+/**
+ * Whether the node itself failed to start, which fails it in every stage. A system with an adapter is not bound by
+ * the contract, and may stay unready because of its fake peers.
+ */
+export function failedToStart({ spec }: BuiltNode, { cause, wasOverloaded }: NodeNotTestable): boolean {
+  if (!(cause instanceof NodeStartError)) return false;
+  return cause.reason === 'exited' || (!wasOverloaded && spec.adapter === undefined);
+}
+
+/** Returns the test case without the mark that makes its failure a mere hint. */
+export function asDecisive<Rule extends CheckName>({
+  isAdvice: _,
+  ...testCase
+}: TestCase<Rule>): TestCase<Rule> {
+  return testCase;
+}
+
+/** Returns the result of a test case that did not run, because the node could not be tested. */
+export function resultNotRun<Rule extends CheckName>(
+  testCase: TestCase<Rule>,
+  { why: seen, wasOverloaded, output }: NodeNotTestable,
+  isFailure: boolean,
+): TestResult<Rule> {
+  if (!isFailure)
+    return resultWithoutRun(testCase, {
+      outcome: 'inconclusive',
+      precondition: 'n1 runs',
+      seen,
+      wasOverloaded,
+    });
+  return {
+    testCase: asDecisive(testCase),
+    ms: 0,
+    transcript: [],
+    outcome: 'failed',
+    rule: testCase.rule,
+    expected: 'n1 to start',
+    seen,
+    output,
+    isCrash: true,
+    isTimingIndependent: true,
+    stepsRun: 0,
+  };
+}
+
+/** Saves the output of a node that could not be tested into `folder`, and explains why. */
+export async function explainNotTestable(
+  node: BuiltNode,
+  error: NodeNotTestable,
+  folder: string,
+): Promise<FailureScreen> {
+  const screen = notTestableScreen(error, await saveOutput(folder, 'start', error));
+  if (!failedToStart(node, error)) return screen;
+  return { ...screen, verdict: 'fail', headline: `starts: ${error.why.split('\n')[0]}` };
+}

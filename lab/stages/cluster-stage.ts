@@ -1,0 +1,206 @@
+/** The stage `cluster`: runs a plan on a whole cluster, stores the run, and checks it. */
+import { randomBytes } from 'node:crypto';
+import { rm } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { needsWholeRun } from '../check/expected/compare-run.ts';
+import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import { commandFor, describeNode, unrecordedArguments } from '../cluster/node-spec.ts';
+import { reproducerOfRun } from '../conformance/shrink/reproducer-of-run.ts';
+import { isScripted } from '../formats/history/operations.ts';
+import type { Plan } from '../formats/plan/plan.ts';
+import { nodeRecord, testedNode, type NodeRecord } from '../results/run-store/node-record.ts';
+import { createRunDirectory, fillRunDirectory, writePlanFile } from '../results/run-store/run-directory.ts';
+import { runInto } from '../results/run-store/run-into.ts';
+import { hasReplayableFaults, pinsOf, type Pins } from '../run/nemesis/pins.ts';
+import type { RunDriver } from '../run/phases.ts';
+import type { RunOutcome, RunSettings } from '../run/run.ts';
+import { flag, labCommand, replayCommand } from '../support/lab-command.ts';
+import { checkRun, reportRun, type CheckedRun } from './check-run.ts';
+import { replayNotes } from './replay-notes.ts';
+import type { StageResult } from './result.ts';
+import { expectedFlag, readyTimeoutMs, warnAboutCleanup, type StageContext } from './stage.ts';
+
+export interface RunOptions {
+  readonly plan: Plan;
+  /** The end of the name of the run's new folder. By default, the name of the node. */
+  readonly name?: string | undefined;
+  /** A fixed folder instead of a new one, relative to `out`, and the command that replays the run there. */
+  readonly fixed?: { readonly runId: string; readonly replay: string } | undefined;
+  /** Whether the run continues after a linearizability violation. */
+  readonly keepGoing?: boolean | undefined;
+  /** Whether the run can pass without its disk faults, because the user did not ask for them. */
+  readonly diskFaultsOptional?: boolean | undefined;
+  readonly firstPort?: number | undefined;
+  /** For a replay: the folder of the recorded run, and the nodes that each step targeted there. */
+  readonly replayed?: { readonly run: string; readonly pins: Pins } | undefined;
+  /** Notes for the report that are known before the run. */
+  readonly notes?: readonly string[] | undefined;
+}
+
+export interface ClusterEvidence extends CheckedRun {
+  readonly outcome: RunOutcome;
+}
+
+/** A run whose folder exists. Its steps are separate for callers that watch it or choose its faults. */
+export interface OpenRun {
+  readonly runId: string;
+  readonly directory: string;
+  /** Resolves when the run is over and its cluster is removed. After an abort, the partial history counts. */
+  start(signal: AbortSignal, driver?: RunDriver, onEvent?: RunSettings['onEvent']): Promise<RunOutcome>;
+  /** @param executed the plan with the faults that a driver chose */
+  finish(outcome: RunOutcome, executed?: Plan): Promise<StageResult<ClusterEvidence>>;
+}
+
+const removalTimeoutMs = 30_000;
+
+export async function clusterStage(
+  node: BuiltNode,
+  context: StageContext,
+  options: RunOptions & Pick<RunSettings, 'onEvent'>,
+): Promise<StageResult<ClusterEvidence>> {
+  const run = await openRun(node, context, options);
+  return run.finish(await run.start(context.signal, undefined, options.onEvent));
+}
+
+export async function openRun(node: BuiltNode, context: StageContext, options: RunOptions): Promise<OpenRun> {
+  const { plan, firstPort, replayed, diskFaultsOptional = false } = options;
+  const record = nodeRecord(node);
+  const runId = await createFolder(context.out, options, node.name, record);
+  const directory = join(context.out, runId);
+  return {
+    runId,
+    directory,
+    async start(signal, driver, onEvent) {
+      const outcome = await runInto(directory, node, {
+        plan,
+        signal,
+        clusterOptions: {
+          // Runs in different output folders on one machine can have the same name.
+          runId: `${basename(directory)}-${process.pid}-${randomBytes(2).toString('hex')}`,
+          env: node.spec.env,
+          readyTimeoutMs: readyTimeoutMs(context),
+          ...(firstPort !== undefined && { firstPort }),
+        },
+        keepGoing: options.keepGoing === true || needsWholeRun(context.expected),
+        diskFaultsOptional,
+        ...(driver && { conductor: driver }),
+        ...(replayed && { pins: replayed.pins }),
+        ...(onEvent && { onEvent }),
+      });
+      // The nodes' logs are complete only after the cluster is removed.
+      await waitForRemoval(outcome).catch((error: unknown) => warnAboutCleanup(context, error));
+      return { ...outcome, removed: Promise.resolve() };
+    },
+    async finish(outcome, executed = plan) {
+      const { history, rest, durationsMs, failure } = outcome;
+      if (executed !== plan) await writePlanFile(directory, executed);
+      // A command that cannot be started is a usage error, and there is no run to report.
+      if (failure?.code === 'usage') throw failure;
+      const replay = options.fixed?.replay ?? rerunCommand(node, context, options, directory, outcome);
+      const info = {
+        runId,
+        directory,
+        durationsMs,
+        cluster: node.kind,
+        node: testedNode(record),
+        tested: describeNode(node.spec),
+        command: labCommand,
+        notes: notesOf(options, outcome),
+        ...(replay !== undefined && { replay }),
+      };
+      const checked = await checkRun({ plan: executed, history, rest }, info, context);
+      return { ...checked, evidence: { ...checked.evidence, outcome } };
+    },
+  };
+}
+
+/** Returns the name of the run's folder, relative to `out`. */
+export async function createFolder(
+  out: string,
+  { plan, name, fixed }: RunOptions,
+  nodeName: string,
+  record: NodeRecord,
+): Promise<string> {
+  if (fixed === undefined) return (await createRunDirectory(out, name ?? nodeName, plan, record)).runId;
+  await rm(join(out, fixed.runId), { recursive: true, force: true });
+  await fillRunDirectory(join(out, fixed.runId), plan, record);
+  return fixed.runId;
+}
+
+async function waitForRemoval({ removed }: RunOutcome): Promise<void> {
+  const late = sleep(removalTimeoutMs, true, { ref: false });
+  if ((await Promise.race([removed, late])) === true)
+    throw new Error(`the cluster was not removed within ${removalTimeoutMs / 1_000} s`);
+}
+
+/**
+ * Returns the command that runs the same plan on the same node, with the same targets if any were recorded. There is
+ * none if a test chose operations from the nodes' responses.
+ */
+function rerunCommand(
+  node: BuiltNode,
+  context: StageContext,
+  { keepGoing }: RunOptions,
+  directory: string,
+  { history }: RunOutcome,
+): string | undefined {
+  if (history.some(isScripted)) return undefined;
+  const flags = [...(keepGoing === true ? ['--keep-going'] : []), ...expectedFlag(context)];
+  if (hasReplayableFaults(pinsOf(history)))
+    return [replayCommand(directory), ...unrecordedArguments(node.spec), ...flags].join(' ');
+  const planFlag = flag('--plan', join(directory, 'plan.json'));
+  return commandFor('test', { ...node.spec, cluster: node.kind }, ...planFlag, ...flags);
+}
+
+/** Returns the notes for the report, including how a replay differed and why the run ended early. */
+function notesOf({ replayed, notes = [] }: RunOptions, outcome: RunOutcome): string[] {
+  return [
+    ...notes,
+    ...(replayed === undefined ? [] : replayNotes(replayed.run, replayed.pins, outcome.history)),
+    ...earlyEndNotes(outcome),
+  ];
+}
+
+function earlyEndNotes({ interrupted, stoppedBy, endedSince }: RunOutcome): string[] {
+  if (stoppedBy !== undefined) {
+    return [
+      `The run was stopped at line ${stoppedBy.event} of its history, at a linearizability violation on key ${stoppedBy.key}. Use --keep-going to continue after a violation.`,
+    ];
+  }
+  if (endedSince !== undefined) return [`The run ended early because ${endedSince}.`];
+  return interrupted ? ['The run was interrupted. The verdict covers the history up to that point.'] : [];
+}
+
+/** The name of a reproducer in the folder of its run. */
+export const runReproducer = 'small-test.json';
+
+/**
+ * Searches briefly for a reproducer of a failed run, and adds it to the reports. They also name an error that stopped
+ * the search. The verdict never changes.
+ */
+export async function withReproducer<Evidence extends CheckedRun>(
+  node: BuiltNode,
+  context: StageContext,
+  result: StageResult<Evidence>,
+  {
+    file = join(result.evidence.info.directory, runReproducer),
+    again,
+  }: { readonly file?: string; readonly again?: string } = {},
+): Promise<StageResult<Evidence & { readonly shrinkErrors?: readonly string[] }>> {
+  const { whole, judgement, info } = result.evidence;
+  if (judgement.verdict !== 'fail') return result;
+  const shrinkErrors: string[] = [];
+  const reproducer = await reproducerOfRun(judgement, node, {
+    file,
+    again: again ?? [replayCommand(file), ...unrecordedArguments(node.spec)].join(' '),
+    record: nodeRecord(node),
+    signal: context.signal,
+    logLine: context.onProgress ?? context.logLine ?? (() => undefined),
+    onError: (error) => void shrinkErrors.push(error),
+  });
+  if (reproducer === undefined && shrinkErrors.length === 0) return result;
+  const notes = [...(info.notes ?? []), ...shrinkErrors];
+  const reported = await reportRun(whole, { ...info, notes, ...(reproducer && { reproducer }) }, context);
+  return { ...reported, evidence: { ...result.evidence, ...reported.evidence, shrinkErrors } };
+}

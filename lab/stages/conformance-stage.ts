@@ -1,0 +1,271 @@
+/** The stages `conformance` and `crash-points`: test cases, in which one real node runs among fake peers. */
+import { join } from 'node:path';
+import type { Comparison } from '../check/expected/expected-failures.ts';
+import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import { commandFor } from '../cluster/node-spec.ts';
+import { fuzz, summaryOf, type FuzzResult } from '../conformance/fuzz/fuzz.ts';
+import { describeInconclusive } from '../conformance/harness/outcome.ts';
+import type { TestCase } from '../conformance/harness/test-case.ts';
+import { outputFile, withCaseOutput } from '../conformance/report/case-output.ts';
+import { fuzzCaseName } from '../conformance/report/describe-failure.ts';
+import { suiteFailure, type SuiteOutcome } from '../conformance/report/suite-failure.ts';
+import { writeSuiteReports } from '../conformance/report/write-suite-reports.ts';
+import { writeReproducer } from '../conformance/reproducer/reproducer.ts';
+import { compareSuite, failsAsExpected } from '../conformance/runner/expected-results.ts';
+import { NodeLauncher } from '../conformance/runner/node-launcher.ts';
+import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
+import { failedCases, type FuzzSummary } from '../conformance/runner/suite-result.ts';
+import { nodesAtATime } from '../conformance/runner/test-node.ts';
+import type { FailedResult, TestResult } from '../conformance/runner/test-result.ts';
+import { reproducerOfCase } from '../conformance/shrink/shrink-run.ts';
+import { untestedRow, type FailureScreen } from '../results/report/failure-screen.ts';
+import { nodeRecord } from '../results/run-store/node-record.ts';
+import { replayCommand } from '../support/lab-command.ts';
+import { withTimeLimit } from '../support/with-time-limit.ts';
+import { checkOfCase, explainNotTestable, failedToStart, resultNotRun } from './case-checks.ts';
+import {
+  countOf,
+  failedName,
+  outcomeOf,
+  skippedChecks,
+  skippedStage,
+  type CheckResult,
+  type StageResult,
+} from './result.ts';
+import { runCases, type CaseRun } from './run-cases.ts';
+import { expectedFlag, interrupted, withNode, type StageContext } from './stage.ts';
+
+export interface ConformanceOptions {
+  /** The name under which the whole stage is listed if it is skipped. */
+  readonly name?: string;
+  readonly cases: readonly TestCase[];
+  /** The folder for the reports, such as `rules.html`. */
+  readonly folder: string;
+  /** Where to save the first failure as a reproducer. Failed crash points are always saved, next to the reports. */
+  readonly reproducerFile?: string;
+  /** Fuzzes the node after the test cases, unless one has failed: fuzzing would only find the same bug again. */
+  readonly fuzz?: { readonly ms: number; readonly firstSeed: number } | undefined;
+  readonly onResult?: (result: TestResult) => void;
+}
+
+export interface ConformanceEvidence extends SuiteOutcome {
+  readonly run: CaseRun;
+}
+
+export const fuzzReproducer = 'small-test.json';
+
+export async function conformanceStage(
+  node: BuiltNode,
+  context: StageContext,
+  options: ConformanceOptions,
+): Promise<StageResult<ConformanceEvidence>> {
+  return concludeCases(
+    node,
+    context,
+    options,
+    await runCases(node, context, options.cases, options.onResult),
+  );
+}
+
+/** @param run may include other test cases, because stages can share a pool of nodes */
+export async function concludeCases(
+  node: BuiltNode,
+  context: StageContext,
+  options: ConformanceOptions,
+  run: CaseRun,
+): Promise<StageResult<ConformanceEvidence>> {
+  const { name: stageName = 'conformance', cases, folder } = options;
+  const { obstacle } = run;
+  // A hint has a copy of its test case, so only the names can be compared.
+  const names = new Set(cases.map(({ name }) => name));
+  const ran = run.results.filter(({ testCase }) => names.has(testCase.name));
+  const left = cases.filter(({ name }) => !ran.some(({ testCase }) => testCase.name === name));
+  const failure = failedCases(ran).find((result) => !failsAsExpected(context.expected, result));
+  const command = rerunCommand(node, context, run, failure ? [failure] : ran);
+  if (obstacle !== undefined && 'error' in obstacle && ran.length === 0)
+    return { ...skippedStage(stageName, 'feature', obstacle), evidence: { run, results: [], command } };
+  if (left.length > 0 && failure === undefined && (obstacle === undefined || context.signal.aborted))
+    throw interrupted('before all test cases had run');
+  const notTestable = obstacle instanceof NodeNotTestable && left.length > 0 ? obstacle : undefined;
+  const isDown = notTestable !== undefined && failedToStart(node, notTestable);
+  const results = [
+    ...ran,
+    ...(notTestable
+      ? left.map((testCase, at) => resultNotRun(testCase, notTestable, isDown && at === 0))
+      : []),
+  ];
+  const fuzzed = (failure ?? notTestable) ? undefined : await fuzzIfRequested(node, context, options);
+  // No file of expected failures accepts a node that does not start.
+  const expected = isDown ? undefined : context.expected;
+  const comparison = compareSuite(expected, results, fuzzed?.summary);
+  const outcome = { results, command, comparison, fuzz: fuzzed?.summary };
+  const report = await writeSuiteReports(folder, { ...outcome, record: nodeRecord(node), ms: run.ms });
+  const replays = await saveReproducers(node, options, { ran, failure, fuzzed, run });
+  const evidence = { ...outcome, run, report, replays };
+  const checks = [
+    ...results.map((result) => checkOfCase(node, { expected }, result)),
+    ...(obstacle && 'error' in obstacle ? skippedStage(stageName, 'feature', obstacle).checks : []),
+    ...(results.some(leftOutCrashPoints) ? [someCrashPoints] : []),
+    ...fuzzChecks(fuzzed?.summary, comparison),
+  ];
+  const screen =
+    notTestable !== undefined && failure === undefined
+      ? await notTestableStage(node, notTestable, folder, evidence)
+      : (suiteFailure(evidence) ?? inconclusiveCases(evidence, folder));
+  const failed =
+    isDown && failure === undefined ? 'starts' : (failure?.testCase.name ?? failedName({ checks }));
+  const summary = isDown ? 'the node does not start' : summarize(checks, failed, results, run);
+  return { checks, summary, failed, screen: screen && withNode(screen, node), evidence };
+}
+
+/** A result from virtual time is repeated in virtual time, where it is exact. */
+function rerunCommand(
+  node: BuiltNode,
+  context: StageContext,
+  run: CaseRun,
+  shown: readonly TestResult[],
+): string {
+  const { spec } = node;
+  if (shown.some(({ testCase }) => run.simulated.has(testCase.name)) && spec.program.kind === 'course')
+    return commandFor(
+      'sim',
+      { ...spec, cluster: 'auto', program: { ...spec.program, image: undefined } },
+      '--rules',
+    );
+  return commandFor(
+    'rules',
+    spec,
+    ...(context.isThorough === true ? ['--thorough'] : []),
+    ...expectedFlag(context),
+  );
+}
+
+/** Fuzzes the node until it fails, the time is up, or the user interrupts. */
+async function fuzzIfRequested(
+  node: BuiltNode,
+  { signal: stop, expected, logLine }: StageContext,
+  { fuzz: request }: ConformanceOptions,
+): Promise<FuzzResult | undefined> {
+  if (request === undefined) return undefined;
+  const { ms, firstSeed } = request;
+  logLine?.(`Fuzzing for ${ms / 1_000} s, starting at seed ${firstSeed}. Press Ctrl-C to stop.`);
+  const options = { firstSeed, expected, record: nodeRecord(node), interrupted: stop };
+  try {
+    await using nodes = await NodeLauncher.prepare(node);
+    return await fuzz(nodes, { ...options, atATime: nodesAtATime(node), signal: withTimeLimit(stop, ms) });
+  } catch (error) {
+    if (!(error instanceof NodeNotTestable)) throw error;
+    return { summary: summaryOf({ passed: [], inconclusive: [error.message] }), reproducer: undefined };
+  }
+}
+
+function fuzzChecks(summary: FuzzSummary | undefined, comparison: Comparison | undefined): CheckResult[] {
+  if (summary === undefined) return [];
+  const name = fuzzCaseName;
+  const { failure, expected = [] } = summary;
+  if (failure !== undefined) return [{ name, outcome: 'failed', concern: 'safety', seen: failure.seen }];
+  return [
+    'skipped' in summary
+      ? { name, outcome: 'inconclusive', cause: 'node', reason: summary.skipped.reason }
+      : { name, outcome: 'passed' },
+    ...expected.map(({ seen }): CheckResult => {
+      return { name, outcome: 'failed', concern: 'safety', seen, isExpected: comparison !== undefined };
+    }),
+  ];
+}
+
+interface Found {
+  readonly run: CaseRun;
+  readonly ran: readonly TestResult[];
+  readonly failure: FailedResult | undefined;
+  readonly fuzzed: FuzzResult | undefined;
+}
+
+/** Returns the commands that replay the saved reproducers, by test case. */
+async function saveReproducers(
+  node: BuiltNode,
+  { folder, reproducerFile }: ConformanceOptions,
+  { run, ran, failure, fuzzed }: Found,
+): Promise<Map<string, string>> {
+  const commands = new Map<string, string>();
+  for (const result of failedCases(ran)) {
+    const { testCase, seen, crash } = result;
+    const beside = crash && join(folder, `${testCase.name}.json`);
+    const file = (result === failure ? reproducerFile : undefined) ?? beside;
+    if (file === undefined) continue;
+    await writeReproducer(file, reproducerOfCase(testCase.name, seen, nodeRecord(node), crash?.point));
+    if (!run.simulated.has(testCase.name)) commands.set(testCase.name, replayCommand(file));
+  }
+  if (fuzzed?.reproducer !== undefined) {
+    await writeReproducer(join(folder, fuzzReproducer), fuzzed.reproducer);
+    commands.set(fuzzCaseName, replayCommand(join(folder, fuzzReproducer)));
+  }
+  return commands;
+}
+
+async function notTestableStage(
+  node: BuiltNode,
+  error: NodeNotTestable,
+  folder: string,
+  { command, report }: SuiteOutcome & { readonly report: string },
+): Promise<FailureScreen> {
+  const screen = await explainNotTestable(node, error, folder);
+  return { ...screen, links: [...screen.links, ['replay', command], ['report', report]] };
+}
+
+function inconclusiveCases(
+  { results, command, report }: SuiteOutcome & { readonly report: string },
+  folder: string,
+): FailureScreen | undefined {
+  const open = results.filter((result) => result.outcome === 'inconclusive');
+  const [first] = open;
+  if (first === undefined) return undefined;
+  const reasons = open.map((result) => ({
+    name: result.testCase.name,
+    reason: describeInconclusive(result),
+  }));
+  const screen: FailureScreen = {
+    verdict: 'undecided',
+    headline: `Nothing failed, but ${countOf(open.length, 'test case')} proved nothing.`,
+    facts: [untestedRow('inconclusive', reasons)],
+    links: [
+      ['replay', `${command} --only ${first.testCase.name}`],
+      ['report', report],
+    ],
+  };
+  return withCaseOutput(screen, first, outputFile(folder, first.testCase.name));
+}
+
+const someCrashPoints: CheckResult = {
+  name: 'crash-points',
+  outcome: 'skipped',
+  cause: 'no-evidence',
+  reason: 'only the crash points that are most likely to fail were tried',
+  remedy: 'Add --thorough to try all.',
+};
+
+function leftOutCrashPoints(result: TestResult): boolean {
+  if (result.outcome !== 'passed' || result.testCase.crashPlan === undefined) return false;
+  const { crashStates = 0, crashStatesTried = 0, diskFaults = 0, diskFaultsTried = 0 } = result.examined;
+  return crashStatesTried < crashStates || diskFaultsTried < diskFaults;
+}
+
+function summarize(
+  checks: readonly CheckResult[],
+  failed: string | undefined,
+  results: readonly TestResult[],
+  { simulated }: CaseRun,
+): string {
+  if (failed !== undefined) return `the test case ${failed} failed`;
+  if (outcomeOf({ checks }) === 'skipped') return skippedChecks({ checks })[0]?.reason ?? '';
+  const having = (outcome: TestResult['outcome']): TestResult[] =>
+    results.filter((result) => result.outcome === outcome);
+  const [passed, open] = [having('passed'), having('inconclusive').length];
+  const isVirtual = passed.length > 0 && passed.every(({ testCase }) => simulated.has(testCase.name));
+  const hints = having('failed').length - failedCases(results).length;
+  return [
+    `${countOf(passed.length, 'test case')} passed${isVirtual ? ' in virtual time' : ''}`,
+    ...(open > 0 ? [`${open} proved nothing`] : []),
+    ...(hints > 0 ? [`${countOf(hints, 'hint')} in the report`] : []),
+  ].join(', ');
+}

@@ -1,0 +1,107 @@
+/** Tries the failure of an earlier call first, and says whether it is fixed. */
+import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
+import { nodeRecord } from '../results/run-store/node-record.ts';
+import { LabError } from '../support/lab-error.ts';
+import { replayStage } from './replay-stage.ts';
+import { countExpected, failedName, outcomeOf, skippedStage, type StageResult } from './result.ts';
+import type { StageGroups } from './run-stages.ts';
+import {
+  deleteSavedFailure,
+  savedReproducersOf,
+  savedRerunOf,
+  saveRerun,
+  type Rerun,
+  type SavedReproducer,
+} from './saved-failures.ts';
+import type { Stage, StageContext } from './stage.ts';
+
+type RecordedNode = Parameters<typeof nodeRecord>[0];
+
+/** Puts a replay before the stages for each reproducer that one of them saved in an earlier call. */
+export async function withSavedReproducers(
+  node: BuiltNode,
+  out: string,
+  groups: StageGroups,
+): Promise<StageGroups> {
+  const names = groups.flat().flatMap(({ name, savedAs = [name] }) => savedAs);
+  const saved = await savedReproducersOf(out, nodeRecord(node), names);
+  const replays = saved.map((each): Stage[] => [
+    { name: 'last failure', run: (context) => replaySaved(node, context, each) },
+  ]);
+  return [...replays, ...groups];
+}
+
+async function replaySaved(
+  node: BuiltNode,
+  context: StageContext,
+  saved: SavedReproducer,
+): Promise<StageResult> {
+  const { file, test: reproducer } = saved;
+  const [first] = reproducer.steps;
+  const failed = first?.do === 'question' ? first.name : reproducer.mistake;
+  // If the node no longer starts, or no longer has a feature, the stages that follow report that.
+  const notReplayed = (reason: string): StageResult =>
+    skippedStage(file, 'feature', {
+      reason,
+      remedy: 'Delete the file if it no longer applies to your node.',
+    });
+  let stage;
+  try {
+    stage = await replayStage(node, context, { file, reproducer });
+  } catch (error) {
+    if (error instanceof LabError && error.code === 'usage') return notReplayed(error.message);
+    throw error;
+  }
+  const { result, obstacle } = stage.evidence;
+  if (obstacle !== undefined)
+    return notReplayed(obstacle instanceof NodeNotTestable ? obstacle.why : obstacle.reason);
+  if (result.outcome === 'skipped') return { ...stage, summary: result.skipped.reason };
+  if (result.outcome === 'inconclusive') return { ...stage, summary: stage.screen?.headline ?? '' };
+  if (outcomeOf(stage) === 'failed' && result.testCase.isAdvice !== true)
+    return { ...stage, summary: `not fixed: ${failed}`, failed };
+  await deleteSavedFailure(saved);
+  const summary = `${countExpected(stage) > 0 ? 'fails as expected' : 'fixed'}: ${failed}`;
+  return { checks: [{ name: file, outcome: 'passed' }], summary, evidence: stage.evidence };
+}
+
+/**
+ * Handles the failures that have no reproducer file: an API check, a simulated run, and a run that could not be
+ * shrunk. The group of a stage that failed like that is moved to the front, and the stage starts with the same seed.
+ */
+export async function withReruns(node: RecordedNode, out: string, groups: StageGroups): Promise<StageGroups> {
+  const record = nodeRecord(node);
+  const reruns = new Map<string, Awaited<ReturnType<typeof savedRerunOf>>>();
+  for (const { name } of groups.flat()) reruns.set(name, await savedRerunOf(out, record, name));
+  const remembering = (stage: Stage): Stage => ({
+    name: stage.name,
+    async run(context) {
+      const rerun = reruns.get(stage.name);
+      const result = await stage.run(context, rerun?.seed);
+      const outcome = outcomeOf(result);
+      if (outcome !== 'failed' && (outcome !== 'passed' || context.signal.aborted)) return result;
+      if (rerun !== undefined) await deleteSavedFailure(rerun);
+      if (outcome === 'failed' && (await savedReproducersOf(out, record, [stage.name])).length === 0)
+        await saveRerun(out, stage.name, {
+          node: record.node,
+          failed: failedName(result) ?? stage.name,
+          seed: result.seed,
+        });
+      return rerun === undefined
+        ? result
+        : { ...result, summary: `${comparedWith(rerun, result)}${result.summary}` };
+    },
+  });
+  const hasRerun = (group: readonly Stage[]): number =>
+    Number(group.some(({ name }) => reruns.get(name) !== undefined));
+  return groups.toSorted((a, b) => hasRerun(b) - hasRerun(a)).map((group) => group.map(remembering));
+}
+
+/** Says what became of the earlier failure. Returns an empty text if the new result does not tell. */
+function comparedWith(earlier: Rerun, result: StageResult): string {
+  // A run depends on timing, or on the exact code, so a seed that passes now does not prove a fix.
+  if (earlier.seed !== undefined)
+    return result.seed === earlier.seed ? 'not fixed: ' : `seed ${earlier.seed} no longer fails; `;
+  if (outcomeOf(result) === 'passed') return `fixed: ${earlier.failed}; `;
+  return failedName(result) === earlier.failed ? 'not fixed: ' : '';
+}

@@ -1,0 +1,80 @@
+/** Generates the plans of `raft-lab test`, and runs the default one as the last stage of `verify`. */
+import { worthwhileRuns } from '../check/notes/power-estimate.ts';
+import { planOptionsForAdapter, unsupportedFaultsOf } from '../cluster/adapters/load-adapter.ts';
+import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import type { NodeSpec } from '../cluster/node-spec.ts';
+import { randomSeed, type PlanOptions } from '../formats/plan/generate/generate-plan.ts';
+import { requestedPlan } from '../formats/plan/generate/requested-plan.ts';
+import { generatedKinds, type FaultKind } from '../formats/plan/plan.ts';
+import { phaseLabels, Progress } from '../run/progress.ts';
+import { labCommand } from '../support/lab-command.ts';
+import { clusterStage, withReproducer } from './cluster-stage.ts';
+import { countOf, outcomeOf, type CheckResult, type StageResult } from './result.ts';
+import { savedReproducerFile } from './saved-failures.ts';
+import { interrupted, type StageContext } from './stage.ts';
+
+/** The run for which docs/power.md gives the detection rate. */
+export const defaultRun = { nodes: 5, durationMs: 60_000, rate: 400 };
+
+export interface PlanRequest {
+  readonly options: PlanOptions;
+  /** The faults that were left out, because the system does not guarantee that writes survive them. */
+  readonly leftOut: readonly FaultKind[];
+}
+
+/** Adapts the options of a plan to the node. Without `kinds`, the plan has all faults that the node should survive. */
+export async function planRequest(
+  { adapter }: NodeSpec,
+  wanted: Omit<PlanOptions, 'kinds'> & { readonly kinds?: readonly FaultKind[] | undefined },
+): Promise<PlanRequest> {
+  const leftOut = wanted.kinds === undefined ? await unsupportedFaultsOf(adapter) : [];
+  const kinds = wanted.kinds ?? generatedKinds.filter((kind) => !leftOut.includes(kind));
+  return { options: { ...wanted, kinds, ...(await planOptionsForAdapter(adapter)) }, leftOut };
+}
+
+export async function randomRunsStage(
+  node: BuiltNode,
+  context: StageContext,
+  firstSeed = randomSeed(),
+): Promise<StageResult> {
+  const runs = context.isThorough === true ? worthwhileRuns() : 1;
+  const accepted: CheckResult[] = [];
+  for (let run = 1; ; run += 1) {
+    const label = runs === 1 ? '' : `run ${run} of ${runs}: `;
+    const onProgress = (text: string): void => context.onProgress?.(`${label}${text}`);
+    const result = await runOnce(node, { ...context, onProgress }, run === 1 ? firstSeed : randomSeed());
+    if (outcomeOf(result) !== 'failed' && context.signal.aborted) throw interrupted('during a run');
+    if (outcomeOf(result) !== 'passed' || runs === 1) return result;
+    const summary = `${runs} runs passed; the last: ${result.summary}`;
+    if (run === runs) return { ...result, checks: [...result.checks, ...accepted], summary };
+    accepted.push(...result.checks.filter(({ outcome }) => outcome === 'failed'));
+  }
+}
+
+async function runOnce(node: BuiltNode, context: StageContext, seed: number): Promise<StageResult> {
+  const { options, leftOut } = await planRequest(node.spec, { ...defaultRun, seed });
+  const { plan } = requestedPlan(options, { hasNemesisOption: false, hasTimeOption: false });
+  const progress = new Progress();
+  const checked = await clusterStage(node, context, {
+    plan,
+    diskFaultsOptional: true,
+    onEvent(event) {
+      progress.see(event);
+      const limit = progress.phase === 'faults' ? ` for ${plan.durationMs / 1_000} s` : '';
+      context.onProgress?.(
+        `${phaseLabels[progress.phase]}${limit}: ${countOf(progress.counts.ok, 'operation')}`,
+      );
+    },
+  });
+  const result = await withReproducer(node, context, checked, {
+    file: savedReproducerFile(context.out, 'cluster'),
+  });
+  const skips = leftOut.map((name): CheckResult => ({
+    name,
+    outcome: 'skipped',
+    cause: 'feature',
+    reason: 'this system does not guarantee that writes survive a power cut',
+    remedy: `To inject them anyway, use ${labCommand} test --nemesis.`,
+  }));
+  return { ...result, checks: [...skips, ...result.checks] };
+}

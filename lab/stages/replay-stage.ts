@@ -1,0 +1,114 @@
+/** The stage that replays a reproducer. */
+import { basename, join } from 'node:path';
+import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import { describeNode, unrecordedArguments } from '../cluster/node-spec.ts';
+import { describeInconclusive, type CheckName } from '../conformance/harness/outcome.ts';
+import { saveOutput, withCaseOutput } from '../conformance/report/case-output.ts';
+import { replayFailure } from '../conformance/report/render-reproducer.ts';
+import { caseNamed } from '../conformance/reproducer/replay-case.ts';
+import { replayReproducer, testCaseOf } from '../conformance/reproducer/replay.ts';
+import { writeReproducer, type Reproducer } from '../conformance/reproducer/reproducer.ts';
+import { failsAsExpected } from '../conformance/runner/expected-results.ts';
+import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
+import { resultWithoutRun, type TestResult } from '../conformance/runner/test-result.ts';
+import type { FailureScreen } from '../results/report/failure-screen.ts';
+import { nodeRecord } from '../results/run-store/node-record.ts';
+import { replayCommand } from '../support/lab-command.ts';
+import { asDecisive, checkOfCase, explainNotTestable, failedToStart, resultNotRun } from './case-checks.ts';
+import { outcomeOf, type CheckResult, type StageResult } from './result.ts';
+import { inVirtualTime, obstacleOf, whyNoFakePeers, type CaseRun } from './run-cases.ts';
+import { writeStageReports } from './stage-reports.ts';
+import { expectedFlag, withNode, type StageContext } from './stage.ts';
+
+interface ReplayOptions {
+  readonly file: string;
+  readonly reproducer: Reproducer;
+  /** How many replays run in parallel. */
+  readonly times?: number | undefined;
+}
+
+export interface ReplayEvidence extends Pick<CaseRun, 'obstacle'> {
+  readonly result: TestResult<CheckName>;
+}
+
+/** The output and the reports of a replay that does not pass are in `<out>/replay-<name of the file>`. */
+export async function replayStage(
+  node: BuiltNode,
+  context: StageContext,
+  options: ReplayOptions,
+): Promise<StageResult<ReplayEvidence>> {
+  const { file, reproducer } = options;
+  const evidence = await replay(node, context, options);
+  const { result, obstacle } = evidence;
+  const isDown = obstacle instanceof NodeNotTestable && failedToStart(node, obstacle);
+  // A reproducer names its test case on purpose, so even a hint fails it.
+  const counted = { ...result, testCase: { ...asDecisive(result.testCase), name: file } };
+  const check: CheckResult = {
+    ...checkOfCase(node, {}, counted),
+    ...(!isDown && failsAsExpected(context.expected, result) && { isExpected: true }),
+  };
+  const stage = { checks: [check], summary: check.outcome, evidence };
+  const outcome = outcomeOf(stage);
+  if (outcome === 'passed' || outcome === 'skipped') return stage;
+  const folder = join(context.out, `replay-${basename(file, '.json')}`);
+  const explained =
+    obstacle instanceof NodeNotTestable
+      ? await explainNotTestable(node, obstacle, folder)
+      : await explain(reproducer, result, file, folder);
+  // The copy records this node, which need not be the one that `file` records.
+  const copy = join(folder, 'reproducer.json');
+  await writeReproducer(copy, { ...reproducer, node: nodeRecord(node) });
+  const isRecorded = JSON.stringify(reproducer.node) === JSON.stringify(nodeRecord(node));
+  const command = [
+    replayCommand(isRecorded ? file : copy),
+    ...unrecordedArguments(node.spec),
+    ...expectedFlag(context),
+  ];
+  const screen = withNode({ ...explained, links: [...explained.links, ['replay', command.join(' ')]] }, node);
+  const report = await writeStageReports(folder, describeNode(node.spec), [
+    { ...stage, screen, name: 'replay', ms: result.ms },
+  ]);
+  return { ...stage, screen: { ...screen, links: [...screen.links, ['report', report]] } };
+}
+
+async function replay(
+  node: BuiltNode,
+  context: StageContext,
+  { reproducer, times }: ReplayOptions,
+): Promise<ReplayEvidence> {
+  const { signal, expected } = context;
+  const [first] = reproducer.steps;
+  let obstacle: CaseRun['obstacle'];
+  try {
+    if (first?.do === 'question')
+      for await (const result of inVirtualTime(context, [caseNamed(first.name)])) return { result };
+    obstacle = await whyNoFakePeers(node);
+    if (obstacle === undefined)
+      return {
+        result: await replayReproducer(reproducer, node, { signal, expected, ...(times && { times }) }),
+      };
+  } catch (error) {
+    obstacle = obstacleOf(error);
+    if (obstacle === undefined) throw error;
+  }
+  const testCase = testCaseOf(reproducer);
+  if (obstacle instanceof NodeNotTestable)
+    return { obstacle, result: resultNotRun(testCase, obstacle, failedToStart(node, obstacle)) };
+  const skipped = { reason: obstacle.reason, remedy: obstacle.remedy };
+  return { obstacle, result: resultWithoutRun(testCase, { outcome: 'skipped', skipped, skipCause: 'node' }) };
+}
+
+async function explain(
+  reproducer: Reproducer,
+  result: TestResult<CheckName>,
+  file: string,
+  folder: string,
+): Promise<FailureScreen> {
+  const output = 'output' in result ? result : {};
+  const path = await saveOutput(folder, 'replay', output);
+  const failure = replayFailure(reproducer, result, undefined, path);
+  if (failure !== undefined) return failure;
+  const why = result.outcome === 'inconclusive' ? describeInconclusive(result) : result.outcome;
+  const headline = `The replay of ${file} proved nothing: ${why}`;
+  return withCaseOutput({ verdict: 'undecided', headline, links: [] }, output, path);
+}

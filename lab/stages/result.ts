@@ -1,0 +1,132 @@
+/** The result of a stage, and the exit code that follows from it. Every entry point gets its verdict from here. */
+import type { ExitCode } from '../check/verdict.ts';
+import type { FailureScreen } from '../results/report/failure-screen.ts';
+import type { Skip } from '../support/check-outcome.ts';
+
+interface Passed {
+  readonly outcome: 'passed';
+}
+
+interface Failed {
+  readonly outcome: 'failed';
+  readonly concern: 'safety' | 'liveness';
+  readonly seen: string;
+  /** Set if the user's file of expected failures lists the failure. It then does not fail the stage. */
+  readonly isExpected?: boolean;
+}
+
+/**
+ * - `feature`: the node lacks something optional.
+ * - `machine`: the lab cannot run the check here, or on this design.
+ * - `no-evidence`: the situation that the check is about did not arise.
+ * - `earlier-failure`: a check that this one depends on has failed.
+ */
+type SkipCause = 'feature' | 'machine' | 'no-evidence' | 'earlier-failure';
+
+interface Skipped extends Skip {
+  readonly outcome: 'skipped';
+  readonly cause: SkipCause;
+  /** Set if the user asked for this check. The result is then no pass. */
+  readonly isRequired?: boolean;
+}
+
+interface Inconclusive {
+  readonly outcome: 'inconclusive';
+  /** `lab` is an error in the lab or its environment. `node` means that the node did too little for a verdict. */
+  readonly cause: 'lab' | 'overload' | 'node';
+  readonly reason: string;
+}
+
+/** The result of an API check, a test case, a property of a run, or an item of a rubric. */
+export type CheckResult = { readonly name: string } & (Passed | Failed | Skipped | Inconclusive);
+export type Outcome = CheckResult['outcome'];
+
+export interface StageResult<Evidence = unknown> {
+  readonly checks: readonly CheckResult[];
+  /** The text of the stage's line. */
+  readonly summary: string;
+  /** Explains a stage that failed or was inconclusive. Its links replay it on the same node. */
+  readonly screen?: FailureScreen | undefined;
+  /** Remarks on a stage that passed, such as a warning about low throughput. */
+  readonly notes?: readonly string[] | undefined;
+  /** What failed, if that is more specific than the name of the failed check. */
+  readonly failed?: string | undefined;
+  /** The seed of the run, if the stage was one. */
+  readonly seed?: number;
+  /** Set if the later stages must not run, although this stage has not failed. */
+  readonly blocks?: boolean;
+  /** What the stage observed, for commands that show more than the verdict. */
+  readonly evidence: Evidence;
+}
+
+type Checks = Pick<StageResult, 'checks'>;
+
+function newFailures({ checks }: Checks): (CheckResult & Failed)[] {
+  return checks.filter((check) => check.outcome === 'failed').filter(({ isExpected }) => isExpected !== true);
+}
+
+export function countExpected({ checks }: Checks): number {
+  return checks.filter((check) => check.outcome === 'failed' && check.isExpected === true).length;
+}
+
+export function skippedChecks({ checks }: Checks): (CheckResult & Skipped)[] {
+  return checks.filter((check) => check.outcome === 'skipped');
+}
+
+export function failedName(result: Checks & Pick<StageResult, 'failed'>): string | undefined {
+  return result.failed ?? newFailures(result)[0]?.name;
+}
+
+/** The precedence is that of docs/results.md. A failure of the lab may have caused a liveness failure. */
+export function exitCodeOf(result: Checks): ExitCode {
+  const failures = newFailures(result);
+  const open = result.checks.filter((check) => check.outcome === 'inconclusive');
+  if (failures.some(({ concern }) => concern === 'safety')) return 1;
+  if (open.some(({ cause }) => cause === 'lab')) return 4;
+  if (failures.length > 0) return 2;
+  return open.length > 0 || skippedChecks(result).some(({ isRequired }) => isRequired === true) ? 3 : 0;
+}
+
+export function outcomeOf(result: Checks): Outcome {
+  const { checks } = result;
+  const exitCode = exitCodeOf(result);
+  if (exitCode === 1 || exitCode === 2) return 'failed';
+  if (checks.some(({ outcome }) => outcome === 'inconclusive')) return 'inconclusive';
+  return checks.every(({ outcome }) => outcome === 'skipped') ? 'skipped' : 'passed';
+}
+
+/** Marks a stage as one that the user asked for, which is no pass if all of it was skipped. */
+export function asRequired<Result extends Checks>(result: Result): Result {
+  if (outcomeOf(result) !== 'skipped') return result;
+  return { ...result, checks: skippedChecks(result).map((check) => ({ ...check, isRequired: true })) };
+}
+
+export function skippedStage(
+  name: string,
+  cause: SkipCause,
+  { reason, remedy }: Skip,
+): StageResult<undefined> {
+  return {
+    checks: [{ name, outcome: 'skipped', cause, reason, remedy }],
+    summary: reason,
+    evidence: undefined,
+  };
+}
+
+export function inconclusiveStage(
+  name: string,
+  cause: Inconclusive['cause'],
+  reason: string,
+): StageResult<undefined> & { readonly screen: FailureScreen } {
+  return {
+    checks: [{ name, outcome: 'inconclusive', cause, reason }],
+    summary: reason,
+    screen: { verdict: cause === 'lab' ? 'error' : 'undecided', headline: reason, links: [] },
+    evidence: undefined,
+  };
+}
+
+/** Formats a count and its noun: "1 seed", "2 seeds". */
+export function countOf(count: number, noun: string): string {
+  return `${count.toLocaleString('en-US')} ${noun}${count === 1 ? '' : 's'}`;
+}

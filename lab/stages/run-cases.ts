@@ -1,0 +1,126 @@
+/** Runs conformance test cases on a node: in virtual time where that is possible, and otherwise in real time. */
+import { adapterFor, withoutPeerProtocol } from '../cluster/adapters/load-adapter.ts';
+import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import { NodeStartError } from '../cluster/cluster.ts';
+import { commandFor } from '../cluster/node-spec.ts';
+import { protocolNames } from '../cluster/protocols/known-protocols.ts';
+import type { TestCase } from '../conformance/harness/test-case.ts';
+import { NodeNotTestable, NoPeerProtocol } from '../conformance/runner/node-not-testable.ts';
+import { endsSuite } from '../conformance/runner/run-suite.ts';
+import { testNode } from '../conformance/runner/test-node.ts';
+import type { TestResult } from '../conformance/runner/test-result.ts';
+import type { Skip } from '../support/check-outcome.ts';
+import { LabError, usage } from '../support/lab-error.ts';
+import { readyTimeoutMs, warnAboutCleanup, type StageContext } from './stage.ts';
+
+/** Why fake peers cannot talk to a node. A command that runs only test cases throws `error`; `verify` goes on. */
+export interface NoFakePeers extends Skip {
+  readonly error: LabError;
+}
+
+export interface CaseRun {
+  /** Incomplete if the run was aborted, stopped at a failure, or has an obstacle. */
+  readonly results: readonly TestResult[];
+  /** The names of the test cases that virtual time decided. */
+  readonly simulated: ReadonlySet<string>;
+  readonly obstacle?: NodeNotTestable | NoFakePeers | undefined;
+  readonly ms: number;
+}
+
+export async function runCases(
+  node: BuiltNode,
+  context: StageContext,
+  cases: readonly TestCase[],
+  onResult?: (result: TestResult) => void,
+): Promise<CaseRun> {
+  const { signal, expected, isThorough, stopsAtFailure, onProgress } = context;
+  const beganMs = performance.now();
+  const results: TestResult[] = [];
+  const simulated = new Set<string>();
+  const options = { signal, expected, isThorough, stopsAtFailure: stopsAtFailure === true };
+  const isOver = (): boolean =>
+    signal.aborted || results.length === cases.length || results.some((result) => endsSuite(result, options));
+  const add = (result: TestResult): void => {
+    results.push(result);
+    onResult?.(result);
+    onProgress?.(`${results.length} of ${cases.length} test cases`);
+  };
+  let obstacle: CaseRun['obstacle'];
+  try {
+    for await (const result of inVirtualTime(context, cases)) {
+      simulated.add(result.testCase.name);
+      add(result);
+      if (isOver()) break;
+    }
+    obstacle = isOver() && cases.length > 0 ? undefined : await whyNoFakePeers(node);
+    if (!isOver() && obstacle === undefined) {
+      const rest = cases.filter(({ name }) => !simulated.has(name));
+      const limit = readyTimeoutMs(context);
+      for await (const result of testNode(node, { ...options, cases: rest, readyTimeoutMs: limit }))
+        add(result);
+    }
+  } catch (error) {
+    obstacle = obstacleOf(error);
+    if (obstacle === undefined && !(error instanceof LabError && isOver())) throw error;
+    if (obstacle === undefined && !signal.aborted) warnAboutCleanup(context, error);
+  }
+  return { results, simulated, obstacle, ms: performance.now() - beganMs };
+}
+
+/**
+ * Yields the results that the simulator can decide. It leaves out those that need a real disk or exceed one of its
+ * limits, and all of them if the node does not start in it.
+ */
+export async function* inVirtualTime(
+  { virtual, signal }: StageContext,
+  cases: readonly TestCase[],
+): AsyncGenerator<TestResult> {
+  const possible = cases.filter(({ crashPlan }) => crashPlan === undefined);
+  if (virtual === undefined || possible.length === 0) return;
+  // Loaded lazily, because the simulator is slow to load.
+  const { testCourseProgram } = await import('../sim/course/course-cases.ts');
+  try {
+    for await (const result of testCourseProgram(virtual, possible, signal))
+      if (isDecided(result)) yield result;
+  } catch (error) {
+    const needsRealNode =
+      error instanceof NoPeerProtocol ||
+      (error instanceof NodeNotTestable && (error.wasOverloaded || error.cause instanceof NodeStartError));
+    if (!needsRealNode) throw error;
+  }
+}
+
+function isDecided(result: TestResult): boolean {
+  if (result.outcome === 'skipped') return result.skipCause === 'node' || result.skipCause === 'unmapped';
+  return result.outcome !== 'inconclusive' || !result.wasOverloaded;
+}
+
+export async function whyNoFakePeers({ spec, unmapped }: BuiltNode): Promise<NoFakePeers | undefined> {
+  if (unmapped !== undefined)
+    return {
+      reason: 'the lab cannot tell what the fields of your RPC messages mean',
+      remedy: `Describe them in a file for --hint. To see which fields are unclear: ${commandFor('rules', spec)}`,
+      error: usage(`${unmapped}\n`),
+    };
+  if (spec.adapter === undefined || (await adapterFor(spec.adapter)).wire !== undefined) return undefined;
+  return {
+    reason: 'the adapter names no peer protocol',
+    remedy: `Set its field "wire" to one of ${protocolNames.join(', ')} (docs/adapter.md).`,
+    error: withoutPeerProtocol(spec.adapter),
+  };
+}
+
+export function obstacleOf(error: unknown): CaseRun['obstacle'] {
+  if (error instanceof NodeNotTestable) return error;
+  if (!(error instanceof NoPeerProtocol)) return undefined;
+  return {
+    reason: 'the node does not list the feature rpc',
+    remedy: 'Implement the peer protocol of docs/rpc.md, and list rpc in /status.',
+    error,
+  };
+}
+
+/** For an entry point that runs nothing but test cases, a node that cannot have fake peers is a usage error. */
+export function requireFakePeers({ obstacle }: Pick<CaseRun, 'obstacle'>): void {
+  if (obstacle !== undefined && 'error' in obstacle) throw obstacle.error;
+}

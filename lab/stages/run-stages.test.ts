@@ -1,0 +1,136 @@
+/** Tests the runner and its reports with stages that only return a result. */
+import { once } from 'node:events';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { LabError, usage } from '../support/lab-error.ts';
+import { expectGolden } from '../support/testing/golden.ts';
+import { withReruns } from './last-failure.ts';
+import { asRequired, inconclusiveStage, skippedStage, type CheckResult, type StageResult } from './result.ts';
+import { runStages, type Verdict } from './run-stages.ts';
+import { stageLine, verdictLines } from './stage-lines.ts';
+import { writeStageReports } from './stage-reports.ts';
+import { interrupted, type Stage } from './stage.ts';
+import { commandNode } from './testdata/nodes.ts';
+
+const having = (summary: string, ...checks: CheckResult[]): StageResult => ({
+  checks,
+  summary,
+  evidence: undefined,
+});
+const passed = having('3 checks passed', { name: 'starts', outcome: 'passed' });
+const failure = { name: 'recovers', outcome: 'failed', concern: 'liveness', seen: 'no leader' } as const;
+const stuck = { ...having('stuck', failure), screen: { headline: 'No leader.', links: [] } };
+const unsafe = having('unsafe', { ...failure, concern: 'safety' });
+const skipped = skippedStage('skipped', 'feature', { reason: 'the node has no rpc', remedy: 'Add rpc.' });
+const inconclusive = inconclusiveStage('api', 'overload', 'Too slow.');
+const broken = inconclusiveStage('api', 'lab', 'No port is free.');
+
+let out: string;
+let interrupt: AbortController;
+beforeEach(async () => {
+  out = await mkdtemp(join(tmpdir(), 'raft-lab-stages-'));
+  interrupt = new AbortController();
+});
+afterEach(() => rm(out, { recursive: true }));
+
+const run = (...groups: Stage[][]): Promise<Verdict> => runStages(groups, { out, signal: interrupt.signal });
+const returning = (result: StageResult, name = 'stage'): Stage => ({
+  name,
+  run: () => Promise.resolve(result),
+});
+const throwing = (error: Error): Stage => ({ name: 'throws', run: () => Promise.reject(error) });
+/** Runs until it is stopped. */
+const endless: Stage = {
+  name: 'endless',
+  async run({ signal }) {
+    await once(signal, 'abort');
+    throw interrupted('while waiting');
+  },
+};
+
+test.each([
+  ['a failure ends the command with its exit code', [passed, stuck, passed], [2, 2]],
+  ['a skipped stage does not stop the later ones', [skipped, passed], [0, 2]],
+  ['a skipped stage that the user asked for is no pass', [asRequired(skipped), passed], [3, 2]],
+  ['an inconclusive stage is no pass', [inconclusive, passed], [3, 2]],
+  ['a failure outranks an earlier inconclusive stage', [inconclusive, stuck], [2, 2]],
+  ['a failure of the lab outranks an earlier inconclusive stage', [inconclusive, broken], [4, 2]],
+  ['a failure of the lab outranks a liveness failure', [broken, stuck], [4, 2]],
+  ['a safety violation outranks a failure of the lab', [broken, unsafe], [1, 2]],
+  ['a stage can block the later ones', [{ ...inconclusive, blocks: true }, stuck], [3, 1]],
+])('%s', async (_name, results, expected) => {
+  const { exitCode, stages } = await run(...results.map((result) => [returning(result)]));
+  expect([exitCode, stages.length]).toEqual(expected);
+});
+
+test('the screen explains the exit code', async () => {
+  expect((await run([returning(inconclusive)], [returning(broken)])).screen).toBe(broken.screen);
+});
+
+test('a failure stops the other stages of its group, which then have no result', async () => {
+  const { exitCode, stages } = await run([endless, returning(stuck, 'stuck')], [returning(passed)]);
+  expect([exitCode, stages.map(({ name }) => name)]).toEqual([2, ['stuck']]);
+});
+
+test('an error of the lab stops the stages with exit code 4, but a usage error is thrown', async () => {
+  const verdict = await run(
+    [endless, throwing(new LabError('port', 'no port is free'))],
+    [returning(passed)],
+  );
+  expect(verdict).toMatchObject({ exitCode: 4, screen: { verdict: 'error', headline: 'no port is free' } });
+  await expect(run([endless, throwing(usage('no such program'))])).rejects.toMatchObject({ code: 'usage' });
+});
+
+test.each([
+  ['is no pass', passed, 3],
+  ['keeps a failure that it had found', stuck, 2],
+])('an interrupted stage %s, also in the reports', async (_name, result, exitCode) => {
+  const interrupting: Stage = {
+    name: 'slow',
+    run: () => Promise.resolve(result).finally(() => interrupt.abort()),
+  };
+  const verdict = await run([returning(passed)], [interrupting], [returning(passed)]);
+  expect(verdict.exitCode).toBe(exitCode);
+  await writeStageReports(out, './mine', verdict.stages, verdict);
+  expect(await readFile(join(out, 'junit.xml'), 'utf8')).toMatch(/<(?:error|failure) /);
+  expect(await readFile(join(out, 'summary.md'), 'utf8')).toMatch(/^## (?:UNDECIDED|FAIL): \.\/mine/);
+});
+
+async function printed(...results: StageResult[]): Promise<string> {
+  const names = ['passed', 'skipped'];
+  const verdict = await run(...results.map((result, at) => [returning(result, names[at])]));
+  expect(verdict.exitCode).toBe(0);
+  const lines = verdict.stages.map((stage) => stageLine({ ...stage, ms: 0 }));
+  return [...lines, '', ...verdictLines('./mine', verdict), ''].join('\n');
+}
+
+test('a pass lists what was not tested', async () => {
+  const skip = { reason: 'no snapshots', remedy: 'Add them.' };
+  const skips = ['a', 'b', 'c', 'd'].flatMap((name) => skippedStage(name, 'feature', skip).checks);
+  const text = await printed({ ...passed, checks: [...passed.checks, ...skips] }, skipped);
+  expectGolden(text, new URL('testdata/stages-passed.golden.txt', import.meta.url));
+});
+
+test('a pass does not hide the failures that were expected', async () => {
+  const expected = { ...failure, isExpected: true };
+  const text = await printed({ ...passed, checks: [...passed.checks, expected, expected] });
+  expectGolden(text, new URL('testdata/stages-expected.golden.txt', import.meta.url));
+});
+
+test('a run that failed is repeated first with its seed, until it passes', async () => {
+  const call = async (cluster: StageResult, command = './mine') => {
+    const calls: unknown[] = [];
+    const groups = Object.entries({ api: passed, cluster }).map(([name, result]): Stage[] => [
+      { name, run: (_, seed) => Promise.resolve(result).finally(() => calls.push([name, seed])) },
+    ]);
+    await runStages(await withReruns(commandNode(command), out, groups), { out, signal: interrupt.signal });
+    return calls[0];
+  };
+  expect(await call({ ...stuck, seed: 7 })).toEqual(['api', undefined]);
+  expect(await call(passed, './theirs')).toEqual(['api', undefined]);
+  expect(await call(inconclusive)).toEqual(['cluster', 7]);
+  expect(await call(passed)).toEqual(['cluster', 7]);
+  expect(await call(passed)).toEqual(['api', undefined]);
+});

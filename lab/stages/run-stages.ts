@@ -1,0 +1,112 @@
+/** Runs stages until one fails, and derives the verdict of all of them. */
+import type { ExitCode } from '../check/verdict.ts';
+import type { FailureScreen } from '../results/report/failure-screen.ts';
+import { firstCause, LabError } from '../support/lab-error.ts';
+import { exitCodeOf, inconclusiveStage, outcomeOf, type StageResult } from './result.ts';
+import type { Stage, StageContext } from './stage.ts';
+
+/** The stages of a group share the cores, and the first failure stops the others. Groups run one after another. */
+export type StageGroups = readonly (readonly Stage[])[];
+
+export interface EndedStage extends StageResult {
+  readonly name: string;
+  readonly ms: number;
+}
+
+export interface StageObserver {
+  /** Called when a stage starts and whenever it has new progress to show. */
+  onProgress?(stage: Stage, text: string): void;
+  /** `result` is undefined if the stage was stopped before it had one. */
+  onEnd?(stage: Stage, result: EndedStage | undefined): void;
+}
+
+export interface Verdict {
+  readonly exitCode: ExitCode;
+  /** The stages that have a result, in the order of the groups. */
+  readonly stages: readonly EndedStage[];
+  /** Explains the exit code, unless that is due only to skipped checks. */
+  readonly screen: FailureScreen | undefined;
+}
+
+export async function runStages(
+  groups: StageGroups,
+  context: StageContext,
+  observer: StageObserver = {},
+): Promise<Verdict> {
+  const stages: EndedStage[] = [];
+  let isComplete = true;
+  for (const group of groups) {
+    const ended = await runGroup(group, context, observer);
+    stages.push(...ended);
+    isComplete = ended.length === group.length;
+    if (!isComplete || ended.some(endsAll)) break;
+  }
+  const verdict = verdictOf(stages);
+  if (isComplete || stages.some(endsAll)) return verdict;
+  const { screen } = inconclusiveStage('', 'node', 'Interrupted before all stages had run.');
+  return verdict.exitCode === 4 ? verdict : { stages, exitCode: 3, screen };
+}
+
+export function verdictOf(stages: readonly EndedStage[]): Verdict {
+  const exitCode = exitCodeOf({ checks: stages.flatMap(({ checks }) => checks) });
+  const worst = stages.find((stage) => exitCodeOf(stage) === exitCode && stage.screen !== undefined);
+  return { exitCode, stages, screen: exitCode === 0 ? undefined : worst?.screen };
+}
+
+function endsAll(stage: EndedStage): boolean {
+  return outcomeOf(stage) === 'failed' || stage.blocks === true;
+}
+
+async function runGroup(
+  group: readonly Stage[],
+  context: StageContext,
+  observer: StageObserver,
+): Promise<EndedStage[]> {
+  const stop = new AbortController();
+  const signal = AbortSignal.any([context.signal, stop.signal]);
+  const ends = await Promise.allSettled(
+    group.map(async (stage) => {
+      let ended: EndedStage | undefined;
+      try {
+        ended = await runStage(stage, {
+          ...context,
+          signal,
+          onProgress: (text) => observer.onProgress?.(stage, text),
+        });
+        if (ended !== undefined && endsAll(ended)) stop.abort();
+        return ended ?? [];
+      } catch (error) {
+        stop.abort();
+        throw error;
+      } finally {
+        observer.onEnd?.(stage, ended);
+      }
+    }),
+  );
+  return ends.flatMap((end) => {
+    if (end.status === 'rejected') throw end.reason;
+    return end.value;
+  });
+}
+
+/** Resolves with undefined if the stage was stopped before it had found a failure. */
+async function runStage(stage: Stage, context: StageContext): Promise<EndedStage | undefined> {
+  const { name } = stage;
+  const isAborted = (): boolean => context.signal.aborted;
+  if (isAborted()) return undefined;
+  const beganMs = performance.now();
+  context.onProgress?.('');
+  let result: StageResult;
+  try {
+    result = await stage.run(context);
+  } catch (thrown) {
+    const error = firstCause(thrown);
+    if (!(error instanceof LabError)) throw thrown;
+    if (isAborted() || error.code === 'interrupted') return undefined;
+    if (error.code === 'usage') throw thrown;
+    result = { ...inconclusiveStage(name, 'lab', error.message), blocks: true };
+  }
+  // Ctrl-C during the search for a reproducer ends only that search.
+  if (isAborted() && outcomeOf(result) !== 'failed') return undefined;
+  return { ...result, name, ms: performance.now() - beganMs };
+}

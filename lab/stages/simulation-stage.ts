@@ -1,0 +1,62 @@
+/** The stage `simulation`: a short search of `raft-lab sim --course` for a seed that makes a raft.go fail. */
+import { availableParallelism } from 'node:os';
+import { commandFor, nodeSpec } from '../cluster/node-spec.ts';
+import { seedMax } from '../formats/plan/generate/generate-plan.ts';
+import { searchSeeds } from '../sim/campaign/search-seeds.ts';
+import { explainCourseRun } from '../sim/course-search/explain-course-run.ts';
+import type { BuiltCourse } from '../sim/course/build-for-simulator.ts';
+import { courseDefaults, courseKinds, generateCoursePlan } from '../sim/course/course-plan.ts';
+import { checkRun } from './check-run.ts';
+import { countOf, skippedStage, type StageResult } from './result.ts';
+import { interrupted, type StageContext } from './stage.ts';
+
+const name = 'simulation';
+const searchMs = { normal: 20_000, thorough: 180_000 };
+/** On a slow or busy machine, the search takes longer, so that a pass still means something. */
+const seedsMin = 10;
+
+export async function simulationStage(
+  course: BuiltCourse,
+  { out, isThorough, signal, logLine, onProgress }: StageContext,
+  firstSeed = 1,
+): Promise<StageResult> {
+  const endMs = performance.now() + searchMs[isThorough === true ? 'thorough' : 'normal'];
+  let runs = 0;
+  const { worst, info: search } = await searchSeeds(course.program, {
+    ...courseDefaults,
+    kinds: courseKinds,
+    stalls: 'all',
+    signal,
+    firstSeed,
+    seeds: seedMax + 1 - firstSeed,
+    workers: availableParallelism(),
+    isTimeUp: () => performance.now() >= endMs && runs >= seedsMin,
+    onRun() {
+      runs += 1;
+      onProgress?.(countOf(runs, 'seed'));
+    },
+  });
+  if (worst === undefined || (signal.aborted && worst.verdict !== 'fail'))
+    throw interrupted('during the search of seeds');
+  const { seed, verdict } = worst;
+  const command = commandFor('sim', nodeSpec(course.choice));
+  if (verdict === 'pass') {
+    const reason = `no seed reached ${search.unreached?.length} of the ${search.blocks} blocks of your code`;
+    const remedy = `For a longer search that lists them: ${command}`;
+    const unreached =
+      search.unreached?.length === 0 ? [] : skippedStage(name, 'no-evidence', { reason, remedy }).checks;
+    const summary = `${countOf(search.runs, 'seed')} passed`;
+    return { checks: [{ name: 'seeds', outcome: 'passed' }, ...unreached], summary, evidence: search };
+  }
+  onProgress?.(`explaining seed ${seed}`);
+  const { run, info } = await explainCourseRun(course, generateCoursePlan({ seed }), {
+    stalls: true,
+    shrink: true,
+    out,
+    replay: `${command} --seed ${seed}`,
+    signal,
+    search,
+    first: worst,
+  });
+  return checkRun(run, info, { logLine }, run.judgement);
+}

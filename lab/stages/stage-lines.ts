@@ -1,0 +1,78 @@
+/** Formats the line of a stage, and the end of a command in which no stage failed. */
+import { terminalStyle, type TerminalOptions } from '../results/report/terminal-style.ts';
+import { countExpected, countOf, outcomeOf, skippedChecks, type Outcome } from './result.ts';
+import type { EndedStage, Verdict } from './run-stages.ts';
+
+/** By exit code. */
+export const verdictWords = ['PASS', 'FAIL', 'FAIL', 'UNDECIDED', 'ERROR'] as const;
+
+const marks = {
+  passed: ['green', '✓'],
+  failed: ['red', '✗'],
+  skipped: ['dim', '–'],
+  inconclusive: ['yellow', '?'],
+  running: ['dim', '…'],
+} as const;
+const nameWidth = 13;
+const timeWidth = 5;
+/** Longer summaries are cut, so that a stage takes one line. The text below the stages has the rest. */
+const summaryMax = 77;
+
+type StageLine = Pick<EndedStage, 'name' | 'summary' | 'ms'>;
+
+export function stageLine(stage: EndedStage, options: TerminalOptions = {}): string {
+  const outcome = outcomeOf(stage);
+  const expected = countExpected(stage);
+  const prefix = outcome === 'skipped' || outcome === 'inconclusive' ? `${outcome}: ` : '';
+  const suffix = expected === 0 ? '' : `, ${countOf(expected, 'expected failure')}`;
+  return formatLine({ ...stage, summary: prefix + stage.summary.split('\n')[0] + suffix }, outcome, options);
+}
+
+export function formatLine(
+  { name, summary, ms }: StageLine,
+  outcome: Outcome | 'running',
+  options: TerminalOptions,
+): string {
+  const { paint } = terminalStyle(options);
+  const [style, mark] = marks[outcome];
+  const time = `${Math.round(ms / 1_000)} s`.padStart(timeWidth);
+  const shown = summary.length > summaryMax ? `${summary.slice(0, summaryMax - 1)}…` : summary;
+  return `${paint(style, mark)} ${name.padEnd(nameWidth)}${paint('dim', time)}  ${shown}`.trimEnd();
+}
+
+/** Returns the lines that follow the stages if the verdict has no screen. */
+export function verdictLines(
+  node: string,
+  { exitCode, stages }: Verdict,
+  options: TerminalOptions = {},
+): string[] {
+  const { paint } = terminalStyle(options);
+  const expected = countExpected({ checks: stages.flatMap(({ checks }) => checks) });
+  const besides = expected === 0 ? '' : ` besides ${countOf(expected, 'expected failure')}`;
+  const but = exitCode === 0 ? '' : ', but some stages that you asked for were skipped';
+  const word = paint('bold', paint(exitCode === 0 ? 'green' : 'yellow', verdictWords[exitCode]));
+  return [
+    `${word}  No stage found a bug${besides} in ${node}${but}.`,
+    ...notTestedLines(stages),
+    ...stages.flatMap(({ notes = [] }) => notes).flatMap((note) => ['', note]),
+  ];
+}
+
+const namesMax = 3;
+const reasonsMax = 2;
+
+/** Lists what was skipped. Everything in a stage that has the same remedy shares one entry. */
+export function notTestedLines(stages: readonly EndedStage[]): string[] {
+  const entries = stages.flatMap((stage) =>
+    [...Map.groupBy(skippedChecks(stage), ({ remedy }) => remedy)].map(([remedy, group], at) => {
+      const names = group.map(({ name }) => name).filter((name) => name !== stage.name);
+      const reasons = [...new Set(group.map(({ reason }) => reason.replace(/\.$/, '')))];
+      const named = names.length > namesMax ? `${names.length} tests` : names.join(', ');
+      const subject = named === '' ? '' : `${named}: `;
+      const more = reasons.length > reasonsMax ? '; and other reasons' : '';
+      const label = (at === 0 ? stage.name : '').padEnd(nameWidth);
+      return `  ${label} ${subject}${reasons.slice(0, reasonsMax).join('; ')}${more}. ${remedy}`;
+    }),
+  );
+  return entries.length === 0 ? [] : ['', 'Not tested:', ...entries];
+}

@@ -1,0 +1,108 @@
+/** Writes the overall reports of stages: `junit.xml` with every check, and `summary.md` for a CI job. */
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { junitXml, type JunitCase } from '../results/report/junit-xml.ts';
+import { codeBlock, markdownDocument, markdownText } from '../results/report/markdown.ts';
+import { renderFailure } from '../results/report/render-failure.ts';
+import { describeSkip } from '../support/check-outcome.ts';
+import { replaceFile } from '../support/replace-file.ts';
+import { countExpected, failedName, outcomeOf, skippedChecks, type CheckResult } from './result.ts';
+import { verdictOf, type EndedStage, type Verdict } from './run-stages.ts';
+import { notTestedLines, verdictWords } from './stage-lines.ts';
+
+const [junitFile, summaryFile] = ['junit.xml', 'summary.md'];
+/** A file has room for more of a failure than a terminal. */
+const failureLines = 120;
+
+/** Keeps the reports of an earlier call from being mistaken for those of a call that ends with an error. */
+export async function removeStageReports(folder: string): Promise<void> {
+  for (const file of [junitFile, summaryFile]) await rm(join(folder, file), { force: true });
+}
+
+/**
+ * @param node the description of the node under test
+ * @returns the path of `summary.md`
+ */
+export async function writeStageReports(
+  folder: string,
+  node: string,
+  stages: readonly EndedStage[],
+  verdict = verdictOf(stages),
+): Promise<string> {
+  await replaceFile(join(folder, junitFile), toJunit(node, verdict));
+  await replaceFile(join(folder, summaryFile), toMarkdown(node, verdict));
+  return join(folder, summaryFile);
+}
+
+function toJunit(node: string, { stages, exitCode, screen }: Verdict): string {
+  const suites = stages.map((stage) => {
+    const text = stage.screen === undefined ? '' : renderFailure(stage.screen, { lines: failureLines });
+    const cases = stage.checks.map((check) => junitCase(check, text));
+    return { name: stage.name, ms: stage.ms, properties: { node }, cases };
+  });
+  // An interrupted call must not look green.
+  const isExplained = exitCode === verdictOf(stages).exitCode;
+  const rest: JunitCase = {
+    name: 'all stages',
+    outcome: 'error',
+    type: 'undecided',
+    message: screen?.headline ?? '',
+  };
+  const ms = stages.reduce((sum, stage) => sum + stage.ms, 0);
+  return junitXml('raft-lab', ms, isExplained ? suites : [...suites, { name: 'raft-lab', cases: [rest] }]);
+}
+
+function junitCase(check: CheckResult, text: string): JunitCase {
+  const { name } = check;
+  switch (check.outcome) {
+    case 'passed':
+      return { name, outcome: 'passed' };
+    case 'failed':
+      return check.isExpected === true
+        ? { name, outcome: 'skipped', message: `Expected failure: ${check.seen}` }
+        : { name, outcome: 'failure', type: check.concern, message: check.seen, text };
+    case 'skipped':
+      return {
+        name,
+        outcome: check.isRequired === true ? 'error' : 'skipped',
+        type: 'skipped',
+        message: describeSkip(check),
+      };
+    case 'inconclusive':
+      return {
+        name,
+        outcome: 'error',
+        type: check.cause === 'lab' ? 'lab' : 'undecided',
+        message: check.reason,
+      };
+  }
+}
+
+function toMarkdown(node: string, { stages, exitCode, screen }: Verdict): string {
+  const rows = stages.map(
+    (stage) => `| ${markdownText(stage.name)} | ${outcomeOf(stage)} | ${markdownText(stage.summary)} |`,
+  );
+  const details =
+    screen === undefined
+      ? notTestedLines(stages).slice(1).join('\n')
+      : renderFailure(screen, { lines: failureLines });
+  return markdownDocument([
+    `## ${verdictWords[exitCode]}: ${markdownText(node)}`,
+    rows.length === 0 ? '' : ['| stage | outcome | details |', '| --- | --- | --- |', ...rows].join('\n'),
+    details === '' ? '' : codeBlock(details),
+  ]);
+}
+
+/** Formats the output of `--json`. */
+export function verdictToJson(node: string, { exitCode, stages, screen }: Verdict): string {
+  const listed = stages.map((stage) => ({
+    name: stage.name,
+    outcome: outcomeOf(stage),
+    summary: stage.summary,
+    failed: failedName(stage),
+    expectedFailures: countExpected(stage),
+    items: Object.fromEntries(stage.checks.map(({ name, outcome }) => [name, outcome])),
+    notTested: skippedChecks(stage).map(({ name: what, reason, remedy }) => ({ what, reason, remedy })),
+  }));
+  return JSON.stringify({ exitCode, node, stages: listed, failure: screen }, undefined, 2);
+}

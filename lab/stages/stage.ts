@@ -1,0 +1,68 @@
+/** What all stages have in common. A stage tests a built node, writes its reports, and prints nothing. */
+import type { ExpectedFailures } from '../check/expected/expected-failures.ts';
+import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import { describeNode } from '../cluster/node-spec.ts';
+import type { FailureScreen } from '../results/report/failure-screen.ts';
+import type { CourseProgram } from '../sim/course/course-program.ts';
+import type { Skip } from '../support/check-outcome.ts';
+import { flag } from '../support/lab-command.ts';
+import { firstCause, LabError, messageOf } from '../support/lab-error.ts';
+import type { LogLine } from '../support/report-progress.ts';
+import type { StageResult } from './result.ts';
+
+export interface StageContext {
+  /** The folder for runs, reports and reproducers. */
+  readonly out: string;
+  /** A stage that is aborted before it has found a failure throws a `LabError` with the code `interrupted`. */
+  readonly signal: AbortSignal;
+  readonly expected?: ExpectedFailures | undefined;
+  readonly isThorough?: boolean | undefined;
+  /** Whether the stage ends at its first failure, instead of running all its checks. */
+  readonly stopsAtFailure?: boolean | undefined;
+  /** The factor by which time limits are extended on a slow machine. */
+  readonly limitFactor?: number | undefined;
+  /** If set, the stage runs in virtual time, and in real time only where the simulator cannot decide. */
+  readonly virtual?: CourseProgram | undefined;
+  /** Receives warnings, and progress that is worth a line of its own. */
+  readonly logLine?: LogLine | undefined;
+  /** Receives the text for the stage's line while it runs. */
+  readonly onProgress?: ((text: string) => void) | undefined;
+}
+
+export interface Stage {
+  readonly name: string;
+  /** The names under which the stage saves reproducers. By default, its own. */
+  readonly savedAs?: readonly string[];
+  /** @param seed the seed with which the stage failed in an earlier call */
+  run(context: StageContext, seed?: number): Promise<StageResult>;
+}
+
+/** The limit of docs/contract.md. */
+const readyMs = 10_000;
+
+export function readyTimeoutMs({ limitFactor = 1 }: Pick<StageContext, 'limitFactor'>): number {
+  return readyMs * limitFactor;
+}
+
+export function interrupted(when: string): LabError {
+  return new LabError('interrupted', `interrupted ${when}`);
+}
+
+/** The watchdog removes what a failed cleanup leaves, so such an error does not change a verdict. */
+export function warnAboutCleanup({ logLine }: StageContext, error: unknown): void {
+  logLine?.(`Cleanup failed: ${messageOf(firstCause(error))}`);
+}
+
+/** Returns the flag that a printed command needs to accept the same failures. */
+export function expectedFlag({ expected }: Pick<StageContext, 'expected'>): string[] {
+  return flag('--expected-failures', expected?.file);
+}
+
+export function withNode(screen: FailureScreen, { spec }: Pick<BuiltNode, 'spec'>): FailureScreen {
+  return { ...screen, node: describeNode(spec) };
+}
+
+/** The lab lists the features of a raft.go, so its author cannot follow the usual remedy. */
+export function featureSkip({ program }: Pick<BuiltNode, 'program'>, { reason, remedy }: Skip): Skip {
+  return { reason, remedy: program.kind === 'course' ? 'These features are optional.' : remedy };
+}

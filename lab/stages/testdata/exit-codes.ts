@@ -1,0 +1,8 @@
+import type { CheckFinding } from '../../conformance/api/finding.ts';
+import { apiChecks } from '../api-checks.ts';
+import { asRequired, exitCodeOf } from '../result.ts';
+
+/** The exit code of `raft-lab doctor`. */
+export function exitCodeOfFindings(findings: readonly CheckFinding[]) {
+  return exitCodeOf(asRequired({ checks: apiChecks({ program: { kind: 'reference' } }, findings) }));
+}

@@ -1,0 +1,149 @@
+/** Builds a node and runs a list of stages on it, for `verify` and `drill` on the command line and in the testkit. */
+import { join } from 'node:path';
+import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import { describeNode, type NodeSpec } from '../cluster/node-spec.ts';
+import { allCases, casesWithoutCrashPoints } from '../conformance/cases/all-cases.ts';
+import { buildNode, type BuildOptions } from '../prepare/build-node.ts';
+import type { BuiltCourse } from '../sim/course/build-for-simulator.ts';
+import type { Skip } from '../support/check-outcome.ts';
+import { usage } from '../support/lab-error.ts';
+import { apiStage } from './api-stage.ts';
+import { concludeCases } from './conformance-stage.ts';
+import { withReruns } from './last-failure.ts';
+import { randomRunsStage } from './random-runs.ts';
+import { asRequired, skippedStage } from './result.ts';
+import { runCases, type CaseRun } from './run-cases.ts';
+import { runStages, type StageGroups, type StageObserver, type Verdict } from './run-stages.ts';
+import { savedReproducerFile } from './saved-failures.ts';
+import { removeStageReports, writeStageReports } from './stage-reports.ts';
+import type { Stage, StageContext } from './stage.ts';
+
+export const stageNames = ['api', 'conformance', 'crash-points', 'simulation', 'cluster'] as const;
+export type StageName = (typeof stageNames)[number];
+
+export function stageNamed(text: string): StageName {
+  const name = stageNames.find((known) => known === text.trim());
+  if (name !== undefined) return name;
+  throw usage(
+    `Unknown stage "${text}". --stage takes ${stageNames.join(', ')}. For a part of the course, use --part.`,
+  );
+}
+
+/** The node for real clusters, and the same node as the simulator runs it, or the reason why it cannot. */
+export interface BothClocks {
+  readonly node: BuiltNode;
+  readonly course: BuiltCourse | Skip;
+}
+
+const notSimulated: Skip = {
+  reason: "the simulator runs only a raft.go of MIT's course or TinyKV",
+  remedy: 'The stage cluster injects the same faults in real time.',
+};
+
+export async function buildForBothClocks(spec: NodeSpec, options: BuildOptions): Promise<BothClocks> {
+  const { program, env } = spec;
+  if (program.kind !== 'course') return { node: await buildNode(spec, options), course: notSimulated };
+  // Loaded lazily, because the simulator is slow to load.
+  const { buildForSimulator } = await import('../sim/course/build-for-simulator.ts');
+  const choice = { course: program.folder, hint: program.hint, env };
+  const [node, course] = await Promise.allSettled([
+    buildNode(spec, options),
+    buildForSimulator(choice, { signal: options.signal }),
+  ]);
+  if (node.status === 'rejected') throw node.reason;
+  if (course.status === 'rejected') throw course.reason;
+  return { node: node.value, course: course.value };
+}
+
+/** Whether the node may be a student's unfinished work. */
+export function isCoursework({ program, adapter }: NodeSpec): boolean {
+  return (program.kind === 'course' || program.kind === 'project') && adapter === undefined;
+}
+
+/**
+ * Returns the stages in an order that finds a bug early. The test cases mostly wait, so they share the cores with the
+ * API checks. A cluster needs all cores, and virtual time blocks this process, so those stages run alone.
+ * @param only the stages that the user asked for. If one of these is skipped, the verdict is no pass.
+ */
+export function standardStages(
+  built: BothClocks,
+  out: string,
+  only?: readonly StageName[],
+): Promise<StageGroups> {
+  const order: readonly (readonly StageName[])[] =
+    'program' in built.course
+      ? [['conformance'], ['simulation'], ['api', 'crash-points'], ['cluster']]
+      : [['api', 'conformance', 'crash-points'], ['simulation'], ['cluster']];
+  const groups = order
+    .map((names) => names.filter((name) => only?.includes(name) ?? true))
+    .filter(({ length }) => length > 0)
+    .map((names) => groupOf(built, names))
+    .map((group) => (only === undefined ? group : group.map(required)));
+  return withReruns(built.node, out, groups);
+}
+
+function required(stage: Stage): Stage {
+  return { name: stage.name, run: async (context, seed) => asRequired(await stage.run(context, seed)) };
+}
+
+const casesOf = {
+  conformance: casesWithoutCrashPoints,
+  'crash-points': allCases.filter((testCase) => !casesWithoutCrashPoints.includes(testCase)),
+};
+
+function groupOf({ node, course }: BothClocks, names: readonly StageName[]): Stage[] {
+  // The API checks explain best why a node does not start, so the test cases wait for the first of them.
+  const started = Promise.withResolvers<undefined>();
+  if (!names.includes('api')) started.resolve(undefined);
+  const pooled = allCases.filter((testCase) =>
+    Object.entries(casesOf).some(
+      ([name, cases]) => names.includes(name as StageName) && cases.includes(testCase),
+    ),
+  );
+  let pool: Promise<CaseRun> | undefined;
+  const caseStage = async (name: keyof typeof casesOf, context: StageContext) => {
+    pool ??= started.promise.then(() => runCases(node, context, pooled));
+    const options = { name, cases: casesOf[name], folder: join(context.out, name) };
+    return concludeCases(
+      node,
+      context,
+      { ...options, reproducerFile: savedReproducerFile(context.out, name) },
+      await pool,
+    );
+  };
+  const runs: Record<StageName, Stage['run']> = {
+    api: (context) => {
+      context.signal.addEventListener('abort', () => started.resolve(undefined), { once: true });
+      const onFinding = ({ outcome }: { readonly outcome: string }): void => {
+        if (outcome === 'pass') started.resolve(undefined);
+      };
+      return apiStage(node, context, { isCoursework: isCoursework(node.spec), onFinding }).finally(() =>
+        started.resolve(undefined),
+      );
+    },
+    conformance: (context) => caseStage('conformance', context),
+    'crash-points': (context) => caseStage('crash-points', context),
+    simulation: async (context, seed) =>
+      'program' in course
+        ? (await import('./simulation-stage.ts')).simulationStage(course, context, seed)
+        : skippedStage('simulation', 'machine', course),
+    cluster: (context, seed) => randomRunsStage(node, context, seed),
+  };
+  return names.map((name) => ({ name, run: runs[name] }));
+}
+
+/** Runs the stages until one fails, and writes the overall reports into the context's folder. */
+export async function verifyStages(
+  { node, course }: BothClocks,
+  groups: StageGroups,
+  context: StageContext,
+  observer?: StageObserver,
+): Promise<Verdict> {
+  await removeStageReports(context.out);
+  const virtual = 'program' in course ? course.program : undefined;
+  const ended = await runStages(groups, { ...context, virtual, stopsAtFailure: true }, observer);
+  const description = describeNode(node.spec);
+  const verdict = { ...ended, screen: ended.screen && { ...ended.screen, node: description } };
+  await writeStageReports(context.out, description, verdict.stages, verdict);
+  return verdict;
+}

@@ -1,0 +1,85 @@
+/** Runs the stages of `raft-lab verify` from a user's test. */
+import { describeNode } from '../cluster/node-spec.ts';
+import { withSavedReproducers } from '../stages/last-failure.ts';
+import { outcomeOf, type Outcome } from '../stages/result.ts';
+import type { StageGroups, Verdict } from '../stages/run-stages.ts';
+import { stageLine, verdictLines } from '../stages/stage-lines.ts';
+import {
+  buildForBothClocks,
+  standardStages,
+  verifyStages,
+  type BothClocks,
+  type StageName,
+} from '../stages/verify.ts';
+import { usage } from '../support/lab-error.ts';
+import { renderScreen } from './run-history.ts';
+import { contextFrom, specFrom, type NodeSettings } from './settings.ts';
+import { outOfTime } from './test-time.ts';
+
+export interface VerifySettings extends Omit<NodeSettings, 'seed' | 'keepGoing'> {
+  /** Runs only these stages. If one of them is skipped, the result is inconclusive. */
+  readonly stage?: StageName | readonly StageName[];
+  /** For an unfinished node: tests only these parts of the course, such as `election,replication`. */
+  readonly part?: string;
+  /** Tries every crash point, simulates for longer, and runs several clusters. */
+  readonly thorough?: boolean;
+}
+
+/** The result of `verify`, for `assertPassed`. */
+export class VerifyResult {
+  /** The exit code that `raft-lab verify` would have (docs/results.md). */
+  readonly exitCode: Verdict['exitCode'];
+  readonly outcome: 'passed' | 'failed' | 'inconclusive';
+  /** The stages that ran to their end. */
+  readonly stages: readonly { readonly name: string; readonly outcome: Outcome; readonly summary: string }[];
+  readonly #report: string;
+
+  constructor(node: string, verdict: Verdict) {
+    const { exitCode, stages, screen } = verdict;
+    this.exitCode = exitCode;
+    this.outcome = (['passed', 'failed', 'failed', 'inconclusive', 'inconclusive'] as const)[exitCode];
+    this.stages = stages.map((stage) => ({
+      name: stage.name,
+      outcome: outcomeOf(stage),
+      summary: stage.summary,
+    }));
+    const end = screen === undefined ? verdictLines(node, verdict) : [renderScreen(screen)];
+    this.#report = [...stages.map((stage) => stageLine(stage)), '', ...end].join('\n');
+  }
+
+  toString(): string {
+    return this.#report;
+  }
+}
+
+/** Finds and builds the node, and runs every stage that applies to it until one fails. That takes a few minutes. */
+export async function verify(settings: VerifySettings = {}): Promise<VerifyResult> {
+  using time = outOfTime();
+  const spec = await specFrom(settings, true);
+  const context = { ...(await contextFrom(settings, time.signal)), isThorough: settings.thorough };
+  const built = await buildForBothClocks(spec, context);
+  const groups = await withSavedReproducers(
+    built.node,
+    context.out,
+    await stagesFor(built, context.out, settings),
+  );
+  const verdict = await verifyStages(built, groups, context);
+  time.signal.throwIfAborted();
+  return new VerifyResult(describeNode(spec), verdict);
+}
+
+async function stagesFor(built: BothClocks, out: string, settings: VerifySettings): Promise<StageGroups> {
+  const { part, stage } = settings;
+  if (part === undefined) return standardStages(built, out, stage === undefined ? undefined : [stage].flat());
+  const other = (['stage', 'thorough', 'adapter', 'expectedFailures'] as const).find((name) =>
+    Boolean(settings[name]),
+  );
+  if (other !== undefined)
+    throw usage(
+      `part runs the tests that grade a part of the course, so ${other} does not apply. Omit one of them.`,
+    );
+  // Loaded lazily, because most tests need no rubric.
+  const { partStages, partsNamed, rubricFor } = await import('../grade/drill/rubric-stages.ts');
+  const rubric = await rubricFor(built.node.spec);
+  return partStages(built.node, rubric, partsNamed(part, rubric));
+}
