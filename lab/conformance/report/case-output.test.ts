@@ -14,6 +14,7 @@ import type { TestResult } from '../runner/test-result.ts';
 import { examinedOf } from '../testdata/examined.ts';
 import { saveOutput } from './case-output.ts';
 import { replayFailure } from './render-reproducer.ts';
+import { renderSuiteResult } from './render-results.ts';
 import { notTestableScreen, suiteFailure } from './suite-failure.ts';
 import { writeSuiteReports } from './write-suite-reports.ts';
 
@@ -82,6 +83,24 @@ test.each(Object.entries(screens))(
     expect(text.split('\n').length).toBeLessThanOrEqual(screenLines);
   },
 );
+
+test('the summary quotes the exception of an inconclusive test case', () => {
+  const open = {
+    ms: 1,
+    transcript,
+    outcome: 'inconclusive',
+    precondition: '',
+    seen: '',
+    wasOverloaded: false,
+  } as const;
+  const results = [
+    { ...open, testCase: caseNamed('gap-refused'), output: 'a print' },
+    { ...open, testCase, output },
+  ];
+  expect(renderSuiteResult(results, command, undefined, 'out/rules.html')).toMatch(
+    /KeyError.*node\.py:7.* out\/nodes\/one-vote\.log/s,
+  );
+});
 
 test('the output of a failure is removed once its test case passes', async () => {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-output-'));

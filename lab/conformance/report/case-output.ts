@@ -1,7 +1,7 @@
 /** Saves what the node printed during a test case, and shows it with the failure. */
 import { join } from 'node:path';
-import type { FailureScreen } from '../../results/report/failure-screen.ts';
-import { withNodeOutput } from '../../results/report/node-output.ts';
+import type { FailureScreen, Row } from '../../results/report/failure-screen.ts';
+import { exceptionRows, withNodeOutput } from '../../results/report/node-output.ts';
 import { replaceFile } from '../../support/replace-file.ts';
 import { realNode } from '../harness/settings.ts';
 
@@ -25,6 +25,18 @@ export async function saveOutput(
   const file = outputFile(folder, name);
   await replaceFile(file, output);
   return file;
+}
+
+export function caseException({ output = '' }: HasOutput): Row[] {
+  return exceptionRows({ logs: new Map([[realNode, output]]) });
+}
+
+/** Returns the first result whose output has an exception, or else the first that has output. */
+export function mostInformative<Result extends HasOutput>(results: readonly Result[]): Result | undefined {
+  return (
+    results.find((result) => caseException(result).length > 0) ??
+    results.find(({ output }) => output !== undefined)
+  );
 }
 
 /** Adds the node's exception to a screen, and the path of the output if it was saved. */

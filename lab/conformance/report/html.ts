@@ -6,9 +6,7 @@ import { joined, markup, nothing, stacked, type Markup } from '../../support/esc
 import { htmlPage } from '../../results/report/html-page.ts';
 import type { FuzzSummary } from '../runner/suite-result.ts';
 import { describeInconclusive } from '../harness/outcome.ts';
-import { exceptionRows } from '../../results/report/node-output.ts';
-import { realNode } from '../harness/settings.ts';
-import { outputFile } from './case-output.ts';
+import { caseException, outputFile } from './case-output.ts';
 import { describeFinding, describeFuzzFailure, type FailureDescription } from './describe-failure.ts';
 import type { CrashReport, TestResult } from '../runner/test-result.ts';
 import { renderSequenceDiagram } from './sequence-diagram.ts';
@@ -171,7 +169,7 @@ function failureSection({ name, title, rows, steps, crash, transcript, output }:
   const messages = renderTranscript(transcript, Infinity);
   return stacked([
     markup`<section id="${name}"><code class="failed">${name}</code><h2>${title}</h2>`,
-    definitions([...rows, ...exceptionRows({ logs: new Map([[realNode, output ?? '']]) })]),
+    definitions([...rows, ...caseException({ output })]),
     output === undefined ? nothing : markup`<p>The node's output: <a href="${file}">${file}</a></p>`,
     steps === undefined ? nothing : markup`<ol>${steps.map((step) => markup`<li>${step}</li>`)}</ol>`,
     callList(crash),

@@ -1,4 +1,7 @@
 /** Renders conformance results for the terminal, as JSON, and as JUnit XML. */
+import { dirname } from 'node:path';
+import type { Row } from '../../results/report/failure-screen.ts';
+import { caseException, mostInformative, outputFile } from './case-output.ts';
 import { describeExamined, describeSkip, type Skip } from '../../support/check-outcome.ts';
 import { junitXml, type JunitCase } from '../../results/report/junit-xml.ts';
 import { describeRule } from '../../check/invariants/catalogue.ts';
@@ -45,13 +48,15 @@ const sourceWidth = 24;
  * Returns the final summary as plain text: the failure screen if there is a new failure, and otherwise the
  * remarks and the counts.
  * @param command the command that reruns the tests on the same node, such as "raft-lab rules --cmd './my-node'"
+ * @param report the path of `rules.html`, if it was written
  */
 export function renderSuiteResult(
   results: readonly TestResult[],
   command: string,
   comparison?: Comparison,
+  report?: string,
 ): string {
-  const failure = suiteFailure({ results, command, comparison });
+  const failure = suiteFailure({ results, command, comparison, report });
   if (failure !== undefined) return renderFailure(failure);
   const bySection = countPassed(results);
   const advice = results
@@ -64,6 +69,7 @@ export function renderSuiteResult(
     ...[...Map.groupBy(inconclusive, describeInconclusive)].map(
       ([why, group]) => `?     ${group.map(({ testCase }) => testCase.name).join(', ')}: ${why}`,
     ),
+    inconclusiveOutputRows(inconclusive, report).map(renderRow).join('\n'),
     ...advice.map(({ testCase, seen, crash }) =>
       [`hint  ${testCase.says} ${seen}.`, ...renderCalls(crash?.calls)].join('\n'),
     ),
@@ -75,6 +81,15 @@ export function renderSuiteResult(
   ]
     .filter((paragraph) => paragraph !== '')
     .join('\n\n');
+}
+
+/** Quotes the first exception that the node printed in one of these test cases, and gives the path of that output. */
+function inconclusiveOutputRows(results: readonly TestResult[], report: string | undefined): readonly Row[] {
+  const result = mostInformative(results);
+  if (result === undefined) return [];
+  const path: Row[] =
+    report === undefined ? [] : [['output', outputFile(dirname(report), result.testCase.name)]];
+  return [...caseException(result), ...path];
 }
 
 export function countResults(results: readonly TestResult[], comparison?: Comparison): string {
