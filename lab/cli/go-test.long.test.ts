@@ -81,6 +81,11 @@ const resultOf = ({ stdout }: { readonly stdout: string }) =>
     expect(other.others).not.toEqual(plain.others);
   });
 
+  test('a test gets the variables of --env, and can open /dev/stderr', async () => {
+    const ended = await goTest(raft, '4B', '--seed', '1', '--env', 'GREETING=hello');
+    expect(ended).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('hello true\n') });
+  });
+
   test('a stall does not outlast Kill', async () => {
     await using program = await buildTests(raft);
     expect(await runTest(program.path, 'TestKill4A', 1)).toMatchObject({ outcome: 'passed' });

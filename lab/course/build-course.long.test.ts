@@ -121,6 +121,27 @@ const minutes = 60_000;
   };
 
   test(
+    "does not blame code that compiles with the course's own labrpc",
+    async () => {
+      const raft = await moduleWith('own-labrpc', {
+        'go.mod': 'module 6.5840\n\ngo 1.22\n',
+        'labrpc/labrpc.go': 'package labrpc\n\ntype ClientEnd struct{ Name string }\n',
+      });
+      for (const name of await readdir(raft)) await rm(join(raft, name), { recursive: true });
+      const write = (field: string) =>
+        writeFile(
+          join(raft, 'raft.go'),
+          `package raft\n\nimport "6.5840/labrpc"\n\nvar _ = labrpc.ClientEnd{}.${field}\n`,
+        );
+      await write('Name');
+      await expect(buildCourse(raft, program)).rejects.toMatchObject({ code: 'environment' });
+      await write('Misspelt');
+      await expect(buildCourse(raft, program)).rejects.toMatchObject({ code: 'usage' });
+    },
+    5 * minutes,
+  );
+
+  test(
     'builds code without go.mod that uses min, and a type that the student added to labrpc',
     async () => {
       const raft = await moduleWith('added', {

@@ -5,6 +5,7 @@
 import { chmod } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { LabError } from '../support/lab-error.ts';
+import { blameCompileError } from './blame-compile-error.ts';
 import { readCourseFolder, type CourseFolder } from './course-folder.ts';
 import { CompileError, goWithOverlay } from './go-build.ts';
 import { goCaches } from './go-environment.ts';
@@ -52,8 +53,9 @@ export async function buildCourse(
       ['build', ...flags, ...(cgo === '1' ? withC : []), '-o', resolve(out), program],
       { env: { ...env, CGO_ENABLED: cgo }, signal },
     );
-  await build('0').catch((error: unknown) => {
-    if (!(error instanceof CompileError && error.output.includes(needsC))) throw error;
+  await build('0').catch(async (error: unknown) => {
+    if (!(error instanceof CompileError && error.output.includes(needsC)))
+      throw await blameCompileError(error, course, { env, signal });
     if (system !== process.platform) throw new LabError('environment', whyNoCrossBuild(course, error.output));
     return build('1');
   });

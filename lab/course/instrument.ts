@@ -16,10 +16,10 @@ type SiteKind = SourceMap['sites'][number]['kind'];
 
 const alias = 'raftLabSchedule';
 
-/** @param paths the import paths of the packages `bridge/schedule` and `bridge/sync` */
+/** @param paths the import paths of `bridge/schedule`, and of `bridge/sync` if that is to replace `sync` */
 export function instrument(
   files: readonly SourceFile[],
-  paths: { readonly schedule: string; readonly sync: string },
+  paths: { readonly schedule: string; readonly sync: string | undefined },
 ): Instrumented {
   const map: Pick<SourceMap, 'sites' | 'blocks'> = { sites: [], blocks: [] };
   const started = new Set(files.flatMap(({ text }) => startedFunctions(text)));

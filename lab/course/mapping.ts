@@ -1,11 +1,12 @@
 /** Reports the RPC fields of a student's raft.go that cannot be mapped to Figure 2, and reads `--hint` files. */
 import { spawn } from 'node:child_process';
-import { mkdtempDisposable, readFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { parse } from 'yaml';
 import * as z from 'zod';
 import { LabError, messageOf, usage } from '../support/lab-error.ts';
 import type { Hints } from './overlay.ts';
+import { temporaryFolder } from './temporary-folder.ts';
 
 interface Mapping {
   /** The problems that prevent all test cases. */
@@ -33,9 +34,9 @@ const timeoutMs = 30_000;
  * A program that was built for a container on macOS cannot run here, so no problems are found. They then
  * appear in the node's log, and as skipped test cases.
  */
-export async function readMapping(program: string): Promise<Mapping> {
+export async function readMapping(program: string, options: LearnOptions = {}): Promise<Mapping> {
   // A program that fails here is left to the test run, which reports that in more detail.
-  const traits = await learnTraits(program).catch(() => undefined);
+  const traits = await learnTraits(program, options).catch(() => undefined);
   if (traits === undefined) return fullMapping;
   const choices = new Map<string, readonly string[]>();
   for (const { Hints } of [...traits.Fatal, ...traits.Partial])
@@ -61,7 +62,7 @@ export async function learnTraits(
   program: string,
   { env, signal }: LearnOptions = {},
 ): Promise<z.infer<typeof traitsSchema> | undefined> {
-  await using data = await mkdtempDisposable(join(dirname(program), 'data-'));
+  await using data = await temporaryFolder(join(dirname(program), 'data-'));
   const child = spawn(program, ['learn'], {
     env: { ...process.env, ...env, RAFT_DATA: data.path },
     stdio: 'ignore',

@@ -8,7 +8,7 @@ import { shellWord } from '../support/shell-word.ts';
 import { runGo } from './go-tool.ts';
 import type { Overlay } from './overlay.ts';
 
-/** Replaces the first occurrence of `from` in a file of the package `runtime`. */
+/** Replaces the first occurrence of `from` in a file, whose path is relative to the package `runtime`. */
 export interface RuntimeEdit {
   readonly file: string;
   readonly from: string;

@@ -28,10 +28,30 @@ export function wasmBuildFlags(hasRuntimeEdits: boolean): string[] {
   return ['-buildmode=c-shared', `-ldflags=-w${hasRuntimeEdits ? ' -X main.hasRuntimeEdits=1' : ''}`];
 }
 
-export async function wasmOverlayFor(course: CourseFolder, hints: Hints): ReturnType<typeof overlayFor> {
+export interface Instrumentation {
+  /**
+   * Whether the package `sync` is replaced with one whose locks know their holder. That explains a deadlock,
+   * and does not change a run.
+   */
+  readonly tracksLocks: boolean;
+  /** The files to instrument. The default is the whole package. */
+  readonly files?: CourseFolder['files'];
+}
+
+export async function wasmOverlayFor(
+  course: CourseFolder,
+  hints: Hints,
+  instrumentation: Instrumentation,
+): ReturnType<typeof overlayFor> {
   const { overlay, program } = await overlayFor(course, hints);
   const folder = programFolder(course);
-  const map = await addInstrumentation(overlay, course, folder);
+  const map = await addInstrumentation(overlay, course, folder, instrumentation);
+  // The simulator has no files with time zones. Go's own copy of them would slow down every other node's start.
+  if (course.files.some(({ text }) => text.includes('LoadLocation')))
+    overlay.set(
+      join(course.folder, 'raft-lab-zones.go'),
+      `package ${course.packageName}\n\nimport _ "time/tzdata"\n`,
+    );
   await replacePackage(overlay, join(folder, 'host'), 'host');
   const places = ['host', 'schedule', 'sync'].map((name) => [name, join(folder, name)] as const);
   resolveBridgeImports(overlay, course, Object.fromEntries(places));
@@ -48,15 +68,16 @@ export async function addInstrumentation(
   overlay: Overlay,
   course: CourseFolder,
   folder: string,
+  { tracksLocks, files: chosen = course.files }: Instrumentation,
 ): Promise<SourceMap> {
   const [schedule, sync] = [join(folder, 'schedule'), join(folder, 'sync')];
-  const sources = course.files.flatMap(({ path, text }) => {
+  const sources = chosen.flatMap(({ path, text }) => {
     const current = overlay.get(path);
     return current === null ? [] : [{ path, text: current ?? text }];
   });
   const { files, sites, blocks } = instrument(sources, {
     schedule: importPath(course, schedule),
-    sync: importPath(course, sync),
+    sync: tracksLocks ? importPath(course, sync) : undefined,
   });
   for (const { path, text } of files) overlay.set(path, text);
   await replacePackage(overlay, schedule, 'schedule');

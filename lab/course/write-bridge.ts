@@ -33,7 +33,10 @@ export async function writeBridgeInto(
   { buildsHere = false, target = 'linux' }: { buildsHere?: boolean; target?: 'linux' | 'wasm' } = {},
 ): Promise<string> {
   const course = await readCourseFolder(join(copy, folder), copy);
-  const { overlay, program } = await (target === 'wasm' ? wasmOverlayFor : overlayFor)(course, {});
+  // Grading does not report the holders of locks, and the standard package `sync` suits all code.
+  const { overlay, program } = await (target === 'wasm'
+    ? wasmOverlayFor(course, {}, { tracksLocks: false })
+    : overlayFor(course, {}));
   for (const [path, text] of overlay) {
     if (text === null) {
       await rm(path, { force: true });

@@ -1,5 +1,5 @@
 /** Builds the tests in a student's folder into a program that runs them in virtual time, from a seed. */
-import { mkdtempDisposable, readdir } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { Watchdog } from '../../cluster/watchdog/watchdog.ts';
@@ -18,6 +18,7 @@ import {
   type Overlay,
 } from '../overlay.ts';
 import { runtimeOverlay } from '../runtime-edits.ts';
+import { temporaryFolder } from '../temporary-folder.ts';
 import { addInstrumentation } from '../wasm-overlay.ts';
 import { nativeEdits } from './native-runtime.ts';
 import { programVariable } from './run-test.ts';
@@ -47,7 +48,7 @@ export async function buildTests(folder: string, signal?: AbortSignal): Promise<
     );
   await using cleanup = new AsyncDisposableStack();
   const watchdog = cleanup.use(await Watchdog.start());
-  const work = cleanup.use(await mkdtempDisposable(join(tmpdir(), 'raft-lab-tests-')));
+  const work = cleanup.use(await temporaryFolder(join(tmpdir(), 'raft-lab-tests-')));
   const path = join(work.path, 'raft.test');
   watchdog.guard({ kind: 'environment', variable: `${programVariable}=${path}` });
   watchdog.guard({ kind: 'directory', path: work.path });
@@ -80,7 +81,7 @@ async function testOverlay(course: CourseFolder): Promise<Overlay> {
   const own = programFolder(course);
   // The tester's own locks and loops stay as they are.
   const files = course.files.filter((file) => !isTester(file) && basename(file.path) !== 'persister.go');
-  await addInstrumentation(overlay, { ...course, files }, own);
+  await addInstrumentation(overlay, course, own, { files, tracksLocks: false });
   for (const { path, text } of files)
     overlay.set(path, (overlay.get(path) ?? text).replace(killMethod, '$&raftLabBeforeKill();'));
   await replacePackage(overlay, join(own, 'seeded'), 'seeded');

@@ -38,6 +38,12 @@ export const nativeEdits: readonly RuntimeEdit[] = [
   after('rand.go', 'func rand() uint64 {', 'if true { return labNext(&labRandom) }'),
   // `faketime` would put a binary header before each print. Both streams go to standard output instead.
   { file: 'time_fake.go', from: 'if !(fd == 1 || fd == 2) {', to: 'if fd == 2 { fd = 1 }; if true {' },
+  // Standard output is a socket, which Linux cannot open by its name in /dev.
+  after(
+    '../os/file.go',
+    'func OpenFile(name string, flag int, perm FileMode) (*File, error) {',
+    'if name == "/dev/stdout" || name == "/dev/stderr" { if fd, err := syscall.Dup(1); err == nil { return NewFile(uintptr(fd), name), nil } }',
+  ),
   {
     file: 'time_fake.go',
     from: 'var faketimeState struct {',

@@ -8,7 +8,8 @@ import { GuestMemory } from './guest-memory.ts';
 import { fuelPerCall } from './limit-module.ts';
 import { memoryMebibytesMax, type Usage } from './limits.ts';
 import { dataFolder } from './memory-disk.ts';
-import { errno, fileFunctions, type FileHost } from './wasi-files.ts';
+import { errno, homeFolder, NodeFiles, workingFolder, type FileHost } from './node-files.ts';
+import { fileFunctions } from './wasi-files.ts';
 import { wasm, type WasmModule } from './web-assembly.ts';
 
 /** The compiled result of `limitModule`. */
@@ -47,7 +48,10 @@ interface Exports {
   reportStacks(): void;
 }
 
+/** The user may override these variables, but not those of `goEnv`, on which the simulator depends. */
+const accountEnv = { HOME: `/${homeFolder}`, USER: 'raft' };
 const goEnv = {
+  PWD: `/${workingFolder}`,
   RAFT_DATA: `/${dataFolder}`,
   // Garbage is collected between steps. Go itself collects only if one step nearly fills the memory.
   GOGC: 'off',
@@ -84,9 +88,14 @@ export class GoInstance {
     this.memory = new GuestMemory(dataPages);
     this.#host = host;
     const { memory } = this;
+    const random = seededRandom(host.seed);
+    const fillRandomly = (bytes: Buffer): void => {
+      host.usage.addWork(bytes.length);
+      for (let i = 0; i < bytes.length; i += 1) bytes[i] = random.int(0, 255);
+    };
     const wasi: Partial<Record<string, unknown>> = {
-      ...this.#processFunctions(),
-      ...fileFunctions(memory, host, () => this.#isIdle),
+      ...this.#processFunctions(fillRandomly),
+      ...fileFunctions(memory, new NodeFiles(host, fillRandomly), () => this.#isIdle),
     };
     const imports = {
       wasi_snapshot_preview1: new Proxy(
@@ -129,11 +138,10 @@ export class GoInstance {
     this.#exports[name]();
   }
 
-  #processFunctions() {
+  #processFunctions(fillRandomly: (bytes: Buffer) => void) {
     const { memory } = this;
     const { env, seed } = this.#host;
-    const random = seededRandom(seed);
-    const variables = Object.entries({ ...env, ...goEnv, RAFT_LAB_SEED: seed });
+    const variables = Object.entries({ ...accountEnv, ...env, ...goEnv, RAFT_LAB_SEED: seed });
     const [args_sizes_get, args_get] = listFunctions(memory, ['node']);
     const [environ_sizes_get, environ_get] = listFunctions(
       memory,
@@ -149,8 +157,7 @@ export class GoInstance {
         throw new ProgramExit(code);
       },
       random_get: (at: number, length: number) => {
-        this.#host.usage.addWork(length);
-        for (let i = 0; i < length; i += 1) memory.bytes[at + i] = random.int(0, 255);
+        fillRandomly(memory.slice(at, length));
         return 0;
       },
       clock_time_get: (clock: number, _precision: bigint, at: number) => {

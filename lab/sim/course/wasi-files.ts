@@ -1,60 +1,80 @@
-/**
- * The file functions of WASI. A node sees only its data folder, which is in memory. Some solutions create a
- * log file elsewhere. What they write to it counts as printed.
- */
+/** The file functions of WASI, on the file system of `node-files.ts`. */
 import { posix } from 'node:path';
-import type { DiskFailure } from '../../formats/plan/plan.ts';
 import type { GuestMemory } from './guest-memory.ts';
-import { dataFolder, type DiskFile, type MemoryDisk } from './memory-disk.ts';
-
-export const errno = {
-  again: 6,
-  badFile: 8,
-  tooManyFiles: 33,
-  noFile: 44,
-  noSpace: 51,
-  unsupported: 52,
-  readOnly: 69,
-};
-const codeOf = (failure: DiskFailure | undefined): number =>
-  failure === undefined ? 0 : failure === 'full' ? errno.noSpace : errno.readOnly;
+import { errno, type NodeFile, type NodeFiles } from './node-files.ts';
 
 /** The descriptors below `rootFd` are the standard streams. `idleFd` is `idle` in the bridge's package `host`. */
 const rootFd = 3;
 const idleFd = 4;
 const openFilesMax = 1_000;
-/** Go writes the rest of a longer text with further calls. */
-const printBytesMax = 2 ** 16;
-const fileType = { folder: 3, regular: 4 };
-const openFlag = { create: 1, truncate: 8 };
+const pathBytesMax = 1_024;
+const fileType = { device: 2, folder: 3, regular: 4 };
+const openFlag = { create: 1, folder: 2, exclusive: 4, truncate: 8 };
 const fdFlag = { append: 1, nonBlocking: 4 };
+/** The sizes and offsets of WASI's types `filestat` and `dirent`. */
+const filestat = { bytes: 64, type: 16, size: 32 };
+const dirent = { bytes: 24, nameLength: 16, type: 20 };
 
-export interface FileHost {
-  readonly disk: MemoryDisk;
-  print(bytes: Buffer): void;
-  /** Called when a file's contents have become durable. */
-  flushed(data: Uint8Array): void;
+interface Handle {
+  readonly file: NodeFile;
+  readonly path: string;
+  readonly appends: boolean;
+  offset: number;
 }
 
+/** A folder's descriptor, and the address and length of a path that is relative to it. */
+type PathArguments = [folder: number, at: number, length: number];
+type LookupArguments = [folder: number, lookupFlags: number, at: number, length: number];
+type OpenArguments = [...LookupArguments, flags: number, bigint, bigint, fdFlags: number, result: number];
+/** The arguments of a read or write at a given offset. */
+type OffsetArguments = [fd: number, vector: number, count: number, offset: bigint, result: number];
+
 /** @param isIdle whether a read of the idle file succeeds */
-export function fileFunctions(memory: GuestMemory, host: FileHost, isIdle: () => boolean) {
-  const { disk } = host;
-  /** `file` is undefined for a folder or a log file. */
-  const open = new Map<number, { readonly file: DiskFile | undefined; offset: number }>();
-  const folders = new Set(['.', dataFolder]);
+export function fileFunctions(memory: GuestMemory, files: NodeFiles, isIdle: () => boolean) {
+  const open = new Map<number, Handle>(
+    files.streams.map((file, fd) => [fd, { file, path: '', appends: false, offset: 0 }]),
+  );
   let lastFd = idleFd;
-  const pathAt = (at: number, length: number): string => posix.normalize(memory.text(at, length));
-  const stat = (at: number, file: DiskFile | undefined): number => {
-    memory.bytes.fill(0, at, at + 64)[at + 16] = file === undefined ? fileType.folder : fileType.regular;
-    return memory.result(at + 32, file?.data.length ?? 0);
+  const withHandle = (fd: number, use: (handle: Handle) => number): number => {
+    const handle = open.get(fd);
+    return handle === undefined ? errno.badFile : use(handle);
   };
-  const write = (file: DiskFile, data: Buffer, offset: number, written: number): number =>
-    codeOf(disk.write(file, Math.max(file.data.length, offset + data.length), data, offset)) ||
-    memory.result(written, data.length);
-  const withFile = (fd: number, use: (file: DiskFile) => number): number => {
-    const file = open.get(fd)?.file;
-    return file === undefined ? 0 : use(file);
+  const withPath = ([fd, at, length]: PathArguments, use: (path: string) => number): number =>
+    length > pathBytesMax
+      ? errno.nameTooLong
+      : use(posix.resolve('/', open.get(fd)?.path ?? '', memory.text(at, length)).slice(1));
+  const stat = (at: number, file: NodeFile | undefined): number => {
+    if (file === undefined) return errno.noFile;
+    memory.bytes.fill(0, at, at + filestat.bytes)[at + filestat.type] = fileType[file.kind];
+    return memory.result(at + filestat.size, file.size());
   };
+  const write = (file: NodeFile, data: Buffer, offset: number, written: number): number =>
+    file.write(data, offset) || memory.result(written, data.length);
+
+  function openPath(path: string, flags: number, appends: boolean, result: number): number {
+    const has = (flag: keyof typeof openFlag): boolean => (flags & openFlag[flag]) !== 0;
+    if (open.size >= openFilesMax) return errno.tooManyFiles;
+    const error = has('create') ? files.create(path, 'regular') : 0;
+    if (error !== 0 && (error !== errno.exists || has('exclusive'))) return error;
+    const file = files.find(path);
+    if (file === undefined) return errno.noFile;
+    if (has('folder') && file.kind !== 'folder') return errno.notFolder;
+    if (has('truncate')) file.resize(0);
+    open.set(++lastFd, { file, path, appends, offset: 0 });
+    return memory.result(result, lastFd);
+  }
+
+  /** Each entry starts with the position of the next one. Go asks again for an entry that was cut off. */
+  function listFolder(path: string, first: number): Buffer {
+    const entries = files.list(path).map((name, position) => {
+      const entry = Buffer.concat([Buffer.alloc(dirent.bytes), Buffer.from(name)]);
+      entry.writeUInt32LE(position + 1);
+      entry.writeUInt32LE(entry.length - dirent.bytes, dirent.nameLength);
+      entry[dirent.type] = fileType[files.find(posix.join(path, name))?.kind ?? 'regular'];
+      return entry;
+    });
+    return Buffer.concat(entries.slice(first));
+  }
 
   return {
     fd_prestat_get: (fd: number, at: number) =>
@@ -65,79 +85,60 @@ export function fileFunctions(memory: GuestMemory, host: FileHost, isIdle: () =>
     },
     fd_fdstat_get: (fd: number, at: number) => {
       memory.bytes.fill(0, at, at + 24)[at + 2] = fd === idleFd ? fdFlag.nonBlocking : 0;
-      if (open.has(fd)) memory.bytes[at] = fileType.regular;
+      const kind = open.get(fd)?.file.kind;
+      if (kind !== undefined) memory.bytes[at] = fileType[kind];
       return 0;
     },
-    path_open: (...[, , at, length, flags, , , fdFlags, result]: PathOpenArguments) => {
-      const path = pathAt(at, length);
-      let file = disk.files.get(path);
-      if (open.size >= openFilesMax) return errno.tooManyFiles;
-      if (file === undefined && !folders.has(path)) {
-        if ((flags & openFlag.create) === 0) return errno.noFile;
-        if (path.startsWith(`${dataFolder}/`) && (file = disk.create(path)) === undefined)
-          return errno.noSpace;
-      }
-      if (file !== undefined && (flags & openFlag.truncate) !== 0) disk.write(file, 0);
-      open.set(++lastFd, { file, offset: (fdFlags & fdFlag.append) === 0 ? 0 : (file?.data.length ?? 0) });
-      return memory.result(result, lastFd);
-    },
+    path_open: (...[fd, , at, length, flags, , , fdFlags, result]: OpenArguments) =>
+      withPath([fd, at, length], (path) => openPath(path, flags, (fdFlags & fdFlag.append) !== 0, result)),
     fd_close: (fd: number) => (open.delete(fd) ? 0 : errno.badFile),
-    path_create_directory: (_fd: number, at: number, length: number) => {
-      if (folders.size >= openFilesMax) return errno.noSpace;
-      folders.add(pathAt(at, length));
-      return 0;
-    },
-    path_filestat_get: (...[, , at, length, result]: [number, number, number, number, number]) => {
-      const path = pathAt(at, length);
-      return disk.files.has(path) || folders.has(path) ? stat(result, disk.files.get(path)) : errno.noFile;
-    },
-    fd_filestat_get: (fd: number, at: number) => stat(at, open.get(fd)?.file),
-    path_rename: (...[, at, length, , toAt, toLength]: [number, number, number, number, number, number]) => {
-      const file = disk.files.get(pathAt(at, length));
-      if (file === undefined) return errno.noFile;
-      disk.files.delete(pathAt(at, length));
-      disk.remove(pathAt(toAt, toLength));
-      disk.files.set(pathAt(toAt, toLength), file);
-      return 0;
-    },
-    path_unlink_file: (_fd: number, at: number, length: number) =>
-      disk.remove(pathAt(at, length)) ? 0 : errno.noFile,
-    path_remove_directory: () => errno.noFile,
+    path_create_directory: (...path: PathArguments) => withPath(path, (name) => files.create(name, 'folder')),
+    path_remove_directory: (...path: PathArguments) => withPath(path, (name) => files.remove(name, 'folder')),
+    path_unlink_file: (...path: PathArguments) => withPath(path, (name) => files.remove(name, 'regular')),
+    path_rename: (...[fd, at, length, ...target]: [...PathArguments, ...PathArguments]) =>
+      withPath([fd, at, length], (from) => withPath(target, (to) => files.rename(from, to))),
+    path_filestat_get: (...[fd, , at, length, result]: [...LookupArguments, number]) =>
+      withPath([fd, at, length], (path) => stat(result, files.find(path))),
+    fd_filestat_get: (fd: number, at: number) => withHandle(fd, ({ file }) => stat(at, file)),
+    fd_readdir: (...[fd, at, length, first, result]: OffsetArguments) =>
+      withHandle(fd, ({ file, path }) =>
+        file.kind === 'folder'
+          ? memory.result(result, listFolder(path, Number(first)).copy(memory.slice(at, length)))
+          : errno.notFolder,
+      ),
+    fd_seek: (fd: number, distance: bigint, whence: number, result: number) =>
+      withHandle(fd, (handle) => {
+        const offset = ([0, handle.offset, handle.file.size()][whence] ?? NaN) + Number(distance);
+        if (!Number.isSafeInteger(offset) || offset < 0) return errno.invalid;
+        handle.offset = offset;
+        memory.bytes.writeBigUInt64LE(BigInt(offset), result);
+        return 0;
+      }),
     fd_read: (fd: number, vector: number, _count: number, read: number) => {
       if (fd === idleFd) return isIdle() ? memory.result(read, 1) : errno.again;
-      const handle = open.get(fd);
-      if (handle?.file === undefined) return memory.result(read, 0);
-      const into = memory.vector(vector);
-      const data = handle.file.data.subarray(handle.offset, handle.offset + into.length);
-      into.set(data);
-      handle.offset += data.length;
-      return memory.result(read, data.length);
+      return withHandle(fd, (handle) => {
+        const length = handle.file.read(memory.vector(vector), handle.offset);
+        handle.offset += length;
+        return memory.result(read, length);
+      });
     },
-    fd_write: (fd: number, vector: number, _count: number, written: number) => {
-      const [handle, data] = [open.get(fd), memory.vector(vector)];
-      if (handle?.file === undefined) {
-        host.print(data.subarray(0, printBytesMax));
-        return memory.result(written, Math.min(data.length, printBytesMax));
-      }
-      handle.offset += data.length;
-      return write(handle.file, data, handle.offset - data.length, written);
-    },
-    fd_pwrite: (...[fd, vector, , offset, written]: [number, number, number, bigint, number]) => {
-      const file = open.get(fd)?.file;
-      return file === undefined ? errno.badFile : write(file, memory.vector(vector), Number(offset), written);
-    },
+    fd_pread: (...[fd, vector, , offset, read]: OffsetArguments) =>
+      withHandle(fd, ({ file }) => memory.result(read, file.read(memory.vector(vector), Number(offset)))),
+    fd_write: (fd: number, vector: number, _count: number, written: number) =>
+      withHandle(fd, (handle) => {
+        const data = memory.vector(vector);
+        const offset = handle.appends ? handle.file.size() : handle.offset;
+        handle.offset = offset + data.length;
+        return write(handle.file, data, offset, written);
+      }),
+    fd_pwrite: (...[fd, vector, , offset, written]: OffsetArguments) =>
+      withHandle(fd, ({ file }) => write(file, memory.vector(vector), Number(offset), written)),
     fd_filestat_set_size: (fd: number, size: bigint) =>
-      withFile(fd, (file) => codeOf(disk.write(file, Number(size)))),
+      withHandle(fd, ({ file }) => file.resize(Number(size))),
     fd_sync: (fd: number) =>
-      withFile(fd, (file) => {
-        file.flushed = file.data;
-        host.flushed(file.data);
+      withHandle(fd, ({ file }) => {
+        file.flush();
         return 0;
       }),
   };
 }
-
-type PathOpenArguments = [
-  ...[folder: number, lookupFlags: number, path: number, length: number, flags: number],
-  ...[rights: bigint, inheritedRights: bigint, fdFlags: number, result: number],
-];

@@ -1,5 +1,7 @@
 // Package sync replaces the standard package in a student's files. Its locks record who holds them, so that
 // a deadlock can be explained. Like package schedule, it needs one thread without preemption.
+//
+// Code that needs the standard types themselves is built without this package (lab/course/build-wasm.ts).
 package sync
 
 import (

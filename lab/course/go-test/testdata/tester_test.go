@@ -125,6 +125,16 @@ func TestPanics9Z(t *testing.T) {
 	time.Sleep(time.Second)
 }
 
+func TestPrintsVariable4B(t *testing.T) {
+	out, err := os.OpenFile("/dev/stderr", os.O_WRONLY, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer out.Close()
+	var lock *sync.Mutex = &new(Raft).mu // the Raft's package sync is the tester's
+	fmt.Fprintln(out, os.Getenv("GREETING"), lock.TryLock())
+}
+
 func TestFatal9Z(t *testing.T) { log.Fatalf("apply error") }
 
 func TestDeadlocks9Z(t *testing.T) { select {} }
