@@ -3,6 +3,7 @@
  * checkpoint.
  */
 import type { Entry } from '@raft-lab/node/core/entry.ts';
+import { decodeCommand } from '@raft-lab/node/registers/command.ts';
 import type { Message } from '@raft-lab/node/core/messages.ts';
 import {
   initialNode,
@@ -319,7 +320,13 @@ function changeOf(node: NodeFrame, event: NodeEvent, atNs: number): Partial<Node
 }
 
 function logged(entry: Entry): LoggedEntry {
-  return { index: entry.index, term: entry.term, says: describeEntry(entry) };
+  return { index: entry.index, term: entry.term, says: describeEntry(entry), values: valuesOf(entry) };
+}
+
+function valuesOf({ payload }: Entry): readonly string[] {
+  if (payload.kind === 'configuration') return payload.configuration.voters;
+  const operation = payload.kind === 'command' ? decodeCommand(payload.command).operation : undefined;
+  return operation?.kind === 'write' ? [operation.value] : [];
 }
 
 /** Returns the index of the first item after `atNs`, by binary search. The items must be sorted by time. */

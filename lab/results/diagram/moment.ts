@@ -19,6 +19,8 @@ export interface LoggedEntry {
   readonly term: number;
   /** A short description of the entry, such as `x ← 7`. */
   readonly says: string;
+  /** What a write stores, or the voters of a configuration. */
+  readonly values?: readonly string[];
 }
 
 export interface NodeMoment {

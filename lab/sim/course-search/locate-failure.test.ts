@@ -102,7 +102,7 @@ const failures: Readonly<Record<string, readonly [Partial<JudgedRun>, readonly n
         {
           node: 'n1',
           atNs: 5,
-          message: 'fatal error: applyCh delivered entry 9 after index 3',
+          message: 'fatal error: apply out of order: 9 after 3',
           stack: undefined,
         },
       ],
@@ -119,7 +119,7 @@ const failures: Readonly<Record<string, readonly [Partial<JudgedRun>, readonly n
   'gap in a select': [
     {
       crashes: [
-        { node: 'n1', atNs: 5, message: 'applyCh delivered entry 5 after index 3', stack: undefined },
+        { node: 'n1', atNs: 5, message: 'fatal error: apply out of order: 5 after 3', stack: undefined },
       ],
     },
     [3],

@@ -83,19 +83,19 @@ function describeResponse(peer: string, { type, term }: Call, response: RpcRespo
     : `answered ${type} from ${peer} with term ${response.term}`;
 }
 
+/** The tag with which `exitWith` in the bridge's `node/apply_order.go` starts its message. */
+const outOfOrderTag = 'fatal error: apply out of order:';
+
 function crashActions(
   { node, atNs, message, stack }: Crash,
   { applied }: CourseRun,
   sources: Sources,
 ): Action[] {
   // The lab's service exits if applyCh skips or repeats an entry. The line to show is that of the send.
-  const [, entry, previous] = /applyCh delivered entry (\d+) after index (\d+)/.exec(message) ?? [];
-  if (entry !== undefined) {
-    const sent = applied.findLast(
-      (each) => each.node === node && each.atNs <= atNs && each.index === Number(entry),
-    );
+  if (message.startsWith(outOfOrderTag)) {
+    const sent = applied.findLast((each) => each.node === node && each.atNs <= atNs);
     const at = sent?.stack?.frames[0] ?? applyCaseLine(sources);
-    const did = `sent entry ${entry} on applyCh after index ${previous}`;
+    const did = `sent ${sent === undefined ? 'an entry' : `entry ${sent.index}`} on applyCh out of order`;
     return at === undefined ? [] : [{ atNs, at, did, stack: sent?.stack }];
   }
   const did = message.startsWith('panic: ')

@@ -148,7 +148,8 @@ export const membership: readonly PlaygroundScenario[] = [
       const others = driver.followers(first);
       await driver.wait(200);
       driver.do({ do: 'voters', nodes: ['n1', 'n2', 'n3', 'n4', 'n5'] });
-      const hasAdded = (): boolean => driver.node(first).entries.some(({ says }) => says.includes('n5'));
+      const hasAdded = (): boolean =>
+        driver.node(first).entries.some(({ values = [] }) => values.includes('n5'));
       await driver.until(hasAdded);
       driver.do({ do: 'isolate', node: first });
       await driver.narrate(

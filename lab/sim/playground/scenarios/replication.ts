@@ -9,12 +9,12 @@ import { narrateStepDown, narrateReconnect } from './sentences.ts';
 const hasAlerts = ({ alerts }: Experiment): boolean =>
   alerts.rule !== undefined || alerts.client !== undefined;
 
-/** Returns whether the description of any entry in the node's log contains the text. */
-const hasEntry = ({ entries }: NodeMoment, text: string): boolean =>
-  entries.some(({ says }) => says.includes(text));
+/** Returns whether the node's log has a write of the value. */
+const hasEntry = ({ entries }: NodeMoment, value: string): boolean =>
+  entries.some(({ values = [] }) => values.includes(value));
 
-const isInALog = ({ moments, nowNs }: Experiment, text: string): boolean =>
-  moments.at(nowNs).nodes.some((node) => hasEntry(node, text));
+const isInALog = ({ moments, nowNs }: Experiment, value: string): boolean =>
+  moments.at(nowNs).nodes.some((node) => hasEntry(node, value));
 
 export const replication: readonly PlaygroundScenario[] = [
   {
@@ -112,7 +112,8 @@ export const replication: readonly PlaygroundScenario[] = [
         `${old} 的日志被 ${next} 的日志覆盖。它们从未提交，也没有客户端被告知它们已提交。`,
       );
     },
-    isReproduced: (experiment) => !hasAlerts(experiment) && !isInALog(experiment, 'lost'),
+    isReproduced: (experiment) =>
+      !hasAlerts(experiment) && !['lost 1', 'lost 2'].some((value) => isInALog(experiment, value)),
   },
   {
     name: 'figure-7',
