@@ -1,4 +1,5 @@
 /** Runs a node as a process: reads the environment, handles signals and sets the exit code. */
+import modules from 'node:module';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pino } from 'pino';
 import { InvariantViolation } from '../core/assert.ts';
@@ -32,6 +33,9 @@ export async function runNode(own: OwnComposition): Promise<never> {
     process.stderr.write(`${error.message}\n`);
     process.exit(exitCodes.usage);
   }
+  // Node writes its compile cache (`NODE_COMPILE_CACHE`) at exit, which a killed node never reaches. Node 20
+  // has no such cache.
+  (modules as Partial<typeof modules>).flushCompileCache?.();
   const logger = pino({ base: { node: settings.id } });
   try {
     const parts = settings.trace ? traced(composition, print) : composition;
