@@ -19,8 +19,8 @@ const secondsOf = ({ name }: TestCase): number => caseDurations[name] ?? unliste
  * 1. The first test case is not moved. In the full suite, it checks that the node can commit writes at all, so
  *    its failure explains many later results.
  * 2. The cheapest test case of each rule follows, because most bugs fail several test cases of their rule.
- * 3. Half of the lanes then take the longest test cases, so that none of those is left for the end. The other
- *    half take the shortest, which check the most per second.
+ * 3. Two lanes in three then take the longest test cases, so that none of those is left for the end. The third
+ *    takes the shortest, which check the most per second.
  *
  * Test cases of similar length are grouped by their settings, so that a lane can mostly keep its cluster. A
  * single lane takes equally long in any order, so its test cases are only grouped.
@@ -42,7 +42,7 @@ export class CaseQueue {
 
   /** @param lane counted from 0 */
   take(lane: number): TestCase | undefined {
-    return this.#first.shift() ?? (lane % 2 === 0 ? this.#rest.shift() : this.#rest.pop());
+    return this.#first.shift() ?? (lane % 3 === 2 ? this.#rest.pop() : this.#rest.shift());
   }
 }
 

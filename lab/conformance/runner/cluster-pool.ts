@@ -12,6 +12,12 @@ export type OpenCluster = (
   settings: HarnessSettings & Pick<ClusterOptions, 'nodes' | 'alone' | 'heartbeatMs'>,
 ) => Promise<Cluster>;
 
+/**
+ * The pool keeps one spare cluster for each that is in use, up to this many. Beyond that, opening a cluster
+ * closes the one that has been idle longest.
+ */
+const sparesMax = 8;
+
 export class ClusterPool implements AsyncDisposable {
   readonly #open: OpenCluster;
   readonly #idle: { readonly cluster: Cluster; readonly settings: string }[] = [];
@@ -35,11 +41,11 @@ export class ClusterPool implements AsyncDisposable {
     this.signal.throwIfAborted();
     const settings = JSON.stringify(wanted);
     const index = this.#idle.findIndex((idle) => idle.settings === settings);
-    const [idle] = this.#idle.splice(Math.max(0, index), 1);
-    // If no idle cluster has these settings, close the oldest idle one, so that the pool does not grow.
-    if (index < 0) await idle?.cluster[Symbol.asyncDispose]();
+    const [idle] = index < 0 ? [] : this.#idle.splice(index, 1);
+    if (idle === undefined && this.#idle.length > Math.min(sparesMax, this.#uses.size))
+      await this.#idle.shift()?.cluster[Symbol.asyncDispose]();
     const options = { ...wanted, nodes: harnessNodes, alone: realNode, heartbeatMs };
-    const cluster = index < 0 || idle === undefined ? await this.#open(options) : idle.cluster;
+    const cluster = idle?.cluster ?? (await this.#open(options));
     try {
       return await killOnAbort(cluster, [realNode], this.signal, use(cluster));
     } finally {
