@@ -89,6 +89,7 @@ export const commands: readonly CommandEntry[] = [
   },
   {
     name: 'sim',
+    usage: '[options] [folder]',
     group: groups.stage,
     summary: 'search for failing seeds in the deterministic simulator',
     description: 'test the reference core or your raft.go in the simulator, with one run per seed',

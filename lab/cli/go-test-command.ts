@@ -1,4 +1,5 @@
 /** `raft-lab sim --course DIR --go-test PATTERN`: runs the course's own tests in virtual time, by seed. */
+import { commandFor, describeNode, nodeSpec } from '../cluster/node-spec.ts';
 import { reportProgress } from '../support/report-progress.ts';
 import { buildTests, type TestProgram } from '../course/go-test/build-tests.ts';
 import { listTests, type RunOptions } from '../course/go-test/run-test.ts';
@@ -11,7 +12,6 @@ import { logLine, printLine } from './log-line.ts';
 import { printCase, printFailure } from './print-failure.ts';
 import { seedMax } from '../formats/plan/generate/generate-plan.ts';
 import { progressLine } from './progress-line.ts';
-import { commandFor, nodeSpec } from '../cluster/node-spec.ts';
 
 interface GoTestOptions {
   readonly course: string;
@@ -53,15 +53,18 @@ export async function goTest(options: GoTestOptions): Promise<number> {
   const problems = tally.problems.map((problem) => ({ ...problem, replay: replayCommand(options, problem) }));
   const result = { outcome, tests, firstSeed, seeds, interrupted: signal.aborted, ...tally, problems };
   const runs = `${describeRuns(tally, seeds * tests.length)}${signal.aborted ? '; interrupted' : ''}`;
+  const node = describeNode(nodeSpec({ course }));
   const [first, ...others] = problems.toSorted(
     (a, b) => Number(b.outcome === 'failed') - Number(a.outcome === 'failed'),
   );
   if (json) printLine(JSON.stringify(result, undefined, 2));
-  else if (first === undefined) printLine(`\n${outcome === 'passed' ? 'PASS' : 'UNDECIDED'}  ${runs}`);
+  else if (first === undefined)
+    printLine(`\n${outcome === 'passed' ? 'PASS' : 'UNDECIDED'}  ${node}, ${runs}`);
   else
     printFailure({
       verdict: outcome === 'failed' ? 'fail' : 'undecided',
       headline: problemTitle(first),
+      node,
       facts: [['reason', first.reason]],
       others: others.map(describeProblem),
       counts: [['runs', runs]],

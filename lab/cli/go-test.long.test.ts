@@ -82,7 +82,7 @@ const resultOf = ({ stdout }: { readonly stdout: string }) =>
   });
 
   test('a test gets the variables of --env, and can open /dev/stderr', async () => {
-    const ended = await goTest(raft, '4B', '--seed', '1', '--env', 'GREETING=hello');
+    const ended = await raftLab(['sim', '--go-test', '4B', '--seed', '1', '--env', 'GREETING=hello'], raft);
     expect(ended).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('hello true\n') });
   });
 

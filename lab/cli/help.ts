@@ -75,8 +75,8 @@ const examples: Readonly<Record<string, readonly Example[]>> = {
   ],
   worker: [['Run two grading jobs at a time on this machine:', '--queue redis://grader.local:6379']],
   sim: [
-    ['Simulate 500 runs of a minute each:', '--seeds 500'],
-    ['Rerun one seed, and write its report:', '--seed 17'],
+    ['Simulate 500 runs of the reference node:', '--reference --seeds 500'],
+    ['Rerun one seed, and write its report:', '--reference --seed 17'],
     ['Test a mutant:', '--mutant forgets-vote'],
     ['Search for a seed that makes your raft.go fail, then replay that seed:', '--course src/raft1'],
     ['', '--course src/raft1 --seed 17'],

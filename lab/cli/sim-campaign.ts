@@ -24,7 +24,13 @@ import { logLine, printLine } from './log-line.ts';
 import { printCase } from './print-failure.ts';
 import { replay } from './sim-replay.ts';
 import { listNames } from '../conformance/report/describe-failure.ts';
-import { msPerSecond, replayCommand, runOptions, type SimCommandOptions } from './sim-options.ts';
+import {
+  describeReference,
+  msPerSecond,
+  replayCommand,
+  runOptions,
+  type SimCommandOptions,
+} from './sim-options.ts';
 
 /** The default rate of `raft-lab test`, in operations per second. */
 const realRate = 400;
@@ -61,9 +67,9 @@ async function manySeeds(runs: CampaignOptions, options: SimCommandOptions): Pro
   await replaceFile(join(options.out, 'sim-latest.json'), jsonOf(stored));
   const [first] = result.failures;
   if (options.json || first === undefined)
-    printLine((options.json ? jsonOf(stored) : summary(result)).trimEnd());
+    printLine((options.json ? jsonOf(stored) : summary(result, options)).trimEnd());
   else {
-    printCase(summary(result).trimEnd(), options);
+    printCase(summary(result, options).trimEnd(), options);
     await replay(options, first.seed, [['seeds', describeSeeds(result)]]);
   }
   return exitCode;
@@ -74,7 +80,7 @@ function describeSeeds({ runs, failed, undecided, failures }: CampaignResult): s
   return `${runs} runs: ${runs - failed - undecided} passed, ${undecided} inconclusive, ${failed} failed (${seeds})`;
 }
 
-function summary(result: CampaignResult): string {
+function summary(result: CampaignResult, options: SimCommandOptions): string {
   const { runs, failed, undecided, wallSeconds, virtualSeconds, counters, neverSeen, failures } = result;
   const runsPerMinute = Math.round((runs / wallSeconds) * 60);
   const counterLines = Object.entries(counters).map(
@@ -83,7 +89,7 @@ function summary(result: CampaignResult): string {
   return [
     ...counterLines,
     '',
-    `${runs} runs, ${failed} failed, ${undecided} inconclusive; ${virtualSeconds} virtual seconds in ${wallSeconds} s, ${runsPerMinute} runs per minute.`,
+    `${runs} runs of ${describeReference(options)}, ${failed} failed, ${undecided} inconclusive; ${virtualSeconds} virtual seconds in ${wallSeconds} s, ${runsPerMinute} runs per minute.`,
     ...failures.slice(0, 10).map(({ property, replay: command }) => `${property}: ${command}`),
     ...(neverSeen.length === 0
       ? []

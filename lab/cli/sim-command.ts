@@ -2,6 +2,9 @@
 import { availableParallelism } from 'node:os';
 import { Option, type Command } from 'commander';
 import { seedMax } from '../formats/plan/generate/generate-plan.ts';
+import { commandFor, describeNode } from '../cluster/node-spec.ts';
+import { findNode } from '../prepare/find-node.ts';
+import { labCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
 import { simDefaults } from '../sim/sim-plan.ts';
 import { durationOption, environmentEntry, nemesisList, numberOption, rateOption } from './option-values.ts';
@@ -10,9 +13,11 @@ import { msPerSecond, type SimCommandOptions } from './sim-options.ts';
 
 export function defineSim(command: Command, finish: (exitCode: number) => void): void {
   command
+    .argument('[folder]', "a folder with a raft.go for MIT's course or TinyKV (default: this folder)")
     .addOption(numberOption('--seeds <count>', 'number of runs', [1, 10_000_000], 100))
     .addOption(numberOption('--first-seed <number>', 'the seed of the first run', [0, seedMax], 1))
     .addOption(numberOption('--seed <number>', 'run only this seed, and write its report', [0, seedMax]))
+    .option('--reference', "test the lab's reference node, even if this folder has a node")
     .option('--mutant <name>', 'test the reference node with this deliberate bug (docs/mutants.md)')
     .option('--variant <names>', 'test the reference node with these legal behaviours (docs/variants.md)')
     .option('--mutants', 'run every mutant until it is caught, with at most --seeds seeds', false)
@@ -84,7 +89,9 @@ export function defineSim(command: Command, finish: (exitCode: number) => void):
     .option('--go-test <pattern>', "run the course's own tests that match, such as 3C, with each seed")
     .option('--no-stalls', 'never hold a goroutine')
     .option('--no-shrink', 'do not search for the stalls that a failure needs')
-    .action(async (options: SimCommandOptions) => finish(await sim(options, command)));
+    .action(async (folder: string | undefined, options: SimCommandOptions) =>
+      finish(await sim(folder, options, command)),
+    );
   for (const option of command.options) if (maintainerFlags.includes(option.long ?? '')) option.hideHelp();
 }
 
@@ -117,11 +124,16 @@ const sharedFlags = [
   '--only',
 ];
 
-async function sim(options: SimCommandOptions, command: Command): Promise<number> {
-  const { course } = options;
+async function sim(
+  folder: string | undefined,
+  options: SimCommandOptions,
+  command: Command,
+): Promise<number> {
   const given = command.options.filter(
     (option) => command.getOptionValueSource(option.attributeName()) === 'cli',
   );
+  const flags = new Set(given.map(({ long }) => long));
+  const course = await findCourse(folder, options, flags);
   const misplaced = given.find(
     ({ long = '', helpGroupHeading }) =>
       !sharedFlags.includes(long) && (helpGroupHeading === courseGroup) !== (course !== undefined),
@@ -129,15 +141,35 @@ async function sim(options: SimCommandOptions, command: Command): Promise<number
   if (misplaced !== undefined)
     throw usage(
       course === undefined
-        ? `${misplaced.long} needs --course with the folder of your raft.go.`
-        : `${misplaced.long} applies only to the reference node. Omit it or --course.`,
+        ? `${misplaced.long} applies only to a raft.go. Run the command in its folder, or name that folder with --course.`
+        : `${misplaced.long} applies only to the reference node, and not to the raft.go in ${course}.`,
     );
   // Loaded lazily, because the simulator is slow to load.
-  if (course !== undefined)
-    return simOfCourse({ ...options, course }, new Set(given.map(({ long }) => long)));
+  if (course !== undefined) return simOfCourse({ ...options, course }, flags);
   rejectUnusedFlags(options);
   if (options.seed !== undefined) return (await import('./sim-replay.ts')).replay(options, options.seed);
   return (await import('./sim-campaign.ts')).campaign(options);
+}
+
+/** Returns the folder of the raft.go to test, or undefined for the reference node. */
+async function findCourse(
+  folder: string | undefined,
+  options: SimCommandOptions,
+  given: ReadonlySet<string | undefined>,
+): Promise<string | undefined> {
+  if ((folder ?? options.course) === undefined && maintainerFlags.some((flag) => given.has(flag)))
+    return undefined;
+  const spec = await findNode({ ...options, folder }, { command: 'sim' });
+  const { program } = spec;
+  if (program.kind === 'course') return program.folder;
+  if (program.kind === 'reference') return undefined;
+  throw usage(
+    [
+      `${describeNode(spec)} cannot be simulated: the simulator runs only a raft.go for MIT's course or TinyKV.`,
+      `  to test it under the same faults in real time:  ${commandFor('test', spec)}`,
+      `  to simulate the lab's reference node instead:   ${labCommand} sim --reference`,
+    ].join('\n'),
+  );
 }
 
 async function simOfCourse(
@@ -160,7 +192,7 @@ async function simOfCourse(
     allowOnly('--rules', '--only', '--hint');
     return (await import('./sim-course-rules.ts')).simCourseRules(options);
   }
-  if (only !== undefined) throw usage('With --course, --only needs --rules.');
+  if (only !== undefined) throw usage('--only needs --rules.');
   return (await import('./sim-course.ts')).simCourse(options, given);
 }
 
@@ -183,5 +215,6 @@ function rejectUnusedFlags({
   if (variants && mutant !== undefined) throw usage('--variants tests correct nodes. Omit --mutant.');
   if (variants && seed !== undefined)
     throw usage(`With --variants, select one seed with --first-seed ${seed} --seeds 1.`);
-  if (!variants && (sample ?? only) !== undefined) throw usage('--sample and --only need --variants.');
+  if (!variants && sample !== undefined) throw usage('--sample needs --variants.');
+  if (!variants && only !== undefined) throw usage('--only needs --rules and a raft.go, or --variants.');
 }

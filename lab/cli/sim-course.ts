@@ -1,12 +1,12 @@
 /** `raft-lab sim --course`: searches for a seed that makes a student's code fail, or runs one seed or plan. */
 import { readPlanFile } from '../formats/plan/read-plan-file.ts';
 import { generatedKinds, type FaultKind } from '../formats/plan/plan.ts';
+import { openStore } from '../prepare/own-folders.ts';
 import type { BuiltCourse } from '../sim/course/build-for-simulator.ts';
 import { courseDefaults, courseKinds, generateCoursePlan } from '../sim/course/course-plan.ts';
 import { searchSeeds, type SearchResult } from '../sim/campaign/search-seeds.ts';
 import { flag } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
-import { openOutput } from '../support/make-folder.ts';
 import { inconclusiveExitCode } from './exit-codes.ts';
 import { interruptSignal } from './interrupt.ts';
 import { logLine } from './log-line.ts';
@@ -28,14 +28,14 @@ export async function simCourse(options: CourseOptions, given: GivenFlags): Prom
   const { seed, plan: file } = options;
   const plan =
     file === undefined ? undefined : await readPlanFile(file, generated(seed ?? options.firstSeed));
-  await openOutput(options.out);
+  const out = await openStore(given.has('--out') ? options.out : undefined);
   using interrupt = interruptSignal('stopping');
   const { signal } = interrupt;
   const built = await buildForSim(options, signal);
   const command = sameRunCommand(options, given);
   if (plan !== undefined || seed !== undefined) {
     const replay = [command, ...flag('--plan', file), ...flag('--seed', seed?.toString())].join(' ');
-    return await reportCourseRun(built, plan ?? generated(seed ?? 0), { ...options, replay, signal });
+    return await reportCourseRun(built, plan ?? generated(seed ?? 0), { ...options, out, replay, signal });
   }
   const { worst, info } = await search(built, options, given, signal);
   const next = `--first-seed ${info.firstSeed + info.runs}`;
@@ -53,6 +53,7 @@ export async function simCourse(options: CourseOptions, given: GivenFlags): Prom
   const replay = `${command} --seed ${worst.seed}`;
   return await reportCourseRun(built, generated(worst.seed), {
     ...options,
+    out,
     replay,
     signal,
     notes,

@@ -1,4 +1,5 @@
 /** The options of `raft-lab sim`. */
+import { describeNode } from '../cluster/node-spec.ts';
 import type { FaultKind } from '../formats/plan/plan.ts';
 import { simDefaults, type SimRunOptions } from '../sim/sim-plan.ts';
 import { labCommand } from '../support/lab-command.ts';
@@ -7,6 +8,7 @@ export interface SimCommandOptions {
   readonly seeds: number;
   readonly firstSeed: number;
   readonly seed?: number;
+  readonly reference?: boolean;
   readonly mutant?: string;
   readonly variant?: string;
   readonly mutants: boolean;
@@ -45,6 +47,11 @@ export function runOptions({ nodes, time, rate }: SimCommandOptions): Omit<SimRu
   return { nodes, durationMs: time * msPerSecond, rate };
 }
 
+/** Names the reference node, with its mutant or variants, for a verdict. */
+export function describeReference({ mutant, variant }: SimCommandOptions): string {
+  return describeNode({ program: { kind: 'reference', mutant, variant } });
+}
+
 /** Returns the command that reproduces the run of one seed. */
 export function replayCommand(options: SimCommandOptions, seed: number): string {
   const { mutant, variant } = options;
@@ -52,6 +59,7 @@ export function replayCommand(options: SimCommandOptions, seed: number): string 
     value === defaultValue ? [] : [`${name} ${value}`];
   return [
     `${labCommand} sim --seed ${seed}`,
+    ...((mutant ?? variant) === undefined ? ['--reference'] : []),
     ...(mutant === undefined ? [] : [`--mutant ${mutant}`]),
     ...(variant === undefined ? [] : [`--variant ${variant}`]),
     ...flag('--nodes', options.nodes, simDefaults.nodes),

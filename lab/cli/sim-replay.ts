@@ -7,7 +7,13 @@ import type { Row } from '../results/report/failure-screen.ts';
 import { logLine } from './log-line.ts';
 import { checkRun } from '../stages/check-run.ts';
 import { printRun } from './report.ts';
-import { msPerSecond, replayCommand, runOptions, type SimCommandOptions } from './sim-options.ts';
+import {
+  describeReference,
+  msPerSecond,
+  replayCommand,
+  runOptions,
+  type SimCommandOptions,
+} from './sim-options.ts';
 import { replaceFile } from '../support/replace-file.ts';
 import { createRunDirectory } from '../results/run-store/run-directory.ts';
 
@@ -40,6 +46,7 @@ export async function replay(
     runId: directory.runId,
     cluster: 'sim',
     node: mutant === undefined ? 'reference-core' : `reference-core (${mutant.name})`,
+    tested: describeReference(options),
     directory: join(options.out, directory.runId),
     durationsMs: { start: 0, run: Math.round(virtualSeconds * msPerSecond) },
     replay: replayCommand(options, seed),

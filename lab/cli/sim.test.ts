@@ -2,7 +2,7 @@
  * `raft-lab sim` end to end: a failing seed prints a command that reproduces the same run in another process.
  */
 import { execFile } from 'node:child_process';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
@@ -17,12 +17,15 @@ beforeAll(async () => {
 });
 afterAll(() => rm(directory, { recursive: true, force: true }));
 
-function raftLab(args: readonly string[]): Promise<{ exitCode: number; stdout: string; stderr: string }> {
+function raftLab(
+  args: readonly string[],
+  cwd = directory,
+): Promise<{ exitCode: number; stdout: string; stderr: string }> {
   return new Promise((resolve) => {
     const child = execFile(
       process.execPath,
       ['--conditions=raft-lab:source', main, ...args],
-      { cwd: directory },
+      { cwd },
       (_error, stdout, stderr) => resolve({ exitCode: child.exitCode ?? NaN, stdout, stderr }),
     );
   });
@@ -66,6 +69,27 @@ test(
     expect(once.exitCode).toBe(0);
     expect(once.stderr).toMatch(/seed 3, digest [0-9a-f]{16}: pass\n/);
     expect(again.stderr).toBe(once.stderr);
+  },
+  limitMs,
+);
+
+test(
+  'in the folder of a node that cannot be simulated, the reference node is tested only on request',
+  async () => {
+    // Too deep for the other tests to find it.
+    const project = join(directory, 'a/b/c/project');
+    await mkdir(project, { recursive: true });
+    await writeFile(join(project, 'raft-lab.json'), JSON.stringify({ name: 'my-raft', command: './node' }));
+    const args = ['sim', '--seed', '3', '--time', '2'];
+    const [refused, asked] = await Promise.all([
+      raftLab(args, project),
+      raftLab([...args, '--reference'], project),
+    ]);
+    expect(refused).toMatchObject({
+      exitCode: 64,
+      stderr: expect.stringMatching(/my-raft[^]*raft-lab test/),
+    });
+    expect(asked).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('sim --seed 3 --reference') });
   },
   limitMs,
 );

@@ -47,7 +47,7 @@ async function buildCourseNode(
   const file = join(directory, 'node');
   using _ = reportProgress(logLine, `Building ${course.folder}`);
   await buildCourse(course.folder, file, { hints, signal, runsIn });
-  const mapping = await readMapping(file);
+  const mapping = await readMapping(file, { env: spec.env, signal });
   if (mapping.fatal.length === 0 && mapping.partial.length > 0) logLine(describeMapping(mapping, hints));
   const path = runsIn === 'process' ? file : './node';
   const image = runsIn === 'process' ? undefined : (course.image ?? imageFor(path));

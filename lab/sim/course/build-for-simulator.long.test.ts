@@ -44,8 +44,8 @@ async function simulate(course: string, env: Record<string, string> = {}) {
     expect((await run()).prints).toEqual(prints);
   });
 
-  test('code that starts only as a process is not blamed', async () => {
-    const { exitCode, stderr } = await raftLab(['sim', '--course', course, '--env', 'NEEDS=pipe']);
+  test('code that starts only as a process is found in its folder, and is not blamed', async () => {
+    const { exitCode, stderr } = await raftLab(['sim', '--env', 'NEEDS=pipe'], course);
     expect({ exitCode, stderr }).toEqual({ exitCode: 4, stderr: expect.stringMatching(/simulator[^]*pipe/) });
   });
 
