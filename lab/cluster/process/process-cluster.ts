@@ -8,10 +8,12 @@ import type { NodeId } from '../../formats/history/history.ts';
 import { proxyNameOf, ToxiproxyLinks } from '../network/toxiproxy-links.ts';
 import { directLinks } from '../network/direct-links.ts';
 import type { ClusterOptions, AccessPath } from '../cluster.ts';
+import { runningNodes } from '../supervisor/launch.ts';
 import { SupervisedCluster } from '../supervisor/supervised-cluster.ts';
 import { Watchdog } from '../watchdog/watchdog.ts';
 import { killMarked } from './kill-all.ts';
 import { environmentFor, sandboxUserOf, runAs } from './sandbox-user.ts';
+import { makeOutputPipes } from './output-pipe.ts';
 import { reservePorts } from './ports.ts';
 import { processDisks } from './process-disks.ts';
 import { processGroupOf } from './process-group.ts';
@@ -74,6 +76,7 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
     await chown(dataDirectoryOf(node), user.uid, user.gid);
     await chmod(dataDirectoryOf(node), 0o700);
   }
+  const outputPipes = await makeOutputPipes(runDirectory, runningNodes(options), user);
 
   const links =
     proxy === undefined
@@ -104,6 +107,7 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
         dataDirectory: dataDirectoryOf(hosted.id),
         clientAddress: addressIn(topology.clientAddresses, hosted.id),
         hostsFile: join(runDirectory, hosted.id, 'hosts'),
+        outputPipe: outputPipes.get(hosted.id),
       }),
     originOf: (node, via) => `http://${addressOf(node, via, topology)}`,
     peerBytesSent: async () => sentBytes(options.nodes, topology, (await proxy?.traffic()) ?? new Map()),

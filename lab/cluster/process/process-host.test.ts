@@ -137,6 +137,24 @@ test('a node that cannot be signalled fails to start, but does not also fail the
   }
 });
 
+test.each([false, true])(
+  'the node can open /dev/stdout and /dev/stderr (recorder: %s)',
+  async (powerCuts) => {
+    const script = `echo to stdout > /dev/stdout && echo to stderr > /dev/stderr && exec ${echoCommand}`;
+    await using node = await singleNode(['sh', '-c', script], {}, { powerCuts });
+    for (let starts = 0; starts < 2; starts++) {
+      await node.cluster.start('n1');
+      await node.cluster.kill('n1');
+    }
+    expect((await node.cluster.log('n1')).match(/to std\w+/g)).toEqual([
+      'to stdout',
+      'to stderr',
+      'to stdout',
+      'to stderr',
+    ]);
+  },
+);
+
 test('the node gets variables whose names a shell would drop', async () => {
   const env = { 'RAFT_log.level': 'a b' };
   const argv = [process.execPath, join(import.meta.dirname, '../testdata/echo-node.mjs')] as const;

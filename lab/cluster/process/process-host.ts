@@ -35,6 +35,7 @@ export interface ProcessHostOptions extends HostedNode {
   readonly clientAddress: string;
   /** The path of the file that the node sees as `/etc/hosts`, if it finds its peers by host name. */
   readonly hostsFile: string;
+  readonly outputPipe: string | undefined;
   readonly watchdog: Watchdog;
 }
 
@@ -207,7 +208,7 @@ class ProcessIncarnation implements Incarnation {
  * single link, although all nodes use the same host names.
  */
 async function commandOf(options: ProcessHostOptions): Promise<Command> {
-  const { command, launch, hosts, hostsFile, directory, user, log } = options;
+  const { command, launch, hosts, hostsFile, outputPipe, directory, user, log } = options;
   const { arguments: more, environment } = launch();
   if (hosts !== undefined) {
     const lines = ['127.0.0.1 localhost', ...hosts.map(([node, host]) => `${host} ${node}`), ''];
@@ -219,6 +220,7 @@ async function commandOf(options: ProcessHostOptions): Promise<Command> {
     environment,
     user,
     hostsFile: hosts && hostsFile,
+    outputPipe,
     onOutput: (chunk) => log.write(chunk),
   };
 }

@@ -10,6 +10,7 @@ import { LabError, messageOf } from '../../support/lab-error.ts';
 import { hasLinuxFacilities, requireLinux } from '../../support/linux-facilities.ts';
 import type { Channel } from '../disks/channel.ts';
 import type { NodeEnd } from '../supervisor/node-host.ts';
+import { openOutputPipe } from './output-pipe.ts';
 import { boundedCommand, isRoot, type SandboxUser } from './sandbox-user.ts';
 import { processGroupOf } from './process-group.ts';
 import { newTag, processesOf, tagCommand, type NodeProcesses, type TreeRoot } from './process-tree.ts';
@@ -41,6 +42,8 @@ export interface Command {
   /** If set, the command runs under this recorder, which records the changes to `directory`. */
   readonly recorder?:
     { readonly program: string; readonly directory: string; readonly channel: Channel } | undefined;
+  /** The named pipe that becomes the command's standard output and standard error. By default they are sockets. */
+  readonly outputPipe?: string | undefined;
   readonly onOutput?: (chunk: Buffer) => void;
 }
 
@@ -64,14 +67,16 @@ export interface SpawnedCommand {
 export async function spawnCommand(command: Command): Promise<SpawnedCommand> {
   const { onOutput } = command;
   const tag = newTag();
-  const child = spawnWrapped(command, tag);
-  if (child.pid === undefined)
+  const { child, reader } = spawnWrapped(command, tag);
+  if (child.pid === undefined) {
+    reader?.destroy();
     throw notPrepared(command, messageOf(await new Promise((resolve) => child.once('error', resolve))));
+  }
   const root = { ...processGroupOf(child.pid), tag };
   const tree = processesOf(root);
   const prepared = Promise.withResolvers<undefined>();
   let [output, progress] = ['', ''];
-  for (const [descriptor, stream] of child.stdio.entries()) {
+  for (const [descriptor, stream] of [...child.stdio, reader].entries()) {
     if (!(stream instanceof Readable)) continue;
     stream.on('error', () => undefined);
     stream.on('data', (chunk: Buffer) => {
@@ -87,9 +92,12 @@ export async function spawnCommand(command: Command): Promise<SpawnedCommand> {
   const exited = new Promise<NodeEnd>((resolve) =>
     child.once('exit', (code, signal) => resolve({ code, signal })),
   );
-  const closed = new Promise((resolve) => child.once('close', resolve));
+  const closed = Promise.all(
+    [child, reader].map((source) => source && new Promise((resolve) => source.once('close', resolve))),
+  );
   const finish = async () => {
     await Promise.race([closed, sleep(lastOutputTimeoutMs, undefined, { ref: false })]);
+    reader?.destroy();
     return { output: output.trim(), wasExecuted: !progress.includes('failed') };
   };
   await Promise.race([prepared.promise, closed, sleep(prepareTimeoutMs, undefined, { ref: false })]);
@@ -111,16 +119,19 @@ export async function requireOwnHosts(user: SandboxUser | undefined): Promise<vo
   ).exited;
 }
 
-function spawnWrapped(command: Command, tag: number): ChildProcess {
+function spawnWrapped(command: Command, tag: number): { child: ChildProcess; reader: Readable | undefined } {
   const [program, ...args] = wrap(command, tag);
   using channel = command.recorder?.channel.openForRecorder();
-  return spawn(program, args, {
+  using pipe = command.outputPipe === undefined ? undefined : openOutputPipe(command.outputPipe);
+  const output = pipe?.writer ?? 'pipe';
+  const child = spawn(program, args, {
     cwd: command.directory,
     env: command.environment,
     detached: true,
-    stdio: ['ignore', 'pipe', 'pipe', 'pipe', ...(channel?.descriptors ?? [])],
+    stdio: ['ignore', output, output, 'pipe', ...(channel?.descriptors ?? [])],
     ...command.user,
   });
+  return { child, reader: pipe?.reader };
 }
 
 function wrap({ argv, environment, user, hostsFile, recorder }: Command, tag: number): Argv {
