@@ -1,5 +1,5 @@
 /** A name that a user chose never replaces one of the lab's, nor another of the user's. */
-import { mkdir, mkdtempDisposable, readdir, symlink } from 'node:fs/promises';
+import { mkdir, mkdtempDisposable, readdir, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
@@ -7,6 +7,7 @@ import { parse } from 'csv-parse/sync';
 import { gradeSubmission } from '../grade-submission.ts';
 import type { Part, Rubric } from '../rubric/rubric.ts';
 import { gradeOf } from '../score/grade.ts';
+import { findSubmissions } from '../submission/find-submissions.ts';
 import { examined, pass, prepared, progress, smallRubric, submission } from '../testdata/small-class.ts';
 import { circumstancesOf, Journal } from '../work/journal.ts';
 import type { WorkerPool } from '../work/worker-pool.ts';
@@ -98,4 +99,29 @@ test.each([
   if (!isExact) return;
   await outputsIn(exact)(grades, info);
   expect(await readdir(join(exact, 'submissions'))).toHaveLength(2);
+});
+
+async function writeSubmissions(folder: string, paths: readonly string[]): Promise<void> {
+  for (const path of paths) {
+    await mkdir(join(folder, path), { recursive: true });
+    await writeFile(join(folder, path, 'raft-lab.json'), '{"name": "Ada", "command": "./node"}');
+  }
+}
+
+test.each([
+  ['a class', 'submissions', ['submissions/ada', 'submissions/bob']],
+  ['a submission', '.', ['ada', 'work']],
+])('%s named like a folder of the output is not written into', async (_, directory, paths) => {
+  await using folder = await temporaryFolder();
+  await writeSubmissions(folder.path, paths);
+  const find = (out: string) => findSubmissions(join(folder.path, directory), join(folder.path, out));
+  await expect(find('.')).rejects.toMatchObject({ code: 'usage' });
+  expect(await find('grades')).toHaveLength(2);
+});
+
+test("in a class that was graded into its own folder, the lab's folders are not submissions", async () => {
+  await using folder = await temporaryFolder();
+  await writeSubmissions(folder.path, ['ada', 'bob', 'work/ada-1', 'unpacked/1', 'submissions/ada']);
+  await writeFile(join(folder.path, 'journal.jsonl'), '');
+  expect(await findSubmissions(folder.path, folder.path)).toMatchObject([{ id: 'ada' }, { id: 'bob' }]);
 });

@@ -45,6 +45,9 @@ export interface ListOptions {
   readonly followsLinks: boolean;
 }
 
+/** The folders in the output folder whose contents the lab replaces or deletes. */
+export const outputFolders: readonly string[] = ['submissions', 'work', 'shares'];
+
 /** @throws LabError `usage` if the folder cannot be read */
 export async function listClass(
   directory: string,
@@ -90,6 +93,8 @@ async function whyIgnored(entry: ClassEntry, out: string): Promise<string | unde
   const has = (file: string): boolean => existsSync(join(path.toString(), file));
   if (path.equals(Buffer.from(out)) || ['journal.jsonl', 'grades.csv', 'submissions'].every(has))
     return 'an output folder of raft-lab grade';
+  const isOutput = [...outputFolders, 'unpacked'].some((folder) => path.toString() === join(out, folder));
+  if (isOutput && existsSync(join(out, 'journal.jsonl'))) return 'written by raft-lab grade';
   if (kind === 'special') return 'a pipe, a socket, a device, or a link in an archive';
   if (kind !== 'file' || upload !== undefined || isManifest(name) || (await mayBeRaft(entry)))
     return undefined;

@@ -1,7 +1,7 @@
 import { join, relative, resolve } from 'node:path';
 import { usage } from '../../support/lab-error.ts';
 import { inParallel } from '../../cluster/network/in-parallel.ts';
-import type { StudentEntries, IgnoredEntry } from './class-entries.ts';
+import { outputFolders, type StudentEntries, type IgnoredEntry } from './class-entries.ts';
 import { layoutOf } from './class-layout.ts';
 import { looseKey } from '../../prepare/file-names.ts';
 import { readSubmission, type ReadSubmission } from './read-submission.ts';
@@ -58,6 +58,14 @@ export async function readClass(directory: string, options: ClassOptions): Promi
   if (enclosing !== undefined)
     throw usage(
       `${options.out} is inside the submission ${enclosing.id}. Choose another output folder with --out.`,
+    );
+  const inputs = [resolve(directory), ...submissions.map((submission) => submission.directory)];
+  const taken = outputFolders.find((name) =>
+    inputs.some((path) => `${path}/`.startsWith(join(out, name, '/'))),
+  );
+  if (taken !== undefined)
+    throw usage(
+      `${join(options.out, taken)} contains submitted files, but the lab writes its own files there. Choose another output folder with --out.`,
     );
   return {
     submissions,
