@@ -171,3 +171,8 @@ describe('an invalid plan file', () => {
     expect(() => readPlan(text, 'p.json', base)).toThrow(/^(?=[^]{100,9000}$)/);
   });
 });
+
+test.each(['.', '..'])('a node may not be named %s, which is not a folder of its own', (name) => {
+  expect(problemsOf(`nodes: [n1, n2, '${name}']`)).toEqual([expect.stringMatching(/^1: nodes.*folder/)]);
+  expect(problemsOf(`nodes: [n1, n2, '${name}a']`)).toEqual([]);
+});

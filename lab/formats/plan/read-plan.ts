@@ -87,6 +87,8 @@ export function contradictions(plan: Plan): { path: Path; message: string }[] {
   const report = (path: Path, message: string) => found.push({ path, message });
   const [electionMin, electionMax] = plan.electionMs;
   if (new Set(plan.nodes).size < plan.nodes.length) report(['nodes'], 'two nodes have the same name');
+  if (plan.nodes.some((node) => node === '.' || node === '..'))
+    report(['nodes'], 'a node cannot be named . or .., because its folder is named after it');
   const unknownVoters = plan.voters.filter((voter) => !plan.nodes.includes(voter));
   if (unknownVoters.length > 0)
     report(['voters'], `${unknownVoters.join(', ')} is not one of the nodes ${plan.nodes.join(', ')}`);
