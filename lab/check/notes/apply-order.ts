@@ -1,10 +1,10 @@
 import type { Facts } from '../facts/facts.ts';
 
 /**
- * Matches the warning that `lab/course/bridge/node/apply_order.go` prints when it tolerates an entry that is
- * out of order.
+ * `lab/course/bridge/node/apply_order.go` prints a line with this tag when it tolerates an entry that is out of
+ * order. The rest of the line is only quoted.
  */
-const warning = /warning: (applyCh delivered entry \d+ after index \d+)/;
+const warning = /warning: apply out of order: (.{1,200})/;
 
 /**
  * Returns a note for the report if a student's raft.go delivered an entry on `applyCh` twice or out of order.

@@ -62,7 +62,7 @@ func exitUnsupported(index int) {
 }
 
 // printWarning prints a warning in the format that lab/check/notes/apply-order.ts looks for in node output.
-func printWarning(problem string) { fmt.Printf("warning: %s\n", problem) }
+func printWarning(problem string) { fmt.Printf("warning: apply out of order: %s\n", problem) }
 
 // exitWith exits with a message in the format of Go's fatal errors, which the lab quotes in its verdict.
 func exitWith(problem string) {
