@@ -94,6 +94,18 @@ describe('overload excuses a late node only if it may have cost the node some of
     expect(after(5, new RunBuilder().lag(6_000, 102)).verdict).toBe('fail');
   });
 
+  test('no limit expires while the load is extreme, but it does afterwards', () => {
+    const loaded = (loadPerCore: number) => {
+      const run = new RunBuilder();
+      for (let at = 1; at <= 30; at += 1)
+        run.observe(at * 1_000, { f: 'processor-wait', value: { ms: 990, loadPerCore } });
+      return run;
+    };
+    expect(after(27, loaded(12)).verdict).toBe('fail');
+    expect(after(27, loaded(30)).verdict).toBe('undecided');
+    expect(after(35, loaded(30)).verdict).toBe('fail');
+  });
+
   test('time spent waiting for a CPU is subtracted, up to a limit', () => {
     expect(after(8, busy(400)).verdict).toBe('undecided');
     expect(after(9, busy(400)).verdict).toBe('fail');

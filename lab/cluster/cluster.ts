@@ -215,6 +215,8 @@ export interface Cluster extends AsyncDisposable {
    * Simulated clusters do not have this method.
    */
   processorWaitMs?(): number;
+  /** Returns the load average of that machine, divided by its cores. */
+  loadPerCore?(): number;
   /**
    * Replaces all peers of `node` with fake peers, as described in `docs/rpc.md`. The real peers must not be
    * running. A custom cluster may omit this function, but then cannot run the conformance tests.

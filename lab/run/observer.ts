@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { EndpointError } from '../cluster/adapters/endpoint.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Feature } from '../formats/history/features.ts';
-import { cpuWaitMsMin } from '../support/overload.ts';
+import { cpuWaitMsMin, isExtremeLoad } from '../support/overload.ts';
 import { waitReportIntervalMs } from '../formats/history/delays.ts';
 import { statusSchema, type Status, type NodeId } from '../formats/history/history.ts';
 import { parseJson } from '../support/parse-json.ts';
@@ -163,7 +163,9 @@ export class Observer {
       await cluster.clock.sleep(waitReportIntervalMs, signal).catch(() => undefined);
       const waitedMs = cluster.processorWaitMs();
       const ms = Math.round(waitedMs - recordedMs);
-      if (ms >= cpuWaitMsMin) this.#recorder.observe({ f: 'processor-wait', value: { ms } });
+      const loadPerCore = Math.round(cluster.loadPerCore?.() ?? 0);
+      const value = { ms, ...(isExtremeLoad(loadPerCore) && { loadPerCore }) };
+      if (ms >= cpuWaitMsMin) this.#recorder.observe({ f: 'processor-wait', value });
       recordedMs = waitedMs;
     }
   }

@@ -88,6 +88,17 @@ const repeatSchedules = {
   never: [1],
 } as const;
 
+/**
+ * CPU waits saturate long before a machine is too busy for any time limit. A cluster of five nodes keeps about five
+ * processes per core runnable, even if its nodes spin, so a load beyond this comes from other work.
+ */
+const loadPerCoreMax = 12;
+
+/** Returns whether the nodes may have had next to no CPU time, which no extension of a limit makes up for. */
+export function isExtremeLoad(loadPerCore: number): boolean {
+  return loadPerCore > loadPerCoreMax;
+}
+
 /** Returns whether the machine was too busy during the interval for a time limit to be meaningful. */
 export function wasOverloaded({ ms, cpuWaitMs, stalledMs }: Load): boolean {
   return cpuWaitMs + stalledMs > lostShareMax * ms || stalledMs > stalledShareMax * ms;

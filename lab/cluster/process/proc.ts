@@ -1,6 +1,6 @@
 /** Reads process and port information from Linux's /proc. Without the facilities of Linux, the results are empty. */
 import { readFileSync, readdirSync } from 'node:fs';
-import { constants } from 'node:os';
+import { constants, cpus, loadavg } from 'node:os';
 import { hasLinuxFacilities } from '../../support/linux-facilities.ts';
 import { saturationMeter } from './saturation.ts';
 
@@ -161,6 +161,7 @@ function rangesIn(setting: string, pattern: RegExp): Range[] {
 }
 
 const saturatedMs = saturationMeter();
+let cores: number | undefined;
 
 /**
  * Returns the total time during which at least one process on this machine was waiting for a CPU. The value
@@ -170,4 +171,9 @@ const saturatedMs = saturationMeter();
 export function processorWaitMs(): number {
   if (!hasLinuxFacilities()) return saturatedMs();
   return Number(/^some .*total=(\d+)/.exec(readProc('pressure/cpu'))?.[1] ?? 0) / 1e3;
+}
+
+/** The load average covers the whole machine, also in a container that may use only some of its cores. */
+export function loadPerCore(): number {
+  return (loadavg()[0] ?? 0) / (cores ??= Math.max(1, cpus().length));
 }

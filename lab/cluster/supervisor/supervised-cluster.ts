@@ -17,7 +17,7 @@ import { RecordedDisk } from '../disks/recorded-disk.ts';
 import type { Recording } from '../disks/recording.ts';
 import type { NodeHost } from './node-host.ts';
 import { NodeLog } from './node-log.ts';
-import { processorWaitMs } from '../process/proc.ts';
+import { loadPerCore, processorWaitMs } from '../process/proc.ts';
 import { NodeSupervisor, type LinkGate } from './node-supervisor.ts';
 import { openPeers } from '../peers/open-peers.ts';
 
@@ -89,6 +89,7 @@ export class SupervisedCluster implements Cluster {
   readonly peerBytesSent: Cluster['peerBytesSent'];
   readonly playPeers: Cluster['playPeers'];
   readonly processorWaitMs = processorWaitMs;
+  readonly loadPerCore = loadPerCore;
   readonly #failure = Promise.withResolvers<LabError>();
   readonly failure = this.#failure.promise;
   readonly #members: ReadonlyMap<NodeId, Member>;

@@ -2,7 +2,7 @@
  * Extracts the lab's stalls and the machine's CPU waits from a history. `lab/support/overload.ts` uses them
  * to decide whether the machine was overloaded.
  */
-import { extendedLimitMs, type Load } from '../../support/overload.ts';
+import { extendedLimitMs, isExtremeLoad, type Load } from '../../support/overload.ts';
 import type { HistoryEvent } from './history.ts';
 
 interface Span {
@@ -18,6 +18,7 @@ export interface Lag extends Span {
 /** One measurement interval, and the time (`ms`) that processes on the machine waited for a CPU during it. */
 interface CpuWait extends Span {
   readonly ms: number;
+  readonly isExtreme?: boolean;
 }
 
 export interface Delays {
@@ -39,6 +40,7 @@ export function delaysOf(history: readonly HistoryEvent[]): Delays {
     else if (event.f === 'processor-wait')
       processorWaits.push({
         ms: event.value.ms,
+        ...(isExtremeLoad(event.value.loadPerCore ?? 0) && { isExtreme: true }),
         fromNs: event.time - waitReportIntervalMs * 1e6,
         toNs: event.time,
       });
@@ -61,11 +63,14 @@ export function loadDuring({ lags, processorWaits }: Delays, span: Span): Load {
 /**
  * Returns whether `span` exceeds `limitMs`, even after allowing for an overloaded machine. The limit must be
  * exceeded between two stalls of the lab, or before or after them, because the nodes may stall when the lab
- * does. Time spent waiting for a CPU is added to the limit.
+ * does. A second of extreme load counts as a stall. Time spent waiting for a CPU is added to the limit.
  */
 export function exceededLimit({ lags, processorWaits }: Delays, span: Span, limitMs: number): boolean {
-  const stalls = lags.filter(({ fromNs, toNs }) => toNs > span.fromNs && fromNs < span.toNs);
-  const starts = [span.fromNs, ...stalls.map(({ toNs }) => toNs)];
+  const stalls = [...lags, ...processorWaits.filter(({ isExtreme }) => isExtreme === true)]
+    .filter(({ fromNs, toNs }) => toNs > span.fromNs && fromNs < span.toNs)
+    .toSorted((a, b) => a.fromNs - b.fromNs);
+  let endNs = span.fromNs;
+  const starts = [endNs, ...stalls.map(({ toNs }) => (endNs = Math.max(endNs, toNs)))];
   return starts.some((fromNs, i) => {
     const toNs = stalls[i]?.fromNs ?? span.toNs;
     const { cpuWaitMs } = loadDuring({ lags: [], processorWaits }, { fromNs, toNs });

@@ -249,7 +249,7 @@ export const observerEventSchema = z.discriminatedUnion('f', [
   /** The lab's event loop stalled for `ms` before `time`. Only stalls above 100 ms are recorded. */
   aboutRun('lag', { ms: z.number() }),
   /** How long processes on the lab's machine waited for a CPU during the last second. */
-  aboutRun('processor-wait', { ms: z.number() }),
+  aboutRun('processor-wait', { ms: z.number(), loadPerCore: z.number().optional() }),
   /** The lab or its environment failed. This never counts against a node. */
   aboutRun('lab-failure', { message: z.string() }),
   /** A simulated node used more work, messages or memory than the simulator allows. */
