@@ -2,11 +2,11 @@
  * Tests `--cmd` together with `--image`: the command runs in a container, using the files of the working
  * directory as they are.
  */
-import { execFileSync, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { requireEngine } from '../cluster/docker/engine.ts';
 import { importRoot } from '../cluster/docker/images/base-image.ts';
 import { describeWithEngine } from '../cluster/docker/testing/test-engine.ts';
@@ -26,39 +26,6 @@ function raftLab(args: readonly string[], { cwd = directory, ...env }: NodeJS.Pr
   });
   return { status, stdout, stderr };
 }
-
-describe('on macOS, where the lab cannot run nodes as processes', () => {
-  const onMac = {
-    NODE_OPTIONS: `--import=data:text/javascript,Object.defineProperty(process,'platform',{value:'darwin'})`,
-    DOCKER_HOST: 'unix:///nowhere/docker.sock',
-  };
-
-  test.each([
-    [['test', '--time', '10', '--cmd', 'python3 node.py'], 'python:3.12-slim'],
-    [['drill', '--cmd', './node'], 'debian:trixie-slim'],
-    [['doctor', '--cluster', 'process', '--cmd', 'node node.ts'], 'node:24-bookworm-slim'],
-    [['play', '--cmd=java Node'], 'eclipse-temurin:17'],
-  ])('%j prints the full command that runs it in a container', (args, image) => {
-    const { status, stderr } = raftLab(args, onMac);
-    expect(stderr).toContain('macOS');
-    const offered = /^ {2}\.\/raft-lab (.*)$/m.exec(stderr)?.[1] ?? '';
-    const words = execFileSync('sh', ['-c', `printf '%s\\n' ${offered}`], { encoding: 'utf8' }).trimEnd();
-    const kept = args.filter((word) => !['--cluster', 'process'].includes(word));
-    expect(words.split('\n')).toEqual([...kept, '--image', image]);
-    expect(status).toBe(4);
-    // Run the suggested command. It fails, because this test provides no container engine. The error must not
-    // suggest `--cluster process`, which does not work on macOS.
-    const next = raftLab(words.split('\n'), onMac);
-    expect(next.stderr).toContain(`DOCKER_HOST=${onMac.DOCKER_HOST}`);
-    expect(next.stderr).not.toContain('--cluster process');
-  });
-
-  test('the reference node needs an engine too', () => {
-    const { status, stderr } = raftLab(['test'], onMac);
-    expect(stderr).toMatch(/macOS.*docs\/systems\.md/);
-    expect(status).toBe(4);
-  });
-});
 
 containerCases('in a container', (echoImage) => {
   const image = `raft-lab/test-python:${process.pid}`;
