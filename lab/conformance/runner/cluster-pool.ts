@@ -24,7 +24,7 @@ export class ClusterPool implements AsyncDisposable {
   readonly #uses = new Set<Promise<unknown>>();
   readonly #disposed = new AbortController();
   /** Aborts when the pool is disposed of. The pool then kills the nodes that are still in use. */
-  readonly signal = this.#disposed.signal;
+  readonly signal: AbortSignal = this.#disposed.signal;
 
   constructor(open: OpenCluster) {
     this.#open = open;
