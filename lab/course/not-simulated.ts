@@ -1,4 +1,5 @@
 /** The reasons why valid course code cannot run in the simulator. None of them is the code's fault. */
+import { resolve } from 'node:path';
 import type { Skip } from '../support/check-outcome.ts';
 import { LabError } from '../support/lab-error.ts';
 
@@ -14,7 +15,10 @@ export class CannotSimulate extends LabError {
 
   constructor(folder: string, why: NotSimulated) {
     const output = why.output === '' ? '' : `\n\n${why.output}\n`;
-    super('environment', `${folder} was not tested: ${why.reason}. ${why.remedy}${output}`);
+    super(
+      'environment',
+      `The Raft in ${resolve(folder)} was not tested: ${why.reason}. ${why.remedy}${output}`,
+    );
     this.why = why;
   }
 }
