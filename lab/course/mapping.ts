@@ -1,12 +1,10 @@
 /** Reports the RPC fields of a student's raft.go that cannot be mapped to Figure 2, and reads `--hint` files. */
-import { spawn } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
 import { parse } from 'yaml';
 import * as z from 'zod';
-import { LabError, messageOf, usage } from '../support/lab-error.ts';
+import { messageOf, usage } from '../support/lab-error.ts';
 import type { Hints } from './overlay.ts';
-import { temporaryFolder } from './temporary-folder.ts';
+import { runTrial, type TrialOptions } from './trial-start.ts';
 
 interface Mapping {
   /** The problems that prevent all test cases. */
@@ -26,17 +24,17 @@ const traitsSchema = z.object({ Fatal: problems, Partial: problems });
 
 const fullMapping: Mapping = { fatal: [], partial: [], choices: new Map() };
 
-const timeoutMs = 30_000;
-
 /**
  * Asks the program built from a student's raft.go which of the student's RPC fields it cannot map.
  *
  * A program that was built for a container on macOS cannot run here, so no problems are found. They then
  * appear in the node's log, and as skipped test cases.
  */
-export async function readMapping(program: string, options: LearnOptions = {}): Promise<Mapping> {
+export async function readMapping(program: string, options: TrialOptions = {}): Promise<Mapping> {
   // A program that fails here is left to the test run, which reports that in more detail.
-  const traits = await learnTraits(program, options).catch(() => undefined);
+  const traits = await runTrial(program, options)
+    .then((trial) => traitsSchema.parse(JSON.parse(trial.traits)))
+    .catch(() => undefined);
   if (traits === undefined) return fullMapping;
   const choices = new Map<string, readonly string[]>();
   for (const { Hints } of [...traits.Fatal, ...traits.Partial])
@@ -46,43 +44,6 @@ export async function readMapping(program: string, options: LearnOptions = {}): 
     ...new Set(list.map(({ Text }) => Text)),
   ]);
   return { fatal, partial, choices };
-}
-
-export interface LearnOptions {
-  readonly env?: Readonly<Record<string, string>> | undefined;
-  readonly signal?: AbortSignal | undefined;
-}
-
-/**
- * Runs `labrpc.Learn`, which starts the student's Raft among fake peers. Resolves with undefined if that Raft
- * crashed or hung before its traits were saved.
- * @throws LabError `environment` if the program cannot be executed; `interrupted`
- */
-export async function learnTraits(
-  program: string,
-  { env, signal }: LearnOptions = {},
-): Promise<z.infer<typeof traitsSchema> | undefined> {
-  await using data = await temporaryFolder(join(dirname(program), 'data-'));
-  const child = spawn(program, ['learn'], {
-    env: { ...process.env, ...env, RAFT_DATA: data.path },
-    stdio: 'ignore',
-    timeout: timeoutMs,
-    killSignal: 'SIGKILL',
-    signal,
-  });
-  let error: Error | undefined;
-  child.on('error', (cause) => (error = cause));
-  await new Promise((resolve) => child.on('close', resolve));
-  if (signal?.aborted === true) throw new LabError('interrupted', 'interrupted while starting your Raft');
-  if (error !== undefined)
-    throw new LabError(
-      'environment',
-      `The program that was built from your Raft cannot be executed: ${error.message}. Set TMPDIR to a folder that allows programs.`,
-      { cause: error },
-    );
-  return await readFile(join(data.path, 'learned.json'), 'utf8')
-    .then((text) => traitsSchema.parse(JSON.parse(text)))
-    .catch(() => undefined);
 }
 
 /** Lists the problems, followed by a hint file to start from. That file includes the `given` hints. */

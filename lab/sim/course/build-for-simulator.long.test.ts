@@ -26,6 +26,8 @@ async function simulate(course: string, env: Record<string, string> = {}) {
   beforeAll(async () => {
     course = await writeSolution(await folder());
     await cp(join(import.meta.dirname, 'testdata/needs.go'), join(course, 'needs.go'));
+    const file = join(course, 'raft.go');
+    await writeFile(file, (await readFile(file, 'utf8')).replace('go rf.ticker()', 'go setUp(me); $&'));
   });
 
   test('the simulator has the devices, files, account and package sync of a real machine', async () => {
@@ -47,6 +49,11 @@ async function simulate(course: string, env: Record<string, string> = {}) {
   test('code that starts only as a process is found in its folder, and is not blamed', async () => {
     const { exitCode, stderr } = await raftLab(['sim', '--env', 'NEEDS=pipe'], course);
     expect({ exitCode, stderr }).toEqual({ exitCode: 4, stderr: expect.stringMatching(/simulator[^]*pipe/) });
+  });
+
+  test('code is not blamed if only one of its nodes needs a process', async () => {
+    const env = { NEEDS: 'pipe on one node' };
+    expect(await buildForSimulator({ course, env })).toMatchObject({ cause: 'does-not-start' });
   });
 
   test('code that starts nowhere fails, and so do its replays, which get the same variables', async () => {

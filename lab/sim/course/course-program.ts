@@ -2,6 +2,7 @@
 import { LabError, messageOf } from '../../support/lab-error.ts';
 import { doesNotStart, type NotSimulated } from '../../course/not-simulated.ts';
 import { sourceMapSchema, type SourceMap } from '../../course/source-map.ts';
+import { memberTrials } from '../../course/trial-start.ts';
 import { quotedLine } from '../../formats/history/free-form-lines.ts';
 import { Frame } from './frames.ts';
 import { GoInstance, ProgramExit, type CompiledModule } from './go-instance.ts';
@@ -15,7 +16,7 @@ import { wasm, type WasmModule } from './web-assembly.ts';
 export interface CourseProgram extends SourceMap, CompiledModule {
   /** The conventions of the student's Raft, as `labrpc.Learn` saved them. Empty if that Raft crashed. */
   readonly traits: string;
-  /** Set if `traits` is empty. Only a start outside the simulator shows whether the code is at fault. */
+  /** Set if a trial start failed. Only a start outside the simulator shows whether the code is at fault. */
   readonly failedStart: NotSimulated | undefined;
   /** The user's environment variables, which every node gets. */
   readonly env: Readonly<Record<string, string>>;
@@ -48,14 +49,33 @@ export function loadCourseProgram(bytes: Uint8Array, env: CourseProgram['env'] =
       { cause: error },
     );
   }
+  const learned = runTrial(compiled, env);
+  let failed = learned.traits === '' ? learned : undefined;
+  for (const member of memberTrials) {
+    if (failed !== undefined) break;
+    const trial = runTrial(compiled, { ...env, ...member });
+    if (!(trial.ending instanceof ProgramExit && trial.ending.code === 0)) failed = trial;
+  }
+  return {
+    ...(learned.built ?? noSourceMap),
+    ...compiled,
+    env,
+    traits: learned.traits,
+    failedStart: failed && describeStart(failed.ending, failed.output),
+    goVersion: goVersionOf(compiled.module),
+  };
+}
+
+/** Without RAFT_ID, the program sends its source map, starts the student's Raft outside any cluster, and exits. */
+function runTrial(compiled: CompiledModule, env: CourseProgram['env']) {
   const disk = new MemoryDisk();
   let nowNs = 0;
   const output = new NodeOutput('n1', () => nowNs);
   let ending: unknown;
+  let instance: GoInstance | undefined;
   let built: (SourceMap & Pick<CourseProgram, 'isPrintSafe'>) | undefined;
   try {
-    // Without RAFT_ID, the program sends its source map, learns the traits, and exits.
-    const instance = new GoInstance(compiled, {
+    instance = new GoInstance(compiled, {
       env,
       seed: 1,
       disk,
@@ -72,15 +92,8 @@ export function loadCourseProgram(bytes: Uint8Array, env: CourseProgram['env'] =
   } catch (error) {
     ending = error;
   }
-  const traits = Buffer.from(disk.files.get(traitsPath)?.data ?? []).toString();
-  return {
-    ...(built ?? noSourceMap),
-    ...compiled,
-    env,
-    traits,
-    failedStart: traits === '' ? describeStart(ending, output) : undefined,
-    goVersion: goVersionOf(compiled.module),
-  };
+  instance?.memory.release();
+  return { built, ending, output, traits: Buffer.from(disk.files.get(traitsPath)?.data ?? []).toString() };
 }
 
 /** @param ending what stopped the program, or undefined if it was still blocked after `learnNsMax` */

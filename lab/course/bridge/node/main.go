@@ -17,7 +17,7 @@ func main() {
 	seedRandom()
 	data := os.Getenv("RAFT_DATA")
 	if len(os.Args) > 1 && os.Args[1] == "learn" {
-		orDie(labrpc.Learn(data, modelOf))
+		runTrial(data)
 		return
 	}
 	if !countsFromZero && !labrpc.Recall(data) {

@@ -52,6 +52,16 @@ func startNode(data string, persister, applyCh reflect.Value) (*service, *labrpc
 	return service, server, handler
 }
 
+// runTrial starts the student's Raft outside any cluster (lab/course/trial-start.ts).
+func runTrial(data string) {
+	if me, err := strconv.Atoi(os.Getenv("RAFT_LAB_MEMBER")); err == nil {
+		modelOf(3, me, nil)
+		time.Sleep(100 * time.Millisecond) // for the goroutines that Make has started
+		return
+	}
+	orDie(labrpc.Learn(data, modelOf))
+}
+
 // keepPolling calls GetState for ever. The course's API does not announce a loss of leadership, so the node
 // polls for it and then ends the waiting client requests.
 func (s *service) keepPolling(interval time.Duration) {

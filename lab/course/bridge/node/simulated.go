@@ -98,7 +98,7 @@ func begin() {
 	data := os.Getenv("RAFT_DATA")
 	if os.Getenv("RAFT_ID") == "" {
 		host.Emit(host.SourceMap, len(hasRuntimeEdits), []byte(sourceMap))
-		orDie(labrpc.Learn(data, modelOf))
+		runTrial(data)
 		os.Exit(0)
 	}
 	host.Emit(host.Counters, int(uintptr(unsafe.Pointer(&schedule.Counters))), nil)

@@ -20,11 +20,22 @@ func init() {
 		useAccount()
 		useSync()
 	case "pipe":
-		if _, _, err := os.Pipe(); err != nil {
-			log.Fatal(err)
-		}
+		usePipe()
 	case "impossible":
 		panic("no machine has it")
+	}
+}
+
+// setUp is called by Make.
+func setUp(me int) {
+	if me == 0 && os.Getenv("NEEDS") == "pipe on one node" {
+		usePipe()
+	}
+}
+
+func usePipe() {
+	if _, _, err := os.Pipe(); err != nil {
+		log.Fatal(err)
 	}
 }
 
