@@ -117,7 +117,7 @@ describe('a manually controlled cluster', () => {
   test.each<[string, Parameters<typeof startCluster>[0], RegExp]>([
     ['two nodes under test', { command: 'a', mutant: 'b' }, /mutant.*command/],
     ['a command in containers without an image', { command: 'a', cluster: 'docker' }, /command.*image/],
-    ['an image in the process cluster', { image: 'a', cluster: 'process' }, /image.*'docker'/],
+    ['an image in the process cluster', { image: 'a', cluster: 'process' }, /image.*cluster/],
     ['an unknown mutant', { mutant: 'gremlin', cluster: 'process' }, /"gremlin"/],
   ])('rejects %s', async (_name, settings, data) => {
     await expect(startCluster({ out, ...settings })).rejects.toMatchObject(usageError(data));
@@ -135,7 +135,7 @@ describe('a faulty node', () => {
   test('that does not start rejects with its exit code, its output and the report', async () => {
     const starting = startCluster(singleNode('exits-at-once'));
     const output = 'cannot find my configuration';
-    await expect(starting).rejects.toThrow(new RegExp(`n1.*code 3\\b.*${output}.*report\\.html`, 's'));
+    await expect(starting).rejects.toThrow(new RegExp(`${output}.*n1.*code\\s+3\\b.*report\\.html`, 's'));
   });
 
   test('stops the run and the test body at the first violation', async () => {

@@ -2,10 +2,11 @@
 import '../support/needs-node.ts';
 import { expect } from '@jest/globals';
 import { matchers } from '../testkit/matchers.ts';
-import './jest-runner.ts';
+import { watchJestTimeouts } from '../testkit/running-test.ts';
 import './matcher-types.ts';
 
 expect.extend(matchers);
+watchJestTimeouts();
 
 export * from '../testkit/index.ts';
 

@@ -58,6 +58,8 @@ function summaryOf(history: RunHistory, property: string): string {
   return summary;
 }
 
+const unwrapped = (message: string): string => message.replaceAll(/\s+/g, ' ');
+
 /** Returns the message of an expectation that must fail. */
 function failing(expectation: () => unknown): string {
   try {
@@ -85,10 +87,7 @@ describe('toBeLinearizable', () => {
       'v200',
       'n3',
       '2.700 s',
-      'history.jsonl',
-      'isolate n1',
       './my-node --fast',
-      'seed 7',
       'store/20260102T030405-node/report.html',
       'raft-lab test --seed 1903',
     ])
@@ -100,9 +99,8 @@ describe('toBeLinearizable', () => {
     const history = historyOf(withCrash(stale()).build());
     expect(history).not.toBeLinearizable();
     const message = failing(() => expect(history).toBeLinearizable());
-    expect(message).toContain(summaryOf(history, 'linearizable'));
-    expect(message).toContain(summaryOf(history, 'alive'));
-    expect(message).toContain('    panic: index 12');
+    expect(unwrapped(message)).toContain(summaryOf(history, 'linearizable'));
+    expect(message).toMatch(/panic: index 12.*n3/);
   });
 
   test.each<[string, Run, string]>([
@@ -123,7 +121,7 @@ describe('toBeLinearizable', () => {
       failing(() => expect(history).not.toBeLinearizable()),
     ]) {
       expect(message).toContain('inconclusive: ');
-      expect(message).toContain(summaryOf(history, property));
+      expect(unwrapped(message)).toContain(summaryOf(history, property));
     }
   });
 
@@ -161,7 +159,7 @@ describe('toRecoverWithin', () => {
   test('measures from the end of the last fault, not from the end of the workload', () => {
     expect(correct).toRecoverWithin(600);
     expect(correct).not.toRecoverWithin(400);
-    expect(failing(() => expect(correct).toRecoverWithin(400))).toMatch(/0\.400 s.*0\.496 s/);
+    expect(unwrapped(failing(() => expect(correct).toRecoverWithin(400)))).toMatch(/0\.400 s.*0\.496 s/);
   });
 
   test('is inconclusive without a fault', () => {

@@ -29,6 +29,7 @@ describe.each<[string, unknown[]]>([
   ['runScenario', [minorityWrite]],
   ['runPlan', ['plan.yaml']],
   ['runConformanceTests', []],
+  ['verify', []],
   ['replayReproducer', ['bug.json']],
 ])('%s', (name, before) => {
   test.each<[unknown, RegExp]>([
@@ -42,6 +43,7 @@ describe.each<[string, unknown[]]>([
     [{ during: () => promise }, /'during'/],
     [{ command: undefined }, /command.*undefined/],
     [{ image: undefined, mutant: undefined }, /image.*undefined/],
+    [{ folder: undefined, reference: false, mutant: '' }, /folder.*undefined/],
     [{ command: '' }, /command/],
     [{ command: [] }, /command/],
     [{ command: ['node', undefined] }, /command/],
@@ -72,6 +74,9 @@ test.each<Row>([
   ['runPlan', [{ command: './node' }], /file/],
   ['replayReproducer', [], /file/],
   ['runConformanceTests', [{ only: 5.4 }], /only.*string/],
+  ['verify', [{ stage: ['api', 'conformace'] }], /'conformance'\?/],
+  ['verify', [{ only: '5.4' }], /'only'/],
+  ['startCluster', [{ stage: 'api' }], /'stage'/],
   ['runWorkload', [promise], /await/],
   ['assertLinearizable', [promise], /await/],
   ['assertOneLeaderPerTerm', [[]], /history/],
@@ -187,6 +192,7 @@ describe('with a history,', () => {
     ['toRecoverWithin', [], /ms.*undefined/],
     ['toBeLinearizable', [false], /surplus/],
     ['toHaveOneLeaderPerTerm', [2], /surplus/],
+    ['toPassVerification', [], /verify/],
     ['toPassScenario', [], /runScenario/],
     ['toPassConformanceTests', [], /runConformanceTests/],
     ['toPassReproducer', [], /replayReproducer/],
@@ -213,6 +219,11 @@ test.each<unknown>([
 ])('the settings of a released version are valid (%#)', (settings) => {
   expect(nodeSettings(specialFields).safeParse(settings).error).toBeUndefined();
 });
+
+test.each([{}, { stage: 'api' }, { stage: ['api', 'conformance'] }])('verify accepts %p', (settings) =>
+  // The unknown mutant ends the call after its arguments have been checked.
+  expect(call(testkit, 'verify', [{ ...settings, mutant: 'gremlin' }])).rejects.toThrow('"gremlin"'),
+);
 
 test('a scenario may have fields of its own', () => {
   expect(scenario.safeParse({ ...minorityWrite, description: 'mine' }).error).toBeUndefined();

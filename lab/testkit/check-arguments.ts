@@ -17,6 +17,8 @@ export interface Signature {
   readonly ignores?: readonly string[];
   /** Set if the function returns no promise, and so must throw its errors. */
   readonly isSync?: true;
+  /** Set if the function must work under fake timers too. */
+  readonly isCleanup?: true;
 }
 
 export const noArguments: Signature = { parameters: {}, example: '' };

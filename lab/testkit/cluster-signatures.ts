@@ -72,6 +72,7 @@ export function clusterSignatures(nodes: readonly NodeId[]) {
         ),
       },
       example: '',
+      isCleanup: true,
     },
   } as const;
 }

@@ -57,13 +57,12 @@ export const replayReproducer = guard('replayReproducer', replay, {
   example: `'bug.json', ${exampleSettings}`,
 });
 
-const stage = z.enum(stageNames);
+const stages = z.preprocess((value) => [value].flat(), z.array(z.enum(stageNames)).min(1));
 
 export const verify = guard('verify', allStages, {
   parameters: {
-    settings: nodeSettings({ ...specialFields, stage: z.union([stage, z.array(stage).min(1)]), part: text }),
+    settings: nodeSettings({ thorough: specialFields.thorough, stage: stages, part: text }),
   },
-  ignores: ['rate', 'only'],
   example: "{ folder: 'my-raft', stage: 'api' }",
 });
 

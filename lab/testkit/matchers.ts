@@ -12,6 +12,7 @@ import {
 import { ReproducerResult } from './replay-reproducer.ts';
 import { ConformanceResults } from './run-conformance-tests.ts';
 import { ScenarioResult } from './run-scenario.ts';
+import { VerifyResult } from './verify.ts';
 
 /** Every matcher fails on an inconclusive result, also under `.not`, because such a result proves nothing. */
 export interface RunMatchers<R> {
@@ -24,6 +25,8 @@ export interface RunMatchers<R> {
    * was lifted.
    */
   toRecoverWithin(ms: number): R;
+  /** Asserts that no stage of `verify` failed or was inconclusive. */
+  toPassVerification(): R;
   /** Asserts that the node passed the scenario of `runScenario`. A skipped scenario does not pass. */
   toPassScenario(): R;
   /** Asserts that no test case of `runConformanceTests` failed, and that the result is not inconclusive. */
@@ -87,6 +90,7 @@ export const matchers: Readonly<Record<keyof RunMatchers<unknown>, Matcher>> = {
   toBeLinearizable: matcher('toBeLinearizable', { history }, checkLinearizable),
   toHaveOneLeaderPerTerm: matcher('toHaveOneLeaderPerTerm', { history }, checkOneLeaderPerTerm),
   toRecoverWithin: matcher('toRecoverWithin', { history, ms: anyMs }, checkRecoversWithin, '3_000'),
+  toPassVerification: resultMatcher('toPassVerification', 'verify', VerifyResult),
   toPassScenario: resultMatcher('toPassScenario', 'runScenario', ScenarioResult),
   toPassConformanceTests,
   toPassReproducer,

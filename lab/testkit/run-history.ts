@@ -76,5 +76,8 @@ export function describeRun(run: RunHistory, properties: readonly PropertyResult
   // A crash may explain why the cluster did not respond.
   const alive = run.property('alive');
   const shown = alive?.verdict === 'fail' && !open.includes(alive) ? [...open, alive] : open;
-  return renderScreen(runScreen({ ...judgement, ...overall(shown), properties: shown }, info));
+  const screenOf = (some: readonly PropertyResult[]): FailureScreen =>
+    runScreen({ ...judgement, ...overall(some), properties: some }, info);
+  const { exception } = alive?.verdict === 'fail' ? screenOf([alive]) : {};
+  return renderScreen({ ...screenOf(shown), ...(exception && { exception }) });
 }

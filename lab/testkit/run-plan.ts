@@ -2,6 +2,8 @@ import { planOptionsForAdapter } from '../cluster/adapters/load-adapter.ts';
 import { generatePlan, randomSeed } from '../formats/plan/generate/generate-plan.ts';
 import { readPlanFile } from '../formats/plan/read-plan-file.ts';
 import { openRun } from './open-run.ts';
+import { watchTimers } from './real-timers.ts';
+import { ReportNotice } from './report-notice.ts';
 import type { RunHistory } from './run-history.ts';
 import { adapterOf, type NodeSettings } from './settings.ts';
 import { outOfTime, requireTime } from './test-time.ts';
@@ -30,9 +32,17 @@ export async function runPlan(file: string, settings: PlanSettings = {}): Promis
   requireTime(plan.durationMs);
   using time = outOfTime();
   const opened = await openRun(settings, plan);
+  const notice = new ReportNotice();
+  notice.watchTest();
+  // Times that were measured with fake timers must not get a verdict.
+  const faked = new AbortController();
+  using _watch = watchTimers((error) => faked.abort(error));
   const finished = (async () => {
     const outcome = await opened.start(time.signal);
+    await outcome.removed.catch(() => undefined);
+    faked.signal.throwIfAborted();
     const history = await opened.finish(outcome, plan);
+    notice.written(history.report, true);
     await outcome.removed;
     return history;
   })();

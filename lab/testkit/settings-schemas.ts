@@ -56,9 +56,9 @@ export function nodeSettings(ownFields: Readonly<Record<string, z.ZodType>>): z.
   return plainObject
     .superRefine((value, context) => {
       const settings = value as Readonly<Record<string, unknown>>;
-      const unset = ownNodeFields.find((field) => field in settings);
+      const unset = ownNodeFields.find((field) => field in settings && settings[field] === undefined);
       if (unset === undefined) return;
-      if ([...ownNodeFields, 'reference', 'mutant', 'variant'].some((field) => settings[field] !== undefined))
+      if ([...ownNodeFields, 'reference', 'mutant', 'variant'].some((field) => Boolean(settings[field])))
         return;
       context.addIssue({
         code: 'custom',

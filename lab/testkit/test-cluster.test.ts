@@ -138,7 +138,7 @@ describe('a test without a workload', () => {
     await cluster.client(followerOf(cluster, await cluster.leader())).write('x', '1');
     const history = await cluster.history();
     expect(history.verdict).toBe('undecided');
-    expect(() => assertLinearizable(history)).toThrow(/^inconclusive: .*scripted-writes/);
+    expect(() => assertLinearizable(history)).toThrow(/^inconclusive: .*scripted-writes/s);
   });
 
   test('gets the evidence of a violation from its next step, and from its assertion', async () => {

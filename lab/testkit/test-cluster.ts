@@ -199,7 +199,7 @@ export class TestCluster implements AsyncDisposable {
 
   /** @deprecated Use `injectFault`. */
   inflict(fault: Fault): Promise<ActiveFault> {
-    return this.#inject(fault);
+    return this.injectFault(fault);
   }
 
   /** Lifts every network fault: partitions, latency, lost responses and so on. */

@@ -3,7 +3,9 @@
  * timeout of five seconds, and Jest's own timeout message would not explain that. So the run is aborted shortly
  * before the timeout, with an error that states which timeout to set.
  */
+import { clearTimeout, setTimeout } from 'node:timers';
 import { LabError, usage } from '../support/lab-error.ts';
+import { watchTimers } from './real-timers.ts';
 import { runningTest, type TestTime } from './running-test.ts';
 
 /**
@@ -33,10 +35,10 @@ export function requireTime(workMs: number): void {
     );
 }
 
-/** Returns a signal that aborts with a `LabError` shortly before the test times out. */
+/** Returns a signal that aborts with a `LabError` shortly before the test times out, or if it installs fake timers. */
 export function outOfTime(): Disposable & {
   readonly signal: AbortSignal;
-  /** Rejects with the signal's reason. */
+  /** Rejects if the test is about to time out. */
   readonly expired: Promise<never>;
 } {
   const controller = new AbortController();
@@ -51,7 +53,15 @@ export function outOfTime(): Disposable & {
   const time = runningTest().time;
   const reserveMs = Math.min(removalMsMax, (time?.limitMs ?? 0) / 5);
   const timer = time && setTimeout(expire, Math.max(0, time.leftMs - reserveMs), time).unref();
-  return { signal: controller.signal, expired, [Symbol.dispose]: () => clearTimeout(timer) };
+  const watch = watchTimers((error) => controller.abort(error));
+  return {
+    signal: controller.signal,
+    expired,
+    [Symbol.dispose]() {
+      clearTimeout(timer);
+      watch[Symbol.dispose]();
+    },
+  };
 }
 
 function tooShort({ limitMs }: TestTime, why: string, workMs: number): LabError {

@@ -1,5 +1,10 @@
-import { assertLinearizable, startCluster } from 'raft-lab/testkit';
-import { test } from 'vitest';
+import { matchers, startCluster, type RunMatchers } from 'raft-lab/testkit';
+import { expect, test } from 'vitest';
+
+expect.extend(matchers);
+declare module 'vitest' {
+  interface Matchers<R> extends RunMatchers<R> {}
+}
 
 test('an isolated leader serves no stale reads', async () => {
   await using cluster = await startCluster({
@@ -14,5 +19,5 @@ test('an isolated leader serves no stale reads', async () => {
   await cluster.pause(old);
   await cluster.client(await cluster.leader({ except: old })).write('x', '2');
   await Promise.all([cluster.client(old).read('x'), cluster.resume(old)]);
-  assertLinearizable(await cluster.history());
+  expect(await cluster.history()).toBeLinearizable();
 });

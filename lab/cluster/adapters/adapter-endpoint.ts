@@ -2,6 +2,7 @@
  * Implements the HTTP API of `docs/contract.md` for a node that has a different API. Each request is
  * translated into calls to the node's adapter.
  */
+import { clearTimeout, setTimeout } from 'node:timers';
 import type { Feature } from '../../formats/history/features.ts';
 import type { Membership, Status, NodeId } from '../../formats/history/history.ts';
 import { messageOf } from '../../support/lab-error.ts';

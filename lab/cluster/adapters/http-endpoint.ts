@@ -1,4 +1,6 @@
 import type { Socket } from 'node:net';
+// Not the globals: a request must still time out if the user's test installs fake timers.
+import { clearTimeout, setTimeout } from 'node:timers';
 import { buildConnector, Pool, type Dispatcher } from 'undici';
 import {
   EndpointError,

@@ -11,7 +11,7 @@ import { startClusterWith, type ClusterSettings } from '../start-cluster.ts';
 import type { TestCluster } from '../test-cluster.ts';
 
 /** The simulator's own invariants are off, so that only what a real run can observe decides the verdict. */
-const openSimulated: typeof openRun = ({ mutant, variant, keepGoing = false }, plan) =>
+export const openSimulated: typeof openRun = ({ mutant, variant, keepGoing = false }, plan) =>
   Promise.resolve({
     directory: smallRunInfo.directory,
     start(signal, driver) {
