@@ -41,8 +41,10 @@ export function trusted(source: string): Markup {
 
 function textOf(content: Content): string {
   if (content instanceof Markup) return content.text;
-  return Array.isArray(content) ? content.map(textOf).join('') : escaped(String(content));
+  return isList(content) ? content.map(textOf).join('') : escaped(String(content));
 }
+
+const isList: (content: Content) => content is readonly Content[] = Array.isArray;
 
 const entities: Readonly<Record<string, string>> = {
   '&': '&amp;',

@@ -157,7 +157,7 @@ function remarkBlock({ property, summary }: JobFinding): Markup {
  * page is two levels below the output folder.
  */
 function runLinks({ run, replay, seed }: ItemEvidence): Markup {
-  const folder = run && run.split('/').map(encodeURIComponent).join('/');
+  const folder = run?.split('/').map(encodeURIComponent).join('/');
   const parts = [
     ...(folder === undefined ? [] : [markup`<a href="../../${folder}/report.html">timeline of the run</a>`]),
     ...(seed === undefined ? [] : [`seed ${seed}`]),
