@@ -1,6 +1,7 @@
 # Raft Lab. `make help` lists the targets. Start with `make jepsen` and `make test`.
 
-SHELL := /bin/bash
+# With a plain path here, the make of macOS starts simple commands itself, and ignores the PATH below.
+SHELL := /usr/bin/env bash
 # Everything runs on the Node version that lab/cli/pinned-node.json pins, not on the system's Node.
 export PATH := $(CURDIR)/node_modules/.bin:$(PATH)
 # A run that make started stops and cleans up when make exits, even if make is killed.
@@ -259,12 +260,17 @@ pack: build ## write tarballs to .cache/packs: the complete raft-lab, and the pa
 	@rm -rf .cache/packs && mkdir -p .cache/packs
 	npm pack --silent --ignore-scripts --pack-destination .cache/packs . ./checker ./workloads ./node
 
+.PHONY: version
+version: ## set the version of all packages; VERSION=
+	@node tools/set-version.mjs '$(VERSION)'
+	npm install --package-lock-only --workspaces --include-workspace-root --no-audit --no-fund --loglevel=error
+
 .PHONY: checker-branch
-checker-branch: pack ## create the branch porcupine-ts, which installs only the checker; push it together with main
+checker-branch: pack ## add a commit to the branch porcupine-ts, which installs only the checker; push it together with main
 	@tools/package-branch.sh porcupine-ts porcupine-ts
 
 .PHONY: package-branch
-package-branch: pack ## create the branch package, which installs the lab without a build; push it together with main
+package-branch: pack ## add a commit to the branch package, which installs the lab without a build; push it together with main
 	@tools/package-branch.sh raft-lab package
 
 .PHONY: offered
@@ -274,14 +280,15 @@ offered: $(TOOLS) ## add new public names to compat/offered.txt; names are never
 MANIFESTS := package-lock.json package.json lab/cli/pinned-node.json $(wildcard */package.json tools/*/package.json)
 # A fresh checkout installs exactly the lock file (npm ci). An existing one installs only the changes, and
 # keeps the packages of the workspaces that are not named.
-NPM_INSTALL = npm $(if $(wildcard node_modules),install --no-save,ci) --workspaces --include-workspace-root --include=dev --no-audit --no-fund --loglevel=error
+NPM_INSTALL = npm $(if $(wildcard node_modules),install --no-save,ci) --workspaces --include-workspace-root --no-audit --no-fund --loglevel=error
 
+# Jest is left out, unless it is installed already.
 $(RUNTIME): $(MANIFESTS)
-	$(NPM_INSTALL) --workspace tools/runtime
+	$(NPM_INSTALL) --workspace tools/runtime --$(if $(wildcard $(TOOLS)),include,omit)=dev
 	@node tools/install-node.mjs
 	@touch $@
 
 $(TOOLS): $(MANIFESTS)
-	$(NPM_INSTALL)
+	$(NPM_INSTALL) --include=dev
 	@node tools/install-node.mjs
 	@touch $(RUNTIME) $@

@@ -1,4 +1,6 @@
+import nodePlugin from 'eslint-plugin-n';
 import tseslint from 'typescript-eslint';
+import manifest from './package.json' with { type: 'json' };
 
 /** Modules that bring time, randomness or I/O into code that must be pure. */
 const impureModules = ['node:*', 'fs', 'net', 'http', 'crypto', 'child_process'];
@@ -19,7 +21,7 @@ const sentenceInMatcher = {
 };
 
 export default tseslint.config(
-  { ignores: ['**/dist/', '**/node_modules/', 'store/', '.cache/', 'examples/runners/'] },
+  { ignores: ['**/dist/', '**/node_modules/', 'store/', '.cache/', 'examples/runners/', 'compat/testdata/'] },
   ...tseslint.configs.strictTypeChecked,
   ...tseslint.configs.stylisticTypeChecked,
   {
@@ -65,6 +67,18 @@ export default tseslint.config(
         'error',
         { object: 'Math', property: 'random', message: 'Randomness is passed in.' },
         { object: 'Date', property: 'now', message: 'Time is passed in.' },
+      ],
+    },
+  },
+  {
+    // Users' tests load the library on their own Node. Only the command line always has Node 24.
+    files: ['{checker,lab,node,workloads}/**/*.ts'],
+    ignores: ['lab/cli/**', 'lab/sim/playground/**', '**/*.test.ts', '**/{testdata,testing}/**'],
+    plugins: { n: nodePlugin },
+    rules: {
+      'n/no-unsupported-features/node-builtins': [
+        'error',
+        { version: manifest.engines.node, allowExperimental: true },
       ],
     },
   },

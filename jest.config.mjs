@@ -39,7 +39,7 @@ export default {
     '<rootDir>/examples/runners/',
     ...(namesLongTests ? [] : ['\\.long\\.test\\.ts$']),
   ],
-  modulePathIgnorePatterns: ['/dist/', '<rootDir>/store/'],
+  modulePathIgnorePatterns: ['/dist/', '<rootDir>/store/', '<rootDir>/compat/testdata/'],
   // Only there to stop a hung test: a test must not time out because the machine is busy.
   testTimeout: 600_000,
   runner: [

@@ -29,10 +29,11 @@ export default {
         'lab/cli/{start,start-command}.cjs',
         'lab/{results/report,sim/playground}/page/*.mjs',
         'lab/**/main.ts',
+        'lab/support/polyfills.cjs',
         'lab/**/testdata/*.{ts,mjs}',
       ],
       // These projects have their own dependencies.
-      ignore: ['examples/runners/**'],
+      ignore: ['examples/runners/**', 'compat/testdata/**'],
       // Only the packages in `node` and `workloads` import these. They are declared here too, because those
       // packages are published as part of the lab.
       ignoreDependencies: ['pino', 'pure-rand'],

@@ -20,6 +20,7 @@ import {
 import { sharedPacks } from '../lab/cli/testdata/packs.ts';
 import { eventually } from '../lab/cluster/testdata/eventually.ts';
 import { leftoversOf } from '../lab/cluster/testdata/leftovers.ts';
+import { labVersion } from '../lab/support/lab-version.ts';
 import { isNightly } from '../lab/support/testing/nightly.ts';
 
 const root = resolve(import.meta.dirname, '..');
@@ -38,8 +39,12 @@ beforeAll(() => {
     const { devDependencies = {} } = JSON.parse(manifest) as { devDependencies?: Record<string, string> };
     return Object.entries(devDependencies).map(([name, version]) => `${name}@${version}`);
   });
-  const tarball = join(sharedPacks(), 'raft-lab-0.1.0.tgz');
-  succeed(`npm install --prefix . '${tarball}' ${packages.join(' ')}`, { cwd: directory });
+  const tarball = join(sharedPacks(), `raft-lab-${labVersion()}.tgz`);
+  succeed(`npm install --prefix . '${tarball}' ${packages.join(' ')}`, {
+    cwd: directory,
+    // Saves compiling the optional native code.
+    env: { NODE_GYP_FORCE_PYTHON: 'false' },
+  });
 }, installTimeoutMs);
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 

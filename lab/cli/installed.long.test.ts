@@ -1,6 +1,6 @@
 /**
  * Installs Raft Lab from the tarball of `make pack` with the command in docs/jest.md, and the checker from its branch,
- * and tests them with Node.js 20. The nightly run adds the project's pinned Node.js, the branch `package`, and a git
+ * and tests them with Node.js 20. The nightly run adds Node.js 22 and 24, the branch `package`, and a git
  * URL that has to be built. Needs access to an npm registry.
  */
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
@@ -17,6 +17,7 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { fencesIn } from '../../docs/testing/markdown.ts';
+import { labDigest, labVersion } from '../support/lab-version.ts';
 import { retryIf, retryTest } from '../support/testing/retry-test.ts';
 import { inconclusiveExitCode } from './exit-codes.ts';
 import { nodes } from './testdata/nodes.ts';
@@ -89,43 +90,56 @@ function printed(language: string, position = 0): string {
 }
 
 const importPattern = /(?:^(?:import|export) .*\bfrom |^import |\bimport\()['"]([^'"]+)['"]/gm;
-const isCopiedLibrary = (file: string): boolean => /^node_modules\/(?!@raft-lab|porcupine-ts)/.test(file);
 
-const tarball = (name: string): string => join(checkout, `.cache/packs/${name}-0.1.0.tgz`);
+const tarball = (name: string): string => join(checkout, `.cache/packs/${name}-${labVersion()}.tgz`);
 const sources = [
   {
     source: 'the tarball',
     lab: tarball('raft-lab'),
     checker: `git+file://${checkout}#porcupine-ts`,
-    nodes: sample(nodes, ({ node }) => node === oldestNode),
   },
   {
     source: 'the git URL',
     lab: `git+file://${checkout}`,
     checker: tarball('porcupine-ts'),
-    nodes: nodes.slice(-1),
   },
 ];
 
-describe.each(sample(sources, 1))('installed from $source', ({ source, lab, checker, nodes: versions }) => {
+describe.each(sample(sources, 1))('installed from $source', ({ source, lab, checker }) => {
   const project = join(directory, source.replaceAll(' ', '-'));
   const built = join(project, 'node_modules/raft-lab/dist');
   /** A project inside `project` that installs the checker on its own. */
   const checkerProject = join(project, 'checker');
-  const python = join(directory, `python-for-${source.replaceAll(' ', '-')}`);
+  /** The unchanged examples/ci of an earlier release. */
+  const releasedExample = `${project}-example`;
   let installOutput: string;
   beforeAll(() => {
     mkdirSync(checkerProject, { recursive: true });
-    // Every native build starts with node-gyp, and node-gyp starts with Python. This fake records the call.
-    writeFileSync(python, '#!/bin/sh\ntouch "$0.called"\nexit 1\n', { mode: 0o755 });
-    const env = { LAB: lab, NODE_GYP_FORCE_PYTHON: python };
-    installOutput = succeed(printed('sh'), { cwd: project, node: oldestNode, env });
+    cpSync(join(root, 'compat/testdata/b3c47a54/example-ci'), releasedExample, { recursive: true });
+    // Without Python, node-gyp cannot compile the optional native code. The lab must work all the same.
+    const user = { node: oldestNode, env: { LAB: lab, NODE_GYP_FORCE_PYTHON: 'false' } };
+    installOutput = succeed(printed('sh'), { ...user, cwd: project });
+    succeed('npm install --save-dev "$LAB"', { ...user, cwd: releasedExample });
     succeed(`npm install --prefix . '${checker}'`, { cwd: checkerProject, node: oldestNode });
   });
 
-  test('the installation compiles no native code, and has no warning about the version of Node', () => {
-    expect(existsSync(`${python}.called`)).toBe(false);
+  test('every library supports the oldest Node', () => {
     expect(installOutput).not.toContain('EBADENGINE');
+  });
+
+  test('npm knows the libraries, and the package contains only our own', () => {
+    const { dependencies } = JSON.parse(succeed('npm ls --json --depth 1 --silent', { cwd: project })) as {
+      dependencies: Record<string, { dependencies: object }>;
+    };
+    expect(Object.keys(dependencies['raft-lab']?.dependencies ?? {})).toEqual(
+      expect.arrayContaining(['dockerode', 'express', 'jest', 'testcontainers', 'toxiproxy-node-client']),
+    );
+    expect(readdirSync(join(built, 'node_modules'))).toEqual(['@raft-lab', 'porcupine-ts']);
+  });
+
+  test('the package shares a grading queue with the checkout that it was built from', () => {
+    const code = `import('./support/lab-version.js').then(({ labDigest }) => console.log(labDigest()))`;
+    expect(succeed(`node --eval "${code}"`, { cwd: built })).toBe(`${labDigest()}\n`);
   });
 
   test('the exports have type declarations', () => {
@@ -177,7 +191,7 @@ describe.each(sample(sources, 1))('installed from $source', ({ source, lab, chec
 
   test('every import resolves to a file, or to a library that loads', () => {
     const imports = readdirSync(built, { recursive: true, encoding: 'utf8' })
-      .filter((file) => file.endsWith('.js') && !isCopiedLibrary(file))
+      .filter((file) => file.endsWith('.js'))
       .flatMap((file) => {
         const found = readFileSync(join(built, file), 'utf8').matchAll(importPattern);
         return [...found].map(([, path = '']) => ({ folder: join(built, dirname(file)), path }));
@@ -192,10 +206,10 @@ describe.each(sample(sources, 1))('installed from $source', ({ source, lab, chec
       .filter((path) => !/^(\.|@jest\/globals$|esbuild$)/.test(path));
     expect(names).toEqual(expect.arrayContaining(['bullmq', 'testcontainers', 'pino']));
     const code = [...new Set(names)].map((name) => `import '${name}';`).join('');
-    succeed(`node --input-type=module --eval "${code}"`, { cwd: built });
+    succeed(`node --input-type=module --eval "${code}"`, { cwd: built, node: oldestNode });
   });
 
-  describe.each(versions)('on $name', ({ name, node }) => {
+  describe.each(sample(nodes, ({ node }) => node === oldestNode))('on $name', ({ name, node }) => {
     const user = { cwd: project, node };
 
     test('raft-lab test passes', async () => {
@@ -243,11 +257,31 @@ describe.each(sample(sources, 1))('installed from $source', ({ source, lab, chec
       expect(succeed('npm run --silent version-of-node', user)).toBe(succeed(`${node} --version`, user));
     });
 
-    test.each(['import', 'require'])('%s loads the testkit, or names the fix for an old Node', (load) => {
-      const { status, output } = run(`node --eval "${load}('raft-lab/testkit')"`, user);
-      expect({ status, namesFix: output.includes('npx raft-lab-exec') }).toEqual(
-        node === process.execPath ? { status: 0, namesFix: false } : { status: 1, namesFix: true },
-      );
+    test('the examples/ci of b3c47a54 passes a plain npm test', async () => {
+      // The example has two tests, and only one may be repeated at a time.
+      for (const file of ['by-hand', 'recorded']) {
+        const result = await runConclusively(() => run(`npm test ${file}`, { cwd: releasedExample, node }));
+        expect(result).toEqual({ status: 0, output: expect.stringContaining('1 passed, 1 total') });
+      }
+      expect(existsSync(join(releasedExample, 'node_modules/raft-lab/.cache'))).toBe(false);
+    });
+
+    test('raft-lab-exec runs a command on Node 24', () => {
+      expect(succeed('npx raft-lab-exec node --version', user)).toMatch(/^v24\./m);
+    });
+
+    test.each(['import', 'require'])('%s loads the library and the testkit', (load) => {
+      const { status, output } = run(`node --eval "${load}('raft-lab'); ${load}('raft-lab/testkit')"`, user);
+      expect({ status, output }).toMatchObject({ status: 0 });
+    });
+
+    test('the polyfills provide the built-ins that the source may use', () => {
+      const code = `require('./support/polyfills.cjs');
+        console.log([Map.groupBy, Object.groupBy, Promise.withResolvers, ArrayBuffer.prototype.transfer,
+          new Set().isSubsetOf, [].values().toArray, Iterator.from, SuppressedError,
+          new DisposableStack()[Symbol.dispose], new AsyncDisposableStack()[Symbol.asyncDispose],
+        ].findIndex((each) => typeof each !== 'function'))`;
+      expect(succeed(`node --eval "${code}"`, { cwd: built, node })).toBe('-1\n');
     });
 
     test('porcupine-ts works with import, with require and as a command', () => {

@@ -2,10 +2,9 @@
  * Builds `dist/commonjs` from the ES modules in `dist/`, for module loaders that cannot `require` an ES module.
  * Jest's default loader is one. Node itself loads the ES modules, through the export condition `module-sync`.
  */
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { build } from 'esbuild';
-import { manifestIn } from './libraries.mjs';
 
 /**
  * The start of the bundle. `importMetaOf` gives each module the location of its original in `dist/`, where its
@@ -23,7 +22,7 @@ function importMetaOf(file) {
   return { filename, dirname: nodePath.dirname(filename), url: nodeUrl.pathToFileURL(filename).href, resolve };
 }`;
 
-export async function buildCommonJs(root, manifest, libraries) {
+export async function buildCommonJs(root, manifest) {
   const dist = join(root, 'dist');
   const out = join(dist, 'commonjs');
   const declarations = Object.values(manifest.exports).map(({ types }) => join(root, types));
@@ -41,10 +40,10 @@ export async function buildCommonJs(root, manifest, libraries) {
     writeFileSync(file, `module.exports = require('${bundle}/bundle.js')['${name}']();\n`);
     return `exports['${name}'] = () => require('${targets.default}');`;
   });
-  const commonJsLibraries = libraries.filter(
-    (name) => manifestIn(join(dist, 'node_modules', name)).type !== 'module',
+  const libraries = Object.keys(manifest.dependencies).filter((name) =>
+    hasCommonJs(join(root, 'node_modules', name)),
   );
-  await build({
+  const { metafile } = await build({
     stdin: { contents: loaders.join('\n'), resolveDir: root },
     outfile: join(out, 'bundle.js'),
     absWorkingDir: root,
@@ -52,13 +51,35 @@ export async function buildCommonJs(root, manifest, libraries) {
     platform: 'node',
     format: 'cjs',
     supported: { 'dynamic-import': false },
-    external: [...commonJsLibraries, ...Object.keys(manifest.dependencies), '@jest/globals', 'esbuild'],
+    external: [...libraries, ...Object.keys(manifest.peerDependencies), 'esbuild'],
     // Without this, esbuild would follow the `paths` in tsconfig.json to the TypeScript sources.
     tsconfigRaw: {},
     banner: { js: banner },
     plugins: [replaceImportMeta(dist)],
     logLevel: 'warning',
+    metafile: true,
   });
+  writeFileSync(join(out, 'LICENSES.txt'), licencesOf(Object.keys(metafile.inputs), root));
+}
+
+/** Whether a library can be required. The others have to be bundled. */
+function hasCommonJs(folder) {
+  const { type, exports = {} } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
+  return type !== 'module' || JSON.stringify(exports).includes('"require"');
+}
+
+/** Returns the licences of the libraries among the bundled files. */
+function licencesOf(files, root) {
+  const folders = new Set(
+    files.flatMap((file) => /^(node_modules\/(@[^/]+\/)?[^/]+\/)+/.exec(file)?.[0] ?? []),
+  );
+  return [...folders]
+    .flatMap((folder) =>
+      readdirSync(join(root, folder))
+        .filter((name) => /^licen[cs]e/i.test(name))
+        .map((name) => `${folder}\n\n${readFileSync(join(root, folder, name), 'utf8')}`),
+    )
+    .join('\n');
 }
 
 /**

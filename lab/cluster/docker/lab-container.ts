@@ -1,6 +1,11 @@
 import type Docker from 'dockerode';
 import type { HostConfig, MountSettings } from 'dockerode';
-import { GenericContainer, PullPolicy, StartupCheckStrategy, type StartupStatus } from 'testcontainers';
+import {
+  GenericContainer,
+  StartupCheckStrategy,
+  type StartedTestContainer,
+  type StartupStatus,
+} from 'testcontainers';
 import { captureOutput, type ContainerEnd, type OutputSink } from './container-output.ts';
 import { hardened } from './limits.ts';
 import type { MountedFolder } from './mounted-folder.ts';
@@ -35,7 +40,7 @@ export class LabContainer extends GenericContainer {
     Object.assign(this.imageName, { string: image });
     this.createOpts.Image = image;
     this.#engine = engine;
-    this.withPullPolicy(PullPolicy.neverPull())
+    this
       // Without this, Testcontainers would start its reaper, Ryuk, which listens on all interfaces and removes
       // whatever a client names. The lab's watchdog removes leftovers instead.
       .withAutoCleanup(false)
@@ -45,6 +50,12 @@ export class LabContainer extends GenericContainer {
       .withPreparation(
         async (container) => (this.#waitForEnd = await captureOutput(engine, container, output)),
       );
+  }
+
+  /** Rejects if the image is missing, which Testcontainers would otherwise pull. */
+  override async start(): Promise<StartedTestContainer> {
+    await this.#engine.getImage(this.imageName.string).inspect();
+    return super.start();
   }
 
   /**
