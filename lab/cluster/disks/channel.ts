@@ -11,7 +11,16 @@ export const eventsFile = 'events';
 export const controlFile = 'control';
 
 /** The 64-bit fields of `struct controls`, in order. The fault's path follows them. */
-const fields = ['holdMs', 'isStalled', 'failure', 'faultId', 'faultCall', 'faultEffect', 'faultNth'] as const;
+const fields = [
+  'holdMs',
+  'isStalled',
+  'failure',
+  'isBypassed',
+  'faultId',
+  'faultCall',
+  'faultEffect',
+  'faultNth',
+] as const;
 const fieldBytes = 8;
 const pathBytes = 4_096;
 const failures = { full: 1, 'read-only': 2 } as const;
@@ -75,6 +84,10 @@ export class Channel implements Disposable {
 
   setFailure(how: DiskFailure | undefined): void {
     this.#set('failure', how === undefined ? 0 : failures[how]);
+  }
+
+  setBypassed(isBypassed: boolean): void {
+    this.#set('isBypassed', isBypassed ? 1 : 0);
   }
 
   /** @param id a number that no earlier fault had. It is written last, so the recorder never sees half a fault. */

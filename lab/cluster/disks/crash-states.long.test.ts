@@ -74,6 +74,9 @@ if (!hasLoopDevices())
   ['truncate_then_overwrite_other_file', ['write', 'truncate', 'truncate']],
   ['truncate_then_create_other_file', []],
   ['append_then_create_other_file', ['write']],
+  ['msync_one_of_two_pages', ['write']],
+  ['msync_other_file', ['write']],
+  ['append_then_append_synchronously', ['write']],
 ])('ext4 and the model lose the same changes in %s: %j', async (sequence, lostKinds) => {
   const worst = await worstOfModel(sequence);
   expect(worst?.lost.map(({ kind }) => kind)).toEqual(lostKinds);

@@ -189,3 +189,18 @@ describe('ranking', () => {
     expect(states.map(show)).toEqual(['db=oabcd', 'db=o', 'db=oabc', 'db=oab', 'db=oa', 'db=old']);
   });
 });
+
+test('a flush of a range keeps that part of a longer write, from then on', () => {
+  const record = withDb().write('db', 'a'.repeat(9_000)).flush('db', 'msync', { from: 4_096, to: 8_192 });
+  expect(finalStates(record).ext4).toEqual(['db=a*9000', 'db=old_*4093a*4096']);
+  expect(new CrashModel(record).statesAt(record.end - 1).map(show)).toContain('db=old');
+});
+
+test.each([
+  ['fsync', [0o400]],
+  ['fdatasync', [0o400, 0o600]],
+] as const)('the modes that a file can have after chmod and %s', (call, modes) => {
+  const record = withDb().chmod('db', 0o400).flush('db', call);
+  const states = new CrashModel(record).statesAt(record.end);
+  expect(new Set(states.map(({ directory }) => directory.list()[0]?.file.mode))).toEqual(new Set(modes));
+});

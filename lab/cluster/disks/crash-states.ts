@@ -1,9 +1,9 @@
 /**
  * The crash model (docs/crash-points.md): the directories that a power cut can leave after each operation of
- * a record. `crash-states.ext4.test.ts` compares the model with a real ext4.
+ * a record. `crash-states.long.test.ts` compares the model with a real ext4.
  */
 import type { DirectoryState } from './record/directory-state.ts';
-import { carries, isChange, pageBytes, type Change, type Write } from './record/operation.ts';
+import { carries, isChange, pageBytes, remainsOfLost, type Change, type Write } from './record/operation.ts';
 import type { FileRecord } from './recording.ts';
 
 export interface CrashState {
@@ -67,8 +67,11 @@ export class CrashModel {
     const intact = first === undefined ? done.length : done.indexOf(first);
     const rest = done
       .slice(intact)
-      .filter((change) => !lost.includes(change))
-      .map((change) => (change === torn?.write ? remainsOf(torn) : change));
+      .flatMap((change): Change[] =>
+        lost.includes(change)
+          ? remainsOfLost(change, point)
+          : [change === torn?.write ? remainsOf(torn) : change],
+      );
     const directory = this.#prefixes[intact]?.after(rest);
     if (directory === undefined) throw new RangeError(`the record has no ${intact} changes`);
     return { point, directory, isPosixOnly, lost, ...(torn && { torn }) };

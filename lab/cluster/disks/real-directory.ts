@@ -8,7 +8,14 @@ import * as fs from 'node:fs/promises';
 import { DirectoryState, zeroPage, type FileState } from './record/directory-state.ts';
 import type { Inodes } from './record/event-interpreter.ts';
 import { recordBytesMax } from './record/operation-log.ts';
-import { pageBytes, rootDirectory, type Change, type FileId, type Name } from './record/operation.ts';
+import {
+  pageBytes,
+  rootDirectory,
+  type Attributes,
+  type Change,
+  type FileId,
+  type Name,
+} from './record/operation.ts';
 
 const { O_RDONLY, O_WRONLY, O_CREAT, O_EXCL, O_DIRECTORY, O_NOFOLLOW, O_NONBLOCK } = constants;
 
@@ -68,17 +75,17 @@ export async function readState(directory: string): Promise<RealState> {
     const file = inodes.size;
     inodes.set(`${status.ino}`, file);
     const target = type === 'symlink' && { target: await fs.readlink(path) };
-    changes.push({
-      ...common,
-      kind: 'create',
-      file,
-      to,
-      created: { type, mode: Number(status.mode) & 0o777, ...target },
-    });
+    const attributes = {
+      mode: Number(status.mode) & 0o7777,
+      owner: `${status.uid}:${status.gid}`,
+      modifiedUs: Number(status.mtimeNs / 1_000n),
+    };
+    changes.push({ ...common, kind: 'create', file, to, created: { type, ...attributes, ...target } });
     if (type === 'file') await readFile(path, file, Number(status.size));
     if (type !== 'directory') return;
     await using handle = await openDirectory(path);
     await readEntries(handle, file);
+    changes.push({ ...common, kind: 'attributes', file, attributes });
   }
 
   async function readEntries(handle: fs.FileHandle, id: FileId): Promise<void> {
@@ -94,27 +101,41 @@ export async function readState(directory: string): Promise<RealState> {
 }
 
 /**
- * Replaces the contents of a directory with `state`, and returns the new inode numbers. The files get the
- * directory's owner. If every user may write to the directory, as in a container's volume, then every user may
- * write to the files.
+ * Replaces the contents of a directory with `state`, and returns the new inode numbers. The directory itself
+ * keeps its mode and its owner.
+ * @param owners the real owner for each owner in `state`. Other files get the directory's owner.
  */
-export async function writeState(directory: string, state: DirectoryState): Promise<Inodes> {
+export async function writeState(
+  directory: string,
+  state: DirectoryState,
+  owners: ReadonlyMap<Attributes['owner'], Attributes['owner']>,
+): Promise<Inodes> {
+  const entries = state.list();
+  // The lab may be root, and must not give a program of the node more rights than the node has.
+  const privileged = entries.find(({ file }) => file.type === 'file' && (file.mode & 0o6000) !== 0);
+  if (privileged !== undefined) throw new Error(`${JSON.stringify(privileged.path)} is setuid or setgid`);
   await using root = await openDirectory(directory);
   await using handles = new AsyncDisposableStack();
   await removeEntries(root);
-  const { uid, gid, mode: rootMode } = await root.stat();
-  const shared = (rootMode & 0o002) === 0 ? 0 : 0o077;
+  const rootStatus = await root.stat();
   const inodes: Inodes = new Map([[await inodeOf(root), rootDirectory]]);
   const directories = new Map([['', root]]);
+  const unfinished: Parameters<typeof finish>[] = [];
   const written = new Map<FileId, string>();
 
-  async function finish(handle: fs.FileHandle, id: FileId, mode: number): Promise<void> {
-    await handle.chmod(mode);
-    if (uid !== process.getuid?.()) await handle.chown(uid, gid);
+  function ownerOf({ owner }: FileState): [uid: number, gid: number] {
+    const [uid = rootStatus.uid, gid = rootStatus.gid] = owners.get(owner)?.split(':').map(Number) ?? [];
+    return [uid, gid];
+  }
+
+  async function finish(handle: fs.FileHandle, id: FileId, file: FileState): Promise<void> {
+    await handle.chown(...ownerOf(file));
+    await handle.chmod(file.mode);
+    await handle.utimes(...timesOf(file));
     inodes.set(await inodeOf(handle), id);
   }
 
-  for (const { path: relative, id, file } of state.list()) {
+  for (const { path: relative, id, file } of entries) {
     const nameStart = relative.lastIndexOf('/') + 1;
     const path = pathIn(directories.get(relative.slice(0, nameStart)) ?? root, relative.slice(nameStart));
     const firstName = written.get(id);
@@ -122,20 +143,30 @@ export async function writeState(directory: string, state: DirectoryState): Prom
     if (firstName !== undefined) await fs.link(firstName, path);
     else if (file.type === 'symlink') {
       await fs.symlink(file.target ?? '', path);
+      await fs.lchown(path, ...ownerOf(file));
+      await fs.lutimes(path, ...timesOf(file));
       inodes.set(`${(await fs.lstat(path, { bigint: true })).ino}`, id);
     } else if (file.type === 'directory') {
       await fs.mkdir(path, 0o700);
       const handle = handles.use(await openDirectory(path));
       directories.set(`${relative}/`, handle);
-      await finish(handle, id, file.mode | 0o700 | shared);
+      unfinished.push([handle, id, file]);
     } else {
       await using handle = await fs.open(path, O_WRONLY | O_CREAT | O_EXCL, 0o600);
       await writeContents(handle, file);
-      // The record has the mode at creation. The node may have changed it since, to read or write the file.
-      await finish(handle, id, file.mode | 0o600 | (shared & 0o066));
+      await finish(handle, id, file);
     }
   }
+  // A directory may be read-only, and each new entry changes its time.
+  for (const each of unfinished) await finish(...each);
   return inodes;
+}
+
+/** Returns the access and modification times in seconds, as strings, because Node ignores a negative number. */
+function timesOf({ modifiedUs = Date.now() * 1_000 }: FileState): [string, string] {
+  // A double holds the time only roughly, and Node rounds it down.
+  const seconds = `${(modifiedUs + (modifiedUs % 1e6 === 0 ? 0 : 0.5)) / 1e6}`;
+  return [seconds, seconds];
 }
 
 /** Writes each run of consecutive pages with one call. */
@@ -158,6 +189,7 @@ async function removeEntries(directory: fs.FileHandle): Promise<void> {
     const path = Buffer.concat([Buffer.from(pathIn(directory, '')), entry.name]);
     if (entry.isDirectory()) {
       await using handle = await openDirectory(path);
+      await handle.chmod(0o700);
       await removeEntries(handle);
       await fs.rmdir(path);
     } else await fs.unlink(path);

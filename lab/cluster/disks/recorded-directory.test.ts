@@ -24,8 +24,9 @@ function event(
     kind,
     inode: `${inode}`,
     path,
-    first,
-    second: 1,
+    // For `create`, the argument `first` is the mode.
+    ...(kind === 'create' ? { first: 1, after: { mode: first } } : { first }),
+    second: 0,
     data: typeof data === 'string' ? Buffer.from(data) : data,
   };
 }
@@ -175,8 +176,15 @@ describe('with a real directory', () => {
   test('a rewritten file is never setuid', async () => {
     const interpreter = new EventInterpreter(DirectoryState.empty, new Map(), 0);
     interpreter.apply(event('create', 1, 'program', S_IFREG | 0o6755));
+    await expect(directory.replace(interpreter.log.current())).rejects.toBeInstanceOf(IncompleteRecord);
+    expect(fs.existsSync(join(data, 'program'))).toBe(false);
+  });
+
+  test('a rewritten file never gets an owner that no real file had', async () => {
+    const interpreter = new EventInterpreter(DirectoryState.empty, new Map(), 0);
+    interpreter.apply({ ...event('create', 1, 'file'), after: { mode: S_IFREG, owner: '12:34' } });
     await directory.replace(interpreter.log.current());
-    expect(fs.statSync(join(data, 'program')).mode & 0o7777).toBe(0o755);
+    expect(fs.statSync(join(data, 'file')).uid).toBe(fs.statSync(data).uid);
   });
 
   test('a huge sparse file is not read', async () => {

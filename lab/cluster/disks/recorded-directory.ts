@@ -5,7 +5,7 @@ import { differencesOf } from './record/differences.ts';
 import { DirectoryState, zeroPage } from './record/directory-state.ts';
 import { EventInterpreter } from './record/event-interpreter.ts';
 import { recordBytesMax, type OperationLog } from './record/operation-log.ts';
-import { pageBytes } from './record/operation.ts';
+import { pageBytes, type Attributes } from './record/operation.ts';
 import { IncompleteRecord } from './recording.ts';
 
 export class RecordedDirectory {
@@ -13,6 +13,11 @@ export class RecordedDirectory {
   #interpreter = new EventInterpreter(DirectoryState.empty, new Map(), 0);
   /** Why the record is incomplete. It then ignores all events until the directory is replaced. */
   #problem: string | undefined;
+  /**
+   * The real owner for each owner in the record, learned from the real directory. They differ if the node runs in
+   * a user namespace.
+   */
+  readonly #owners = new Map<Attributes['owner'], Attributes['owner']>();
 
   constructor(path: string) {
     this.#path = path;
@@ -43,14 +48,15 @@ export class RecordedDirectory {
   /** Starts a new record, in which the directory's present contents are durable. */
   async adopt(): Promise<void> {
     const { state, inodes } = await readState(this.#path);
+    this.#learnOwners(state, state);
     this.#problem = undefined;
     this.#interpreter = new EventInterpreter(state, inodes, this.position);
   }
 
   /** Replaces the directory's contents with `state`, and starts a new record in which they are durable. */
   async replace(state: DirectoryState): Promise<void> {
-    const inodes = await writeState(this.#path, state).catch((cause: unknown) => {
-      this.giveUp(`the directory could not be rewritten (${messageOf(cause)})`);
+    const inodes = await writeState(this.#path, state, this.#owners).catch((cause: unknown) => {
+      this.giveUp(`the directory could not be rebuilt (${messageOf(cause)})`);
       throw new IncompleteRecord(this.#problem ?? '');
     });
     const named = new Set(inodes.values());
@@ -89,7 +95,10 @@ export class RecordedDirectory {
     const { log, mapped, interrupted } = interpreter;
     try {
       let mustUndo = false;
-      for (const { path, contents } of differencesOf(log.current(), (await readState(this.#path)).state)) {
+      const { state: real } = await readState(this.#path);
+      const recorded = log.current();
+      this.#learnOwners(recorded, real);
+      for (const { path, contents } of differencesOf(recorded, real)) {
         if ([...interrupted].some((changed) => `${path}/`.startsWith(`${changed}/`))) mustUndo = true;
         else if (contents !== undefined && mapped.has(contents.recorded.id))
           for (const page of contents.pages) {
@@ -98,13 +107,20 @@ export class RecordedDirectory {
               0,
               contents.real.length - offset,
             );
-            log.change({ kind: 'write', file: contents.recorded.id, path, offset, bytes, isCall: false });
+            const [file, { modifiedUs }] = [contents.recorded.id, contents.real];
+            log.change({ kind: 'write', file, path, offset, bytes, modifiedUs, isCall: false });
           }
         else throw new Error(`the recorded calls do not explain the state of ${JSON.stringify(path)}`);
       }
-      if (mustUndo) interpreter.inodes = await writeState(this.#path, log.current());
+      if (mustUndo) interpreter.inodes = await writeState(this.#path, log.current(), this.#owners);
     } catch (error) {
       this.giveUp(messageOf(error));
     }
+  }
+
+  #learnOwners(recorded: DirectoryState, real: DirectoryState): void {
+    const owners = new Map(real.list().map(({ path, file }) => [path, file.owner]));
+    for (const { path, file } of recorded.list())
+      if (!this.#owners.has(file.owner) && owners.has(path)) this.#owners.set(file.owner, owners.get(path));
   }
 }

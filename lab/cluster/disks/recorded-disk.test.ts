@@ -1,10 +1,21 @@
 /** Runs the scenarios of `testdata/file-calls.c` under the real recorder. */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { messageOf } from '../../support/lab-error.ts';
+import { describeAsRoot } from '../testdata/as-root.ts';
 import { eventually } from '../testdata/eventually.ts';
 import { recordedDisk, runRecorded } from '../testdata/recorded.ts';
 import type { Operation } from './record/operation.ts';
@@ -93,8 +104,82 @@ describe('a power cut keeps only what was flushed', () => {
   });
 });
 
+describe('a flush covers only what the kernel would flush', () => {
+  const pageBytes = Number(execFileSync('getconf', ['PAGESIZE'], { encoding: 'utf8' }));
+  /** Returns the first byte of each page of each file after a power cut, with a dot for a zero. */
+  async function pagesLeft(): Promise<Record<string, string>> {
+    await disk.losePower();
+    const firstBytes = (content: string): string =>
+      Array.from(content, (byte, at) => (at % pageBytes === 0 ? byte.replace('\0', '.') : '')).join('');
+    return Object.fromEntries(Object.entries(files()).map(([path, content]) => [path, firstBytes(content)]));
+  }
+
+  test.each([
+    ['msync_of_another_file', { a: '.', b: 'x' }],
+    ['msync_of_a_part', { a: '.x.' }],
+    ['msync_of_each_part', { a: 'xx' }],
+    ['msync_across_files', { a: 'x...', b: 'x.' }],
+    ['msync_of_written_bytes', { a: '.x' }],
+    ['msync_without_effect', { a: '.' }],
+    ['synchronous_write_after_others', { a: '.x' }],
+    ['flushes_of_other_things', { a: '.', b: 'x' }],
+  ])('%s', async (scenario, durable) => {
+    await run(scenario);
+    expect(await pagesLeft()).toEqual(durable);
+  });
+
+  test('a second msync does not repair a failed one', async () => {
+    using _injected = disk.inject({ call: 'flush', effect: 'fail', nth: 2 });
+    await run('msync_again_after_a_failure');
+    expect(await pagesLeft()).toEqual({ a: '.' });
+  });
+});
+
+describe('a power cut keeps', () => {
+  function attributesOf(path: string) {
+    const { mode, mtimeNs, nlink, uid, gid } = lstatSync(join(directory, path), { bigint: true });
+    const modifiedUs = Number(mtimeNs / 1_000n);
+    return { mode: Number(mode) & 0o7777, modifiedUs, links: Number(nlink), owner: `${uid}:${gid}` };
+  }
+
+  test('the flushed modes, times and links', async () => {
+    await run('attributes');
+    // The second power cut has to remove a read-only directory.
+    for (let cuts = 0; cuts < 2; cuts += 1) await disk.losePower();
+    expect(['key', 'sub', 'symlink'].map(attributesOf)).toMatchObject([
+      { mode: 0o400, modifiedUs: 1_700_000_000_123_456, links: 2 },
+      { mode: 0o1550, modifiedUs: 5e6 },
+      { modifiedUs: 7e6 },
+    ]);
+    chmodSync(join(directory, 'sub'), 0o700);
+  });
+
+  test('the time of the last write that survives', async () => {
+    await shell('echo >z; sleep 0.02; echo >a; sync z a');
+    const before = ['a', 'z'].map(attributesOf);
+    await shell('sleep 0.02; echo lost >>z');
+    await disk.losePower();
+    expect(['a', 'z'].map(attributesOf)).toEqual(before);
+  });
+
+  describeAsRoot('for root', () => {
+    test('the owners', async () => {
+      await shell('touch own given; ln -s own symlink; chown -h 12:34 given symlink; sync .');
+      await disk.losePower();
+      const owners = ['own', 'given', 'symlink'].map((path) => attributesOf(path).owner);
+      expect(owners).toEqual([attributesOf('.').owner, '12:34', '12:34']);
+    });
+  });
+});
+
 describe('there is no power cut, and the directory is left as it is', () => {
-  test.each(['asynchronous_io', 'moves_a_file_in', 'remaps_for_writing'])('after %s', async (scenario) => {
+  test.each([
+    'asynchronous_io',
+    'moves_a_file_in',
+    'remaps_for_writing',
+    'extended_attribute',
+    'setuid_file',
+  ])('after %s', async (scenario) => {
     await run(scenario);
     const before = files();
     await expect(disk.losePower()).rejects.toBeInstanceOf(IncompleteRecord);

@@ -68,7 +68,7 @@ export class IncompleteRecord extends LabError {
   /** @param cause a clause, such as "the node used asynchronous I/O" */
   constructor(cause: string) {
     const skip = {
-      reason: `the lab cannot tell what a power cut would leave in the data directory, because ${cause}`,
+      reason: `the recorder cannot tell what a power cut would leave in the data directory, because ${cause}`,
       remedy: IncompleteRecord.remedy,
     };
     super('environment', describeSkip(skip));

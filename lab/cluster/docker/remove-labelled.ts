@@ -80,7 +80,7 @@ async function removeOnce(engine: Docker, runId: string): Promise<boolean> {
   return containers.length + networks.length + volumes.length > 0;
 }
 
-if (import.meta.main) {
+if (process.argv[1] === import.meta.filename) {
   const runId = process.argv[2];
   if (runId === undefined || runId === '') {
     console.error('usage: remove-labelled.ts RUN-ID');

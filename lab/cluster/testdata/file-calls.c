@@ -14,9 +14,13 @@
 #include <sys/syscall.h>
 #include <sys/uio.h>
 #include <sys/wait.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 #define MUST(call) must((long)(call), #call)
+
+#define MUST_FAIL(call, error) must((call) == -1 && errno == (error) ? 0 : -1, #call)
+#define PAGE sysconf(_SC_PAGESIZE)
 
 static long must(long result, const char *call) {
   if (result != -1) return result;
@@ -128,6 +132,101 @@ static void syncs(void) {
   MUST(sync_file_range(put(fd, "c"), 0, 0, SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER));
 }
 
+// Maps a flushed file of some pages, and stores an x at the start of each page.
+static char *dirty_pages(const char *path, int pages, char *address) {
+  int fd = create(path, 0), flags = MAP_SHARED | (address == NULL ? 0 : MAP_FIXED);
+  MUST(ftruncate(fd, pages * PAGE));
+  MUST(fsync(fd));
+  char *memory = (char *)MUST(mmap(address, pages * PAGE, PROT_READ | PROT_WRITE, flags, fd, 0));
+  for (int page = 0; page < pages; page++) memory[page * PAGE] = 'x';
+  return memory;
+}
+
+// Like `dirty_pages`, but with one write.
+static int written_pages(const char *path, int pages) {
+  int fd = flushed(path, "");
+  char *bytes = calloc(pages, PAGE);
+  for (int page = 0; page < pages; page++) bytes[page * PAGE] = 'x';
+  MUST(write(fd, bytes, pages * PAGE));
+  return fd;
+}
+
+static void msync_of_another_file(void) {
+  dirty_pages("a", 1, NULL);
+  MUST(msync(dirty_pages("b", 1, NULL), PAGE, MS_SYNC));
+}
+
+static void msync_of_a_part(void) { MUST(msync(dirty_pages("a", 3, NULL) + PAGE, 1, MS_SYNC)); }
+
+static void msync_of_each_part(void) {
+  char *memory = dirty_pages("a", 2, NULL);
+  MUST(msync(memory + PAGE, PAGE, MS_SYNC));
+  MUST(msync(memory, PAGE, MS_SYNC));
+}
+
+static void msync_across_files(void) {
+  char *memory = dirty_pages("a", 4, NULL);
+  dirty_pages("b", 2, memory + 2 * PAGE);
+  MUST(munmap(memory + PAGE, PAGE));
+  MUST_FAIL(msync(memory, 3 * PAGE, MS_SYNC), ENOMEM);
+}
+
+static void msync_of_written_bytes(void) {
+  int fd = written_pages("a", 3);
+  MUST(msync((void *)MUST(mmap(NULL, PAGE, PROT_READ, MAP_SHARED, fd, PAGE)), PAGE, MS_SYNC));
+}
+
+static void msync_without_effect(void) {
+  char *memory = dirty_pages("a", 1, NULL);
+  MUST_FAIL(msync(memory + 1, 1, MS_SYNC), EINVAL);
+  MUST_FAIL(msync(memory, 1, MS_SYNC | MS_ASYNC), EINVAL);
+  MUST(msync(memory, 0, MS_SYNC));
+  MUST(msync((void *)MUST(mmap(NULL, 1, PROT_READ, MAP_PRIVATE, create("a", 0), 0)), 1, MS_SYNC));
+  MUST(msync((void *)MUST(mmap(NULL, 1, PROT_READ, MAP_SHARED, open("a", O_RDONLY), 0)), 1, MS_SYNC));
+}
+
+static void msync_again_after_a_failure(void) {
+  char *memory = dirty_pages("a", 1, NULL);
+  MUST_FAIL(msync(memory, 1, MS_SYNC), EIO);
+  MUST(msync(memory, 1, MS_SYNC));
+}
+
+static void synchronous_write_after_others(void) {
+  written_pages("a", 3);
+  MUST(pwrite(create("a", O_DSYNC), "y", 1, PAGE + 1));
+}
+
+static void flushes_of_other_things(void) {
+  int other = flushed("b", "x");
+  dirty_pages("a", 1, NULL);
+  MUST(fdatasync(other));
+  MUST(syncfs(MUST(open("/proc", O_RDONLY))));
+  MUST_FAIL(syncfs(-1), EBADF);
+  MUST_FAIL(fsync(MUST(open("a", O_PATH))), EBADF);
+}
+
+static void attributes(void) {
+  int fd = flushed("key", "secret");
+  MUST(fchmod(fd, 0400));
+  MUST(futimens(fd, (struct timespec[]){{0, 0}, {1700000000, 123456000}}));
+  MUST(mkdir("sub", 0755));
+  MUST(link("key", "sub/link"));
+  MUST(fchmodat(AT_FDCWD, "sub", 01550, 0));
+  MUST(utimensat(AT_FDCWD, "sub", (struct timespec[]){{0, 0}, {5, 0}}, 0));
+  MUST(symlink("key", "symlink"));
+  MUST(utimensat(AT_FDCWD, "symlink", (struct timespec[]){{0, 0}, {7, 0}}, AT_SYMLINK_NOFOLLOW));
+  MUST(fsync(fd));
+  MUST(chmod("symlink", 0666));
+  MUST(fdatasync(fd));
+}
+
+static void extended_attribute(void) { MUST(fsetxattr(flushed("vote", ""), "user.term", "1", 1, 0)); }
+
+static void setuid_file(void) {
+  MUST(fchmod(flushed("program", ""), 04755));
+  flush_directory();
+}
+
 // Writes "abcd" to two files twice, flushes after each write, and prints the result of each call.
 static void results(void) {
   int files[] = {create("one", 0), create("two", 0)};
@@ -200,6 +299,18 @@ int main(int count, char **arguments) {
       SCENARIO(unnamed_files),
       SCENARIO(mappings),
       SCENARIO(syncs),
+      SCENARIO(msync_of_another_file),
+      SCENARIO(msync_of_a_part),
+      SCENARIO(msync_of_each_part),
+      SCENARIO(msync_across_files),
+      SCENARIO(msync_of_written_bytes),
+      SCENARIO(msync_without_effect),
+      SCENARIO(msync_again_after_a_failure),
+      SCENARIO(synchronous_write_after_others),
+      SCENARIO(flushes_of_other_things),
+      SCENARIO(attributes),
+      SCENARIO(extended_attribute),
+      SCENARIO(setuid_file),
       SCENARIO(results),
       SCENARIO(churn),
       SCENARIO(io_uring),

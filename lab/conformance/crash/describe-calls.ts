@@ -1,5 +1,5 @@
 /** Describes the file operations that led to a crash state, and says which of them were lost. */
-import type { Change, Injection, Operation } from '../../cluster/disks/record/operation.ts';
+import type { Change, Flush, Injection, Operation } from '../../cluster/disks/record/operation.ts';
 import type { Crash } from './choose-crashes.ts';
 import type { RecordedRun } from './record-run.ts';
 
@@ -90,7 +90,8 @@ function isRevived({ kind, path }: Operation, lost: readonly Change[]): boolean 
 }
 
 function whyLost({ kind, file, index }: Change, all: readonly Operation[]): string {
-  if (kind !== 'write' && kind !== 'truncate') return 'the directory was not flushed';
+  if (kind !== 'write' && kind !== 'truncate' && kind !== 'attributes')
+    return 'the directory was not flushed';
   const next = all.find((other) => other.index > index && other.file === file && other.kind !== 'write');
   const hasFailed = next?.kind === 'injection' && next.call === 'flush' && next.effect === 'fail';
   return hasFailed ? 'its flush failed, and a later flush does not retry it' : 'the file was not flushed';
@@ -107,15 +108,21 @@ function describeOperation({ last: operation, bytes }: Run): string {
       return `renamed ${path} to \`${operation.newPath}\``;
     case 'remove':
       return `removed ${path}`;
+    case 'attributes':
+      return `set the mode, owner or times of ${path}`;
     case 'truncate':
       return `set the length of ${path} to ${operation.length}`;
     case 'write':
       return `wrote ${bytes} ${bytes === 1 ? 'byte' : 'bytes'} to ${path}`;
     case 'flush':
-      return `flushed ${path} (${operation.call})`;
+      return `flushed ${describeRange(operation)}${path} (${operation.call})`;
     case 'injection':
       return `FAULT: ${describeInjection(operation, path)}`;
   }
+}
+
+function describeRange({ range }: Flush): string {
+  return range === undefined ? '' : `bytes ${range.from} to ${range.to - 1} of `;
 }
 
 function describeInjection({ call, effect }: Injection, path: string): string {

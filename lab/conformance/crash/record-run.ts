@@ -1,7 +1,6 @@
 /** Runs the scripts of a crash-point test case, with at most one fault, and records the node's file operations. */
 import type { IndexedMessage } from '../../check/invariants/messages/message-index.ts';
 import type { CallFault, FileRecord, Recording } from '../../cluster/disks/recording.ts';
-import { LabError } from '../../support/lab-error.ts';
 import type { Commands } from '../harness/commands.ts';
 import type { CrashScript, FaultKind } from '../harness/crash-plan.ts';
 import { allLost } from '../harness/delivery.ts';
@@ -89,7 +88,7 @@ export async function recordRun(
   harness.stopLeader();
   await harness.cluster.kill(realNode);
   harness.judge.throwIfEntryLost(undefined);
-  const record = await recording.read().catch(skipIfUnexplained);
+  const record = await recording.read();
   const end = recording.position();
   const injection = record.operations.find(({ kind }) => kind === 'injection');
   const points =
@@ -126,13 +125,6 @@ async function runWithFault(
     .then(() => untilQuiet(harness, recording))
     .then(followUp);
   await time.within(Promise.race([script.catch(ignoreUnfinished), exited]), afterFaultMs);
-}
-
-/** There is no verdict if the record does not explain the node's real directory. */
-function skipIfUnexplained(error: unknown): never {
-  if (!(error instanceof LabError) || error.code !== 'environment') throw error;
-  const remedy = 'The lab cannot follow all file operations of this node (docs/crash-points.md#limits).';
-  throw new Skipped('disk-faults', { reason: error.message, remedy });
 }
 
 /** After a fault the node need not finish a script. A violation is not lost, because the judge keeps it. */

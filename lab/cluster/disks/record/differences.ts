@@ -10,6 +10,8 @@ interface Difference {
   };
 }
 
+const compared = ['type', 'length', 'target', 'mode'] as const;
+
 /** Returns the paths at which the real directory differs from the recorded one. */
 export function differencesOf(recorded: DirectoryState, real: DirectoryState): Difference[] {
   const unmatched = new Map(real.list().map(({ path, file }) => [path, file]));
@@ -17,8 +19,7 @@ export function differencesOf(recorded: DirectoryState, real: DirectoryState): D
     const { path, file } = entry;
     const other = unmatched.get(path);
     unmatched.delete(path);
-    if (other?.type !== file.type || other.length !== file.length || other.target !== file.target)
-      return [{ path }];
+    if (other === undefined || compared.some((field) => other[field] !== file[field])) return [{ path }];
     const pages = [...new Set([...file.pages.keys(), ...other.pages.keys()])].filter(
       (page) => !(file.pages.get(page) ?? zeroPage).equals(other.pages.get(page) ?? zeroPage),
     );

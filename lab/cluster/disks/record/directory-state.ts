@@ -5,17 +5,18 @@ import {
   pageBytes,
   pagesOf,
   rootDirectory,
+  type Attributes,
   type Change,
   type FileId,
   type FileType,
   type NameChange,
   type Operation,
+  type Truncate,
   type Write,
 } from './operation.ts';
 
-export interface FileState {
+export interface FileState extends Attributes {
   readonly type: FileType;
-  readonly mode: number;
   /** The content of a symlink. */
   readonly target?: string;
   readonly length: number;
@@ -33,6 +34,7 @@ export interface DirectoryEntry {
 
 interface OwnFile extends FileState {
   length: number;
+  modifiedUs?: number | undefined;
   readonly pages: Map<number, Buffer>;
   readonly entries: Map<string, FileId>;
 }
@@ -96,11 +98,11 @@ export class DirectoryState {
     return content;
   }
 
-  /** Returns a hash that is equal for states with the same paths and contents. */
+  /** Returns a hash that is equal for states with the same paths, contents, modes and owners. */
   hash(): string {
     const hash = createHash('sha1');
     for (const { path, file } of this.list()) {
-      hash.update(JSON.stringify([path, file.type, file.length, file.target]));
+      hash.update(JSON.stringify([path, file.type, file.length, file.target, file.mode, file.owner]));
       for (const [page, bytes] of [...file.pages].sort(([a], [b]) => a - b))
         if (!bytes.equals(zeroPage)) hash.update(`${page}:`).update(bytes);
     }
@@ -120,7 +122,8 @@ class Draft {
 
   apply(change: Change): void {
     if (change.kind === 'write') this.#write(change);
-    else if (change.kind === 'truncate') this.#truncate(change.file, change.length);
+    else if (change.kind === 'truncate') this.#truncate(change);
+    else if (change.kind === 'attributes') Object.assign(this.#file(change.file) ?? {}, change.attributes);
     else this.#changeName(change);
   }
 
@@ -131,7 +134,10 @@ class Draft {
       if (exchanged === undefined) entries?.delete(from.name);
       else entries?.set(from.name, exchanged);
     }
-    if (to !== undefined) this.#file(to.directory)?.entries.set(to.name, file);
+    const directory = to && this.#file(to.directory);
+    if (to === undefined || directory === undefined) return;
+    directory.entries.set(to.name, file);
+    directory.modifiedUs = created?.modifiedUs ?? directory.modifiedUs;
   }
 
   #write(write: Write): void {
@@ -142,9 +148,10 @@ class Draft {
       write.bytes.copy(this.#page(file, page), Math.max(0, start), Math.max(0, -start));
     }
     file.length = Math.max(file.length, write.offset + write.bytes.length);
+    file.modifiedUs = write.modifiedUs ?? file.modifiedUs;
   }
 
-  #truncate(id: FileId, length: number): void {
+  #truncate({ file: id, length, modifiedUs }: Truncate): void {
     const file = this.#file(id);
     if (file === undefined) return;
     if (length < file.length)
@@ -153,6 +160,7 @@ class Draft {
         else if ((page + 1) * pageBytes > length) this.#page(file, page).fill(0, length % pageBytes);
       }
     file.length = length;
+    file.modifiedUs = modifiedUs ?? file.modifiedUs;
   }
 
   #file(id: FileId): OwnFile | undefined {

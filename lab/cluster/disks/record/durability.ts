@@ -1,8 +1,9 @@
 /**
  * The crash model: it decides which flush makes each change durable. On ext4 (`data=ordered,noauto_da_alloc`):
- * - A flush keeps the writes to its file that ended before the flush began.
- * - Changes of names and lengths go through the journal in order. Every flush commits the journal, except an
- *   `fdatasync` of a file in which only flushed pages were overwritten.
+ * - A flush keeps the writes to its file that ended before the flush began. `msync` and a synchronous write
+ *   keep only the pages in their range.
+ * - Changes of names, lengths and attributes go through the journal in order. Every flush commits it, except
+ *   an `fdatasync` of a file in which only flushed pages were overwritten.
  * - A truncation that survives keeps the earlier writes to its file.
  * - After a failed flush, Linux treats the file's pages as clean, so a later flush does not write them. They
  *   count as dirty again once the file is written again.
@@ -12,11 +13,13 @@ import {
   carries,
   pageBytes,
   pagesOf,
+  partOf,
+  wholeFile,
   type Change,
   type FileId,
   type Flush,
-  type NameChange,
-  type Truncate,
+  type JournalChange,
+  type Range,
   type Write,
 } from './operation.ts';
 
@@ -34,10 +37,10 @@ interface FileStatus {
 
 export class Durability {
   readonly #files = new Map<FileId, FileStatus>();
-  /** The changes of names and lengths that are not durable on ext4. */
-  #journal: (NameChange | Truncate)[] = [];
-  /** The changes of names and lengths that `man 2 fsync` does not guarantee yet. */
-  #notPortable: (NameChange | Truncate)[] = [];
+  /** The journal's changes that are not durable on ext4. */
+  #journal: JournalChange[] = [];
+  /** The journal's changes that `man 2 fsync` does not guarantee yet. */
+  #notPortable: JournalChange[] = [];
 
   /** @param base what is on the disk before the first change */
   constructor(base: DirectoryState) {
@@ -66,6 +69,7 @@ export class Durability {
     }
     this.#journal.push(change);
     this.#notPortable.push(change);
+    if (change.kind === 'attributes') return;
     if (change.kind === 'truncate' || change.kind === 'create') file.reshapedAt = change.index;
     if (change.kind !== 'truncate') file.parent = change.to?.directory ?? file.parent;
     else if (change.length < file.flushedLength) {
@@ -76,23 +80,25 @@ export class Durability {
   }
 
   /** @param begunAt the index that the next operation had when the flush began */
-  flush({ file, call, index }: Pick<Flush, 'file' | 'call' | 'index'>, begunAt: number): void {
+  flush(flush: Pick<Flush, 'file' | 'call' | 'index' | 'range'>, begunAt: number): void {
+    const { file, call, index, range = wholeFile } = flush;
     const isCovered = (change: Change): boolean => change.index < begunAt;
     const flushed = call === 'sync' ? [...this.#files.values()] : [this.#status(file)];
-    let commitsJournal = call === 'fsync' || call === 'sync' || call === 'O_SYNC';
+    let commitsJournal = flushesAttributes(call);
     for (const status of flushed) {
       if ((status.reshapedAt ?? Infinity) < begunAt) [commitsJournal, status.reshapedAt] = [true, undefined];
-      for (const write of status.unflushed.filter(isCovered)) {
+      for (const write of status.unflushed.filter((it) => isCovered(it) && overlaps(it, range))) {
         commitsJournal ||= !write.isOverwrite;
-        markPortable(write, index);
-        status.flushedLength = Math.max(status.flushedLength, write.offset + write.bytes.length);
-        for (const page of pagesOf(write)) status.flushedPages.add(page);
+        markFlushed(write, range, index);
+        const part = partOf(write, range);
+        status.flushedLength = Math.max(status.flushedLength, part.offset + part.bytes.length);
+        for (const page of pagesOf(part)) status.flushedPages.add(page);
       }
-      status.unflushed = status.unflushed.filter((write) => !isCovered(write));
+      status.unflushed = status.unflushed.filter(({ portablyDurableAt }) => portablyDurableAt === Infinity);
     }
     const ancestors = this.#ancestorsOf(file);
     const guaranteed = this.#notPortable.filter(
-      (change) => isCovered(change) && (call === 'sync' || isGuaranteed(change, file, ancestors)),
+      (change) => isCovered(change) && (call === 'sync' || isGuaranteed(change, flush, ancestors)),
     );
     for (const change of guaranteed) markPortable(change, index);
     this.#notPortable = this.#notPortable.filter(({ portablyDurableAt }) => portablyDurableAt === Infinity);
@@ -101,9 +107,10 @@ export class Durability {
     this.#commitJournal(end, index);
   }
 
-  failFlush(id: FileId): void {
+  failFlush({ file: id, range = wholeFile }: Pick<Flush, 'file' | 'range'>): void {
     const file = this.#status(id);
-    file.abandoned = [...file.abandoned, ...file.unflushed.splice(0)];
+    file.abandoned = [...file.abandoned, ...file.unflushed.filter((write) => overlaps(write, range))];
+    file.unflushed = file.unflushed.filter((write) => !overlaps(write, range));
   }
 
   /** Drops the changes before `index`, which are durable, and the files that `keeps` rejects. */
@@ -151,10 +158,33 @@ export class Durability {
  * Whether a flush of `file` makes the change durable on every file system. `man 2 fsync` does not guarantee
  * that a flushed new file keeps its name, but ext4, XFS and Btrfs all keep it.
  */
-function isGuaranteed(change: NameChange | Truncate, file: FileId, ancestors: ReadonlySet<FileId>): boolean {
+function isGuaranteed(
+  change: JournalChange,
+  { file, call }: Pick<Flush, 'file' | 'call'>,
+  ancestors: ReadonlySet<FileId>,
+): boolean {
+  if (change.kind === 'attributes') return change.file === file && flushesAttributes(call);
   if (change.kind === 'truncate') return change.file === file;
   if (change.kind === 'create' && ancestors.has(change.file)) return true;
   return change.to?.directory === file || change.from?.directory === file;
+}
+
+function flushesAttributes(call: Flush['call']): boolean {
+  return call === 'fsync' || call === 'sync' || call === 'O_SYNC';
+}
+
+function overlaps({ offset, bytes }: Write, { from, to }: Range): boolean {
+  return offset < to && from < offset + bytes.length;
+}
+
+/** Marks the part of a write that is in `range` as durable, and the write itself once all its pages are. */
+function markFlushed(write: Write, range: Range, flush: number): void {
+  const parts = [...(write.flushedParts ?? []), { ...range, at: flush }];
+  const isFlushed = (page: number): boolean =>
+    parts.some(({ from, to }) => from <= page * pageBytes && page * pageBytes < to);
+  if (pagesOf(write).every(isFlushed)) markPortable(write, flush);
+  else if (!write.flushedParts?.some(({ from, to }) => from <= range.from && range.to <= to))
+    write.flushedParts = parts;
 }
 
 function markDurable(change: Change, flush: number): void {

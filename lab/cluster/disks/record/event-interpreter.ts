@@ -8,11 +8,13 @@ import type { RecorderEvent } from './event-parser.ts';
 import { OperationLog } from './operation-log.ts';
 import {
   rootDirectory,
+  type Attributes,
   type FileId,
   type FileType,
   type Flush,
   type Injection,
   type Name,
+  type Range,
 } from './operation.ts';
 
 /** The files of the real directory, by inode number. */
@@ -51,13 +53,17 @@ export class EventInterpreter {
   /** Throws if the event does not fit the earlier ones. The error's message says what the node did. */
   apply(event: RecorderEvent): void {
     const { kind, first, path, data } = event;
+    const modifiedUs = event.after?.modifiedUs;
     if (kind === 'begin') this.interrupted.add(path).add(data.toString());
     else if (kind === 'end') this.interrupted.clear();
     else if (kind === 'begin-flush') this.#flushes.set(first, this.log.position);
     else if (kind === 'flush') this.#flush(event);
     else if (kind === 'create') this.#create(event);
     else if (kind === 'map') this.mapped.set(this.#fileOf(event), path);
-    else if (kind === 'truncate') this.log.change({ kind, ...this.#subjectOf(event), length: first });
+    else if (kind === 'truncate')
+      this.log.change({ kind, ...this.#subjectOf(event), length: first, modifiedUs });
+    else if (kind === 'attributes')
+      this.log.change({ kind, ...this.#subjectOf(event), attributes: attributesOf(event) });
     else if (kind === 'write' || kind === 'store')
       this.log.change({
         kind: 'write',
@@ -65,6 +71,7 @@ export class EventInterpreter {
         offset: first,
         bytes: data,
         isCall: kind === 'write',
+        modifiedUs,
       });
     else if (kind === 'rename' || kind === 'link') this.#addName(kind, event);
     else if (kind === 'remove') this.#remove(event);
@@ -75,7 +82,7 @@ export class EventInterpreter {
   }
 
   injection(event: RecorderEvent, { call, effect }: Pick<Injection, 'call' | 'effect'>): void {
-    this.log.injection({ kind: 'injection', ...this.#subjectOf(event), call, effect });
+    this.log.injection({ kind: 'injection', ...this.#subjectOf(event), call, effect, range: rangeOf(event) });
   }
 
   /** Forgets what ended with the node's processes. */
@@ -93,18 +100,22 @@ export class EventInterpreter {
   }
 
   #flush(event: RecorderEvent): void {
-    const call = flushCalls.find((name) => name === event.data.toString());
+    const call = flushCalls.find((name) => name === event.data.toString().split(' ')[0]);
     if (call === undefined) throw new Error('the recorder sent an unknown kind of flush');
     const subject = call === 'sync' ? { file: rootDirectory, path: '.' } : this.#subjectOf(event);
-    this.log.flush({ kind: 'flush', ...subject, call }, this.#flushes.get(event.first) ?? this.log.position);
-    // One `msync` is reported as a flush of each mapped file.
+    this.log.flush(
+      { kind: 'flush', ...subject, call, range: rangeOf(event) },
+      this.#flushes.get(event.first) ?? this.log.position,
+    );
+    // One `msync` is reported as a flush of each mapping in its range.
     if (call !== 'msync') this.#flushes.delete(event.first);
   }
 
-  #create({ inode, first: mode, second: hasName, path, data }: RecorderEvent): void {
+  #create(event: RecorderEvent): void {
+    const { inode, first: hasName, path, data, after } = event;
     const file = (this.#lastFile += 1);
-    const type = typeOf(mode);
-    const created = { type, mode: mode & 0o777, ...(type === 'symlink' && { target: data.toString() }) };
+    const type = typeOf(after?.mode ?? 0);
+    const created = { type, ...attributesOf(event), ...(type === 'symlink' && { target: data.toString() }) };
     const to = hasName === 1 ? this.#nameOf(path) : undefined;
     this.inodes.set(inode, file);
     if (type === 'directory') this.#entries.set(file, new Map());
@@ -178,6 +189,17 @@ export class EventInterpreter {
     if (file !== undefined) return file;
     throw new Error(`the node used ${JSON.stringify(path)}, which the recorder did not see being created`);
   }
+}
+
+function attributesOf({ after }: RecorderEvent): Attributes {
+  if (after === undefined) throw new Error('the recorder sent an event without attributes');
+  return { ...after, mode: after.mode & 0o7777 };
+}
+
+/** The data of a flush is the name of its call, and may continue with a range. */
+function rangeOf({ data }: RecorderEvent): Range | undefined {
+  const [, from, to] = data.toString().split(' ').map(Number);
+  return from === undefined || to === undefined ? undefined : { from, to };
 }
 
 function typeOf(mode: number): FileType {

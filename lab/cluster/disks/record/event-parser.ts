@@ -1,5 +1,6 @@
 /** Parses the events that `recorder/channel.c` sends. */
 import { recordBytesMax } from './operation-log.ts';
+import type { Attributes } from './operation.ts';
 
 export interface RecorderEvent {
   readonly kind: string;
@@ -9,10 +10,13 @@ export interface RecorderEvent {
   readonly second: number;
   readonly path: string;
   readonly data: Buffer;
+  /** The file's attributes after a change. Their `mode` includes the file's type. */
+  readonly after?: Attributes | undefined;
 }
 
-const headPattern = /^([a-z-]+) (\d+) (\d{1,15}) (\d{1,15}) (\d{1,4}) (\d{1,15})$/;
-const headBytesMax = 160;
+const headPattern =
+  /^([a-z-]+) (\d+) (\d{1,15}) (\d{1,15}) (\d{1,4}) (\d{1,15})(?: (\d{1,6}) (\d+:\d+) (-?\d+))?$/;
+const headBytesMax = 200;
 
 export class EventParser {
   #chunks: Buffer[] = [];
@@ -32,7 +36,7 @@ export class EventParser {
       if (headEnd === -1 && rest.length < headBytesMax) break;
       const head = headPattern.exec(rest.toString('latin1', 0, Math.min(headEnd, headBytesMax)));
       if (head === null) throw new Error('the recorder sent an invalid event');
-      const [, kind = '', inode = '', first, second, pathBytes, dataBytes] = head;
+      const [, kind = '', inode = '', first, second, pathBytes, dataBytes, mode, owner, modified] = head;
       const pathEnd = headEnd + 1 + Number(pathBytes);
       this.#needed = pathEnd + Number(dataBytes);
       if (this.#needed > recordBytesMax) throw new Error('the node wrote too many bytes in one call');
@@ -42,7 +46,9 @@ export class EventParser {
         rest.subarray(pathEnd, this.#needed),
       ];
       rest = rest.subarray(this.#needed);
-      yield { kind, inode, first: Number(first), second: Number(second), path, data };
+      const after =
+        owner === undefined ? undefined : { mode: Number(mode), owner, modifiedUs: Number(modified) };
+      yield { kind, inode, first: Number(first), second: Number(second), path, data, after };
     }
     [this.#chunks, this.#length] = [[rest], rest.length];
   }

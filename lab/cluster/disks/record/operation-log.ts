@@ -5,7 +5,10 @@ import { Durability } from './durability.ts';
 import {
   isChange,
   pageBytes,
+  remainsOfLost,
   rootDirectory,
+  type AttributeChange,
+  type Change,
   type FileId,
   type Flush,
   type Injection,
@@ -70,10 +73,14 @@ export class OperationLog {
 
   /** Returns the state after a power cut that loses everything that can be lost. */
   durable(): DirectoryState {
-    return this.#base.after(this.#operations.filter((operation) => !isAtRisk(operation)));
+    return this.#base.after(
+      this.#operations.flatMap((operation): Operation[] =>
+        isAtRisk(operation) ? remainsOfLost(operation, Infinity) : [operation],
+      ),
+    );
   }
 
-  change(change: Fresh<NameChange> | Fresh<Truncate> | Fresh<Write>): void {
+  change(change: Fresh<NameChange> | Fresh<AttributeChange> | Fresh<Truncate> | Fresh<Write>): void {
     const common = { index: this.#position, durableAt: Infinity, portablyDurableAt: Infinity };
     const whole =
       change.kind === 'write'
@@ -91,7 +98,7 @@ export class OperationLog {
   }
 
   injection(injection: Fresh<Injection>): void {
-    if (injection.call === 'flush' && injection.effect === 'fail') this.#durability.failFlush(injection.file);
+    if (injection.call === 'flush' && injection.effect === 'fail') this.#durability.failFlush(injection);
     this.#push({ ...injection, index: this.#position });
   }
 
@@ -129,7 +136,7 @@ export class OperationLog {
   }
 }
 
-function isAtRisk(operation: Operation): boolean {
+function isAtRisk(operation: Operation): operation is Change {
   return isChange(operation) && operation.durableAt === Infinity;
 }
 

@@ -10,6 +10,23 @@ export const rootDirectory: FileId = 0;
 
 export type FileType = 'file' | 'directory' | 'symlink';
 
+export interface Attributes {
+  /** The permissions, with the setuid, setgid and sticky bits. */
+  readonly mode: number;
+  /** `uid:gid`, as the node sees them. */
+  readonly owner?: string | undefined;
+  /** The modification time, in microseconds since 1970. */
+  readonly modifiedUs?: number | undefined;
+}
+
+/** The bytes of a file from `from` up to `to`. */
+export interface Range {
+  readonly from: number;
+  readonly to: number;
+}
+
+export const wholeFile: Range = { from: 0, to: Infinity };
+
 /** A directory entry. */
 export interface Name {
   readonly directory: FileId;
@@ -47,16 +64,22 @@ export interface NameChange extends Common, Durability {
   /** The file that had the name `to` and gets the name `from`, for a rename with `RENAME_EXCHANGE`. */
   readonly exchanged?: FileId;
   /** Set for `create`. `target` is the content of a symlink. */
-  readonly created?: { readonly type: FileType; readonly mode: number; readonly target?: string };
+  readonly created?: Attributes & { readonly type: FileType; readonly target?: string };
+}
+
+/** Sets a file's mode, owner or times. It goes through the journal too. */
+export interface AttributeChange extends Common, Durability {
+  readonly kind: 'attributes';
+  readonly attributes: Attributes;
 }
 
 /** Sets a file's length, by `truncate`, `O_TRUNC` or `fallocate`. It goes through the journal too. */
-export interface Truncate extends Common, Durability {
+export interface Truncate extends Common, Durability, Pick<Attributes, 'modifiedUs'> {
   readonly kind: 'truncate';
   readonly length: number;
 }
 
-export interface Write extends Common, Durability {
+export interface Write extends Common, Durability, Pick<Attributes, 'modifiedUs'> {
   readonly kind: 'write';
   readonly offset: number;
   readonly bytes: Buffer;
@@ -67,12 +90,16 @@ export interface Write extends Common, Durability {
    * hole. A `CallFault` neither counts nor affects those.
    */
   readonly isCall: boolean;
+  /** The ranges that were flushed while the rest of the write was not, each with the index of its flush. */
+  flushedParts?: readonly (Range & { readonly at: number })[];
 }
 
 /** A flush that has succeeded. `sync` flushes all files, and its `file` is the data directory. */
 export interface Flush extends Common {
   readonly kind: 'flush';
   readonly call: 'fsync' | 'fdatasync' | 'msync' | 'sync' | 'O_SYNC' | 'O_DSYNC';
+  /** Set for `msync` and for synchronous writes, which flush only some pages of the file. */
+  readonly range?: Range | undefined;
 }
 
 /** A call that the lab made fail, shortened or blocked. A shortened write follows as a `Write`. */
@@ -80,9 +107,11 @@ export interface Injection extends Common {
   readonly kind: 'injection';
   readonly call: 'write' | 'flush';
   readonly effect: 'fail' | 'shorten' | 'shorten-then-fail' | 'block';
+  readonly range?: Flush['range'];
 }
 
-export type Change = NameChange | Truncate | Write;
+export type JournalChange = NameChange | AttributeChange | Truncate;
+export type Change = JournalChange | Write;
 export type Operation = Change | Flush | Injection;
 
 export function isChange(operation: Operation): operation is Change {
@@ -97,6 +126,19 @@ export function carries(change: Change, write: Change): boolean {
     write.file === change.file &&
     write.index < change.index
   );
+}
+
+/** Returns the part of a write that is in `range`. It may have no bytes. */
+export function partOf(write: Write, { from, to }: Range): Write {
+  const { offset, bytes } = write;
+  const part = bytes.subarray(Math.max(0, from - offset), Math.max(0, to - offset));
+  return { ...write, offset: Math.max(offset, from), bytes: part };
+}
+
+/** Returns what is left of a change that a power cut at `point` loses. */
+export function remainsOfLost(change: Change, point: number): Write[] {
+  if (change.kind !== 'write') return [];
+  return (change.flushedParts ?? []).filter(({ at }) => at < point).map((range) => partOf(change, range));
 }
 
 /** Returns the numbers of the pages that a write touches. */

@@ -43,41 +43,56 @@ static int64_t offset_of(const struct call *call, struct descriptor descriptor, 
   return descriptor.position - written;
 }
 
-static void report_range(const struct call *call, const char *kind, int fd, int64_t offset, int64_t length) {
-  report_bytes((struct event){kind, call->before.st_ino, offset, .path = call->path, .length = length}, fd);
-  invalidate_mapping(call->before.st_ino, offset, length);
+// A file whose contents a call has changed.
+struct changed {
+  int fd;
+  struct stat status;
+};
+
+static void report_range(const struct call *call, const char *kind, const struct changed *file, int64_t offset,
+                         int64_t length) {
+  ino_t inode = call->before.st_ino;
+  report_bytes(
+      (struct event){kind, inode, offset, .path = call->path, .length = length, .after = &file->status},
+      file->fd);
+  invalidate_mapping(inode, offset, length);
 }
 
-static void report_write(struct call *call, struct descriptor descriptor, int fd, int64_t written) {
+static void report_write(struct call *call, struct descriptor descriptor, const struct changed *file,
+                         int64_t written) {
   uint64_t flags = call->arguments[call->syscall->flags];
-  report_range(call, "write", fd, offset_of(call, descriptor, written), written);
+  int64_t offset = offset_of(call, descriptor, written);
+  report_range(call, "write", file, offset, written);
   if ((descriptor.flags & O_SYNC) == O_SYNC || flags & WRITE_SYNC) call->flush = "O_SYNC";
   else if (descriptor.flags & O_DSYNC || flags & WRITE_DSYNC) call->flush = "O_DSYNC";
+  // A synchronous write flushes only its own pages.
+  if (call->flush != NULL) add_range(call, call->before.st_ino, offset, offset + written);
 }
 
-static void report_length(const struct call *call, int64_t length) {
-  report((struct event){"truncate", call->before.st_ino, length, .path = call->path});
+static void report_length(const struct call *call, const struct stat *after) {
+  int64_t length = after->st_size;
+  report((struct event){"truncate", call->before.st_ino, length, .path = call->path, .after = after});
   if (length < call->before.st_size)
     invalidate_mapping(call->before.st_ino, length, call->before.st_size - length);
 }
 
-static void report_allocation(const struct call *call, int fd, int64_t length) {
+static void report_allocation(const struct call *call, const struct changed *file) {
   const struct syscall *syscall = call->syscall;
   uint64_t mode = call->arguments[syscall->flags] & ~FALLOC_FL_KEEP_SIZE;
   int64_t start = call->arguments[syscall->offset], end = start + call->arguments[syscall->length];
   if (end > call->before.st_size) end = call->before.st_size;
   if (mode != 0 && mode != FALLOC_FL_PUNCH_HOLE && mode != FALLOC_FL_ZERO_RANGE)
     report_unsupported("moved a range of a file with fallocate");
-  else if (mode != 0 && start < end) report_range(call, "store", fd, start, end - start);
-  if (length != call->before.st_size) report_length(call, length);
+  else if (mode != 0 && start < end) report_range(call, "store", file, start, end - start);
+  if (file->status.st_size != call->before.st_size) report_length(call, &file->status);
 }
 
 static void report_creation(const struct call *call, const struct stat *created) {
   char target[PATH_MAX];
   ssize_t length = S_ISLNK(created->st_mode) ? readlink(call->file, target, sizeof target) : 0;
   bool has_name = created->st_nlink > 0;
-  report((struct event){"create", created->st_ino, created->st_mode, has_name, call->path, target,
-                        length < 0 ? 0 : length});
+  report((struct event){"create", created->st_ino, has_name, 0, call->path, target, length < 0 ? 0 : length,
+                        created});
 }
 
 static void report_open(struct call *call, int fd) {
@@ -86,7 +101,7 @@ static void report_open(struct call *call, int fd) {
   if (!locate_descriptor(call, fd) || call->before.st_ino == 0) return;
   if (call->before.st_ino != earlier) report_creation(call, &call->before);
   else if (flags & O_TRUNC) {
-    report_length(call, 0);
+    report_length(call, &call->before);
     invalidate_mapping(earlier, 0, INT64_MAX);
   }
 }
@@ -106,14 +121,29 @@ static void report_new_name(const struct call *call) {
 static void report_contents(struct call *call, int64_t result) {
   enum kind kind = call->syscall->kind;
   struct descriptor descriptor = kind == WRITE ? descriptor_of(call) : (struct descriptor){0};
-  struct stat after;
-  int fd = open(call->file, O_RDONLY);
-  if (fd < 0 || (kind != WRITE && fstat(fd, &after) != 0)) {
+  struct changed file = {.fd = open(call->file, O_RDONLY)};
+  if (fstat(file.fd, &file.status) != 0) {
     if (read_result(call, &result)) report_unsupported("changed a file that the recorder may not read");
-  } else if (kind == WRITE) report_write(call, descriptor, fd, result);
-  else if (kind == ALLOCATE) report_allocation(call, fd, after.st_size);
-  else report_length(call, after.st_size);
-  close(fd);
+  } else if (kind == WRITE) report_write(call, descriptor, &file, result);
+  else if (kind == ALLOCATE) report_allocation(call, &file);
+  else report_length(call, &file.status);
+  close(file.fd);
+}
+
+// `cp -p` and similar tools set a file's mode through its access control list.
+static bool sets_other_xattr(const struct call *call) {
+  static const char prefix[] = "system.posix_acl_";
+  char name[XATTR_NAME_MAX + 1];
+  return call->syscall->xattr &&
+         read_string(call->thread, call->arguments[call->syscall->xattr], name, sizeof name) &&
+         strncmp(name, prefix, sizeof prefix - 1) != 0;
+}
+
+static void report_attributes(const struct call *call) {
+  struct stat after;
+  if (sets_other_xattr(call)) report_unsupported("set an extended attribute");
+  else if ((S_ISLNK(call->before.st_mode) ? lstat : stat)(call->file, &after) == 0)
+    report((struct event){"attributes", call->before.st_ino, .path = call->path, .after = &after});
 }
 
 void report_change(struct call *call, int64_t result) {
@@ -135,6 +165,7 @@ void report_change(struct call *call, int64_t result) {
   case REMOVE: report((struct event){"remove", call->before.st_ino, .path = call->path}); break;
   case RENAME:
   case LINK: report_new_name(call); break;
+  case ATTRIBUTES: report_attributes(call); break;
   default: break;
   }
 }

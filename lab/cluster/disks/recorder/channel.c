@@ -2,6 +2,7 @@
 // memory.
 //
 // An event is the line "KIND INODE FIRST SECOND PATH_BYTES DATA_BYTES", followed by the path and the data.
+// If the event has a file's attributes, the line continues with " MODE UID:GID MODIFIED_MICROSECONDS".
 #include "recorder.h"
 
 #include <fcntl.h>
@@ -25,13 +26,17 @@ static int open_argument(const char *argument, int flags) {
   return argument[0] == '/' ? open(argument, flags) : atoi(argument);
 }
 
-bool open_channel(const char *events_argument, const char *control_argument) {
-  events = open_argument(events_argument, O_WRONLY);
+bool open_controls(const char *argument) {
+  int fd = open_argument(argument, O_RDONLY);
+  controls = mmap(NULL, sizeof *controls, PROT_READ, MAP_SHARED, fd, 0);
+  return controls != MAP_FAILED && close(fd) == 0;
+}
+
+bool open_events(const char *argument) {
+  events = open_argument(argument, O_WRONLY);
   if (events < 0) return false;
   fcntl(events, F_SETPIPE_SZ, PIPE_BYTES);
-  controls =
-      mmap(NULL, sizeof *controls, PROT_READ, MAP_SHARED, open_argument(control_argument, O_RDONLY), 0);
-  return controls != MAP_FAILED;
+  return true;
 }
 
 void close_other_descriptors(void) {
@@ -65,8 +70,13 @@ static void append(const char *bytes, size_t length) {
 static void append_head(const struct event *event) {
   char line[160];
   size_t path_length = event->path == NULL ? 0 : strlen(event->path);
-  append(line, sprintf(line, "%s %ju %" PRId64 " %" PRId64 " %zu %zu\n", event->kind, (uintmax_t)event->inode,
+  append(line, sprintf(line, "%s %ju %" PRId64 " %" PRId64 " %zu %zu", event->kind, (uintmax_t)event->inode,
                        event->first, event->second, path_length, event->length));
+  const struct stat *file = event->after;
+  if (file != NULL)
+    append(line, sprintf(line, " %u %u:%u %" PRId64, file->st_mode, file->st_uid, file->st_gid,
+                         (int64_t)(file->st_mtim.tv_sec * UINT64_C(1000000) + file->st_mtim.tv_nsec / 1000)));
+  append("\n", 1);
   append(event->path, path_length);
 }
 
@@ -106,7 +116,8 @@ enum effect effect_on(const struct call *call, enum fault_call kind) {
   bool has_two_steps = controls->fault_effect == SHORTEN_THEN_FAIL;
   if (++fault_count == controls->fault_nth + 1 && has_two_steps) return FAIL;
   if (fault_count != controls->fault_nth) return NO_EFFECT;
-  report((struct event){"injection", call->before.st_ino, id, .path = call->path});
+  if (kind == FAULT_ON_FLUSH) report_flush(call, "injection", id);
+  else report((struct event){"injection", call->before.st_ino, id, .path = call->path});
   send_events();
   return has_two_steps ? SHORTEN : controls->fault_effect;
 }

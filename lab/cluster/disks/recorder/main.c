@@ -34,7 +34,7 @@ static _Noreturn void run_tracer(pid_t program, char **arguments, int to_program
   // The program runs as the same user. This denies it access to the tracer's memory and descriptors.
   prctl(PR_SET_DUMPABLE, 0, 0, 0, 0);
   if (!set_directory(arguments[1])) fail(arguments[1]);
-  if (!open_channel(arguments[2], arguments[3])) fail("cannot open the channel to the lab");
+  if (!open_events(arguments[2])) fail("cannot open the channel to the lab");
   if (write(to_program, &self, sizeof self) < 0 || read(from_program, &byte, 1) != 1) _exit(EXIT_RECORDER);
   if (ptrace(PTRACE_SEIZE, program, 0, options) != 0) fail("ptrace was refused");
   if (write(to_program, "", 1) != 1) _exit(EXIT_RECORDER);
@@ -71,11 +71,13 @@ int main(int count, char **arguments) {
     fputs("usage: recorder DIRECTORY EVENTS CONTROL PROGRAM [ARGUMENT...]\n", stderr);
     return EXIT_RECORDER;
   }
-  start_tracer(arguments);
+  if (!open_controls(arguments[3])) fail("cannot open the channel to the lab");
+  if (!controls->is_bypassed) {
+    start_tracer(arguments);
+    if (!install_filter()) fail("the seccomp filter was refused");
+  }
   // The program must not inherit the channel.
-  for (int i = 2; i <= 3; i++)
-    if (arguments[i][0] != '/') close(atoi(arguments[i]));
-  if (!install_filter()) fail("the seccomp filter was refused");
+  if (arguments[2][0] != '/') close(atoi(arguments[2]));
   execvp(arguments[4], arguments + 4);
   fprintf(stderr, "cannot run %s: %s\n", arguments[4], strerror(errno));
   return EXIT_NOT_FOUND;

@@ -69,7 +69,7 @@ static void scan(struct mapping *mapping, bool reports) {
     ssize_t length = pread(mapping->fd, page, PAGE, offset);
     uint64_t hash = hash_of(page);
     if (reports && length > 0 && hash != mapping->hashes[offset / PAGE])
-      report((struct event){"store", mapping->inode, offset, .data = page, .length = length});
+      report((struct event){"store", mapping->inode, offset, .data = page, .length = length, .after = &file});
     mapping->hashes[offset / PAGE] = hash;
   }
 }
@@ -101,12 +101,4 @@ void invalidate_mapping(ino_t inode, int64_t offset, int64_t length) {
 void report_stores(ino_t inode) {
   for (struct mapping *mapping = mappings; mapping < mappings + MAPPINGS_MAX; mapping++)
     if (mapping->inode != 0 && (inode == 0 || mapping->inode == inode)) scan(mapping, true);
-}
-
-// `msync` names an address, not a file. It counts as a flush of every mapped file, which may hide a missing
-// flush but never accuses a correct program.
-void report_mapped_flushes(pid_t thread) {
-  for (struct mapping *mapping = mappings; mapping < mappings + MAPPINGS_MAX; mapping++)
-    if (mapping->inode != 0)
-      report((struct event){"flush", mapping->inode, thread, .data = "msync", .length = strlen("msync")});
 }

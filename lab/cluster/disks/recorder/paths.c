@@ -12,15 +12,21 @@ enum { LONG_PATH = PATH_MAX + 64 };
 
 static char directory[PATH_MAX];
 
-bool set_directory(const char *path) { return realpath(path, directory) != NULL; }
+dev_t directory_device;
+
+bool set_directory(const char *path) {
+  struct stat status;
+  if (realpath(path, directory) == NULL || stat(directory, &status) != 0) return false;
+  directory_device = status.st_dev;
+  return true;
+}
 
 static const char *after_prefix(const char *text, const char *prefix) {
   size_t length = strlen(prefix);
   return strncmp(text, prefix, length) == 0 ? text + length : NULL;
 }
 
-// Converts a canonical path into one that is relative to the directory. Fails if the path is outside.
-static bool make_relative(const char *canonical, char *relative) {
+bool make_relative(const char *canonical, char *relative) {
   const char *rest = after_prefix(canonical, directory);
   if (rest == NULL || (*rest != '/' && *rest != '\0')) return false;
   strcpy(relative, *rest == '\0' ? "." : rest + 1);
@@ -83,19 +89,21 @@ static bool examine(struct call *call, bool follows_symlink) {
 bool locate_descriptor(struct call *call, int fd) {
   sprintf(call->file, "/proc/%d/fd/%d", call->thread, fd);
   errno = 0;
-  if (resolve_descriptor(call->file, call->path)) return examine(call, true);
-  // The comparison with the real directory finds a missed write, but not a missed flush.
-  enum kind kind = call->syscall->kind;
-  if (errno == EACCES && (kind == FSYNC || kind == FDATASYNC))
-    report_unsupported("flushed a file from a process that the recorder may not inspect");
-  return false;
+  return resolve_descriptor(call->file, call->path) && examine(call, true);
+}
+
+static bool follows_last_symlink(const struct call *call) {
+  const struct syscall *syscall = call->syscall;
+  uint64_t flags = call->arguments[syscall->flags];
+  if (syscall->kind == LINK) return flags & (AT_SYMLINK_FOLLOW | AT_EMPTY_PATH);
+  if (syscall->kind == ATTRIBUTES)
+    return flags & AT_EMPTY_PATH || !(syscall->no_follow || flags & AT_SYMLINK_NOFOLLOW);
+  return syscall->kind == OPEN || syscall->kind == TRUNCATE;
 }
 
 static bool locate_path(struct call *call) {
   const struct syscall *syscall = call->syscall;
-  uint64_t flags = call->arguments[syscall->flags];
-  bool follows_symlink = syscall->kind == OPEN || syscall->kind == TRUNCATE ||
-                         (syscall->kind == LINK && flags & (AT_SYMLINK_FOLLOW | AT_EMPTY_PATH));
+  bool follows_symlink = follows_last_symlink(call);
   if (!read_path(call, syscall->fd, syscall->path, call->file)) return false;
   bool is_inside = (follows_symlink ? resolve_target : resolve_name)(call->file, call->path);
   char new_path[LONG_PATH];
@@ -111,11 +119,11 @@ static bool locate_path(struct call *call) {
 bool locate(struct call *call) {
   const struct syscall *syscall = call->syscall;
   call->new_path[0] = '\0';
-  if (syscall->kind == SYNC || syscall->kind == MSYNC) {
-    strcpy(call->path, ".");
-    memset(&call->before, 0, sizeof call->before);
-    return true;
-  }
-  if (syscall->path) return locate_path(call);
+  call->range_count = 0;
+  call->flush_error = 0;
+  if (call->flush != NULL) return locate_flush(call);
+  // `utimensat` takes a null path for the descriptor's own file.
+  if (call->arguments[syscall->path] != 0) return locate_path(call);
+  if (!syscall->fd) return false;
   return locate_descriptor(call, (int)call->arguments[syscall->fd]);
 }

@@ -28,6 +28,7 @@ enum kind {
   REMOVE,
   RENAME,
   LINK,
+  ATTRIBUTES,
   FSYNC,
   FDATASYNC,
   MSYNC,
@@ -46,11 +47,19 @@ struct syscall {
   int length;           // The number of bytes to write.
   int vector;           // The address of an iovec array, whose length is the next argument.
   int flags;
+  int xattr;          // The name of an extended attribute.
+  bool no_follow;     // Whether a call that sets attributes acts on a symlink itself.
   unsigned only_with; // If set, the call stops only if it has one of these flags.
 };
 
 bool install_filter(void);
 const struct syscall *syscall_at(unsigned index);
+
+// Whole pages of a file.
+struct range {
+  ino_t inode;
+  int64_t from, to;
+};
 
 // A system call on the recorded directory, from when its thread stops until the thread continues.
 struct call {
@@ -64,6 +73,9 @@ struct call {
   char new_path[PATH_MAX];
   struct stat before; // The file before the call. All zeros if it did not exist.
   const char *flush;  // The name under which the call's flush is reported.
+  struct range ranges[16]; // What the flush covers. Without any, it covers the whole file.
+  unsigned range_count;
+  int flush_error; // The error that the call returns after it has flushed.
   int64_t flush_ends_ms;
   bool has_run; // Whether the kernel has executed the call.
   bool is_shortened;
@@ -79,7 +91,11 @@ bool read_string(pid_t thread, uint64_t address, char *buffer, size_t size);
 
 // paths.c
 
+extern dev_t directory_device;
+
 bool set_directory(const char *path);
+// Converts a canonical path into one that is relative to the directory. Fails if the path is outside.
+bool make_relative(const char *canonical, char *relative);
 // Sets `file`, `path`, `new_path` and `before`. Returns false if the call does not concern the directory.
 bool locate(struct call *call);
 // Like `locate`, for the file behind one of the thread's descriptors.
@@ -93,6 +109,17 @@ void report_change(struct call *call, int64_t result);
 void shorten(struct call *call);
 void end_shortening(struct call *call);
 
+// flushes.c
+
+// Like `locate`, for a call that only flushes. Also sets `ranges` and `flush_error`.
+bool locate_flush(struct call *call);
+// Limits the call's flush to the pages that hold these bytes, and to those that were added before.
+void add_range(struct call *call, ino_t inode, int64_t from, int64_t to);
+// Reports the stores into the mapped files that the call is about to flush.
+void report_flushed_stores(const struct call *call);
+// Queues an event for each range of the flush. Its data is "NAME" or "NAME FROM TO".
+void report_flush(const struct call *call, const char *kind, int64_t first);
+
 // mappings.c: files that are mapped for writing.
 
 void watch_mapping(const struct call *call);
@@ -100,7 +127,6 @@ void watch_mapping(const struct call *call);
 void invalidate_mapping(ino_t inode, int64_t offset, int64_t length);
 // Reports the pages that have changed in one mapped file, or in all of them if `inode` is 0.
 void report_stores(ino_t inode);
-void report_mapped_flushes(pid_t thread);
 
 // channel.c: events to the lab, and controls from the lab. See ../channel.ts.
 
@@ -112,6 +138,7 @@ struct controls {
   int64_t hold_flushes_ms;
   int64_t is_stalled;
   int64_t failure;
+  int64_t is_bypassed; // Whether the next program runs without the tracer and the filter.
   int64_t fault_id; // 0 if there is no fault. The lab writes it after the fields below.
   int64_t fault_call;
   int64_t fault_effect;
@@ -126,11 +153,13 @@ struct event {
   const char *path;
   const void *data;
   size_t length;
+  const struct stat *after; // The file's attributes after a change.
 };
 
 extern const volatile struct controls *controls;
 
-bool open_channel(const char *events, const char *control);
+bool open_controls(const char *argument);
+bool open_events(const char *argument);
 void close_other_descriptors(void);
 // Queues an event.
 void report(struct event event);

@@ -25,6 +25,9 @@
 
 #define CHANGING_OPEN (O_CREAT | O_TRUNC | (O_TMPFILE & ~O_DIRECTORY))
 
+// Calls that older C libraries do not name. The numbers are the same on both architectures.
+enum { IO_URING_SETUP = 425, OPENAT2 = 437, FCHMODAT2 = 452, SETXATTRAT = 463 };
+
 static const struct syscall syscalls[] = {
     // Stands for every call of a 32-bit program, whose call numbers differ.
     {.number = -1, .kind = UNSUPPORTED},
@@ -47,11 +50,21 @@ static const struct syscall syscalls[] = {
     {SYS_renameat, RENAME, .fd = 1, .path = 2, .new_fd = 3, .new_path = 4},
     {SYS_renameat2, RENAME, .fd = 1, .path = 2, .new_fd = 3, .new_path = 4, .flags = 5},
     {SYS_linkat, LINK, .fd = 1, .path = 2, .new_fd = 3, .new_path = 4, .flags = 5},
+    {SYS_fchmod, ATTRIBUTES, .fd = 1},
+    {SYS_fchmodat, ATTRIBUTES, .fd = 1, .path = 2},
+    {FCHMODAT2, ATTRIBUTES, .fd = 1, .path = 2, .flags = 4},
+    {SYS_fchown, ATTRIBUTES, .fd = 1},
+    {SYS_fchownat, ATTRIBUTES, .fd = 1, .path = 2, .flags = 5},
+    {SYS_utimensat, ATTRIBUTES, .fd = 1, .path = 2, .flags = 4},
+    {SYS_setxattr, ATTRIBUTES, .path = 1, .xattr = 2},
+    {SYS_lsetxattr, ATTRIBUTES, .path = 1, .xattr = 2, .no_follow = true},
+    {SYS_fsetxattr, ATTRIBUTES, .fd = 1, .xattr = 2},
+    {SETXATTRAT, ATTRIBUTES, .fd = 1, .path = 2, .flags = 3, .xattr = 4},
     {SYS_fsync, FSYNC, .fd = 1},
     {SYS_fdatasync, FDATASYNC, .fd = 1},
     {SYS_msync, MSYNC, .flags = 3, .only_with = MS_SYNC},
     {.number = SYS_sync, .kind = SYNC},
-    {.number = SYS_syncfs, .kind = SYNC},
+    {SYS_syncfs, SYNC, .fd = 1},
     {.number = SYS_io_submit, .kind = UNSUPPORTED},
 #if defined(__x86_64__)
     {SYS_open, OPEN, .path = 1, .flags = 2, .only_with = CHANGING_OPEN},
@@ -62,12 +75,17 @@ static const struct syscall syscalls[] = {
     {SYS_rmdir, REMOVE, .path = 1},
     {SYS_rename, RENAME, .path = 1, .new_path = 2},
     {SYS_link, LINK, .path = 1, .new_path = 2},
+    {SYS_chmod, ATTRIBUTES, .path = 1},
+    {SYS_chown, ATTRIBUTES, .path = 1},
+    {SYS_lchown, ATTRIBUTES, .path = 1, .no_follow = true},
+    {SYS_utime, ATTRIBUTES, .path = 1},
+    {SYS_utimes, ATTRIBUTES, .path = 1},
+    {SYS_futimesat, ATTRIBUTES, .fd = 1, .path = 2},
 #endif
 };
 
 // These calls would change files without the tracer seeing it. They fail as on an older kernel, and libuv,
-// glibc, Go and Rust then use the calls above. The numbers are the same on both architectures.
-enum { IO_URING_SETUP = 425, OPENAT2 = 437 };
+// glibc, Go and Rust then use the calls above.
 static const unsigned missing_syscalls[] = {IO_URING_SETUP, OPENAT2};
 
 // FICLONE and FICLONERANGE copy a file by sharing its blocks. They fail as on ext4.

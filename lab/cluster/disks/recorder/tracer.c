@@ -51,7 +51,6 @@ static void refuse(struct call *call, int error) {
 }
 
 static void begin_flush(struct call *call) {
-  report_stores(call->before.st_ino);
   report((struct event){"begin-flush", .first = call->thread});
   call->state = FLUSHING;
   call->flush_ends_ms = now_ms() + controls->hold_flushes_ms;
@@ -60,12 +59,8 @@ static void begin_flush(struct call *call) {
 static void end_flush(struct call *call) {
   // Both functions fail if the thread has been killed. Its flush must then have no effect.
   int64_t result;
-  if (call->has_run ? read_result(call, &result) : set_result(call, 0)) {
-    if (call->syscall->kind == MSYNC) report_mapped_flushes(call->thread);
-    else
-      report((struct event){"flush", call->before.st_ino, call->thread, 0, call->path, call->flush,
-                            strlen(call->flush)});
-  }
+  if (call->has_run ? read_result(call, &result) : set_result(call, -call->flush_error))
+    report_flush(call, "flush", call->thread);
   release(call);
 }
 
@@ -86,8 +81,10 @@ static void proceed(struct call *call) {
 // Applies the injected fault if this call is its target. Otherwise the call proceeds.
 static void proceed_unless_faulty(struct call *call) {
   enum effect effect = NO_EFFECT;
-  if (call->flush != NULL) effect = effect_on(call, FAULT_ON_FLUSH);
-  else if (call->syscall->kind == WRITE) effect = effect_on(call, FAULT_ON_WRITE);
+  if (call->flush != NULL) {
+    report_flushed_stores(call);
+    effect = effect_on(call, FAULT_ON_FLUSH);
+  } else if (call->syscall->kind == WRITE) effect = effect_on(call, FAULT_ON_WRITE);
   if (effect == SHORTEN) shorten(call);
   if (effect == FAIL) refuse(call, call->flush != NULL ? EIO : ENOSPC);
   else if (effect == BLOCK) call->state = BLOCKED;
@@ -139,6 +136,7 @@ static void on_entry(pid_t thread) {
     if (errno != ESRCH) _exit(1);
     return;
   }
+  entry.flush = flush_of(entry.syscall->kind);
   if (entry.syscall->kind == UNSUPPORTED)
     report_unsupported("used asynchronous I/O (io_submit) or 32-bit code");
   if (entry.syscall->kind == UNSUPPORTED || !locate(&entry)) {
@@ -148,7 +146,6 @@ static void on_entry(pid_t thread) {
   struct call *call = malloc(sizeof *call);
   if (call == NULL) _exit(1);
   *call = entry;
-  call->flush = flush_of(call->syscall->kind);
   *link_to(thread) = call;
   if (may_begin(call)) begin(call);
 }

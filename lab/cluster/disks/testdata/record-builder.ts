@@ -47,6 +47,10 @@ export class RecordBuilder implements FileRecord {
     return this.#add({ ...this.#about(path), kind: 'truncate', length });
   }
 
+  chmod(path: string, mode: number): this {
+    return this.#add({ ...this.#about(path), kind: 'attributes', attributes: { mode } });
+  }
+
   rename(path: string, newPath: string): this {
     const about = this.#about(path);
     this.#files.set(newPath, about.file);
@@ -57,8 +61,8 @@ export class RecordBuilder implements FileRecord {
     return this.#add({ ...this.#about(path), kind: 'remove', from: nameOf(path) });
   }
 
-  flush(path: string, call: Flush['call'] = 'fsync'): this {
-    const flush = { ...this.#about(path), kind: 'flush', call } as const;
+  flush(path: string, call: Flush['call'] = 'fsync', range?: Flush['range']): this {
+    const flush = { ...this.#about(path), kind: 'flush', call, range } as const;
     this.operations.push(flush);
     this.#durability.flush(flush, flush.index);
     return this;
@@ -67,7 +71,7 @@ export class RecordBuilder implements FileRecord {
   inject(path: string, call: Injection['call'], effect: Injection['effect']): this {
     const about = this.#about(path);
     this.operations.push({ ...about, kind: 'injection', call, effect });
-    if (call === 'flush' && effect === 'fail') this.#durability.failFlush(about.file);
+    if (call === 'flush' && effect === 'fail') this.#durability.failFlush(about);
     return this;
   }
 

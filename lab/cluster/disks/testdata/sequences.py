@@ -3,6 +3,7 @@
 Each sequence starts with the flushed files `db` and `log`, and gets an open descriptor of `db`.
 """
 
+import mmap
 import os
 import sys
 
@@ -71,6 +72,24 @@ def truncate_then_create_other_file(db: int) -> None:
 def append_then_create_other_file(db: int) -> None:
     os.pwrite(db, b"W" * 100, 2 * PAGE)
     create("other", b"x")
+
+
+def msync_one_of_two_pages(db: int) -> None:
+    with mmap.mmap(db, 2 * PAGE) as memory:
+        memory[0] = memory[PAGE] = ord("M")
+        memory.flush(PAGE, PAGE)
+
+
+def msync_other_file(db: int) -> None:
+    with mmap.mmap(db, PAGE) as memory, mmap.mmap(os.open("log", os.O_RDWR), 3) as other:
+        memory[0] = other[0] = ord("M")
+        other.flush()
+
+
+def append_then_append_synchronously(db: int) -> None:
+    os.pwrite(db, b"W" * PAGE, 2 * PAGE)
+    os.pwrite(db, b"X" * 100, 3 * PAGE)
+    os.pwrite(os.open("db", os.O_RDWR | os.O_DSYNC), b"S", 3 * PAGE + 100)
 
 
 if __name__ == "__main__":
