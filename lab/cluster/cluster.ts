@@ -76,6 +76,8 @@ export interface ClusterOptions {
   readonly powerCuts?: boolean;
   /** Whether to try loop devices before the recorder. By default, this is true unless `alone` is set. */
   readonly prefersLoopDisks?: boolean;
+  /** Whether the cluster is part of a control experiment, and so must not run one itself. */
+  readonly isTrial?: boolean;
   /**
    * Whether to capture the messages between nodes, which allows faults that target a single message. The
    * nodes must then use the peer protocol of `docs/rpc.md`.
@@ -147,7 +149,10 @@ export interface Cluster extends AsyncDisposable {
    * operator.
    */
   readonly promotesLearners?: boolean;
-  /** Why the disks do not support power cuts and other disk faults. Undefined if they support them. */
+  /**
+   * Why the disks do not support power cuts and other disk faults. Undefined if they support them. `start` sets it
+   * if the node starts only without the recorder.
+   */
   readonly diskFaultsSkipped: Skip | undefined;
 
   /**
@@ -183,6 +188,8 @@ export interface Cluster extends AsyncDisposable {
   failDisk(node: NodeId, how: DiskFailure): Promise<void>;
   /** Returns the record of a node's file operations. Undefined unless the node runs on a recorded disk. */
   recording?(node: NodeId): Recording | undefined;
+  /** Why no cluster of this node has a recording, if the recorder keeps the node from starting. */
+  readonly recordingSkipped?: Skip | undefined;
   /** Suspends the node, with SIGSTOP to all its processes or with the cgroup freezer. */
   pause(node: NodeId): Promise<void>;
   resume(node: NodeId): Promise<void>;

@@ -69,12 +69,14 @@ export async function runPhases(
   context: RunContext,
   durationsMs: { start: number; run: number },
   { pins, conductor: driver, lacking, isStuck, checkNeeds }: PhaseSettings,
+  onStarted: () => void,
 ): Promise<void> {
   const { plan, recorder, observer, signal } = context;
   const operator = new Operator(context);
   const clients = new Clients(context);
   const nemesis = new NemesisRunner(context, { operator, clients }, pins);
   await context.start();
+  onStarted();
   durationsMs.start = Math.round(recorder.timeNs() / 1e6);
   if (isOver(context)) return;
 

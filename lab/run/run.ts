@@ -136,8 +136,12 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
         recorder.observe({ f: 'limit', node, value: { kind, message } });
       });
       context = new RunContext({ plan, cluster: withFallbacks(own), recorder, signal, stopWith });
-      recordSetup(recorder, context.cluster, settings);
-      await runPhases(context, durationsMs, settings);
+      const { cluster } = context;
+      const { diskFaultsSkipped } = cluster;
+      recordSetup(recorder, cluster, settings);
+      await runPhases(context, durationsMs, settings, () => {
+        if (cluster.diskFaultsSkipped !== diskFaultsSkipped) recordSetup(recorder, cluster, settings);
+      });
     } else {
       removed = creating.then(
         (own) => withFallbacks(own)[Symbol.asyncDispose](),

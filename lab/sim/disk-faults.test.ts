@@ -80,6 +80,23 @@ describe('disk faults that cannot be injected', () => {
     expect(judge({ plan: { ...plan, coverage: [] }, history })).toMatchObject({ verdict: 'undecided' });
   });
 
+  test('make the run inconclusive if that shows only when the nodes start', async () => {
+    await using cluster = new SimCluster({ ...plan, conditions: realConditions, checksInvariants: true });
+    const start = cluster.start.bind(cluster);
+    cluster.start = (node) => {
+      Object.assign(cluster, { diskFaultsSkipped: withoutDiskFaults(noRoot) });
+      return start(node);
+    };
+    const history = await historyOf({
+      createCluster: () => Promise.resolve(cluster),
+      virtualClock: cluster.clock,
+    });
+    expect(judge({ plan, history })).toMatchObject({
+      verdict: 'undecided',
+      facts: { skippedDiskFaults: { required: true } },
+    });
+  });
+
   test('are listed as skipped in a passing run if they are optional', async () => {
     const history = await historyOf({ diskFaultsOptional: true });
     expect(judge({ plan, history })).toMatchObject({ verdict: 'pass' });

@@ -1,4 +1,6 @@
 import { expect, test } from '@jest/globals';
+import type { ClusterOptions } from '../cluster.ts';
+import { selectDisks } from '../testdata/select-disks.ts';
 import { diskKinds, mountDisks, type Disk } from './disk.ts';
 
 test('RAFT_LAB_DISKS selects one kind of disk or none, and by default both are tried', () => {
@@ -14,6 +16,8 @@ test('RAFT_LAB_DISKS selects one kind of disk or none, and by default both are t
 });
 
 test('if one disk cannot be mounted, all are removed and the next kind is tried', async () => {
+  using _disks = selectDisks('auto');
+  const options = { source: { kind: 'image', image: 'node' }, env: {} } as ClusterOptions;
   const removed: string[] = [];
   const disk = (name: string, mounts: boolean) =>
     ({
@@ -28,11 +32,11 @@ test('if one disk cannot be mounted, all are removed and the next kind is tried'
         ['n2', disk('n2', false)],
       ]),
     );
-  const mounted = await mountDisks(['loop', 'recorder'], { loop, recorder: () => Promise.resolve(working) });
+  const mounted = await mountDisks(options, { loop, recorder: () => Promise.resolve(working) });
   expect(mounted).toEqual({ disks: working, diskFaultsSkipped: undefined });
   expect(removed).toEqual(['n1', 'n2']);
 
-  const none = await mountDisks(['loop', 'recorder'], {
+  const none = await mountDisks(options, {
     loop,
     recorder: () => Promise.reject(new Error('ENOENT')),
   });

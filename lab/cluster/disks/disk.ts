@@ -4,6 +4,7 @@ import type { DiskFailure } from '../../formats/plan/plan.ts';
 import { withoutDiskFaults, type Skip } from '../../support/check-outcome.ts';
 import { messageOf, usage } from '../../support/lab-error.ts';
 import type { ClusterOptions } from '../cluster.ts';
+import { recorderFindings } from './recorder-findings.ts';
 
 /** `LoopDisk` and `RecordedDisk` implement this. `testing/disks.conformance.ts` tests both. */
 export interface Disk {
@@ -31,15 +32,17 @@ export interface NodeDisks {
   readonly diskFaultsSkipped: Skip | undefined;
 }
 
-export type DiskKind = 'recorder' | 'loop';
+type DiskKind = 'recorder' | 'loop';
 
 /** For each kind, a function that creates all the disks of a cluster, or throws the reason why it cannot. */
 type DiskFactories = Readonly<Record<DiskKind, () => Promise<ReadonlyMap<NodeId, Disk>>>>;
 
-/** Mounts the first kind of disk that this machine supports. All nodes get the same kind, or none. */
-export async function mountDisks(kinds: readonly DiskKind[], create: DiskFactories): Promise<NodeDisks> {
+/** Mounts the first kind of disk that this machine and the node support. All nodes get the same kind, or none. */
+export async function mountDisks(options: ClusterOptions, create: DiskFactories): Promise<NodeDisks> {
+  const { skip } = recorderFindings(options);
   const reasons: string[] = [];
-  for (const kind of kinds) {
+  for (const kind of diskKinds(options)) {
+    if (kind === 'recorder' && skip !== undefined) continue;
     try {
       const disks = await create[kind]();
       await mountAll([...disks.values()]);
@@ -50,6 +53,7 @@ export async function mountDisks(kinds: readonly DiskKind[], create: DiskFactori
       );
     }
   }
+  if (skip !== undefined) return { disks: new Map(), diskFaultsSkipped: skip };
   return noDisks(reasons.length === 0 ? 'RAFT_LAB_DISKS is set to none' : reasons.join(', and '));
 }
 

@@ -3,12 +3,14 @@ import { messageOf } from '../../support/lab-error.ts';
 import { readState, writeState } from './real-directory.ts';
 import { differencesOf } from './record/differences.ts';
 import { DirectoryState, zeroPage } from './record/directory-state.ts';
-import { EventInterpreter } from './record/event-interpreter.ts';
+import { EventInterpreter, type Inodes } from './record/event-interpreter.ts';
 import { recordBytesMax, type OperationLog } from './record/operation-log.ts';
 import { pageBytes, type Attributes } from './record/operation.ts';
-import { IncompleteRecord } from './recording.ts';
+import { IncompleteRecord, type FileRecord } from './recording.ts';
 
 export class RecordedDirectory {
+  /** Whether the lab has rebuilt the node's files from a record, since the directory was last emptied. */
+  isRebuilt = false;
   readonly #path: string;
   #interpreter = new EventInterpreter(DirectoryState.empty, new Map(), 0);
   /** Why the record is incomplete. It then ignores all events until the directory is replaced. */
@@ -25,6 +27,11 @@ export class RecordedDirectory {
 
   get position(): number {
     return this.#interpreter.log.position;
+  }
+
+  /** Returns the record so far, without checking it. Undefined if it is incomplete. */
+  copy(): FileRecord | undefined {
+    return this.#problem === undefined ? this.#interpreter.log.copy() : undefined;
   }
 
   /** Updates the record, unless it is incomplete. If `update` throws, the record becomes incomplete. */
@@ -55,7 +62,7 @@ export class RecordedDirectory {
 
   /** Replaces the directory's contents with `state`, and starts a new record in which they are durable. */
   async replace(state: DirectoryState): Promise<void> {
-    const inodes = await writeState(this.#path, state, this.#owners).catch((cause: unknown) => {
+    const inodes = await this.#write(state).catch((cause: unknown) => {
       this.giveUp(`the directory could not be rebuilt (${messageOf(cause)})`);
       throw new IncompleteRecord(this.#problem ?? '');
     });
@@ -112,10 +119,15 @@ export class RecordedDirectory {
           }
         else throw new Error(`the recorded calls do not explain the state of ${JSON.stringify(path)}`);
       }
-      if (mustUndo) interpreter.inodes = await writeState(this.#path, log.current(), this.#owners);
+      if (mustUndo) interpreter.inodes = await this.#write(log.current());
     } catch (error) {
       this.giveUp(messageOf(error));
     }
+  }
+
+  #write(state: DirectoryState): Promise<Inodes> {
+    this.isRebuilt = state.list().length > 0;
+    return writeState(this.#path, state, this.#owners);
   }
 
   #learnOwners(recorded: DirectoryState, real: DirectoryState): void {

@@ -38,6 +38,8 @@ interface Incarnation {
 export class RecordedDisk implements Disk, Recording {
   readonly options: RecordedDiskOptions;
   readonly #directory: RecordedDirectory;
+  #isBypassed = false;
+  #onNextStart: (() => void) | undefined;
   #mountedChannel: Channel | undefined;
   #incarnation: Incarnation | undefined;
   #stallTimer: NodeJS.Timeout | undefined;
@@ -49,6 +51,10 @@ export class RecordedDisk implements Disk, Recording {
   constructor(options: RecordedDiskOptions) {
     this.options = options;
     this.#directory = new RecordedDirectory(options.directory);
+  }
+
+  get isRebuilt(): boolean {
+    return this.#directory.isRebuilt;
   }
 
   async mount(): Promise<void> {
@@ -64,11 +70,33 @@ export class RecordedDisk implements Disk, Recording {
   /** Call this before each start of the node, and then start the node under the recorder with this channel. */
   async beginIncarnation(): Promise<Channel> {
     await this.#endIncarnation();
+    this.#onNextStart?.();
+    this.#onNextStart = undefined;
+    this.#channel.setBypassed(this.#isBypassed);
+    if (this.#isBypassed) {
+      this.#directory.giveUp('the node was started without the recorder');
+      return this.#channel;
+    }
     // A new recorder counts calls from zero, and would apply the fault again.
     if (this.#isFaultSpent) this.#channel.clearFault();
     const poller = setInterval(() => this.#poll(), pollIntervalMs).unref();
     this.#incarnation = { parser: new EventParser(), poller, hasRecorderExited: false };
     return this.#channel;
+  }
+
+  /** From the next start on, the recorder only executes the node, and the disk has no faults. */
+  bypassRecorder(isBypassed: boolean): void {
+    this.#isBypassed = isBypassed;
+  }
+
+  /** Returns a function that gives the node the files that it had at its next start, if the record allows it. */
+  markNextStart(): () => Promise<void> {
+    let record: FileRecord | undefined;
+    this.#onNextStart = () => (record = this.#directory.copy());
+    return async () => {
+      if (record !== undefined)
+        await this.restore(record.base.after(record.operations)).catch(() => undefined);
+    };
   }
 
   /** Whether the recorder has died. The kernel then kills the node, which must be down when this is called. */
@@ -81,7 +109,7 @@ export class RecordedDisk implements Disk, Recording {
   async losePower(): Promise<void> {
     this.#channel.setFailure(undefined);
     await this.#endIncarnation();
-    await this.#directory.replace((await this.#directory.verified()).durable());
+    if (!this.#isBypassed) await this.#directory.replace((await this.#directory.verified()).durable());
   }
 
   stall(): Promise<void> {

@@ -59,19 +59,35 @@ export interface Recording {
   restore(state: DirectoryState): Promise<void>;
 }
 
-/** Thrown by a power cut and by `read`, if the lab has not seen all changes. This is never the node's fault. */
-export class IncompleteRecord extends LabError {
-  static readonly remedy =
+/** Why a check is skipped, if a limit of the recorder is the cause. The check may work on a loop device. */
+export class RecorderSkip implements Skip {
+  readonly reason: string;
+  readonly remedy =
     'Run as root with RAFT_LAB_DISKS=loop, or test without disk faults (RAFT_LAB_DISKS=none).';
-  readonly skip: Skip;
 
-  /** @param cause a clause, such as "the node used asynchronous I/O" */
-  constructor(cause: string) {
-    const skip = {
-      reason: `the recorder cannot tell what a power cut would leave in the data directory, because ${cause}`,
-      remedy: IncompleteRecord.remedy,
-    };
+  constructor(reason: string) {
+    this.reason = reason;
+  }
+}
+
+/** Ends a test that the recorder cannot support. This is never the node's fault. */
+export class RecorderLimit extends LabError {
+  readonly skip: RecorderSkip;
+
+  constructor(skip: RecorderSkip) {
     super('environment', describeSkip(skip));
     this.skip = skip;
+  }
+}
+
+/** Thrown by a power cut and by `read`, if the recorder has not seen all changes or cannot restore them. */
+export class IncompleteRecord extends RecorderLimit {
+  /** @param cause a clause, such as "the node used asynchronous I/O" */
+  constructor(cause: string) {
+    super(
+      new RecorderSkip(
+        `the recorder cannot tell what a power cut would leave in the data directory, because ${cause}`,
+      ),
+    );
   }
 }

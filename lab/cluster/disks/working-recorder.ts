@@ -21,7 +21,7 @@ export function workingRecorder(): Promise<string> {
 
 /**
  * Runs a command under the recorder, in the data directory. `signal` kills the command.
- * @throws an error with the error output if the command fails
+ * @throws an error with the error output if the command fails. Its `cause` is the signal that ended it, if any.
  */
 export async function runRecorded(
   disk: RecordedDisk,
@@ -47,6 +47,7 @@ export async function runRecorded(
   if (child.exitCode !== 0)
     throw new Error(
       output.replace(/^recorder: /, '') || `it exited with ${child.signalCode ?? child.exitCode}`,
+      { cause: child.signalCode },
     );
 }
 
@@ -60,8 +61,7 @@ async function tryOut(program: string): Promise<string> {
   stack.defer(() => disk.remove());
   await disk.mount();
   await runRecorded(disk, ['/bin/sh', '-c', 'echo trial >file']).catch(async (error: unknown) => {
-    const wasKilled =
-      error instanceof Error && error.message.endsWith('SIGKILL') && (await disk.hasRecorderDied());
+    const wasKilled = error instanceof Error && error.cause === 'SIGKILL' && (await disk.hasRecorderDied());
     throw wasKilled ? new Error('it needs Linux 5.3 or newer') : error;
   });
   const { operations } = await disk.read();

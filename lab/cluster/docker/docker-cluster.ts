@@ -9,7 +9,7 @@ import { LabError, messageOf, usage } from '../../support/lab-error.ts';
 import { siblingModule } from '../../support/sibling-module.ts';
 import type { CreateCluster } from '../cluster.ts';
 import { runningNodes, usesRpc } from '../supervisor/launch.ts';
-import { diskKinds, noDisks } from '../disks/disk.ts';
+import { noDisks } from '../disks/disk.ts';
 import { NodeLog } from '../supervisor/node-log.ts';
 import { SupervisedCluster } from '../supervisor/supervised-cluster.ts';
 import { Watchdog } from '../watchdog/watchdog.ts';
@@ -75,7 +75,7 @@ export const createDockerCluster: CreateCluster = async (options) => {
     const volumes = new Map(runningNodes(options).map((node) => [node, volumeOf(node)]));
     const disks =
       options.powerCuts === true
-        ? await volumeDisks(engine, labels, volumes, diskKinds(options))
+        ? await volumeDisks(engine, labels, volumes, options)
         : noDisks('no power cut was planned');
     const token = randomBytes(16).toString('hex');
     const volumeSizes = new VolumeSizes(engine);
@@ -93,6 +93,7 @@ export const createDockerCluster: CreateCluster = async (options) => {
     const hosts: ContainerHost[] = [];
     const cluster = new SupervisedCluster({
       kind: 'docker',
+      create: createDockerCluster,
       options,
       token,
       ...links,

@@ -4,8 +4,9 @@ import { dirname, join } from 'node:path';
 import type Docker from 'dockerode';
 import type { NodeId } from '../../formats/history/history.ts';
 import { isStatic } from '../c-program.ts';
+import type { ClusterOptions } from '../cluster.ts';
 import { controlFile, eventsFile } from '../disks/channel.ts';
-import { mountDisks, type DiskKind, type NodeDisks } from '../disks/disk.ts';
+import { mountDisks, type NodeDisks } from '../disks/disk.ts';
 import { LoopDisk, localShell } from '../disks/loop-disk.ts';
 import { RecordedDisk } from '../disks/recorded-disk.ts';
 import { workingRecorder } from '../disks/working-recorder.ts';
@@ -23,13 +24,12 @@ const recorderFolder = '/.raft-lab';
  * Creates a volume for each node, and gives it a disk. The disk's own files are next to the volume's
  * directory, so that the container engine removes them together with the volume.
  * @param volumes the name to give each node's volume
- * @param kinds the kinds of disk to try, in order
  */
 export async function volumeDisks(
   engine: Docker,
   labels: Record<string, string>,
   volumes: ReadonlyMap<NodeId, string>,
-  kinds: readonly DiskKind[],
+  options: ClusterOptions,
 ): Promise<NodeDisks> {
   // Creating a volume that already exists does nothing.
   const createVolumes = () =>
@@ -39,7 +39,7 @@ export async function volumeDisks(
         return [node, (await engine.getVolume(name).inspect()).Mountpoint] as const;
       }),
     );
-  return mountDisks(kinds, {
+  return mountDisks(options, {
     async loop() {
       const created = await createVolumes();
       const [[, first] = ['', '']] = created;

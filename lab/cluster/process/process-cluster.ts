@@ -84,6 +84,7 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
       : await ToxiproxyLinks.create(await proxy.recording(options, topology.proxies));
   return new SupervisedCluster({
     kind: 'process',
+    create: createProcessCluster,
     options,
     token,
     links,

@@ -3,7 +3,7 @@ import { chmod, copyFile, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { whyNoLinux } from '../../support/linux-facilities.ts';
 import type { ClusterOptions } from '../cluster.ts';
-import { diskKinds, mountDisks, noDisks, type NodeDisks } from '../disks/disk.ts';
+import { mountDisks, noDisks, type NodeDisks } from '../disks/disk.ts';
 import { LoopDisk, localShell } from '../disks/loop-disk.ts';
 import { RecordedDisk } from '../disks/recorded-disk.ts';
 import { workingRecorder } from '../disks/working-recorder.ts';
@@ -25,7 +25,7 @@ export async function processDisks(
       'Run the lab on Linux, or the nodes in containers (docs/systems.md).',
     );
   const nodes = runningNodes(options);
-  return mountDisks(diskKinds(options), {
+  return mountDisks(options, {
     async loop() {
       if (!isRoot()) throw new Error('they need root');
       await removeOldImages();

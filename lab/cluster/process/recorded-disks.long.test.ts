@@ -2,10 +2,13 @@
 import { copyFile, mkdtemp, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
+import { NodeStartError } from '../cluster.ts';
+import { RecorderLimit, RecorderSkip } from '../disks/recording.ts';
 import { describeAsRoot } from '../testdata/as-root.ts';
 import { leftoversOf } from '../testdata/leftovers.ts';
 import { optionsOf } from '../testdata/options.ts';
+import { refuseRecorder } from '../testdata/recorded.ts';
 import { selectDisks } from '../testdata/select-disks.ts';
 import { echoCommand, singleNode } from '../testdata/single-node.ts';
 import { testAdapterSupport } from '../testing/adapters.conformance.ts';
@@ -51,6 +54,51 @@ test('SIGQUIT reaches a node under a shell', async () => {
   await node.cluster.start('n1');
   await node.cluster.quit?.('n1');
   expect(await node.cluster.output('n1')).toMatch(/^stacks$/m);
+});
+
+describe('the control experiment', () => {
+  const nodeAfter = (script: string) =>
+    singleNode(['sh', '-c', `${script}\nexec ${echoCommand}`], {}, { powerCuts: true });
+  const inData = 'cd "$RAFT_DATA"';
+
+  test('a node that starts only without the recorder runs without it, on fresh files, in every cluster', async () => {
+    await using node = await nodeAfter(`[ -e "$RAFT_DATA/ready" ] || mkdir "$RAFT_DATA/lock" || exit
+      echo >>starts; ${refuseRecorder}; touch "$RAFT_DATA/ready"`);
+    const { cluster, directory, options } = node;
+    await cluster.start('n1');
+    expect(cluster.diskFaultsSkipped).toBeInstanceOf(RecorderSkip);
+    expect(cluster.recording?.('n1')).toBeUndefined();
+    await cluster.cutPower('n1');
+    await cluster.start('n1');
+    await using later = await createProcessCluster({ ...options, runId: `${options.runId}-later` });
+    expect(later.diskFaultsSkipped).toBeInstanceOf(RecorderSkip);
+    await later.start('n1');
+    expect(await readFile(join(directory, 'starts'), 'utf8')).toHaveLength(4);
+  });
+
+  test.each([
+    [
+      'that restarts only without the recorder',
+      `[ ! -e file ] || ${refuseRecorder}; touch file; sync .`,
+      RecorderLimit,
+    ],
+    [
+      'that checks when its file was created',
+      `id() { stat -c '%i %w' file; }
+      if [ -e file ]; then [ "$(id)" = "$(cat file)" ] || exit 1; else : >file; id >file; sync file; fi`,
+      RecorderLimit,
+    ],
+    [
+      'that cannot read what a power cut leaves',
+      `[ ! -e file ] || [ -s file ] || { rm file; exit 1; }; echo text >file; sync .`,
+      NodeStartError,
+    ],
+  ])('a node %s', async (_what, script, error) => {
+    await using node = await nodeAfter(`${inData}; ${script}`);
+    await node.cluster.start('n1');
+    await node.cluster.cutPower('n1');
+    await expect(node.cluster.start('n1')).rejects.toBeInstanceOf(error);
+  });
 });
 
 describeAsRoot('a submission that runs as a sandbox user', () => {

@@ -39,7 +39,7 @@ export interface NodeHost {
   start(): Promise<Incarnation>;
   /**
    * Called if the node exits during its first start. If the way in which the host ran the node could be the
-   * cause, the host switches to a plainer one, and returns a line for the node's log.
+   * cause, the host switches to a plainer one, and returns a line for the node's log. It does so at most once.
    */
   fallBack?(): Promise<string | undefined>;
   /** Empties the disk of a node that is down. */

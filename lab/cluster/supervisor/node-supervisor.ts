@@ -6,6 +6,7 @@ import type { Endpoint } from '../adapters/endpoint.ts';
 import type { Disk } from '../disks/disk.ts';
 import type { Incarnation, NodeEnd, NodeHost } from './node-host.ts';
 import type { NodeLog } from './node-log.ts';
+import type { NodeStart } from './recorder-control.ts';
 import { untilReady } from './until-ready.ts';
 
 /** Closes the links to a node while the node is down, and reopens them when it starts. */
@@ -19,6 +20,8 @@ export interface SupervisorOptions {
   readonly host: NodeHost;
   /** Undefined if the node's disk does not support power cuts. */
   readonly disk: Disk | undefined;
+  /** Carries out each start, if the node runs under the recorder. */
+  readonly control?: ((start: NodeStart) => Promise<void>) | undefined;
   readonly log: NodeLog;
   readonly gate: LinkGate;
   /** The node's HTTP endpoint for readiness polls. Injected faults never affect it. */
@@ -47,6 +50,8 @@ export class NodeSupervisor {
   #starting: Promise<void> | undefined;
   #isDiskFailing = false;
   #wasEverReady = false;
+  /** Whether the lab has asked for the node's end since its latest start began. */
+  #isEndWanted = false;
 
   constructor(options: SupervisorOptions) {
     this.#options = options;
@@ -60,6 +65,7 @@ export class NodeSupervisor {
   async start(): Promise<void> {
     if (this.#running !== undefined)
       throw new Error(`${this.#options.id} is already running; stop or kill it first`);
+    this.#isEndWanted = false;
     this.#starting = this.#start();
     try {
       await this.#starting;
@@ -69,14 +75,14 @@ export class NodeSupervisor {
   }
 
   async stop(): Promise<void> {
+    this.#isEndWanted = true;
     await this.#options.disk?.resume();
     await this.#end((incarnation) => incarnation.stop());
   }
 
   async kill(): Promise<void> {
-    // Also resume the disk, because a process cannot die while it is blocked on a stalled disk. SIGKILL is
-    // sent first, so the node does not continue to run.
-    await this.#end((incarnation) => Promise.all([incarnation.kill(), this.#options.disk?.resume()]));
+    this.#isEndWanted = true;
+    await this.#kill();
   }
 
   /**
@@ -85,6 +91,7 @@ export class NodeSupervisor {
    */
   async quit(): Promise<void> {
     if (this.#running?.incarnation.quit === undefined) return;
+    this.#isEndWanted = true;
     await this.#options.disk?.resume();
     await this.#end(async (incarnation) => incarnation.quit?.());
   }
@@ -139,6 +146,7 @@ export class NodeSupervisor {
 
   /** Marks the next exit of the running node as expected, so that it is not reported. */
   expectExit(): void {
+    this.#isEndWanted = true;
     if (this.#running !== undefined) this.#running.isEndedByLab = true;
   }
 
@@ -149,20 +157,34 @@ export class NodeSupervisor {
   }
 
   async #start(): Promise<void> {
-    const { host, log } = this.#options;
+    const { control, log } = this.#options;
     if (this.#isDiskFailing) await this.#losePower();
     log.startIncarnation();
+    const start: NodeStart = {
+      isFirst: !this.#wasEverReady,
+      isCancelled: () => this.#isEndWanted,
+      launch: (note) => this.#launchOrFallBack(note),
+      kill: () => this.#kill(),
+    };
+    await (control?.(start) ?? start.launch());
+    this.#wasEverReady = true;
+  }
+
+  /** @param note why the node is launched again, for its log */
+  async #launchOrFallBack(note?: string): Promise<void> {
+    const { host, log } = this.#options;
+    if (note !== undefined) {
+      log.note(`[raft-lab] ${note}`);
+      log.clearTail();
+    }
     try {
       await this.#launch();
     } catch (error) {
-      const hasExited = error instanceof NodeStartError && error.reason === 'exited';
+      const hasExited = error instanceof NodeStartError && error.reason === 'exited' && !this.#isEndWanted;
       const change = hasExited && !this.#wasEverReady ? await host.fallBack?.() : undefined;
       if (change === undefined) throw error;
-      log.note(`[raft-lab] ${change}`);
-      log.clearTail();
-      await this.#launch();
+      await this.#launchOrFallBack(change);
     }
-    this.#wasEverReady = true;
   }
 
   async #launch(): Promise<void> {
@@ -192,10 +214,16 @@ export class NodeSupervisor {
       giveUp.signal.throwIfAborted();
       running.wasReady = true;
     } catch (error) {
-      await this.kill();
+      await this.#kill();
       await ended;
       throw error;
     }
+  }
+
+  async #kill(): Promise<void> {
+    // Also resume the disk, because a process cannot die while it is blocked on a stalled disk. SIGKILL is
+    // sent first, so the node does not continue to run.
+    await this.#end((incarnation) => Promise.all([incarnation.kill(), this.#options.disk?.resume()]));
   }
 
   async #end(how: (incarnation: Incarnation) => Promise<unknown>): Promise<void> {

@@ -7,7 +7,14 @@ import type { Endpoint } from '../adapters/endpoint.ts';
 import { hasLeaderContact, JoinCoordinator, type ProcessControl } from '../adapters/join-coordinator.ts';
 import { AdapterEndpoint } from '../adapters/adapter-endpoint.ts';
 import type { DiskFailure } from '../../formats/plan/plan.ts';
-import type { Cluster, ClusterKind, ClusterOptions, AccessPath, NodeExit } from '../cluster.ts';
+import type {
+  Cluster,
+  ClusterKind,
+  ClusterOptions,
+  AccessPath,
+  CreateCluster,
+  NodeExit,
+} from '../cluster.ts';
 import { watchDisks } from '../disks/disk-limit.ts';
 import { HttpEndpoint } from '../adapters/http-endpoint.ts';
 import { MonotonicClock } from './monotonic-clock.ts';
@@ -19,10 +26,13 @@ import type { NodeHost } from './node-host.ts';
 import { NodeLog } from './node-log.ts';
 import { loadPerCore, processorWaitMs } from '../process/proc.ts';
 import { NodeSupervisor, type LinkGate } from './node-supervisor.ts';
+import { RecorderControl } from './recorder-control.ts';
 import { openPeers } from '../peers/open-peers.ts';
 
 export interface SupervisedClusterOptions extends Pick<Cluster, 'proxy' | 'captureSkipped' | 'failure'> {
   readonly kind: ClusterKind;
+  /** Creates another cluster of this kind. */
+  readonly create: CreateCluster;
   readonly options: ClusterOptions;
   readonly token: string;
   readonly disks: NodeDisks;
@@ -85,7 +95,6 @@ export class SupervisedCluster implements Cluster {
   readonly token: string;
   readonly hasAdapter: boolean;
   readonly promotesLearners: boolean;
-  readonly diskFaultsSkipped: Cluster['diskFaultsSkipped'];
   readonly peerBytesSent: Cluster['peerBytesSent'];
   readonly playPeers: Cluster['playPeers'];
   readonly processorWaitMs = processorWaitMs;
@@ -93,7 +102,8 @@ export class SupervisedCluster implements Cluster {
   readonly #failure = Promise.withResolvers<LabError>();
   readonly failure = this.#failure.promise;
   readonly #members: ReadonlyMap<NodeId, Member>;
-  readonly #disks: NodeDisks['disks'];
+  readonly #disks: NodeDisks;
+  readonly #control: RecorderControl;
   readonly #exitListeners: ((exit: NodeExit) => void)[] = [];
   readonly #emptiedListeners: ((node: NodeId) => void)[] = [];
   readonly #resources: AsyncDisposableStack;
@@ -133,8 +143,8 @@ export class SupervisedCluster implements Cluster {
     this.#hasFakePeers = alone !== undefined;
     this.nodes = options.nodes;
     this.token = token;
-    this.diskFaultsSkipped = parts.disks.diskFaultsSkipped;
-    this.#disks = parts.disks.disks;
+    this.#disks = parts.disks;
+    this.#control = new RecorderControl(options, parts.create);
     this.links = links;
     void parts.failure?.then(this.#failure.resolve);
     this.proxy = parts.proxy;
@@ -161,7 +171,7 @@ export class SupervisedCluster implements Cluster {
     );
     const supervisors = [...this.#members.values()].map(({ supervisor }) => supervisor);
     // Loop disks are unmounted together with their directory or volume, even if the lab is killed.
-    for (const disk of this.#disks.values())
+    for (const disk of parts.disks.disks.values())
       if (disk instanceof RecordedDisk) this.#resources.defer(() => disk.remove());
     this.#resources.defer(() => remove(supervisors));
     this.#resources.use(watchDisks(supervisors, options.diskBytesMax));
@@ -181,14 +191,22 @@ export class SupervisedCluster implements Cluster {
     return this.endpoint(node, via);
   }
 
+  get diskFaultsSkipped(): Cluster['diskFaultsSkipped'] {
+    return this.#disks.diskFaultsSkipped ?? this.#control.skip;
+  }
+
+  get recordingSkipped(): Cluster['recordingSkipped'] {
+    return this.#control.findings.skip;
+  }
+
   /** @deprecated Use `diskFaultsSkipped`. */
   get steadyPower(): string | undefined {
     return this.diskFaultsSkipped?.reason;
   }
 
   recording(node: NodeId): Recording | undefined {
-    const disk = this.#disks.get(node);
-    return disk instanceof RecordedDisk ? disk : undefined;
+    const disk = this.#disks.disks.get(node);
+    return disk instanceof RecordedDisk && this.#control.skip === undefined ? disk : undefined;
   }
 
   onExit(listener: (exit: NodeExit) => void): void {
@@ -247,6 +265,7 @@ export class SupervisedCluster implements Cluster {
       id,
       host: hostOf({ id, launch, initialData, hosts, disk, log }),
       disk,
+      control: disk instanceof RecordedDisk ? (start) => this.#control.start(id, disk, start) : undefined,
       log,
       gate: links,
       endpoint: endpoints.observer,

@@ -14,3 +14,7 @@ export async function recordedDisk(directory: string): Promise<RecordedDisk & As
   await disk.mount();
   return Object.assign(disk, { [Symbol.asyncDispose]: () => disk.remove() });
 }
+
+/** A shell command that exits if the recorder is tracing the shell. */
+export const refuseRecorder =
+  'while read -r key value; do [ "$key" != TracerPid: ] || [ "$value" = 0 ] || exit 1; done </proc/$$/status';

@@ -10,6 +10,7 @@ export const echoCommand = `"${process.execPath}" "${join(import.meta.dirname, '
 
 export interface SingleNode extends AsyncDisposable {
   readonly cluster: Cluster;
+  readonly options: ClusterOptions;
   /** The command's working directory. */
   readonly directory: string;
   readonly exits: readonly NodeExit[];
@@ -31,18 +32,17 @@ export async function singleNode(
   await mkdir(directory);
   for (const [name, text] of Object.entries(files))
     await writeFile(join(directory, name), text, { mode: 0o755 });
-  const cluster = stack.use(
-    await createProcessCluster({
-      ...optionsOf('n1'),
-      runId: basename(logDirectory),
-      source: { kind: 'command', argv, directory },
-      logDirectory,
-      alone: 'n1',
-      ...changes,
-    }),
-  );
+  const options: ClusterOptions = {
+    ...optionsOf('n1'),
+    runId: basename(logDirectory),
+    source: { kind: 'command', argv, directory },
+    logDirectory,
+    alone: 'n1',
+    ...changes,
+  };
+  const cluster = stack.use(await createProcessCluster(options));
   const exits: NodeExit[] = [];
   cluster.onExit((exit) => exits.push(exit));
   const resources = stack.move();
-  return { cluster, directory, exits, [Symbol.asyncDispose]: () => resources.disposeAsync() };
+  return { cluster, options, directory, exits, [Symbol.asyncDispose]: () => resources.disposeAsync() };
 }

@@ -65,6 +65,8 @@ export async function recordRun(
   using _kept = recording.keepOperations();
   const moments = watchMoments(harness, recording);
   await harness.start();
+  // The node may have started only without the recorder.
+  recordingOf(harness.cluster);
   const firstMessage = moments[1]?.position ?? recording.position();
   using _held = recording.holdFlushes(flushMs);
   // Without scripts, the node only has to show that it works.

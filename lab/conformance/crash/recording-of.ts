@@ -7,7 +7,8 @@ import { realNode } from '../harness/settings.ts';
 export function recordingOf(cluster: Cluster): Recording {
   const recording = cluster.recording?.(realNode);
   if (recording !== undefined) return recording;
-  if (cluster.diskFaultsSkipped !== undefined) throw new Skipped('disk-faults', cluster.diskFaultsSkipped);
+  const skip = cluster.recordingSkipped ?? cluster.diskFaultsSkipped;
+  if (skip !== undefined) throw new Skipped('disk-faults', skip);
   const where = { sim: 'in the simulator', docker: 'in these containers', process: 'on loop devices' }[
     cluster.kind
   ];

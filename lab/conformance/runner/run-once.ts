@@ -1,6 +1,6 @@
 /** Runs a test case once, in a fresh harness, and converts the test case's exceptions into a result. */
 import { ViolationError } from '../../check/invariants/violation.ts';
-import { IncompleteRecord } from '../../cluster/disks/recording.ts';
+import { RecorderLimit } from '../../cluster/disks/recording.ts';
 import { isUnmapped, Untranslatable } from '../../cluster/protocols/peer-protocol.ts';
 import { loadCouldExplain, type Attempt } from '../../support/overload.ts';
 import { compareWithLog, mayContradictLog } from '../harness/compare-with-log.ts';
@@ -57,7 +57,7 @@ async function unlessRecorderDied<Outcome>(
   { cluster }: Harness,
 ): Promise<Outcome | PassedOrSkipped> {
   const failure = await Promise.race([cluster.failure, Promise.resolve(undefined)]);
-  return failure instanceof IncompleteRecord ? skipped(new Skipped('disk-faults', failure.skip)) : outcome;
+  return failure instanceof RecorderLimit ? skipped(new Skipped('disk-faults', failure.skip)) : outcome;
 }
 
 async function outcomeOf<Rule extends CheckName>(
@@ -74,7 +74,7 @@ async function outcomeOf<Rule extends CheckName>(
     if (hasFinalChecks) await runFinalChecks(harness);
     return outcomeFromEvidence(harness);
   } catch (thrown) {
-    const error = thrown instanceof IncompleteRecord ? new Skipped('disk-faults', thrown.skip) : thrown;
+    const error = thrown instanceof RecorderLimit ? new Skipped('disk-faults', thrown.skip) : thrown;
     if (error instanceof Skipped) {
       harness.evidence.noteGap(error);
       ownResult = outcomeFromEvidence(harness);

@@ -1,9 +1,11 @@
 /** Nodes whose file operations the recorder cannot follow. */
 import { expect, test } from '@jest/globals';
+import { RecorderSkip } from '../../cluster/disks/recording.ts';
 import { nodeSpec } from '../../cluster/node-spec.ts';
 import { buildNode } from '../../prepare/build-node.ts';
 import { referenceCommand, referenceNodeDirectory } from '../../cluster/reference-node.ts';
 import { hasLoopDevices } from '../../cluster/testdata/loop-devices.ts';
+import { refuseRecorder } from '../../cluster/testdata/recorded.ts';
 import { selectDisks } from '../../cluster/testdata/select-disks.ts';
 import { selectCases } from '../cases/all-cases.ts';
 import { testNode } from './test-node.ts';
@@ -20,9 +22,18 @@ async function resultsAfter(script: string, mutant?: string): Promise<TestResult
   return results;
 }
 
-(hasLoopDevices() ? test : test.skip)('root repeats the test case on a loop device', async () => {
-  const movesFileIn = 'touch "$RAFT_DATA/../moved" && mv "$RAFT_DATA/../moved" "$RAFT_DATA"';
-  expect(await resultsAfter(movesFileIn, 'never-flushes')).toMatchObject([{ outcome: 'failed' }]);
+(hasLoopDevices() ? test : test.skip).each([
+  ['moves a file into its directory', 'touch "$RAFT_DATA/../moved" && mv "$RAFT_DATA/../moved" "$RAFT_DATA"'],
+  ['refuses the recorder', refuseRecorder],
+])('root repeats the test case on a loop device if the node %s', async (_what, script) => {
+  expect(await resultsAfter(script, 'never-flushes')).toMatchObject([{ outcome: 'failed' }]);
+});
+
+test('a node does not pass a power cut by refusing the recorder', async () => {
+  using _disks = selectDisks('recorder');
+  expect(await resultsAfter(refuseRecorder, 'never-flushes')).toMatchObject([
+    { outcome: 'skipped', skipCause: 'disk-faults', skipped: expect.any(RecorderSkip) },
+  ]);
 });
 
 test('a correct node is not accused if its recorder is killed', async () => {

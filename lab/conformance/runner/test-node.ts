@@ -1,7 +1,7 @@
 /** Runs the conformance suite against a real node, in a process or a container. */
 import { availableParallelism } from 'node:os';
 import type { BuiltNode } from '../../cluster/choose-cluster.ts';
-import { IncompleteRecord } from '../../cluster/disks/recording.ts';
+import { RecorderSkip } from '../../cluster/disks/recording.ts';
 import { isRoot } from '../../cluster/process/sandbox-user.ts';
 import { allCases } from '../cases/all-cases.ts';
 import type { TestCase } from '../harness/test-case.ts';
@@ -29,8 +29,8 @@ export function nodesAtATime({ kind }: Pick<BuiltNode, 'kind'>): number {
 }
 
 /**
- * Yields the result of each test case as soon as it is final. If the recorder cannot follow the node's file
- * operations, root repeats those test cases on loop devices. So a node cannot avoid a power cut that way.
+ * Yields the result of each test case as soon as it is final. If the node does not work with the
+ * recorder, root repeats those test cases on loop devices. So a node cannot avoid a power cut that way.
  * @throws NodeNotTestable if the node does not start or respond
  */
 export async function* testNode(node: BuiltNode, options: TestNodeOptions = {}): AsyncGenerator<TestResult> {
@@ -47,7 +47,7 @@ export async function* testNode(node: BuiltNode, options: TestNodeOptions = {}):
 
 /** A crash-point test case cannot run on a loop device, because it needs the record. */
 function needsLoopDisk(result: TestResult): boolean {
-  const isUnrecorded = result.outcome === 'skipped' && result.skipped.remedy === IncompleteRecord.remedy;
+  const isUnrecorded = result.outcome === 'skipped' && result.skipped instanceof RecorderSkip;
   return isUnrecorded && result.testCase.crashPlan === undefined;
 }
 

@@ -9,7 +9,8 @@ import type { HistoryEvent } from './history.ts';
 export type RunSetup = Extract<HistoryEvent, { f: 'setup' }>['value'];
 
 export function setupOf(history: readonly HistoryEvent[]): RunSetup {
-  const recorded = history.find((event) => event.f === 'setup');
+  // A second event replaces the first if the nodes have started only without the recorder.
+  const recorded = history.findLast((event) => event.f === 'setup');
   if (recorded !== undefined) return recorded.value;
   // Histories from earlier releases have no `setup` event. They record a disk fault that could not be
   // injected as if it were active (stage `in-force`), but with a `reason` that says why it was not injected.

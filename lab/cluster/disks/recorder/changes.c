@@ -49,8 +49,8 @@ struct changed {
   struct stat status;
 };
 
-static void report_range(const struct call *call, const char *kind, const struct changed *file, int64_t offset,
-                         int64_t length) {
+static void report_range(const struct call *call, const char *kind, const struct changed *file,
+                         int64_t offset, int64_t length) {
   ino_t inode = call->before.st_ino;
   report_bytes(
       (struct event){kind, inode, offset, .path = call->path, .length = length, .after = &file->status},

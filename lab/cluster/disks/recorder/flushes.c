@@ -35,8 +35,8 @@ static uint64_t add_mapping(struct call *call, char *line, uint64_t from, uint64
   uint64_t start, end, offset, inode;
   char access[5], link[96], path[PATH_MAX];
   int name = 0;
-  if (sscanf(line, "%" SCNx64 "-%" SCNx64 " %4s %" SCNx64 " %*s %" SCNu64 " %n", &start, &end, access, &offset,
-             &inode, &name) != 5)
+  if (sscanf(line, "%" SCNx64 "-%" SCNx64 " %4s %" SCNx64 " %*s %" SCNu64 " %n", &start, &end, access,
+             &offset, &inode, &name) != 5)
     return 0;
   if (from < start) from = start;
   if (to > end) to = end;

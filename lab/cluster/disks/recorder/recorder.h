@@ -71,8 +71,8 @@ struct call {
   char file[PATH_MAX + 64]; // A path at which the tracer can open the file.
   char path[PATH_MAX];      // Relative to the recorded directory.
   char new_path[PATH_MAX];
-  struct stat before; // The file before the call. All zeros if it did not exist.
-  const char *flush;  // The name under which the call's flush is reported.
+  struct stat before;      // The file before the call. All zeros if it did not exist.
+  const char *flush;       // The name under which the call's flush is reported.
   struct range ranges[16]; // What the flush covers. Without any, it covers the whole file.
   unsigned range_count;
   int flush_error; // The error that the call returns after it has flushed.
@@ -139,7 +139,7 @@ struct controls {
   int64_t is_stalled;
   int64_t failure;
   int64_t is_bypassed; // Whether the next program runs without the tracer and the filter.
-  int64_t fault_id; // 0 if there is no fault. The lab writes it after the fields below.
+  int64_t fault_id;    // 0 if there is no fault. The lab writes it after the fields below.
   int64_t fault_call;
   int64_t fault_effect;
   int64_t fault_nth;

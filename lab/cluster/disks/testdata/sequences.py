@@ -75,9 +75,13 @@ def append_then_create_other_file(db: int) -> None:
 
 
 def msync_one_of_two_pages(db: int) -> None:
-    with mmap.mmap(db, 2 * PAGE) as memory:
-        memory[0] = memory[PAGE] = ord("M")
-        memory.flush(PAGE, PAGE)
+    # The pages are far apart, because newer kernels write back up to 2 MiB around a page.
+    far = 512 * PAGE
+    os.ftruncate(db, far + PAGE)
+    os.fsync(db)
+    with mmap.mmap(db, far + PAGE) as memory:
+        memory[0] = memory[far] = ord("M")
+        memory.flush(far, PAGE)
 
 
 def msync_other_file(db: int) -> None:
