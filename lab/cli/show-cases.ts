@@ -44,7 +44,7 @@ export async function showCases(
     if (results.length > 0) printCase(countResults(results, comparison), options);
     printFailure(stage.screen);
   } else {
-    if (results.length > 0) printLine(`\n${renderSuiteResult(results, command, comparison)}`);
+    if (results.length > 0) printLine(`\n${renderSuiteResult(results, command, comparison, report)}`);
     else for (const line of comparisonLines(comparison)) printLine(line);
     if (fuzz !== undefined) printLine(`\n${renderFuzzResult(fuzz)}`);
     printLine(testedLine(node.spec, 'rules'));

@@ -62,10 +62,9 @@ export async function apiStage(
   const evidence = examined === 'overloaded' ? { findings: [], features: [] } : examined;
   if (context.signal.aborted && evidence.findings.every(({ outcome }) => outcome !== 'fail'))
     throw interrupted('before all API checks had run');
+  const output = await examinedOutput(logDirectory);
   const { screen, ...rest } =
-    examined === 'overloaded'
-      ? inconclusiveStage('api', 'overload', describeOverload('an API check ran out of time'))
-      : conclude(node, examined.findings, await examinedOutput(logDirectory), options);
+    examined === 'overloaded' ? overloaded(output) : conclude(node, examined.findings, output, options);
   const result = { ...rest, screen: screen && withNode(screen, node), evidence };
   await replaceFile(
     join(folder, 'api.json'),
@@ -152,6 +151,12 @@ function mayBeTimeout(finding: CheckFinding, ms: number, limitMs: number): boole
   if (finding.outcome === 'not-tried') return ms >= limitMs;
   const last = finding.exchanges.at(-1)?.outcome;
   return ms >= limitMs || (last?.kind === 'answer' && last.answer.status > serverError);
+}
+
+/** A node that raises an exception also runs out of time, so its output is shown here too. */
+function overloaded(output: NodeOutput): Omit<StageResult, 'evidence'> {
+  const stage = inconclusiveStage('api', 'overload', describeOverload('an API check ran out of time'));
+  return { ...stage, screen: withNodeOutput(stage.screen, output) };
 }
 
 function conclude(

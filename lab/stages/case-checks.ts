@@ -98,5 +98,5 @@ export async function explainNotTestable(
 ): Promise<FailureScreen> {
   const screen = notTestableScreen(error, await saveOutput(folder, 'start', error));
   if (!failedToStart(node, error)) return screen;
-  return { ...screen, verdict: 'fail', headline: `starts: ${error.why.split('\n')[0]}` };
+  return { ...screen, verdict: 'fail', headline: `starts: ${error.reason}` };
 }

@@ -6,7 +6,7 @@ import { commandFor } from '../cluster/node-spec.ts';
 import { fuzz, summaryOf, type FuzzResult } from '../conformance/fuzz/fuzz.ts';
 import { describeInconclusive } from '../conformance/harness/outcome.ts';
 import type { TestCase } from '../conformance/harness/test-case.ts';
-import { outputFile, withCaseOutput } from '../conformance/report/case-output.ts';
+import { mostInformative, outputFile, withCaseOutput } from '../conformance/report/case-output.ts';
 import { fuzzCaseName } from '../conformance/report/describe-failure.ts';
 import { suiteFailure, type SuiteOutcome } from '../conformance/report/suite-failure.ts';
 import { writeSuiteReports } from '../conformance/report/write-suite-reports.ts';
@@ -99,7 +99,12 @@ export async function concludeCases(
   const expected = isDown ? undefined : context.expected;
   const comparison = compareSuite(expected, results, fuzzed?.summary);
   const outcome = { results, command, comparison, fuzz: fuzzed?.summary };
-  const report = await writeSuiteReports(folder, { ...outcome, record: nodeRecord(node), ms: run.ms });
+  const report = await writeSuiteReports(folder, {
+    ...outcome,
+    selected: cases.length,
+    record: nodeRecord(node),
+    ms: run.ms,
+  });
   const replays = await saveReproducers(node, options, { ran, failure, fuzzed, run });
   const evidence = { ...outcome, run, report, replays };
   const checks = [
@@ -218,7 +223,7 @@ function inconclusiveCases(
   folder: string,
 ): FailureScreen | undefined {
   const open = results.filter((result) => result.outcome === 'inconclusive');
-  const [first] = open;
+  const first = mostInformative(open) ?? open[0];
   if (first === undefined) return undefined;
   const reasons = open.map((result) => ({
     name: result.testCase.name,

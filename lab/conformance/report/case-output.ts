@@ -1,13 +1,15 @@
 /** Saves what the node printed during a test case, and shows it with the failure. */
 import { join } from 'node:path';
 import type { FailureScreen, Row } from '../../results/report/failure-screen.ts';
-import { exceptionRows, withNodeOutput } from '../../results/report/node-output.ts';
+import { exceptionRows, withNodeOutput, type NodeOutput } from '../../results/report/node-output.ts';
 import { replaceFile } from '../../support/replace-file.ts';
 import { realNode } from '../harness/settings.ts';
 
 /** A test result, a failure of fuzzing, or a `NodeNotTestable`. */
 interface HasOutput {
   readonly output?: string | undefined;
+  /** Set if the node exited. Its last exception is then the one that matters. */
+  readonly isCrash?: boolean | undefined;
 }
 
 /** @param name the name of a test case or a reproducer */
@@ -27,8 +29,15 @@ export async function saveOutput(
   return file;
 }
 
-export function caseException({ output = '' }: HasOutput): Row[] {
-  return exceptionRows({ logs: new Map([[realNode, output]]) });
+function nodeOutputOf({ output = '', isCrash }: HasOutput): NodeOutput {
+  return {
+    logs: new Map([[realNode, output]]),
+    ...(isCrash === true && { atExit: { node: realNode, output } }),
+  };
+}
+
+export function caseException(result: HasOutput): Row[] {
+  return exceptionRows(nodeOutputOf(result));
 }
 
 /** Returns the first result whose output has an exception, or else the first that has output. */
@@ -40,8 +49,6 @@ export function mostInformative<Result extends HasOutput>(results: readonly Resu
 }
 
 /** Adds the node's exception to a screen, and the path of the output if it was saved. */
-export function withCaseOutput(screen: FailureScreen, { output }: HasOutput, path?: string): FailureScreen {
-  return output === undefined
-    ? screen
-    : withNodeOutput(screen, { logs: new Map([[realNode, output]]), path });
+export function withCaseOutput(screen: FailureScreen, result: HasOutput, path?: string): FailureScreen {
+  return result.output === undefined ? screen : withNodeOutput(screen, { ...nodeOutputOf(result), path });
 }

@@ -29,6 +29,7 @@ export interface FailureDescription {
   readonly transcript: readonly TranscriptEntry[];
   /** What the node printed. */
   readonly output?: string | undefined;
+  readonly isCrash?: true | undefined;
 }
 
 const namesShown = 4;
@@ -90,6 +91,7 @@ export function describeFinding(
     crash,
     transcript,
     output,
+    isCrash,
   };
 }
 

@@ -164,12 +164,21 @@ function tableRow({ result: { testCase, crash }, outcome, detail }: CaseRow): Ma
 
 const unfoldedMessagesMax = 20;
 
-function failureSection({ name, title, rows, steps, crash, transcript, output }: FailureDescription): Markup {
+function failureSection({
+  name,
+  title,
+  rows,
+  steps,
+  crash,
+  transcript,
+  output,
+  isCrash,
+}: FailureDescription): Markup {
   const file = outputFile('.', name);
   const messages = renderTranscript(transcript, Infinity);
   return stacked([
     markup`<section id="${name}"><code class="failed">${name}</code><h2>${title}</h2>`,
-    definitions([...rows, ...caseException({ output })]),
+    definitions([...rows, ...caseException({ output, isCrash })]),
     output === undefined ? nothing : markup`<p>The node's output: <a href="${file}">${file}</a></p>`,
     steps === undefined ? nothing : markup`<ol>${steps.map((step) => markup`<li>${step}</li>`)}</ol>`,
     callList(crash),

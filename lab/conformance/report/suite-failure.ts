@@ -100,10 +100,10 @@ export function countPassed(results: readonly TestResult[]): string {
  * @param outputPath the file to which `saveOutput` wrote the node's output
  */
 export function notTestableScreen(error: NodeNotTestable, outputPath?: string): FailureScreen {
-  const { headline, cause, transcript } = error;
+  const { reason, cause, transcript } = error;
   const screen: FailureScreen = {
     verdict: 'undecided',
-    headline,
+    headline: `The node cannot be tested: ${reason}`,
     ...evidenceOf({ transcript }),
     ...(cause instanceof NodeStartError && { output: linesWithoutException(cause.output) }),
     links: [],

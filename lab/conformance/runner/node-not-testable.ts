@@ -14,8 +14,8 @@ export class NodeNotTestable extends Error {
   override readonly name = 'NodeNotTestable';
   /** Why the node cannot be tested. The text completes the sentence "The node cannot be tested: …". */
   readonly why: string;
-  /** The message without the node's output. */
-  readonly headline: string;
+  /** Like `why`, but without the node's output. */
+  readonly reason: string;
   readonly transcript: readonly TranscriptEntry[];
   /** True if load on the machine, rather than the node, may be the cause. */
   readonly wasOverloaded: boolean;
@@ -38,7 +38,7 @@ export class NodeNotTestable extends Error {
     const why = isStart ? `${reason}\n${cause.output}`.trimEnd() : reason;
     super(`The node cannot be tested: ${why}`, { cause });
     this.why = why;
-    this.headline = `The node cannot be tested: ${reason}`;
+    this.reason = reason;
     this.transcript = transcript;
     this.wasOverloaded = wasOverloaded;
     this.features = features;

@@ -10,7 +10,7 @@ const stackLinesMax = 8;
 const lastLinesMax = 3;
 
 /** Returns the top of the stack trace of a node that has exited, or else its last lines. */
-export function crashLines(output: string): readonly string[] {
+function crashLines(output: string): readonly string[] {
   const { crash, lines } = parseExitOutput(output);
   if (crash === undefined) return lines.flatMap(quotedLine).slice(-lastLinesMax);
   // Python prints the message and the failing frame last. Other languages print them first.
@@ -27,10 +27,4 @@ export function exitIn({ events }: Evidence, history: readonly HistoryEvent[]): 
   const event = history[events[0] ?? -1];
   const isExit = event?.f === 'exit' || event?.f === 'start-failed';
   return isExit ? { node: event.node, output: event.value.output } : undefined;
-}
-
-/** Returns the details of the evidence. If they are the output of a node, only `crashLines` are kept. */
-export function shortDetails(evidence: Evidence, history: readonly HistoryEvent[]): readonly string[] {
-  const exit = exitIn(evidence, history);
-  return exit === undefined ? (evidence.details ?? []) : crashLines(exit.output);
 }
