@@ -88,7 +88,13 @@ test('verify stores its files with the reports, and its summary has the failure'
   const { exitCode, outputs, summary } = await runAction({ run: 'verify --stage api --cmd false' });
   expect(exitCode).toBe(1);
   expect(summary).toMatch(/^ +FAIL /m);
-  expect(readdirSync(outputs.reports ?? '').toSorted()).toEqual(['drill-mistakes', 'output.txt']);
+  expect(readdirSync(outputs.reports ?? '').toSorted()).toEqual([
+    'api',
+    'drill-mistakes',
+    'junit.xml',
+    'output.txt',
+    'summary.md',
+  ]);
 });
 
 test.each(['INT', 'TERM'] as const)(

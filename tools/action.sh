@@ -43,12 +43,13 @@ allow_user_namespaces() {
 }
 
 # Prints the summaries that the lab wrote. Without any, as after a usage error, prints the end of its output.
-# It does the same for verify, because only some of its stages write a summary.
 summarize() {
   local command=$1 reports=$2 exit_code=$3 summaries
   shopt -s nullglob
   summaries=("$reports"/summary.m[d] "$reports"/*/summary.md)
-  if [[ $command != verify ]] && ((${#summaries[@]} > 0)); then
+  # The overall summary of verify covers those of its stages.
+  if [[ $command == verify ]]; then summaries=("$reports"/summary.m[d]); fi
+  if ((${#summaries[@]} > 0)); then
     awk 'FNR == 1 && NR > 1 { print "" } { print }' "${summaries[@]}"
     return
   fi

@@ -54,6 +54,7 @@ test.each([
   ['a failure ends the command with its exit code', [passed, stuck, passed], [2, 2]],
   ['a skipped stage does not stop the later ones', [skipped, passed], [0, 2]],
   ['a skipped stage that the user asked for is no pass', [asRequired(skipped), passed], [3, 2]],
+  ['stages that were all skipped are no pass', [skipped, skipped], [3, 2]],
   ['an inconclusive stage is no pass', [inconclusive, passed], [3, 2]],
   ['a failure outranks an earlier inconclusive stage', [inconclusive, stuck], [2, 2]],
   ['a failure of the lab outranks an earlier inconclusive stage', [inconclusive, broken], [4, 2]],

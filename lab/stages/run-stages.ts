@@ -2,7 +2,7 @@
 import type { ExitCode } from '../check/verdict.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 import { firstCause, LabError } from '../support/lab-error.ts';
-import { exitCodeOf, inconclusiveStage, outcomeOf, type StageResult } from './result.ts';
+import { asRequired, exitCodeOf, inconclusiveStage, outcomeOf, type StageResult } from './result.ts';
 import type { Stage, StageContext } from './stage.ts';
 
 /** The stages of a group share the cores, and the first failure stops the others. Groups run one after another. */
@@ -48,7 +48,7 @@ export async function runStages(
 }
 
 export function verdictOf(stages: readonly EndedStage[]): Verdict {
-  const exitCode = exitCodeOf({ checks: stages.flatMap(({ checks }) => checks) });
+  const exitCode = exitCodeOf(asRequired({ checks: stages.flatMap(({ checks }) => checks) }));
   const worst = stages.find((stage) => exitCodeOf(stage) === exitCode && stage.screen !== undefined);
   return { exitCode, stages, screen: exitCode === 0 ? undefined : worst?.screen };
 }

@@ -1,5 +1,6 @@
 /** What the CLI and grading need to select API checks and to show their findings. */
 export { checksIn, contractSections } from './catalogue.ts';
+export { nodesStart } from './checks/start.ts';
 export { features } from '../../formats/history/features.ts';
 export { failureLines, failureOf, failureSchema, type Failure } from './failure.ts';
 export type { CheckFinding } from './finding.ts';

@@ -1,10 +1,10 @@
 /** Runs the items of a rubric one at a time on the user's own node, with grading's jobs but without points. */
 import type { BuiltNode } from '../../cluster/choose-cluster.ts';
-import { checksIn } from '../../conformance/api/doctor.ts';
+import { checksIn, nodesStart } from '../../conformance/api/doctor.ts';
 import { apiStage, type ApiEvidence } from '../../stages/api-stage.ts';
 import type { CheckedRun } from '../../stages/check-run.ts';
 import type { ConformanceEvidence } from '../../stages/conformance-stage.ts';
-import type { StageResult } from '../../stages/result.ts';
+import { failedName, type StageResult } from '../../stages/result.ts';
 import type { StageContext } from '../../stages/stage.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { jobAttemptsMax } from '../../support/overload.ts';
@@ -36,9 +36,9 @@ export function startDrill(node: BuiltNode) {
     return outcome?.verdict === 'examined' && outcome.features.includes(feature);
   };
 
-  /** Runs the item's checks of the node contract, if there are any, and records the node's features. */
+  /** Starts the nodes, runs the item's checks of the contract if there are any, and records the features. */
   const checkApi = async (context: StageContext, item: Item): Promise<ItemResult['api']> => {
-    const checks = checksIn(item.kind === 'contract' ? item.sections : []);
+    const checks = [...new Set([nodesStart, ...checksIn(item.kind === 'contract' ? item.sections : [])])];
     const stage = await apiStage(node, context, { checks, isCoursework: true });
     const outcome = contractOutcome(stage);
     if (outcome.verdict !== 'examined')
@@ -97,6 +97,9 @@ export function startDrill(node: BuiltNode) {
     async try(context: StageContext, part: Part, item: Item): Promise<ItemResult> {
       const needsApi = item.kind === 'contract' || !progress.has('contract');
       const api = needsApi ? await checkApi(context, item) : undefined;
+      // A node that does not start lists no features, which must not make the item a skipped one.
+      if (api !== undefined && failedName(api) === nodesStart.name)
+        return { status: { state: 'lost', why: 'The node does not start.', shown: [] }, api };
       const cases = item.kind === 'rules' && lists('rpc') ? await runCases(context, item) : undefined;
       const planned = testFor(item, progress);
       if (planned?.kind === 'plan')

@@ -8,7 +8,7 @@ import type { FailureScreen, Row } from '../../results/report/failure-screen.ts'
 import { runOutput, withNodeOutput } from '../../results/report/node-output.ts';
 import { nodeRecord } from '../../results/run-store/node-record.ts';
 import { withReproducer } from '../../stages/cluster-stage.ts';
-import type { CheckResult, StageResult } from '../../stages/result.ts';
+import { failedName, type CheckResult, type StageResult } from '../../stages/result.ts';
 import type { StageContext } from '../../stages/stage.ts';
 import { replayCommand } from '../../support/lab-command.ts';
 import type { Part } from '../rubric/rubric.ts';
@@ -48,7 +48,10 @@ export async function itemFailure(
     : ofRun(node, context, item, item.result.run, shown));
   const chapter = chapters.get(item.part.name);
   const read: Row[] = chapter === undefined ? [] : [['read', `docs/course/${chapter}.md`]];
-  return { failed: shown?.findings[0]?.property, screen: { ...screen, links: [...screen.links, ...read] } };
+  return {
+    failed: shown?.findings[0]?.property ?? (item.result.api && failedName(item.result.api)),
+    screen: { ...screen, links: [...screen.links, ...read] },
+  };
 }
 
 /** Returns the screen that `doctor` or `rules` would show for the item's own failure. */
