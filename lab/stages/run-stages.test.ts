@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { LabError, usage } from '../support/lab-error.ts';
 import { expectGolden } from '../support/testing/golden.ts';
@@ -73,6 +74,11 @@ test('the screen explains the exit code', async () => {
 test('a failure stops the other stages of its group, which then have no result', async () => {
   const { exitCode, stages } = await run([endless, returning(stuck, 'stuck')], [returning(passed)]);
   expect([exitCode, stages.map(({ name }) => name)]).toEqual([2, ['stuck']]);
+});
+
+test('a failure is the last result, even if a later stage of its group had ended before', async () => {
+  const slow: Stage = { name: 'slow', run: () => setImmediate(stuck) };
+  expect((await run([slow, returning(skipped)])).stages.map(({ name }) => name)).toEqual(['slow']);
 });
 
 test('an error of the lab stops the stages with exit code 4, but a usage error is thrown', async () => {

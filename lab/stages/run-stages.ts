@@ -64,29 +64,28 @@ async function runGroup(
 ): Promise<EndedStage[]> {
   const stop = new AbortController();
   const signal = AbortSignal.any([context.signal, stop.signal]);
-  const ends = await Promise.allSettled(
-    group.map(async (stage) => {
-      let ended: EndedStage | undefined;
-      try {
-        ended = await runStage(stage, {
-          ...context,
-          signal,
-          onProgress: (text) => observer.onProgress?.(stage, text),
-        });
-        if (ended !== undefined && endsAll(ended)) stop.abort();
-        return ended ?? [];
-      } catch (error) {
-        stop.abort();
-        throw error;
-      } finally {
-        observer.onEnd?.(stage, ended);
-      }
-    }),
-  );
-  return ends.flatMap((end) => {
-    if (end.status === 'rejected') throw end.reason;
-    return end.value;
+  const running = group.map((stage) => {
+    const onProgress = (text: string): void => observer.onProgress?.(stage, text);
+    const ending = runStage(stage, { ...context, signal, onProgress });
+    const stopsOthers = ending.then(
+      (result) => result !== undefined && endsAll(result),
+      () => true,
+    );
+    return { stage, ending, settled: stopsOthers.then((stops) => stops && stop.abort()) };
   });
+  const ended: EndedStage[] = [];
+  try {
+    // The results are reported in the group's order up to the first failure, as if the stages had run in turn.
+    for (const { stage, ending } of running) {
+      const result = await ending;
+      observer.onEnd?.(stage, result);
+      if (result !== undefined) ended.push(result);
+      if (result !== undefined && endsAll(result)) break;
+    }
+  } finally {
+    await Promise.all(running.map(({ settled }) => settled));
+  }
+  return ended;
 }
 
 /** Resolves with undefined if the stage was stopped before it had found a failure. */
