@@ -9,7 +9,9 @@ const tests = '**/*.{test,conformance}.ts';
 export default {
   // The development tools and the links to our own packages are declared once, in tools/. Every workspace
   // may use them.
-  ignoreDependencies: Object.keys(shared).filter((name) => name !== 'knip'),
+  ignoreDependencies: Object.keys(shared).filter(
+    (name) => !['knip', 'typescript', '@types/node'].includes(name),
+  ),
   workspaces: {
     '.': {
       entry: [
