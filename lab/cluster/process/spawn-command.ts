@@ -93,7 +93,7 @@ export async function spawnCommand(command: Command): Promise<SpawnedCommand> {
     child.once('exit', (code, signal) => resolve({ code, signal })),
   );
   const closed = Promise.all(
-    [child, reader].map((source) => source && new Promise((resolve) => source.once('close', resolve))),
+    [child, reader ?? child].map((source) => new Promise((resolve) => source.once('close', resolve))),
   );
   const finish = async () => {
     await Promise.race([closed, sleep(lastOutputTimeoutMs, undefined, { ref: false })]);

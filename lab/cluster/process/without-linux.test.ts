@@ -19,7 +19,9 @@ import { runDirectoryOf } from './run-directory.ts';
 import { createTopology, portsNeeded } from './topology.ts';
 
 beforeAll(() => void (process.env.RAFT_LAB_LINUX = 'off'));
-afterAll(() => void delete process.env.RAFT_LAB_LINUX);
+afterAll(() => {
+  delete process.env.RAFT_LAB_LINUX;
+});
 
 /** A wrapper that stays the node's parent, and has a second child. */
 const wrapped = ['sh', '-c', `sleep 120 & echo $$ > group; ${echoCommand}; exit $?`] as const;

@@ -1,5 +1,5 @@
 import { spawn, type ChildProcessByStdio } from 'node:child_process';
-import type { Socket } from 'node:net';
+import { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
 import { clearTimeout, setTimeout } from 'node:timers';
@@ -118,7 +118,8 @@ export class WatchdogProcess {
     child.on('exit', (code, signal) => onEnd(`it exited with ${signal ?? `code ${code}`}`));
     child.stdin.on('error', () => undefined);
     createInterface({ input: child.stdout }).on('line', (id) => this.#requests.get(Number(id))?.());
-    for (const handle of [child, child.stdin as Socket, child.stdout as Socket]) handle.unref();
+    child.unref();
+    for (const pipe of [child.stdin, child.stdout]) if (pipe instanceof Socket) pipe.unref();
     for (const [id, guard] of this.#leftovers) this.#send({ guard, id });
   }
 

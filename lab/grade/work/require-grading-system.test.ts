@@ -5,7 +5,9 @@ import { beginGrading } from './journal.ts';
 import { startLocalPool } from './local-pool.ts';
 
 beforeAll(() => void (process.env.RAFT_LAB_LINUX = 'off'));
-afterAll(() => void delete process.env.RAFT_LAB_LINUX);
+afterAll(() => {
+  delete process.env.RAFT_LAB_LINUX;
+});
 
 const logLine = (): void => undefined;
 
