@@ -80,7 +80,7 @@ export async function runConformanceTests({
     const text =
       stage.screen !== undefined && outcomeOf(stage) === 'failed'
         ? renderScreen(stage.screen)
-        : `${renderSuiteResult(results, command, comparison)}\nTested: ${describeNode(node.spec)}\nReport: ${report}`;
+        : `${renderSuiteResult(results, command, comparison, report)}\nTested: ${describeNode(node.spec)}\nReport: ${report}`;
     return new ConformanceResults({ checks: stage.checks.slice(0, results.length) }, text);
   });
 }
