@@ -1,6 +1,6 @@
 /**
  * The file system that one incarnation of a node sees. All of it is in memory. The data folder is the node's
- * disk. Everything else starts anew with each incarnation: the usual devices and folders, and the files that
+ * disk. Everything else lasts for only one incarnation: the usual devices and folders, and the files that
  * the code creates there. Those are mostly logs, so what is written to them also counts as printed.
  */
 import { posix } from 'node:path';
