@@ -48,7 +48,7 @@ async function doctor(options: DoctorOptions): Promise<number> {
   const result = await apiStage(node, context, {
     onFinding(finding) {
       // Failures are logged in full, because the screen explains only the first one.
-      const render = finding.outcome === 'fail' ? renderFinding : renderCheckLine;
+      const render = finding.outcome === 'failed' ? renderFinding : renderCheckLine;
       if (!options.json) printCase(render(finding), options);
     },
   });

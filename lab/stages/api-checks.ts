@@ -8,7 +8,7 @@ export function apiChecks(
   node: Pick<BuiltNode, 'program'>,
   findings: readonly CheckFinding[],
 ): CheckResult[] {
-  const hasFailure = findings.some(({ outcome }) => outcome === 'fail');
+  const hasFailure = findings.some(({ outcome }) => outcome === 'failed');
   return findings.map((finding) => checkOf(node, finding, hasFailure));
 }
 
@@ -22,8 +22,8 @@ const skipCauses = {
 
 function checkOf(node: Pick<BuiltNode, 'program'>, finding: CheckFinding, hasFailure: boolean): CheckResult {
   const { check: name } = finding;
-  if (finding.outcome === 'pass') return { name, outcome: 'passed' };
-  if (finding.outcome === 'fail') return { name, outcome: 'failed', concern: 'safety', seen: finding.seen };
+  if (finding.outcome === 'passed') return { name, outcome: 'passed' };
+  if (finding.outcome === 'failed') return { name, outcome: 'failed', concern: 'safety', seen: finding.seen };
   const { cause, reason, remedy } = finding;
   if (cause === 'lab') return { name, outcome: 'inconclusive', cause, reason };
   if (cause === 'earlier-failure' && !hasFailure)

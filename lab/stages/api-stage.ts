@@ -60,7 +60,7 @@ export async function apiStage(
     examineOnce(node, { ...context, limitFactor: (context.limitFactor ?? 1) * more }, options, logDirectory),
   );
   const evidence = examined === 'overloaded' ? { findings: [], features: [] } : examined;
-  if (context.signal.aborted && evidence.findings.every(({ outcome }) => outcome !== 'fail'))
+  if (context.signal.aborted && evidence.findings.every(({ outcome }) => outcome !== 'failed'))
     throw interrupted('before all API checks had run');
   const output = await examinedOutput(logDirectory);
   const { screen, ...rest } =
@@ -121,12 +121,12 @@ async function runChecks(
       `${findings.length} of ${checks.length} checks; now ${checks[findings.length]?.name ?? 'done'}`,
     );
     if (mayBeTimeout(finding, load.ms, Math.min(leaderMs, defaultLimits.callMs))) timeouts.push(load);
-    if (stopsAtFailure === true && finding.outcome === 'fail') break;
+    if (stopsAtFailure === true && finding.outcome === 'failed') break;
   }
   // A failure that overload may explain must be confirmed, which an aborted stage cannot do.
   if (signal.aborted)
     return { result: { findings: timeouts.length > 0 ? [] : findings, features: [] }, timeouts: [] };
-  if (findings.some((finding) => finding.outcome === 'not-tried' && finding.cause === 'lab'))
+  if (findings.some((finding) => finding.outcome === 'skipped' && finding.cause === 'lab'))
     return { result: { findings, features: [] }, timeouts: [] };
   const request = { method: 'GET', path: '/status', timeoutMs: limitFactor * defaultLimits.callMs } as const;
   const statuses = await Promise.all(
@@ -147,8 +147,8 @@ const serverError = 500;
  * that came in time would be wrong on a fast machine too.
  */
 function mayBeTimeout(finding: CheckFinding, ms: number, limitMs: number): boolean {
-  if (finding.outcome === 'pass') return false;
-  if (finding.outcome === 'not-tried') return ms >= limitMs;
+  if (finding.outcome === 'passed') return false;
+  if (finding.outcome === 'skipped') return ms >= limitMs;
   const last = finding.exchanges.at(-1)?.outcome;
   return ms >= limitMs || (last?.kind === 'answer' && last.answer.status > serverError);
 }
@@ -165,7 +165,7 @@ function conclude(
   output: NodeOutput,
   { isCoursework = false }: ApiOptions,
 ): Omit<StageResult, 'evidence'> {
-  const failed = findings.find((finding) => finding.outcome === 'fail');
+  const failed = findings.find((finding) => finding.outcome === 'failed');
   const checks = apiChecks(node, findings);
   const command = commandFor('doctor', node.spec);
   const screen = apiFailure(findings, command, output);

@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import type { BuiltNode } from '../cluster/choose-cluster.ts';
 import { describeNode, type NodeSpec } from '../cluster/node-spec.ts';
+import type { CheckFinding } from '../conformance/api/finding.ts';
 import { allCases, casesWithoutCrashPoints } from '../conformance/cases/all-cases.ts';
 import { buildNode, type BuildOptions } from '../prepare/build-node.ts';
 import type { BuiltCourse } from '../sim/course/build-for-simulator.ts';
@@ -114,8 +115,8 @@ function groupOf({ node, course }: BothClocks, names: readonly StageName[]): Sta
   const runs: Record<StageName, Stage['run']> = {
     api: (context) => {
       context.signal.addEventListener('abort', () => started.resolve(undefined), { once: true });
-      const onFinding = ({ outcome }: { readonly outcome: string }): void => {
-        if (outcome === 'pass') started.resolve(undefined);
+      const onFinding = ({ outcome }: CheckFinding): void => {
+        if (outcome === 'passed') started.resolve(undefined);
       };
       return apiStage(node, context, { isCoursework: isCoursework(node.spec), onFinding }).finally(() =>
         started.resolve(undefined),

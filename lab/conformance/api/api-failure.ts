@@ -20,11 +20,11 @@ export function apiFailure(
   command: string,
   output: NodeOutput = { logs: new Map() },
 ): FailureScreen | undefined {
-  const [first, ...others] = findings.filter((finding) => finding.outcome === 'fail');
+  const [first, ...others] = findings.filter((finding) => finding.outcome === 'failed');
   if (first === undefined) return undefined;
   const { link, expected, seen, calls, hint } = failureOf(first);
   const skipped = findings
-    .filter((finding) => finding.outcome === 'not-tried')
+    .filter((finding) => finding.outcome === 'skipped')
     .map(({ check: name, cause, reason }) => ({
       name,
       reason: cause === 'earlier-failure' ? 'an earlier check failed' : reason,
@@ -46,12 +46,12 @@ export function apiFailure(
 
 /** Counts the passed checks by their section of the contract. */
 export function countPassed(findings: readonly CheckFinding[]): string {
-  const ran = findings.filter(({ outcome }) => outcome !== 'not-tried');
+  const ran = findings.filter(({ outcome }) => outcome !== 'skipped');
   const sections = Map.groupBy(ran, ({ link }) => link.replace(/.*#/, ''));
   return countBySection(
     [...sections].map(([name, own]) => ({
       name,
-      passed: own.filter(({ outcome }) => outcome === 'pass').length,
+      passed: own.filter(({ outcome }) => outcome === 'passed').length,
       total: own.length,
     })),
   );

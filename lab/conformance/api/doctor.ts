@@ -10,4 +10,5 @@ export {
   renderCheckLine,
   renderFinding,
   renderSummary,
+  storedOutcomes,
 } from './render-findings.ts';

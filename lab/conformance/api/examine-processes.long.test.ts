@@ -49,7 +49,7 @@ async function findingsOf(
 }
 
 const failuresIn = (findings: readonly CheckFinding[]): FailedCheck[] =>
-  findings.filter((finding): finding is FailedCheck => finding.outcome === 'fail');
+  findings.filter((finding): finding is FailedCheck => finding.outcome === 'failed');
 
 describe('the doctor', () => {
   // The tests of grading run the same checks on the reference node for every change.
@@ -57,7 +57,7 @@ describe('the doctor', () => {
     test('passes the reference node', async () => {
       const findings = await findingsOf(referenceNode, 30_000, { callMs: 20_000, leaderMs: 60_000 });
       expect(failuresIn(findings)).toEqual([]);
-      const skipped = findings.filter((finding) => finding.outcome === 'not-tried');
+      const skipped = findings.filter((finding) => finding.outcome === 'skipped');
       // The reference node forwards writes, so it never responds with `not-leader`.
       expect(skipped.filter(({ cause }) => cause !== 'feature')).toMatchObject([
         { check: 'refusal-names-the-leader', cause: 'no-evidence' },
@@ -93,7 +93,7 @@ describe('the doctor', () => {
     expect(first?.seen).toMatch(/^n1\b.*\bcode 1\b/);
     const thrownByFixture = 'writes are not implemented';
     expect(first?.output).toContain(thrownByFixture);
-    expect(findings.find(({ outcome }) => outcome === 'not-tried')).toBeDefined();
+    expect(findings.find(({ outcome }) => outcome === 'skipped')).toBeDefined();
   });
 
   test('fails a program that returns 200 for every request', async () => {

@@ -28,7 +28,7 @@ async function findingsOf(cluster: FaultyCluster, options?: ExamineOptions): Pro
 const notApplicable = [...connectionChecks.map(({ name }) => name), 'refusal-names-the-leader'];
 const isApplicable = ({ check }: CheckFinding): boolean => !notApplicable.includes(check);
 const passedIn = (findings: readonly CheckFinding[]): string[] =>
-  findings.flatMap(({ outcome, check }) => (outcome === 'pass' ? check : []));
+  findings.flatMap(({ outcome, check }) => (outcome === 'passed' ? check : []));
 
 describe('the doctor passes a node that', () => {
   test.each(Object.entries({ 'is the reference node': {}, ...allowedVariants }))(
@@ -36,7 +36,7 @@ describe('the doctor passes a node that', () => {
     async (_name, variant) => {
       await using cluster = new FaultyCluster(variant);
       const findings = await findingsOf(cluster);
-      expect(findings.filter(isApplicable).filter(({ outcome }) => outcome !== 'pass')).toEqual([]);
+      expect(findings.filter(isApplicable).filter(({ outcome }) => outcome !== 'passed')).toEqual([]);
       expect(findings.map(({ check }) => check)).toEqual(catalogue.map(({ name }) => name));
       expect(exitCodeOfFindings(findings)).toBe(0);
     },
@@ -62,7 +62,7 @@ describe('connection checks, when connections are', () => {
     const limits = { callMs: 60_000, checkMs: Infinity };
     await using cluster = new FaultyCluster({ origin: `http://127.0.0.1:${port}` });
     const findings = await findingsOf(cluster, { checks: connectionChecks, limits });
-    expect(findings.filter(({ outcome }) => outcome !== 'pass').map(({ check }) => check)).toEqual(fails);
+    expect(findings.filter(({ outcome }) => outcome !== 'passed').map(({ check }) => check)).toEqual(fails);
   });
 });
 
@@ -72,7 +72,7 @@ describe('planted faults', () => {
     async (_name, { fails, hint, ...fault }) => {
       await using cluster = new FaultyCluster(fault);
       const findings = await findingsOf(cluster);
-      const failed = findings.filter((finding) => finding.outcome === 'fail');
+      const failed = findings.filter((finding) => finding.outcome === 'failed');
       expect(failed.map(({ check }) => check)).toEqual(fails);
       if (hint !== undefined) expect(failed.map((finding) => finding.hint)).toEqual(fails.map(() => hint));
       expect(findings.map(({ check }) => check)).toEqual(catalogue.map(({ name }) => name));
@@ -124,13 +124,13 @@ describe('no check passes without evidence:', () => {
     const checks = followerChecks.filter(({ name }) => name === 'refusal-names-the-leader');
     await using forwards = new FaultyCluster();
     expect(await findingsOf(forwards, { checks })).toMatchObject([
-      { outcome: 'not-tried', cause: 'no-evidence' },
+      { outcome: 'skipped', cause: 'no-evidence' },
     ]);
     await using refuses = new FaultyCluster({
       reply: refusing((_, leader) => problem('not-leader', '', { leader })),
     });
     expect(await findingsOf(refuses, { checks })).toMatchObject([
-      { outcome: 'pass', examined: { refusals: 2 } },
+      { outcome: 'passed', examined: { refusals: 2 } },
     ]);
   });
 });
@@ -141,7 +141,7 @@ describe('an examination', () => {
     const message = 'the Docker engine is unreachable';
     cluster.stop = () => Promise.reject(new Error(message));
     const findings = await findingsOf(cluster);
-    const skipped = findings.filter(isApplicable).filter(({ outcome }) => outcome === 'not-tried');
+    const skipped = findings.filter(isApplicable).filter(({ outcome }) => outcome === 'skipped');
     expect(skipped).toMatchObject([
       { check: 'sigterm-ends-it', cause: 'lab', reason: expect.stringContaining(message) },
       { check: 'restart-keeps-data', cause: 'lab' },
@@ -161,7 +161,7 @@ describe('an examination', () => {
       reply: (request, forward) => (request.path === '/status' ? forward() : cluster.silence(request)),
     });
     const findings = await findingsOf(cluster);
-    const skipped = findings.flatMap((finding) => (finding.outcome === 'not-tried' ? [finding] : []));
+    const skipped = findings.flatMap((finding) => (finding.outcome === 'skipped' ? [finding] : []));
     expect(skipped.findLast(({ cause }) => cause !== 'no-evidence')).toMatchObject({
       cause: 'earlier-failure',
       // The reason must state how many requests timed out (twenty-odd), and the timeout (5 s).
@@ -181,8 +181,8 @@ describe('an examination', () => {
       },
     });
     const findings = await findingsOf(cluster);
-    expect(findings.filter(({ outcome }) => outcome === 'fail')).toEqual([]);
-    const skipped = findings.filter(isApplicable).filter((finding) => finding.outcome === 'not-tried');
+    expect(findings.filter(({ outcome }) => outcome === 'failed')).toEqual([]);
+    const skipped = findings.filter(isApplicable).filter((finding) => finding.outcome === 'skipped');
     expect(new Set(skipped.map(({ cause }) => cause))).toEqual(new Set(['feature', 'unreported']));
     expect(skipped.map(({ check }) => check)).toEqual(
       [
@@ -203,8 +203,8 @@ describe('an examination', () => {
       findings.push(finding);
       if (findings.length === 3) interrupt.abort();
     }
-    expect(findings.slice(0, 3).map(({ outcome }) => outcome)).toEqual(['pass', 'pass', 'pass']);
-    expect(new Set(findings.slice(3).map(({ outcome }) => outcome))).toEqual(new Set(['not-tried']));
+    expect(findings.slice(0, 3).map(({ outcome }) => outcome)).toEqual(['passed', 'passed', 'passed']);
+    expect(new Set(findings.slice(3).map(({ outcome }) => outcome))).toEqual(new Set(['skipped']));
     expect(findings).toHaveLength(catalogue.length);
   });
 
@@ -227,7 +227,7 @@ describe('an examination', () => {
       },
     };
     const { value } = await examine(cluster, { checks: [waiting], signal: interrupt.signal }).next();
-    expect(value).toMatchObject({ outcome: 'not-tried', cause: 'lab' });
+    expect(value).toMatchObject({ outcome: 'skipped', cause: 'lab' });
     expect({ polls, running: cluster.running.size }).toEqual({ polls: 1, running: 0 });
   });
 });

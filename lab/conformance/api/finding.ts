@@ -12,12 +12,12 @@ interface CheckInfo {
 }
 
 export interface PassedCheck extends CheckInfo {
-  readonly outcome: 'pass';
+  readonly outcome: 'passed';
   readonly examined: Examined;
 }
 
 export interface FailedCheck extends CheckInfo {
-  readonly outcome: 'fail';
+  readonly outcome: 'failed';
   readonly expected: string;
   readonly seen: string;
   /** The requests and responses that show the violation, in order. */
@@ -41,7 +41,7 @@ export type CheckSkipCause =
   'feature' | 'unreported' | 'earlier-failure' | 'impossible' | 'no-evidence' | 'lab';
 
 export interface SkippedCheck extends CheckInfo {
-  readonly outcome: 'not-tried';
+  readonly outcome: 'skipped';
   readonly cause: CheckSkipCause;
   readonly reason: string;
   readonly remedy: string;

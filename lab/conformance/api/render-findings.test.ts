@@ -21,11 +21,11 @@ const exchange: Exchange = {
   outcome: { kind: 'none', code: 'timeout', message: 'timed out' },
 };
 const examined = examinedOf({ responses: 1 });
-const passed: CheckFinding = { ...checkInfo, check: 'one', outcome: 'pass', examined };
+const passed: CheckFinding = { ...checkInfo, check: 'one', outcome: 'passed', examined };
 const skipped: CheckFinding = {
   ...checkInfo,
   check: 'two',
-  outcome: 'not-tried',
+  outcome: 'skipped',
   cause: 'feature',
   reason: 'not listed',
   remedy: 'List it.',
@@ -34,7 +34,7 @@ const labFailed: CheckFinding = { ...skipped, cause: 'lab', reason: 'error in th
 const failed: CheckFinding = {
   ...checkInfo,
   check: 'three',
-  outcome: 'fail',
+  outcome: 'failed',
   expected: '200 {}',
   seen: 'no response within 5000 ms',
   exchanges: [exchange],
@@ -67,9 +67,15 @@ describe('findings as text', () => {
 });
 
 test('findings as JSON include all fields and the exit code', () => {
-  expect(asJson([passed, failed])).toEqual({ exitCode: 1, findings: [passed, failed] });
+  expect(asJson([passed, failed])).toEqual({
+    exitCode: 1,
+    findings: [
+      { ...passed, outcome: 'pass' },
+      { ...failed, outcome: 'fail' },
+    ],
+  });
   expect(asJson([labFailed])).toMatchObject({ exitCode: 4 });
-  expect(asJson([passed, skipped])).toMatchObject({ exitCode: 0 });
+  expect(asJson([passed, skipped])).toMatchObject({ exitCode: 0, findings: [{}, { outcome: 'not-tried' }] });
 });
 
 test('the exit code is 3 if the node prevented checks from running, or all were skipped', () => {

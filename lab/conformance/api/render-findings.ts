@@ -5,7 +5,7 @@ import { countPassed } from './api-failure.ts';
 import { failureLines, failureOf } from './failure.ts';
 import type { CheckFinding } from './finding.ts';
 
-const mark = { pass: 'ok  ', fail: 'FAIL', 'not-tried': 'skip' } as const;
+const mark = { passed: 'ok  ', failed: 'FAIL', skipped: 'skip' } as const;
 
 /** Formats a finding as one line. */
 export function renderCheckLine({ outcome, check }: CheckFinding): string {
@@ -16,11 +16,11 @@ export function renderCheckLine({ outcome, check }: CheckFinding): string {
 export function renderFinding(finding: CheckFinding): string {
   const line = renderCheckLine(finding);
   switch (finding.outcome) {
-    case 'pass':
+    case 'passed':
       return line;
-    case 'not-tried':
+    case 'skipped':
       return `${line}  (${describeSkip(finding)})`;
-    case 'fail':
+    case 'failed':
       return [line, ...failureLines(failureOf(finding), finding.says)].join('\n     ');
   }
 }
@@ -32,11 +32,11 @@ const namesMax = 5;
  * @param test the command that tests the same node under faults
  */
 export function renderSummary(findings: readonly CheckFinding[], exitCode: ExitCode, test: string): string {
-  const skipped = findings.filter((finding) => finding.outcome === 'not-tried');
+  const skipped = findings.filter((finding) => finding.outcome === 'skipped');
   const skipLines = [...Map.groupBy(skipped, describeSkip)].map(([why, group]) => {
     const more = group.length > namesMax ? ` and ${group.length - namesMax} more` : '';
     const names = group.slice(0, namesMax).map(({ check }) => check);
-    return `${mark['not-tried']} ${names.join(', ')}${more}  (${why})`;
+    return `${mark.skipped} ${names.join(', ')}${more}  (${why})`;
   });
   const bySection = countPassed(findings);
   return [
@@ -50,7 +50,7 @@ export function renderSummary(findings: readonly CheckFinding[], exitCode: ExitC
 export function countFindings(findings: readonly CheckFinding[]): string {
   const count = (outcome: CheckFinding['outcome']): number =>
     findings.filter((finding) => finding.outcome === outcome).length;
-  return `${count('pass')} passed, ${count('fail')} failed, ${count('not-tried')} skipped`;
+  return `${count('passed')} passed, ${count('failed')} failed, ${count('skipped')} skipped`;
 }
 
 function conclusionOf(exitCode: ExitCode, test: string): string {
@@ -61,7 +61,11 @@ function conclusionOf(exitCode: ExitCode, test: string): string {
     : 'Inconclusive: a problem with the node kept some checks from running. The reasons are listed above.';
 }
 
+/** The names of the outcomes in the output of `--json` and in grading's journal. */
+export const storedOutcomes = { passed: 'pass', failed: 'fail', skipped: 'not-tried' } as const;
+
 /** Formats all findings as the JSON object `{exitCode, findings}`. */
 export function findingsToJson(findings: readonly CheckFinding[], exitCode: ExitCode): string {
-  return `${JSON.stringify({ exitCode, findings }, undefined, 2)}\n`;
+  const stored = findings.map((finding) => ({ ...finding, outcome: storedOutcomes[finding.outcome] }));
+  return `${JSON.stringify({ exitCode, findings: stored }, undefined, 2)}\n`;
 }

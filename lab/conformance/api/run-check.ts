@@ -14,7 +14,7 @@ const exitNoticeMs = 1_000;
 export async function runCheck(nodes: ExaminedNodes, check: Check): Promise<CheckFinding> {
   const exitsBefore = nodes.records.exits.length;
   const finding = await attemptCheck(nodes, check);
-  if (finding.outcome === 'not-tried' && finding.cause === 'lab') return finding;
+  if (finding.outcome === 'skipped' && finding.cause === 'lab') return finding;
   // A node counts as unresponsive only if it misses two polls, because an overloaded machine can delay a
   // response.
   const [unresponsive] = await nodes.unresponsive(await nodes.unresponsive());
@@ -42,7 +42,7 @@ const remedies: Readonly<Record<CheckSkipCause, string>> = {
 export function skippedFinding(check: Check, { skipCause, message }: SkipError): SkippedCheck {
   return {
     ...checkInfo(check),
-    outcome: 'not-tried',
+    outcome: 'skipped',
     cause: skipCause,
     reason: message,
     remedy: remedies[skipCause],
@@ -68,8 +68,8 @@ async function attemptCheck(nodes: ExaminedNodes, check: Check, tries = 1): Prom
       counts: { responses: nodes.records.responses - before },
     };
     const outcome = conclude(counts, { reason: skipReason, remedy: remedies['no-evidence'] });
-    if ('examined' in outcome) return { ...checkInfo(check), outcome: 'pass', ...outcome };
-    return { ...checkInfo(check), outcome: 'not-tried', cause: 'no-evidence', ...outcome.skipped };
+    if ('examined' in outcome) return { ...checkInfo(check), outcome: 'passed', ...outcome };
+    return { ...checkInfo(check), outcome: 'skipped', cause: 'no-evidence', ...outcome.skipped };
   } catch (error) {
     if (!(error instanceof Mismatch)) return skippedFinding(check, SkipError.from(error));
     const last = error.exchanges.at(-1);
@@ -121,13 +121,22 @@ function nodeFailure(
 ): FailedCheck {
   const hint = 'A node must not crash or hang, whatever a client or a peer sends.';
   const seen = `${event} during this check`;
-  if (finding.outcome === 'fail') return { ...finding, seen: `${seen}; also, ${finding.seen}`, hint, output };
+  if (finding.outcome === 'failed')
+    return { ...finding, seen: `${seen}; also, ${finding.seen}`, hint, output };
   const expected = 'every node to keep running and responding';
   return failed(check, new Mismatch(expected, seen, nodes.records.latestOfCheck, { hint, output }));
 }
 
 function failed(check: Check, { expected, seen, exchanges, overrides }: Mismatch): FailedCheck {
-  return { ...checkInfo(check), outcome: 'fail', expected, seen, exchanges, hint: check.hint, ...overrides };
+  return {
+    ...checkInfo(check),
+    outcome: 'failed',
+    expected,
+    seen,
+    exchanges,
+    hint: check.hint,
+    ...overrides,
+  };
 }
 
 const checkInfo = ({ name, says, section }: Check) => ({

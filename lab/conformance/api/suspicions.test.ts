@@ -35,7 +35,7 @@ test('a request that times out once is tried again, although the check has writt
       'keys-allowed',
       once(({ path }) => path.endsWith('/constructor'), timeout),
     ),
-  ).toBe('pass');
+  ).toBe('passed');
 });
 
 test('a write with an unknown outcome may take effect after a later write', async () => {
@@ -49,13 +49,13 @@ test('a write with an unknown outcome may take effect after a later write', asyn
     if (request.body?.includes('two') === true) await delayed?.().then(() => (delayed = undefined));
     return response;
   };
-  expect(await outcomeOf('reads-what-was-written', { reply })).toBe('pass');
+  expect(await outcomeOf('reads-what-was-written', { reply })).toBe('passed');
 });
 
 test('a new leader may reject a membership change until it has committed an entry', async () => {
   const isChange = ({ method, path }: EndpointRequest) => method === 'PUT' && path === '/membership';
   const notYet = once(isChange, () => problem('change-in-progress', 'nothing committed'));
-  expect(await outcomeOf('membership-in-force', notYet)).toBe('pass');
+  expect(await outcomeOf('membership-in-force', notYet)).toBe('passed');
 });
 
 test('a follower may name the previous leader until the new one has contacted it', async () => {
@@ -63,7 +63,7 @@ test('a follower may name the previous leader until the new one has contacted it
   const reply = refusing((node, leader) =>
     problem('not-leader', '', { leader: ++refusals === 1 ? node : leader }),
   );
-  expect(await outcomeOf('refusal-names-the-leader', { reply })).toBe('pass');
+  expect(await outcomeOf('refusal-names-the-leader', { reply })).toBe('passed');
 });
 
 test('the target of a transfer may lose a later election', async () => {
@@ -75,19 +75,19 @@ test('the target of a transfer may lose a later election', async () => {
     if (request.path === '/leader') target = cluster.leader;
     return response;
   };
-  expect(await outcomeOf('transfer-leads', { reply })).toBe('not-tried');
+  expect(await outcomeOf('transfer-leads', { reply })).toBe('skipped');
 });
 
 test.each<[string, NonNullable<Fault['rewriteRpcResponse']>, string]>([
-  ['rejects', ({ term }) => ({ term, success: false }), 'pass'],
-  ['never responds to', () => undefined, 'fail'],
+  ['rejects', ({ term }) => ({ term, success: false }), 'passed'],
+  ['never responds to', () => undefined, 'failed'],
 ])('a node that %s a heartbeat', async (_, rewriteRpcResponse, outcome) => {
   expect(await outcomeOf('calls-are-answered', { rewriteRpcResponse })).toBe(outcome);
 });
 
 test.each([
-  ['omits the value that it found', 200, '{"swapped":false}', 'pass'],
-  ['is not supported', 405, '{"type":"method-not-allowed"}', 'not-tried'],
+  ['omits the value that it found', 200, '{"swapped":false}', 'passed'],
+  ['is not supported', 405, '{"type":"method-not-allowed"}', 'skipped'],
 ])('a compare-and-set that %s is acceptable only from an adapter', async (_, code, body, outcome) => {
   const responding = (headers: Record<string, string>): Fault => ({
     reply: rewriteResponses((_response, { path }) =>
@@ -95,12 +95,12 @@ test.each([
     ),
   });
   expect(await outcomeOf('cas-mismatch-answers', responding({ via: viaAdapter }))).toBe(outcome);
-  expect(await outcomeOf('cas-mismatch-answers', responding({}))).toBe('fail');
+  expect(await outcomeOf('cas-mismatch-answers', responding({}))).toBe('failed');
 });
 
 test('an error of an adapter is an unknown outcome', async () => {
   const thrown = once(isWrite, () => ({ status: 500, headers: { via: viaAdapter }, body: '{}' }));
-  expect(await outcomeOf('reads-what-was-written', thrown)).toBe('pass');
+  expect(await outcomeOf('reads-what-was-written', thrown)).toBe('passed');
 });
 
 test('the lab may withhold the term and the leader of a follower with an adapter', async () => {
@@ -109,5 +109,5 @@ test('the lab may withhold the term and the leader of a follower with an adapter
       ? { ...response, headers: { via: viaAdapter }, body: '{"role":"follower","term":0,"leader":null}' }
       : undefined,
   );
-  expect(await outcomeOf('one-leader', { reply })).toBe('pass');
+  expect(await outcomeOf('one-leader', { reply })).toBe('passed');
 });

@@ -1,5 +1,5 @@
 /** Converts the result of the stage `api` into the outcome of a grading job. */
-import { failureOf, renderFinding, type CheckFinding } from '../../conformance/api/doctor.ts';
+import { failureOf, renderFinding, storedOutcomes, type CheckFinding } from '../../conformance/api/doctor.ts';
 import type { ApiEvidence } from '../../stages/api-stage.ts';
 import type { StageResult } from '../../stages/result.ts';
 import { inconclusiveOutcome, outputLines, type CheckResult, type JobOutcome } from './job.ts';
@@ -10,7 +10,7 @@ export function contractOutcome({ checks, screen, evidence }: StageResult<ApiEvi
   const open = checks
     .filter((check) => check.outcome === 'inconclusive')
     .find(({ cause }) => cause !== 'node');
-  const failed = findings.find(({ outcome }) => outcome === 'fail');
+  const failed = findings.find(({ outcome }) => outcome === 'failed');
   if (open !== undefined && failed === undefined)
     return inconclusiveOutcome(findings.length === 0 ? 'contract' : open.name, open.reason);
   const output = outputLines(screen?.exception ?? [], 'api/nodes');
@@ -24,13 +24,13 @@ function resultOf(finding: CheckFinding): CheckResult {
     check,
     says,
     section: link.slice(link.indexOf('#') + 1),
-    outcome,
-    ...(finding.outcome === 'not-tried' ? { cause: finding.cause } : {}),
-    ...(finding.outcome === 'not-tried' && finding.cause === 'impossible'
+    outcome: storedOutcomes[outcome],
+    ...(finding.outcome === 'skipped' ? { cause: finding.cause } : {}),
+    ...(finding.outcome === 'skipped' && finding.cause === 'impossible'
       ? { skipped: { reason: finding.reason, remedy: finding.remedy } }
       : {}),
-    ...(finding.outcome === 'pass' ? { examined: finding.examined } : {}),
+    ...(finding.outcome === 'passed' ? { examined: finding.examined } : {}),
     text: renderFinding(finding),
-    ...(finding.outcome === 'fail' ? { failure: failureOf(finding) } : {}),
+    ...(finding.outcome === 'failed' ? { failure: failureOf(finding) } : {}),
   };
 }
