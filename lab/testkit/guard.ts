@@ -1,6 +1,5 @@
 /** Wraps every function and method that a user's test can call. */
 import { AssertionError } from 'node:assert';
-import { types } from 'node:util';
 import { PreconditionError } from '../run/precondition-error.ts';
 import { LabError } from '../support/lab-error.ts';
 import { checkArguments, type Signature } from './check-arguments.ts';
@@ -32,7 +31,8 @@ export function guard<Call extends Callable>(name: string, call: Call, signature
     const caller = new Error();
     Error.captureStackTrace(caller, guarded);
     return settle(invoke, signature).catch((error: unknown) => {
-      if (types.isNativeError(error)) addCaller(error, caller);
+      // Under Jest, Node's own errors are not instances of the test's `Error`.
+      if ('stack' in Object(error)) addCaller(error as Error, caller);
       throw error;
     });
   }

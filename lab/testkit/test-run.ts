@@ -140,7 +140,10 @@ export class TestRun {
   /** Removes the cluster. If the test has not asked for the history, checks what was recorded and writes the reports. */
   async dispose(): Promise<void> {
     checkTimers();
-    if (this.#fakeTimers !== undefined) return await endWithRealTimers(() => this.#remove());
+    if (this.#fakeTimers !== undefined) {
+      await endWithRealTimers(() => this.#remove());
+      return;
+    }
     await this.#remove();
     if (this.#checked !== undefined || !this.#hasStarted) return;
     try {
