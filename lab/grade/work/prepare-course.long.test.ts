@@ -87,6 +87,18 @@ testWithGo(
   600_000,
 );
 
+testWithGo(
+  'code that does not start in the simulator passes, and is graded in real time',
+  async () => {
+    const text =
+      'package raft\nimport "os"\nfunc init() { if _, _, err := os.Pipe(); err != nil { panic(err) } }\n';
+    await writeFile(join(folder, 'ada/src/raft1/util.go'), text);
+    const outcome = await prepared({ simulation: { folder, replayCase: '' } });
+    expect(outcome).toMatchObject({ verdict: 'pass', whyRealTime: expect.stringContaining('pipe') });
+  },
+  600_000,
+);
+
 const installations: [string, NodeJS.ProcessEnv, Record<string, string>][] = [
   ['that is broken costs no points', { GOROOT: '/nonexistent' }, { verdict: 'undecided', cause: 'lab' }],
   ['without a build cache still builds', { GOCACHE: 'off' }, { verdict: 'pass' }],
