@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { withoutDiskFaults } from '../support/check-outcome.ts';
 import type { Endpoint } from './adapters/endpoint.ts';
 import { withFallbacks, type CustomCluster } from './custom-cluster.ts';
 
@@ -37,8 +38,8 @@ test('a cluster that has the later members keeps them', () => {
 });
 
 test('the deprecated steadyPower still says whether a cluster supports disk faults', () => {
-  const skipOf = (steadyPower: string | undefined) =>
-    withFallbacks({ steadyPower } as CustomCluster).diskFaultsSkipped;
+  const skipOf = (cause: string | undefined) =>
+    withFallbacks({ steadyPower: cause } as unknown as CustomCluster).diskFaultsSkipped;
   expect(skipOf(undefined)).toBeUndefined();
-  expect(skipOf('it runs on tape')?.reason).toContain('it runs on tape');
+  expect(skipOf('tape')).toEqual(withoutDiskFaults('tape'));
 });
