@@ -33,8 +33,8 @@ export async function runNode(own: OwnComposition): Promise<never> {
     process.stderr.write(`${error.message}\n`);
     process.exit(exitCodes.usage);
   }
-  // Node writes its compile cache (`NODE_COMPILE_CACHE`) at exit, which a killed node never reaches. Node 20
-  // has no such cache.
+  // Node writes its compile cache (`NODE_COMPILE_CACHE`) at exit, which a killed node never reaches.
+  // eslint-disable-next-line n/no-unsupported-features/node-builtins -- Node 20 has no such cache
   (modules as Partial<typeof modules>).flushCompileCache?.();
   const logger = pino({ base: { node: settings.id } });
   try {

@@ -18,7 +18,7 @@ const votedTwice = (): Error =>
  */
 async function runSuspect(attempts: readonly ('fails' | 'passes' | 'stalls')[], isAdvice?: true) {
   const stalls = { stalledMs: 0 };
-  const isRepeated = Promise.withResolvers<void>();
+  const isRepeated = Promise.withResolvers<undefined>();
   const started: number[] = [];
   let others = 0;
   const suspect: TestCase = {
@@ -27,7 +27,7 @@ async function runSuspect(attempts: readonly ('fails' | 'passes' | 'stalls')[], 
     name: 'suspect',
     async run({ time }) {
       const attempt = attempts[started.length];
-      if (started.length > 0) isRepeated.resolve();
+      if (started.length > 0) isRepeated.resolve(undefined);
       await time.wait(10_000);
       started.push(others);
       if (attempt === 'stalls') stalls.stalledMs += 200;
@@ -72,11 +72,11 @@ test('a hint neither pauses nor ends the suite', async () => {
 });
 
 test('leaving a suite ends a test case that waits for something other than the harness', async () => {
-  const isWaiting = Promise.withResolvers<void>();
-  const hasLeft = Promise.withResolvers<void>();
+  const isWaiting = Promise.withResolvers<undefined>();
+  const hasLeft = Promise.withResolvers<undefined>();
   let hasOutlasted = false;
   const waitsForNode = async ({ cluster }: Harness): Promise<void> => {
-    isWaiting.resolve();
+    isWaiting.resolve(undefined);
     await hasLeft.promise;
     const request = { method: 'GET', path: '/status', timeoutMs: 1_000 } as const;
     // The request rejects once the node is killed.
@@ -92,7 +92,7 @@ test('leaving a suite ends a test case that waits for something other than the h
     const suite = runSuite(runner, cases, { atATime: 2 });
     expect(await suite.next()).toMatchObject({ value: { testCase: { name: 'quick' } } });
     await suite.return(undefined);
-    hasLeft.resolve();
+    hasLeft.resolve(undefined);
   }
   expect(hasOutlasted).toBe(false);
 });

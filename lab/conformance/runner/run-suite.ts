@@ -108,12 +108,12 @@ function runInLanes(
   const { signal, expected, isThorough } = options;
   const queue = new CaseQueue(cases, lanes);
   /** One promise for each test case whose failure is being confirmed. It resolves if the suite can go on. */
-  const suspicions = new Set<Promise<void>>();
+  const suspicions = new Set<Promise<undefined>>();
   return inParallel(lanes, signal, async (lane) => {
     while (suspicions.size > 0) await Promise.all(suspicions);
     const testCase = queue.take(lane);
     if (testCase === undefined) return undefined;
-    const cleared = Promise.withResolvers<void>();
+    const cleared = Promise.withResolvers<undefined>();
     const onSuspicion = (failure: TestResult<CheckName>): void => {
       if (!endsSuite(failure, options)) return;
       suspicions.add(cleared.promise);
@@ -127,7 +127,7 @@ function runInLanes(
     const promptReruns = lanes > 1 && suspicions.has(cleared.promise) ? promptRerunsMax : 0;
     for (let rerun = 0; rerun < promptReruns && wasSpoiledByStall(result); rerun += 1) result = await run();
     if (endsSuite(result, options)) suspicions.add(cleared.promise);
-    else if (suspicions.delete(cleared.promise)) cleared.resolve();
+    else if (suspicions.delete(cleared.promise)) cleared.resolve(undefined);
     return result;
   });
 }
