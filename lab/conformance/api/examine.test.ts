@@ -226,8 +226,8 @@ describe('an examination', () => {
         });
       },
     };
-    const { value } = await examine(cluster, { checks: [waiting], signal: interrupt.signal }).next();
-    expect(value).toMatchObject({ outcome: 'skipped', cause: 'lab' });
+    const first = await examine(cluster, { checks: [waiting], signal: interrupt.signal }).next();
+    expect(first).toMatchObject({ value: { outcome: 'skipped', cause: 'lab' } });
     expect({ polls, running: cluster.running.size }).toEqual({ polls: 1, running: 0 });
   });
 });
