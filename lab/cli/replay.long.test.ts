@@ -71,7 +71,7 @@ describe('a replay', () => {
       ...['--env', 'LANG=C', '--env', 'MY_TOKEN=hush'],
     );
     const recorded = JSON.parse(first.stdout) as Results;
-    expect(recorded.replay).toBe(`raft-lab replay store/${recorded.run}`);
+    expect(recorded.replay).toBe(`raft-lab replay store/${recorded.run} --env 'MY_TOKEN=…'`);
     const pins = await pinsIn(recorded.run);
     expect([...pins.values()]).toMatchObject([{ kind: 'resolved' }, { kind: 'resolved' }]);
 

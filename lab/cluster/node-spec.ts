@@ -227,7 +227,7 @@ export function argvOf(cmd: string | Argv): Argv {
 
 /** The inverse of `argvOf`, which knows both kinds of quotes, but no escapes. */
 function commandLineOf(argv: Argv): string {
-  const quoted = (word: string): string => (word.includes("'") ? `"${word}"` : `'${word}'`);
+  const quoted = (word: string): string => (word.includes('"') ? `'${word}'` : `"${word}"`);
   const isIntact = (word: string): boolean => parseArgsStringToArgv(`${word} .`)[0] === word;
   return argv.map((word) => (isIntact(word) ? word : quoted(word))).join(' ');
 }

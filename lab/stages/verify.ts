@@ -103,6 +103,7 @@ function groupOf({ node, course }: BothClocks, names: readonly StageName[]): Sta
   );
   let pool: Promise<CaseRun> | undefined;
   const caseStage = async (name: keyof typeof casesOf, context: StageContext) => {
+    if (pool !== undefined) context.onProgress?.('counted with the test cases above');
     pool ??= started.promise.then(() => runCases(node, context, pooled));
     const options = { name, cases: casesOf[name], folder: join(context.out, name) };
     return concludeCases(
