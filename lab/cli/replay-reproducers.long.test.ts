@@ -90,6 +90,6 @@ test('overwrites earlier results even if the node does not start', async () => {
   const cwd = await folder();
   await writeFile(join(cwd, 'junit.xml'), 'an earlier pass');
   const { exitCode } = await raftLab(['rules', '--only', 'one-vote', '--cmd', 'false', '--out', '.'], cwd);
-  expect(exitCode).toBe(3);
-  expect(await readFile(join(cwd, 'junit.xml'), 'utf8')).toContain('errors="1"');
+  expect(exitCode).toBe(1);
+  expect(await readFile(join(cwd, 'junit.xml'), 'utf8')).toContain('failures="1"');
 });
