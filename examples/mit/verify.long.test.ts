@@ -59,3 +59,12 @@ testWithGo('skips the test cases if the messages cannot be mapped, and does not 
     })),
   });
 });
+
+testWithGo('--part runs in virtual time, as grading does, and its failure replays there', async () => {
+  const repository = await folder();
+  await writeSolution(repository, { bug: 'late-append-cuts' });
+  const { failure } = (await verify(repository, '--part', '3b')) as { failure: { links: string[][] } };
+  const [, replay = ''] = failure.links.find(([label]) => label === 'replay') ?? [];
+  expect(replay).toMatch(/raft-lab sim --course \S+ --rules --only /);
+  expect(await raftLab(replay.split(' ').slice(1), repository)).toMatchObject({ exitCode: 1 });
+});

@@ -71,8 +71,11 @@ async function shell(line: string, cwd: string): Promise<Seen> {
     cwd,
     env: { ...process.env, RAFT_LAB_COMMAND: 'lab' },
   });
-  const [output, [code]] = await Promise.all([textOf(child.stdout), once(child, 'close')]);
-  return { verdict: ['passed', 'failed', 'failed'][code as number] ?? `exit code ${code}`, output };
+  const [output] = await Promise.all([textOf(child.stdout), once(child, 'close')]);
+  return {
+    verdict: ['passed', 'failed', 'failed'][child.exitCode ?? -1] ?? `exit code ${child.exitCode}`,
+    output,
+  };
 }
 
 /** The testkit rejects with the verdict if the node does not start. */

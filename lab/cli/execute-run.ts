@@ -54,7 +54,7 @@ export async function executeRun(spec: NodeSpec, options: ExecuteOptions): Promi
   // loop, so a handler could not run and Ctrl-C would seem to do nothing.
   interrupt[Symbol.dispose]();
   const checked = await run.finish(outcome, options.driver?.executedPlan());
-  if (!options.shrink) return printRun(checked, { ...options, expected });
+  if (!options.shrink) return await printRun(checked, { ...options, expected });
   using shrinking = interruptSignal();
   const signal = AbortSignal.any([interrupt.signal, shrinking.signal]);
   return await printRun(await withReproducer(node, { ...context, signal }, checked), {

@@ -11,7 +11,7 @@ import { labRoot } from '../support/lab-root.ts';
 import { buildNode } from './build-node.ts';
 import { buildProject } from './build-project.ts';
 import { findNode } from './find-node.ts';
-import { standInFor } from './own-folders.ts';
+import { isPackage, standInFor } from './own-folders.ts';
 
 let folder: string;
 beforeEach(async () => {
@@ -111,6 +111,19 @@ test("the copy of a project lacks only the lab's own output", async () => {
   await chmod(folder, 0o555);
   const copied = await readdir(await builtIn(spec, join(folder, 'reports')), { recursive: true });
   expect([...own, ...labs].filter((path) => copied.includes(path))).toEqual(own);
+});
+
+test.each([
+  [['store/log.go'], true],
+  [['store/wal/segment.rs'], true],
+  [['store/rules/rules.json', 'store/grades/work/ada/raft.go'], false],
+  [['store/log.go', 'store/drill-mistakes/api.rerun'], false],
+])('a folder with %j is a package, which gets no output: %s', async (paths, expected) => {
+  await find({
+    ...Object.fromEntries(paths.map((path) => [path, ''])),
+    'raft-lab.json': manifest({ command: './node' }),
+  });
+  expect(await isPackage(join(folder, 'store'))).toBe(expected);
 });
 
 test("a build has the limits and the environment of the user's shell, and may leave a daemon", async () => {

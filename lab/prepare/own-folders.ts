@@ -7,6 +7,8 @@ import { ownTemporaryFolder } from '../cluster/process/work-folder.ts';
 import { openOutput } from '../support/make-folder.ts';
 
 const defaultStore = 'store';
+/** The default if the project has a package named `store`. */
+const otherStore = 'raft-lab-store';
 
 /** Whether the user owns the folder and has not made it read-only. Root could write to any folder. */
 export async function isOwnFolder(path: string): Promise<boolean> {
@@ -30,13 +32,26 @@ export async function standInFor(folder: string, purpose: string): Promise<strin
  * @param out the value of `--out`
  */
 export async function openStore(out: string | undefined): Promise<string> {
-  const isNew = out === undefined && !existsSync(defaultStore);
-  const isUsable = out !== undefined || (await isOwnFolder(isNew ? '.' : defaultStore));
-  const store = isUsable ? (out ?? defaultStore) : await standInFor('.', 'store');
+  const wanted = out ?? ((await isPackage(defaultStore)) ? otherStore : defaultStore);
+  const isNew = out === undefined && !existsSync(wanted);
+  const isUsable = out !== undefined || (await isOwnFolder(isNew ? '.' : wanted));
+  const store = isUsable ? wanted : await standInFor('.', 'store');
   await openOutput(store);
   // The folder is usually inside the user's repository, and must not show up in `git status`.
   if (isNew && isUsable) await writeFile(join(store, '.gitignore'), '*\n');
   return store;
+}
+
+const sourceFile =
+  /\.(?:go|py|rs|java|kt|scala|clj|[cm]?[jt]s|c|cc|cpp|h|hpp|cs|rb|exs?|erl|zig|swift|hs|ml)$/;
+
+/** Whether a folder holds the user's source code, and no runs or failures that earlier calls stored. */
+export async function isPackage(folder: string): Promise<boolean> {
+  const namesIn = (path: string): Promise<string[]> => readdir(path).catch(() => []);
+  const names = await namesIn(folder);
+  if (names.includes('latest') || names.includes('drill-mistakes')) return false;
+  const below = await Promise.all(names.map((name) => namesIn(join(folder, name))));
+  return [...names, ...below.flat()].some((name) => sourceFile.test(name));
 }
 
 const labEntry = /^(?:\d{8}T\d{6}-.*|latest|drill-mistakes|drill\.json|junit\.xml|summary\.md)$/;

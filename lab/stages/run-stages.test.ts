@@ -82,11 +82,9 @@ test('a failure is the last result, even if a later stage of its group had ended
 });
 
 test('an error of the lab stops the stages with exit code 4, but a usage error is thrown', async () => {
-  const verdict = await run(
-    [endless, throwing(new LabError('port', 'no port is free'))],
-    [returning(passed)],
-  );
-  expect(verdict).toMatchObject({ exitCode: 4, screen: { verdict: 'error', headline: 'no port is free' } });
+  const error = new LabError('port', 'no port is free');
+  const verdict = await run([endless, throwing(error)], [returning(passed)]);
+  expect(verdict).toMatchObject({ exitCode: 4, screen: { verdict: 'error', headline: error.message } });
   await expect(run([endless, throwing(usage('no such program'))])).rejects.toMatchObject({ code: 'usage' });
 });
 

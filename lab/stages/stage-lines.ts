@@ -25,7 +25,8 @@ export function stageLine(stage: EndedStage, options: TerminalOptions = {}): str
   const expected = countExpected(stage);
   const prefix = outcome === 'skipped' || outcome === 'inconclusive' ? `${outcome}: ` : '';
   const suffix = expected === 0 ? '' : `, ${countOf(expected, 'expected failure')}`;
-  return formatLine({ ...stage, summary: prefix + stage.summary.split('\n')[0] + suffix }, outcome, options);
+  const [first = ''] = stage.summary.split('\n');
+  return formatLine({ ...stage, summary: prefix + first + suffix }, outcome, options);
 }
 
 export function formatLine(
