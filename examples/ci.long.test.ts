@@ -145,7 +145,7 @@ test('the tests fail with a mutant, and print the operations that prove the viol
   expect(output).toContain('expect(history).toBeLinearizable()');
   // The old leader may also acknowledge one of the lab's own writes just after the partition heals. The run then
   // ends at that violation, before x is read.
-  const scripted = output.split('FAIL ').find((section) => section.startsWith('tests/scripted'));
+  const scripted = output.split(/FAIL (?=tests\/)/).find((section) => section.startsWith('tests/scripted'));
   expect(scripted).toMatch(/\bn\d, [\d.]+ s.*write (x := "minority"|x\d+ := "c\d+-\d+")/);
   expect(output).toMatch(/history\.jsonl\D+\d+/);
   expect(output).toMatch(/isolate n\d.*[\d.]+ s/);

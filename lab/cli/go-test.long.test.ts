@@ -68,7 +68,10 @@ const resultOf = ({ stdout }: { readonly stdout: string }) =>
     const linesOf = async (solution: string, seed: string) => {
       const { exitCode, stdout } = await goTest(solution, '3B', '--seed', seed);
       expect(exitCode).toBe(0);
-      return Object.groupBy(stdout.split('\n'), (line) => (line.includes('ADDED') ? 'added' : 'others'));
+      // The verdict names the folder.
+      return Object.groupBy(stdout.replace(solution, '').split('\n'), (line) =>
+        line.includes('ADDED') ? 'added' : 'others',
+      );
     };
     const [plain, printed, other] = [
       await linesOf(raft, '7'),

@@ -1,7 +1,7 @@
 /** The stage `cluster`: runs a plan on a whole cluster, stores the run, and checks it. */
 import { randomBytes } from 'node:crypto';
 import { rm } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { needsWholeRun } from '../check/expected/compare-run.ts';
 import type { BuiltNode } from '../cluster/choose-cluster.ts';
@@ -76,8 +76,8 @@ export async function openRun(node: BuiltNode, context: StageContext, options: R
         plan,
         signal,
         clusterOptions: {
-          // Runs in different output folders on one machine can have the same name.
-          runId: `${basename(directory)}-${process.pid}-${randomBytes(2).toString('hex')}`,
+          // Fixed folders of different submissions have the same name.
+          ...(options.fixed && { runId: `grade-${process.pid}-${randomBytes(4).toString('hex')}` }),
           env: node.spec.env,
           readyTimeoutMs: readyTimeoutMs(context),
           ...(firstPort !== undefined && { firstPort }),

@@ -5,6 +5,8 @@ import { renderFailure } from '../results/report/render-failure.ts';
 import { runScreen } from '../stages/check-run.ts';
 import { testedOf, type RunInfo } from '../results/report/run-info.ts';
 import type { HistoryEvent } from '../formats/history/history.ts';
+import { seconds } from '../check/format.ts';
+import { describeFault } from '../formats/plan/describe-fault.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import type { Run } from '../check/facts/facts.ts';
 import type { PropertyResult, SkippedCheck } from '../check/property.ts';
@@ -79,5 +81,23 @@ export function describeRun(run: RunHistory, properties: readonly PropertyResult
   const screenOf = (some: readonly PropertyResult[]): FailureScreen =>
     runScreen({ ...judgement, ...overall(some), properties: some }, info);
   const { exception } = alive?.verdict === 'fail' ? screenOf([alive]) : {};
-  return renderScreen({ ...screenOf(shown), ...(exception && { exception }) });
+  const screen = { ...screenOf(shown), ...(exception && { exception }) };
+  const [{ details = [], events = [] } = {}] = open[0]?.evidence ?? [];
+  const lines =
+    events.length === 0 ? '' : `history.jsonl, lines ${events.map((index) => index + 1).join(', ')}`;
+  return renderScreen({
+    ...screen,
+    output: open[0]?.name === 'linearizable' ? details : (screen.output ?? []),
+    notes: [['evidence', lines], ['faults', describeFaults(judgement)], ...(screen.notes ?? [])],
+  });
+}
+
+function describeFaults({ facts }: Judgement): string {
+  const steps = facts.steps.flatMap(({ fault, nodes, times: [, activeNs, , overNs], last }) => {
+    const what = describeFault(fault, nodes);
+    const { stage, reason = 'no reason was given' } = last.value;
+    if (stage === 'skipped') return `${what} was skipped: ${reason}`;
+    return stage === 'over' ? `${what}, ${seconds(activeNs)} to ${seconds(overNs)}` : [];
+  });
+  return steps.join('; ');
 }

@@ -49,7 +49,7 @@ async function requireSeparateFolders(directory: string, grades: readonly Grade[
         throw writeError(`cannot create ${folder}`, cause, advice);
       });
     const owner = owners.get(ino);
-    if (owner !== undefined)
+    if (owner !== undefined && owner !== grade.id)
       throw usage(
         `The submissions ${owner} and ${grade.id} would share a folder in ${directory}, because its file system does not distinguish their names. Rename one of them.`,
       );
