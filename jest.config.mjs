@@ -81,6 +81,7 @@ export default {
         'docs/mutants.long.test.ts',
         'lab/cli/installed.long.test.ts',
         'docs/course.long.test.ts',
+        'lab/cli/entry-points.long.test.ts',
         'examples/mit/mit.long.test.ts',
         'docs/shell.long.test.ts',
         'lab/cli/jepsen.long.test.ts',

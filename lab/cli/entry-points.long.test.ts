@@ -29,9 +29,14 @@ const nodes = [
     id: 'correct',
     verdict: 'passed',
     manifest: { reference: true },
-    nightly: ['verify()', 'doctor', 'runPlan', inFolder],
+    nightly: ['verify()', 'doctor', 'drill', 'runPlan', inFolder],
   },
-  { id: 'faulty', verdict: 'failed', manifest: { mutant: 'forgets-log' }, nightly: ['doctor', inFolder] },
+  {
+    id: 'faulty',
+    verdict: 'failed',
+    manifest: { mutant: 'forgets-log' },
+    nightly: ['verify()', 'doctor', 'drill', 'runPlan', 'replayReproducer', inFolder],
+  },
   { id: 'broken', verdict: 'failed', manifest: { command: 'python3 node.py' }, quotes: 'node.py:2' },
 ];
 

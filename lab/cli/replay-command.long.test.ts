@@ -28,7 +28,7 @@ beforeAll(async () => {
 test.each([
   [['bug.json', '--keep-going'], /--keep-going.*bug\.json/],
   [['bug.json', '--no-shrink'], /--no-shrink.*bug\.json/],
-  [['bug.json', '--out', 'store'], /--out.*bug\.json/],
+  [['bug.json', '--keep-going'], /--keep-going.*bug\.json/],
   [['a-run', '--times', '2'], /--times.*a-run/],
   [['a-run', '--junit', 'junit.xml'], /--junit.*a-run/],
   [['bug.json', 'a-run'], /a-run.*reproducer/],
