@@ -15,7 +15,7 @@ import {
 } from '../harness/calls.ts';
 import type { Delivery } from '../harness/delivery.ts';
 import { completes, ignoreTestEnd } from '../harness/outcome.ts';
-import { realNode } from '../harness/settings.ts';
+import { heartbeatMs, realNode } from '../harness/settings.ts';
 import type { Harness } from '../harness/harness.ts';
 import { isQuorum, type VoterConfig } from '../../check/invariants/quorums.ts';
 import { isUpToDate } from '../../check/invariants/term-log.ts';
@@ -155,6 +155,13 @@ export class NodeElections {
       since,
       withinMs,
     });
+    // In real time the first RPCs of a leader arrive one by one. The next step must not cut off some of them by chance.
+    const hasHeard = (peer: NodeId): boolean =>
+      !this.#reached.has(peer) ||
+      peers.received.slice(since).some(({ to, call }) => to === peer && showsLeader(call));
+    await completes(
+      time.until('n1 contacts its peers', () => peers.voters.every(hasHeard), { withinMs: heartbeatMs }),
+    );
   }
 
   /** The latest voter configuration that the node is known to have. */
