@@ -27,7 +27,7 @@ import {
 } from './overload.ts';
 import { asRequired, countOf, exitCodeOf, inconclusiveStage, type StageResult } from './result.ts';
 import { writeStageReports } from './stage-reports.ts';
-import { interrupted, readyTimeoutMs, warnAboutCleanup, withNode, type StageContext } from './stage.ts';
+import { interrupted, readyTimeoutMs, toleratingCleanup, withNode, type StageContext } from './stage.ts';
 
 export interface ApiOptions {
   /** By default, all that apply to the node. */
@@ -86,20 +86,16 @@ async function examineOnce(
   logDirectory: string,
 ): Promise<TimedAttempt<ApiEvidence>> {
   const { adapter, env } = node.spec;
-  const cleanup = new AsyncDisposableStack();
-  try {
-    const cluster = await clusterToExamine(cleanup, node, {
-      runId: `api-${process.pid}-${randomBytes(4).toString('hex')}`,
-      readyTimeoutMs: readyTimeoutMs(context),
-      ...(await planOptionsForAdapter(adapter)).times,
-      env,
-      logDirectory,
-    });
-    const checks = options.checks ?? (adapter === undefined ? catalogue : checksOfSystems);
-    return await runChecks(cluster, context, { ...options, checks });
-  } finally {
-    await cleanup.disposeAsync().catch((error: unknown) => warnAboutCleanup(context, error));
-  }
+  await using cleanup = new AsyncDisposableStack();
+  const cluster = await clusterToExamine(cleanup, toleratingCleanup(node, context), {
+    runId: `api-${process.pid}-${randomBytes(4).toString('hex')}`,
+    readyTimeoutMs: readyTimeoutMs(context),
+    ...(await planOptionsForAdapter(adapter)).times,
+    env,
+    logDirectory,
+  });
+  const checks = options.checks ?? (adapter === undefined ? catalogue : checksOfSystems);
+  return await runChecks(cluster, context, { ...options, checks });
 }
 
 async function runChecks(

@@ -46,6 +46,6 @@ test.each<[string, (node: BuiltNode, context: StageContext) => Promise<StageResu
     logLine: (line: string) => void lines.push(line),
   };
   expect(exitCodeOf(await stage({ ...node, create }, context))).toBe(exitCode);
-  expect(lines).toEqual([expect.stringContaining('the network is still in use')]);
+  expect([...new Set(lines)]).toEqual([expect.stringContaining('the network is still in use')]);
   await rm(out, { recursive: true });
 });

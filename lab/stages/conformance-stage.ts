@@ -33,7 +33,7 @@ import {
   type StageResult,
 } from './result.ts';
 import { runCases, type CaseRun } from './run-cases.ts';
-import { expectedFlag, interrupted, withNode, type StageContext } from './stage.ts';
+import { expectedFlag, interrupted, toleratingCleanup, withNode, type StageContext } from './stage.ts';
 
 export interface ConformanceOptions {
   /** The name under which the whole stage is listed if it is skipped. */
@@ -94,7 +94,10 @@ export async function concludeCases(
       ? left.map((testCase, at) => resultNotRun(testCase, notTestable, isDown && at === 0))
       : []),
   ];
-  const fuzzed = (failure ?? notTestable) ? undefined : await fuzzIfRequested(node, context, options);
+  const fuzzed =
+    (failure ?? notTestable)
+      ? undefined
+      : await fuzzIfRequested(toleratingCleanup(node, context), context, options);
   // No file of expected failures accepts a node that does not start.
   const expected = isDown ? undefined : context.expected;
   const comparison = compareSuite(expected, results, fuzzed?.summary);

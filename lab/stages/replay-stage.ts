@@ -18,7 +18,7 @@ import { asDecisive, checkOfCase, explainNotTestable, failedToStart, resultNotRu
 import { outcomeOf, type CheckResult, type StageResult } from './result.ts';
 import { inVirtualTime, obstacleOf, whyNoFakePeers, type CaseRun } from './run-cases.ts';
 import { writeStageReports } from './stage-reports.ts';
-import { expectedFlag, withNode, type StageContext } from './stage.ts';
+import { expectedFlag, toleratingCleanup, withNode, type StageContext } from './stage.ts';
 
 interface ReplayOptions {
   readonly file: string;
@@ -85,7 +85,11 @@ async function replay(
     obstacle = await whyNoFakePeers(node);
     if (obstacle === undefined)
       return {
-        result: await replayReproducer(reproducer, node, { signal, expected, ...(times && { times }) }),
+        result: await replayReproducer(reproducer, toleratingCleanup(node, context), {
+          signal,
+          expected,
+          ...(times && { times }),
+        }),
       };
   } catch (error) {
     obstacle = obstacleOf(error);

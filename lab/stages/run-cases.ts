@@ -11,7 +11,7 @@ import { testNode } from '../conformance/runner/test-node.ts';
 import type { TestResult } from '../conformance/runner/test-result.ts';
 import type { Skip } from '../support/check-outcome.ts';
 import { LabError, usage } from '../support/lab-error.ts';
-import { readyTimeoutMs, warnAboutCleanup, type StageContext } from './stage.ts';
+import { readyTimeoutMs, toleratingCleanup, type StageContext } from './stage.ts';
 
 /** Why fake peers cannot talk to a node. A command that runs only test cases throws `error`; `verify` goes on. */
 export interface NoFakePeers extends Skip {
@@ -56,13 +56,16 @@ export async function runCases(
     if (!isOver() && obstacle === undefined) {
       const rest = cases.filter(({ name }) => !simulated.has(name));
       const limit = readyTimeoutMs(context);
-      for await (const result of testNode(node, { ...options, cases: rest, readyTimeoutMs: limit }))
+      for await (const result of testNode(toleratingCleanup(node, context), {
+        ...options,
+        cases: rest,
+        readyTimeoutMs: limit,
+      }))
         add(result);
     }
   } catch (error) {
     obstacle = obstacleOf(error);
-    if (obstacle === undefined && !(error instanceof LabError && isOver())) throw error;
-    if (obstacle === undefined && !signal.aborted) warnAboutCleanup(context, error);
+    if (obstacle === undefined && !(error instanceof LabError && signal.aborted)) throw error;
   }
   return { results, simulated, obstacle, ms: performance.now() - beganMs };
 }

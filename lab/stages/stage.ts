@@ -48,9 +48,20 @@ export function interrupted(when: string): LabError {
   return new LabError('interrupted', `interrupted ${when}`);
 }
 
-/** The watchdog removes what a failed cleanup leaves, so such an error does not change a verdict. */
 export function warnAboutCleanup({ logLine }: StageContext, error: unknown): void {
   logLine?.(`Cleanup failed: ${messageOf(firstCause(error))}`);
+}
+
+/** Returns the node with clusters whose removal only warns if it fails, because the watchdog removes what is left. */
+export function toleratingCleanup(node: BuiltNode, context: StageContext): BuiltNode {
+  const create: BuiltNode['create'] = async (options) => {
+    const cluster = await node.create(options);
+    const dispose = cluster[Symbol.asyncDispose].bind(cluster);
+    cluster[Symbol.asyncDispose] = () =>
+      Promise.resolve(dispose()).catch((error: unknown) => warnAboutCleanup(context, error));
+    return cluster;
+  };
+  return { ...node, create };
 }
 
 /** Returns the flag that a printed command needs to accept the same failures. */
