@@ -16,6 +16,7 @@ import { conformanceStage } from './conformance-stage.ts';
 import { exitCodeOf, type StageResult } from './result.ts';
 import type { StageContext } from './stage.ts';
 
+const error = new LabError('engine', 'the network is still in use');
 const plan = generatePlan({ seed: 1, nodes: 1, durationMs: 1_000, kinds: [], rate: 200 });
 
 test.each<[string, (node: BuiltNode, context: StageContext) => Promise<StageResult>, number]>([
@@ -34,7 +35,7 @@ test.each<[string, (node: BuiltNode, context: StageContext) => Promise<StageResu
     const dispose = cluster[Symbol.asyncDispose].bind(cluster);
     cluster[Symbol.asyncDispose] = async () => {
       await dispose();
-      throw new LabError('engine', 'the network is still in use');
+      throw error;
     };
     return cluster;
   };
@@ -46,6 +47,6 @@ test.each<[string, (node: BuiltNode, context: StageContext) => Promise<StageResu
     logLine: (line: string) => void lines.push(line),
   };
   expect(exitCodeOf(await stage({ ...node, create }, context))).toBe(exitCode);
-  expect([...new Set(lines)]).toEqual([expect.stringContaining('the network is still in use')]);
+  expect([...new Set(lines)]).toEqual([expect.stringContaining(error.message)]);
   await rm(out, { recursive: true });
 });

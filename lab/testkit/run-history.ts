@@ -82,7 +82,7 @@ export function describeRun(run: RunHistory, properties: readonly PropertyResult
     runScreen({ ...judgement, ...overall(some), properties: some }, info);
   const { exception } = alive?.verdict === 'fail' ? screenOf([alive]) : {};
   const screen = { ...screenOf(shown), ...(exception && { exception }) };
-  const [{ details = [], events = [] } = {}] = open[0]?.evidence ?? [];
+  const { details = [], events = [] } = open[0]?.evidence[0] ?? {};
   const lines =
     events.length === 0 ? '' : `history.jsonl, lines ${events.map((index) => index + 1).join(', ')}`;
   return renderScreen({
