@@ -37,7 +37,7 @@ const sampledMutants = mutants
 
 const parts: Readonly<Record<string, Part>> = {
   failure: { nodes: { 'votes-twice': '--mutant votes-twice' }, isValid: bothExitWith(failed) },
-  pass: { nodes: { reference: '' }, isValid: bothExitWith(passed) },
+  pass: { nodes: { reference: 'examples/class/reference' }, isValid: bothExitWith(passed) },
   python: { nodes: { python: 'examples/python' }, isValid: bothExitWith(passed) },
   mutants: {
     nodes: Object.fromEntries(sampledMutants.map((name) => [name, `--mutant ${name}`])),

@@ -1,11 +1,12 @@
 /** `raft-lab verify`: finds and builds the user's node, and runs every stage that applies to it. */
 import type { Command } from 'commander';
-import { commandFor, describeNode, type NodeOptions } from '../cluster/node-spec.ts';
-import { partStages, partsNamed, rubricFor } from '../grade/drill/rubric-stages.ts';
+import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import { commandFor, describeNode, type NodeOptions, type NodeSpec } from '../cluster/node-spec.ts';
 import { findNode } from '../prepare/find-node.ts';
 import { openStore } from '../prepare/own-folders.ts';
 import type { Row } from '../results/report/failure-screen.ts';
 import { withSavedReproducers } from '../stages/last-failure.ts';
+import type { StageGroups } from '../stages/run-stages.ts';
 import {
   buildForBothClocks,
   isCoursework,
@@ -60,21 +61,20 @@ async function verify(options: VerifyOptions): Promise<number> {
   rejectUnusedFlags(options);
   const expected = await openExpectedFailures(options);
   const spec = await findNode(options, { isRequired: true });
-  const rubric = await rubricFor(spec);
-  const parts = partsNamed(options.part, rubric);
+  const course =
+    options.part !== undefined || isCoursework(spec) ? await courseParts(spec, options.part) : undefined;
+  const parts = course?.selected;
   const out = await openStore(options.out);
   using interrupt = interruptSignal('stopping');
   const context = { out, expected, isThorough, logLine, signal: interrupt.signal };
   const built = await buildForBothClocks(spec, context);
-  const groups =
-    parts === undefined ? await standardStages(built, out, stage) : partStages(built.node, rubric, parts);
+  const groups = course?.stagesOf(built.node) ?? (await standardStages(built, out, stage));
   const flags = [...flag('--expected-failures', options.expectedFailures), ...flag('--out', options.out)];
   const command = commandFor('verify', spec, ...flags);
   const selection = [...flag('--stage', stage?.join()), ...flag('--part', parts?.join())];
   const isWhole = selection.length === 0;
-  const firstPart = rubric.parts[spec.program.kind === 'course' ? 0 : 1]?.name;
   const unfinished: Row[] =
-    isWhole && isCoursework(spec) ? [['unfinished?', `${command} --part ${firstPart}`]] : [];
+    isWhole && course !== undefined ? [['unfinished?', `${command} --part ${course.first}`]] : [];
   const deeper = isThorough ? [] : ['', `A pass is no proof. To search for longer: ${command} --thorough`];
   const { exitCode } = await showStages(built, await withSavedReproducers(built.node, out, groups), context, {
     title: `Verifying ${describeNode(spec)}`,
@@ -84,6 +84,26 @@ async function verify(options: VerifyOptions): Promise<number> {
     json,
   });
   return exitCode;
+}
+
+interface CourseParts {
+  /** The part with which a student begins. */
+  readonly first: string | undefined;
+  readonly selected: readonly string[] | undefined;
+  /** Returns undefined if no part is selected. */
+  stagesOf(node: BuiltNode): StageGroups | undefined;
+}
+
+/** Grading is loaded lazily, because most calls need no rubric. */
+async function courseParts(spec: NodeSpec, list: string | undefined): Promise<CourseParts> {
+  const { partStages, partsNamed, rubricFor } = await import('../grade/drill/rubric-stages.ts');
+  const rubric = await rubricFor(spec);
+  const selected = partsNamed(list, rubric);
+  return {
+    first: rubric.parts[spec.program.kind === 'course' ? 0 : 1]?.name,
+    selected,
+    stagesOf: (node) => selected && partStages(node, rubric, selected),
+  };
 }
 
 function rejectUnusedFlags({ part, stage, thorough, adapter, expectedFailures }: VerifyOptions): void {

@@ -93,7 +93,7 @@ const casesOf = {
 };
 
 function groupOf({ node, course }: BothClocks, names: readonly StageName[]): Stage[] {
-  // The API checks explain best why a node does not start, so the test cases wait for the first of them.
+  // The API checks explain best why a node does not start, so the test cases report only after the first of them.
   const started = Promise.withResolvers<undefined>();
   if (!names.includes('api')) started.resolve(undefined);
   const pooled = allCases.filter((testCase) =>
@@ -104,7 +104,7 @@ function groupOf({ node, course }: BothClocks, names: readonly StageName[]): Sta
   let pool: Promise<CaseRun> | undefined;
   const caseStage = async (name: keyof typeof casesOf, context: StageContext) => {
     if (pool !== undefined) context.onProgress?.('counted with the test cases above');
-    pool ??= started.promise.then(() => runCases(node, context, pooled));
+    pool ??= runCases(node, context, pooled).finally(() => started.promise);
     const options = { name, cases: casesOf[name], folder: join(context.out, name) };
     return concludeCases(
       node,
