@@ -156,11 +156,11 @@ export class NodeElections {
       withinMs,
     });
     // In real time the first RPCs of a leader arrive one by one. The next step must not cut off some of them by chance.
-    const hasHeard = (peer: NodeId): boolean =>
+    const hasReceived = (peer: NodeId): boolean =>
       !this.#reached.has(peer) ||
       peers.received.slice(since).some(({ to, call }) => to === peer && showsLeader(call));
     await completes(
-      time.until('n1 contacts its peers', () => peers.voters.every(hasHeard), { withinMs: heartbeatMs }),
+      time.until('n1 contacts its peers', () => peers.voters.every(hasReceived), { withinMs: heartbeatMs }),
     );
   }
 
