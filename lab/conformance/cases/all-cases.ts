@@ -5,7 +5,7 @@ import { similarNames } from '../../support/similar-names.ts';
 import { raftRules } from '../../check/invariants/catalogue.ts';
 import { crashPoints } from '../crash/cases.ts';
 import { learnCommands } from '../harness/learn.ts';
-import type { TestCase, CaseDefinitions } from '../harness/test-case.ts';
+import type { CaseDefinitions, HandwrittenCase, TestCase } from '../harness/test-case.ts';
 import { appends } from './appends.ts';
 import { clients } from './clients.ts';
 import { commits } from './commits.ts';
@@ -29,6 +29,7 @@ import { votes } from './votes.ts';
  */
 const basics: CaseDefinitions = {
   'leads-and-commits': {
+    part: 'replication',
     rule: 'leader-serves',
     says: 'A node whose peers all respond becomes leader and commits client writes, including a very large value.',
     withoutWrites: true,
@@ -63,7 +64,7 @@ const groups = [
   crashPoints,
 ];
 
-export const allCases: readonly TestCase[] = groups
+export const allCases: readonly HandwrittenCase[] = groups
   .flatMap((group) => Object.entries(group))
   .map(([name, testCase]) => ({ name, source: raftRules[testCase.rule].source, ...testCase }));
 

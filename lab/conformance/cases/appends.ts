@@ -26,6 +26,7 @@ const sharedPrefixEnd = (harness: Harness): number => harness.commands.first.len
 
 export const appends: CaseDefinitions = {
   'old-leader-refused': {
+    part: 'replication',
     rule: 'earlier-terms-ignored',
     says: 'A follower rejects AppendEntries from the leader of an earlier term.',
     reports: ['akiradeveloper/sorock#485, 2025'],
@@ -41,6 +42,7 @@ export const appends: CaseDefinitions = {
     },
   },
   'gap-refused': {
+    part: 'replication',
     rule: 'agrees-before-appending',
     source: 'Raft, figure 2',
     says: 'A follower rejects AppendEntries if its log has no entry at prevLogIndex.',
@@ -57,6 +59,7 @@ export const appends: CaseDefinitions = {
     },
   },
   'appends-behind-lost-one-refused': {
+    part: 'replication',
     rule: 'agrees-before-appending',
     source: 'Raft, figure 2, thesis §10.2.2',
     says: 'If one of several pipelined AppendEntries is lost, the follower rejects all that follow it.',
@@ -73,6 +76,7 @@ export const appends: CaseDefinitions = {
     },
   },
   'other-term-before-refused': {
+    part: 'replication',
     rule: 'agrees-before-appending',
     source: 'Raft, figure 2',
     says: 'A follower rejects AppendEntries if the term of its entry at prevLogIndex differs from prevLogTerm.',
@@ -91,6 +95,7 @@ export const appends: CaseDefinitions = {
     },
   },
   'conflict-replaced': {
+    part: 'replication',
     rule: 'log-matching',
     source: 'Raft, figure 2',
     says: 'A follower deletes an entry that conflicts with the leader’s, and all entries after it.',
@@ -102,6 +107,7 @@ export const appends: CaseDefinitions = {
     },
   },
   'entries-before-conflict-stay': {
+    part: 'replication',
     rule: 'truncates-conflicts-only',
     says: 'A follower keeps the entries that precede a conflicting entry.',
     reports: ['vesoft-inc/nebula#2483, 2021'],
@@ -117,6 +123,7 @@ export const appends: CaseDefinitions = {
     },
   },
   'late-append-deletes-nothing': {
+    part: 'replication',
     rule: 'truncates-conflicts-only',
     says: 'A delayed AppendEntries that matches a prefix of the log does not truncate the entries after it.',
     reports: ['hashicorp/raft#113, 2016', 'willemt/raft#37, 2017', 'vesoft-inc/nebula#5905, 2024'],
@@ -132,6 +139,7 @@ export const appends: CaseDefinitions = {
     },
   },
   'repeated-entries-appended-once': {
+    part: 'replication',
     rule: 'log-matching',
     source: 'Raft, figure 2',
     says: 'A follower does not append entries that are already in its log.',
@@ -144,6 +152,7 @@ export const appends: CaseDefinitions = {
     },
   },
   'commits-known-entries-only': {
+    part: 'replication',
     rule: 'follower-commit',
     says: 'A follower never advances commitIndex past the last entry that it knows to match the leader’s log.',
     reports: ['atomix/copycat#265, 2017', 'scylladb/scylladb#9965, 2022', 'rabbitmq/ra#508, 2025'],
@@ -164,6 +173,7 @@ export const appends: CaseDefinitions = {
     doesHarm: sendsCommitBeyondEntries,
   },
   'applied-in-order': {
+    part: 'replication',
     rule: 'applied-in-order',
     source: 'Raft §5.3',
     says: 'A node applies every committed entry, in log order.',
@@ -175,6 +185,7 @@ export const appends: CaseDefinitions = {
     },
   },
   'state-survives-restart': {
+    part: 'persistence',
     rule: 'applied-in-order',
     says: 'After a restart, a node applies its committed entries again.',
     reports: ['MartinKalema/horizontal-scaling-convex#145, 2026'],
@@ -191,6 +202,7 @@ export const appends: CaseDefinitions = {
     },
   },
   'log-survives-restart': {
+    part: 'persistence',
     rule: 'log-remembered',
     says: 'A follower persists entries before it acknowledges them.',
     reports: ['robustmq/robustmq#2039, 2026'],
@@ -202,6 +214,7 @@ export const appends: CaseDefinitions = {
     },
   },
   'long-log-survives-restart': {
+    part: 'persistence',
     rule: 'log-remembered',
     source: 'Raft, figure 2',
     says: 'A restart restores the state from the whole log, even a long log with large values.',
@@ -218,6 +231,7 @@ export const appends: CaseDefinitions = {
     },
   },
   'replaced-entries-stay-away': {
+    part: 'persistence',
     rule: 'log-remembered',
     says: 'An entry that was overwritten does not reappear after a restart.',
     reports: ['etcd-io/etcd#22442, 2026'],
@@ -230,6 +244,7 @@ export const appends: CaseDefinitions = {
     },
   },
   'acknowledges-what-came': {
+    part: 'replication',
     rule: 'acknowledges-the-leaders',
     says: 'A follower acknowledges its log only up to the last entry in the AppendEntries request, even if its log is longer.',
     reports: ['apache/ratis#1519, 2026'],
@@ -251,6 +266,7 @@ export const appends: CaseDefinitions = {
     },
   },
   'follower-appends-nothing-itself': {
+    part: 'replication',
     rule: 'log-matching',
     says: 'A follower does not append a client’s command itself; it appends only entries from the leader.',
     async run(harness) {
@@ -267,6 +283,7 @@ export const appends: CaseDefinitions = {
     },
   },
   'candidate-tells-its-log': {
+    part: 'replication',
     rule: 'tells-its-log',
     says: 'RequestVote carries the index and term of the candidate’s last log entry.',
     reports: ['microsoft/CCF#519, 2019'],
@@ -278,6 +295,7 @@ export const appends: CaseDefinitions = {
     },
   },
   'follower-log-decides-vote': {
+    part: 'replication',
     rule: 'votes-for-newer-logs',
     says: 'A voter with uncommitted entries votes for a candidate whose log ends with the same entries.',
     reports: ['microsoft/CCF#1641, 2020'],

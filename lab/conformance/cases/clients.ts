@@ -50,6 +50,7 @@ async function leaveEntriesAtN3(harness: Harness): Promise<FakeLog> {
 
 export const clients: CaseDefinitions = {
   'no-is-never': {
+    part: 'replication',
     rule: 'no-means-never',
     source: 'contract, outcomes',
     says: 'A leader does not report a write as failed if another node has its entry and could still commit it.',
@@ -69,6 +70,7 @@ export const clients: CaseDefinitions = {
     },
   },
   'replaced-write-not-acknowledged': {
+    part: 'replication',
     rule: 'answered-when-committed',
     source: 'Raft §5.3, §8',
     says: 'A write is not acknowledged if a new leader overwrote its entry.',
@@ -93,6 +95,7 @@ export const clients: CaseDefinitions = {
     },
   },
   'repeated-request-once': {
+    part: 'exactly-once',
     rule: 'retries-once',
     source: 'Raft §8, thesis §6.3',
     says: 'A request that a client retries takes effect only once.',
@@ -113,6 +116,7 @@ export const clients: CaseDefinitions = {
     },
   },
   'late-request-without-effect': {
+    part: 'exactly-once',
     rule: 'retries-once',
     source: 'contract, exactly once',
     says: 'A duplicate request has no effect, even if it arrives after a later request of the same client.',
@@ -130,6 +134,7 @@ export const clients: CaseDefinitions = {
     },
   },
   'repeated-request-same-answer': {
+    part: 'exactly-once',
     rule: 'retries-once',
     source: 'contract, exactly once',
     says: 'A retried compare-and-set returns its original result.',
@@ -159,6 +164,7 @@ export const clients: CaseDefinitions = {
     },
   },
   'sessions-are-replicated': {
+    part: 'exactly-once',
     rule: 'retries-once',
     says: 'If a client retries a request that the previous leader committed, the new leader does not execute the request again.',
     reports: ['CurvineIO/curvine#676, 2026'],
@@ -176,6 +182,7 @@ export const clients: CaseDefinitions = {
     },
   },
   'repeated-request-answered-by-next-leader': {
+    part: 'exactly-once',
     rule: 'leader-serves',
     source: 'thesis §6.3',
     says: 'A new leader responds to a retried request whose first attempt is still uncommitted in the leader’s log.',
@@ -193,6 +200,7 @@ export const clients: CaseDefinitions = {
     },
   },
   'repeated-entry-applied-once': {
+    part: 'exactly-once',
     rule: 'retries-once',
     says: 'A request that appears twice in the log is applied only once.',
     reports: ['CurvineIO/curvine#676, 2026'],

@@ -19,17 +19,20 @@ import type { Harness } from '../harness/harness.ts';
 
 export const commits: CaseDefinitions = {
   'write-waits-for-majority': {
+    part: 'replication',
     rule: 'answered-when-committed',
     says: 'A leader acknowledges a write only after a majority has its entry.',
     reports: ['MartinKalema/horizontal-scaling-convex#100, 2026'],
     run: (harness) => must.waitForMajority(harness, [], 'although no follower had its entry'),
   },
   'two-of-five-commit-nothing': {
+    part: 'replication',
     rule: 'committed-on-quorum',
     says: 'Two of five nodes are not a majority for committing an entry.',
     run: (harness) => must.waitForMajority(harness, ['n2'], 'although only n1 and n2 had its entry'),
   },
   'two-of-four-commit-nothing': {
+    part: 'replication',
     rule: 'committed-on-quorum',
     says: 'Two of four nodes are not a majority for committing an entry.',
     reports: ['goraft/raft#118, 2013'],
@@ -37,6 +40,7 @@ export const commits: CaseDefinitions = {
     run: (harness) => must.waitForMajority(harness, ['n2'], 'although only n1 and n2 had its entry'),
   },
   'heartbeat-acknowledges-no-entries': {
+    part: 'replication',
     rule: 'committed-on-quorum',
     says: 'A heartbeat response does not acknowledge entries that were sent in another AppendEntries.',
     reports: ['apache/ratis#1519, 2026'],
@@ -48,6 +52,7 @@ export const commits: CaseDefinitions = {
       ),
   },
   'refusals-acknowledge-nothing': {
+    part: 'replication',
     rule: 'committed-on-quorum',
     source: 'Raft, figure 2',
     says: 'A leader does not count a rejected AppendEntries as an acknowledgement.',
@@ -76,6 +81,7 @@ export const commits: CaseDefinitions = {
     },
   },
   'earlier-terms-not-counted': {
+    part: 'replication',
     rule: 'commits-own-term',
     source: 'Raft §5.4.2, figure 8',
     says: 'A leader never commits an entry from an earlier term by counting replicas.',
@@ -124,6 +130,7 @@ export const commits: CaseDefinitions = {
     },
   },
   'own-term-commits-earlier': {
+    part: 'replication',
     rule: 'leader-completeness',
     source: 'Raft §5.4.2',
     says: 'Committing an entry from the leader’s term also commits all entries before it.',
@@ -135,6 +142,7 @@ export const commits: CaseDefinitions = {
     },
   },
   'old-acknowledgements-not-counted': {
+    part: 'replication',
     rule: 'committed-on-quorum',
     source: 'Raft §5.1',
     says: 'A leader ignores AppendEntries responses from an earlier term.',
@@ -150,6 +158,7 @@ export const commits: CaseDefinitions = {
     },
   },
   'followers-learned-anew': {
+    part: 'replication',
     rule: 'committed-on-quorum',
     source: 'Raft, figure 2',
     says: 'A re-elected leader resets matchIndex for every follower.',
@@ -161,6 +170,7 @@ export const commits: CaseDefinitions = {
     },
   },
   'own-entries-survive-restart': {
+    part: 'persistence',
     rule: 'log-remembered',
     says: 'A leader persists the entries that it appends to its own log.',
     cluster: { powerCuts: true },
@@ -182,6 +192,7 @@ export const commits: CaseDefinitions = {
     },
   },
   'acknowledgement-covers-its-append': {
+    part: 'replication',
     rule: 'committed-on-quorum',
     says: 'A successful AppendEntries response acknowledges the entries of that request, not entries appended since.',
     async run(harness) {

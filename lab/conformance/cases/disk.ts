@@ -28,6 +28,7 @@ const pendingWrites = 10;
 
 export const disk: CaseDefinitions = {
   'vote-waits-for-disk': {
+    part: 'persistence',
     rule: 'durable-before-said',
     says: 'A node persists its vote before it grants it.',
     reports: ['robustmq/robustmq#2039, 2026'],
@@ -44,6 +45,7 @@ export const disk: CaseDefinitions = {
     },
   },
   'acknowledgement-waits-for-disk': {
+    part: 'persistence',
     rule: 'durable-before-said',
     says: 'A follower does not acknowledge entries until its disk has stored them.',
     reports: ['cloud-software-foundation/c5#263, 2014', 'yugabyte/yugabyte-db#32875, 2026'],
@@ -62,6 +64,7 @@ export const disk: CaseDefinitions = {
     },
   },
   'replaced-entry-waits-for-disk': {
+    part: 'persistence',
     rule: 'durable-before-said',
     says: 'When a new entry overwrites an old one, the follower persists the new entry before acknowledging it.',
     reports: ['rabbitmq/ra#637, 2026'],
@@ -88,6 +91,7 @@ export const disk: CaseDefinitions = {
     },
   },
   'own-copy-waits-for-disk': {
+    part: 'persistence',
     rule: 'durable-before-said',
     source: 'thesis §10.2.1',
     says: 'A leader counts itself toward the commit quorum only after it has persisted the entry.',
@@ -106,6 +110,7 @@ export const disk: CaseDefinitions = {
     },
   },
   'own-vote-waits-for-disk': {
+    part: 'persistence',
     rule: 'durable-before-said',
     says: 'A candidate counts its own vote only after it has persisted it.',
     ...onFailingDisk,
@@ -130,6 +135,7 @@ export const disk: CaseDefinitions = {
     },
   },
   'own-vote-survives-restart': {
+    part: 'persistence',
     rule: 'votes-remembered',
     says: 'A candidate persists its vote for itself, so it cannot vote for another in that term after a restart.',
     reports: ['vesoft-inc/nebula#3415, 2021', 'wenweihu86/raft-java#57, 2025'],
@@ -148,6 +154,7 @@ export const disk: CaseDefinitions = {
     },
   },
   'refused-write-not-acknowledged': {
+    part: 'persistence',
     rule: 'durable-before-said',
     says: 'A follower does not acknowledge entries if the disk write fails.',
     reports: ['rostamlabs/rostam#94, 2026'],
@@ -165,6 +172,7 @@ export const disk: CaseDefinitions = {
     },
   },
   'cut-short-write-harms-nothing': {
+    part: 'persistence',
     rule: 'log-remembered',
     says: 'A power cut during a disk write does not lose acknowledged entries.',
     reports: ['RedisLabs/redisraft#127, 2021'],

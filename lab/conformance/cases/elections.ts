@@ -40,6 +40,7 @@ const lateVoteRounds = 3;
 
 export const elections: CaseDefinitions = {
   'two-of-five-elect-nobody': {
+    part: 'election',
     rule: 'elected-by-quorum',
     says: 'A candidate needs votes from a majority: two of five are not enough.',
     reports: ['xnnyygn/xraft#27, 2022'],
@@ -47,18 +48,21 @@ export const elections: CaseDefinitions = {
     run: (harness) => losesElection(harness, onlyVotesOf('n2')),
   },
   'own-vote-elects-nobody': {
+    part: 'election',
     rule: 'elected-by-quorum',
     says: 'A candidate needs votes from a majority: its own vote is not enough.',
     withoutWrites: true,
     run: (harness) => losesElection(harness, onlyVotesOf()),
   },
   'refusals-elect-nobody': {
+    part: 'election',
     rule: 'elected-by-quorum',
     says: 'A candidate counts only granted votes, not every RequestVote response.',
     withoutWrites: true,
     run: (harness) => losesElection(harness, votesRefused),
   },
   'old-votes-elect-nobody': {
+    part: 'election',
     rule: 'elected-by-quorum',
     source: 'Raft §5.1, §5.2',
     says: 'A candidate ignores votes that were granted in an earlier term.',
@@ -85,6 +89,7 @@ export const elections: CaseDefinitions = {
     },
   },
   'candidate-ignores-earlier-leader': {
+    part: 'election',
     rule: 'earlier-terms-ignored',
     says: 'A candidate rejects AppendEntries from the leader of an earlier term.',
     reports: ['vesoft-inc/nebula#685, 2019'],
@@ -100,6 +105,7 @@ export const elections: CaseDefinitions = {
     },
   },
   'votes-of-lost-elections-forgotten': {
+    part: 'election',
     rule: 'elected-by-quorum',
     says: 'A candidate resets its vote count when it starts a new election.',
     reports: ['ktoso/akka-raft#45, 2015'],
@@ -114,6 +120,7 @@ export const elections: CaseDefinitions = {
     },
   },
   'pre-votes-elect-nobody': {
+    part: 'election',
     rule: 'elected-by-quorum',
     source: 'thesis §9.6',
     says: 'A candidate does not count pre-votes as votes.',
@@ -132,6 +139,7 @@ export const elections: CaseDefinitions = {
     },
   },
   'candidate-votes-for-itself-only': {
+    part: 'election',
     rule: 'one-vote-a-term',
     says: 'A candidate does not vote for another candidate in the same term.',
     reports: ['ktoso/akka-raft#56, 2015'],
@@ -144,6 +152,7 @@ export const elections: CaseDefinitions = {
     },
   },
   'elections-are-repeated': {
+    part: 'election',
     rule: 'voters-campaign',
     says: 'A candidate whose election times out starts a new election in a higher term.',
     reports: ['ktoso/akka-raft#31, 2015'],
@@ -158,6 +167,7 @@ export const elections: CaseDefinitions = {
     },
   },
   'refusals-tell-the-term': {
+    part: 'election',
     rule: 'voters-campaign',
     source: 'Raft §5.1, thesis §9.6',
     says: 'A candidate adopts a higher term from a vote response, and campaigns in a later term.',
@@ -174,6 +184,7 @@ export const elections: CaseDefinitions = {
     },
   },
   'time-outs-drawn-anew': {
+    part: 'election',
     rule: 'time-outs-drawn',
     says: 'A node picks a new random timeout for each election, so that split votes do not repeat.',
     withoutWrites: true,
@@ -197,6 +208,7 @@ export const elections: CaseDefinitions = {
     },
   },
   'candidate-follows-leader': {
+    part: 'election',
     rule: 'candidates-follow',
     says: 'A candidate becomes a follower when it receives AppendEntries from the leader of its term.',
     reports: ['goraft/raft#53, 2013', 'adjoint-io/raft#121, 2019'],
@@ -225,6 +237,7 @@ export const elections: CaseDefinitions = {
     },
   },
   'heartbeats-keep-quiet': {
+    part: 'election',
     rule: 'leader-defended',
     source: 'Raft §5.2',
     says: 'A follower does not start an election while it receives heartbeats.',
@@ -254,6 +267,7 @@ export const elections: CaseDefinitions = {
     },
   },
   'silence-brings-election': {
+    part: 'election',
     rule: 'voters-campaign',
     says: 'A follower starts an election when its election timeout elapses without a heartbeat.',
     reports: ['async-raft/async-raft#41, 2020'],
@@ -264,6 +278,7 @@ export const elections: CaseDefinitions = {
     },
   },
   'hopeless-candidate-keeps-nobody-quiet': {
+    part: 'election',
     rule: 'voters-campaign',
     says: 'Denying a vote to a candidate with an outdated log does not reset the election timer.',
     async run(harness) {
@@ -277,6 +292,7 @@ export const elections: CaseDefinitions = {
     },
   },
   'old-leader-does-not-keep-quiet': {
+    part: 'election',
     rule: 'earlier-terms-ignored',
     source: 'Raft §5.2',
     says: 'Heartbeats from an earlier term do not reset the election timer.',

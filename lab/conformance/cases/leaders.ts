@@ -25,6 +25,7 @@ const lateWritesMax = 8;
 
 export const leaders: CaseDefinitions = {
   'follower-led-back': {
+    part: 'replication',
     rule: 'goes-back-to-agreement',
     says: 'When a follower rejects AppendEntries, the leader decrements nextIndex and retries until the logs match.',
     reports: ['etcd-io/etcd#1366, 2014'],
@@ -40,6 +41,7 @@ export const leaders: CaseDefinitions = {
     },
   },
   'conflicting-follower-led-back': {
+    part: 'replication',
     rule: 'goes-back-to-agreement',
     says: 'A leader backs up nextIndex to repair a follower whose log is longer and conflicts with its own.',
     reports: ['matrixarkai/TemporalStore#114, 2026'],
@@ -59,6 +61,7 @@ export const leaders: CaseDefinitions = {
     },
   },
   'follower-of-later-term-brought-back': {
+    part: 'replication',
     rule: 'steps-down',
     says: 'If a follower responds with a higher term, the leader catches up to that term and, once re-elected, replicates to the follower again.',
     reports: ['uwplse/verdi-raft#29, 2016', 'nats-io/nats-server#5714, 2024'],
@@ -74,6 +77,7 @@ export const leaders: CaseDefinitions = {
     },
   },
   'earlier-leader-does-not-depose': {
+    part: 'replication',
     rule: 'earlier-terms-ignored',
     says: 'A leader does not step down when it receives AppendEntries from an earlier term.',
     reports: ['nats-io/nats-server#5314, 2024'],
@@ -99,6 +103,7 @@ export const leaders: CaseDefinitions = {
     },
   },
   'higher-term-ends-leadership': {
+    part: 'replication',
     rule: 'steps-down',
     says: 'A leader steps down when a response contains a higher term.',
     reports: ['uwplse/verdi-raft#29, 2016'],
@@ -113,6 +118,7 @@ export const leaders: CaseDefinitions = {
     },
   },
   'followers-told-of-commits': {
+    part: 'replication',
     rule: 'tells-commits',
     says: 'A leader sends its commit index to its followers as leaderCommit.',
     async run(harness) {
@@ -127,6 +133,7 @@ export const leaders: CaseDefinitions = {
     },
   },
   'late-commit-is-applied': {
+    part: 'replication',
     rule: 'applied-in-order',
     source: 'Raft §5.3',
     says: 'A committed write is applied, even if its client request has timed out.',
@@ -148,6 +155,7 @@ export const leaders: CaseDefinitions = {
     },
   },
   'writes-need-no-heartbeat': {
+    part: 'replication',
     rule: 'commits-what-quorum-holds',
     says: 'A leader replicates and commits a write immediately, without waiting for the next heartbeat.',
     isAdvice: true,
@@ -170,6 +178,7 @@ export const leaders: CaseDefinitions = {
     },
   },
   'laggard-caught-up-at-once': {
+    part: 'replication',
     rule: 'goes-back-to-agreement',
     says: 'A leader sends a lagging follower its missing entries without delay, instead of one entry per heartbeat.',
     isAdvice: true,
@@ -198,6 +207,7 @@ export const leaders: CaseDefinitions = {
     },
   },
   'minority-does-not-matter': {
+    part: 'replication',
     rule: 'commits-what-quorum-holds',
     says: 'A leader commits writes while a minority of the nodes is unreachable.',
     reports: ['ben-ng/gaggle#15, 2017'],
@@ -208,6 +218,7 @@ export const leaders: CaseDefinitions = {
     },
   },
   'peers-dialled-again': {
+    part: 'replication',
     rule: 'dials-again',
     says: 'A leader reconnects to a peer after the connection is closed.',
     reports: ['ArcadeData/arcadedb#5346, 2026'],
@@ -218,6 +229,7 @@ export const leaders: CaseDefinitions = {
     },
   },
   'leader-without-majority-steps-down': {
+    part: 'replication',
     rule: 'leader-has-quorum',
     says: 'A leader steps down if it cannot reach a majority (CheckQuorum).',
     reports: ['moby/swarmkit#1341, 2016', 'databendlabs/openraft#2080, 2026'],
@@ -230,6 +242,7 @@ export const leaders: CaseDefinitions = {
     },
   },
   'deposed-leader-appends-nothing': {
+    part: 'replication',
     rule: 'log-matching',
     source: 'Raft §5.1, §5.3',
     says: 'A leader appends no more entries after it has received AppendEntries from a higher term.',

@@ -53,6 +53,7 @@ async function mustReturnToFive(harness: Harness): Promise<void> {
 
 export const membership: CaseDefinitions = requiringFeatures(['membership'], {
   'change-needs-own-entry': {
+    part: 'membership',
     rule: 'changes-need-own-term',
     says: 'A leader starts no membership change until it has committed an entry from its own term.',
     reports: ['atomix/copycat#23, 2015'],
@@ -77,6 +78,7 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
     },
   },
   'one-change-at-a-time': {
+    part: 'membership',
     rule: 'one-change-at-a-time',
     says: 'A leader starts a membership change only after the previous one is committed.',
     reports: ['valkey-io/valkey#3926, 2026'],
@@ -98,6 +100,7 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
     },
   },
   'replaced-configuration-not-in-force': {
+    part: 'membership',
     rule: 'latest-configuration',
     source: 'thesis §4.1',
     says: 'A node reverts to the previous configuration when an uncommitted configuration entry is overwritten.',
@@ -108,6 +111,7 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
     },
   },
   'restart-commits-no-configuration': {
+    part: 'membership',
     rule: 'latest-configuration',
     source: 'thesis §4.1',
     says: 'An uncommitted configuration can still be overwritten and reverted after a restart.',
@@ -120,6 +124,7 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
     },
   },
   'added-voter-counts-after-restart': {
+    part: 'membership',
     rule: 'elected-by-quorum',
     source: 'thesis §4.1',
     says: 'After a restart, a candidate needs votes from a majority of the latest configuration in its log.',
@@ -137,6 +142,7 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
     },
   },
   'learners-do-not-commit': {
+    part: 'membership',
     rule: 'committed-on-quorum',
     source: 'thesis §4.2.1',
     says: 'Learners do not count toward the commit quorum.',
@@ -148,6 +154,7 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
     },
   },
   'absent-peers-brought-back': {
+    part: 'membership',
     rule: 'retries-calls',
     source: 'Raft §5.3',
     says: 'If a voter and a learner were unreachable during the election, the leader brings both up to date when they return.',
@@ -167,6 +174,7 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
     },
   },
   'newcomer-catches-up-first': {
+    part: 'membership',
     rule: 'promotes-caught-up',
     says: 'A new server becomes a voter only after it has caught up with the log.',
     reports: ['RedisLabs/redisraft#125, 2021'],
@@ -189,6 +197,7 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
     },
   },
   'leader-defended': {
+    part: 'membership',
     rule: 'leader-defended',
     source: 'Raft §6, thesis §4.2.3',
     says: 'A follower grants no vote while it receives heartbeats from a current leader.',
@@ -203,6 +212,7 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
     },
   },
   'removed-leader-leaves': {
+    part: 'membership',
     rule: 'removed-leader-leaves',
     source: 'Raft §6, thesis §4.2.2',
     says: 'A leader steps down once its own removal from the cluster is committed.',
@@ -216,6 +226,7 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
     },
   },
   'configuration-survives-restart': {
+    part: 'membership',
     rule: 'latest-configuration',
     says: 'After a restart, a node uses the latest configuration in its log, not its initial configuration.',
     reports: ['andy-yx-chen/jraft#1, 2016', 'nats-io/nats-server#7602, 2025'],
@@ -230,6 +241,7 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
     },
   },
   'joint-election-needs-old-voters': {
+    part: 'membership',
     rule: 'elected-by-quorum',
     source: 'Raft §6',
     says: 'In a joint configuration, a candidate also needs votes from a majority of the old voters.',
@@ -238,6 +250,7 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
     run: (harness) => jointElection(harness, ['n2']),
   },
   'joint-election-needs-new-voters': {
+    part: 'membership',
     rule: 'elected-by-quorum',
     source: 'Raft §6',
     says: 'In a joint configuration, a candidate also needs votes from a majority of the new voters.',
@@ -246,6 +259,7 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
     run: (harness) => jointElection(harness, ['n4', 'n5']),
   },
   'own-vote-counts-for-old-voters': {
+    part: 'membership',
     rule: 'voters-campaign',
     source: 'Raft §6',
     says: 'In a joint configuration, a candidate that is being removed counts its own vote among the old voters.',
@@ -259,6 +273,7 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
     },
   },
   'joint-commit-needs-new-voters': {
+    part: 'membership',
     rule: 'committed-on-quorum',
     source: 'Raft §6',
     says: 'In a joint configuration, committing an entry also needs a majority of the new voters.',
@@ -267,6 +282,7 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
     run: (harness) => jointCommit(harness, joint.voters, ['n4', 'n5']),
   },
   'leaving-leader-does-not-count': {
+    part: 'membership',
     rule: 'committed-on-quorum',
     source: 'thesis §4.2.2',
     says: 'A leader that is being removed does not count itself toward the majority of the new voters.',
@@ -277,6 +293,7 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
     run: (harness) => jointCommit(harness, fiveVoters.slice(1), ['n2', 'n3']),
   },
   'outgoing-voter-campaigns': {
+    part: 'membership',
     rule: 'voters-campaign',
     source: 'Raft §6',
     says: 'In a joint configuration, a node that is only among the old voters still starts elections.',
@@ -289,6 +306,7 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
     },
   },
   'joint-configuration-left': {
+    part: 'membership',
     rule: 'joint-ends',
     says: 'A leader that is elected in a committed joint configuration completes the membership change.',
     reports: ['etcd-io/etcd#12136, 2020'],
@@ -304,6 +322,7 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
     },
   },
   'several-voters-change-jointly': {
+    part: 'membership',
     rule: 'quorums-intersect',
     says: 'A leader changes several voters at once only through a joint configuration.',
     needs: ['joint'],

@@ -11,6 +11,7 @@ const observedTimeouts = 4;
 
 export const nonVoters: CaseDefinitions = requiringFeatures(['membership'], {
   'waits-to-be-added': {
+    part: 'membership',
     rule: 'waits-to-be-added',
     says: 'A node that starts without a configuration neither campaigns nor leads until it is added to the cluster.',
     reports: ['eBay/NuRaft#78, 2019'],
@@ -38,6 +39,7 @@ export const nonVoters: CaseDefinitions = requiringFeatures(['membership'], {
     },
   },
   'works-after-it-was-learner': {
+    part: 'membership',
     rule: 'leader-serves',
     source: 'thesis §4.2.1',
     says: 'A learner that is promoted to voter can be elected and is fully operational.',
@@ -49,6 +51,7 @@ export const nonVoters: CaseDefinitions = requiringFeatures(['membership'], {
     },
   },
   'unlisted-node-votes': {
+    part: 'membership',
     rule: 'votes-answered',
     says: 'A node grants votes even if its own configuration does not list it as a voter.',
     reports: ['tikv/raft-rs#57, 2018'],

@@ -45,6 +45,7 @@ const needs = ['snapshot'] as const;
 
 export const ownSnapshots: CaseDefinitions = {
   'lagging-follower-brought-back': {
+    part: 'snapshots',
     rule: 'snapshot-sent',
     says: 'A leader sends a snapshot to a follower that needs entries which the leader has compacted.',
     reports: ['atomix/atomix#1028, 2019'],
@@ -66,6 +67,7 @@ export const ownSnapshots: CaseDefinitions = {
     },
   },
   'lost-snapshot-sent-again': {
+    part: 'snapshots',
     rule: 'retries-calls',
     says: 'A leader resends a snapshot if InstallSnapshot is lost.',
     reports: ['dgraph-io/dgraph#2707, 2018'],
@@ -81,6 +83,7 @@ export const ownSnapshots: CaseDefinitions = {
     },
   },
   'snapshot-names-term-of-its-end': {
+    part: 'snapshots',
     rule: 'snapshots-are-whole',
     source: 'Raft, figure 13',
     says: 'In InstallSnapshot, lastIncludedTerm is the term of the entry at lastIncludedIndex.',
@@ -101,6 +104,7 @@ export const ownSnapshots: CaseDefinitions = {
     },
   },
   'snapshot-keeps-configuration': {
+    part: 'membership',
     rule: 'snapshots-are-whole',
     says: 'A node’s snapshot includes the latest configuration, even a joint one.',
     reports: ['moby/swarmkit#238, 2016'],
@@ -121,6 +125,7 @@ export const ownSnapshots: CaseDefinitions = {
     },
   },
   'own-snapshot-keeps-sessions': {
+    part: 'snapshots',
     rule: 'snapshots-are-whole',
     source: 'thesis §6.3',
     says: 'A node’s snapshot includes the client sessions, so duplicates are still detected after a restart.',
@@ -136,6 +141,7 @@ export const ownSnapshots: CaseDefinitions = {
     },
   },
   'followers-at-snapshot-end-go-on': {
+    part: 'snapshots',
     rule: 'goes-back-to-agreement',
     source: 'Raft §5.3, §7',
     says: 'A leader brings a follower up to date whether the follower’s log ends just before, at, or just after the last index of the leader’s snapshot.',
@@ -165,6 +171,7 @@ export const ownSnapshots: CaseDefinitions = {
     },
   },
   'entries-behind-own-snapshot-stay': {
+    part: 'snapshots',
     rule: 'truncates-conflicts-only',
     source: 'Raft §5.3, §7',
     says: 'If a delayed AppendEntries starts at an index that the follower has already compacted, the follower keeps its later entries.',
@@ -185,6 +192,7 @@ export const ownSnapshots: CaseDefinitions = {
     },
   },
   'own-snapshot-and-log-make-state': {
+    part: 'snapshots',
     rule: 'snapshot-remembered',
     says: 'A restart restores the state from the node’s snapshot, and applies each later entry exactly once.',
     reports: ['matrixorigin/matrixcube#488, 2021'],

@@ -46,6 +46,7 @@ async function mustNotReturnReadIndex(harness: Harness, term: number, why: strin
 
 export const readIndexes: CaseDefinitions = {
   'read-index-covers-earlier-terms': {
+    part: 'reads',
     rule: 'reads-need-own-term',
     says: 'The read index of a new leader covers all entries that were committed before its election.',
     reports: ['tikv/tikv#6340, 2019', 'tikv/tikv#9239, 2020'],
@@ -65,6 +66,7 @@ export const readIndexes: CaseDefinitions = {
     },
   },
   'read-index-covers-later-commits': {
+    part: 'reads',
     rule: 'reads-need-round',
     says: 'A read index covers every entry committed before the ReadIndex request arrived, even if an earlier ReadIndex request is still waiting.',
     reports: ['tikv/tikv#7995, 2020'],
@@ -92,6 +94,7 @@ export const readIndexes: CaseDefinitions = {
     },
   },
   'lone-voter-names-read-index': {
+    part: 'membership',
     rule: 'leader-serves',
     source: 'thesis §6.4',
     says: 'A leader that is the only voter serves ReadIndex requests from its learners.',
@@ -108,6 +111,7 @@ export const readIndexes: CaseDefinitions = {
     },
   },
   'deposed-leader-names-no-read-index': {
+    part: 'reads',
     rule: 'reads-need-round',
     says: 'A deposed leader does not return a read index.',
     async run(harness) {
@@ -118,6 +122,7 @@ export const readIndexes: CaseDefinitions = {
     },
   },
   'read-index-needs-majority': {
+    part: 'reads',
     rule: 'reads-need-round',
     says: 'A leader returns a read index only after a majority has confirmed its leadership.',
     reports: ['rabbitmq/ra#340, 2022'],

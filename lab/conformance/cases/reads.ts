@@ -71,6 +71,7 @@ async function mustIgnoreOldResponses(harness: Harness): Promise<void> {
 
 export const reads: CaseDefinitions = {
   'read-confirms-leadership': {
+    part: 'reads',
     rule: 'reads-need-round',
     source: 'Raft §8, thesis §6.4',
     says: 'A leader serves a read only after a majority has confirmed its leadership.',
@@ -84,6 +85,7 @@ export const reads: CaseDefinitions = {
     },
   },
   'old-answers-confirm-nothing': {
+    part: 'reads',
     rule: 'reads-need-round',
     says: 'Responses to heartbeats that were sent before a read arrived do not confirm leadership for that read.',
     reports: ['etcd-io/etcd#20418, 2025'],
@@ -98,6 +100,7 @@ export const reads: CaseDefinitions = {
     },
   },
   'old-answers-end-with-leadership': {
+    part: 'membership',
     rule: 'reads-need-round',
     source: 'thesis §6.4',
     says: 'After a leadership transfer, the old leader does not confirm a read with earlier heartbeat responses.',
@@ -118,6 +121,7 @@ export const reads: CaseDefinitions = {
     },
   },
   'sleeper-reads-nothing-old': {
+    part: 'reads',
     rule: 'reads-need-round',
     source: 'thesis §6.4.1',
     says: 'A leader that resumes after a long pause does not rely on its expired lease to serve reads.',
@@ -143,6 +147,7 @@ export const reads: CaseDefinitions = {
     },
   },
   'learners-confirm-nothing': {
+    part: 'membership',
     rule: 'reads-need-round',
     source: 'thesis §4.2.1, §6.4',
     says: 'Learners do not count toward a read quorum or a commit quorum.',
@@ -161,6 +166,7 @@ export const reads: CaseDefinitions = {
     },
   },
   'later-reads-wait-for-themselves': {
+    part: 'reads',
     rule: 'reads-wait-for-applying',
     says: 'A leader serves all concurrent reads, and each read sees the writes that completed before it.',
     reports: ['atomix/copycat#217, 2016'],
@@ -199,6 +205,7 @@ export const reads: CaseDefinitions = {
     },
   },
   'no-read-before-own-entry': {
+    part: 'reads',
     rule: 'reads-need-own-term',
     source: 'Raft §8, thesis §6.4',
     says: 'A new leader serves no reads until it has committed an entry from its own term.',
@@ -213,6 +220,7 @@ export const reads: CaseDefinitions = {
     },
   },
   'follower-does-not-read-alone': {
+    part: 'reads',
     rule: 'reads-need-round',
     source: 'Raft §8',
     says: 'A follower does not serve a read from its local state alone.',
@@ -224,6 +232,7 @@ export const reads: CaseDefinitions = {
     },
   },
   'follower-waits-for-read-index': {
+    part: 'reads',
     rule: 'reads-wait-for-applying',
     says: 'A follower serves a read only after it has applied the log up to the leader’s read index.',
     async run(harness) {
@@ -238,6 +247,7 @@ export const reads: CaseDefinitions = {
     },
   },
   'read-sees-what-was-committed-with-it': {
+    part: 'reads',
     rule: 'reads-wait-for-applying',
     says: 'A follower applies newly committed entries before it serves the reads that wait for them.',
     async run(harness) {
@@ -249,6 +259,7 @@ export const reads: CaseDefinitions = {
     },
   },
   'read-index-commits-nothing': {
+    part: 'reads',
     rule: 'follower-commit',
     source: 'Raft §5.3',
     says: 'A follower does not treat a read index as a commit index, because its own entry at that index may be an uncommitted one from a previous leader.',

@@ -72,6 +72,7 @@ async function depose(harness: Harness, end = harness.peers.latestLog.last.index
 
 export const recovery: CaseDefinitions = {
   'lost-entries-sent-again': {
+    part: 'replication',
     rule: 'retries-calls',
     says: 'A leader resends lost entries, even if no further writes arrive.',
     reports: ['etcd-io/etcd#13951, 2022'],
@@ -79,12 +80,14 @@ export const recovery: CaseDefinitions = {
       mustRetransmit(harness, 'lost', 'although its first AppendEntries to each peer was lost'),
   },
   'lost-acknowledgements-made-up-for': {
+    part: 'replication',
     rule: 'retries-calls',
     says: 'A leader commits a write even if the first AppendEntries responses are lost.',
     reports: ['camunda/camunda#8324, 2021'],
     run: (harness) => mustRetransmit(harness, 'held', 'although the first response from each peer was lost'),
   },
   'row-of-refusals-led-back': {
+    part: 'replication',
     rule: 'goes-back-to-agreement',
     source: 'Raft §5.3, thesis §10.2.2',
     says: 'A leader resends all entries to a follower that missed one AppendEntries and rejected the following ones.',
@@ -104,6 +107,7 @@ export const recovery: CaseDefinitions = {
     },
   },
   'works-after-lost-elections': {
+    part: 'replication',
     rule: 'leader-serves',
     source: 'Raft §5.2',
     says: 'A node is fully operational after it has lost elections and has voted for a candidate that lost.',
@@ -118,6 +122,7 @@ export const recovery: CaseDefinitions = {
     },
   },
   'works-after-lost-leadership': {
+    part: 'replication',
     rule: 'leader-serves',
     source: 'Raft §5.3',
     says: 'A leader that was deposed during a write is fully operational when it is re-elected.',
@@ -131,6 +136,7 @@ export const recovery: CaseDefinitions = {
     },
   },
   'works-after-broken-off-transfer': {
+    part: 'membership',
     rule: 'leader-serves',
     source: 'thesis §3.10',
     says: 'A leader that was deposed during a leadership transfer is fully operational when it is re-elected.',
@@ -143,6 +149,7 @@ export const recovery: CaseDefinitions = {
     },
   },
   'works-after-failed-transfer': {
+    part: 'membership',
     rule: 'leader-serves',
     source: 'thesis §3.10',
     says: 'A leader is fully operational after a failed leadership transfer.',
@@ -156,6 +163,7 @@ export const recovery: CaseDefinitions = {
     },
   },
   'refused-request-may-come-again': {
+    part: 'membership',
     rule: 'leader-serves',
     source: 'thesis §6.3',
     says: 'A request that arrived during a failed leadership transfer is served when the client retries it.',
@@ -167,6 +175,7 @@ export const recovery: CaseDefinitions = {
     },
   },
   'works-after-broken-off-change': {
+    part: 'membership',
     rule: 'leader-serves',
     source: 'Raft §6',
     says: 'A leader that was deposed during a membership change is fully operational when it is re-elected.',
@@ -180,6 +189,7 @@ export const recovery: CaseDefinitions = {
     },
   },
   'begins-as-follower': {
+    part: 'persistence',
     rule: 'elected-by-quorum',
     source: 'Raft §5.2',
     says: 'A leader restarts as a follower, and must win a new election to lead again.',
@@ -207,6 +217,7 @@ export const recovery: CaseDefinitions = {
     },
   },
   'works-alone': {
+    part: 'membership',
     rule: 'leader-serves',
     source: 'Raft §5.2',
     says: 'A single-voter cluster elects itself and serves requests, and keeps its data across a restart.',
@@ -226,6 +237,7 @@ export const recovery: CaseDefinitions = {
     },
   },
   'works-after-restart': {
+    part: 'persistence',
     rule: 'leader-serves',
     source: 'Raft §5.5',
     says: 'A leader that restarts during a write is fully operational when it is re-elected.',

@@ -14,6 +14,7 @@ import {
 
 export const snapshotChunks: CaseDefinitions = requiringFeatures(['snapshot'], {
   'half-a-snapshot-is-none': {
+    part: 'snapshots',
     rule: 'snapshots-are-whole',
     source: 'Raft, figure 13',
     says: 'A follower does not install a snapshot until its last chunk has arrived.',
@@ -35,6 +36,7 @@ export const snapshotChunks: CaseDefinitions = requiringFeatures(['snapshot'], {
     },
   },
   'unfinished-snapshot-gives-way': {
+    part: 'snapshots',
     rule: 'snapshots-are-whole',
     source: 'Raft, figure 13',
     says: 'A follower discards a partial snapshot when a new leader sends its own snapshot.',
@@ -51,6 +53,7 @@ export const snapshotChunks: CaseDefinitions = requiringFeatures(['snapshot'], {
     },
   },
   'slow-snapshot-goes-on': {
+    part: 'snapshots',
     rule: 'candidates-follow',
     source: 'Raft §5.2, figure 13',
     says: 'If a follower’s election timeout elapses between two snapshot chunks, the follower still accepts the snapshot when the leader resumes sending.',
@@ -68,6 +71,7 @@ export const snapshotChunks: CaseDefinitions = requiringFeatures(['snapshot'], {
     },
   },
   'snapshot-begins-anew-after-restart': {
+    part: 'snapshots',
     rule: 'snapshots-are-whole',
     source: 'Raft, figure 13',
     says: 'A follower that restarts between two snapshot chunks installs the snapshot when it is resent from the start.',
@@ -83,6 +87,7 @@ export const snapshotChunks: CaseDefinitions = requiringFeatures(['snapshot'], {
     },
   },
   'repeated-piece-harmless': {
+    part: 'snapshots',
     rule: 'snapshots-are-whole',
     source: 'Raft, figure 13',
     says: 'A duplicate snapshot chunk does not corrupt the snapshot.',

@@ -30,6 +30,7 @@ function leadAgain(harness: Harness, before: FakeLeader): FakeLeader {
 
 export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
   'log-goes-on-after-snapshot': {
+    part: 'snapshots',
     rule: 'installs-news',
     says: 'After installing a snapshot, a follower accepts the entry that follows it.',
     reports: ['jgroups-extras/jgroups-raft#103, 2022', 'camunda/camunda#10202, 2022'],
@@ -38,6 +39,7 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
     },
   },
   'entry-right-behind-snapshot': {
+    part: 'snapshots',
     rule: 'applied-in-order',
     source: 'Raft §7',
     says: 'An entry that arrives immediately after a snapshot is applied on top of that snapshot.',
@@ -55,6 +57,7 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
     },
   },
   'snapshot-brings-state': {
+    part: 'snapshots',
     rule: 'snapshots-are-whole',
     source: 'Raft §7, figure 13',
     says: 'Installing a snapshot replaces the entire state of the state machine.',
@@ -66,6 +69,7 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
     },
   },
   'entries-before-snapshot-stay-away': {
+    part: 'snapshots',
     rule: 'log-matching',
     source: 'Raft, figure 13',
     says: 'After a snapshot has replaced a node’s conflicting entries, the node never sends those entries to other nodes.',
@@ -103,6 +107,7 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
     },
   },
   'snapshot-brings-sessions': {
+    part: 'snapshots',
     rule: 'snapshots-are-whole',
     source: 'thesis §6.3',
     says: 'Installing a snapshot restores the client sessions, so duplicates are still detected.',
@@ -115,6 +120,7 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
     },
   },
   'snapshot-leaves-the-term': {
+    part: 'snapshots',
     rule: 'terms-grow',
     source: 'Raft §5.1, §7',
     says: 'Installing a snapshot does not set currentTerm back to lastIncludedTerm.',
@@ -131,6 +137,7 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
     },
   },
   'snapshot-counts-for-votes': {
+    part: 'snapshots',
     rule: 'votes-for-newer-logs',
     source: 'Raft §5.4.1, §7',
     says: 'A voter whose log is fully compacted compares candidates’ logs with the last entry of its snapshot.',
@@ -148,6 +155,7 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
     },
   },
   'snapshot-told-in-elections': {
+    part: 'snapshots',
     rule: 'tells-its-log',
     source: 'Raft §5.4.1, §7',
     says: 'A candidate whose log is fully compacted sends its snapshot’s last index and term in RequestVote.',
@@ -161,6 +169,7 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
     },
   },
   'entries-behind-snapshot-stay': {
+    part: 'snapshots',
     rule: 'truncates-conflicts-only',
     source: 'Raft, figure 13',
     says: 'If a snapshot covers a prefix of the follower’s log, the follower keeps the entries after it.',
@@ -179,6 +188,7 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
     },
   },
   'snapshot-survives-restart': {
+    part: 'snapshots',
     rule: 'snapshot-remembered',
     says: 'A follower persists a snapshot before it acknowledges it.',
     reports: ['CurvineIO/curvine#1551, 2026'],
@@ -191,6 +201,7 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
     },
   },
   'installed-state-survives-restart': {
+    part: 'snapshots',
     rule: 'snapshot-remembered',
     says: 'A restart restores the state from an installed snapshot, and the node is fully operational.',
     reports: ['CurvineIO/curvine#1551, 2026'],
@@ -207,6 +218,7 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
     },
   },
   'late-snapshot-changes-nothing': {
+    part: 'snapshots',
     rule: 'installs-news',
     says: 'A delayed snapshot that is older than the installed one does not roll back the log.',
     reports: ['lerna-stack/akka-entity-replication#133, 2022'],
@@ -223,6 +235,7 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
     },
   },
   'old-snapshot-changes-nothing': {
+    part: 'snapshots',
     rule: 'installs-news',
     says: 'A snapshot that is older than the applied state changes neither the log nor the state.',
     reports: ['databendlabs/openraft#543, 2022'],
@@ -236,6 +249,7 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
     },
   },
   'other-history-discarded': {
+    part: 'snapshots',
     rule: 'installs-news',
     source: 'Raft, figure 13',
     says: 'If a follower’s log conflicts with the last entry of a received snapshot, the follower discards its entire log.',
@@ -255,6 +269,7 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
     },
   },
   'snapshot-of-old-leader-refused': {
+    part: 'snapshots',
     rule: 'earlier-terms-ignored',
     source: 'Raft, figure 13',
     says: 'A follower rejects InstallSnapshot from the leader of an earlier term.',
@@ -273,6 +288,7 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
     },
   },
   'snapshot-brings-configuration': {
+    part: 'membership',
     rule: 'snapshots-are-whole',
     source: 'Raft §7, figure 13',
     says: 'A node that installs a snapshot also adopts the cluster configuration stored in the snapshot.',
@@ -287,6 +303,7 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
     },
   },
   'snapshot-makes-a-learner': {
+    part: 'membership',
     rule: 'installs-news',
     source: 'Raft §7, thesis §4.2.1',
     says: 'A voter installs a snapshot even if the snapshot’s configuration demotes it to a learner.',
@@ -304,6 +321,7 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
     },
   },
   'snapshot-replaces-configuration': {
+    part: 'membership',
     rule: 'snapshots-are-whole',
     source: 'Raft §7, thesis §4.1',
     says: 'A node discards an uncommitted configuration when a snapshot replaces its entry.',

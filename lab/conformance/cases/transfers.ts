@@ -19,6 +19,7 @@ import type { Harness } from '../harness/harness.ts';
 
 export const transfers: CaseDefinitions = requiringFeatures(['transfer'], {
   'timeout-now-starts-election': {
+    part: 'membership',
     rule: 'transfer-starts-election',
     says: 'A follower that receives TimeoutNow starts an election immediately, even while it receives heartbeats.',
     reports: ['canonical/raft#203, 2021'],
@@ -48,6 +49,7 @@ export const transfers: CaseDefinitions = requiringFeatures(['transfer'], {
     },
   },
   'successor-gets-vote': {
+    part: 'membership',
     rule: 'transfer-starts-election',
     says: 'A follower votes for the target of a leadership transfer, even while it receives heartbeats.',
     reports: ['baidu/braft#262, 2021'],
@@ -59,12 +61,14 @@ export const transfers: CaseDefinitions = requiringFeatures(['transfer'], {
     },
   },
   'leader-votes-for-successor': {
+    part: 'membership',
     rule: 'transfer-starts-election',
     says: 'A leader votes for the node to which it has sent TimeoutNow.',
     reports: ['canonical/raft#139, 2020'],
     run: (harness) => mustVoteForSuccessor(harness),
   },
   'writes-wait-for-successor': {
+    part: 'membership',
     rule: 'transfer-to-whole-log',
     says: 'A leader appends no entries after it has sent TimeoutNow, because the target of the transfer would be missing those entries.',
     reports: ['hashicorp/raft#487, 2022'],
@@ -75,6 +79,7 @@ export const transfers: CaseDefinitions = requiringFeatures(['transfer'], {
       }),
   },
   'hands-over-whole-log': {
+    part: 'membership',
     rule: 'transfer-to-whole-log',
     says: 'A leader sends TimeoutNow only to a node that has all of the leader’s entries.',
     reports: ['redpanda-data/redpanda#2606, 2021'],
@@ -88,6 +93,7 @@ export const transfers: CaseDefinitions = requiringFeatures(['transfer'], {
     },
   },
   'hands-over-to-voter': {
+    part: 'membership',
     rule: 'transfer-to-voter',
     says: 'A leader transfers leadership only to a voter.',
     reports: ['tikv/raft-rs#164, 2019', 'hashicorp/raft#398, 2020'],
@@ -101,6 +107,7 @@ export const transfers: CaseDefinitions = requiringFeatures(['transfer'], {
     },
   },
   'serves-after-successor-left': {
+    part: 'membership',
     rule: 'leader-serves',
     source: 'thesis §3.10',
     says: 'A leader accepts writes again after a failed transfer, even if the target is then removed.',

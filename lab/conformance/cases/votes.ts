@@ -39,6 +39,7 @@ async function withTwoEntries(harness: Harness): Promise<Position> {
 
 export const votes: CaseDefinitions = {
   'no-vote-for-older-term': {
+    part: 'election',
     rule: 'earlier-terms-ignored',
     says: 'A node denies its vote to a candidate from an earlier term.',
     withoutWrites: true,
@@ -51,6 +52,7 @@ export const votes: CaseDefinitions = {
     },
   },
   'one-vote': {
+    part: 'election',
     rule: 'one-vote-a-term',
     says: 'A node votes for at most one candidate per term, first come first served, and can vote again in a later term.',
     reports: ['vesoft-inc/nebula#2405, 2020'],
@@ -61,6 +63,7 @@ export const votes: CaseDefinitions = {
     },
   },
   'vote-remembered-under-its-leader': {
+    part: 'election',
     rule: 'one-vote-a-term',
     says: 'A node keeps votedFor for the whole term, even after the candidate that it voted for has become leader.',
     reports: [
@@ -75,6 +78,7 @@ export const votes: CaseDefinitions = {
     },
   },
   'own-vote-remembered-under-a-leader': {
+    part: 'election',
     rule: 'one-vote-a-term',
     says: 'A candidate that becomes a follower because another node won the election does not vote again in that term.',
     reports: ['eliben/raft#27, 2026'],
@@ -87,6 +91,7 @@ export const votes: CaseDefinitions = {
     },
   },
   'vote-given-again': {
+    part: 'election',
     rule: 'vote-repeated',
     says: 'A node grants its vote again if the same candidate repeats its request in the same term.',
     reports: ['butaneprotocol/oracles#18, 2024'],
@@ -102,6 +107,7 @@ export const votes: CaseDefinitions = {
     },
   },
   'newer-last-term-wins': {
+    part: 'election',
     rule: 'votes-for-newer-logs',
     says: 'A node denies its vote to a candidate whose last log term is lower, even if that log is longer.',
     reports: ['ktoso/akka-raft#51, 2015'],
@@ -112,6 +118,7 @@ export const votes: CaseDefinitions = {
     },
   },
   'shorter-log-loses': {
+    part: 'election',
     rule: 'votes-for-newer-logs',
     says: 'A node denies its vote to a candidate whose log is shorter and has the same last term.',
     reports: ['ktoso/akka-raft#51, 2015'],
@@ -122,6 +129,7 @@ export const votes: CaseDefinitions = {
     },
   },
   'newer-log-gets-vote': {
+    part: 'election',
     rule: 'votes-for-newer-logs',
     says: 'A node votes for a candidate whose last log term is higher, even if that log is shorter.',
     reports: ['hashicorp/raft#94, 2016', 'lerna-stack/akka-entity-replication#125, 2022'],
@@ -132,6 +140,7 @@ export const votes: CaseDefinitions = {
     },
   },
   'equal-log-gets-vote': {
+    part: 'election',
     rule: 'votes-for-newer-logs',
     says: 'A node votes for a candidate whose log is exactly as up to date as its own.',
     async run(harness) {
@@ -139,6 +148,7 @@ export const votes: CaseDefinitions = {
     },
   },
   'refusal-leaves-vote-free': {
+    part: 'election',
     rule: 'votes-for-newer-logs',
     says: 'A node that denied one candidate its vote can still vote for another in the same term.',
     async run(harness) {
@@ -161,6 +171,7 @@ export const votes: CaseDefinitions = {
     },
   },
   'pre-vote-for-newer-logs': {
+    part: 'election',
     rule: 'votes-for-newer-logs',
     source: 'thesis §9.6',
     says: 'A node denies its pre-vote to a candidate whose log is less up to date.',
@@ -177,6 +188,7 @@ export const votes: CaseDefinitions = {
     },
   },
   'candidate-gives-pre-votes': {
+    part: 'election',
     rule: 'votes-for-newer-logs',
     source: 'thesis §9.6',
     says: 'A node that is itself a candidate still grants a pre-vote to a peer with the same term and an equally up-to-date log.',
@@ -198,6 +210,7 @@ export const votes: CaseDefinitions = {
     },
   },
   'pre-votes-keep-nobody-quiet': {
+    part: 'election',
     rule: 'voters-campaign',
     source: 'thesis §9.6',
     says: 'Granting a pre-vote does not reset the election timer.',
@@ -212,6 +225,7 @@ export const votes: CaseDefinitions = {
     },
   },
   'vote-survives-restart': {
+    part: 'persistence',
     rule: 'votes-remembered',
     says: 'A node persists votedFor before it grants a vote, so it cannot vote twice in a term after a restart.',
     reports: ['NodeDB-Lab/nodedb#161, 2026'],
@@ -227,6 +241,7 @@ export const votes: CaseDefinitions = {
     },
   },
   'term-survives-restart': {
+    part: 'persistence',
     rule: 'term-remembered',
     says: 'A node persists currentTerm before it responds in that term.',
     reports: ['wenweihu86/raft-java#57, 2025', 'NodeDB-Lab/nodedb#161, 2026'],

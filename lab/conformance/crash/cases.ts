@@ -39,6 +39,7 @@ export const crashPoints: CaseDefinitions = {
   'crash-in-first-start': crashCase(
     { scripts: [] },
     {
+      part: 'persistence',
       says: 'A node starts again after a power cut at any point of its first start.',
       reports: ['etcd-io/etcd#16596, 2023'],
       isAdvice: true,
@@ -47,6 +48,7 @@ export const crashPoints: CaseDefinitions = {
   'crash-in-vote': crashCase(
     { scripts: [scripts.vote] },
     {
+      part: 'persistence',
       says: 'A power cut at any point of a vote loses no granted vote and no entry.',
       reports: ['hashicorp/raft#661, 2025'],
       ...withVotes,
@@ -55,6 +57,7 @@ export const crashPoints: CaseDefinitions = {
   'crash-in-append': crashCase(
     { scripts: [scripts.append] },
     {
+      part: 'persistence',
       says: 'A power cut at any point of an append loses no acknowledged entry.',
       reports: ['uwplse/verdi#38, 2016', 'neo4j/neo4j#8726, 2017'],
     },
@@ -62,6 +65,7 @@ export const crashPoints: CaseDefinitions = {
   'crash-in-truncation': crashCase(
     { scripts: [scripts.truncate] },
     {
+      part: 'persistence',
       says: 'A power cut while a follower replaces conflicting entries loses none of the other entries.',
       reports: ['prisma-risk/tsoracle#260, 2026'],
     },
@@ -69,6 +73,7 @@ export const crashPoints: CaseDefinitions = {
   'crash-in-compaction': crashCase(
     { scripts: [scripts.firstCompaction, scripts.laterCompaction] },
     {
+      part: 'snapshots',
       says: 'A power cut at any point of a compaction loses no acknowledged entry.',
       reports: ['uwplse/verdi#39, 2016', 'nats-io/nats-server#8425, 2026'],
       ...withSnapshots,
@@ -77,6 +82,7 @@ export const crashPoints: CaseDefinitions = {
   'crash-in-snapshot-install': crashCase(
     { scripts: [scripts.installSnapshot] },
     {
+      part: 'snapshots',
       says: 'A power cut while a follower installs a snapshot leaves it with either its old state or the new one.',
       reports: ['etcd-io/etcd#10219, 2018'],
       ...withSnapshots,
@@ -85,6 +91,7 @@ export const crashPoints: CaseDefinitions = {
   'crash-in-membership-change': crashCase(
     { scripts: [scripts.removeMember] },
     {
+      part: 'membership',
       says: 'After a power cut at any point of a membership change, a node uses the configuration in its log.',
       needs: ['membership'],
     },
@@ -92,6 +99,7 @@ export const crashPoints: CaseDefinitions = {
   'kill-before-flush': crashCase(
     { scripts: logScripts, faults: ['kill-before-flush'] },
     {
+      part: 'persistence',
       says: 'A node that was killed between a write and its flush flushes that write before it acknowledges it.',
       ...withVotes,
     },
@@ -99,6 +107,7 @@ export const crashPoints: CaseDefinitions = {
   'one-write-fails': crashCase(
     { scripts: logScripts, faults: ['failed-write'] },
     {
+      part: 'persistence',
       says: 'If one write fails, a node may exit, but keeps what it has acknowledged.',
       reports: ['canonical/raft#466, 2023'],
       ...withVotes,
@@ -107,6 +116,7 @@ export const crashPoints: CaseDefinitions = {
   'one-write-is-short': crashCase(
     { scripts: logScripts, faults: ['short-write'] },
     {
+      part: 'persistence',
       says: 'If one write stores only some of its bytes, a node may exit, but keeps what it has acknowledged.',
       ...withVotes,
     },
@@ -114,6 +124,7 @@ export const crashPoints: CaseDefinitions = {
   'one-write-fails-part-way': crashCase(
     { scripts: logScripts, faults: ['partial-write'] },
     {
+      part: 'persistence',
       says: 'If the disk fills up during one write, a node may exit, but keeps what it has acknowledged.',
       reports: ['hashicorp/raft-wal#32, 2023'],
       ...withVotes,
@@ -122,6 +133,7 @@ export const crashPoints: CaseDefinitions = {
   'one-flush-fails': crashCase(
     { scripts: logScripts, faults: ['failed-flush'] },
     {
+      part: 'persistence',
       says: 'If one flush fails, a node may exit, but keeps what it has acknowledged.',
       reports: ['cockroachdb/cockroach#37102, 2019', 'rostamlabs/rostam#94, 2026'],
       ...withVotes,
@@ -130,6 +142,7 @@ export const crashPoints: CaseDefinitions = {
   'io-error-in-compaction': crashCase(
     { scripts: [scripts.firstCompaction], faults: ioErrors },
     {
+      part: 'snapshots',
       says: 'If one write or flush of a compaction goes wrong, a node may exit, but keeps what it has acknowledged.',
       ...withSnapshots,
     },
@@ -137,6 +150,7 @@ export const crashPoints: CaseDefinitions = {
   'io-error-in-snapshot-install': crashCase(
     { scripts: [scripts.installSnapshot], faults: ioErrors },
     {
+      part: 'snapshots',
       says: 'If one write or flush of a received snapshot goes wrong, a node may exit, but keeps what it has acknowledged.',
       ...withSnapshots,
     },

@@ -84,9 +84,26 @@ export function needsDiskFaults({ cluster, failsDisk }: TestCase, labSyncsWrites
   return failsDisk === true || (cluster?.powerCuts === true && !labSyncsWrites);
 }
 
+/** The parts of the course, in the order in which they are taught. */
+export const courseParts = [
+  'election',
+  'replication',
+  'persistence',
+  'reads',
+  'exactly-once',
+  'snapshots',
+  'membership',
+] as const;
+export type CoursePart = (typeof courseParts)[number];
+
+export interface HandwrittenCase extends TestCase {
+  /** The latest part of the course that a node needs to pass. The built-in rubrics grade the test case there. */
+  readonly part: CoursePart;
+}
+
 /** Test cases by name. `source` defaults to the source of the rule. */
 export type CaseDefinitions = Readonly<
-  Record<string, Omit<TestCase, 'name' | 'source'> & Partial<Pick<TestCase, 'source'>>>
+  Record<string, Omit<HandwrittenCase, 'name' | 'source'> & Partial<Pick<TestCase, 'source'>>>
 >;
 
 /** Adds `features` to the required features of every test case. */

@@ -3,10 +3,12 @@
  * one finding. A finding is then merged into another one if that other bug can explain each of its failures.
  */
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
+import { impactOf, worstFirst, type Impact, type Setting } from './severity.ts';
 import { failedCases } from './suite-result.ts';
 import type { FailedResult, TestResult } from './test-result.ts';
 
-export interface SuiteFinding {
+/** Its impact is the worst that any of its failures shows. */
+export interface SuiteFinding extends Impact {
   /** The test case that shows the bug most directly. Its rule is the rule of the finding. */
   readonly evidence: FailedResult;
   /** The other test cases that probably failed because of the same bug. */
@@ -106,8 +108,11 @@ interface Group {
   readonly merged: FailedResult[];
 }
 
-/** Returns the findings in the order of the suite. A finding that consists of crashes comes last. */
-export function findingsOf(results: readonly TestResult[]): readonly SuiteFinding[] {
+/** Returns the findings, worst first. Those of one severity are in the order of the suite, with crashes last. */
+export function findingsOf(
+  results: readonly TestResult[],
+  setting: Setting = 'general',
+): readonly SuiteFinding[] {
   const failed = failedCases(results);
   const groups = new Set(
     [...Map.groupBy(failed, symptomOf)].map(([symptom, own]): Group => ({ symptom, own, merged: [] })),
@@ -127,11 +132,17 @@ export function findingsOf(results: readonly TestResult[]): readonly SuiteFindin
   return [...groups]
     .toSorted((a, b) => Number(a.symptom === 'crash') - Number(b.symptom === 'crash'))
     .map(({ own, merged }) => {
-      const evidence = own.reduce((best, failure) => (isClearer(failure, best) ? failure : best));
+      const compare = (a: FailedResult, b: FailedResult): number =>
+        worstFirst(impactOf(a, setting), impactOf(b, setting));
+      const evidence = own
+        .filter((failure) => own.every((other) => compare(failure, other) <= 0))
+        .reduce((best, failure) => (isClearer(failure, best) ? failure : best));
+      const [worst = evidence] = [evidence, ...merged].toSorted(compare);
       const isOther = (failure: FailedResult): boolean =>
         failure !== evidence && (own.includes(failure) || merged.includes(failure));
-      return { evidence, others: failed.filter(isOther) };
-    });
+      return { evidence, others: failed.filter(isOther), ...impactOf(worst, setting) };
+    })
+    .toSorted(worstFirst);
 }
 
 function rankOf(symptom: Symptom): number {

@@ -134,6 +134,7 @@ export function failIfRequired<Rule extends CheckName>(result: TestResult<Rule>)
     expected: precondition,
     seen: `${result.seen}; ${lastMessage}`,
     isTimingIndependent: false,
+    isTimeout: true,
     stepsRun: 1,
     ...(crash && { crash }),
   };

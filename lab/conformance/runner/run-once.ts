@@ -125,6 +125,7 @@ function failure<Rule extends CheckName>(
 ): TestOutcome<Rule> {
   const { violation } = error;
   const isHint = error instanceof CaseViolation && error.witness === undefined;
+  const isTimeout = error instanceof CaseViolation && 'timedOut' in (error.witness ?? {});
   const named = raftRuleOf(violation.rule) ?? testCase.otherChecks?.find((check) => check === violation.rule);
   const rule = named ?? testCase.rule;
   return {
@@ -140,6 +141,7 @@ function failure<Rule extends CheckName>(
     ...(judge.messages.incarnation > 1 && { hasRestarted: true }),
     ...(hasSentCommitBeyondEntries && { hasSentCommitBeyondEntries }),
     ...(isHint && { isHint }),
+    ...(isTimeout && { isTimeout }),
     ...(error instanceof CaseViolation && violation.rule !== 'runs-on' && { needsExpected: true }),
     ...(ownResult !== undefined && rule !== testCase.rule && { ownResult }),
   };

@@ -44,6 +44,8 @@ interface Failed<Rule> {
   readonly stepsRun: number;
   /** Set if the node exited. A handwritten test case then fails under its own rule, whatever the cause. */
   readonly isCrash?: true;
+  /** Set if the evidence is that the node made no progress. */
+  readonly isTimeout?: true;
   /** Set if the node had restarted before the violation. */
   readonly hasRestarted?: true;
   /**
