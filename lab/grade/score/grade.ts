@@ -101,7 +101,18 @@ function partGrade(
   const items = part.items.map((item) => {
     const status = statusOf(item);
     const { name, says, points } = item;
-    return { name, says, points, earned: status.state === 'earned' ? points : 0, status };
+    const hasRun = status.state === 'earned' || status.state === 'lost';
+    return {
+      name,
+      says,
+      points,
+      earned: status.state === 'earned' ? points : 0,
+      /** The points that could be graded. */
+      maximum: isUngraded({ status }) ? 0 : points,
+      /** Whether the item's plan graded it, because its test cases could not run. */
+      isByFallback: hasRun && item.kind === 'rules' && testFor(item, progress)?.kind === 'plan',
+      status,
+    };
   });
   const graded = items.filter((item) => !isUngraded(item));
   return {
@@ -150,6 +161,6 @@ export function ungradedPoints({ points, maximum }: Grade | PartGrade): number {
 }
 
 /** Points may be fractional, and 0.1 + 0.2 must not be shown as 0.30000000000000004. */
-function rounded(points: number): number {
+export function rounded(points: number): number {
   return Math.round(points * 1_000) / 1_000;
 }

@@ -15,8 +15,24 @@ import type { Item, PlanItem, RulesItem } from '../rubric/rubric.ts';
 import { sumCounts } from '../../support/sum-counts.ts';
 import type { ReproducerInfo } from '../../results/report/run-info.ts';
 
+/** A failed test case, contract check or property. */
+export interface ItemFinding extends JobFinding {
+  readonly seen?: string | undefined;
+  readonly replay?: string | undefined;
+  /** What its bug cost. Set only if the rubric has `deductions`. */
+  readonly charge?: {
+    /** The points that this item lost. Only the item's first finding of each bug has any. */
+    readonly points: number;
+    /** The items that lost points for the bug, as `part/item`. */
+    readonly items: readonly string[];
+    /** The test case, check or property that shows the bug best. */
+    readonly bug: string;
+  };
+}
+
 /** The evidence for a rubric item's result, from one run or one set of checks. */
-export interface ItemEvidence extends Omit<JobEvidence, 'smallTest'> {
+export interface ItemEvidence extends Omit<JobEvidence, 'smallTest' | 'findings'> {
+  readonly findings: readonly ItemFinding[];
   readonly reproducer?: ReproducerInfo;
   readonly seed?: number;
   /** What the node did wrong in the first test case that it failed. */
@@ -151,9 +167,18 @@ export function skippedStatus(skipped: JobSkip): ItemStatus {
   return { state: 'skipped', why: `Not tested: ${describeSkip(skipped)}`, skipped };
 }
 
-function findingOf({ check, says, text, failure, output = [] }: CheckResult): JobFinding {
+function findingOf(result: CheckResult): ItemFinding {
+  const { check, says, text, failure, output = [], diagnosis, seen, replay } = result;
   const report = failure === undefined ? text : failureLines(failure).join('\n');
-  return { property: check, summary: says, details: [...report.split('\n'), ...output] };
+  return {
+    property: check,
+    summary: says,
+    details: [...report.split('\n'), ...output],
+    expected: failure?.expected,
+    seen: seen ?? failure?.seen,
+    replay,
+    ...diagnosis,
+  };
 }
 
 /** Returns one job for each seed. */

@@ -4,6 +4,7 @@
  */
 import * as z from 'zod';
 import { failureSchema } from '../../conformance/api/doctor.ts';
+import { severities } from '../../conformance/runner/severity.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { Row } from '../../results/report/failure-screen.ts';
 import { reproducerInfo } from '../../results/report/run-info.ts';
@@ -23,6 +24,18 @@ export function jobKey(job: Job): string {
   return job.kind === 'plan' ? `${job.part}/${job.item}/${job.plan.seed}` : job.kind;
 }
 
+/** What a failure shows about the node's bug. Missing in the journals of earlier releases. */
+const diagnosisSchema = z.strictObject({
+  /** The violated Raft rule, if it is known. */
+  rule: z.string().optional(),
+  severity: z.enum(severities).optional(),
+  /** What can happen to a cluster of such nodes. */
+  consequence: z.string().optional(),
+  expected: z.string().optional(),
+  /** Where the bug shows in the student's code, such as `raft.go:120 (RequestVote)`. */
+  source: z.string().optional(),
+});
+
 /** A failure, described so that a student can act on it. */
 const findingSchema = z.strictObject({
   /** The name of the violated property or the failed check. */
@@ -32,6 +45,7 @@ const findingSchema = z.strictObject({
   why: z.string().optional(),
   /** Operations with their times, or a node's output. */
   details: z.array(z.string()),
+  ...diagnosisSchema.shape,
 });
 export type JobFinding = z.infer<typeof findingSchema>;
 
@@ -65,6 +79,7 @@ const checkSchema = z.strictObject({
   examined: examinedSchema,
   /** What the node did wrong, if the check is a failed conformance test case. */
   seen: z.string().optional(),
+  diagnosis: diagnosisSchema.optional(),
   /** The human-readable report. */
   text: z.string(),
   /** Why the check does not apply to the node, if it lacks a feature. */

@@ -13,6 +13,7 @@ import { outputFile } from '../../conformance/report/case-output.ts';
 import { renderNotTestable } from '../../conformance/report/render-results.ts';
 import { renderTranscript } from '../../conformance/report/transcript-lines.ts';
 import { NodeNotTestable } from '../../conformance/runner/node-not-testable.ts';
+import { impactOf } from '../../conformance/runner/severity.ts';
 import type { PassedOrSkipped, TestResult } from '../../conformance/runner/test-result.ts';
 import { exceptionRows } from '../../results/report/node-output.ts';
 import { conformanceStage, type ConformanceEvidence } from '../../stages/conformance-stage.ts';
@@ -95,7 +96,9 @@ function toCheckResult(result: TestResult, node: TestedNode): CheckResult {
       const exception = exceptionRows({ logs: new Map([[realNode, result.output ?? '']]) });
       const output =
         result.output === undefined ? [] : outputLines(exception, outputFile(folder, testCase.name));
-      return { ...aboutOf(testCase), section: rule, outcome: 'fail', seen, text: lines.join('\n'), output };
+      const impact = impactOf(result, node.labSyncsWrites === true ? 'course' : 'general');
+      const failure = { seen, diagnosis: { rule, expected, ...impact }, text: lines.join('\n'), output };
+      return { ...aboutOf(testCase), section: rule, outcome: 'fail', ...failure };
     }
     case 'inconclusive':
       return notTried(testCase, causeOf(result, node), `Inconclusive: ${describeInconclusive(result)}`);
