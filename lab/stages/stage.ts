@@ -33,6 +33,8 @@ export interface Stage {
   readonly name: string;
   /** The names under which the stage saves reproducers. By default, its own. */
   readonly savedAs?: readonly string[];
+  /** Set if the stage runs in virtual time. It then runs even after a failure, because it may find a worse bug. */
+  readonly isVirtual?: boolean;
   /** @param seed the seed with which the stage failed in an earlier call */
   run(context: StageContext, seed?: number): Promise<StageResult>;
 }

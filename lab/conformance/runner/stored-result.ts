@@ -3,6 +3,7 @@
  * values of earlier releases.
  */
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
+import type { SourceLocation } from '../../results/story/source-story.ts';
 import type { Examined, Skip } from '../../support/check-outcome.ts';
 import type { SkipCause } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
@@ -35,6 +36,7 @@ export type StoredCaseResult = { readonly question: TestCase } & StoredRun &
         readonly rule: RaftRuleName;
         readonly expected: string;
         readonly seen: string;
+        readonly location?: SourceLocation | undefined;
         readonly isAside: boolean;
         readonly ownResult?: StoredPassOrSkip | undefined;
       }
@@ -60,7 +62,7 @@ export function toStoredCaseResult(result: TestResult): StoredCaseResult {
     case 'skipped':
       return { ...common, ...toStoredPassOrSkip(result) };
     case 'failed': {
-      const { rule, expected, seen } = result;
+      const { rule, expected, seen, location } = result;
       const ownResult = result.ownResult && toStoredPassOrSkip(result.ownResult);
       return {
         ...common,
@@ -68,6 +70,7 @@ export function toStoredCaseResult(result: TestResult): StoredCaseResult {
         rule,
         expected,
         seen,
+        ...(location && { location }),
         isAside: ownResult !== undefined,
         ownResult,
       };

@@ -1,5 +1,6 @@
 /** The result of a test case. Handwritten test cases and sequences of steps share this type. */
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
+import type { SourceLocation } from '../../results/story/source-story.ts';
 import type { Examined, Skip } from '../../support/check-outcome.ts';
 import type { DescribedCalls } from '../crash/describe-calls.ts';
 import type { CrashPoint } from '../harness/crash-plan.ts';
@@ -46,6 +47,8 @@ interface Failed<Rule> {
   readonly isCrash?: true;
   /** Set if the evidence is that the node made no progress. */
   readonly isTimeout?: true;
+  /** Where the violation shows in the node's source, if the lab can tell. */
+  readonly location?: SourceLocation | undefined;
   /** Set if the node had restarted before the violation. */
   readonly hasRestarted?: true;
   /**

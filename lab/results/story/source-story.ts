@@ -21,9 +21,23 @@ const sourceStep = z.object({
 });
 export type SourceStep = Readonly<z.infer<typeof sourceStep>>;
 
+/** The statement at which a violation shows. The mistake itself may be in code that ran earlier. */
+export const sourceLocation = sourceStep.pick({ file: true, line: true, excerpt: true }).extend({
+  function: z.string().optional(),
+  /** What the node did there, as a clause: "n1 granted n3 its vote in term 20". */
+  action: z.string(),
+});
+export type SourceLocation = Readonly<z.infer<typeof sourceLocation>>;
+
+/** Returns a text such as "raft.go:27, in RequestVote". */
+export function describeLocation(at: Pick<SourceLocation, 'file' | 'line' | 'function'>): string {
+  return `${at.file}:${at.line}${at.function === undefined ? '' : `, in ${at.function}`}`;
+}
+
 export const sourceStory = z.object({
   /** Absent if the evidence points to no line. */
   headline: z.string().optional(),
+  location: sourceLocation.optional(),
   /** In order of time. */
   steps: z.array(sourceStep).readonly(),
   /** Which of the run's stalls the failure needs. Empty if the run had none. */
@@ -35,7 +49,10 @@ export type SourceStory = Readonly<z.infer<typeof sourceStory>>;
 export const logTimeOf = (ns: number): string => `${(ns / 1e9).toFixed(3)} s`;
 
 /** Formats the lines of a step's excerpt that are at most `radius` lines away, and marks the step's own line. */
-export function excerptLines({ line: marked, excerpt }: SourceStep, radius = Infinity): string[] {
+export function excerptLines(
+  { line: marked, excerpt }: Pick<SourceStep, 'line' | 'excerpt'>,
+  radius = Infinity,
+): string[] {
   const shown = excerpt.filter(({ line }) => Math.abs(line - marked) <= radius);
   const width = String(shown.at(-1)?.line).length;
   const indents = shown.filter(({ text }) => text.trim() !== '').map(({ text }) => text.search(/\S/));
