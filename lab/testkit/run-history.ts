@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import * as z from 'zod';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 import { renderFailure } from '../results/report/render-failure.ts';
+import { failureToExplain } from '../results/story/build-story.ts';
 import { runScreen } from '../stages/check-run.ts';
 import { testedOf, type RunInfo } from '../results/report/run-info.ts';
 import type { HistoryEvent } from '../formats/history/history.ts';
@@ -82,12 +83,13 @@ export function describeRun(run: RunHistory, properties: readonly PropertyResult
     runScreen({ ...judgement, ...overall(some), properties: some }, info);
   const { exception } = alive?.verdict === 'fail' ? screenOf([alive]) : {};
   const screen = { ...screenOf(shown), ...(exception && { exception }) };
-  const { details = [], events = [] } = open[0]?.evidence[0] ?? {};
+  const explained = failureToExplain(shown) ?? open[0];
+  const { details = [], events = [] } = explained?.evidence[0] ?? {};
   const lines =
     events.length === 0 ? '' : `history.jsonl, lines ${events.map((index) => index + 1).join(', ')}`;
   return renderScreen({
     ...screen,
-    output: open[0]?.name === 'linearizable' ? details : (screen.output ?? []),
+    output: explained?.name === 'linearizable' ? details : (screen.output ?? []),
     notes: [['evidence', lines], ['faults', describeFaults(judgement)], ...(screen.notes ?? [])],
   });
 }
