@@ -21,7 +21,7 @@ import { sharedPacks } from '../lab/cli/testdata/packs.ts';
 import { eventually } from '../lab/cluster/testdata/eventually.ts';
 import { leftoversOf } from '../lab/cluster/testdata/leftovers.ts';
 import { labVersion } from '../lab/support/lab-version.ts';
-import { isNightly } from '../lab/support/testing/nightly.ts';
+import { isNightly, sample } from '../lab/support/testing/nightly.ts';
 
 const root = resolve(import.meta.dirname, '..');
 const runners = ['jest-esm', 'ts-jest', 'vitest', 'node-test'];
@@ -48,7 +48,8 @@ beforeAll(() => {
 }, installTimeoutMs);
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-describe.each(runners)('the example for %s', (runner) => {
+// For every change, examples/ci covers Jest with ES modules, and installed.long.test.ts covers ts-jest.
+describe.each(sample(runners, (runner) => !runner.includes('jest')))('the example for %s', (runner) => {
   const cwd = join(directory, runner);
 
   test('passes with the reference node', async () => {

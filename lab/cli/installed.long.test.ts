@@ -259,7 +259,7 @@ describe.each(sample(sources, 1))('installed from $source', ({ source, lab, chec
 
     test('the examples/ci of b3c47a54 passes a plain npm test', async () => {
       // The example has two tests, and only one may be repeated at a time.
-      for (const file of ['by-hand', 'recorded']) {
+      for (const file of sample(['by-hand', 'recorded'], 1)) {
         const result = await runConclusively(() => run(`npm test ${file}`, { cwd: releasedExample, node }));
         expect(result).toEqual({ status: 0, output: expect.stringContaining('1 passed, 1 total') });
       }

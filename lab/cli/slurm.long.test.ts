@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { writeClass } from '../grade/testdata/write-class.ts';
 import { describeWithSlurm } from '../grade/slurm/testdata/with-slurm.ts';
+import { isNightly } from '../support/testing/nightly.ts';
 
 const classOf: Readonly<Record<string, unknown>> = {
   good: { name: 'Good', reference: true },
@@ -62,7 +63,7 @@ function grade(
 const gradebook = (out: string) => readFile(join(directory, out, 'grades.csv'), 'utf8');
 
 describeWithSlurm('grading with Slurm', () => {
-  test('resumes after the submitting process was interrupted or killed, and matches local grading', async () => {
+  test('resumes after the submitting process was interrupted or killed', async () => {
     const many = ['--slurm', '2', '-j', '1', '--out', 'many'];
     const endedBy = (signal: NodeJS.Signals) =>
       grade(many, (child, stderr) => {
@@ -79,12 +80,16 @@ describeWithSlurm('grading with Slurm', () => {
     expect(again.stderr).not.toContain('Submitted to Slurm');
     expect(again.exitCode).toBe(0);
 
-    expect(await grade(['--out', 'one'])).toHaveProperty('exitCode', 0);
-    expect(await gradebook('many')).toBe(await gradebook('one'));
     expect(await gradebook('many')).toMatch(/good,Good,5,5,.*\n.*lost,Lost,0,5,/);
 
     // Rerunning with a different number of Slurm jobs must not grade anything again.
     const divided = await grade(['--slurm', '3', '--out', 'many']);
     expect(divided.stderr).not.toContain('Submitted to Slurm');
   });
+
+  if (isNightly)
+    test('matches local grading', async () => {
+      expect(await grade(['--out', 'one'])).toHaveProperty('exitCode', 0);
+      expect(await gradebook('many')).toBe(await gradebook('one'));
+    });
 });
