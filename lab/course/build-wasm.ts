@@ -11,6 +11,7 @@ import { goVersion } from './go-tool.ts';
 import { CannotSimulate, notInstrumented, notPortable, oldGo, wasmExportSince } from './not-simulated.ts';
 import { runtimeOverlay } from './runtime-edits.ts';
 import { temporaryFolder } from './temporary-folder.ts';
+import { unportableImport } from './unportable-import.ts';
 import {
   wasmBuildFlags,
   wasmOverlayFor,
@@ -44,7 +45,7 @@ export async function buildCourseWasm(
   /** Resolves with Go's errors, or with undefined if the build has succeeded. */
   async function build(instrumentation: Instrumentation): Promise<string | undefined> {
     const { overlay, program } = await wasmOverlayFor(course, hints, instrumentation);
-    const flags = ['-buildvcs=false', '-trimpath', ...wasmBuildFlags(runtime !== undefined)];
+    const flags = ['-buildvcs=false', '-trimpath', ...wasmBuildFlags(course, runtime !== undefined)];
     try {
       await goWithOverlay(
         course,
@@ -71,6 +72,8 @@ export async function buildCourseWasm(
   const plainErrors = await build({ tracksLocks: false, files: [] });
   throw new CannotSimulate(
     course.folder,
-    plainErrors === undefined ? notInstrumented(errors) : notPortable(plainErrors),
+    plainErrors === undefined
+      ? notInstrumented(errors)
+      : notPortable(plainErrors, await unportableImport(course, plainErrors, go)),
   );
 }

@@ -1,5 +1,6 @@
 /** Runs the installed `go` command. */
 import { spawn } from 'node:child_process';
+import type { BuildLimits } from '../cluster/build-watch.ts';
 import { LabError } from '../support/lab-error.ts';
 
 interface GoResult {
@@ -8,10 +9,12 @@ interface GoResult {
   readonly stderr: string;
 }
 
-interface GoOptions {
+export interface GoOptions {
   readonly cwd: string;
   readonly env?: Readonly<Record<string, string>>;
   readonly signal?: AbortSignal | undefined;
+  /** Limits the memory and the CPU time of each compiler. */
+  readonly limits?: Pick<BuildLimits, 'memoryBytes' | 'timeMs'> | undefined;
 }
 
 const oldestMinor = 16;
@@ -31,10 +34,15 @@ export const staticWithC = ['-tags=netgo,osusergo', '-ldflags=-linkmode=external
  * Runs `go`, and resolves when all its processes have exited. Rejects with a `LabError` if Go is missing or
  * `signal` aborts.
  */
-export function runGo(args: readonly string[], { cwd, env, signal }: GoOptions): Promise<GoResult> {
+export function runGo(args: readonly string[], { cwd, env, signal, limits }: GoOptions): Promise<GoResult> {
+  const limited =
+    limits &&
+    `ulimit -d ${limits.memoryBytes / 2 ** 10} && ulimit -t ${Math.ceil(limits.timeMs / 1_000)} && exec go "$@"`;
+  const [program, ...first] =
+    limited === undefined ? (['go'] as const) : (['/bin/sh', '-c', limited, 'sh'] as const);
   return new Promise((resolve, reject) => {
     // A separate process group lets one signal stop Go and its compilers.
-    const child = spawn('go', args, {
+    const child = spawn(program, [...first, ...args], {
       cwd,
       // Set PWD, so that Go does not resolve symlinks in its working directory. Go compares the paths in the
       // `-overlay` file as text, so they would not match a resolved directory.

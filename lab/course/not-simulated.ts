@@ -39,11 +39,17 @@ export function oldGo(minor?: number): NotSimulated {
   };
 }
 
-/** @param output the errors of a build for WebAssembly, when the native build has succeeded */
-export function notPortable(output: string): NotSimulated {
+/**
+ * @param output the errors of a build for WebAssembly, when the native build has succeeded
+ * @param culprit a clause that names the import which leads to those errors
+ */
+export function notPortable(output: string, culprit?: string): NotSimulated {
   return {
     cause: 'not-portable',
-    reason: `the code compiles, but not to WebAssembly, which the simulator needs${firstError(output)}`,
+    reason:
+      culprit === undefined
+        ? `the code compiles, but not to WebAssembly, which the simulator needs${firstError(output)}`
+        : `${culprit}, which does not compile to WebAssembly for the simulator`,
     remedy: `Replace that package or call. Until then, ${inRealTime}`,
     output: output.trim(),
   };

@@ -24,8 +24,15 @@ export const wasmRuntimeEdits: readonly RuntimeEdit[] = [
   },
 ];
 
-export function wasmBuildFlags(hasRuntimeEdits: boolean): string[] {
-  return ['-buildmode=c-shared', `-ldflags=-w${hasRuntimeEdits ? ' -X main.hasRuntimeEdits=1' : ''}`];
+export function wasmBuildFlags({ skeleton, files }: CourseFolder, hasRuntimeEdits: boolean): string[] {
+  // Old versions of logrus and go-isatty cannot detect a terminal in WebAssembly, and this tag removes that code.
+  // Go allows no overlay for a module. The tag slows down protobuf, so TinyKV gets it only if necessary.
+  const isTagged = skeleton === 'mit' || files.some(({ text }) => text.includes('/logrus"'));
+  return [
+    '-buildmode=c-shared',
+    `-ldflags=-w${hasRuntimeEdits ? ' -X main.hasRuntimeEdits=1' : ''}`,
+    ...(isTagged ? ['-tags=appengine'] : []),
+  ];
 }
 
 export interface Instrumentation {

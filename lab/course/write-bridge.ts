@@ -63,9 +63,9 @@ export async function writeBridgeInto(
   const enter = `cd ${shellWord(root === '' ? '.' : root)}`;
   if (target === 'wasm') {
     const { command, overlayFile } = editRuntimeInShell(wasmRuntimeEdits);
-    const edited = go(wasmSettings, [...wasmBuildFlags(true), '-overlay', overlayFile]);
+    const edited = go(wasmSettings, [...wasmBuildFlags(course, true), '-overlay', overlayFile]);
     const failedOnEdits = `case $output in *'# runtime'*|*GOMODCACHE*) ;; *) printf '%s\\n' "$output"; false ;; esac`;
-    const plain = go(wasmSettings, wasmBuildFlags(false));
+    const plain = go(wasmSettings, wasmBuildFlags(course, false));
     return `${enter} && if ${command}; then output=$(${edited} 2>&1) || { ${failedOnEdits} && ${plain}; }; else ${plain}; fi`;
   }
   const withoutC = go({ CGO_ENABLED: '0' }, []);

@@ -81,6 +81,24 @@ async function simulate(course: string, env: Record<string, string> = {}) {
     expect({ verdict: judgement.verdict, digest }).toEqual({ verdict: 'pass', digest: plain.digest });
   });
 
+  test('an import that needs a terminal is named, unless it has a version without one, as logrus does', async () => {
+    const logging = await writeSolution(await folder());
+    const write = async (path: string, text: string) => {
+      await mkdir(join(logging, '..', path, '..'), { recursive: true });
+      await writeFile(join(logging, '..', path), text);
+    };
+    await writeFile(join(logging, 'util.go'), 'package raft\n\nimport _ "6.5840/logs"\n');
+    await write('logs/logs.go', 'package logs\nimport _ "6.5840/terminal"\n');
+    await write('terminal/terminal.go', 'package terminal\nvar Is = detected\n');
+    await write('terminal/native.go', '//go:build unix\n\npackage terminal\nconst detected = true\n');
+    expect(await buildForSimulator({ course: logging })).toMatchObject({
+      cause: 'not-portable',
+      reason: expect.stringMatching(/util\.go:3 .*6\.5840\/logs/),
+    });
+    await write('terminal/none.go', '//go:build appengine\n\npackage terminal\nconst detected = false\n');
+    expect(await buildForSimulator({ course: logging })).toHaveProperty('program');
+  });
+
   test("a clash with the simulator's insertions is not blamed on WebAssembly", async () => {
     const clashing = await writeSolution(await folder());
     await writeFile(join(clashing, 'util.go'), 'package raft\nvar raftLabSchedule int\n');
