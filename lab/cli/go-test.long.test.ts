@@ -1,7 +1,7 @@
-/** Tests `sim --course --go-test` on the sample solution, with the small tester in lab/course/go-test/testdata. */
+/** Tests `sim --go-test` and the stage `course-tests` on the sample solution, with the testers in lab/course/go-test/testdata. */
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { cp, mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
+import { cp, readdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { writeSolution } from '../../examples/mit/write-solution.ts';
@@ -9,8 +9,10 @@ import { livingProcesses } from '../cluster/process/proc.ts';
 import { eventually } from '../cluster/testdata/eventually.ts';
 import { buildTests } from '../course/go-test/build-tests.ts';
 import { runTest } from '../course/go-test/run-test.ts';
-import type { Problem, Tally } from '../course/go-test/search-seeds.ts';
 import { testLimits } from '../course/go-test/test-limits.ts';
+import { readTestSuite } from '../course/go-test/test-suite.ts';
+import type { CourseTestsEvidence } from '../stages/course-tests/conclude-tests.ts';
+import { courseTestsStage } from '../stages/course-tests-stage.ts';
 import { folder, raftLab } from './testdata/command-line.ts';
 
 const hasGo = spawnSync('go', ['version']).status === 0;
@@ -23,16 +25,16 @@ const course = join(import.meta.dirname, '../course');
 /** Writes the sample solution in the layout of 2018, which has no go.mod, and adds the tester. */
 async function writeSolutionWithTester(): Promise<string> {
   const raft = await writeSolution(await folder(), { year: 2018 });
-  await cp(join(course, 'go-test/testdata/tester_test.go'), join(raft, 'tester_test.go'));
-  await cp(join(course, 'go-test/testdata/labrpc.go'), join(raft, '../labrpc/labrpc.go'));
+  await cp(join(course, 'go-test/testdata/one-process'), dirname(raft), { recursive: true });
   await cp(join(course, 'bridge/labgob'), join(raft, '../labgob'), { recursive: true });
   return raft;
 }
 
 const goTest = (raft: string, pattern: string, ...more: string[]) =>
   raftLab(['sim', '--course', raft, '--go-test', pattern, ...more]);
-const resultOf = ({ stdout }: { readonly stdout: string }) =>
-  JSON.parse(stdout) as Omit<Tally, 'problems'> & { problems: (Problem & { replay: string })[] };
+const resultOf = ({ stdout }: { readonly stdout: string }) => JSON.parse(stdout) as CourseTestsEvidence;
+const argumentsOf = (command = '') => command.replaceAll("'", '').split(' ').slice(1);
+const context = { signal: new AbortController().signal };
 
 (hasGo ? describe : describe.skip)('with Go', () => {
   let raft: string;
@@ -51,7 +53,7 @@ const resultOf = ({ stdout }: { readonly stdout: string }) =>
     expect(runs).toEqual({ passed: 60 - seeds.length, failed: seeds.length, inconclusive: 0, skipped: 0 });
     expect(seeds.length).toBeLessThan(20);
     expect(reason).toMatch(/^tester_test\.go:\d+:/);
-    const again = await raftLab(replay.replaceAll("'", '').split(' ').slice(1));
+    const again = await raftLab(argumentsOf(replay));
     expect(again.exitCode).toBe(1);
     expect(again.stdout).toContain(`    ${reason}`);
     expect(await files()).toEqual(before);
@@ -90,15 +92,16 @@ const resultOf = ({ stdout }: { readonly stdout: string }) =>
   });
 
   test('a stall does not outlast Kill', async () => {
-    await using program = await buildTests(raft);
-    expect(await runTest(program.path, 'TestKill4A', 1)).toMatchObject({ outcome: 'passed' });
+    await using program = await buildTests(await readTestSuite(raft), 'virtual');
+    expect(await runTest(program, 'TestKill4A', 1)).toMatchObject({ outcome: 'passed' });
   });
 
   test('a test that misbehaves ends, and never passes', async () => {
-    await using program = await buildTests(raft);
+    await using program = await buildTests(await readTestSuite(raft), 'virtual');
     const limits = { ...testLimits, tickCpuSeconds: 1 };
-    const run = (name: string) => runTest(program.path, `Test${name}9Z`, 1, { limits });
-    const ended = (outcome: string, reason: RegExp) => ({ outcome, reason: expect.stringMatching(reason) });
+    const run = (name: string) => runTest(program, `Test${name}9Z`, 1, { limits });
+    const ended = (outcome: string, reason: RegExp) =>
+      expect.objectContaining({ outcome, reason: expect.stringMatching(reason) });
     expect(await run('Panics')).toEqual(ended('failed', /^panic:.*\braft\.go:\d+$/));
     expect(await run('Fatal')).toEqual(ended('failed', /^apply/));
     expect(await run('Deadlocks')).toEqual(ended('failed', /deadlock/));
@@ -117,19 +120,75 @@ const resultOf = ({ stdout }: { readonly stdout: string }) =>
       });
   });
 
-  test('a folder without tests, and a tester that starts processes, are errors', async () => {
+  test('a folder without tests is an error for --go-test, and skips the stage', async () => {
     const solution = await writeSolution(await folder());
-    expect(await goTest(solution, '3A')).toMatchObject({
-      exitCode: 64,
-      stderr: expect.stringContaining('_test.go'),
+    const reason = expect.stringContaining('_test.go');
+    expect(await goTest(solution, '3A')).toMatchObject({ exitCode: 64, stderr: reason });
+    expect((await courseTestsStage({ course: solution }, context)).checks).toMatchObject([
+      { outcome: 'skipped', reason },
+    ]);
+  });
+
+  test('a failure does not count if only stalls or virtual time cause it', async () => {
+    const { checks } = await courseTestsStage({ course: raft }, context, { pattern: '5A', seeds: 1 });
+    expect(checks).toMatchObject([
+      { name: 'TestImpatient5A', outcome: 'skipped', reason: expect.stringContaining('stalls') },
+      { name: 'TestRealClock5A', outcome: 'skipped', reason: expect.stringContaining('real time') },
+      { name: 'TestSlow5A', outcome: 'failed', concern: 'liveness' },
+    ]);
+  });
+
+  test('verify passes a correct service, finds a race in its duplicate detection, and replays that exactly', async () => {
+    const source = dirname(await writeSolutionWithTester());
+    const verify = async () =>
+      JSON.parse((await raftLab(['verify', 'kvraft', '--json'], source)).stdout) as {
+        failure: { links: string[][] };
+      };
+    expect(await verify()).toMatchObject({
+      exitCode: 0,
+      stages: [{ name: 'course-tests', outcome: 'passed' }],
     });
-    await writeFile(join(solution, 'raft_test.go'), 'package raft\n');
-    await mkdir(join(solution, '../tester1'));
-    await writeFile(join(solution, '../tester1/daemon.go'), 'package tester\n\nimport "os/exec"\n');
-    expect(await goTest(solution, '3A')).toMatchObject({
-      exitCode: 64,
-      stderr: expect.stringContaining('daemon.go'),
+    // The request is now recorded by a goroutine, which is late only if the service's own code stalls.
+    const server = join(source, 'kvraft/server.go');
+    const planted = 'go func() {\nkv.mu.Lock()\n$&\nkv.mu.Unlock()\n}()';
+    await writeFile(
+      server,
+      (await readFile(server, 'utf8')).replace('kv.applied[request.ID] = true', planted),
+    );
+    const found = await verify();
+    expect(found).toMatchObject({
+      exitCode: 1,
+      stages: [{ outcome: 'failed', failed: 'TestAppendsOnce4B' }],
     });
+    const replay = argumentsOf(found.failure.links.find(([label]) => label === 'replay')?.[1]);
+    const first = await raftLab(replay, source);
+    expect(first).toMatchObject({
+      exitCode: 1,
+      stdout: expect.stringMatching(/\d{19} appended[^]*duplicate element/),
+    });
+    expect((await raftLab(replay, source)).stdout).toBe(first.stdout);
+    expect(await raftLab([...replay, '--no-stalls'], source)).toMatchObject({ exitCode: 0 });
+  });
+
+  test('a tester that starts processes runs in real time, also in isolation, and leaves nothing behind', async () => {
+    const top = await folder();
+    const solution = await writeSolution(top);
+    for (const name of ['labrpc', 'labgob', 'raftapi', 'tester1'])
+      await cp(
+        join(course, name === 'labrpc' ? 'go-test/testdata/one-process' : 'bridge', name),
+        join(solution, '..', name),
+        { recursive: true },
+      );
+    await cp(join(course, 'go-test/testdata/processes'), dirname(solution), { recursive: true });
+    const before = await readdir(top, { recursive: true });
+    for (const options of [{}, { isolation: { top, cluster: 'process', image: undefined } }] as const) {
+      const { evidence } = await courseTestsStage({ course: solution }, context, options);
+      expect(evidence).toMatchObject({ outcome: 'failed', clock: 'real', runs: { passed: 1, failed: 1 } });
+      const [, pid, user] = /server (\d+) of user (\d+)/.exec(evidence.problems[0]?.reason ?? '') ?? [];
+      expect(Number(user) > 0).toBe('isolation' in options || process.getuid?.() !== 0);
+      await eventually(() => expect(livingProcesses().map((other) => other.pid)).not.toContain(Number(pid)));
+    }
+    expect(await readdir(top, { recursive: true })).toEqual(before);
   });
 
   test.each(['SIGINT', 'SIGKILL'] as const)('%s leaves no test running, and no files', async (signal) => {

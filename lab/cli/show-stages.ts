@@ -5,7 +5,7 @@ import type { StageGroups, Verdict } from '../stages/run-stages.ts';
 import { formatLine, stageLine, verdictLines } from '../stages/stage-lines.ts';
 import { verdictToJson } from '../stages/stage-reports.ts';
 import type { Stage, StageContext } from '../stages/stage.ts';
-import { verifyStages, type BothClocks } from '../stages/verify.ts';
+import { verifyStages, type Subject } from '../stages/verify.ts';
 import { printerFor, printLine } from './log-line.ts';
 import { printFailure, terminalOptions } from './print-failure.ts';
 import { progressLine } from './progress-line.ts';
@@ -23,7 +23,7 @@ interface Presentation {
 }
 
 export async function showStages(
-  built: BothClocks,
+  built: Subject,
   groups: StageGroups,
   context: StageContext,
   { title, json, rerun, afterFailure = [], afterPass }: Presentation,
@@ -40,7 +40,7 @@ export async function showStages(
       ...afterFailure,
     ],
   };
-  const node = describeNode(built.node.spec);
+  const node = built.description ?? describeNode(built.node.spec);
   if (json) printLine(verdictToJson(node, { ...verdict, screen }));
   else if (screen !== undefined) printFailure(screen);
   else print(['', ...verdictLines(node, verdict, terminalOptions()), ...afterPass].join('\n'));
@@ -48,7 +48,7 @@ export async function showStages(
 }
 
 async function withProgress(
-  built: BothClocks,
+  built: Subject,
   groups: StageGroups,
   context: StageContext,
   print: (line: string) => void,

@@ -159,7 +159,10 @@ async function findCourse(
 ): Promise<string | undefined> {
   if ((folder ?? options.course) === undefined && maintainerFlags.some((flag) => given.has(flag)))
     return undefined;
-  const spec = await findNode({ ...options, folder }, { command: 'sim' });
+  const spec = await findNode(
+    { ...options, folder },
+    { command: 'sim', acceptsLaterLab: options.goTest !== undefined },
+  );
   const { program } = spec;
   if (program.kind === 'course') return program.folder;
   if (program.kind === 'reference') return undefined;
@@ -186,7 +189,7 @@ async function simOfCourse(
   if (goTest !== undefined) {
     const seeds = given.has('--seed') ? ['--seed'] : ['--seeds', '--first-seed', '--workers'];
     allowOnly('--go-test', '--no-stalls', ...seeds);
-    return (await import('./go-test-command.ts')).goTest({ ...options, goTest });
+    return (await import('./go-test-command.ts')).goTest({ ...options, goTest }, given);
   }
   if (rules) {
     allowOnly('--rules', '--only', '--hint');

@@ -6,7 +6,9 @@ import { findNode } from '../prepare/find-node.ts';
 import { openStore } from '../prepare/own-folders.ts';
 import type { Row } from '../results/report/failure-screen.ts';
 import { withSavedReproducers } from '../stages/last-failure.ts';
+import { laterLabAdvice, laterLabStages } from '../stages/later-lab.ts';
 import type { StageGroups } from '../stages/run-stages.ts';
+import type { StageContext } from '../stages/stage.ts';
 import {
   buildForBothClocks,
   isCoursework,
@@ -14,6 +16,7 @@ import {
   stageNames,
   standardStages,
   type StageName,
+  type Subject,
 } from '../stages/verify.ts';
 import { flag } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
@@ -60,30 +63,44 @@ async function verify(options: VerifyOptions): Promise<number> {
   const { stage, thorough: isThorough, json } = options;
   rejectUnusedFlags(options);
   const expected = await openExpectedFailures(options);
-  const spec = await findNode(options, { isRequired: true });
-  const course =
-    options.part !== undefined || isCoursework(spec) ? await courseParts(spec, options.part) : undefined;
-  const parts = course?.selected;
+  const spec = await findNode(options, { isRequired: true, acceptsLaterLab: true });
   const out = await openStore(options.out);
+  const lab = await laterLabStages(spec, out, options);
+  const hasParts = lab === undefined && (options.part !== undefined || isCoursework(spec));
+  const course = hasParts ? await courseParts(spec, options.part) : undefined;
   using interrupt = interruptSignal('stopping');
   const context = { out, expected, isThorough, logLine, signal: interrupt.signal };
-  const built = await buildForBothClocks(spec, context);
-  const groups = course?.stagesOf(built.node) ?? (await standardStages(built, out, stage));
+  const { subject, groups } = lab ?? (await nodeStages(spec, context, course, stage));
   const flags = [...flag('--expected-failures', options.expectedFailures), ...flag('--out', options.out)];
   const command = commandFor('verify', spec, ...flags);
-  const selection = [...flag('--stage', stage?.join()), ...flag('--part', parts?.join())];
+  const selection = [
+    ...flag('--stage', stage?.join()),
+    ...flag('--part', course?.selected?.join() ?? options.part),
+  ];
   const isWhole = selection.length === 0;
   const unfinished: Row[] =
     isWhole && course !== undefined ? [['unfinished?', `${command} --part ${course.first}`]] : [];
+  const later = lab === undefined ? await laterLabAdvice(spec) : [];
   const deeper = isThorough ? [] : ['', `A pass is no proof. To search for longer: ${command} --thorough`];
-  const { exitCode } = await showStages(built, await withSavedReproducers(built.node, out, groups), context, {
-    title: `Verifying ${describeNode(spec)}`,
+  const { exitCode } = await showStages(subject, groups, context, {
+    title: `Verifying ${subject.description ?? describeNode(spec)}`,
     rerun: [command, ...selection, ...(isThorough ? ['--thorough'] : [])].join(' '),
     afterFailure: unfinished,
-    afterPass: isWhole ? deeper : ['', `To run all stages: ${command}`],
+    afterPass: [...later, ...(isWhole ? deeper : ['', `To run all stages: ${command}`])],
     json,
   });
   return exitCode;
+}
+
+async function nodeStages(
+  spec: NodeSpec,
+  context: StageContext,
+  course: CourseParts | undefined,
+  only: VerifyOptions['stage'],
+): Promise<{ readonly subject: Subject; readonly groups: StageGroups }> {
+  const built = await buildForBothClocks(spec, context);
+  const groups = course?.stagesOf(built.node) ?? (await standardStages(built, context.out, only));
+  return { subject: built, groups: await withSavedReproducers(built.node, context.out, groups) };
 }
 
 interface CourseParts {

@@ -7,13 +7,8 @@ import { LabError } from '../support/lab-error.ts';
 import { shellWord } from '../support/shell-word.ts';
 import type { CourseFolder } from './course-folder.ts';
 import { missingModules, whyGoFailed } from './go-environment.ts';
-import { runGo } from './go-tool.ts';
+import { runGo, type GoOptions } from './go-tool.ts';
 import type { Overlay } from './overlay.ts';
-
-interface BuildOptions {
-  readonly env: Readonly<Record<string, string>>;
-  readonly signal?: AbortSignal | undefined;
-}
 
 export class CompileError extends LabError {
   /** What Go printed. */
@@ -34,7 +29,7 @@ export async function goWithOverlay(
   course: CourseFolder,
   overlay: Overlay,
   [command, ...args]: readonly [string, ...string[]],
-  { env, signal }: BuildOptions,
+  { env, signal, limits }: Omit<GoOptions, 'cwd'>,
 ): Promise<void> {
   const work = await mkdtemp(join(tmpdir(), 'raft-lab-build-'));
   // If the lab is killed, the watchdog stops the compilers and removes their files.
@@ -47,6 +42,7 @@ export async function goWithOverlay(
       cwd: course.root,
       env: { ...env, GOTMPDIR: work },
       signal,
+      limits,
     });
     if (code === 0) return;
     if (missingModules.test(stderr)) throw new LabError('environment', howToGetModules(course, stderr));

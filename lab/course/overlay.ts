@@ -94,8 +94,13 @@ export async function overlayFor(
 /**
  * Adds what every build of the student's package needs: a module if the folder has none, and a file that turns
  * off the deadlock detector.
+ * @param tested the folder whose tests are built
  */
-export async function makeBuildable(overlay: Overlay, course: CourseFolder): Promise<void> {
+export async function makeBuildable(
+  overlay: Overlay,
+  course: CourseFolder,
+  tested = course.folder,
+): Promise<void> {
   const { folder, files, packageName } = course;
   const imports = files.flatMap(({ text }) => importsOf(text).map(({ path }) => path));
   if (imports.includes(deadlockDetector))
@@ -106,7 +111,7 @@ export async function makeBuildable(overlay: Overlay, course: CourseFolder): Pro
   if (!course.isGenerated) return;
   const isNew = imports.some((path) => basename(path) === 'raftapi');
   overlay.set(join(course.root, 'go.mod'), goMod(course.module, isNew));
-  await rewriteGopathImports(overlay, course);
+  await rewriteGopathImports(overlay, course, tested);
 }
 
 /**
@@ -241,13 +246,13 @@ function goHints(hints: Hints, onlyPrinted: readonly string[]): string {
 }
 
 /** Rewrites GOPATH-style imports, such as "../labrpc" or "labrpc", to module paths. */
-async function rewriteGopathImports(overlay: Overlay, course: CourseFolder): Promise<void> {
+async function rewriteGopathImports(overlay: Overlay, course: CourseFolder, tested: string): Promise<void> {
   const { source } = course;
   const entries = await readdir(source, { withFileTypes: true });
   const folders = entries.filter((entry) => entry.isDirectory()).map(({ name }) => join(source, name));
   const places = new Set([...overlay.keys()].map((path) => dirname(path)));
   for (const folder of new Set([course.folder, ...folders]))
-    for (const { path, text } of await sourcesIn(folder, { withTests: folder === course.folder })) {
+    for (const { path, text } of await sourcesIn(folder, { withTests: folder === tested })) {
       const content = overlay.has(path) ? overlay.get(path) : text;
       if (content === null || content === undefined) continue;
       const renamed = withImports(content, (name) => {

@@ -8,6 +8,7 @@ import {
   type NodeSpec,
   type SpellOption,
 } from '../cluster/node-spec.ts';
+import { laterLabAt } from '../course/later-labs.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
 import { labRoot } from '../support/lab-root.ts';
@@ -22,13 +23,15 @@ interface Search {
   readonly command?: string;
   /** Whether it is an error if the current folder has no node. Otherwise the reference node is tested. */
   readonly isRequired?: boolean;
+  /** Whether the folder may be a later lab of MIT's course, which has tests but is no node. */
+  readonly acceptsLaterLab?: boolean;
   readonly spell?: SpellOption;
 }
 
 /** @throws LabError `usage` if the options contradict each other, or the folder has no node or several */
 export async function findNode(
   options: NodeOptions,
-  { command = 'verify', isRequired = false, spell }: Search = {},
+  { command = 'verify', isRequired = false, acceptsLaterLab = false, spell }: Search = {},
 ): Promise<NodeSpec> {
   const folder = options.folder === undefined ? undefined : await folderAt(options.folder);
   if (namesProgram(options)) return nodeSpec({ ...options, folder }, spell);
@@ -37,6 +40,12 @@ export async function findNode(
   if (isOptional && process.cwd() === labRoot) return nodeSpec(options, spell);
   const directory = folder ?? '.';
   const [only, ...others] = await bestCandidates(directory);
+  if (only === undefined && (await laterLabAt(directory)) !== undefined) {
+    if (acceptsLaterLab) return nodeSpec({ ...options, folder: undefined, course: directory }, spell);
+    throw usage(
+      `${resolve(directory)} is a later lab of the course, which only the course's own tests can drive. Name the folder of your raft.go, or run those tests:\n  ${labCommand} verify ${shellWord(directory)}`,
+    );
+  }
   if (only === undefined && isOptional) return nodeSpec(options, spell);
   if (only === undefined) throw usage(nothingFound(directory, command));
   if (others.length > 0) throw usage(severalFound(directory, [only, ...others], command));

@@ -19,7 +19,14 @@ import { savedReproducerFile } from './saved-failures.ts';
 import { removeStageReports, writeStageReports } from './stage-reports.ts';
 import type { Stage, StageContext } from './stage.ts';
 
-export const stageNames = ['api', 'conformance', 'crash-points', 'simulation', 'cluster'] as const;
+export const stageNames = [
+  'api',
+  'conformance',
+  'crash-points',
+  'simulation',
+  'course-tests',
+  'cluster',
+] as const;
 export type StageName = (typeof stageNames)[number];
 
 export function stageNamed(text: string): StageName {
@@ -36,7 +43,19 @@ export interface BothClocks {
   readonly course: BuiltCourse | Skip;
 }
 
-const notSimulated: Skip = {
+/** What a verdict is about. A later lab of the course has no node that could be started. */
+export interface Subject extends Pick<BothClocks, 'course'> {
+  readonly node: Pick<BuiltNode, 'spec'>;
+  /** Replaces the description of the node. */
+  readonly description?: string;
+}
+
+const noCourse: Skip = {
+  reason: "only a solution for MIT's course or TinyKV has such tests",
+  remedy: 'Name the folder of its raft.go.',
+};
+
+export const notSimulated: Skip = {
   reason: "the simulator runs only a raft.go of MIT's course or TinyKV",
   remedy: 'The stage cluster injects the same faults in real time.',
 };
@@ -53,6 +72,8 @@ export async function buildForBothClocks(spec: NodeSpec, options: BuildOptions):
   ]);
   if (node.status === 'rejected') throw node.reason;
   if (course.status === 'rejected') throw course.reason;
+  if ('reason' in course.value)
+    options.logLine?.(`The tests take minutes of real time, because ${course.value.reason}.`);
   return { node: node.value, course: course.value };
 }
 
@@ -73,10 +94,11 @@ export function standardStages(
 ): Promise<StageGroups> {
   const order: readonly (readonly StageName[])[] =
     'program' in built.course
-      ? [['conformance'], ['simulation'], ['api', 'crash-points'], ['cluster']]
-      : [['api', 'conformance', 'crash-points'], ['simulation'], ['cluster']];
+      ? [['conformance'], ['simulation'], ['course-tests'], ['api', 'crash-points'], ['cluster']]
+      : [['api', 'conformance', 'crash-points'], ['simulation'], ['course-tests'], ['cluster']];
+  const isCourse = built.node.program.kind === 'course';
   const groups = order
-    .map((names) => names.filter((name) => only?.includes(name) ?? true))
+    .map((names) => names.filter((name) => only?.includes(name) ?? (isCourse || name !== 'course-tests')))
     .filter(({ length }) => length > 0)
     .map((names) => groupOf(built, names))
     .map((group) => (only === undefined ? group : group.map(required)));
@@ -129,6 +151,12 @@ function groupOf({ node, course }: BothClocks, names: readonly StageName[]): Sta
       'program' in course
         ? (await import('./simulation-stage.ts')).simulationStage(course, context, seed)
         : skippedStage('simulation', 'machine', course),
+    'course-tests': async (context, firstSeed) => {
+      const { program, env } = node.spec;
+      if (program.kind !== 'course') return skippedStage('course-tests', 'feature', noCourse);
+      const { courseTestsStage } = await import('./course-tests-stage.ts');
+      return courseTestsStage({ course: program.folder, env }, context, { firstSeed });
+    },
     cluster: (context, seed) => randomRunsStage(node, context, seed),
   };
   return names.map((name) => ({ name, run: runs[name] }));
@@ -136,7 +164,7 @@ function groupOf({ node, course }: BothClocks, names: readonly StageName[]): Sta
 
 /** Runs the stages until one fails, and writes the overall reports into the context's folder. */
 export async function verifyStages(
-  { node, course }: BothClocks,
+  { node, course, description = describeNode(node.spec) }: Subject,
   groups: StageGroups,
   context: StageContext,
   observer?: StageObserver,
@@ -144,7 +172,6 @@ export async function verifyStages(
   await removeStageReports(context.out);
   const virtual = 'program' in course ? course.program : undefined;
   const ended = await runStages(groups, { ...context, virtual, stopsAtFailure: true }, observer);
-  const description = describeNode(node.spec);
   const verdict = { ...ended, screen: ended.screen && { ...ended.screen, node: description } };
   await writeStageReports(context.out, description, verdict.stages, verdict);
   return verdict;

@@ -1,17 +1,15 @@
-/** Builds the tests in a student's folder into a program that runs them in virtual time, from a seed. */
-import { readdir } from 'node:fs/promises';
+/** Builds the course's tests into a program that runs them in virtual time from a seed, or as they are. */
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
+import type { BuildLimits } from '../../cluster/build-watch.ts';
 import { Watchdog } from '../../cluster/watchdog/watchdog.ts';
-import { LabError, usage } from '../../support/lab-error.ts';
-import { importPath, readCourseFolder, sourcesIn, type CourseFolder } from '../course-folder.ts';
+import { LabError } from '../../support/lab-error.ts';
+import { importPath, sourcesIn } from '../course-folder.ts';
 import { goWithOverlay } from '../go-build.ts';
 import { goCaches } from '../go-environment.ts';
-import { importsOf } from '../go-source.ts';
 import { goVersion } from '../go-tool.ts';
 import {
   makeBuildable,
-  isTester,
   programFolder,
   replacePackage,
   resolveBridgeImports,
@@ -21,75 +19,94 @@ import { runtimeOverlay } from '../runtime-edits.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { addInstrumentation } from '../wasm-overlay.ts';
 import { nativeEdits } from './native-runtime.ts';
-import { programVariable } from './run-test.ts';
+import { programFile, programVariable, type TestProgram } from './run-test.ts';
+import type { TestSuite } from './test-suite.ts';
 
-/** Disposing of the program deletes it. If the lab is killed, a watchdog does that, and ends running tests. */
-export interface TestProgram extends AsyncDisposable {
-  readonly path: string;
-  /** False if added prints may change a run, because this version of Go cannot be edited to prevent that. */
-  readonly isPrintSafe: boolean;
+interface BuildOptions {
+  readonly signal?: AbortSignal | undefined;
+  /** For code that is not the user's own. The build then also downloads nothing. */
+  readonly limits?: BuildLimits | undefined;
 }
+
+/** The first minor version of Go that has `-test.v=test2json`. */
+const markedOutputSince = 20;
 
 /**
- * Builds the student's own tester, network and persister, and not the lab's. The folder is not changed.
- * @throws LabError `usage` if the tests are missing, do not compile, or cannot run in virtual time;
- * `environment` if the installed Go cannot be used
+ * Builds the student's own tester, network and persister, and not the lab's. The folder is not changed. Disposing
+ * of the program deletes it. If the lab is killed, a watchdog does that, and ends running tests.
+ * @throws LabError `usage` if the tests do not compile; `environment` if they cannot be built for this clock
  */
-export async function buildTests(folder: string, signal?: AbortSignal): Promise<TestProgram> {
-  const course = await readCourseFolder(folder);
-  await requireUsableTester(course);
-  const go = { cwd: course.root, env: { ...(await goCaches()), GOOS: '', GOARCH: '' }, signal };
-  const exact = await runtimeOverlay(go, nativeEdits);
-  const runtime = exact ?? (await runtimeOverlay(go, nativeEdits, { needsOnlyExtra: true }));
-  if (runtime === undefined)
-    throw new LabError(
-      'environment',
-      `--go-test edits Go's runtime while it builds, which is not possible with this Go 1.${await goVersion(go)}. It needs Go 1.24 to 1.26, installed from https://go.dev/dl and not downloaded by the go command itself.`,
-    );
+export async function buildTests(
+  suite: TestSuite,
+  clock: TestProgram['clock'],
+  { signal, limits }: BuildOptions = {},
+): Promise<TestProgram & AsyncDisposable> {
+  const { course, servers } = suite;
+  if (clock === 'virtual' && servers.length > 0)
+    throw new LabError('environment', 'The tester starts each server as a process.');
+  const offline = limits && { GOTOOLCHAIN: 'local', GOPROXY: 'off' };
+  const env = { ...(await goCaches()), GOOS: '', GOARCH: '', ...offline };
+  const go = { cwd: course.root, env, signal, limits };
+  if ((await goVersion(go)) < markedOutputSince)
+    throw new LabError('environment', `The lab needs Go 1.${markedOutputSince} or newer to run these tests.`);
+  const overlay: Overlay = new Map();
+  await makeBuildable(overlay, course, suite.folder);
+  let isPrintSafe = false;
+  if (clock === 'real') await moveSockets(overlay, suite);
+  else {
+    await addSeeding(overlay, suite);
+    const exact = await runtimeOverlay(go, nativeEdits);
+    const runtime = exact ?? (await runtimeOverlay(go, nativeEdits, { needsOnlyExtra: true }));
+    if (runtime === undefined)
+      throw new LabError(
+        'environment',
+        'Virtual time needs Go 1.24 to 1.26, installed from https://go.dev/dl and not downloaded by the go command.',
+      );
+    for (const [path, text] of runtime) overlay.set(path, text);
+    isPrintSafe = exact !== undefined;
+  }
   await using cleanup = new AsyncDisposableStack();
   const watchdog = cleanup.use(await Watchdog.start());
-  const work = cleanup.use(await temporaryFolder(join(tmpdir(), 'raft-lab-tests-')));
-  const path = join(work.path, 'raft.test');
-  watchdog.guard({ kind: 'environment', variable: `${programVariable}=${path}` });
-  watchdog.guard({ kind: 'directory', path: work.path });
-  const overlay = new Map([...(await testOverlay(course)), ...runtime]);
-  const flags = ['-c', '-vet=off', '-buildvcs=false', '-tags=faketime', '-o', path];
-  await goWithOverlay(course, overlay, ['test', ...flags, importPath(course, course.folder)], go);
+  const { path: folder } = cleanup.use(await temporaryFolder(join(tmpdir(), 'raft-lab-tests-')));
+  watchdog.guard({ kind: 'environment', variable: `${programVariable}=${folder}` });
+  watchdog.guard({ kind: 'directory', path: folder });
+  const flags = ['-buildvcs=false', '-ldflags=-w', ...(clock === 'virtual' ? ['-tags=faketime'] : []), '-o'];
+  const tests = [join(folder, programFile), importPath(course, suite.folder)];
+  await goWithOverlay(course, overlay, ['test', '-c', '-vet=off', ...flags, ...tests], go);
+  for (const name of servers) {
+    const server = [join(folder, 'main', name), join(course.source, 'main', `${name}.go`)];
+    await goWithOverlay(course, overlay, ['build', ...flags, ...server], go);
+  }
   const owned = cleanup.move();
-  return { path, isPrintSafe: exact !== undefined, [Symbol.asyncDispose]: () => owned.disposeAsync() };
+  return { suite, folder, clock, isPrintSafe, [Symbol.asyncDispose]: () => owned.disposeAsync() };
 }
 
-async function requireUsableTester({ folder, source }: CourseFolder): Promise<void> {
-  if (!(await readdir(folder)).some((name) => name.endsWith('_test.go')))
-    throw usage(
-      `There is no _test.go file in ${folder}. --go-test needs your whole copy of the course's repository, with its tester.`,
-    );
-  const starter = (await sourcesIn(join(source, 'tester1'))).find(({ text }) =>
-    importsOf(text).some(({ path }) => path === 'os/exec'),
-  );
-  if (starter !== undefined)
-    throw usage(
-      `This tester cannot run in virtual time: it starts each Raft as a process of its own (${starter.path}), as the course's has done since 2026. Processes share neither a virtual clock nor a schedule. Omit --go-test to search with the lab's own faults.`,
-    );
+/** Moves the tester's sockets from `/tmp` to the run's folder, so that a test that is killed leaves none behind. */
+async function moveSockets(overlay: Overlay, { course }: TestSuite): Promise<void> {
+  for (const { path, text } of await sourcesIn(join(course.source, 'tester1/sockrpc')))
+    overlay.set(path, text.replaceAll('"/tmp/', '"./'));
 }
 
 const killMethod = /^func\s*\(\w+ \*Raft\)\s*Kill\(\)\s*\{/m;
+const callMethod = /^func\s*\(\w+ \*ClientEnd\)\s*Call\([^)]*\)[^{]*\{/m;
 
-async function testOverlay(course: CourseFolder): Promise<Overlay> {
-  const overlay: Overlay = new Map();
-  await makeBuildable(overlay, course);
+async function addSeeding(overlay: Overlay, { course, ownFiles, isLaterLab }: TestSuite): Promise<void> {
   const own = programFolder(course);
   // The tester's own locks and loops stay as they are.
-  const files = course.files.filter((file) => !isTester(file) && basename(file.path) !== 'persister.go');
-  await addInstrumentation(overlay, course, own, { files, tracksLocks: false });
-  for (const { path, text } of files)
-    overlay.set(path, (overlay.get(path) ?? text).replace(killMethod, '$&raftLabBeforeKill();'));
+  await addInstrumentation(overlay, course, own, { files: ownFiles, tracksLocks: false });
   await replacePackage(overlay, join(own, 'seeded'), 'seeded');
-  // A package is initialized after its imports, so even the student's global variables get seeded numbers.
-  overlay.set(
-    join(course.folder, 'raft-lab_test.go'),
-    `package ${course.packageName}\n\nimport seeded "bridge/seeded"\n\nfunc raftLabBeforeKill() { seeded.BeforeKill() }\n`,
-  );
+  /** Makes a method of the package `name` begin with a call of the function `hook` in the package `seeded`. */
+  const addHook = async (folder: string, name: string, method: RegExp, hook: string, prefix = '') => {
+    for (const { path, text } of await sourcesIn(folder))
+      if (method.test(text))
+        overlay.set(path, (overlay.get(path) ?? text).replace(method, `$&${prefix}raftLab${hook}();`));
+    // A package is initialized after its imports, so even the student's global variables get seeded numbers.
+    overlay.set(
+      join(folder, 'raft-lab-seeded.go'),
+      `package ${name}\n\nimport raftLabSeeded "bridge/seeded"\n\nfunc raftLab${hook}() { raftLabSeeded.${hook}() }\n`,
+    );
+  };
+  await addHook(course.folder, course.packageName, killMethod, 'BeforeKill');
+  if (isLaterLab) await addHook(join(course.source, 'labrpc'), 'labrpc', callMethod, 'AfterCall', 'defer ');
   resolveBridgeImports(overlay, course, { seeded: join(own, 'seeded'), schedule: join(own, 'schedule') });
-  return overlay;
 }

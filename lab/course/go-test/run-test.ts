@@ -1,32 +1,54 @@
 /** Runs one test of a test program that `buildTests` built, with one seed. */
 import { spawn } from 'node:child_process';
-import { mkdir, mkdtemp, rm } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { randomUUID } from 'node:crypto';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { BuildEnd } from '../../cluster/build-watch.ts';
+import { signalTo } from '../../cluster/process/proc.ts';
 import { LabError } from '../../support/lab-error.ts';
+import { shellWord } from '../../support/shell-word.ts';
 import { testLimits, type TestLimits } from './test-limits.ts';
-import { TestOutput, type TestEnd } from './test-output.ts';
+import { TestOutput, type Exit, type TestEnd } from './test-output.ts';
+import type { TestSuite } from './test-suite.ts';
+
+export interface TestProgram {
+  readonly suite: TestSuite;
+  /** Holds `programFile`, and the tester's servers in `main`. */
+  readonly folder: string;
+  /** In real time, there are neither seeds nor stalls. */
+  readonly clock: 'virtual' | 'real';
+  /** False if added prints may change a run, because this version of Go cannot be edited to prevent that. */
+  readonly isPrintSafe: boolean;
+}
+
+export const programFile = 'raft.test';
+/** This environment variable holds the folder of the test program. The watchdog finds running tests by it. */
+export const programVariable = 'RAFT_LAB_TESTS';
 
 export interface RunOptions {
   /** Whether the student's goroutines are stalled at random. True by default. */
-  readonly stalls?: boolean;
+  readonly stalls?: boolean | undefined;
   /** Variables that the test gets besides those of this process. */
-  readonly env?: Readonly<Record<string, string>>;
+  readonly env?: Readonly<Record<string, string>> | undefined;
   readonly limits?: TestLimits;
   readonly signal?: AbortSignal | undefined;
   /** Receives what the test prints, on both standard output and standard error. */
-  readonly output?: NodeJS.WritableStream;
+  readonly output?: NodeJS.WritableStream | undefined;
+  /** Runs a shell command in isolation. By default, the test is a child process with the user's rights. */
+  readonly sandbox?:
+    ((line: string, directory: string, signal?: AbortSignal) => Promise<BuildEnd>) | undefined;
 }
 
 /** Resolves with undefined if `signal` aborted the test. */
 export async function runTest(
-  program: string,
+  program: TestProgram,
   test: string,
   seed: number,
   options: RunOptions = {},
 ): Promise<TestEnd | undefined> {
   const { limits = testLimits, output } = options;
-  const reader = new TestOutput(test);
-  const args = ['-test.v=test2json', `-test.timeout=${limits.virtualMinutes}m`, `-test.run=^${test}$`];
+  const reader = new TestOutput(test, program.suite);
+  const args = ['-test.v=test2json', `-test.timeout=${limits.testMinutes}m`, `-test.run=^${test}$`];
   const exit = await runProgram(program, args, seed, options, (text) => {
     const printed = reader.add(text);
     return output?.write(printed) === false ? output : undefined;
@@ -36,88 +58,103 @@ export async function runTest(
 
 /** Lists the tests whose names match `pattern`, a regular expression as for `go test -run`. */
 export async function listTests(
-  program: string,
+  program: TestProgram,
   pattern: string,
   options: RunOptions = {},
 ): Promise<{ readonly tests: string[] } | { readonly problem: string }> {
   let output = '';
-  const { code } = await runProgram(program, [`-test.list=${pattern}`], 1, options, (text) => {
+  const limits = { ...testLimits, realMs: listMs };
+  const exit = await runProgram(program, [`-test.list=${pattern}`], 1, { ...options, limits }, (text) => {
     output = (output + text).slice(-listBytesMax);
     return undefined;
   });
   if (options.signal?.aborted === true)
     throw new LabError('interrupted', 'interrupted before the first test');
-  return code === 0 ? { tests: output.match(/^Test[\p{L}\p{N}_]*$/gmu) ?? [] } : { problem: output.trim() };
+  return exit === 0 ? { tests: output.match(/^Test[\p{L}\p{N}_]*$/gmu) ?? [] } : { problem: output.trim() };
 }
 
 const listBytesMax = 2 ** 18;
+const listMs = 60_000;
 
-/**
- * Runs the program in an empty folder of its own, because some solutions write log files.
- * @param onOutput returns a stream if the program must wait until that stream has drained
- */
+/** Returns a stream if the program must wait until that stream has drained. */
+type OnOutput = (text: string) => NodeJS.WritableStream | undefined;
+
+/** Runs the program in an empty folder of its own, because some solutions write log files. */
 async function runProgram(
-  program: string,
+  { folder, clock }: TestProgram,
   args: readonly string[],
   seed: number,
-  { stalls = true, env, limits = testLimits, signal }: RunOptions,
-  onOutput: (text: string) => NodeJS.WritableStream | undefined,
-): Promise<{ readonly code: number | null; readonly signal: string | null }> {
-  const folder = await mkdtemp(join(dirname(program), 'run-'));
+  options: RunOptions,
+  onOutput: OnOutput,
+): Promise<Exit> {
+  const { stalls = true, limits = testLimits, sandbox, signal } = options;
+  const run = `run-${randomUUID()}`;
+  const seeding = [
+    'GOMAXPROCS=1 GOGC=off GOMEMLIMIT=off GODEBUG=randseednop=0,asyncpreemptoff=1',
+    `RAFT_LAB_SEED=${seed} RAFT_LAB_STALLS=${Number(stalls)}`,
+    `RAFT_LAB_TICK_CPU_SECONDS=${limits.tickCpuSeconds} RAFT_LAB_CPU_SECONDS=${limits.cpuSeconds}`,
+  ];
+  const line = [
+    // If the user's own limit is lower, that one stays.
+    `ulimit -c 0; ulimit -d ${limits.memoryBytes / 2 ** 10} 2>/dev/null; top=$PWD`,
+    `command -p mkdir -p ${run}/src/lab && cd ${run}/src/lab`,
+    // The tester of 2026 looks for its servers in src/main.
+    clock === 'real' ? 'command -p ln -s ../../main ../main' : `export ${seeding.join(' ')}`,
+    // A tester prints the names of its temporary files, so these must be the same in a replay.
+    'export TMPDIR=../.. GOTRACEBACK=single',
+    `exec "$top/${programFile}" ${args.map(shellWord).join(' ')} 2>&1`,
+  ].join(' && ');
   try {
-    const cwd = join(folder, 'raft');
-    await mkdir(cwd);
-    const child = spawn(program, args, {
-      cwd,
-      env: {
-        // Many solutions enable their prints with an environment variable.
-        ...process.env,
-        ...env,
-        PWD: cwd,
-        TMPDIR: folder,
-        [programVariable]: program,
-        GOMAXPROCS: '1',
-        GOGC: 'off',
-        GOMEMLIMIT: 'off',
-        GOTRACEBACK: 'single',
-        GODEBUG: 'randseednop=0,asyncpreemptoff=1',
-        RAFT_LAB_SEED: String(seed),
-        RAFT_LAB_STALLS: stalls ? '1' : '0',
-        RAFT_LAB_TICK_CPU_SECONDS: String(limits.tickCpuSeconds),
-        RAFT_LAB_CPU_SECONDS: String(limits.cpuSeconds),
-        RAFT_LAB_MEMORY_BYTES: String(limits.memoryBytes),
-      },
-      // The edited runtime writes standard error to standard output, which keeps the prints in order.
-      stdio: ['ignore', 'pipe', 'ignore'],
-      // Ctrl-C must not reach the test, which would then look as if it had failed.
-      detached: true,
-      killSignal: 'SIGKILL',
-      timeout: limits.realMs,
-      signal,
-    });
-    child.stdout.setEncoding('utf8').on('data', (text: string) => {
-      const full = onOutput(text);
-      if (full === undefined) return;
-      child.stdout.pause();
-      const resume = (): void => {
-        for (const event of streamEvents) full.off(event, resume);
-        child.stdout.resume();
-      };
-      for (const event of streamEvents) full.on(event, resume);
-    });
-    return await new Promise((resolve, reject) => {
-      child.on('error', (cause) => {
-        if (cause.name !== 'AbortError')
-          reject(new LabError('environment', `the tests could not be started: ${cause.message}`, { cause }));
-      });
-      child.once('close', (code, by) => resolve({ code, signal: by }));
-    });
+    if (sandbox === undefined) return await runChild(line, folder, options, onOutput);
+    // A sandbox reports no exit code, and keeps only the end of the output.
+    const { problem, output } = await sandbox(`(${line}); printf '\\nexit %s\\n' $?`, folder, signal);
+    const last = /\nexit (\d+)\n$/.exec(output);
+    onOutput(output.slice(0, last?.index));
+    const code = Number(last?.[1]);
+    return problem === undefined && code < shellErrorsFrom ? code : { stopped: problem ?? 'it was killed' };
   } finally {
-    await rm(folder, { recursive: true, force: true });
+    await rm(join(folder, run), { recursive: true, force: true, maxRetries: 3 });
   }
 }
 
+/** From this exit code on, a shell reports a program that it could not start or that a signal ended. */
+const shellErrorsFrom = 126;
 const streamEvents = ['drain', 'error', 'close'];
 
-/** This environment variable holds the path of the test program. The watchdog finds running tests by it. */
-export const programVariable = 'RAFT_LAB_TESTS';
+function runChild(
+  line: string,
+  cwd: string,
+  { env, limits = testLimits, signal }: RunOptions,
+  onOutput: OnOutput,
+): Promise<Exit> {
+  const child = spawn('/bin/sh', ['-c', line], {
+    cwd,
+    // Many solutions enable their prints with an environment variable.
+    env: { ...process.env, ...env, [programVariable]: cwd },
+    stdio: ['ignore', 'pipe', 'ignore'],
+    // Ctrl-C must not reach the test, which would then look as if it had failed.
+    detached: true,
+    killSignal: 'SIGKILL',
+    timeout: limits.realMs,
+    signal,
+  });
+  child.stdout.setEncoding('utf8').on('data', (text: string) => {
+    const full = onOutput(text);
+    if (full === undefined) return;
+    child.stdout.pause();
+    const resume = (): void => {
+      for (const event of streamEvents) full.off(event, resume);
+      child.stdout.resume();
+    };
+    for (const event of streamEvents) full.on(event, resume);
+  });
+  // A test that ends early leaves its servers running.
+  child.once('exit', () => child.pid !== undefined && signalTo(-child.pid, 'SIGKILL'));
+  return new Promise((resolve, reject) => {
+    child.on('error', (cause) => {
+      if (cause.name !== 'AbortError')
+        reject(new LabError('environment', `the tests could not be started: ${cause.message}`, { cause }));
+    });
+    child.once('close', (code, by) => resolve(code ?? { stopped: `it was killed by ${by}` }));
+  });
+}

@@ -1,10 +1,13 @@
 /** Runs tests with many seeds in parallel, and counts how they end. */
-import { runTest, type RunOptions } from './run-test.ts';
+import type { FailureKind } from './failure-kind.ts';
+import { runTest, type RunOptions, type TestProgram } from './run-test.ts';
 
 /** The runs of one test that ended in the same way. */
 export interface Problem {
   readonly test: string;
   readonly outcome: 'failed' | 'inconclusive';
+  /** Set if the runs failed. */
+  readonly kind?: FailureKind;
   /** The reason that the lowest seed gave. The reasons of the other seeds differ only in their numbers. */
   reason: string;
   /** In ascending order. */
@@ -17,12 +20,15 @@ export interface Tally {
   /** The virtual time of the passed runs. */
   virtualSeconds: number;
   readonly problems: Problem[];
+  /** The number of passed runs of each test that has ended at least once. */
+  readonly passes: Map<string, number>;
 }
 
-export const emptyTally = (): Tally => ({
+const emptyTally = (): Tally => ({
   runs: { passed: 0, failed: 0, inconclusive: 0, skipped: 0 },
   virtualSeconds: 0,
   problems: [],
+  passes: new Map(),
 });
 
 interface Search extends RunOptions {
@@ -31,7 +37,10 @@ interface Search extends RunOptions {
   readonly seeds: number;
   readonly workers: number;
   /** Called for the first run of each new kind of problem. */
-  readonly onProblem?: (problem: Problem) => void;
+  readonly onProblem?: ((problem: Problem) => void) | undefined;
+  readonly onRun?: (tally: Tally) => void;
+  /** Called before each run. Once it returns true, the search only waits for the runs that have begun. */
+  readonly isDone?: (tally: Tally, seed: number) => boolean;
 }
 
 /** A test is left out after this many runs that reached a limit, because each of them takes long. */
@@ -39,9 +48,10 @@ const inconclusiveRunsMax = 3;
 
 /**
  * Runs each test in a process of its own, so that its result depends on its seed alone and not on the other
- * tests. Updates `tally` after every run. Resolves early if the search's signal aborts.
+ * tests. Resolves early if the search's signal aborts.
  */
-export async function searchSeeds(program: string, search: Search, tally: Tally): Promise<void> {
+export async function searchSeeds(program: TestProgram, search: Search): Promise<Tally> {
+  const tally = emptyTally();
   const { tests, firstSeed, seeds, workers } = search;
   const inconclusiveRuns = (test: string): number =>
     tally.problems
@@ -49,7 +59,10 @@ export async function searchSeeds(program: string, search: Search, tally: Tally)
       .reduce((sum, problem) => sum + problem.seeds.length, 0);
   function* allRuns(): Generator<readonly [test: string, seed: number]> {
     for (let seed = firstSeed; seed < firstSeed + seeds; seed++)
-      for (const test of tests) if (inconclusiveRuns(test) < inconclusiveRunsMax) yield [test, seed];
+      for (const test of tests) {
+        if (search.signal?.aborted === true || search.isDone?.(tally, seed) === true) return;
+        if (inconclusiveRuns(test) < inconclusiveRunsMax) yield [test, seed];
+      }
   }
   const runs = allRuns();
   const work = async (): Promise<void> => {
@@ -57,7 +70,9 @@ export async function searchSeeds(program: string, search: Search, tally: Tally)
       const end = await runTest(program, test, seed, search);
       if (end === undefined) return;
       tally.runs[end.outcome] += 1;
-      if (end.outcome === 'passed') tally.virtualSeconds += end.virtualSeconds;
+      tally.passes.set(test, (tally.passes.get(test) ?? 0) + Number(end.outcome === 'passed'));
+      search.onRun?.(tally);
+      if (end.outcome === 'passed' && program.clock === 'virtual') tally.virtualSeconds += end.virtualSeconds;
       if (!('reason' in end)) continue;
       const kind = withoutNumbers(end.reason);
       const known = tally.problems.find(
@@ -79,6 +94,7 @@ export async function searchSeeds(program: string, search: Search, tally: Tally)
   for (const end of ends) if (end.status === 'rejected') throw end.reason;
   const order = ({ test }: Problem): number => tests.indexOf(test);
   tally.problems.sort((a, b) => order(a) - order(b) || (a.seeds[0] ?? 0) - (b.seeds[0] ?? 0));
+  return tally;
 }
 
 /** Removes the numbers that vary between seeds, such as indexes and commands, but keeps line numbers. */

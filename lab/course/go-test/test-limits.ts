@@ -6,8 +6,8 @@ export interface TestLimits {
   readonly cpuSeconds: number;
   /** Only Linux enforces this limit. */
   readonly memoryBytes: number;
-  /** The course's tester fails a test after two minutes, but only if the test ends. */
-  readonly virtualMinutes: number;
+  /** On the test's own clock. The course's tester fails a test after two minutes, but only if the test ends. */
+  readonly testMinutes: number;
   /** Ends a test that waits for something outside the process, and thus uses no CPU time. */
   readonly realMs: number;
 }
@@ -16,6 +16,6 @@ export const testLimits: TestLimits = {
   tickCpuSeconds: 10,
   cpuSeconds: 120,
   memoryBytes: 2 * 2 ** 30,
-  virtualMinutes: 5,
+  testMinutes: 5,
   realMs: 15 * 60_000,
 };

@@ -1,11 +1,18 @@
 /** Reads the output of one Go test, and decides how the test ended. */
+import { basename, dirname, join, relative, sep } from 'node:path';
+import { programFolder } from '../overlay.ts';
+import { kindOfMessage, type FailureKind } from './failure-kind.ts';
 import type { TestLimits } from './test-limits.ts';
+import type { TestSuite } from './test-suite.ts';
+
+/** The test's exit code, or why it has none. */
+export type Exit = number | { readonly stopped: string };
 
 export type TestEnd =
   | { readonly outcome: 'passed'; readonly virtualSeconds: number }
   /** The test called `t.Skip`. */
   | { readonly outcome: 'skipped' }
-  | { readonly outcome: 'failed'; readonly reason: string }
+  | { readonly outcome: 'failed'; readonly reason: string; readonly kind: FailureKind }
   /** The test reached a limit of the lab, so it has no result. */
   | { readonly outcome: 'inconclusive'; readonly reason: string };
 
@@ -17,9 +24,13 @@ const crash = /^(?:panic: |fatal error: |SIGXCPU: )/;
 /** Matches a message of `t.Fatalf`, and one of the `Fatalf` that the tester has had since 2025. */
 const testerMessage = /(?<= {4})[\w.-]+\.go:\d+: .*|^Fatal: .*/;
 const outOfMemory = /^fatal error: .*(?:out of memory|cannot allocate memory)/;
+/** The test runs in an empty folder, and not in the student's. */
+const machineError =
+  /no such file or directory|permission denied|no space left|too many open files|temporarily unavailable/;
 
 export class TestOutput {
   readonly #test: string;
+  readonly #suite: TestSuite;
   #unfinished = '';
   #result: { readonly word: string; readonly seconds: number } | undefined;
   #lastLine = '';
@@ -27,7 +38,8 @@ export class TestOutput {
   /** The first lines of a crash report. */
   readonly #crash: string[] = [];
 
-  constructor(test: string) {
+  constructor(test: string, suite: TestSuite) {
+    this.#suite = suite;
     this.#test = test;
   }
 
@@ -49,40 +61,52 @@ export class TestOutput {
       this.#crash.push(short);
     if (this.#result !== undefined) return;
     this.#lastLine = short;
-    if (this.#message?.startsWith('Fatal: ') !== true)
+    if (this.#message?.startsWith('Fatal: ') !== true && !this.#showsWrongData())
       this.#message = testerMessage.exec(short)?.[0] ?? this.#message;
   }
 
-  end(exit: { readonly code: number | null; readonly signal: string | null }, limits: TestLimits): TestEnd {
+  #showsWrongData(): boolean {
+    return this.#message !== undefined && kindOfMessage(this.#message) === 'safety';
+  }
+
+  end(exit: Exit, limits: TestLimits): TestEnd {
     this.#read(this.#unfinished);
-    if (exit.code === 0 && this.#result?.word === 'PASS')
+    if (exit === 0 && this.#result?.word === 'PASS')
       return { outcome: 'passed', virtualSeconds: this.#result.seconds };
-    if (exit.code === 0 && this.#result?.word === 'SKIP') return { outcome: 'skipped' };
+    if (exit === 0 && this.#result?.word === 'SKIP') return { outcome: 'skipped' };
     const [first = ''] = this.#crash;
-    const place = this.#crashedAt();
+    const { place, isOwn } = this.#crashedAt();
     if (first.startsWith('SIGXCPU'))
       return inconclusive(
         `out of CPU time${place}: a busy loop, or RPCs without a pause? The limits are ${limits.tickCpuSeconds} s for 0.1 s of virtual time, and ${limits.cpuSeconds} s in all`,
       );
     if (outOfMemory.test(first))
       return inconclusive(`out of memory${place}: the limit is ${limits.memoryBytes / 2 ** 20} MiB`);
-    if (exit.signal !== null) return inconclusive(`the test was killed by ${exit.signal}`);
-    if (exit.code === 0) return inconclusive('the test exited without a result');
+    if (typeof exit !== 'number') return inconclusive(`the test was stopped: ${exit.stopped}`);
+    if (exit === 0) return inconclusive('the test exited without a result');
+    // After one of the tester's clients has failed, the test may wait for it forever.
+    if (this.#showsWrongData()) return failed(this.#message ?? '');
     if (first.startsWith('panic: test timed out'))
-      return failed(`the test did not end in ${limits.virtualMinutes} minutes of virtual time: a deadlock?`);
-    if (first !== '') return failed(`${first}${place}`);
+      return failed(`the test did not end in ${limits.testMinutes} minutes: a deadlock?`, 'hang');
+    if (first !== '') return failed(`${first}${place}`, isOwn ? 'safety' : 'other');
     // A test that has no result was ended by `log.Fatalf`, whose message is the last line.
     const message = this.#result === undefined ? undefined : this.#message;
     return failed((message ?? this.#lastLine).trim().replace(/^\d{4}\/\d\d\/\d\d [\d:.]+ /, ''));
   }
 
   /** Names the innermost line of the crashed goroutine that is in a package of the course. */
-  #crashedAt(): string {
-    const places = this.#crash.map((line) => /^\t.*\/raft\d*\/([\w.-]+\.go:\d+)/.exec(line)?.[1]);
-    const place = places.find((found) => found !== undefined);
-    return place === undefined ? '' : ` at ${place}`;
+  #crashedAt(): { readonly place: string; readonly isOwn: boolean } {
+    const { course, folder, ownFiles } = this.#suite;
+    for (const frame of this.#crash) {
+      const [, file = '', line] = /^\t(.*\.go):(\d+)/.exec(frame) ?? [];
+      if (!file.startsWith(join(course.root, sep)) || file.startsWith(programFolder(course))) continue;
+      const name = dirname(file) === folder ? basename(file) : relative(course.root, file);
+      return { place: ` at ${name}:${line}`, isOwn: ownFiles.some(({ path }) => path === file) };
+    }
+    return { place: '', isOwn: false };
   }
 }
 
 const inconclusive = (reason: string): TestEnd => ({ outcome: 'inconclusive', reason });
-const failed = (reason: string): TestEnd => ({ outcome: 'failed', reason });
+const failed = (reason: string, kind = kindOfMessage(reason)): TestEnd =>
+  machineError.test(reason) ? inconclusive(reason) : { outcome: 'failed', reason, kind };

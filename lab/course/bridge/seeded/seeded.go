@@ -2,7 +2,7 @@
 // +build linux darwin
 
 // Package seeded is added to the course's own tests when the lab runs them in virtual time. It seeds their
-// random numbers, stalls their goroutines, collects their garbage, and limits their CPU time and memory.
+// random numbers, stalls their goroutines, collects their garbage, and limits their CPU time.
 package seeded
 
 import (
@@ -25,6 +25,8 @@ const (
 	// course's tests assume a machine that keeps up.
 	stallOdds = 20
 	stallMax  = 2 * time.Millisecond
+	// roundTrip is how long an RPC takes in a later lab.
+	roundTrip = 5 * time.Millisecond
 )
 
 func init() {
@@ -40,9 +42,6 @@ func init() {
 			return time.Duration(stalls.Int63n(int64(stallMax)))
 		}
 	}
-	setLimit(syscall.RLIMIT_CORE, 0, 0)
-	memory := number("RAFT_LAB_MEMORY_BYTES")
-	setLimit(syscall.RLIMIT_DATA, memory, memory)
 	// The first collection starts the collector's goroutines. Starting a goroutine advances the clock, so
 	// this must not happen at a moment that depends on the amount of garbage.
 	runtime.GC()
@@ -77,6 +76,10 @@ func BeforeKill() {
 		kills--
 	}
 }
+
+// AfterCall delays the response to an RPC. The tests of a service let clients send requests for some seconds, and
+// those would never pass if a request took no virtual time.
+func AfterCall() { time.Sleep(roundTrip) }
 
 // allowCPU lets the process use `more` seconds of CPU time from now on, and `total` seconds in all. Then the
 // kernel sends SIGXCPU, on which the edited runtime prints the running goroutine and exits.

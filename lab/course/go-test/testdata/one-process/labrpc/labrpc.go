@@ -24,7 +24,7 @@ func (end *ClientEnd) Call(method string, args interface{}, reply interface{}) b
 	request := reflect.New(reflect.TypeOf(args).Elem())
 	response := reflect.New(reflect.TypeOf(reply).Elem())
 	transmit(args, request.Interface())
-	handler := reflect.ValueOf(receiver).MethodByName(strings.TrimPrefix(method, "Raft."))
+	handler := reflect.ValueOf(receiver).MethodByName(method[strings.Index(method, ".")+1:])
 	handler.Call([]reflect.Value{request, response})
 	transmit(response.Interface(), reply)
 	return true

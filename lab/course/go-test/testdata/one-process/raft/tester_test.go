@@ -16,17 +16,6 @@ import (
 	"../labrpc"
 )
 
-type Persister struct {
-	state, snapshot []byte
-}
-
-func (p *Persister) ReadRaftState() []byte { return p.state }
-func (p *Persister) ReadSnapshot() []byte  { return p.snapshot }
-func (p *Persister) RaftStateSize() int    { return len(p.state) }
-func (p *Persister) SaveStateAndSnapshot(state []byte, snapshot []byte) {
-	p.state, p.snapshot = state, snapshot
-}
-
 func TestAgreement3B(t *testing.T) {
 	runtime.GOMAXPROCS(4)
 	var mu sync.Mutex
@@ -116,6 +105,26 @@ func TestKill4A(t *testing.T) {
 		}
 	}
 }
+
+// Only a stall makes GetState take virtual time.
+func TestImpatient5A(t *testing.T) {
+	began := time.Now()
+	for call := 0; call < 500; call++ {
+		new(Raft).GetState()
+	}
+	if time.Since(began) > 0 {
+		t.Fatal("no response in time")
+	}
+}
+
+// The virtual clock starts in 2009.
+func TestRealClock5A(t *testing.T) {
+	if time.Now().Year() < 2020 {
+		t.Fatal("the clock is behind")
+	}
+}
+
+func TestSlow5A(t *testing.T) { t.Fatal("completed too slowly") }
 
 func TestPanics9Z(t *testing.T) {
 	go func() {

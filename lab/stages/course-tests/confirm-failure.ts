@@ -1,0 +1,82 @@
+/** Decides whether a failed test is the code's failure, or could be due to stalls, virtual time or a busy machine. */
+import { runTest, type TestProgram } from '../../course/go-test/run-test.ts';
+import { searchSeeds, type Problem, type Tally } from '../../course/go-test/search-seeds.ts';
+import { seedMax } from '../../formats/plan/generate/generate-plan.ts';
+import { wasOverloaded } from '../../support/overload.ts';
+import { startLoadMeter } from '../overload.ts';
+import { isObstacle, type TestPrograms } from './test-programs.ts';
+
+/** A failure that was not confirmed has the outcome `inconclusive`. */
+export interface JudgedProblem extends Problem {
+  /** What the control runs showed. */
+  readonly control?: string;
+  /** A seed with which the test also fails without stalls. */
+  readonly seedWithoutStalls?: number | undefined;
+}
+
+interface Control {
+  readonly programs: TestPrograms;
+  /** The program in which the test failed. */
+  readonly program: TestProgram;
+  /** The number of runs of this test in the search. A rare failure needs as many to recur. */
+  readonly runs: number;
+  readonly workers: number;
+  /** Ends the control runs. */
+  readonly signal: AbortSignal;
+}
+
+const controlSeedsMin = 20;
+/** A test that fails with this many seeds and passes with none may fail because of virtual time itself. */
+const failuresInRowMax = 5;
+const notRepeated = 'the stage ended before it could confirm that';
+
+/** Whether the problem is a failure without any control run. */
+export function isCertain({ kind }: Problem, { clock }: TestProgram): boolean {
+  return kind === 'safety' || (kind === 'hang' && clock === 'virtual');
+}
+
+export async function confirmFailure(problem: Problem, control: Control): Promise<JudgedProblem> {
+  const { programs, program, runs, workers, signal } = control;
+  if (problem.outcome !== 'failed' || isCertain(problem, program)) return problem;
+  // The RPCs of a later lab are slower than real ones even without stalls.
+  if (program.clock === 'real' || program.suite.isLaterLab || problem.kind === 'speed')
+    return confirmInRealTime(problem, control);
+  const [firstSeed = 1] = problem.seeds;
+  const isDone = ({ runs: { passed, failed } }: Tally): boolean =>
+    failed >= (passed > 0 ? 1 : failuresInRowMax);
+  const seeds = Math.min(Math.max(runs, controlSeedsMin), seedMax + 1 - firstSeed);
+  const search = { tests: [problem.test], firstSeed, seeds, workers, isDone, signal, stalls: false };
+  const tally = await searchSeeds(program, { ...programs.runOptions, ...search });
+  const { passed } = tally.runs;
+  if (passed === 0) return confirmInRealTime(problem, control);
+  const again = tally.problems.find(({ outcome, kind }) => outcome === 'failed' && kind !== 'speed');
+  if (again === undefined) return unconfirmed(problem, `without the lab's stalls, ${passed} seeds pass`);
+  const [seed] = again.seeds;
+  return { ...problem, control: `it fails without stalls, with seed ${seed}`, seedWithoutStalls: seed };
+}
+
+async function confirmInRealTime(problem: Problem, { programs, signal }: Control): Promise<JudgedProblem> {
+  if (signal.aborted) return unconfirmed(problem, notRepeated);
+  const real = await programs.real().catch((error: unknown) => {
+    if (isObstacle(error)) return undefined;
+    throw error;
+  });
+  if (real === undefined) return unconfirmed(problem, 'it cannot be repeated in real time');
+  using meter = startLoadMeter();
+  const end = await runTest(real, problem.test, 1, { ...programs.runOptions, signal });
+  if (end === undefined) return unconfirmed(problem, notRepeated);
+  const repeated = 'when it was repeated in real time';
+  if (end.outcome !== 'failed')
+    return unconfirmed(problem, `it ${end.outcome === 'passed' ? 'passed' : 'had no result'} ${repeated}`);
+  // A test that fails at once has not waited for anything.
+  const load = meter.lap();
+  if (end.kind !== 'safety' && load.ms >= shortestWaitMs && wasOverloaded(load))
+    return unconfirmed(problem, `the machine was overloaded ${repeated}`);
+  return { ...problem, control: `it also failed ${repeated}` };
+}
+
+const shortestWaitMs = 1_000;
+
+function unconfirmed(problem: Problem, control: string): JudgedProblem {
+  return { ...problem, outcome: 'inconclusive', control };
+}
