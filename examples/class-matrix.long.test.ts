@@ -102,7 +102,7 @@ test('the shares merge into the grades of the whole class', () => {
     });
   }
   const output = runLab(jobs.class.steps, last);
-  expect(output).toMatch(/^nameless +0\D+100.*\nUnbuilt +0\D+100/);
+  expect(output).toMatch(/^nameless +0\D+100.*\nunbuilt +0\D+100/);
   expect(readFileSync(join(last, 'grades/submissions/unbuilt/index.html'), 'utf8')).toContain(
     classOf.unbuilt.build,
   );

@@ -4,10 +4,11 @@ import { join, relative, resolve } from 'node:path';
 import { Option, type Command } from 'commander';
 import { parseArgsStringToArgv } from 'string-argv';
 import { defaultRubric, readRubric } from '../grade/rubric/read-rubric.ts';
+import { readOverrides } from '../grade/review/read-overrides.ts';
 import { rubricPoints } from '../grade/rubric/rubric.ts';
 import { describeClocks } from '../grade/outputs/describe-clock.ts';
 import { isComplete, summaryLines } from '../grade/outputs/summary.ts';
-import type { Grade } from '../grade/score/grade.ts';
+import { needsReview, type ReviewedGrade } from '../grade/review/reviewed-grade.ts';
 import type { SlurmOptions } from '../grade/slurm/grade-with-slurm.ts';
 import { classListing } from '../grade/submission/class-listing.ts';
 import { readClass } from '../grade/submission/find-submissions.ts';
@@ -32,6 +33,7 @@ interface GradeCommandOptions {
   readonly jobs?: number;
   readonly queue?: string;
   readonly share?: Share;
+  readonly overrides?: string;
   readonly regrade: boolean;
   readonly single?: true;
   readonly list?: true;
@@ -68,6 +70,7 @@ export function defineGrade(command: Command, finish: (exitCode: number) => void
     )
     .addOption(new Option('--rubric <file>', 'the rubric file').default(defaultRubric, 'the built-in rubric'))
     .option('--out <directory>', 'output folder; reuse it to resume grading', 'grades')
+    .addOption(overridesOption())
     .option('--regrade', 'also run the test cases that were added since this class was first graded', false)
     .addOption(
       numberOption(
@@ -117,6 +120,10 @@ export function defineGrade(command: Command, finish: (exitCode: number) => void
   addMergeCommand(command, finish);
 }
 
+function overridesOption(): Option {
+  return new Option('--overrides <file>', 'override points and settle reviews (docs/instructors.md)');
+}
+
 /** Lists the submissions without writing to `--out`. Returns exit code 0 if all of them are readable. */
 async function listSubmissions(directory: string, options: GradeCommandOptions): Promise<number> {
   await using staging = await mkdtempDisposable(join(tmpdir(), 'raft-lab-list-'));
@@ -130,6 +137,10 @@ async function gradeClass(directory: string, options: GradeCommandOptions): Prom
   const rubric = await readRubric(options.rubric);
   const found = await readClass(directory, options);
   const { submissions } = found;
+  const overrides =
+    options.overrides === undefined
+      ? undefined
+      : await readOverrides(options.overrides, { ...found, rubric, out: options.out });
   for (const line of classListing(found, listedNamesMax)) logLine(line);
   const jobs = options.jobs ?? (options.queue === undefined ? defaultJobs : defaultQueued);
   const workers = Math.min(jobs, submissions.length);
@@ -148,11 +159,24 @@ async function gradeClass(directory: string, options: GradeCommandOptions): Prom
   const { gradeWithSlurm } = await import('../grade/slurm/grade-with-slurm.ts');
   const grades =
     slurm === undefined
-      ? await grade({ submissions, rubric, out, workers, queue, cluster, clock, regrade, signal, logLine })
+      ? await grade({
+          submissions,
+          rubric,
+          out,
+          workers,
+          queue,
+          cluster,
+          clock,
+          regrade,
+          overrides,
+          signal,
+          logLine,
+        })
       : await gradeWithSlurm({
           gradedClass: { submissions, rubric, cluster, clock },
           out,
           regrade,
+          overrides,
           signal,
           logLine,
           ...slurmJobs(options, directory, submissions.length, workers),
@@ -200,19 +224,26 @@ function addMergeCommand(grade: Command, finish: (exitCode: number) => void): vo
     )
     .argument('<folders...>', 'the --out of each share')
     .option('--out <directory>', 'output folder; grades that it already has are kept', 'grades')
-    .action(async (folders: [string, ...string[]], { out }: { readonly out: string }) => {
-      const { merge } = await import('../grade/merge/merge.ts');
-      finish(printGrades(await merge(folders, out, logLine), out));
-    });
+    .addOption(overridesOption())
+    .action(
+      async (
+        folders: [string, ...string[]],
+        { out, overrides }: Pick<GradeCommandOptions, 'out' | 'overrides'>,
+      ) => {
+        const { merge } = await import('../grade/merge/merge.ts');
+        finish(printGrades(await merge(folders, out, logLine, overrides), out));
+      },
+    );
 }
 
-/** Prints a line for each submission. Returns exit code 0 if every rubric item was graded. */
-function printGrades(grades: readonly Grade[], out: string): number {
-  const summary = summaryLines(grades).flatMap((line, at) => [
-    line,
-    ...(grades[at]?.selection ?? []).map((note) => `    ${note}`),
-  ]);
-  const lines = [...summary, '', ...describeClocks(grades), `Class report: ${join(out, 'index.html')}`];
+/** Prints a line for each submission. Returns exit code 0 if every grade is complete and final. */
+function printGrades(grades: readonly ReviewedGrade[], out: string): number {
+  const lines = [
+    ...summaryLines(grades),
+    '',
+    ...describeClocks(grades),
+    `Class report: ${join(out, 'index.html')}`,
+  ];
   process.stdout.write(`${lines.join('\n')}\n`);
-  return grades.every(isComplete) ? 0 : inconclusiveExitCode;
+  return grades.every(isComplete) && !grades.some(needsReview) ? 0 : inconclusiveExitCode;
 }

@@ -1,6 +1,6 @@
 /** Grades variations of the sample solution for MIT's course, in virtual and in real time. */
 import { spawnSync } from 'node:child_process';
-import { readFile, writeFile } from 'node:fs/promises';
+import { cp, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { parse } from 'csv-parse/sync';
@@ -28,6 +28,15 @@ parts:
     says: Restarts.
     items:
       - { name: kill, points: 2, says: Restarts., plan: quiet.yaml, seeds: [1] }
+`;
+/** The part's name selects a test of the sample tester that correct code passes. */
+const snapshotRubric = `version: 1
+title: Snapshots
+parts:
+  - name: 3b
+    says: Installs.
+    items:
+      - { name: installs, points: 10, says: Installs., rules: [other-history-discarded], plan: quiet.yaml, seeds: [1] }
 `;
 const plan = `electionMs: [500, 1000]
 recoverWithinMs: 10000
@@ -69,7 +78,7 @@ schedule:
     expect(output).toMatchObject({ exitCode: 0 });
     const rows = parse<Record<string, string>>(await readFile(at(out, 'grades.csv')), { columns: true });
     const { gradedClass, jobs } = await readGradedFolder(at(out), () => undefined);
-    const runs = jobs.filter(({ job }) => job !== 'prepare' && job !== 'contract');
+    const runs = jobs.filter(({ job }) => job === 'rules' || job.includes('/'));
     const outcomes = new Map(runs.map((line) => [`${line.submission} ${line.job}`, line.outcome]));
     const scores = Object.fromEntries(rows.map(({ submission = '', score }) => [submission, Number(score)]));
     return { ...output, clock: gradedClass.clock, scores, outcomes };
@@ -104,6 +113,50 @@ schedule:
     );
   });
 
+  test('doubtful grades are provisional until the instructor decides, and the decision stays', async () => {
+    await writeFile(at('snapshots.yaml'), snapshotRubric);
+    await writeSnapshotBug(at('doubtful/007'), { quirk: 'unreadable' });
+    const tested = await writeSnapshotBug(at('doubtful/readable'), { year: 2018 });
+    const course = join(import.meta.dirname, '../course');
+    await cp(join(course, 'go-test/testdata/tester_test.go'), join(tested, 'tester_test.go'));
+    await cp(join(course, 'go-test/testdata/labrpc.go'), join(tested, '../labrpc/labrpc.go'));
+    await cp(join(course, 'bridge/labgob'), join(tested, '../labgob'), { recursive: true });
+    const review = async (...more: string[]) => {
+      const flags = ['--rubric', 'snapshots.yaml', '--out', 'reviewed', '-j', '1', ...more];
+      const { exitCode } = await raftLab(['grade', 'doubtful', ...flags]);
+      const rows = parse<Record<string, string>>(await readFile(at('reviewed/grades.csv')), {
+        columns: true,
+      });
+      return { exitCode, rows };
+    };
+
+    const first = await review();
+    expect(first).toMatchObject({
+      exitCode: 3,
+      rows: [
+        { score: '', 'provisional score': '10' },
+        { score: '', 'provisional score': '0' },
+      ],
+    });
+    for (const [id, kind] of Object.entries({ '007': 'conformance-skipped', readable: 'course-tests-pass' }))
+      expect(
+        JSON.parse(await readFile(at('reviewed/submissions', id, 'results.json'), 'utf8')),
+      ).toMatchObject({
+        score: 0,
+        extra_data: { review: { state: 'needed', doubts: [{ kind }] } },
+      });
+
+    await writeFile(
+      at('overrides.yaml'),
+      `submissions:
+  007: { digest: ${first.rows[0]?.digest}, items: { 3b/installs: { points: 1, comment: Keeps entries. } } }
+  readable: { digest: ${first.rows[1]?.digest}, review: The bug is real. }`,
+    );
+    const settled = { exitCode: 0, rows: [{ score: '1', 'lab score': '10' }, { score: '0' }] };
+    expect(await review('--overrides', 'overrides.yaml')).toMatchObject(settled);
+    expect(await review('--regrade')).toMatchObject(settled);
+  });
+
   if (isNightly)
     test('--clock real simulates nothing, and deducts the same points', async () => {
       const { clock, scores, outcomes } = await grade('alone', 'real', '--clock', 'real');
@@ -121,5 +174,13 @@ async function writeWrongSolution(folder: string): Promise<string> {
   const { file, changes } = bugs['vote-not-saved'];
   const [[from, to]] = changes;
   await writeFile(join(raft, file), (await readFile(join(raft, file), 'utf8')).replace(from, to));
+  return raft;
+}
+
+/** Writes a solution that keeps the entries after a snapshot, even if its log conflicts with that snapshot. */
+async function writeSnapshotBug(...solution: Parameters<typeof writeSolution>): Promise<string> {
+  const raft = await writeSolution(...solution);
+  const file = join(raft, 'snapshot.go');
+  await writeFile(file, (await readFile(file, 'utf8')).replace(' && rf.termAt(index) == term', ''));
   return raft;
 }

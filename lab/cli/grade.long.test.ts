@@ -2,7 +2,7 @@
  * Tests `raft-lab grade` as an instructor uses it, with working and broken submissions. The grader is killed
  * halfway, and then resumed.
  */
-import { spawn, type ChildProcess } from 'node:child_process';
+import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -130,7 +130,7 @@ describe('grading a class', () => {
       ['unbuilt', '0', '7', 'yes'],
       ['unlike', '0', '7', 'yes'],
     ]);
-    expect(again.stdout).toMatch(/Good +7\D+7\b/);
+    expect(again.stdout).toMatch(/good +7\D+7\b/);
   });
 
   test('explains each failure on the page of the submission', async () => {
@@ -139,6 +139,20 @@ describe('grading a class', () => {
     expect(await page('dead')).toContain('starts');
     expect(await page('nameless')).toContain('raft-lab.json');
     expect(await page('unlike')).toMatch(/gremlin.*docs\/mutants\.md/);
+  });
+
+  test.each([
+    ['unbuilt', /no such header/],
+    ['dead', /starts/],
+    ['unlike', /gremlin/],
+  ])('gives %s a command that shows the failure again', async (id, failure) => {
+    const feedback = await readFile(join(directory, 'out/submissions', id, 'autolab.txt'), 'utf8');
+    const command = /replay: (.*)/.exec(feedback)?.[1];
+    const script = `raft-lab() { "$NODE" --conditions=raft-lab:source "$MAIN" "$@" 2>&1; }; ${command}`;
+    const env = { ...process.env, NODE: node, MAIN: main, TMPDIR: directory };
+    expect(spawnSync('bash', ['-c', script], { cwd: directory, env, encoding: 'utf8' }).stdout).toMatch(
+      failure,
+    );
   });
 
   test('runs nothing if the class is already graded', async () => {

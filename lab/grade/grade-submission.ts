@@ -12,7 +12,7 @@ import { caseNamesOf, itemFileName, type Rubric } from './rubric/rubric.ts';
 import { nextRetry } from './retries.ts';
 import { gradeOf, ungradedPoints } from './score/grade.ts';
 import { hasCachedCopy, markCopy, unmarkCopy } from './submission/copy-cache.ts';
-import { nameOf, isAttempted, type Submission, type SubmissionRecord } from './submission/submission.ts';
+import { isAttempted, type Submission, type SubmissionRecord } from './submission/submission.ts';
 import {
   jobKey,
   inconclusiveOutcome,
@@ -24,6 +24,7 @@ import { isOpen } from './work/attempts.ts';
 import type { Journal } from './work/journal.ts';
 import {
   buildLogOf,
+  readsSource,
   type GradingClock,
   type GradingCluster,
   type TaskFolders,
@@ -32,6 +33,7 @@ import {
 import type { TaskResult, WorkerPool } from './work/worker-pool.ts';
 import { itemStatus } from './score/item-status.ts';
 import { findBlocker } from './score/blocker.ts';
+import { courseTestsJob } from './review/low-grade.ts';
 
 export interface Grading {
   readonly rubric: Rubric;
@@ -98,9 +100,10 @@ export async function gradeSubmission(grading: Grading, submission: Submission, 
     const progress = journal.progressOf(submission);
     const job =
       nextJob(rubric, submission, progress) ??
-      nextRetry(rubric, submission, progress, { attemptsMade, hasDiskFaults });
+      nextRetry(rubric, submission, progress, { attemptsMade, hasDiskFaults }) ??
+      courseTestsJob(rubric, submission, progress);
     if (job === undefined) break;
-    const buildProblem = job.kind === 'prepare' ? undefined : await whyNotBuilt();
+    const buildProblem = readsSource(job) ? undefined : await whyNotBuilt();
     if (interrupted()) return;
     if (buildProblem !== undefined) {
       logLine(
@@ -121,7 +124,7 @@ export async function gradeSubmission(grading: Grading, submission: Submission, 
   if (interrupted()) return;
   const grade = gradeOf(rubric, submission, journal.progressOf(submission));
   const open = ungradedPoints(grade) === 0 ? '' : `, ${ungradedPoints(grade)} not graded`;
-  logLine(`${id}  graded: ${nameOf(submission)} has ${grade.earned} of ${grade.maximum} points${open}`);
+  logLine(`${id}  graded: the tests give ${grade.earned} of ${grade.maximum} points${open}`);
 }
 
 /**
@@ -165,6 +168,8 @@ function taskOf(
       return { kind: 'prepare', log: buildLogOf(id), ...about };
     case 'contract':
       return { kind: 'contract', ...about };
+    case 'course-tests':
+      return { ...job, ...about };
     case 'rules':
       return { kind: 'rules', questions: job.only ?? caseNamesOf(rubric), ...about };
     case 'plan': {

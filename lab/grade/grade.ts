@@ -10,16 +10,17 @@ import { beginGrading } from './work/journal.ts';
 import { startLocalPool } from './work/local-pool.ts';
 import { announceSkips } from './announce-skips.ts';
 import { classClock } from './class-clock.ts';
-import { classRubric, type ClassRubricOptions } from './class-rubric.ts';
+import { classDecisions, type DecisionOptions } from './class-decisions.ts';
+import { classRubric } from './class-rubric.ts';
 import { gradeSubmission, type Grading } from './grade-submission.ts';
 import { outputsIn } from './outputs/outputs.ts';
-import { gradeOf, type Grade } from './score/grade.ts';
+import { reviewedGrade, type ReviewedGrade } from './review/reviewed-grade.ts';
 import type { Submission } from './submission/submission.ts';
 import { clusterOf } from './work/node-under-test.ts';
 import type { GradingClock, GradingCluster } from './work/task.ts';
 import type { WorkerPool } from './work/worker-pool.ts';
 
-export interface GradeOptions extends ClassRubricOptions, Pick<Grading, 'rubric' | 'cluster' | 'signal'> {
+export interface GradeOptions extends DecisionOptions, Pick<Grading, 'rubric' | 'cluster' | 'signal'> {
   readonly submissions: readonly Submission[];
   /** The clock that the user asked for, if any. */
   readonly clock?: GradingClock | undefined;
@@ -30,18 +31,20 @@ export interface GradeOptions extends ClassRubricOptions, Pick<Grading, 'rubric'
 }
 
 /** @throws LabError if the outputs cannot be written, or the reference node fails on this machine */
-export async function grade(options: GradeOptions): Promise<readonly Grade[]> {
+export async function grade(options: GradeOptions): Promise<readonly ReviewedGrade[]> {
   const { submissions, out, workers, cluster, logLine } = options;
   const rubric = await classRubric(options.rubric, options);
   const clock = await classClock(options.clock, options);
   await using cleanup = new AsyncDisposableStack();
-  const journal = await beginGrading(cleanup, out, { cluster, clock, rubric, submissions }, logLine);
+  const decisions = await classDecisions(options);
+  const gradedClass = { cluster, clock, rubric, submissions, decisions };
+  const journal = await beginGrading(cleanup, out, gradedClass, logLine);
   const runAsOthers = isRoot() && submissions.some((submission) => runsHere(submission, cluster));
   const copies = runAsOthers ? await accessibleWorkFolder(out, logLine) : join(out, 'work');
   const pool = cleanup.use(await createPool(options));
   const writeOutputs = outputsIn(out);
-  const grades = (): Grade[] =>
-    submissions.map((submission) => gradeOf(rubric, submission, journal.progressOf(submission)));
+  const grades = (): ReviewedGrade[] =>
+    submissions.map((submission) => reviewedGrade(gradedClass, submission, journal.progressOf(submission)));
   const write = (activeWorkers = pool.workers()): Promise<void> =>
     writeOutputs(grades(), { title: rubric.title, cluster, workers: activeWorkers });
 

@@ -62,6 +62,7 @@ const nameOf = (task: Task): string =>
 
 function outcomeOn({ hasDisks, plans, cases, prepare = pass }: Machine, task: Task): JobOutcome {
   if (task.kind === 'prepare') return prepare;
+  if (task.kind === 'course-tests') return pass;
   if (task.kind === 'contract') return examined({}, ['rpc']);
   if (task.kind === 'plan')
     return plans?.[nameOf(task)]?.() ?? (nameOf(task) === 'dark' && !hasDisks ? skipped : pass);

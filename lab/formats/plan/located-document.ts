@@ -54,8 +54,11 @@ export class LocatedDocument {
   readonly parseProblem: Problem | undefined;
   #yaml: Yaml | undefined;
 
-  /** @param what the kind of file, for messages, such as "plan" or "rubric" */
-  constructor(text: string, what = 'file') {
+  /**
+   * @param what the kind of file, for messages, such as "plan" or "rubric"
+   * @param schema `failsafe` reads every YAML scalar as a string, exactly as it is written
+   */
+  constructor(text: string, what = 'file', schema?: 'failsafe') {
     this.#text = text;
     if (opensMoreThan(openedMax, text)) {
       this.parseProblem = { line: undefined, message: tooDeep };
@@ -70,7 +73,7 @@ export class LocatedDocument {
       };
       return;
     } else {
-      this.#yaml = new Yaml(text);
+      this.#yaml = new Yaml(text, schema);
       const { data, parseProblem } = this.#yaml.read();
       this.#data = data;
       this.parseProblem = parseProblem;
@@ -130,7 +133,7 @@ class Yaml {
   readonly #text: string;
   readonly #document: Document;
 
-  constructor(written: string) {
+  constructor(written: string, schema?: 'failsafe') {
     // Some spreadsheets and old editors use CR line endings, which the YAML parser would read as a single
     // line.
     const text = written.replaceAll(/\r(?!\n)/g, '\n');
@@ -138,7 +141,7 @@ class Yaml {
     // The library's check for duplicate keys takes quadratic time, so `#repeatedName` does that check
     // instead.
     const options = { lineCounter: this.#lines, prettyErrors: false, uniqueKeys: false };
-    this.#document = parseDocument(text, options);
+    this.#document = parseDocument(text, { ...options, ...(schema && { schema }) });
   }
 
   read(): { readonly data?: unknown; readonly parseProblem?: Problem | undefined } {

@@ -5,7 +5,7 @@ import { replayCommand } from '../../support/lab-command.ts';
 import { writeError, LabError, messageOf, usage } from '../../support/lab-error.ts';
 import { contentOf, type GradedClass, type JobLine } from '../work/journal-lines.ts';
 import { outputsIn } from '../outputs/outputs.ts';
-import { gradeOf, type Grade } from '../score/grade.ts';
+import { reviewedGrade, type ReviewedGrade } from '../review/reviewed-grade.ts';
 import { decisiveOutcome } from '../work/attempts.ts';
 import { buildLogOf } from '../work/task.ts';
 import { beginGrading, journalName, type Journal } from '../work/journal.ts';
@@ -57,7 +57,7 @@ export async function gather(
   folders: readonly GradedFolder[],
   out: string,
   logLine: (line: string) => void,
-): Promise<readonly Grade[]> {
+): Promise<readonly ReviewedGrade[]> {
   const { cluster, rubric, submissions } = gradedClass;
   await using cleanup = new AsyncDisposableStack();
   const journal = await beginGrading(cleanup, out, gradedClass, logLine);
@@ -71,7 +71,7 @@ export async function gather(
         await copyEvidence(line, folder, out);
       await journal.add(lineFor(out, line));
     }
-  const grades = submissions.map((record) => gradeOf(rubric, record, journal.progressOf(record)));
+  const grades = submissions.map((record) => reviewedGrade(gradedClass, record, journal.progressOf(record)));
   await outputsIn(out)(grades, { title: rubric.title, cluster, workers: [] });
   return grades;
 }

@@ -4,11 +4,13 @@ import { join } from 'node:path';
 import { usage } from '../../support/lab-error.ts';
 import { isCourse } from '../disk-fault-items.ts';
 import type { GradedClass } from '../work/journal-lines.ts';
-import type { Grade } from '../score/grade.ts';
+import type { ReviewedGrade } from '../review/reviewed-grade.ts';
 import { haveSameScoring } from '../rubric/rubric.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
 import { journalName } from '../work/journal.ts';
 import { gather, readGradedFolder, type GradedFolder } from './gather.ts';
+import { classDecisions } from '../class-decisions.ts';
+import { readOverrides } from '../review/read-overrides.ts';
 
 /**
  * @param out the destination folder; any grades that it already contains are kept
@@ -18,12 +20,17 @@ export async function merge(
   [first, ...others]: readonly [string, ...string[]],
   out: string,
   logLine: (line: string) => void,
-): Promise<readonly Grade[]> {
+  overridesFile?: string,
+): Promise<readonly ReviewedGrade[]> {
   const read = (folder: string) => readGradedFolder(folder, logLine);
   const parts = [await read(first), ...(await Promise.all(others.map(read)))] as const;
   const before = existsSync(join(out, journalName)) ? await read(out) : undefined;
   const gradedClass = joinClasses(before === undefined ? parts : [before, ...parts], logLine);
-  return gather(gradedClass, parts, out, logLine);
+  const overrides =
+    overridesFile === undefined ? undefined : await readOverrides(overridesFile, { ...gradedClass, out });
+  const merged = parts.flatMap((part) => part.gradedClass.decisions ?? []);
+  const decisions = await classDecisions({ out, overrides, logLine }, merged);
+  return gather({ ...gradedClass, decisions }, parts, out, logLine);
 }
 
 /**

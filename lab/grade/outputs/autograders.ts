@@ -1,25 +1,22 @@
 /** Renders a grade in the formats of Gradescope, PrairieLearn and Autolab. */
+import { hasGradedItem, isSkipped, isUngraded, itemsOf, pointsOfTotal, rounded } from '../score/grade.ts';
 import {
-  hasGradedItem,
-  isSkipped,
-  isUngraded,
-  itemsOf,
-  pointsOfTotal,
-  type Grade,
-  type ItemGrade,
-  type PartGrade,
-} from '../score/grade.ts';
-import { formatItem, describeGrade, states } from './describe-grade.ts';
+  needsReview,
+  type ReviewedGrade,
+  type ReviewedItem,
+  type ReviewedPart,
+} from '../review/reviewed-grade.ts';
+import { formatItem, describeGrade, labelOf } from './describe-grade.ts';
 
 /** Renders `results.json` for Gradescope's autograder. The schema is in `testdata/gradescope.schema.json`. */
-export function renderGradescope(grade: Grade): string {
+export function renderGradescope(grade: ReviewedGrade): string {
   // A score is reported even if some rubric items were skipped, because rerunning the autograder would only
   // skip them again. Course staff can add the points of those items manually.
   const isFinal = hasGradedItem(grade) && itemsOf(grade).filter(isUngraded).every(isSkipped);
-  const score = isFinal ? grade.earned : undefined;
   const tests = grade.parts.flatMap((part, at) =>
     part.items.map((item, i) => testOf(part, item, `${at + 1}.${i + 1}`)),
   );
+  const score = isFinal ? rounded(tests.reduce((sum, test) => sum + test.score, 0)) : undefined;
   const results = {
     // If the score is undefined, Gradescope shows the autograder as failed and allows a rerun.
     score,
@@ -34,33 +31,45 @@ export function renderGradescope(grade: Grade): string {
       maximum: grade.maximum,
       finished: grade.finished,
       selection: grade.selection,
+      review: grade.review,
+      provisional_score: needsReview(grade) ? grade.earned : undefined,
+      lab_score: grade.labEarned,
     },
     tests: score === undefined ? undefined : tests,
   };
   return `${JSON.stringify(results, null, 2)}\n`;
 }
 
-function testOf(part: PartGrade, item: ItemGrade, number: string) {
+function testOf(part: ReviewedPart, item: ReviewedItem, number: string) {
   const { state } = item.status;
-  const open = isUngraded(item) || state === 'pending';
+  // Gradescope has no provisional scores, so such points are withheld like those of a skipped item.
+  const { isProvisional = false, override } = item;
+  const open = isProvisional || isUngraded(item) || state === 'pending';
   return {
     number,
     name: `${part.name}: ${item.name}`,
-    score: item.earned,
+    score: isProvisional ? 0 : item.earned,
     // A rubric item that could not be graded has a maximum of 0, so that it does not look like lost points.
-    max_score: isUngraded(item) ? 0 : item.points,
+    max_score: isProvisional ? 0 : item.maximum,
     ...(open ? {} : { status: state === 'earned' ? 'passed' : 'failed' }),
-    output: `${states[state].label}. ${formatItem(item)}`,
+    output: `${labelOf(item)}. ${formatItem(item)}`,
     output_format: 'text',
     tags: [part.name, state],
     visibility: 'visible',
-    extra_data: { part: part.name, item: item.name, state, points: item.points },
+    extra_data: {
+      part: part.name,
+      item: item.name,
+      state,
+      points: item.points,
+      provisional_score: isProvisional ? item.earned : undefined,
+      override: override && { lab_score: override.lab.earned, comment: override.comment },
+    },
   };
 }
 
 /** Renders `results.json` for a PrairieLearn external grader (docs/externalGrading.md in its repository). */
-export function renderPrairieLearn(grade: Grade): string {
-  const points = pointsOfTotal(grade);
+export function renderPrairieLearn(grade: ReviewedGrade): string {
+  const points = needsReview(grade) ? undefined : pointsOfTotal(grade);
   const results = {
     // PrairieLearn does not count an attempt with `gradable: false`, so the student loses no points.
     gradable: points !== undefined,
@@ -72,9 +81,9 @@ export function renderPrairieLearn(grade: Grade): string {
         .map((item) => ({
           name: `${part.name}: ${item.name}`,
           description: item.says,
-          points: item.earned,
-          max_points: isSkipped(item) ? 0 : item.points,
-          message: states[item.status.state].label,
+          points: item.isProvisional === true ? 0 : item.earned,
+          max_points: item.isProvisional === true ? 0 : item.maximum,
+          message: labelOf(item),
           output: formatItem(item),
         })),
     ),
@@ -86,17 +95,15 @@ export function renderPrairieLearn(grade: Grade): string {
  * Renders the output of an Autolab autograder: text for the student, then a line of JSON with the scores
  * (docs/lab.md in Autolab's repository). Each part of the rubric is one Autolab "problem".
  *
- * An ungraded part gets the score `null` and is never left out. If every part were left out, Autolab would
+ * An ungraded or provisional part gets the score `null`. If every part were left out instead, Autolab would
  * give 0 points for all of them (`saveAutograde` in assessment_autograde_core.rb).
  */
-export function renderAutolab(grade: Grade): string {
+export function renderAutolab(grade: ReviewedGrade): string {
   const items = grade.parts.flatMap(({ name, items: some }) =>
-    some.flatMap((item) => [
-      '',
-      `${name}: ${item.name}, ${states[item.status.state].label}`,
-      formatItem(item),
-    ]),
+    some.flatMap((item) => ['', `${name}: ${item.name}, ${labelOf(item)}`, formatItem(item)]),
   );
-  const scores = Object.fromEntries(grade.parts.map((part) => [part.name, pointsOfTotal(part) ?? null]));
+  const scores = Object.fromEntries(
+    grade.parts.map((part) => [part.name, needsReview(part) ? null : (pointsOfTotal(part) ?? null)]),
+  );
   return [...describeGrade(grade), ...items, '', JSON.stringify({ scores }), ''].join('\n');
 }

@@ -6,20 +6,20 @@ import { readFileSync } from 'node:fs';
 import { joined, markup, nothing, type Markup } from '../../support/escape.ts';
 import { htmlPage, moduleScript } from '../../results/report/html-page.ts';
 import { joinedScript } from '../../results/report/page-script.ts';
+import { ungradedPoints, type GradedStatus } from '../score/grade.ts';
 import {
-  isUngraded,
-  ungradedPoints,
-  type Grade,
-  type GradedStatus,
-  type ItemGrade,
-  type PartGrade,
-} from '../score/grade.ts';
+  needsReview,
+  type ReviewedGrade,
+  type ReviewedItem,
+  type ReviewedPart,
+} from '../review/reviewed-grade.ts';
 import type { WorkerStatus } from '../work/worker-pool.ts';
 import { describeTimeLimits, describeSkips } from './describe-grade.ts';
 import { describeClocks } from './describe-clock.ts';
 import { isComplete } from './summary.ts';
 import { progressSection } from './progress.ts';
 import { renderScore, isPending, scoreClass, formatEarned } from './points.ts';
+import { describeDecision, describeDoubts, describeReview, overridesTemplate } from './describe-review.ts';
 
 const css = ['./page.css', './page/class.css']
   .map((file) => readFileSync(new URL(file, import.meta.url), 'utf8'))
@@ -34,12 +34,13 @@ export interface ClassInfo {
   readonly workers: readonly WorkerStatus[];
 }
 
-export function renderClassPage(grades: readonly Grade[], info: ClassInfo): string {
+export function renderClassPage(grades: readonly ReviewedGrade[], info: ClassInfo): string {
   const facts = [
     `${grades.length} ${grades.length === 1 ? 'submission' : 'submissions'}`,
     ...(grades.every(({ finished }) => finished)
       ? [grades.every(isComplete) ? 'all graded' : 'finished, with items not graded']
       : []),
+    ...(grades.some(needsReview) ? [`${grades.filter(needsReview).length} provisional`] : []),
     info.cluster === 'docker' ? 'in containers' : 'in processes',
   ];
   const body = [
@@ -48,6 +49,7 @@ export function renderClassPage(grades: readonly Grade[], info: ClassInfo): stri
     markup`<p class="soft">${facts.join(' · ')}</p>`,
     markup`</div></header>`,
     markup`<main>`,
+    ...reviewSection(grades.filter(needsReview)),
     markup`<div class="beside">`,
     ...progressSection(grades, info.workers),
     ...mostLostSection(grades),
@@ -56,11 +58,39 @@ export function renderClassPage(grades: readonly Grade[], info: ClassInfo): stri
     ...skippedSection(grades),
     ...notGradedSection(grades),
     ...classTable(grades),
+    ...decisionsSection(grades),
     markup`<footer><p>${describeTimeLimits(Math.max(1, ...grades.map(({ widening }) => widening)))}</p><p>Machine-readable results: <a href="grades.csv">grades.csv</a>, <a href="junit.xml">junit.xml</a>, and results for Gradescope, PrairieLearn and Autolab next to each submission’s page.</p></footer>`,
     markup`</main>`,
     moduleScript(script),
   ];
   return htmlPage(info.title, css, body, 'scripts');
+}
+
+function reviewSection(marked: readonly ReviewedGrade[]): Markup[] {
+  if (marked.length === 0) return [];
+  return [
+    markup`<section class="begin doubt" id="review"><h2>Needs review: ${marked.length} ${marked.length === 1 ? 'grade' : 'grades'}</h2>`,
+    notesOn(marked, describeDoubts),
+    markup`<details id="settle"><summary>How to settle a review</summary>`,
+    markup`<p>Until then, the gradebook has no score. Save this as <code>overrides.yaml</code>, write a comment after each <code>review</code>, and repeat the command with <code>--overrides overrides.yaml</code>. That accepts the points. To change some, add <code>items: { PART/ITEM: { points: 0, comment: … } }</code>.</p>`,
+    markup`<pre>${overridesTemplate(marked)}</pre></details></section>`,
+  ];
+}
+
+function decisionsSection(grades: readonly ReviewedGrade[]): Markup[] {
+  const decided = grades.filter((grade) => describeDecision(grade).length > 0);
+  if (decided.length === 0) return [];
+  return [
+    markup`<section class="begin void" id="decisions"><h2>Your decisions</h2>${notesOn(decided, describeReview)}</section>`,
+  ];
+}
+
+function notesOn(grades: readonly ReviewedGrade[], describe: (grade: ReviewedGrade) => string[]): Markup {
+  const notes = grades.map(
+    (grade) =>
+      markup`<li><a href="${partLink(grade)}">${grade.id}</a>: ${joined(describe(grade), markup`<br>`)}</li>`,
+  );
+  return markup`<ul>${notes}</ul>`;
 }
 
 const lossesMax = 5;
@@ -71,10 +101,10 @@ const lostByMin = 2;
  * Returns the rubric items that the most submissions failed, most frequent first, so that the instructor can
  * cover them in the next lecture.
  */
-export function mostLost(grades: readonly Grade[]) {
+export function mostLost(grades: readonly ReviewedGrade[]) {
   const losses = (grades[0]?.parts ?? []).flatMap((part, at) =>
     part.items.map((item, i) => {
-      const having = (state: GradedStatus['state']): Grade[] =>
+      const having = (state: GradedStatus['state']): ReviewedGrade[] =>
         grades.filter((grade) => grade.parts[at]?.items[i]?.status.state === state);
       const lostBy = having('lost');
       // Submissions that did not run the item, or had no conclusive result for it, are not counted.
@@ -88,7 +118,7 @@ export function mostLost(grades: readonly Grade[]) {
     .slice(0, lossesMax);
 }
 
-function mostLostSection(grades: readonly Grade[]): Markup[] {
+function mostLostSection(grades: readonly ReviewedGrade[]): Markup[] {
   const losses = mostLost(grades);
   if (losses.length === 0) return [];
   return [
@@ -110,7 +140,7 @@ function lossLine({ part, item, lostBy, graded }: ReturnType<typeof mostLost>[nu
     markup`<b>${lostBy.length} of ${graded}</b> <span>${item.says}</span>`,
     example === undefined
       ? nothing
-      : markup` <span>such as <a href="${partLink(example, part)}">${example.name}</a></span>`,
+      : markup` <span>such as <a href="${partLink(example, part)}">${example.id}</a></span>`,
     markup`</li>`,
   ]);
 }
@@ -118,7 +148,7 @@ function lossLine({ part, item, lostBy, graded }: ReturnType<typeof mostLost>[nu
 /**
  * Lists why rubric items were skipped. Each reason appears once, since it usually applies to all students.
  */
-function skippedSection(grades: readonly Grade[]): Markup[] {
+function skippedSection(grades: readonly ReviewedGrade[]): Markup[] {
   const reasons = describeSkips(grades).map((line) => markup`<p>${line}</p>`);
   if (reasons.length === 0) return [];
   return [
@@ -128,7 +158,7 @@ function skippedSection(grades: readonly Grade[]): Markup[] {
 }
 
 /** Lists the rubric items that were inconclusive, for each submission. */
-function notGradedSection(grades: readonly Grade[]): Markup[] {
+function notGradedSection(grades: readonly ReviewedGrade[]): Markup[] {
   const lines = grades.flatMap((grade) => grade.parts.flatMap((part) => linesOf(grade, part)));
   if (lines.length === 0) return [];
   return [
@@ -138,18 +168,18 @@ function notGradedSection(grades: readonly Grade[]): Markup[] {
   ];
 }
 
-function linesOf(grade: Grade, { name: part, items }: PartGrade): Markup[] {
+function linesOf(grade: ReviewedGrade, { name: part, items }: ReviewedPart): Markup[] {
   return items.flatMap(({ name, points, status }) =>
     status.state === 'not-graded'
       ? [
-          markup`<li><a href="${partLink(grade, part)}">${grade.name}</a>, ${part}: ${name} (${points}): ${status.why.split('\n')[0] ?? ''}</li>`,
+          markup`<li><a href="${partLink(grade, part)}">${grade.id}</a>, ${part}: ${name} (${points}): ${status.why.split('\n')[0] ?? ''}</li>`,
         ]
       : [],
   );
 }
 
 /** Renders a row for each submission and a column for each rubric part. */
-function classTable(grades: readonly Grade[]): Markup[] {
+function classTable(grades: readonly ReviewedGrade[]): Markup[] {
   const parts = grades[0]?.parts ?? [];
   return [
     filterForm(parts, grades.length),
@@ -162,7 +192,7 @@ function classTable(grades: readonly Grade[]): Markup[] {
 }
 
 /** The form needs JavaScript, and is hidden without it. */
-function filterForm(parts: readonly PartGrade[], count: number): Markup {
+function filterForm(parts: readonly ReviewedPart[], count: number): Markup {
   const choices = parts.map(({ name, items }) => {
     const each = items.map(
       (item) => markup`<option value="${name}.${item.name}">${name}: ${item.name}</option>`,
@@ -178,22 +208,30 @@ function filterForm(parts: readonly PartGrade[], count: number): Markup {
   ]);
 }
 
-function row(grade: Grade): Markup {
+function row(grade: ReviewedGrade): Markup {
   const lost = grade.parts.flatMap(lostIn).join(' ');
-  const note = grade.blocker?.why.split('\n')[0];
+  const name = grade.name === grade.id ? nothing : markup` <small class="name">${grade.name}</small>`;
+  const notes = [
+    needsReview(grade) ? markup`<b class="word doubt">needs review</b>` : undefined,
+    grade.labEarned === undefined ? undefined : `overridden; the lab gave ${grade.labEarned}`,
+    grade.blocker?.why.split('\n')[0],
+  ].flatMap((note) => (note === undefined ? [] : markup` <small>${note}</small>`));
   return joined([
     markup`<tr${lost === '' ? '' : markup` data-lost="${lost}"`}>`,
-    markup`<th scope="row"><a href="${partLink(grade)}">${grade.name}</a>${note === undefined ? '' : markup`<small>${note}</small>`}</th>`,
+    markup`<th scope="row"><a href="${partLink(grade)}">${grade.id}</a>${name}${notes}</th>`,
     markup`<td class="total"><span class="score ${scoreClass(grade)}">${renderScore(grade)}</span></td>`,
     ...grade.parts.map((part) => cell(grade, part)),
     markup`</tr>`,
   ]);
 }
 
-function cell(grade: Grade, part: PartGrade): Markup {
+function cell(grade: ReviewedGrade, part: ReviewedPart): Markup {
   const missing = ungradedPoints(part);
-  const title = missing > 0 ? markup` title="${missing} points not graded"` : '';
-  const mark = missing > 0 ? markup`<sup>?</sup>` : '';
+  const isOpen = missing > 0 || needsReview(part);
+  const title = isOpen
+    ? markup` title="${missing > 0 ? `${missing} points not graded` : 'provisional'}"`
+    : '';
+  const mark = isOpen ? markup`<sup>?</sup>` : '';
   return markup`<td class="part ${scoreClass(part)}"${title}><a href="${partLink(grade, part.name)}">${part.maximum === 0 ? '–' : formatEarned(part)}${mark}</a></td>`;
 }
 
@@ -201,9 +239,8 @@ function cell(grade: Grade, part: PartGrade): Markup {
  * Returns the keys by which a table row can be filtered. If the submission lost points in this rubric part,
  * one key is the part's name, such as `reads`. Each failed item adds a key such as `reads.deposed`.
  */
-function lostIn({ name, items }: PartGrade): string[] {
-  const isLost = (item: ItemGrade): boolean =>
-    !isPending(item) && item.status.state !== 'earned' && !isUngraded(item);
+function lostIn({ name, items }: ReviewedPart): string[] {
+  const isLost = (item: ReviewedItem): boolean => !isPending(item) && item.earned < item.maximum;
   const lostItems = items.filter(({ status }) => status.state === 'lost');
   return [...(items.some(isLost) ? [name] : []), ...lostItems.map((item) => `${name}.${item.name}`)];
 }
@@ -212,7 +249,7 @@ function lostIn({ name, items }: PartGrade): string[] {
  * Returns the URL of a submission's page, relative to the overview page. With `part`, the URL points
  * to the section for that rubric part.
  */
-function partLink({ id }: Grade, part?: string): string {
+function partLink({ id }: ReviewedGrade, part?: string): string {
   const page = `submissions/${encodeURIComponent(id)}/index.html`;
   return part === undefined ? page : `${page}#${part}`;
 }

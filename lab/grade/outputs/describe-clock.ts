@@ -24,15 +24,13 @@ export function describeFallbacks({ clock }: Grade): string[] {
 
 /** Names the clock of a class. If its submissions were not all graded alike, lists who was graded how. */
 export function describeClocks(grades: readonly Grade[]): string[] {
-  const modes = grades.flatMap(({ name, clock }) =>
-    clock === undefined ? [] : { name, mode: modeOf(clock) },
-  );
+  const modes = grades.flatMap(({ id, clock }) => (clock === undefined ? [] : { id, mode: modeOf(clock) }));
   const groups = [...Map.groupBy(modes, ({ mode }) => mode)];
   if (groups.length <= 1) return groups.map(([mode]) => `The raft.go files were graded ${mode}.`);
   return [
     'Warning: the raft.go files were not all graded alike. Their pages give the reasons. To grade all alike, use one version of Go, or --clock real, with a new --out.',
     ...groups.map(([mode, members]) => {
-      const names = members.slice(0, listedNamesMax).map(({ name }) => name);
+      const names = members.slice(0, listedNamesMax).map(({ id }) => id);
       return `  ${members.length} ${mode}: ${names.join(', ')}${members.length > names.length ? ', …' : ''}`;
     }),
   ];

@@ -1,16 +1,18 @@
 /** Describes grades and the results of rubric items as plain text. */
 import { describeExamined } from '../../support/check-outcome.ts';
-import type { JobFinding } from '../work/job.ts';
-import type { ItemEvidence } from '../score/item-status.ts';
+import type { ItemEvidence, ItemFinding } from '../score/item-status.ts';
 import { sumCounts } from '../../support/sum-counts.ts';
 import { describeClock } from './describe-clock.ts';
-import { isSkipped, ungradedPoints, type Grade, type ItemGrade, type GradedStatus } from '../score/grade.ts';
+import { isSkipped, ungradedPoints, type GradedStatus } from '../score/grade.ts';
+import { needsReview, type ReviewedGrade, type ReviewedItem } from '../review/reviewed-grade.ts';
 import type { ReproducerInfo } from '../../results/report/run-info.ts';
+import { describeOverride, describeReview } from './describe-review.ts';
+import { describeCost, factLines, factsOf, lossesOf, type Loss } from './feedback.ts';
 
 /** For each state of a rubric item: its label, its symbol on the HTML page, and its JUnit outcome. */
 export const states = {
   earned: { label: 'earned', mark: '✓', outcome: 'passed' },
-  lost: { label: 'lost', mark: '✗', outcome: 'failure' },
+  lost: { label: 'failed', mark: '✗', outcome: 'failure' },
   'not-graded': { label: 'not graded', mark: '?', outcome: 'error' },
   skipped: { label: 'skipped', mark: '?', outcome: 'skipped' },
   'not-attempted': { label: 'not attempted', mark: '–', outcome: 'skipped' },
@@ -19,32 +21,53 @@ export const states = {
   pending: { label: 'not graded yet', mark: '…', outcome: 'skipped' },
 } as const satisfies Readonly<Record<GradedStatus['state'], unknown>>;
 
+export function labelOf({ isProvisional, override, status }: ReviewedItem): string {
+  if (isProvisional === true) return 'provisional';
+  return override === undefined ? states[status.state].label : 'overridden';
+}
+
 /**
  * Describes a grade for autograder platforms. They show the score out of the rubric's full total, so the text
  * also explains any points that could not be graded.
  */
-export function describeGrade(grade: Grade): string[] {
+export function describeGrade(grade: ReviewedGrade): string[] {
   const { earned, maximum, points, blocker } = grade;
   return [
-    `${grade.name}: ${earned} of ${maximum} points`,
+    `${grade.id}: ${earned} of ${maximum} points${needsReview(grade) ? ', provisional' : ''}`,
+    ...(needsReview(grade) ? [provisionalNotice] : []),
+    ...describeReview(grade),
+    ...lossesOf(grade).flatMap(lossLines),
+    '',
     ...(grade.finished ? [] : ['Grading is not finished; more points may come.']),
     ...(maximum < points ? describeUngraded(grade) : []),
-    ...(blocker === undefined ? [] : [blocker.why, ...blocker.details]),
+    ...(blocker?.cause === 'lab' ? [blocker.why, ...blocker.details] : []),
     ...grade.selection,
     ...describeClock(grade),
     describeTimeLimits(grade.widening),
   ];
 }
 
-function describeUngraded(grade: Grade): string[] {
+export const provisionalNotice = 'The points of provisional items count only after the instructor’s review.';
+
+function lossLines(loss: Loss): string[] {
+  const bugs = loss.bugs.map((facts) => factLines(facts).join('\n')).join('\n\n');
+  return [
+    '',
+    `${loss.title} (${describeCost(loss)})`,
+    bugs,
+    ...(loss.details ?? []).map((line) => `    ${line}`),
+  ];
+}
+
+function describeUngraded(grade: ReviewedGrade): string[] {
   const open = `${ungradedPoints(grade)} points could not be graded through no fault of the submission.`;
   const skipped = describeSkips([grade]);
   if (skipped.length > 0) return [`${open} They are neither awarded nor deducted.`, ...skipped];
-  return [`${open} Run the autograder again.`];
+  return [grade.review === undefined ? `${open} Run the autograder again.` : open];
 }
 
 /** Returns one line for each reason why rubric items were skipped, with the affected items and the remedy. */
-export function describeSkips(grades: readonly Grade[]): string[] {
+export function describeSkips(grades: readonly ReviewedGrade[]): string[] {
   const skipped = grades.flatMap(({ parts }) =>
     parts.flatMap((part) =>
       part.items
@@ -80,14 +103,14 @@ export function describeChecked(status: GradedStatus): string {
 const detailsMax = 40;
 
 /** Formats a rubric item's description, result and evidence as plain text. */
-export function formatItem({ says, status }: ItemGrade): string {
-  const lines = [says, reasonOf(status) || describeChecked(status)];
-  for (const { findings, seed, run, replay, reproducer, reproducerError, remarks } of evidenceOf(status)) {
+export function formatItem(item: ReviewedItem): string {
+  const { says, status } = item.override?.lab ?? item;
+  const lines = [says, ...describeOverride(item), reasonOf(status) || describeChecked(status)];
+  for (const { findings, seed, run, reproducer, reproducerError, remarks } of evidenceOf(status)) {
     if (findings.length > 0) {
-      lines.push('', ...findings.flatMap(findingLines));
+      lines.push('', ...findings.flatMap((finding) => findingLines(finding, item)));
       if (seed !== undefined) lines.push(`  with seed ${seed}`);
       if (run !== undefined) lines.push(`  report: ${run}/report.html`);
-      if (replay !== undefined) lines.push(`  replay: ${replay}`);
     }
     if (reproducer !== undefined) lines.push(...reproducerLines(reproducer));
     if (reproducerError !== undefined) lines.push('', reproducerError);
@@ -102,9 +125,11 @@ function reproducerLines({ steps, seen, again }: ReproducerInfo): string[] {
   return ['', 'Minimal reproducer with a single node:', ...numbered, `  ${seen}`, `  replay: ${again}`];
 }
 
-function findingLines({ property, summary, why, details }: JobFinding): string[] {
+function findingLines(finding: ItemFinding, item: ReviewedItem): string[] {
+  const { property, why, details } = finding;
   return [
-    `${property}: ${summary}`,
+    `${property}:`,
+    ...factLines(factsOf(finding, item)),
     ...(why === undefined ? [] : [`Probable cause: ${why}`]),
     ...details.slice(0, detailsMax).map((line) => `  ${line}`),
   ];

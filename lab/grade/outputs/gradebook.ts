@@ -1,20 +1,30 @@
 /** Renders `grades.csv`, with a row for each submission and a column for each part of the rubric. */
 import { stringify } from 'csv-stringify/sync';
-import { isSkipped, itemsOf, ungradedPoints, type Grade, type PartGrade } from '../score/grade.ts';
+import { isSkipped, itemsOf, ungradedPoints } from '../score/grade.ts';
+import { needsReview, type ReviewedGrade, type ReviewedPart } from '../review/reviewed-grade.ts';
 import { describeFallbacks } from './describe-clock.ts';
 import { describeSkips } from './describe-grade.ts';
+import { describeDecision, describeDoubts } from './describe-review.ts';
 
 const ownColumns = {
   first: ['submission', 'name', 'score', 'maximum', 'not graded', 'finished'],
-  last: ['note', 'digest'],
+  last: [
+    'note',
+    'digest',
+    'review status',
+    'review reason',
+    'provisional score',
+    'lab score',
+    'instructor comment',
+  ],
 };
 
 /** A part that is named like one of the lab's columns gets a prefix. No part has a space in its name. */
-function columnOf({ name }: PartGrade): string {
+function columnOf({ name }: ReviewedPart): string {
   return Object.values(ownColumns).flat().includes(name) ? `part ${name}` : name;
 }
 
-export function renderGradebook(grades: readonly Grade[]): string {
+export function renderGradebook(grades: readonly ReviewedGrade[]): string {
   const parts = grades[0]?.parts.map(columnOf) ?? [];
   const rows = grades.map((grade) => ({
     submission: grade.id,
@@ -28,6 +38,11 @@ export function renderGradebook(grades: readonly Grade[]): string {
       grade.blocker?.why ??
       [...describeSkips([grade]), ...grade.byClusterRuns, ...describeFallbacks(grade)].join(' '),
     digest: grade.digest,
+    'review status': grade.review?.state,
+    'review reason': describeDoubts(grade).join(' '),
+    'provisional score': needsReview(grade) ? grade.earned : '',
+    'lab score': grade.labEarned,
+    'instructor comment': describeDecision(grade).join(' '),
   }));
   return stringify(rows, {
     header: true,
@@ -38,9 +53,10 @@ export function renderGradebook(grades: readonly Grade[]): string {
 }
 
 /**
- * Returns the score, or an empty cell if all the points were skipped or ungraded. A gradebook would import 0
- * as a real grade.
+ * Returns the score, or an empty cell if it is provisional or all the points were skipped. A gradebook would
+ * import any number as a final grade.
  */
-function scoreOf(graded: Grade | PartGrade): number | '' {
+function scoreOf(graded: ReviewedGrade | ReviewedPart): number | '' {
+  if (needsReview(graded)) return '';
   return graded.maximum === 0 && itemsOf(graded).some(isSkipped) ? '' : graded.earned;
 }

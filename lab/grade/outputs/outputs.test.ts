@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { Ajv } from 'ajv';
 import { parse } from 'csv-parse/sync';
 import { parse as parseJunit } from 'junit2json';
+import { labCommand } from '../../support/lab-command.ts';
 import { expectGolden } from '../../support/testing/golden.ts';
 import { smallClass } from '../testdata/small-class.ts';
 import { renderAutolab, renderGradescope, renderPrairieLearn } from './autograders.ts';
@@ -68,7 +69,7 @@ describe('results.json', () => {
     };
     const lost = tests.filter(({ status }) => status === 'failed');
     expect(lost).toHaveLength(1);
-    expect(lost[0]?.output).toContain('linearizable: Stale read of "x" < y.');
+    expect(lost[0]?.output).toContain('seen: Stale read of "x" < y.');
     expect(lost[0]?.output).toContain('process 3 at n1');
     expect(lost[0]?.output).toContain('raft-lab replay submissions/ada/runs/reads-deposed-1');
   });
@@ -115,7 +116,7 @@ describe('a submission that the lab could not grade', () => {
       without(whole.parts.length),
     ];
     const rendered = [...samples.map(renderAutolab), ...summaryLines(samples), ''].join('\n');
-    expectGolden(rendered, new URL('testdata/reports.golden.txt', import.meta.url));
+    expectGolden(rendered.replaceAll(labCommand, 'raft-lab'), new URL('testdata/reports.golden.txt', import.meta.url));
   });
 
   test('has no score before grading starts, in case the lab fails at that point', () => {
@@ -133,12 +134,12 @@ test('the PrairieLearn and Autolab outputs report lost points with the evidence'
         name: 'reads: deposed',
         points: 0,
         max_points: 4,
-        output: expect.stringContaining('linearizable: Stale read'),
+        output: expect.stringContaining('seen: Stale read'),
       }),
     ]),
   });
   const printed = text('submissions/ada/autolab.txt');
-  expect(printed).toContain('linearizable: Stale read');
+  expect(printed).toContain('seen: Stale read');
   expect(printed).toMatch(/\n\{"scores":\{"contract":3,"reads":2\.5,"once":3\}\}\n$/);
 });
 
@@ -167,7 +168,7 @@ describe('junit.xml', () => {
   test('of one submission names its parts', async () => {
     const suites = await parseJunit(text('submissions/ada/junit.xml'));
     expect(suites).toMatchObject({
-      name: 'Ada & Co',
+      name: 'ada',
       testsuite: [{ name: 'contract' }, { name: 'reads', failures: 1 }, { name: 'once' }],
     });
   });

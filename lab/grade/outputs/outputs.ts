@@ -3,7 +3,7 @@ import { mkdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { usage, writeError } from '../../support/lab-error.ts';
 import { replaceFile } from '../../support/replace-file.ts';
-import type { Grade } from '../score/grade.ts';
+import type { ReviewedGrade } from '../review/reviewed-grade.ts';
 import { renderAutolab, renderGradescope, renderPrairieLearn } from './autograders.ts';
 import { renderClassPage, type ClassInfo } from './class-page.ts';
 import { renderGradebook } from './gradebook.ts';
@@ -16,7 +16,9 @@ const advice = 'Free some disk space, then run the same command to resume.';
  * Returns a function that writes the output files into `directory`. It resolves once they are written, and
  * rejects with `LabError` `store`, or `usage` if two submissions would share a folder.
  */
-export function outputsIn(directory: string): (grades: readonly Grade[], info: ClassInfo) => Promise<void> {
+export function outputsIn(
+  directory: string,
+): (grades: readonly ReviewedGrade[], info: ClassInfo) => Promise<void> {
   const written = new Map<string, string>();
   let writing: Promise<void> = Promise.resolve();
   return (grades, info) => {
@@ -32,13 +34,13 @@ export function outputsIn(directory: string): (grades: readonly Grade[], info: C
   };
 }
 
-const folderOf = ({ id }: Grade): string => `submissions/${id}`;
+const folderOf = ({ id }: ReviewedGrade): string => `submissions/${id}`;
 
 /**
  * Some file systems, such as those of macOS and Windows, ignore case or Unicode normalization. There, the
  * results of `Ada` would replace those of `ada`.
  */
-async function requireSeparateFolders(directory: string, grades: readonly Grade[]): Promise<void> {
+async function requireSeparateFolders(directory: string, grades: readonly ReviewedGrade[]): Promise<void> {
   const similar = Map.groupBy(grades, ({ id }) => id.normalize('NFKD').toUpperCase().toLowerCase());
   const owners = new Map<bigint, string>();
   for (const grade of [...similar.values()].filter(({ length }) => length > 1).flat()) {
@@ -58,7 +60,7 @@ async function requireSeparateFolders(directory: string, grades: readonly Grade[
 }
 
 /** Returns the content of every output file, by its path relative to the output folder. */
-export function renderAll(grades: readonly Grade[], info: ClassInfo): Map<string, string> {
+export function renderAll(grades: readonly ReviewedGrade[], info: ClassInfo): Map<string, string> {
   const files = new Map<string, string>();
   for (const grade of grades) {
     const folder = folderOf(grade);

@@ -42,7 +42,8 @@ describeInBrowser('the pages of a class', () => {
     await open('index.html');
     expect(await page.locator('h1').innerText()).toBe('Raft <1>');
     expect(await page.locator('tbody tr').count()).toBe(smallClass().length);
-    await page.locator('tbody a', { hasText: 'Ada & Co' }).first().click();
+    await page.locator('tbody a', { hasText: 'ada' }).first().click();
+    expect(await page.locator('h1').innerText()).toBe('ada');
     expect(await page.locator('.begin').innerText()).toContain('reads: deposed');
     const evidence = page.locator('.item.lost .finding');
     expect(await evidence.first().innerText()).toContain('Stale read of "x" < y.');

@@ -2,11 +2,15 @@
 import { readFileSync } from 'node:fs';
 import { joined, markup, nothing, stacked, type Markup } from '../../support/escape.ts';
 import { htmlPage, notationHelp } from '../../results/report/html-page.ts';
-import { describeProperty } from '../../check/verdict.ts';
-import { linearizableWrites, linearizableWritesDescription } from '../score/linearizable-writes.ts';
 import type { JobFinding } from '../work/job.ts';
-import type { ItemEvidence } from '../score/item-status.ts';
-import { isUngraded, ungradedPoints, type Grade, type ItemGrade, type PartGrade } from '../score/grade.ts';
+import type { ItemEvidence, ItemFinding } from '../score/item-status.ts';
+import { isUngraded, ungradedPoints } from '../score/grade.ts';
+import {
+  needsReview,
+  type ReviewedGrade,
+  type ReviewedItem,
+  type ReviewedPart,
+} from '../review/reviewed-grade.ts';
 import type { ClassInfo } from './class-page.ts';
 import { renderScore, isPending, scoreClass, formatEarned } from './points.ts';
 import { describeClock } from './describe-clock.ts';
@@ -16,28 +20,39 @@ import {
   describeChecked,
   describeSkips,
   states,
+  labelOf,
+  provisionalNotice,
   reasonOf,
 } from './describe-grade.ts';
 import type { ReproducerInfo } from '../../results/report/run-info.ts';
+import { describeOverride, describeReview } from './describe-review.ts';
+import { describeCost, factsOf, lossesOf, type Fact, type Loss } from './feedback.ts';
 
 const css = readFileSync(new URL('./page.css', import.meta.url), 'utf8');
 
-export function renderSubmissionPage(grade: Grade, info: ClassInfo): string {
-  return htmlPage(`${formatEarned(grade)} of ${grade.maximum}: ${grade.name}`, css, [
-    pageHeader(grade, info),
-    markup`<main>`,
-    ...firstProblemSection(grade),
-    ...skippedSection(grade),
-    ...selectionSection(grade),
-    ...grade.parts.map((part) => partSection(part, grade)),
-    markup`<footer><p>${lines([...describeClock(grade), describeTimeLimits(grade.widening)].join('\n'))}</p><p>Points are earned by runs that pass. Items that were inconclusive because of the lab are neither awarded nor deducted.</p><p>${notationHelp}</p><p class="soft">submission ${grade.id}, content ${grade.digest}</p></footer>`,
-    markup`</main>`,
-  ]);
+export function renderSubmissionPage(grade: ReviewedGrade, info: ClassInfo): string {
+  return htmlPage(
+    `${grade.id}: ${formatEarned(grade)} of ${grade.maximum}${needsReview(grade) ? ', provisional' : ''}`,
+    css,
+    [
+      pageHeader(grade, info),
+      markup`<main>`,
+      ...reviewSection(grade),
+      ...lossesOf(grade).map(lossSection),
+      ...notGradedSection(grade),
+      ...skippedSection(grade),
+      ...selectionSection(grade),
+      ...grade.parts.map((part) => partSection(part, grade)),
+      markup`<footer><p>${lines([...describeClock(grade), describeTimeLimits(grade.widening)].join('\n'))}</p><p>Points are earned by runs that pass. Items that were inconclusive because of the lab are neither awarded nor deducted.</p><p>${notationHelp}</p><p class="soft">submission ${grade.id}, content ${grade.digest}</p></footer>`,
+      markup`</main>`,
+    ],
+  );
 }
 
-function pageHeader(grade: Grade, { title, cluster }: ClassInfo): Markup {
+function pageHeader(grade: ReviewedGrade, { title, cluster }: ClassInfo): Markup {
   const notGraded = ungradedPoints(grade);
   const facts = [
+    ...(grade.name === grade.id ? [] : [grade.name]),
     cluster === 'docker' ? 'in containers' : 'in processes',
     `${Math.round(grade.ms / 1_000)} s of tests`,
     ...(grade.finished ? [] : ['grading is not finished']),
@@ -46,7 +61,7 @@ function pageHeader(grade: Grade, { title, cluster }: ClassInfo): Markup {
   return stacked([
     markup`<header><div class="wide">`,
     markup`<p class="soft"><a href="../../index.html">${title}</a></p>`,
-    markup`<div class="headline"><h1>${grade.name}</h1><p class="score ${scoreClass(grade)}">${renderScore(grade)}</p></div>`,
+    markup`<div class="headline"><h1>${grade.id}</h1><p class="score ${scoreClass(grade)}">${renderScore(grade)}</p></div>`,
     markup`<p class="soft">${facts.join(' · ')}</p>`,
     markup`<nav class="strip">${grade.parts.map(segment)}</nav>`,
     markup`</div></header>`,
@@ -57,31 +72,44 @@ function pageHeader(grade: Grade, { title, cluster }: ClassInfo): Markup {
  * Renders the segment of the score bar for one rubric part. The segment's width is proportional to the part's
  * points. Earned points are green, and ungraded points are grey.
  */
-function segment(part: PartGrade): Markup {
+function segment(part: ReviewedPart): Markup {
   const { name, earned, maximum, points } = part;
   const percent = (some: number): number => Math.round((some / points) * 100);
   return markup`<a href="#${name}" class="${scoreClass(part)}" style="flex-grow:${points};--share:${percent(earned)}%;--graded:${percent(maximum)}%"><span>${name}</span><em>${formatEarned(part)} / ${maximum}</em></a>`;
 }
 
-/**
- * Renders the problem that the student should fix first. The rubric's parts build on each other, so the first
- * failure often causes the later ones.
- */
-function firstProblemSection({ blocker, parts }: Grade): Markup[] {
-  if (blocker !== undefined)
-    return [
-      markup`<section class="begin ${blocker.cause === 'lab' ? 'doubt' : 'broken'}"><h2>${blocker.cause === 'lab' ? 'Not graded' : 'Begin here'}</h2><p>${lines(blocker.why)}</p>${detailsBlock(blocker.details)}</section>`,
-    ];
-  const first = parts.flatMap((part) =>
-    part.items.filter(({ status }) => status.state === 'lost').map((item) => ({ part, item })),
-  )[0];
-  if (first === undefined) return [];
+function reviewSection(grade: ReviewedGrade): Markup[] {
+  const text = describeReview(grade).join('\n');
+  if (text === '') return [];
   return [
-    markup`<section class="begin broken"><h2>Begin here</h2><p><a href="#${first.part.name}">${first.part.name}: ${first.item.name}</a>. ${first.item.says} Parts build on each other, so this may also cause later failures.</p></section>`,
+    needsReview(grade)
+      ? markup`<section class="begin doubt"><h2>This grade is provisional</h2><p>${lines(text)}</p><p>${provisionalNotice}</p></section>`
+      : markup`<section class="begin void"><h2>The instructor’s decision</h2><p>${lines(text)}</p></section>`,
   ];
 }
 
-function skippedSection(grade: Grade): Markup[] {
+function lossSection(loss: Loss): Markup {
+  const { title, part, bugs, details = [] } = loss;
+  const heading = part === undefined ? title : markup`<a href="#${part}">${title}</a>`;
+  return markup`<section class="begin broken"><h2>${heading} <small>${describeCost(loss)}</small></h2>${bugs.map(factList)}${detailsBlock(details)}</section>`;
+}
+
+function factList(facts: readonly Fact[]): Markup {
+  const rows = facts.map(
+    ([label, text]) =>
+      markup`<dt>${label}</dt><dd>${label === 'replay' ? markup`<code>${text}</code>` : lines(text)}</dd>`,
+  );
+  return markup`<dl>${rows}</dl>`;
+}
+
+function notGradedSection({ blocker }: ReviewedGrade): Markup[] {
+  if (blocker?.cause !== 'lab') return [];
+  return [
+    markup`<section class="begin doubt"><h2>Not graded</h2><p>${lines(blocker.why)}</p>${detailsBlock(blocker.details)}</section>`,
+  ];
+}
+
+function skippedSection(grade: ReviewedGrade): Markup[] {
   const skipped = describeSkips([grade]);
   if (skipped.length === 0) return [];
   return [
@@ -89,14 +117,14 @@ function skippedSection(grade: Grade): Markup[] {
   ];
 }
 
-function selectionSection({ selection }: Grade): Markup[] {
+function selectionSection({ selection }: ReviewedGrade): Markup[] {
   if (selection.length === 0) return [];
   return [
     markup`<section class="begin doubt"><h2>What was graded</h2><p>${lines(selection.join('\n'))}</p></section>`,
   ];
 }
 
-function partSection(part: PartGrade, grade: Grade): Markup {
+function partSection(part: ReviewedPart, grade: ReviewedGrade): Markup {
   return stacked([
     markup`<section class="part" id="${part.name}">`,
     markup`<h2><span>${part.name}</span><span class="score ${scoreClass(part)}">${renderScore(part)}</span></h2>`,
@@ -106,27 +134,30 @@ function partSection(part: PartGrade, grade: Grade): Markup {
   ]);
 }
 
-function itemBlock(item: ItemGrade, { blocker }: Grade): Markup {
-  const { status, points, earned } = item;
+function itemBlock(item: ReviewedItem, { blocker }: ReviewedGrade): Markup {
+  const { points, earned } = item;
+  const { status } = item.override?.lab ?? item;
+  const state = item.isProvisional === true ? 'not-graded' : item.status.state;
   // A problem that blocks all items, such as a failed build, is shown once at the top of the page instead.
   const why = status.state === 'out-of-reach' && blocker !== undefined ? '' : reasonOf(status);
   const examined = describeChecked(status);
   const score = isUngraded(item) ? '?' : earned;
   return stacked([
-    markup`<article class="item ${status.state}">`,
-    markup`<div class="line"><span class="mark">${states[status.state].mark}</span><span class="name">${item.name}</span><span class="says">${item.says}</span><span class="word">${states[status.state].label}</span><span class="points">${isPending(item) ? '…' : score} / ${points}</span></div>`,
+    markup`<article class="item ${state}">`,
+    markup`<div class="line"><span class="mark">${states[state].mark}</span><span class="name">${item.name}</span><span class="says">${item.says}</span><span class="word">${labelOf(item)}</span><span class="points">${isPending(item) ? '…' : score} / ${points}</span></div>`,
+    ...describeOverride(item).map((line) => markup`<p class="shown">${lines(line)}</p>`),
     ...(why === '' ? [] : [markup`<p class="why">${lines(why)}</p>`]),
     ...(examined === ''
       ? []
       : [markup`<details class="why"><summary>What was examined</summary>${lines(examined)}</details>`]),
-    ...evidenceOf(status).flatMap((evidence) => evidenceBlock(evidence, status.state === 'lost')),
+    ...evidenceOf(status).flatMap((evidence) => evidenceBlock(evidence, item)),
     markup`</article>`,
   ]);
 }
 
-function evidenceBlock(evidence: ItemEvidence, lost: boolean): Markup[] {
+function evidenceBlock(evidence: ItemEvidence, item: ReviewedItem): Markup[] {
   const blocks = [
-    ...(lost ? evidence.findings.map(findingBlock) : []),
+    ...findingBlocks(evidence.findings, item),
     ...(evidence.reproducer === undefined ? [] : [reproducerBlock(evidence.reproducer)]),
     ...(evidence.reproducerError === undefined
       ? []
@@ -137,11 +168,21 @@ function evidenceBlock(evidence: ItemEvidence, lost: boolean): Markup[] {
   return [markup`<div class="shown">`, ...blocks, runLinks(evidence), markup`</div>`];
 }
 
-function findingBlock({ property, summary, why, details }: JobFinding): Markup {
+/** One bug can fail dozens of test cases, so all but its first are folded. */
+function findingBlocks(findings: readonly ItemFinding[], item: ReviewedItem): Markup[] {
+  return [...Map.groupBy(findings, ({ charge, property }) => charge?.bug ?? property).values()].map(
+    (ofBug) => {
+      const [first = nothing, ...others] = ofBug.map((finding) => findingBlock(finding, item));
+      if (others.length === 0) return first;
+      return markup`${first}<details><summary>${others.length} more with the same cause</summary>${others}</details>`;
+    },
+  );
+}
+
+function findingBlock(finding: ItemFinding, item: ReviewedItem): Markup {
+  const { property, why, details } = finding;
   const cause = why === undefined ? '' : markup`<p><b>Probable cause:</b> ${lines(why)}</p>`;
-  const description =
-    property === linearizableWrites ? linearizableWritesDescription : describeProperty(property);
-  return markup`<div class="finding"><p><b>${property}</b>${description === '' ? '' : markup` <span class="soft">${description}</span>`}</p><p>${lines(summary)}</p>${cause}${detailsBlock(details)}</div>`;
+  return markup`<div class="finding"><p><b>${property}</b></p>${factList(factsOf(finding, item))}${cause}${detailsBlock(details)}</div>`;
 }
 
 function reproducerBlock({ steps, seen, again }: ReproducerInfo): Markup {
@@ -156,12 +197,12 @@ function remarkBlock({ property, summary }: JobFinding): Markup {
  * Renders the link to the run's report, and the replay command. The link starts with `../../` because this
  * page is two levels below the output folder.
  */
-function runLinks({ run, replay, seed }: ItemEvidence): Markup {
+function runLinks({ run, replay, seed, findings }: ItemEvidence): Markup {
   const folder = run?.split('/').map(encodeURIComponent).join('/');
   const parts = [
     ...(folder === undefined ? [] : [markup`<a href="../../${folder}/report.html">timeline of the run</a>`]),
     ...(seed === undefined ? [] : [`seed ${seed}`]),
-    ...(replay === undefined ? [] : [markup`replay: <code>${replay}</code>`]),
+    ...(replay === undefined || findings.length > 0 ? [] : [markup`replay: <code>${replay}</code>`]),
   ];
   return parts.length === 0 ? nothing : markup`<p class="where">${joined(parts, ' · ')}</p>`;
 }

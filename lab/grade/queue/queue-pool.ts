@@ -12,7 +12,7 @@ import { Redis } from 'ioredis';
 import { labCommand } from '../../support/lab-command.ts';
 import { LabError, messageOf } from '../../support/lab-error.ts';
 import { leftOut } from '../submission/read-submission.ts';
-import type { TaskFolders, Task } from '../work/task.ts';
+import { readsSource, type TaskFolders, type Task } from '../work/task.ts';
 import type { TaskResult, TaskScheduling, WorkerStatus, WorkerPool } from '../work/worker-pool.ts';
 import { createBundleStore } from './bundles.ts';
 import {
@@ -96,7 +96,7 @@ export async function createQueuePool(
     const jobId = hash('sha256', JSON.stringify([task, attempt])).slice(0, 32);
     const earlier = await queue.getJob(jobId);
     if (earlier !== undefined) return earlier;
-    const bundle = task.kind === 'prepare' ? await upload(source, leftOut) : await upload(copy, []);
+    const bundle = readsSource(task) ? await upload(source, leftOut) : await upload(copy, []);
     return queue.add(task.kind, { task, parcel: bundle }, { jobId, priority: rank, ...retention });
   };
 

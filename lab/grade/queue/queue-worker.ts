@@ -19,7 +19,13 @@ import { clearOldCopies, hasCachedCopy, markCopy, unmarkCopy } from '../submissi
 import { accessibleWorkFolder } from '../submission/work-folder.ts';
 import { startLocalPool } from '../work/local-pool.ts';
 import { clusterFor } from '../work/node-under-test.ts';
-import type { GradingCluster, WorkerResponse, TaskFolders, Task } from '../work/task.ts';
+import {
+  readsSource,
+  type GradingCluster,
+  type WorkerResponse,
+  type TaskFolders,
+  type Task,
+} from '../work/task.ts';
 import { createBundleStore, type BundleStore } from './bundles.ts';
 import {
   queueName,
@@ -184,10 +190,8 @@ async function downloadFiles(
   folders: TaskFolders,
 ): Promise<boolean> {
   const { source, copy } = folders;
-  if (task.kind === 'prepare') {
-    await unmarkCopy(copy);
-    return bundles.download(bundle, source);
-  }
+  if (task.kind === 'prepare') await unmarkCopy(copy);
+  if (readsSource(task)) return bundles.download(bundle, source);
   if (await hasCachedCopy(copy, bundle)) return true;
   if (!(await bundles.downloadCopy(bundle, copy))) return false;
   await markCopy(copy, bundle);

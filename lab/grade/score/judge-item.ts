@@ -57,7 +57,7 @@ export function judgeItem(
   const limit = judgement.facts.history.find((event) => event.f === 'limit')?.value;
   if (limit?.kind === unsupportedDesign) {
     const skipped = { reason: limit.message, remedy: limit.remedy ?? '' };
-    return { verdict: 'skipped', skipped, findings: [], ...about };
+    return { verdict: 'skipped', skipped, bridgeFailure: limit.message, findings: [], ...about };
   }
   // Check for a failure of the lab before checking liveness. A broken lab could be the reason why the cluster
   // made no progress.

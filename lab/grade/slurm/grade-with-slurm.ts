@@ -13,10 +13,12 @@ import { openOutput } from '../../support/make-folder.ts';
 import { shellWord } from '../../support/shell-word.ts';
 import { announceSkips } from '../announce-skips.ts';
 import { classClock } from '../class-clock.ts';
-import { classRubric, type ClassRubricOptions } from '../class-rubric.ts';
+import { classDecisions, type DecisionOptions } from '../class-decisions.ts';
+import { classRubric } from '../class-rubric.ts';
 import type { GradedClass } from '../work/journal-lines.ts';
 import { gather, readGradedFolder, type GradedFolder } from '../merge/gather.ts';
-import { isSkipped, isUngraded, itemsOf, type Grade } from '../score/grade.ts';
+import { isSkipped, isUngraded, itemsOf } from '../score/grade.ts';
+import type { ReviewedGrade } from '../review/reviewed-grade.ts';
 import { probeMachine } from '../work/probe-disks.ts';
 import type { GradingCluster } from '../work/task.ts';
 import { shareOf } from '../submission/share.ts';
@@ -26,7 +28,7 @@ const pollIntervalMs = 5_000;
 /** Slurm sends SIGTERM this long before a job's time limit, so that the current run can shut down cleanly. */
 const warningSeconds = 60;
 
-export interface SlurmOptions extends ClassRubricOptions {
+export interface SlurmOptions extends DecisionOptions {
   readonly gradedClass: GradedClass;
   /** The number of Slurm jobs, each of which grades one share of the submissions. */
   readonly jobs: number;
@@ -41,13 +43,14 @@ export interface SlurmOptions extends ClassRubricOptions {
 }
 
 /** @throws LabError `environment` if Slurm is missing or rejects the jobs */
-export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Grade[]> {
+export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly ReviewedGrade[]> {
   const { out, jobs, command, options, signal, logLine } = slurm;
   // The rubric's test cases and the clock are chosen once, here. Each Slurm job reads them from the journal that
   // `prepareShares` writes for it.
   const gradedClass = {
     ...slurm.gradedClass,
     rubric: await classRubric(slurm.gradedClass.rubric, slurm),
+    decisions: await classDecisions(slurm),
     clock: await classClock(slurm.gradedClass.clock, { ...slurm.gradedClass, out, logLine }),
   };
   await openOutput(out);
@@ -58,7 +61,7 @@ export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Grad
   const logOf = (number: string, folder = shares): string => join(folder, `${number}.log`);
   const isStopped = (): boolean => signal.aborted;
 
-  const gatherShares = async (): Promise<readonly Grade[]> => {
+  const gatherShares = async (): Promise<readonly ReviewedGrade[]> => {
     const names = await readdir(shares).catch(() => []);
     const parts: GradedFolder[] = [];
     for (const name of names.filter((fileName) => !fileName.endsWith('.log')))
@@ -67,10 +70,10 @@ export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Grad
   };
 
   /** Waits for all Slurm jobs, or cancels them on abort. Merges their results whenever a job has finished. */
-  const waitUntilFinished = async (): Promise<readonly Grade[]> => {
+  const waitUntilFinished = async (): Promise<readonly ReviewedGrade[]> => {
     let most = 0;
     let latestProgress = '';
-    let grades: readonly Grade[] | undefined;
+    let grades: readonly ReviewedGrade[] | undefined;
     for (let before = -1; ;) {
       const open = await openJobs(jobsName, signal);
       if (isStopped() && open.length > 0) await cancelJobs(jobsName);
@@ -87,8 +90,8 @@ export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Grad
 
   /** Returns the numbers of the shares (one per Slurm job) that still have submissions to grade. */
   const unfinished = (
-    grades: readonly Grade[],
-    isOpen = (grade: Grade) => !grade.finished,
+    grades: readonly ReviewedGrade[],
+    isOpen = (grade: ReviewedGrade) => !grade.finished,
   ): readonly number[] =>
     Array.from({ length: jobs }, (_, at) => at + 1).filter((number) =>
       shareOf(grades, { number, of: jobs }).some(isOpen),
@@ -119,7 +122,7 @@ export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Grad
   const before = await waitUntilFinished();
   const hasDiskFaults = await announceSkips(gradedClass, before, { whyNoDiskFaults }, logLine);
   const able = new Set(gradedClass.submissions.filter(hasDiskFaults).map(({ id }) => id));
-  const isOpen = (grade: Grade): boolean =>
+  const isOpen = (grade: ReviewedGrade): boolean =>
     !grade.finished ||
     itemsOf(grade).some((item) => isUngraded(item) && (!isSkipped(item) || able.has(grade.id)));
   const open = unfinished(before, isOpen);

@@ -4,7 +4,7 @@ import { inParallel } from '../../cluster/network/in-parallel.ts';
 import { outputFolders, type StudentEntries, type IgnoredEntry } from './class-entries.ts';
 import { layoutOf } from './class-layout.ts';
 import { looseKey } from '../../prepare/file-names.ts';
-import { readSubmission, type ReadSubmission } from './read-submission.ts';
+import { idOf, readSubmission, type ReadSubmission } from './read-submission.ts';
 import { shareOf, type Share } from './share.ts';
 import type { Submission } from './submission.ts';
 
@@ -22,6 +22,8 @@ export interface ClassOptions {
 export interface FoundClass {
   /** Sorted by name. */
   readonly submissions: readonly ReadSubmission[];
+  /** The files and folders of all students, including those of other shares. */
+  readonly uploads: readonly { readonly id: string; readonly path: string; readonly isInShare: boolean }[];
   /** Every file or folder that does not belong to any submission. */
   readonly ignored: readonly IgnoredEntry[];
   /**
@@ -67,8 +69,12 @@ export async function readClass(directory: string, options: ClassOptions): Promi
     throw usage(
       `${join(options.out, taken)} contains submitted files, but the lab writes its own files there. Choose another output folder with --out.`,
     );
+  const own = new Set(shareOf(students, share).flat());
   return {
     submissions,
+    uploads: students
+      .flat()
+      .map((entry) => ({ id: idOf(entry), path: entry.path.toString(), isInShare: own.has(entry) })),
     layoutNote,
     lookalikes: lookalikesAmong(students),
     ignored: [...ignored, ...submissions.flatMap((submission) => submission.ignored)],

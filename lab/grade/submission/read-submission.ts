@@ -180,7 +180,7 @@ function escapeControls(text: string): string {
   return text.replaceAll(/[\p{Cc}\p{Zl}\p{Zp}]/gu, (character) => printableName(Buffer.from(character)));
 }
 
-function idOf({ path, name }: ClassEntry): string {
+export function idOf({ path, name }: ClassEntry): string {
   if (Buffer.byteLength(name) <= idBytesMax) return name;
   const bytes = path.subarray(path.lastIndexOf('/') + 1);
   return `${printableName(bytes.subarray(0, nameBytesKept))}~${hash('sha256', bytes).slice(0, 16)}`;

@@ -14,7 +14,7 @@ const problemSchema = z.strictObject({
 });
 export type ManifestProblem = z.infer<typeof problemSchema>;
 
-/** A submission as the journal stores it, without the path of its folder. */
+/** A submission as the journal stores it. */
 export const submissionRecordSchema = z.strictObject({
   /** The folder's printable name, unique in the class. It also names the submission's output folder. */
   id: z.string(),
@@ -27,6 +27,8 @@ export const submissionRecordSchema = z.strictObject({
    * choice.
    */
   selection: z.array(z.string()).readonly().exactOptional(),
+  /** Its folder on the machine that graded it, for replay commands. Earlier releases stored none. */
+  directory: z.string().optional(),
 });
 export type SubmissionRecord = z.infer<typeof submissionRecordSchema>;
 

@@ -11,12 +11,16 @@ import {
   type JobProgress,
 } from '../work/job.ts';
 import type { Rubric } from '../rubric/rubric.ts';
-import { gradeOf, type Grade } from '../score/grade.ts';
+import { reviewedGrade, type ReviewedGrade } from '../review/reviewed-grade.ts';
 import type { Submission } from '../submission/submission.ts';
 
 const plan = generatePlan({ seed: 0, nodes: 3, durationMs: 1_000, kinds: [], rate: 10 });
-const planItem = (name: string, points: number, seeds: readonly number[], needs: readonly string[] = []) =>
-  ({ kind: 'plan', name, points, says: `Does ${name}.`, needs, plan, seeds }) as const;
+export const planItem = (
+  name: string,
+  points: number,
+  seeds: readonly number[],
+  needs: readonly string[] = [],
+) => ({ kind: 'plan', name, points, says: `Does ${name}.`, needs, plan, seeds }) as const;
 
 export const smallRubric: Rubric = {
   title: 'Small <class>',
@@ -146,7 +150,7 @@ export function progress(
 export const prepared = { prepare: pass, contract: examined() };
 
 /** Returns one grade for each situation that the outputs must handle. */
-export function smallClass(): Grade[] {
+export function smallClass(): ReviewedGrade[] {
   const alwaysInconclusive = [undecided('lab'), undecided('lab'), undecided('lab')];
   const build: JobOutcome = {
     verdict: 'fail',
@@ -166,7 +170,7 @@ export function smallClass(): Grade[] {
     'once/retries/1': pass,
   };
   const of = (student: Submission, outcomes: Parameters<typeof progress>[0]) =>
-    gradeOf(smallRubric, student, progress(outcomes));
+    reviewedGrade({ rubric: smallRubric, cluster: 'process' }, student, progress(outcomes));
   return [
     of(submission({ name: '=HYPERLINK("x")' }, 'whole'), { ...prepared, ...all }),
     of(submission({}, 'ada'), { ...prepared, ...all, 'reads/deposed/1': fail }),

@@ -2,11 +2,25 @@
 import { failureOf, renderFinding, storedOutcomes, type CheckFinding } from '../../conformance/api/doctor.ts';
 import type { ApiEvidence } from '../../stages/api-stage.ts';
 import type { StageResult } from '../../stages/result.ts';
+import { describeSkip } from '../../support/check-outcome.ts';
 import { inconclusiveOutcome, outputLines, type CheckResult, type JobOutcome } from './job.ts';
 
 /** The outcome also records the features that all nodes list in their status. */
 export function contractOutcome({ checks, screen, evidence }: StageResult<ApiEvidence>): JobOutcome {
   const { findings, features } = evidence;
+  const unmapped = findings
+    .filter((finding) => finding.outcome === 'skipped')
+    .find(({ cause }) => cause === 'unmapped');
+  if (unmapped !== undefined) {
+    const finding = { property: unmapped.check, summary: describeSkip(unmapped), details: [] };
+    return {
+      verdict: 'undecided',
+      cause: 'lab',
+      bridgeFailure: unmapped.reason,
+      findings: [finding],
+      remarks: [],
+    };
+  }
   const open = checks
     .filter((check) => check.outcome === 'inconclusive')
     .find(({ cause }) => cause !== 'node');

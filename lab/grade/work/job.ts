@@ -17,6 +17,8 @@ export type Job =
   | { readonly kind: 'contract' }
   /** Runs the rubric's conformance test cases. On a retry, `only` lists the ones that were inconclusive. */
   | { readonly kind: 'rules'; readonly only?: readonly string[] }
+  /** Runs the submitted tests of the course that match `pattern`. They only ever mark a grade for review. */
+  | { readonly kind: 'course-tests'; readonly pattern: string }
   /** Runs a plan of the rubric with one seed. */
   | { readonly kind: 'plan'; readonly part: string; readonly item: string; readonly plan: Plan };
 
@@ -130,6 +132,8 @@ const evidence = {
   replay: z.string().optional(),
   /** The minimal single-node reproducer of the failure. */
   smallTest: reproducerInfo.strict().optional(),
+  /** Why the lab's bridge could not run a student's raft.go, if that ended the job. */
+  bridgeFailure: z.string().optional(),
   /** The error that stopped the search for a reproducer. */
   reproducerError: z.string().optional(),
   /** For a passed run: counts of what the graded checks examined, such as operations. */

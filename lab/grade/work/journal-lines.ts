@@ -5,6 +5,7 @@ import { outcomeSchema } from './job.ts';
 import { clocks } from './task.ts';
 import { rubricSchema } from '../rubric/rubric.ts';
 import { submissionRecordSchema } from '../submission/submission.ts';
+import { decisionRecordSchema } from '../review/decision.ts';
 
 export const jobLineSchema = z.strictObject({
   submission: z.string(),
@@ -33,6 +34,7 @@ const gradedClassSchema = z.strictObject({
   clock: z.enum(clocks).optional(),
   rubric: rubricSchema,
   submissions: z.array(submissionRecordSchema).readonly(),
+  decisions: z.array(decisionRecordSchema).readonly().optional(),
 });
 export type GradedClass = z.infer<typeof gradedClassSchema>;
 

@@ -169,7 +169,8 @@ test('the class is recorded when grading starts, and again only if it has change
   await using journal = await open();
   await journal.begin({ ...gradedClass, submissions: [ada, submission({}, 'eve')] });
   expect(await written()).toBe(2);
-  expect(await readFile(file, 'utf8')).not.toContain(ada.directory);
+  // The replay commands of a merged class name this folder.
+  expect(await readFile(file, 'utf8')).toContain(ada.directory);
 });
 
 test('an inconclusive job is settled by its third attempt, or earlier by a conclusive one', async () => {

@@ -47,6 +47,7 @@ export function jobContents({ parts, buildSeconds }: Rubric): ReadonlyMap<string
     void contents.set(jobKey(job), hash('sha256', JSON.stringify(content)).slice(0, 16));
   add({ kind: 'prepare' }, buildSeconds);
   add({ kind: 'contract' }, 'contract');
+  contents.set('course-tests', parts.map(({ name }) => name).join());
   const caseNames = caseNamesOf({ parts });
   if (caseNames.length > 0) add({ kind: 'rules' }, caseNames);
   for (const { name, judgedBy, items } of parts)
@@ -136,15 +137,22 @@ export class Journal implements AsyncDisposable {
     return journal;
   }
 
-  /** Records the cluster kind, clock, rubric and submissions in the journal, unless they are unchanged. */
-  async begin({ cluster, clock, rubric, submissions }: GradedClass): Promise<void> {
-    const records = submissions.map(({ id, digest, manifest, selection }) => ({
+  /** Records the cluster kind, clock, rubric, submissions and decisions in the journal, unless they are unchanged. */
+  async begin({ cluster, clock, rubric, submissions, decisions = [] }: GradedClass): Promise<void> {
+    const records = submissions.map(({ id, digest, manifest, selection, directory }) => ({
       id,
       digest,
       manifest,
       ...(selection === undefined ? {} : { selection }),
+      ...(directory === undefined ? {} : { directory }),
     }));
-    const gradedClass = { cluster, ...(clock === undefined ? {} : { clock }), rubric, submissions: records };
+    const gradedClass = {
+      cluster,
+      ...(clock === undefined ? {} : { clock }),
+      rubric,
+      submissions: records,
+      ...(decisions.length > 0 && { decisions }),
+    };
     if (isDeepStrictEqual(gradedClass, this.#gradedClass)) return;
     await this.#append({ class: gradedClass });
     this.#gradedClass = gradedClass;

@@ -13,6 +13,7 @@ import { gradedNode, nodeUnderTest } from './node-under-test.ts';
 import { ownImage, prepare } from './prepare.ts';
 import { runTask } from './run-task.ts';
 import type { WorkerRequest, WorkerResponse } from './task.ts';
+import { runCourseTests } from './course-tests-job.ts';
 
 /** Aborts the current task. */
 let stop = new AbortController();
@@ -50,6 +51,7 @@ async function outcomeOf(
   signal: AbortSignal,
 ): Promise<JobOutcome> {
   if (task.kind === 'prepare') return prepare(task, folders, signal);
+  if (task.kind === 'course-tests') return runCourseTests(task, folders, signal);
   // Build the submission's container image if this machine does not have it. The image may have been built on
   // another machine, or removed since.
   const image = await ownImage(task, folders.copy, signal);

@@ -20,7 +20,7 @@ const noModule = 'the submission was rebuilt on a machine that cannot build it f
 
 export async function runTask(
   node: BuiltNode,
-  task: Exclude<Task, { kind: 'prepare' }>,
+  task: Exclude<Task, { kind: 'prepare' | 'course-tests' }>,
   { copy, outputs }: TaskFolders,
   widening: Widening,
   signal: AbortSignal,

@@ -48,7 +48,13 @@ export type Task =
   | ({ readonly kind: 'prepare'; readonly log: string } & TaskBase)
   | ({ readonly kind: 'contract' } & TaskBase)
   | ({ readonly kind: 'rules'; readonly questions: readonly string[] } & TaskBase)
+  | ({ readonly kind: 'course-tests'; readonly pattern: string } & TaskBase)
   | PlanTask;
+
+/** Returns whether a task starts from the submitted files. All others need the built copy. */
+export function readsSource({ kind }: Pick<Task, 'kind'>): boolean {
+  return kind === 'prepare' || kind === 'course-tests';
+}
 
 /** Returns the path of a submission's build log, relative to the output folder. */
 export function buildLogOf(id: string): string {

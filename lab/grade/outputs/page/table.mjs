@@ -25,14 +25,15 @@ export function createTable(table, onSort) {
     },
     /**
      * Hides the rows that do not match the filters, and returns the number of visible rows.
-     * @param name text that the student's name must contain
+     * @param name text that the submission's id or name must contain
      * @param lost a rubric part or item in which the student must have lost points, or '' for no such filter
      */
     filter(name, lost) {
       const wanted = normalize(name);
       for (const row of rows) {
         const isLost = lost === '' || (row.dataset.lost ?? '').split(' ').includes(lost);
-        row.hidden = !isLost || !normalize(row.querySelector('a').textContent).includes(wanted);
+        const names = [...row.cells[0].querySelectorAll('a, .name')];
+        row.hidden = !isLost || !names.some(({ textContent }) => normalize(textContent).includes(wanted));
       }
       return rows.filter((row) => !row.hidden).length;
     },

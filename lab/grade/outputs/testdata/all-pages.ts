@@ -20,6 +20,7 @@ import { messagePage } from '../../../results/serve/page-shell.ts';
 import { runsPage } from '../../../results/serve/runs-page.ts';
 import type { ResultsExcerpt } from '../../../results/serve/stored-runs.ts';
 import { joined } from '../../../support/escape.ts';
+import { courseGrade, unreadable } from '../../testdata/course-class.ts';
 import { smallClass } from '../../testdata/small-class.ts';
 import { renderAll } from '../outputs.ts';
 
@@ -95,8 +96,13 @@ function conformancePages(text: string): Pages {
 }
 
 function classPages(text: string): Pages {
-  const fields = 'id name says why summary seen again replay run digest property'.split(' ');
-  const grades = appended(smallClass(), text, (_, field) => fields.includes(field) || /^\d+$/.test(field));
+  const fields = 'id name says why summary seen again replay run digest property reason comment'.split(' ');
+  const reviewed = courseGrade(unreadable, { items: { '3a/elects': { points: 1, comment: 'Late.' } } });
+  const grades = appended(
+    [...smallClass(), reviewed],
+    text,
+    (_, field) => fields.includes(field) || /^\d+$/.test(field),
+  );
   const workers = [{ name: text, busy: 1, processes: 1, measured: { factor: 1, says: text } }];
   const files = [...renderAll(grades, { title: text, cluster: 'process', workers })];
   return Object.fromEntries(

@@ -1,0 +1,110 @@
+/** The start of a student's feedback: for each loss, what was expected, what was seen, and how to replay it. */
+import { describeProperty } from '../../check/verdict.ts';
+import { severityLabels, worstFirst, type Severity } from '../../conformance/runner/severity.ts';
+import type { ReviewedGrade, ReviewedItem } from '../review/reviewed-grade.ts';
+import { itemsOf, rounded } from '../score/grade.ts';
+import type { ItemFinding } from '../score/item-status.ts';
+import { linearizableWrites, linearizableWritesDescription } from '../score/linearizable-writes.ts';
+
+export type Fact = readonly [label: string, text: string];
+
+export interface Loss {
+  /** The items that lost points, or what stopped the submission. */
+  readonly title: string;
+  /** The part of the rubric that has the evidence. */
+  readonly part?: string;
+  readonly points: number;
+  /** The facts of each bug. */
+  readonly bugs: readonly (readonly Fact[])[];
+  readonly details?: readonly string[];
+}
+
+/** Returns the losses, worst first. Items that were lost for the very same reason share one. */
+export function lossesOf(grade: ReviewedGrade): Loss[] {
+  const lost = grade.parts.flatMap(({ name: part, items }) =>
+    items
+      .filter((item) => pointsLost([item]) > 0)
+      .map((item) => ({ part, item, bugs: bugsOf(item, grade), severity: severityOf(item) }))
+      .filter(({ bugs }) => bugs.length > 0),
+  );
+  const groups = Map.groupBy(lost.toSorted(worstFirst), ({ bugs }) => JSON.stringify(bugs));
+  const losses = [...groups.values()].flatMap((group) =>
+    group.slice(0, 1).map(({ part, bugs }) => ({
+      title: group.map((each) => `${each.part}: ${each.item.name}`).join(', '),
+      part,
+      points: pointsLost(group.map(({ item }) => item)),
+      bugs,
+    })),
+  );
+  return [...blockedLoss(grade), ...losses];
+}
+
+function blockedLoss(grade: ReviewedGrade): Loss[] {
+  const { blocker, replay } = grade;
+  const points = pointsLost(itemsOf(grade).filter(({ status }) => status.state === 'out-of-reach'));
+  if (blocker === undefined || points === 0) return [];
+  const facts = known({
+    expected: 'The submission builds, and its nodes start and elect a leader.',
+    seen: blocker.why,
+    replay,
+    severity: severityLabels.progress,
+    consequence: 'No further test can run.',
+  });
+  return [{ title: 'No working cluster', points, bugs: [facts], details: blocker.details }];
+}
+
+function bugsOf(item: ReviewedItem, grade: ReviewedGrade): Fact[][] {
+  const { status, says, override, replay = grade.replay } = item;
+  if (status.state === 'unsupported')
+    return [known({ expected: 'The node has the features that are tested.', seen: status.why, replay })];
+  if (status.state !== 'lost') return [];
+  const findings = findingsOf(item);
+  if (findings.length === 0)
+    return [known({ expected: says, seen: status.why, ...(override === undefined && { replay }) })];
+  const charged = findings.filter(({ charge }) => charge !== undefined && charge.points > 0);
+  return (charged.length > 0 ? charged : findings.slice(0, 1)).map((finding) => factsOf(finding, item));
+}
+
+/** Within a severity the rubric's order stays, because an early failure often causes later ones. */
+function severityOf(item: ReviewedItem): Severity {
+  if (item.status.state === 'unsupported') return 'harmless';
+  const impacts = findingsOf(item).map(({ severity = 'progress' }) => ({ severity }));
+  return impacts.toSorted(worstFirst)[0]?.severity ?? 'progress';
+}
+
+function findingsOf({ status }: ReviewedItem): ItemFinding[] {
+  return status.state === 'lost' ? status.shown.flatMap(({ findings }) => findings) : [];
+}
+
+export function factsOf(finding: ItemFinding, { says }: ReviewedItem): Fact[] {
+  const { property, summary, expected, seen, replay, severity, consequence, source } = finding;
+  const meaning =
+    property === linearizableWrites ? linearizableWritesDescription : describeProperty(property);
+  return known({
+    // The summary of a check is its requirement, and that of a run's property is its violation.
+    expected: expected ?? (seen === undefined ? meaning || says : summary),
+    seen: seen ?? summary,
+    replay,
+    severity: severity && severityLabels[severity],
+    consequence,
+    'shows at': source,
+  });
+}
+
+export function factLines(facts: readonly Fact[]): string[] {
+  return facts.map(([label, text]) => `  ${label}: ${text.replaceAll('\n', '\n    ')}`);
+}
+
+export function describeCost({ points }: Loss): string {
+  return `${points} ${points === 1 ? 'point' : 'points'} lost`;
+}
+
+function known(facts: Readonly<Record<string, string | undefined>>): Fact[] {
+  return Object.entries(facts).flatMap(([label, text]) =>
+    text === undefined ? [] : [[label, text] as const],
+  );
+}
+
+function pointsLost(items: readonly ReviewedItem[]): number {
+  return rounded(items.reduce((sum, { maximum, earned }) => sum + maximum - earned, 0));
+}

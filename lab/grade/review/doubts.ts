@@ -1,0 +1,115 @@
+/** Finds the reasons why an instructor should review a grade. */
+import { isCourse } from '../disk-fault-items.ts';
+import type { Item, Rubric } from '../rubric/rubric.ts';
+import type { Grade, ItemGrade } from '../score/grade.ts';
+import { planJobs, testFor } from '../score/item-status.ts';
+import type { SubmissionRecord } from '../submission/submission.ts';
+import { finalOutcome, jobKey, type CheckResult, type SubmissionProgress } from '../work/job.ts';
+import { isVeryLow } from './low-grade.ts';
+
+export interface Doubt {
+  readonly kind: 'conformance-skipped' | 'bridge-failed' | 'course-tests-pass' | 'outdated-override';
+  readonly reason: string;
+  /** The items whose points are in doubt, as `part/item`. */
+  readonly items: readonly string[];
+}
+
+interface ScoredItem extends ItemGrade {
+  readonly key: string;
+  readonly part: string;
+  readonly item: Item;
+}
+
+/** Fewer inconclusive test cases are common in correct code. */
+const inconclusiveCasesMin = 3;
+
+/** Only course code can be in doubt, because the lab runs all other nodes without translating for them. */
+export function doubtsOf(
+  rubric: Rubric,
+  submission: SubmissionRecord,
+  progress: SubmissionProgress,
+  grade: Grade,
+): Doubt[] {
+  if (!isCourse(submission)) return [];
+  const items = rubric.parts.flatMap(({ name: part, items: own }, at) =>
+    own.flatMap((item, i) => {
+      const scored = grade.parts[at]?.items[i];
+      if (scored === undefined || scored.status.state === 'not-attempted') return [];
+      return { ...scored, key: `${part}/${item.name}`, part, item };
+    }),
+  );
+  return [
+    ...bridgeFailures(items, progress),
+    ...(grade.blocker === undefined ? skippedConformance(items, progress) : []),
+    ...(isVeryLow(grade) ? passedCourseTests(items, progress) : []),
+  ].filter((doubt) => doubt.items.length > 0);
+}
+
+function bridgeFailures(items: readonly ScoredItem[], progress: SubmissionProgress): Doubt[] {
+  const failures = items
+    .filter(({ maximum, points }) => maximum < points)
+    .flatMap(({ key, part, item }) => {
+      const test = testFor(item, progress);
+      const jobs = [
+        'prepare',
+        'contract',
+        ...(test?.kind === 'plan' ? planJobs(part, test).map(jobKey) : []),
+      ];
+      const [why] = jobs.flatMap((job) => {
+        const outcome = finalOutcome(progress, job);
+        return outcome?.verdict === 'examined' ? [] : (outcome?.bridgeFailure ?? []);
+      });
+      return why === undefined ? [] : { key, why };
+    });
+  return failures.slice(0, 1).map(({ why }) => ({
+    kind: 'bridge-failed',
+    reason: `The lab's bridge could not run this code: ${why}.`,
+    items: keysOf(failures),
+  }));
+}
+
+function skippedConformance(items: readonly ScoredItem[], progress: SubmissionProgress): Doubt[] {
+  const kind = 'conformance-skipped';
+  const contract = finalOutcome(progress, 'contract');
+  if (contract?.verdict !== 'examined') return [];
+  const atStake = items.filter((scored) => scored.item.kind === 'rules' && dependsOnCases(scored));
+  if (!contract.features.includes('rpc')) {
+    const reason = 'No conformance test ran, because the lab cannot read the messages of this Raft.';
+    return [{ kind, reason, items: keysOf(atStake) }];
+  }
+  const rules = finalOutcome(progress, 'rules');
+  const includes = ({ item }: ScoredItem, { check }: CheckResult): boolean =>
+    item.kind === 'rules' && item.questions.includes(check);
+  const withCause = (cause: string): CheckResult[] =>
+    (rules?.verdict === 'examined' ? rules.checks : []).filter(
+      (check) => check.cause === cause && atStake.some((scored) => includes(scored, check)),
+    );
+  const inconclusive = withCause('unexplained');
+  const missed = [
+    ...withCause('unmapped'),
+    ...(inconclusive.length < inconclusiveCasesMin ? [] : inconclusive),
+  ];
+  return missed.slice(0, 1).map(({ check, skipped, text }) => ({
+    kind,
+    reason: `${missed.length} of the conformance tests gave no result. The first is ${check} (${skipped?.reason ?? text.split('\n')[0]}).`,
+    items: keysOf(atStake.filter((scored) => missed.some((each) => includes(scored, each)))),
+  }));
+}
+
+/** Further test cases cannot change an item that has lost all its points to a demonstrated failure. */
+function dependsOnCases({ earned, status }: ItemGrade): boolean {
+  return earned > 0 || status.state === 'skipped' || (status.state === 'lost' && status.shown.length === 0);
+}
+
+function passedCourseTests(items: readonly ScoredItem[], progress: SubmissionProgress): Doubt[] {
+  if (finalOutcome(progress, 'course-tests')?.verdict !== 'pass') return [];
+  const reason =
+    "The grade is very low, but the code passes the course's tests as they were submitted, which may differ from the originals.";
+  return [
+    { kind: 'course-tests-pass', reason, items: keysOf(items.filter((item) => item.earned < item.points)) },
+  ];
+}
+
+function keysOf(items: readonly { readonly key: string }[]): string[] {
+  return items.map(({ key }) => key);
+}

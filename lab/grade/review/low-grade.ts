@@ -1,0 +1,39 @@
+/** Decides when a grade is so low that the course's own tests should give a second opinion. */
+import { isCourse } from '../disk-fault-items.ts';
+import type { Rubric } from '../rubric/rubric.ts';
+import { gradeOf, type Grade, type PartGrade } from '../score/grade.ts';
+import type { SubmissionRecord } from '../submission/submission.ts';
+import { finalOutcome, type Job, type SubmissionProgress } from '../work/job.ts';
+
+const lowShare = 0.5;
+
+export function isVeryLow(grade: Grade): boolean {
+  const maximum = attemptedParts(grade).reduce((sum, part) => sum + part.maximum, 0);
+  return grade.finished && grade.earned < lowShare * maximum;
+}
+
+/** Returns the job that runs the course's tests, if the grade needs it and it has no outcome yet. */
+export function courseTestsJob(
+  rubric: Rubric,
+  submission: SubmissionRecord,
+  progress: SubmissionProgress,
+): Job | undefined {
+  if (!isCourse(submission) || finalOutcome(progress, 'course-tests') !== undefined) return undefined;
+  const grade = gradeOf(rubric, submission, progress);
+  return isVeryLow(grade) ? { kind: 'course-tests', pattern: testPattern(grade) } : undefined;
+}
+
+/**
+ * MIT's tests end with their part, such as `3B` (`2B` before 2024). If the rubric names its parts in that way, the
+ * tests of other parts are left out, because the student need not have implemented them.
+ */
+function testPattern(grade: Grade): string {
+  const letters = attemptedParts(grade).map(({ name }) => /^[23]([A-D])$/.exec(name.toUpperCase())?.[1]);
+  return letters.includes(undefined) ? '.' : `[23][${letters.join('')}]`;
+}
+
+function attemptedParts({ parts }: Grade): PartGrade[] {
+  return parts.filter(({ items }) =>
+    items.some(({ status }) => status.state !== 'not-attempted' && status.state !== 'unsupported'),
+  );
+}

@@ -1,0 +1,51 @@
+/** Gives a replay command to the failures that have no stored run: builds, contract checks and test cases. */
+import { join } from 'node:path';
+import { labCommand } from '../../support/lab-command.ts';
+import { shellWord } from '../../support/shell-word.ts';
+import type { Item } from '../rubric/rubric.ts';
+import type { ItemGrade } from '../score/grade.ts';
+import type { ItemEvidence } from '../score/item-status.ts';
+import type { SubmissionRecord } from '../submission/submission.ts';
+import type { GradingCluster } from '../work/task.ts';
+
+interface ReplayCommands {
+  /** Reads, builds and starts the submission, and checks the contract. */
+  readonly start: string;
+  readonly rules: string;
+}
+
+export function replayCommands(
+  { manifest, directory = '.' }: SubmissionRecord,
+  cluster: GradingCluster,
+): ReplayCommands {
+  const course = 'problem' in manifest ? undefined : manifest.course;
+  const folder = shellWord(course === undefined ? directory : join(directory, course));
+  // A build changes its folder, and the submission would then count as a new version.
+  const [copy, place] =
+    'build' in manifest ? [`copy=$(mktemp -d) && cp -R ${folder}/. "$copy" && `, '"$copy"'] : ['', folder];
+  const command = (name: string): string =>
+    `${copy}${labCommand} ${name} ${place}${cluster === 'docker' ? ' --cluster docker' : ''}`;
+  const start = 'problem' in manifest ? `${command('grade')} --single --list` : command('doctor');
+  return { start, rules: command('rules') };
+}
+
+export function withReplays(
+  item: ItemGrade,
+  kind: Item['kind'] | undefined,
+  { start, rules }: ReplayCommands,
+): ItemGrade & { readonly replay?: string } {
+  const { status } = item;
+  if (status.state !== 'lost') return item;
+  const commandFor = ({ seed, replay }: ItemEvidence, check: string): string | undefined => {
+    if (seed !== undefined) return replay;
+    return kind === 'rules' ? `${rules} --only ${check}` : start;
+  };
+  const shown = status.shown.map((evidence) => ({
+    ...evidence,
+    findings: evidence.findings.map((finding) => ({
+      ...finding,
+      replay: finding.replay ?? commandFor(evidence, finding.property),
+    })),
+  }));
+  return { ...item, status: { ...status, shown }, replay: kind === 'rules' ? rules : start };
+}

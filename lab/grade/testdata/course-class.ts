@@ -1,0 +1,46 @@
+/** Test fixtures: a rubric for course code, and submissions whose grades are in doubt. */
+import type { Decision } from '../review/decision.ts';
+import { reviewedGrade, type ReviewedGrade } from '../review/reviewed-grade.ts';
+import type { Part, Rubric } from '../rubric/rubric.ts';
+import type { CheckResult, JobOutcome } from '../work/job.ts';
+import { examined, pass, planItem, progress, smallRubric, submission } from './small-class.ts';
+
+const questions = ['first', 'second', 'third', 'fourth'];
+const part = (name: string, ...items: Part['items']): Part => ({
+  name,
+  says: 'Works.',
+  needs: [],
+  judgedBy: [],
+  items,
+});
+const installs = { name: 'installs', points: 6, says: 'Installs.', needs: [], questions };
+
+export const rubric: Rubric = {
+  ...smallRubric,
+  parts: [
+    part('3a', planItem('elects', 4, [1])),
+    part('3d', { kind: 'rules', ...installs, otherwise: planItem('installs', 6, [1]) }),
+  ],
+};
+export const digest = '0012345678901e23';
+export const student = { ...submission({ course: 'src/raft' }, '007'), digest };
+
+/** Returns the outcome of the test cases, which pass unless `changes` says otherwise. */
+export function cases(...changes: Partial<CheckResult>[]): JobOutcome {
+  const passed = { section: 'installs-news', says: 'Installs.', text: '', outcome: 'pass' } as const;
+  const checks = questions.map((check, at) => ({ check, ...passed, ...changes[at] }));
+  return { verdict: 'examined', features: [], checks };
+}
+
+export const unreadable = { prepare: pass, contract: examined(), '3a/elects/1': pass, '3d/installs/1': pass };
+export const readable = { ...unreadable, contract: examined({}, ['rpc']), rules: cases() };
+
+export function courseGrade(
+  outcomes: Parameters<typeof progress>[0],
+  decision?: Partial<Decision>,
+): ReviewedGrade {
+  const decisions = [
+    { submission: student.id, recordedMs: 1, decision: decision && { digest, items: {}, ...decision } },
+  ];
+  return reviewedGrade({ rubric, cluster: 'process', decisions }, student, progress(outcomes));
+}
