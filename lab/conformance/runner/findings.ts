@@ -97,6 +97,18 @@ const explanations: readonly Explanation[] = [
   { causes: ['log-matching'], effects: wrongLog },
 ];
 
+export function mayCause(cause: Symptom, effect: Symptom): boolean {
+  return (
+    cause === effect ||
+    explanations.some(({ causes, effects }) => causes.includes(cause) && effects.includes(effect))
+  );
+}
+
+/** Crashes in different functions are different bugs. */
+function groupKeyOf(failure: FailedResult): string {
+  return failure.isCrash === true ? `crash ${failure.location?.function ?? ''}` : failure.rule;
+}
+
 function symptomOf({ isCrash, rule }: FailedResult): Symptom {
   return isCrash === true ? 'crash' : rule;
 }
@@ -115,14 +127,16 @@ export function findingsOf(
 ): readonly SuiteFinding[] {
   const failed = failedCases(results);
   const groups = new Set(
-    [...Map.groupBy(failed, symptomOf)].map(([symptom, own]): Group => ({ symptom, own, merged: [] })),
+    [...Map.groupBy(failed, groupKeyOf).values()].flatMap((own): Group[] =>
+      own.slice(0, 1).map((first) => ({ symptom: symptomOf(first), own, merged: [] })),
+    ),
   );
   const likeliestCauseFirst = [...groups].toSorted(
     (a, b) => rankOf(a.symptom) - rankOf(b.symptom) || incidentalFailures(b) - incidentalFailures(a),
   );
   for (const group of likeliestCauseFirst.toReversed()) {
     const others = likeliestCauseFirst.filter((other) => other !== group && groups.has(other));
-    const causeOf = (failure: FailedResult) => others.find((other) => explains(other, failure));
+    const causeOf = (failure: FailedResult) => others.find((other) => explains(other, failure, setting));
     const [first] = group.own;
     const main = first && causeOf(first);
     if (main === undefined || !group.own.every(causeOf)) continue;
@@ -158,14 +172,15 @@ function incidentalFailures({ own }: Group): number {
   return own.filter(({ rule, testCase }) => rule !== testCase.rule).length;
 }
 
-function explains({ symptom, own }: Group, failure: FailedResult): boolean {
+function explains({ symptom, own: all }: Group, failure: FailedResult, setting: Setting): boolean {
+  const own = all.filter((cause) => impactOf(cause, setting).severity !== 'harmless');
+  if (own.length === 0 || symptom === 'crash') return false;
   // A crash is reported under the rule of its test case, which is the best guess if that rule failed too.
   if (failure.isCrash === true && failure.rule === symptom) return true;
   const conditions = conditionsOf(failure);
   return (
-    explanations.some(
-      ({ causes, effects }) => causes.includes(symptom) && effects.includes(symptomOf(failure)),
-    ) && own.some((cause) => conditionsOf(cause).every((condition) => conditions.includes(condition)))
+    mayCause(symptom, symptomOf(failure)) &&
+    own.some((cause) => conditionsOf(cause).every((condition) => conditions.includes(condition)))
   );
 }
 

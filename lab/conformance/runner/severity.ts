@@ -28,7 +28,7 @@ const twoLeaders = data('Two nodes can lead in one term, and commit different en
 const lostInCrash = data('A crash can lose acknowledged writes, or bring back overwritten entries.');
 const staleLeader = data('A leader that lacks committed entries can overwrite them.');
 const lostWrite = data('An acknowledged write can be lost when the leader changes.');
-const divergence = data('Nodes can apply different commands, and end up with different data.');
+export const divergence = data('Nodes can apply different commands, and end up with different data.');
 const repeatedWrite = data('A write that a client retries can take effect twice.');
 const staleRead = data('A read can miss a write that was already acknowledged.');
 const splitBrain = data('A membership change can leave two majorities that commit different entries.');
@@ -36,8 +36,10 @@ const noLeader = progress('The cluster can be left without a stable leader.');
 const stuckFollower = progress('A follower can stay behind, and writes stop once a majority needs it.');
 const stuckClients = progress('Clients can wait indefinitely, although a majority is up.');
 const stuckChange = progress('A membership change or leadership transfer may never complete.');
-const crashed = progress('The node exits, and the cluster stops if that happens to a majority.');
-const stuck = progress('The node stops making progress, and so does a cluster that needs it for a majority.');
+export const crashed = progress('The node exits, and the cluster stops if that happens to a majority.');
+export const stuck = progress(
+  'The node stops making progress, and so does a cluster that needs it for a majority.',
+);
 
 export const ruleImpacts: Readonly<Record<RaftRuleName, Impact>> = {
   'term-remembered': twoLeaders,
@@ -111,6 +113,15 @@ export const ruleImpacts: Readonly<Record<RaftRuleName, Impact>> = {
   'transfer-to-whole-log': stuckChange,
 };
 
+/** Test cases in which a violation of their own rule has other consequences than usual. */
+const caseImpacts: Readonly<Partial<Record<string, Impact>>> = {
+  'earlier-leader-does-not-depose': noLeader,
+  'old-leader-does-not-keep-quiet': noLeader,
+  // The real vote still protects the log.
+  'pre-vote-for-newer-logs': noLeader,
+  'works-alone': lostInCrash,
+};
+
 /** Test cases whose own rule can be violated without harm, with the reason. */
 const harmlessAnywhere = {
   'own-vote-remembered-under-a-leader':
@@ -132,7 +143,7 @@ type Failure = Pick<FailedResult, 'rule' | 'isCrash' | 'isTimeout'> & {
 /** A crash or a timeout is no evidence of damaged data, whichever rule it is reported under. */
 export function impactOf({ rule, testCase, isCrash, isTimeout }: Failure, setting: Setting): Impact {
   if (isCrash === true) return crashed;
-  const impact = ruleImpacts[rule];
+  const impact = (rule === testCase.rule ? caseImpacts[testCase.name] : undefined) ?? ruleImpacts[rule];
   if (isTimeout === true) return impact.severity === 'progress' ? impact : stuck;
   const consequence = rule === testCase.rule ? harmless[setting][testCase.name] : undefined;
   return consequence === undefined ? impact : { severity: 'harmless', consequence };
