@@ -54,18 +54,20 @@ func (s *service) resumesAfterRestart(index int) bool {
 }
 
 // exitUnsupported exits with a message in the format that lab/cluster/unsupported-design.ts looks for.
-func exitUnsupported(index int) {
-	fmt.Fprintf(os.Stderr, "\nraft-lab: unsupported design: after a restart, applyCh went on with entry %d without "+
-		"delivering the earlier entries again. The course's tests allowed that until 2021, but the lab cannot rebuild "+
-		"its state machine without them; remedy: To test restarts, do not persist lastApplied (Figure 2 lists it as volatile).\n", index)
+func exitUnsupported(reason, remedy string) {
+	fmt.Fprintf(os.Stderr, "\nraft-lab: unsupported design: %s; remedy: %s\n", reason, remedy)
 	os.Exit(1)
 }
 
 // printWarning prints a warning in the format that lab/check/notes/apply-order.ts looks for in node output.
 func printWarning(problem string) { fmt.Printf("warning: apply out of order: %s\n", problem) }
 
+func exitOutOfOrder(problem string) {
+	exitWith("apply out of order: " + problem + "; deliver each entry once, in the order of the log")
+}
+
 // exitWith exits with a message in the format of Go's fatal errors, which the lab quotes in its verdict.
 func exitWith(problem string) {
-	fmt.Fprintf(os.Stderr, "fatal error: apply out of order: %s; deliver each entry once, in the order of the log\n", problem)
+	fmt.Fprintf(os.Stderr, "fatal error: %s\n", problem)
 	os.Exit(1)
 }

@@ -32,8 +32,21 @@ func main() {
 	service, server, handler := startNode(data, newPersister(), newApplyCh(0))
 	seedRandom() // again, because some solutions seed it in Make with a value that all nodes share, such as the current second
 	go func() { orDie(server.Serve(os.Getenv("RAFT_LISTEN_PEER"))) }()
-	go func() { orDie(http.ListenAndServe(os.Getenv("RAFT_LISTEN_CLIENT"), handler)) }()
+	go func() { orDie(http.ListenAndServe(os.Getenv("RAFT_LISTEN_CLIENT"), exitingOnPanic(handler))) }()
 	service.keepPolling(10 * time.Millisecond)
+}
+
+// exitingOnPanic runs the handler outside the server's goroutine, which would recover from a panic in Start or
+// GetState. The node would then go on without serving, and the lab could not tell whose panic it was.
+func exitingOnPanic(handler http.Handler) http.HandlerFunc {
+	return func(response http.ResponseWriter, request *http.Request) {
+		done := make(chan bool)
+		go func() {
+			handler.ServeHTTP(response, request)
+			close(done)
+		}()
+		<-done
+	}
 }
 
 // seedRandom seeds the global generator, as the course's tester does. Go does so by itself only since 1.20.

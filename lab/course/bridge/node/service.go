@@ -29,7 +29,7 @@ type service struct {
 
 	lock       sync.Mutex // guards the fields below
 	registers  *contract.Registers
-	waiters    map[string]waiter // by the command's ID
+	waiters    map[string]waiter // by the command's text, because IDs repeat in the simulator, whose clock always starts alike
 	order      applyOrder
 	snapshotAt int
 	installed  int
@@ -40,9 +40,11 @@ type service struct {
 	// The highest term that the student's Raft must have persisted. GetState may return a later one, because
 	// Raft needs a term on disk only before the node responds or leads in it.
 	persistedTerm int
+	wrongStarts   int // how many times in a row Start has returned a wrong index
 }
 
 type waiter struct {
+	index    int                  // the index that Start returned
 	term     int                  // the term in which Start accepted the command; 0 until Start returns
 	response chan json.RawMessage // receives nil if the outcome is unknown
 }
@@ -50,7 +52,7 @@ type waiter struct {
 func newService(me string, snapshotEvery int) *service {
 	return &service{
 		me: me, snapshotEvery: snapshotEvery, snapshotNow: make(chan bool, 1), made: make(chan bool), registers: contract.NewRegisters(),
-		order:   applyOrder{warn: printWarning, fail: exitWith},
+		order:   applyOrder{warn: printWarning, fail: exitOutOfOrder},
 		waiters: map[string]waiter{}, idPrefix: me + "-" + strconv.FormatInt(time.Now().UnixNano()/1e6%1e9, 36) + "-",
 	}
 }
@@ -61,24 +63,24 @@ func (s *service) Submit(command contract.Command) (json.RawMessage, error) {
 		return nil, s.refusal()
 	}
 	command.ID = s.idPrefix + strconv.FormatInt(atomic.AddInt64(&s.lastID, 1), 36)
-	response := make(chan json.RawMessage, 1)
+	text, response := string(contract.TextOf(command)), make(chan json.RawMessage, 1)
 	// Register the waiter before calling Start, because the entry may be applied before Start returns.
 	s.lock.Lock()
-	s.waiters[command.ID] = waiter{0, response}
+	s.waiters[text] = waiter{response: response}
 	s.lock.Unlock()
-	term, leads := s.student.start(string(contract.TextOf(command)))
+	index, term, leads := s.student.start(text)
 	s.lock.Lock()
 	if !leads {
-		delete(s.waiters, command.ID)
+		delete(s.waiters, text)
 		s.lock.Unlock()
 		return nil, s.refusal()
 	}
-	if _, isWaiting := s.waiters[command.ID]; isWaiting {
-		s.waiters[command.ID] = waiter{term, response}
+	if _, isWaiting := s.waiters[text]; isWaiting {
+		s.waiters[text] = waiter{index, term, response}
 	}
 	s.lock.Unlock()
-	if text := <-response; text != nil {
-		return text, nil
+	if result := <-response; result != nil {
+		return result, nil
 	}
 	return nil, contract.Maybe()
 }
@@ -185,7 +187,12 @@ func (s *service) apply(applyCh reflect.Value) {
 		}
 		message := message{received}
 		noteDelivery(message)
-		if len(message.snapshot()) > 0 {
+		isStrict := s.isMade() && s.student.hasStrictTester && s.student.deliversSnapshots
+		// Only this goroutine changes the registers, so it can read them without the lock.
+		if problem := message.snapshotProblem(s.registers.Applied, isStrict); problem != "" {
+			exitWith(problem)
+		}
+		if message.isSnapshot() {
 			s.install(message)
 		} else if index, text := message.command(); index > 0 && s.applyCommand(index, text) {
 			s.compact()
@@ -198,16 +205,21 @@ func (s *service) applyCommand(index int, text string) bool {
 	s.lock.Lock()
 	defer s.lock.Unlock()
 	if s.resumesAfterRestart(index) {
-		exitUnsupported(index)
+		exitUnsupported(fmt.Sprintf("after a restart, applyCh went on with entry %d without delivering the earlier entries "+
+			"again. The course's tests allowed that until 2021, but the lab cannot rebuild its state machine without them", index),
+			"To test restarts, do not persist lastApplied (Figure 2 lists it as volatile).")
 	}
 	isStrict := s.snapshotAt > 0 && s.isMade() && s.student.hasStrictTester
 	if !s.order.admits(index, s.registers.Applied, isStrict) {
 		return false
 	}
-	command, response := s.registers.Apply(index, text)
-	if waiter, isWaiting := s.waiters[command.ID]; isWaiting {
+	_, response := s.registers.Apply(index, text)
+	if waiter, isWaiting := s.waiters[text]; isWaiting {
+		if waiter.term != 0 {
+			s.checkStartIndex(waiter.index, index)
+		}
 		waiter.response <- response
-		delete(s.waiters, command.ID)
+		delete(s.waiters, text)
 	}
 	return s.snapshotEvery > 0 && index-s.snapshotAt >= s.snapshotEvery
 }
@@ -218,7 +230,7 @@ func (s *service) install(message message) {
 	if !s.student.takesSnapshot(message) {
 		return
 	}
-	index := int(message.field("SnapshotIndex").Int())
+	index := intOf(message.field("SnapshotIndex"))
 	s.noteSnapshotIndex(index)
 	s.lock.Lock()
 	defer s.lock.Unlock()

@@ -152,8 +152,8 @@ func noteDelivery(m message) {
 	if len(senders) > 0 {
 		stack, senders = senders[0], senders[1:]
 	}
-	if len(m.snapshot()) > 0 {
-		host.Emit(host.Delivery, int(m.field("SnapshotIndex").Int()), []byte("snapshot\n"+stack))
+	if m.isSnapshot() {
+		host.Emit(host.Delivery, intOf(m.field("SnapshotIndex")), []byte("snapshot\n"+stack))
 	} else if index, _ := m.command(); index > 0 {
 		host.Emit(host.Delivery, index, []byte("entry\n"+stack))
 	}

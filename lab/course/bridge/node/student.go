@@ -20,9 +20,12 @@ type student struct {
 // makeStudent calls Make(peers, me, persister, applyCh). Any further parameters get zero values.
 func makeStudent(peers []*labrpc.ClientEnd, me int, persister, messages reflect.Value) student {
 	makeRaft := reflect.ValueOf(raft.Make)
-	arguments := []reflect.Value{reflect.ValueOf(peers), reflect.ValueOf(me), persister, messages}
-	for i := len(arguments); i < makeRaft.Type().NumIn(); i++ {
-		arguments = append(arguments, reflect.Zero(makeRaft.Type().In(i)))
+	signature := makeRaft.Type()
+	arguments := []reflect.Value{peersAs(signature.In(0), peers), reflect.ValueOf(me).Convert(signature.In(1)), persister, messages}
+	for i := len(arguments); i < signature.NumIn(); i++ {
+		if i < signature.NumIn()-1 || !signature.IsVariadic() {
+			arguments = append(arguments, reflect.Zero(signature.In(i)))
+		}
 	}
 	made := makeRaft.Call(arguments)[0]
 	if made.Kind() == reflect.Interface {
@@ -31,6 +34,34 @@ func makeStudent(peers []*labrpc.ClientEnd, me int, persister, messages reflect.
 	isStrict := !countsFromZero && !isTesterLenient() // TinyKV is never checked strictly
 	empty := message{reflect.New(pointedAt(messages.Type().Elem()))}
 	return student{made, persister, isStrict, empty.snapshotField().Type() == reflect.TypeOf([]byte{})}
+}
+
+// A plainEnd's Call has exactly the course's signature, as a student's interface for peers requires.
+type plainEnd struct{ end *labrpc.ClientEnd }
+
+func (p plainEnd) Call(name string, args, reply interface{}) bool {
+	return p.end.Call(name, args, reply)
+}
+
+// peersAs converts the peers to the type that the student's Make takes.
+func peersAs(wanted reflect.Type, peers []*labrpc.ClientEnd) reflect.Value {
+	for _, form := range []func(*labrpc.ClientEnd) interface{}{
+		func(end *labrpc.ClientEnd) interface{} { return end },
+		func(end *labrpc.ClientEnd) interface{} { return *end },
+		func(end *labrpc.ClientEnd) interface{} { return plainEnd{end} },
+	} {
+		if wanted.Kind() != reflect.Slice || !reflect.TypeOf(form(peers[0])).AssignableTo(wanted.Elem()) {
+			continue
+		}
+		converted := reflect.MakeSlice(wanted, len(peers), len(peers))
+		for i, peer := range peers {
+			converted.Index(i).Set(reflect.ValueOf(form(peer)))
+		}
+		return converted
+	}
+	exitUnsupported("Make takes its peers as "+wanted.String()+", which the lab cannot supply",
+		"Take []*labrpc.ClientEnd, or a slice of an interface whose only method is Call.")
+	return reflect.Value{}
 }
 
 // isTesterLenient reports whether the API shows that the code may be for MIT's course of 2021 or earlier, whose
@@ -87,14 +118,17 @@ func (s student) state() (term int, leads bool) {
 		return usual.GetState()
 	}
 	results := labrpc.MethodOf(s.raft, "GetState").Call(nil)
-	return int(results[0].Int()), results[1].Bool()
+	return intOf(results[0]), results[1].Bool()
 }
 
-// start calls Start, and returns the term and whether this node accepted the command as leader.
-func (s student) start(command string) (term int, leads bool) {
+// start calls Start, and returns the index, the term and whether this node accepted the command as leader.
+func (s student) start(command string) (index, term int, leads bool) {
 	results := labrpc.MethodOf(s.raft, "Start").Call([]reflect.Value{reflect.ValueOf(command)})
-	return int(results[1].Int()), results[2].Bool()
+	return intOf(results[0]), intOf(results[1]), results[2].Bool()
 }
+
+// intOf accepts any type of integer.
+func intOf(value reflect.Value) int { return int(value.Convert(reflect.TypeOf(0)).Int()) }
 
 // canSnapshot reports whether the Raft has the snapshot API that the course has prescribed since 2021. Earlier
 // solutions may have a method named Snapshot that works differently.
@@ -146,9 +180,9 @@ func (m message) snapshot() []byte {
 
 // command returns the message's index and command. The index is 0 if the message has no command.
 func (m message) command() (index int, text string) {
-	if valid := m.field("CommandValid"); valid.Kind() == reflect.Bool && !valid.Bool() {
+	if m.isFalse("CommandValid") {
 		return 0, ""
 	}
 	text, _ = m.field("Command").Interface().(string)
-	return int(m.field("CommandIndex", "Index").Int()), text
+	return intOf(m.field("CommandIndex", "Index")), text
 }
