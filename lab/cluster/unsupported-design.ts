@@ -1,4 +1,5 @@
 /** Recognizes a node of course code that exited because the lab's own Go code cannot support its design. */
+import { basename } from 'node:path';
 import type { Skip } from '../support/check-outcome.ts';
 import { Untranslatable } from './protocols/peer-protocol.ts';
 
@@ -17,6 +18,28 @@ export class UnsupportedDesign extends Untranslatable {
 
 /** Returns undefined if the node exited for any other reason, in which case the node is to blame. */
 export function unsupportedDesignIn(output: string): UnsupportedDesign | undefined {
-  const { reason, remedy } = marker.exec(output)?.groups ?? {};
+  const { reason, remedy } = marker.exec(output)?.groups ?? panicOfBridge(output) ?? {};
   return reason === undefined || remedy === undefined ? undefined : new UnsupportedDesign({ reason, remedy });
+}
+
+const standardLibrary =
+  /^(?:panic\(|(?:bufio|bytes|encoding|fmt|internal|io|log|math|net|os|reflect|regexp|runtime|slices|sort|strconv|strings|sync|time)[./])/;
+/** Where `lab/course/overlay.ts` puts the bridge's service and its replacement for `labrpc`. */
+const bridgeFile = /\/(?:raft-lab-node\/(?:contract\/)?|labrpc\/(?!labrpc\.))\w+\.go:/;
+/** The course's own network also panics on a nil peer, and on a message that gob cannot encode. */
+const asInCourse = /\/labrpc\/(?:client_end|gob)\.go:/;
+
+/** A panic belongs to the innermost function on its stack that is not in Go's standard library. */
+function panicOfBridge(output: string): Skip | undefined {
+  const panic = [...output.matchAll(/^(?:panic: |fatal error: (?=concurrent map))(.*)/gm)].at(-1);
+  if (panic === undefined) return undefined;
+  const [, stack = ''] = output.slice(panic.index).split(/^(?:goroutine \d|created by ).*/m);
+  const frames = [...stack.matchAll(/^(\S.*)\n\t(.+:\d+)/gm)];
+  const [, , place = ''] = frames.find(([, name = '']) => !standardLibrary.test(name)) ?? [];
+  if (!bridgeFile.test(place) || asInCourse.test(place)) return undefined;
+  return {
+    reason: `the lab's bridge to your Raft panicked at ${basename(place)} (${panic[1]})`,
+    remedy:
+      "This shows no bug in your Raft. Check that Make, Start, GetState and ApplyMsg have the course's types.",
+  };
 }

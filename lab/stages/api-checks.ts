@@ -18,14 +18,14 @@ const skipCauses = {
   impossible: 'machine',
   'no-evidence': 'no-evidence',
   'earlier-failure': 'earlier-failure',
-} as const satisfies Record<Exclude<CheckSkipCause, 'lab'>, string>;
+} as const satisfies Record<Exclude<CheckSkipCause, 'lab' | 'unmapped'>, string>;
 
 function checkOf(node: Pick<BuiltNode, 'program'>, finding: CheckFinding, hasFailure: boolean): CheckResult {
   const { check: name } = finding;
   if (finding.outcome === 'passed') return { name, outcome: 'passed' };
   if (finding.outcome === 'failed') return { name, outcome: 'failed', concern: 'safety', seen: finding.seen };
   const { cause, reason, remedy } = finding;
-  if (cause === 'lab') return { name, outcome: 'inconclusive', cause, reason };
+  if (cause === 'lab' || cause === 'unmapped') return { name, outcome: 'inconclusive', cause: 'lab', reason };
   if (cause === 'earlier-failure' && !hasFailure)
     return { name, outcome: 'inconclusive', cause: 'node', reason };
   const skip = skipCauses[cause] === 'feature' ? featureSkip(node, finding) : { reason, remedy };

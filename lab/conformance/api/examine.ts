@@ -87,12 +87,18 @@ export async function* examine(cluster: Cluster, options: ExamineOptions = {}): 
   let blocker = await unlessInterrupted(() => startCluster(nodes), interruption);
   for (const check of options.checks ?? catalogue) {
     if (signal?.aborted) blocker = interruption;
-    const runsWithNodesDown = check.runsWithNodesDown === true && blocker?.skipCause !== 'lab';
+    const runsWithNodesDown = check.runsWithNodesDown === true && blocker?.skipCause === 'earlier-failure';
     if (blocker !== undefined && !runsWithNodesDown) {
       yield skippedFinding(check, blocker);
       continue;
     }
-    yield await unlessInterrupted(() => runCheck(nodes, check), skippedFinding(check, interruption));
+    const finding = await unlessInterrupted(
+      () => runCheck(nodes, check),
+      skippedFinding(check, interruption),
+    );
+    yield finding;
+    if (finding.outcome === 'skipped' && finding.cause === 'unmapped')
+      blocker = new SkipError(finding.cause, finding.reason);
     blocker ??= await unlessInterrupted(() => recoverNodes(nodes), interruption);
   }
 }

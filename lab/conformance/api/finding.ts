@@ -35,10 +35,11 @@ export interface FailedCheck extends CheckInfo {
  * - `earlier-failure`: an earlier failure prevents the check from running.
  * - `impossible`: this kind of cluster does not support the check.
  * - `no-evidence`: the situation that the check tests never arose.
+ * - `unmapped`: the lab's bridge cannot support the design of course code.
  * - `lab`: an error occurred in the lab itself.
  */
 export type CheckSkipCause =
-  'feature' | 'unreported' | 'earlier-failure' | 'impossible' | 'no-evidence' | 'lab';
+  'feature' | 'unreported' | 'earlier-failure' | 'impossible' | 'no-evidence' | 'unmapped' | 'lab';
 
 export interface SkippedCheck extends CheckInfo {
   readonly outcome: 'skipped';

@@ -1,4 +1,5 @@
 /** Runs one check, and converts its outcome into a finding. */
+import { unsupportedDesignIn } from '../../cluster/unsupported-design.ts';
 import { conclude } from '../../support/check-outcome.ts';
 import type { Check, Evidence } from './check.ts';
 import { featuresIn, isFromAdapter } from './exchange.ts';
@@ -12,6 +13,13 @@ const exitNoticeMs = 1_000;
 
 /** Runs a check. The check also fails if a node exits or stops responding while it runs. */
 export async function runCheck(nodes: ExaminedNodes, check: Check): Promise<CheckFinding> {
+  const finding = await checkAndWatchNodes(nodes, check);
+  const design = finding.outcome === 'failed' ? unsupportedDesignIn(finding.output ?? '') : undefined;
+  if (design === undefined) return finding;
+  return { ...skippedFinding(check, new SkipError('unmapped', design.message)), remedy: design.remedy };
+}
+
+async function checkAndWatchNodes(nodes: ExaminedNodes, check: Check): Promise<CheckFinding> {
   const exitsBefore = nodes.records.exits.length;
   const finding = await attemptCheck(nodes, check);
   if (finding.outcome === 'skipped' && finding.cause === 'lab') return finding;
@@ -36,6 +44,7 @@ const remedies: Readonly<Record<CheckSkipCause, string>> = {
   'earlier-failure': 'Fix the earlier failure first, and run the doctor again.',
   impossible: 'Run the nodes as processes (--cmd with --cluster process).',
   'no-evidence': 'There is nothing to fix if the other checks pass.',
+  unmapped: 'This is a limit of the lab (docs/course/mit.md).',
   lab: 'This is not a problem with the node. Run the doctor again.',
 };
 
