@@ -87,3 +87,9 @@ test.each(sample(seeds(21, 12), 2))(
   },
   limitMs,
 );
+
+test('a defeated candidate may record the leader as its vote', async () => {
+  const node = withVariants(['records-leader-as-vote', 'no-pre-vote']);
+  const { finding, judgement } = await simulate({ seed: 1, ...combined, traced: true }, node);
+  expect({ finding, cause: judgement.cause }).toEqual({ finding: undefined, cause: undefined });
+});

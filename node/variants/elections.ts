@@ -94,6 +94,24 @@ export const elections: Variants = {
     },
   },
   'refuses-repeated-vote': { rules: { mayVote: (votedFor) => votedFor === null } },
+  'records-leader-as-vote': {
+    hooks: (state) => ({
+      step(input, next) {
+        const { leader, term } = state;
+        const isLeadersRequest =
+          input.kind === 'message' &&
+          input.from === leader &&
+          input.message.kind === 'vote-request' &&
+          !input.message.pre &&
+          input.message.term === term;
+        // The core grants no vote while it knows a leader.
+        if (isLeadersRequest) state.leader = null;
+        next(input);
+        if (isLeadersRequest) state.leader = leader;
+        state.votedFor = state.leader ?? state.votedFor;
+      },
+    }),
+  },
   'repeats-vote-requests': {
     hooks(state) {
       const requests = new Map<string, Outgoing>();

@@ -3,6 +3,7 @@ import { expect, test } from '@jest/globals';
 import { votersOnly } from '../core/configuration.ts';
 import type { Entry } from '../core/entry.ts';
 import type { Message } from '../core/messages.ts';
+import { withMessages } from '../mutants/interceptors.ts';
 import { compose } from '../mutants/mutant.ts';
 import { encodeCommand } from '../registers/command.ts';
 import { referenceComposition, type Composition } from '../runtime/composition.ts';
@@ -96,4 +97,29 @@ test('drops-duplicate-commands skips a repeated command, even after a snapshot',
   };
   expect(valueAfterRepeat(nodeWith())).toBe('one');
   expect(valueAfterRepeat(nodeWith('drops-duplicate-commands'))).toBe('two');
+});
+
+test('records-leader-as-vote grants the delayed request of the leader, after a vote for another candidate', () => {
+  const last = { index: 2, term: 3 };
+  const request = {
+    kind: 'vote-request',
+    term: 4,
+    pre: false,
+    transfer: false,
+    last,
+    committed: start,
+  } as const;
+  const heartbeat = { kind: 'heartbeat', term: 4, round: 1, commit: 0, sent: start } as const;
+  const votesOf = (node: Composition): string[] => {
+    const raft = followerAfter(node, request);
+    for (const message of [heartbeat, request]) raft.step({ kind: 'message', from: 'n3', message });
+    const votes: string[] = [];
+    withMessages(raft.takeEffects(), ({ to, message }) => {
+      if (message.kind === 'vote' && message.granted) votes.push(to);
+      return [];
+    });
+    return votes;
+  };
+  expect(votesOf(nodeWith())).toEqual(['n2']);
+  expect(votesOf(nodeWith('records-leader-as-vote'))).toEqual(['n2', 'n3']);
 });

@@ -110,6 +110,7 @@ export class ClusterChecker<Entry extends Position, Config extends VoterConfig> 
 
   /** Called when a node starts, with the term and vote that it recovered from its disk. */
   onStart(node: NodeId, { term, votedFor: vote }: TermAndVote): void {
+    if (this.#isForWinner(node, term, vote)) return;
     const { diskOf, report } = this.#options;
     const { wipes } = diskOf(node);
     const earlier = this.#votesByTerm.get(term)?.find((sent) => sent.voter === node && sent.wipes === wipes);
@@ -210,6 +211,7 @@ export class ClusterChecker<Entry extends Position, Config extends VoterConfig> 
     this.#votesByTerm.set(term, votes);
     const own = votes.filter((vote) => vote.voter === voter);
     const other = own.find((vote) => vote.wipes === wipes && vote.candidate !== candidate);
+    if (other !== undefined && this.#isForWinner(voter, term, candidate)) return;
     report(
       checkOneVotePerTerm(voter, {
         term,
@@ -219,6 +221,7 @@ export class ClusterChecker<Entry extends Position, Config extends VoterConfig> 
       }),
     );
     if (!own.some((vote) => vote.candidate === candidate)) votes.push({ voter, candidate, wipes });
+    if (hardState.term === term && this.#isForWinner(voter, term, hardState.votedFor)) return;
     report(checkPersistedBeforeSent(voter, { kind: 'vote', term, candidate, onDisk: hardState }));
   }
 
@@ -233,6 +236,11 @@ export class ClusterChecker<Entry extends Position, Config extends VoterConfig> 
     report(
       checkPersistedBeforeSent(node, { kind: 'acknowledgement', index, lastOnDisk: { index: lastIndex } }),
     );
+  }
+
+  /** A follower may replace its vote with one for the node that has already won the term. That decides nothing. */
+  #isForWinner(voter: NodeId, term: number, vote: NodeId | null): boolean {
+    return vote !== voter && vote === this.leaderOf(term);
   }
 
   #checkCompleteness(leader: Leader): void {

@@ -1,5 +1,6 @@
 /** Compares the votes and leaderships in the traces of all nodes (Raft §5.2, §5.4.1). */
 import type { NodeId } from '../../../formats/history/history.ts';
+import type { RaftRuleName } from '../catalogue.ts';
 import { isQuorum } from '../quorums.ts';
 import { checkPersistedBeforeSent } from '../rules/durability.ts';
 import { checkElectionQuorum, checkElectionRestriction, checkOneLeaderPerTerm } from '../rules/elections.ts';
@@ -36,6 +37,34 @@ export function checkElections(cluster: TracedCluster, report: Report): void {
   const certain = invalid.filter(({ rule }) => rule === 'elected-by-quorum');
   for (const violation of certain.length > 0 ? certain : invalid)
     report(violation, violation, violation.proof);
+}
+
+const voteRules: readonly RaftRuleName[] = ['one-vote-a-term', 'votes-remembered', 'votes-for-newer-logs'];
+
+/**
+ * A follower may record the term's leader as its vote, whatever its earlier vote and its log. The nodes share no
+ * clock, so such a vote is recognized by the leader having a quorum without any of the faulted votes.
+ */
+export function withoutVotesForWinners<Found extends Violation>(
+  violations: readonly Found[],
+  cluster: TracedCluster,
+): Found[] {
+  const lineOf = ({ rule, proof }: Violation) =>
+    voteRules.includes(rule) ? proof?.at(-1)?.event : undefined;
+  const faulted = new Set(violations.map(lineOf));
+  const votesByTerm = Map.groupBy(cluster.votes, ({ term }) => term);
+  for (const [term, votes] of votesByTerm) {
+    const leader = cluster.leaderOf(term);
+    const [config] = leader?.voterConfigs ?? [];
+    const received = votes.filter(({ candidate }) => candidate === leader?.node);
+    const hasVoted = (voter: NodeId): boolean => {
+      const first = received.find(({ node }) => node === voter);
+      return first !== undefined && !faulted.has(first.event);
+    };
+    if (config !== undefined && isQuorum(config, hasVoted))
+      for (const { event } of received) faulted.delete(event);
+  }
+  return violations.filter((violation) => faulted.has(lineOf(violation)));
 }
 
 /**

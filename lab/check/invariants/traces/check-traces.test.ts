@@ -34,6 +34,8 @@ describe('reports no violation for', () => {
         n3: `${correct.n3}, vote 2 n2, append 1 1 a, append 2 1 b, append 3 2 d, ack 2 3`,
       },
     ],
+    ['a defeated candidate that records the leader as its vote', extended('n3', 'vote 1 n3, vote 1 n1')],
+    ['a follower that does so after the leader’s first entry', extended('n3', 'append 1 1 a, vote 1 n1')],
     ['a snapshot that replaces the log', extended('n3', 'install 2 1 2, ack 1 2, commit 1 2 1')],
     [
       'a node that uses a snapshot before it is persisted',
@@ -50,6 +52,11 @@ describe('reports no violation for', () => {
   ])('%s', (_, traces) => {
     expect(violationsIn(traces)).toEqual([]);
   });
+});
+
+test('reports a second vote for the leader if the leader needed it', () => {
+  const traces = { ...correct, n2: correct.n2.replace('vote 1 n1', 'vote 1 n2, vote 1 n1') };
+  expect(violationsIn(traces)).toMatchObject([{ rule: 'one-vote-a-term', node: 'n2' }]);
 });
 
 const faults = [

@@ -8,7 +8,7 @@ import { raftRuleNames } from '../catalogue.ts';
 import type { VoterConfig } from '../quorums.ts';
 import { TracedNode } from './traced-node.ts';
 import type { Violation } from '../violation.ts';
-import { checkElections } from './check-elections.ts';
+import { checkElections, withoutVotesForWinners } from './check-elections.ts';
 import { checkLine } from './check-node.ts';
 import { checkReplication } from './check-replication.ts';
 import { checkResponses } from './check-responses.ts';
@@ -40,7 +40,7 @@ export function checkTraces(
   checkElections(cluster, report);
   checkReplication(cluster, report);
   checkResponses(operations, traces, cluster, report);
-  return violations.toSorted((a, b) => a.term - b.term || rank(a) - rank(b));
+  return withoutVotesForWinners(violations, cluster).toSorted((a, b) => a.term - b.term || rank(a) - rank(b));
 }
 
 function rank({ rule }: Violation): number {
