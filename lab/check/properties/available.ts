@@ -8,6 +8,7 @@ import { conclude } from '../../support/check-outcome.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { isScripted, type Operation } from '../../formats/history/operations.ts';
 import { describeResult, lastLineOf, requestTargets } from '../describe-operation.ts';
+import { lostElections } from '../diagnosis/lost-elections.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Span } from '../facts/periods.ts';
 import { servingIntervals, type ServingInterval } from '../facts/majorities.ts';
@@ -116,7 +117,9 @@ function servicesIn(facts: Facts, graceNs: number): Service[] {
 }
 
 function findingsOn(facts: Facts, service: Service, graceNs: number): Finding[] {
-  return service.outages.map((outage) => late(facts, outage, graceNs, evidenceOf(service, outage, graceNs)));
+  return service.outages.map((outage) =>
+    late(facts, outage, graceNs, evidenceOf(facts, service, outage, graceNs)),
+  );
 }
 
 function graceMs({ plan }: Facts): number {
@@ -162,6 +165,7 @@ function everyVoterGotRequest(
 }
 
 function evidenceOf(
+  facts: Facts,
   { kind, interval, operations }: Service,
   { fromNs, toNs }: Span,
   graceNs: number,
@@ -173,6 +177,9 @@ function evidenceOf(
       `Expected ${nodes}, a connected and healthy majority from ${seconds(interval.fromNs)} to ${seconds(interval.toNs)}, ` +
       `to serve requests within ${seconds(graceNs)}, but no ${kind} succeeded there from ${seconds(fromNs)} to ${seconds(toNs)}.`,
     events: attempts.slice(-3).map(lastLineOf),
-    details: counted(attempts.map((operation) => `${operation.invoke.node}: ${describeResult(operation)}`)),
+    details: [
+      ...counted(attempts.map((operation) => `${operation.invoke.node}: ${describeResult(operation)}`)),
+      ...lostElections(facts, { fromNs, toNs }),
+    ],
   };
 }

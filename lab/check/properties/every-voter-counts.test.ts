@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import type { MessageLine } from '../../formats/history/messages.ts';
 import { everyVoterCounts } from './every-voter-counts.ts';
 import { RunBuilder } from '../testdata/run-builder.ts';
 import { mentioning, summaryOf } from '../testdata/evidence.ts';
@@ -59,6 +60,26 @@ describe('every voter counts', () => {
     expect(result).toMatchObject({ verdict: 'fail', concern: 'liveness' });
     expect(summaryOf(result)).toMatch(mentioning('n3', 'x', 'y'));
   });
+
+  test.each([
+    ['one node loses every election', ['n1'], true],
+    ['both nodes campaign in each term', ['n1', 'n2'], false],
+  ])(
+    'explains an outage by the refused votes only if the voter is idle: %s',
+    (_, candidates, isExplained) => {
+      const messages = [11, 12, 13, 14, 15, 16].flatMap((term) =>
+        candidates.flatMap((from, at): MessageLine[] => {
+          const [time, id, to] = [14e9 + term, 2 * term + at, from === 'n1' ? 'n2' : 'n1'];
+          return [
+            { time, id, from, to, call: { type: 'RequestVote', term, lastLogIndex: 1, lastLogTerm: 1 } },
+            { time, re: id, answer: { term, voteGranted: false } },
+          ];
+        }),
+      );
+      const result = everyVoterCounts({ ...run([...whole.slice(0, 2), silent('n3')]).build(), messages });
+      expect(JSON.stringify(result).includes('11–16')).toBe(isExplained);
+    },
+  );
 
   test('does not count a read that the isolated node served', () => {
     const cheat: Round = { ...silent('n3'), reads: [...silent('n3').reads, ...all('n3')] };

@@ -7,6 +7,7 @@ import { conclude } from '../../support/check-outcome.ts';
 import { isQuorum, possibleVoters } from '../../formats/history/configurations.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { describeResult, lastLineOf, requestTargets } from '../describe-operation.ts';
+import { lostElections } from '../diagnosis/lost-elections.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Span } from '../facts/periods.ts';
 import { inconclusive, late, notApplicable, property, type Finding } from '../property.ts';
@@ -91,16 +92,20 @@ function checkRound(facts: Facts, round: Round, keys: readonly string[]): Findin
     .map(({ node }) => node);
   const untried = rest.filter((node) => !targets.includes(node));
   if (untried.length > 0) return inconclusiveBecause(`the lab sent no such read to ${listed(untried)}`);
+  const elections = lostElections(facts, round);
   return [
     late(facts, round, limitNs, {
       summary: `Expected ${listed(rest)}, a connected majority, to serve every key, but ${seen}.`,
       events: [index, ...reads.slice(-3).map(lastLineOf)],
-      details: reads
-        .slice(-6)
-        .map(
-          (read) =>
-            `read of ${read.key} at ${read.invoke.node}, ${seconds(read.startNs)}: ${describeResult(read)}`,
-        ),
+      details:
+        elections.length > 0
+          ? elections
+          : reads
+              .slice(-6)
+              .map(
+                (read) =>
+                  `read of ${read.key} at ${read.invoke.node}, ${seconds(read.startNs)}: ${describeResult(read)}`,
+              ),
     }),
   ];
 }

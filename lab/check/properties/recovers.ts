@@ -6,6 +6,7 @@ import { conclude, describeSkip } from '../../support/check-outcome.ts';
 import { hasWritten } from '../../formats/history/operations.ts';
 import { impairsNodes } from '../../formats/plan/plan.ts';
 import { describeResult, lastLineOf } from '../describe-operation.ts';
+import { lostElections } from '../diagnosis/lost-elections.ts';
 import { votersAt, type Facts } from '../facts/facts.ts';
 import { inconclusive, late, requiredProperty, type PropertyOutcome } from '../property.ts';
 import { counted, listed, nsPerMs, seconds } from '../format.ts';
@@ -45,7 +46,10 @@ export function recoversFrom(
     const evidence = {
       summary: `Expected a successful write within ${seconds(withinNs)} of ${describeStart(facts)}, but the first one took ${seconds(accepted.endNs - healedNs)}.`,
       events: [healed, lastLineOf(accepted)],
-      details: roles(facts, limitNs),
+      details: [
+        ...roles(facts, limitNs),
+        ...lostElections(facts, { fromNs: healedNs, toNs: accepted.endNs }),
+      ],
     };
     return [late(facts, { fromNs: healedNs, toNs: accepted.endNs }, withinNs, evidence)];
   }
@@ -68,7 +72,11 @@ export function recoversFrom(
     late(facts, { fromNs: healedNs, toNs: untilNs }, withinNs, {
       summary: `Expected a leader and a successful write within ${seconds(withinNs)} of ${describeStart(facts)} at ${seconds(healedNs)}, but none of the ${writes.length} writes attempted until ${seconds(untilNs)} succeeded.`,
       events: [healed, ...writes.slice(-3).map(lastLineOf)],
-      details: [...roles(facts, untilNs), ...counted(writes.map(describeResult))],
+      details: [
+        ...roles(facts, untilNs),
+        ...counted(writes.map(describeResult)),
+        ...lostElections(facts, { fromNs: healedNs, toNs: untilNs }),
+      ],
     }),
   ];
 }
