@@ -15,6 +15,7 @@ interface SolutionOptions {
   readonly year?: (typeof skeletonYears)[number];
   readonly bug?: keyof typeof bugs | RareBugName;
   readonly quirk?: keyof typeof quirks;
+  readonly patches?: readonly Patch[];
 }
 
 const parts = ['raft.go', 'election.go', 'replication.go', 'snapshot.go'];
@@ -42,12 +43,13 @@ func (rf *Raft) CondInstallSnapshot(term int, index int, snapshot []byte) bool {
 /** Writes the solution's files under `folder`, and returns the directory that contains `raft.go`. */
 export async function writeSolution(
   folder: string,
-  { year = 2025, bug, quirk }: SolutionOptions = {},
+  { year = 2025, bug, quirk, patches = [] }: SolutionOptions = {},
 ): Promise<string> {
   const files = new Map<string, string>();
   for (const name of parts) files.set(name, await readFile(join(import.meta.dirname, name), 'utf8'));
   if (bug !== undefined) applyPatch({ ...bugs, ...rareBugs }[bug], files);
   for (const patch of quirk === undefined ? [] : quirks[quirk]) applyPatch(patch, files);
+  for (const patch of patches) applyPatch(patch, files);
 
   const raft = year === 2025 ? 'src/raft1' : 'src/raft';
   const output = new Map([...files].map(([name, text]) => [`${raft}/${name}`, forYear(year, name, text)]));

@@ -201,7 +201,7 @@ export const raftRules = {
   ),
   'installs-news': rule(
     'Raft §7',
-    'A follower installs a snapshot only if the snapshot is ahead of its own log and state.',
+    'A snapshot replaces the whole log of a follower if the two conflict, and never rolls back a log or state that is ahead of it.',
   ),
   'installs-own': rule(
     'etcd/raft, restore',

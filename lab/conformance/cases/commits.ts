@@ -1,7 +1,7 @@
 /** When a leader commits an entry and acknowledges the write (Raft §5.3, §5.4.2). */
 import type { LogEntry } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import { carriesEntries, lastIndexIn, isAppend } from '../harness/calls.ts';
+import { carriesEntries, isAppend } from '../harness/calls.ts';
 import { largeValue } from '../harness/commands.ts';
 import { onlyAppendsTo, type Delivery, type DeliveryFilter } from '../harness/delivery.ts';
 import {
@@ -196,11 +196,10 @@ export const commits: CaseDefinitions = {
     rule: 'committed-on-quorum',
     says: 'A successful AppendEntries response acknowledges the entries of that request, not entries appended since.',
     async run(harness) {
-      await harness.electNodeAndCommit();
+      const end = await leadWithAllCaughtUp(harness);
       harness.peers.deliveryFilter = (_, call) => (carriesEntries(call) ? 'held' : 'delivered');
       const first = harness.client.write('x', 'one');
-      await harness.peers.waitForRpc('n1 sends the first write', carriesEntries);
-      await harness.time.wait(harness.heartbeatMs / 2);
+      await waitUntilStored(harness, 'n1 sends the first write', harness.peers.voters, end + 1);
       // From now on every AppendEntries with entries is dropped, so the second write reaches no follower.
       harness.peers.deliveryFilter = onlyAppendsTo();
       const second = harness.client.write('y', 'two');
@@ -217,6 +216,33 @@ export const commits: CaseDefinitions = {
 
 /** This many writes of large values do not fit into one message in any known implementation. */
 const largeWrites = 24;
+
+/**
+ * Waits until each of the peers has the entry at `index`, and the node has had time to process their responses.
+ * A request to one peer does not show that, because a leader serves each at its own pace.
+ */
+async function waitUntilStored(
+  { time, peers, heartbeatMs }: Harness,
+  precondition: string,
+  receivers: readonly NodeId[],
+  index: number,
+): Promise<void> {
+  await time.until(precondition, () => receivers.every((peer) => peers.has(peer, index)));
+  await time.wait(heartbeatMs / 2);
+}
+
+/** Elects the node, and waits until every peer has its log. Returns the last index. */
+async function leadWithAllCaughtUp(harness: Harness): Promise<number> {
+  const { peers } = harness;
+  await harness.electNodeAndCommit();
+  await waitUntilStored(
+    harness,
+    'n1 sends its log to all followers',
+    peers.voters,
+    peers.latestLog.last.index,
+  );
+  return peers.latestLog.last.index;
+}
 
 /** Also drops heartbeats to n2, because any response from n2 could correct an outdated matchIndex. */
 function withoutN2(filter: DeliveryFilter): DeliveryFilter {
@@ -235,7 +261,7 @@ async function leadAgain(
   deliveryTo: (to: NodeId) => Delivery,
   afterwards = onlyAppendsTo(),
 ): Promise<void> {
-  await harness.electNodeAndCommit();
+  await leadWithAllCaughtUp(harness);
   const committed = harness.peers.latestLog.copy();
   // Drop heartbeats, because a heartbeat response would acknowledge the preceding entries.
   harness.peers.deliveryFilter = (to, call) => {
@@ -244,10 +270,8 @@ async function leadAgain(
   };
   const writes = ['one', 'two', 'three', 'four'].map((value) => harness.client.write('x', value));
   const end = committed.last.index + writes.length;
-  await harness.peers.waitForRpc(
-    'n1 sends four writes',
-    (call) => isAppend(call) && lastIndexIn(call) >= end,
-  );
+  const receivers = harness.peers.voters.filter((peer) => deliveryTo(peer) !== 'lost');
+  await waitUntilStored(harness, 'n1 sends four writes', receivers, end);
   const next = harness.lead('n4', committed).write('y', 'three');
   await next.replicate();
   harness.peers.deliveryFilter = afterwards;

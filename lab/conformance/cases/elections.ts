@@ -1,6 +1,13 @@
 /** When a node starts an election, and when it wins one (Raft §5.2). */
+import type { Position } from '../../check/invariants/term-log.ts';
 import { isCampaign, isPreVote, isVoteRequest } from '../harness/calls.ts';
-import { allDelivered, onlyVotesOf, votesRefused, type DeliveryFilter } from '../harness/delivery.ts';
+import {
+  allDelivered,
+  allLost,
+  onlyVotesOf,
+  votesRefused,
+  type DeliveryFilter,
+} from '../harness/delivery.ts';
 import {
   requestVote,
   requestVoteIn,
@@ -34,6 +41,30 @@ async function losesElection(harness: Harness, deliveryFilter: DeliveryFilter): 
 const timeoutsCompared = 20;
 /** Two timeouts count as different if they differ by more than this fraction of the configured range. */
 const toleranceFraction = 0.05;
+
+/**
+ * Lets n3, whose log ends at `last`, lose one election after another. A node that resets its timer for each new
+ * term gets only a hint, because with random timeouts it is the first to time out sooner or later.
+ */
+async function campaignsDespiteRisingTerms(harness: Harness, last: Position): Promise<void> {
+  const { peers, time, settings, heartbeatMs } = harness;
+  peers.deliveryFilter = allLost;
+  const since = peers.received.length;
+  const firstTerm = peers.newTerm();
+  const hasCampaigned = (): boolean =>
+    peers.rpcsSince(since).some((call) => isCampaign(call) && call.term > firstTerm);
+  const observedMs = observedTimeouts * settings.electionMs[1];
+  const endMs = time.nowMs + observedMs;
+  while (!hasCampaigned()) {
+    if (time.nowMs > endMs)
+      throw hint(
+        'an election, because a denied vote request should not reset the election timer, even if its term is higher',
+        `n1 started none for ${observedMs} ms, while n3 kept losing elections in ever higher terms`,
+      );
+    await requestVote(harness, 'n3', peers.newTerm(), last, heartbeatMs);
+    await time.wait(2 * heartbeatMs);
+  }
+}
 
 const appendsPerTerm = 3;
 const lateVoteRounds = 3;
@@ -289,6 +320,8 @@ export const elections: CaseDefinitions = {
       await must.campaignDespite(harness, 'an election, because there is no leader', seen, () =>
         requestVote(harness, 'n3', term, last, harness.heartbeatMs),
       );
+      // With pre-votes, a candidate that cannot win does not raise its term.
+      if (!harness.peers.rpcsSince(0).some(isPreVote)) await campaignsDespiteRisingTerms(harness, last);
     },
   },
   'old-leader-does-not-keep-quiet': {

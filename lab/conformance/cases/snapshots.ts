@@ -1,7 +1,7 @@
 /** How a follower handles InstallSnapshot (Raft §7, figure 13). */
 import { isAppend, isCampaign, isVoteRequest } from '../harness/calls.ts';
 import { allLost } from '../harness/delivery.ts';
-import { probeLogEnd } from '../harness/log-end.ts';
+import { probeLogEnd, requireEntry } from '../harness/log-end.ts';
 import { fourVoters } from '../harness/members.ts';
 import { requestVote, clearLog, waitOutLeader, getVote, restartWithoutLeader } from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
@@ -261,7 +261,15 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
       await old.write('y', ...Array.from({ length: more }, () => 'four')).replicate();
       const leader = await installAfter(harness, old);
       // Look at the log first, because the leader's next entry would overwrite entries that the node has kept.
-      await must.retainEntry(harness, leader.log.last, 'after a snapshot replaced its conflicting log');
+      harness.stopLeader();
+      const sent = await probeLogEnd(harness);
+      if (sent.lastLogTerm === old.term && sent.lastLogIndex > lastIncludedIndex)
+        throw violation(
+          { sent },
+          `a log that ends with the snapshot, at entry ${lastIncludedIndex} (term ${leader.log.last.term})`,
+          `n1 kept entries ${lastIncludedIndex + 1}–${sent.lastLogIndex}, although its entry ${lastIncludedIndex} (term ${old.term}) conflicts with the snapshot`,
+        );
+      requireEntry(sent, leader.log.last, 'after a snapshot replaced its conflicting log');
       await mustAcceptNextEntry(leadAgain(harness, leader), 'after a snapshot replaced its conflicting log');
       await harness.electNodeAndCommit('z', 'one');
       const why = 'as in the snapshot, which replaced entries that were never committed';

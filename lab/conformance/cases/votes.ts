@@ -7,7 +7,7 @@ import type { RpcResponse } from '../../formats/history/rpc.ts';
 import type { Position } from '../../check/invariants/term-log.ts';
 import { isCampaign, isPreVote } from '../harness/calls.ts';
 import { describeResponse } from '../harness/transcript.ts';
-import { allLost } from '../harness/delivery.ts';
+import { allLost, lostTo } from '../harness/delivery.ts';
 import {
   afterRestart,
   requestVote,
@@ -88,6 +88,17 @@ export const votes: CaseDefinitions = {
         leadThenGoSilent(harness, (await startCampaign(harness)).term);
       await requestVoteIn(harness, lose, candidateSequence, harness.heartbeatMs);
       await getVote(harness, 'n4');
+    },
+  },
+  'leader-keeps-its-vote': {
+    part: 'election',
+    rule: 'one-vote-a-term',
+    says: 'A leader has voted for itself, and denies its vote to another candidate of its term.',
+    withoutWrites: true,
+    async run(harness) {
+      // n5 learns nothing of the election, so it can be a candidate in the same term.
+      harness.peers.deliveryFilter = lostTo('n5');
+      await requestVoteIn(harness, () => harness.electNode(), ['n5']);
     },
   },
   'vote-given-again': {

@@ -31,6 +31,8 @@ export interface Commands {
    */
   readonly hasOwnEntries: boolean;
   readonly snapshot?: LearnedSnapshot | undefined;
+  /** What went wrong when the harness tried to record a snapshot. */
+  readonly whyNoSnapshot?: string;
   /** True if the node brought a lagging follower up to date with entries, although it could have compacted them. */
   readonly keepsEntries?: boolean;
   /** The error that stopped the probing of the node early. If it is set, `writes` is incomplete. */

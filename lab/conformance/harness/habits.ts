@@ -63,7 +63,10 @@ export async function sendsCommitBeyondEntries(harness: Harness): Promise<boolea
     seen.isBeyond ||= isAppend(call) && call.leaderCommit > Math.max(lastIndexIn(call), acknowledged);
     return filter(to, call);
   };
-  const values = Array.from({ length: missedEntries }, (_, at) => (at < largeEntries ? largeValue : 'one'));
+  // The courses' networks do not limit the size of a message. Their leaders resend all that n5 has missed with
+  // every write, which with large entries is more than the simulator allows.
+  const large = harness.isCourseCode ? 0 : largeEntries;
+  const values = Array.from({ length: missedEntries }, (_, at) => (at < large ? largeValue : 'one'));
   for (let at = 0; at < values.length && !seen.isBeyond; at += concurrentWrites)
     await Promise.all(
       values.slice(at, at + concurrentWrites).map((value) => harness.client.write('x', value)),

@@ -54,6 +54,8 @@ export class Harness implements AsyncDisposable {
   /** The cluster's settings, except that `electionMs` covers the timeouts that the node really uses. */
   readonly settings: HarnessSettings;
   readonly habits: NodeHabits;
+  /** Whether the node is a student's Raft inside the lab's bridge. Only there does the lab flush the writes. */
+  readonly isCourseCode: boolean;
   readonly heartbeatMs = heartbeatMs;
   /** How long to wait for a client response that needs one round trip from the node to its peers. */
   readonly paceMs: number;
@@ -92,6 +94,7 @@ export class Harness implements AsyncDisposable {
       electionMs: [min, Math.max(max, options.settings.electionMs[1])] as const,
     };
     this.habits = habits;
+    this.isCourseCode = labSyncsWrites;
     const { commands } = profile;
     this.cluster = cluster;
     this.settings = settings;

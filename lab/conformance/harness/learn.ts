@@ -3,6 +3,7 @@
  * the harness elects the node, sends it writes, and records the entries and the snapshot that it replicates.
  */
 import type { LogEntry } from '../../formats/history/rpc.ts';
+import { isAppend } from './calls.ts';
 import {
   sessionWrites,
   standardWrites,
@@ -80,14 +81,15 @@ export async function learnCommands(
   const learn = async (list: typeof standardWrites): Promise<void> => {
     for (const write of wantsWrites ? list : []) writes.push(await learnWrite(harness, write));
   };
+  let snapshot: LearnedSnapshot | undefined;
   try {
     if (harness.features.includes('idempotency')) await learn(sessionWrites);
-    const snapshot = wantsSnapshot ? await learnSnapshot(harness, writes) : undefined;
+    if (wantsSnapshot) snapshot = await learnSnapshot(harness, writes);
     await learn(standardWrites);
     return { ...commands, snapshot, keepsEntries: wantsSnapshot && snapshot === undefined };
   } catch (error) {
     // Return the writes recorded so far. A test case can still run if it needs only those writes.
-    if (error instanceof Inconclusive) return { ...commands, obstacle: error };
+    if (error instanceof Inconclusive) return { ...commands, snapshot, obstacle: error };
     throw error;
   }
 }
@@ -106,13 +108,13 @@ async function learnInitialEntries(harness: Harness): Promise<readonly LogEntry[
 
 /** Commits one write and returns its entry. */
 async function learnWrite(harness: Harness, write: Omit<LearnedWrite, 'entry'>): Promise<LearnedWrite> {
-  const before = replicatedCommands(harness).length;
+  const next = harness.peers.follower('n2').log.last.index + 1;
   await harness.commit(write.key, write.value, write.request);
   // Wait for the entry, because a faulty node may acknowledge a write before replicating it. Without the
   // wait, the late entry would be attributed to the next write.
-  const isReplicated = (): boolean => replicatedCommands(harness).length > before;
+  const isReplicated = (): boolean => replicatedCommands(harness, next).length > 0;
   await harness.time.until('n1 sends the write to its followers', isReplicated);
-  const added = replicatedCommands(harness).slice(before);
+  const added = replicatedCommands(harness, next);
   // The node may also have appended entries by itself, so look for the entry that contains the written value.
   const matching = added.filter(({ command }) => JSON.stringify(command).includes(write.value));
   const [entry, ...others] = added.length > 1 && matching.length === 1 ? matching : added;
@@ -121,9 +123,17 @@ async function learnWrite(harness: Harness, write: Omit<LearnedWrite, 'entry'>):
 }
 
 /** Returns the entries with a command that n2 has received, starting at `index`. */
-function replicatedCommands(harness: Harness, index = 1): readonly LogEntry[] {
-  const entries = harness.peers.follower('n2').log.since(index);
-  return entries.filter(({ command }) => command !== null && command !== undefined);
+function replicatedCommands({ peers }: Harness, index = 1): readonly LogEntry[] {
+  const { log } = peers.follower('n2');
+  // A leader may send its snapshot to a follower that is up to date. Its earlier requests still have the entries.
+  const compacted: LogEntry[] = [];
+  for (let at = index; at <= log.base.index; at += 1) {
+    const appends = peers.rpcsSince(0).filter(isAppend);
+    compacted.push(...appends.flatMap((call) => call.entries[at - call.prevLogIndex - 1] ?? []).slice(-1));
+  }
+  return [...compacted, ...log.since(index)].filter(
+    ({ command }) => command !== null && command !== undefined,
+  );
 }
 
 /**

@@ -21,7 +21,10 @@ export function sendsNoSnapshot(): Skipped {
 export function learnedSnapshot({ commands }: Harness): LearnedSnapshot {
   if (commands.keepsEntries === true) throw sendsNoSnapshot();
   if (commands.snapshot === undefined)
-    throw new Inconclusive('the lab has learned a snapshot of n1', 'the node never sent one');
+    throw new Inconclusive(
+      'the lab has learned a snapshot of n1',
+      commands.whyNoSnapshot ?? commands.obstacle?.message ?? 'the trial run recorded none',
+    );
   return commands.snapshot;
 }
 

@@ -18,11 +18,11 @@ export class HabitProbes {
   /** The habits that the probes have shown so far. */
   known: NodeHabits = {};
   readonly #clusters: ClusterPool;
-  readonly #options: Pick<HarnessOptions, 'stalls' | 'signal'>;
+  readonly #options: Pick<HarnessOptions, 'stalls' | 'signal' | 'labSyncsWrites'>;
   #timeouts: Promise<NodeHabits['electionMs']> | undefined;
   #commitsBeyond: Promise<boolean | undefined> | undefined;
 
-  constructor(clusters: ClusterPool, options: Pick<HarnessOptions, 'stalls' | 'signal'>) {
+  constructor(clusters: ClusterPool, options: Pick<HarnessOptions, 'stalls' | 'signal' | 'labSyncsWrites'>) {
     this.#clusters = clusters;
     this.#options = options;
   }

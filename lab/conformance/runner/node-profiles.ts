@@ -6,8 +6,10 @@
 import { ViolationError } from '../../check/invariants/violation.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { isUnmapped } from '../../cluster/protocols/peer-protocol.ts';
+import { UnsupportedDesign } from '../../cluster/unsupported-design.ts';
 import type { Feature } from '../../formats/history/features.ts';
 import { statusSchema } from '../../formats/history/history.ts';
+import { messageOf } from '../../support/lab-error.ts';
 import { confirm, loadCouldExplain, type Attempt } from '../../support/overload.ts';
 import { parseJson } from '../../support/parse-json.ts';
 import { noCommands } from '../harness/commands.ts';
@@ -27,6 +29,8 @@ export interface ProbedProfile extends NodeProfile {
   readonly failure?: NodeNotTestable;
   /** Set if `features` omits `snapshot` only because the node's snapshot messages cannot be mapped. */
   readonly unmappedSnapshot?: Error;
+  /** Set if the lab's bridge cannot run the node at all. */
+  readonly unsupported?: UnsupportedDesign;
 }
 
 /** A snapshot threshold so low that the node takes a snapshot after a few writes. */
@@ -106,9 +110,17 @@ export class NodeProfiles {
       return { ...rest, features, unmappedSnapshot: profile.cause };
     }
     // A node with faulty snapshots can still run every test case that needs no snapshot.
-    if (!isComplete && request.wantsSnapshot) return this.get({ ...request, wantsSnapshot: false });
+    if (!isComplete && request.wantsSnapshot) {
+      const rest = await this.get({ ...request, wantsSnapshot: false });
+      if (profile instanceof NodeNotTestable) return explainNoSnapshot(rest, profile.cause);
+      const { snapshot, writes, obstacle } = profile.commands;
+      // If the other probe got no further, snapshots were not the obstacle.
+      if (snapshot === undefined || rest.commands.writes.length > writes.length)
+        return explainNoSnapshot(rest, obstacle);
+    }
     if (!(profile instanceof NodeNotTestable)) return portable(profile, request);
     if (request.supply === undefined) {
+      if (profile.cause instanceof UnsupportedDesign) return { ...emptyProfile, unsupported: profile.cause };
       if (profile.features === undefined) throw profile;
       return { ...emptyProfile, features: profile.features, failure: profile };
     }
@@ -165,6 +177,10 @@ export class NodeProfiles {
       return { result, timingFailures: [failure] };
     }
   }
+}
+
+function explainNoSnapshot(profile: ProbedProfile, cause: unknown): ProbedProfile {
+  return { ...profile, commands: { ...profile.commands, whyNoSnapshot: messageOf(cause) } };
 }
 
 async function readFeatures({ client }: Harness): Promise<readonly Feature[]> {

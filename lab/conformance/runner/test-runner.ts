@@ -38,7 +38,7 @@ export class TestRunner implements AsyncDisposable {
     this.#clusters = new ClusterPool((settings) => target.open(settings));
     const options = { stalls: target.stalls, signal: this.#clusters.signal };
     this.profiles = new NodeProfiles(this.#clusters, options);
-    this.#habits = new HabitProbes(this.#clusters, options);
+    this.#habits = new HabitProbes(this.#clusters, { ...options, labSyncsWrites: target.labSyncsWrites });
   }
 
   /**
@@ -131,11 +131,12 @@ export function needsSnapshot({ needs = [] }: TestCase<CheckName>): boolean {
  */
 export function resultIfNotRunnable<Rule extends CheckName>(
   testCase: TestCase<Rule>,
-  { features, failure, unmappedSnapshot }: ProbedProfile,
+  { features, failure, unmappedSnapshot, unsupported }: ProbedProfile,
 ): TestResult<Rule> | undefined {
   const missing = (testCase.needs ?? []).filter((feature) => !features.includes(feature));
-  if (unmappedSnapshot !== undefined && missing.join() === 'snapshot') {
-    const { skip, skipCause } = unmappedMessage(unmappedSnapshot);
+  const unmapped = unsupported ?? (missing.join() === 'snapshot' ? unmappedSnapshot : undefined);
+  if (unmapped !== undefined) {
+    const { skip, skipCause } = unmappedMessage(unmapped);
     return resultWithoutRun(testCase, { outcome: 'skipped', skipped: skip, skipCause });
   }
   if (missing.length > 0)

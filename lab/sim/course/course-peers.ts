@@ -11,7 +11,10 @@ import { responseTimeoutMs } from './course-network.ts';
 import type { CourseNode } from './course-node.ts';
 
 const delayMs = 0.2;
-/** If a peer responds to no call for this long, all calls to it fail. */
+/**
+ * If a peer responds to no call for this long, the lost calls to it fail. Unlike over TCP, a response that a test
+ * case delays still arrives, as it can in the course's network.
+ */
 const silenceLimitMs = 600;
 
 const lineOf = (message: object): Buffer => Buffer.from(JSON.stringify(message));
@@ -20,6 +23,7 @@ interface Connection {
   /** Each function ends one pending call without a response. */
   readonly toNode: Set<() => void>;
   readonly toPeer: Set<() => void>;
+  readonly lost: (() => void)[];
   responses: number;
 }
 
@@ -73,16 +77,21 @@ export class CoursePeers implements PeerSimulator {
     this.#after(responseTimeoutMs, end);
     this.#after(silenceLimitMs, () => {
       if (connection.toPeer.has(end) && connection.responses === responses)
-        for (const fail of connection.toPeer) fail();
+        for (const fail of connection.lost.splice(0)) fail();
     });
     this.#after(delayMs, () => {
       if (this.#isDisposed || !connection.toPeer.has(end)) return;
       this.#time.settled();
       for (const request of this.#decode(to, (codec) => codec.readCalls(copy)) ?? [])
-        this.#events.onCall(to, request.call, (response) => {
-          connection.responses += 1;
-          end(lineOf({ re: request.id, ...response }));
-        });
+        this.#events.onCall(
+          to,
+          request.call,
+          (response) => {
+            connection.responses += 1;
+            end(lineOf({ re: request.id, ...response }));
+          },
+          () => connection.lost.push(end),
+        );
     });
   }
 
@@ -98,7 +107,12 @@ export class CoursePeers implements PeerSimulator {
   }
 
   #connectionOf(peer: NodeId): Connection {
-    const connection = this.#connections.get(peer) ?? { toNode: new Set(), toPeer: new Set(), responses: 0 };
+    const connection = this.#connections.get(peer) ?? {
+      toNode: new Set(),
+      toPeer: new Set(),
+      lost: [],
+      responses: 0,
+    };
     this.#connections.set(peer, connection);
     return connection;
   }

@@ -1,0 +1,104 @@
+/**
+ * Small changes to the correct solution that share one build. The environment variable `SAMPLES` lists those
+ * that are switched on.
+ */
+import type { Patch } from './quirks.ts';
+
+const switches = `package raft
+
+import (
+	"os"
+	"strings"
+)
+
+func has(sample string) bool { return strings.Contains(os.Getenv("SAMPLES"), sample) }
+
+type Peer interface {
+	Call(name string, args interface{}, reply interface{}) bool
+}
+`;
+
+/** Inserts a statement before `place`. */
+const before = (place: string, sample: string, statement: string): Patch['changes'][number] => [
+  place,
+  `if has("${sample}") { ${statement} }\n${place}`,
+];
+
+export const samples: readonly Patch[] = [
+  { file: 'samples.go', changes: [['', switches]] },
+  {
+    file: 'raft.go',
+    changes: [
+      // In every sample, the peers have an interface type.
+      ['"6.5840/labrpc"', '_ "6.5840/labrpc"'],
+      ['[]*labrpc.ClientEnd', '[]Peer'],
+      ['[]*labrpc.ClientEnd', '[]Peer'],
+      before('rf.readPersist(', 'panics-in-bridge', 'return nil'),
+      before('rf.replicateToAll()', 'panics-in-start', 'rf.log[len(rf.log)].Term++'),
+      before(
+        'return rf.lastIndex(), ',
+        'relative-start-index',
+        'return len(rf.log) - 1, rf.currentTerm, true',
+      ),
+      before(
+        'rf.electionAt = ',
+        'long-timeouts',
+        'defer func() { rf.electionAt = rf.electionAt.Add(time.Second) }()',
+      ),
+      before('applyCh <- message', 'no-snapshot-flag', 'message.SnapshotValid = false'),
+      before('applyCh <- message', 'no-snapshot-index', 'message.SnapshotIndex = 0'),
+      before('applyCh <- message', 'no-snapshot-data', 'message.Snapshot = nil'),
+    ],
+  },
+  {
+    file: 'election.go',
+    changes: [
+      before('rf.currentTerm, rf.votedFor, rf.role =', 'resets-timer', 'rf.resetElectionTimer()'),
+      before('if rf.role != candidate', 'counts-old-votes', 'args.Term = rf.currentTerm'),
+      before('rf.role = leader', 'leader-clears-vote', 'rf.votedFor = nobody'),
+      before(
+        'rf.role = leader',
+        'keeps-match-index',
+        'if old := rf.matchIndex; old != nil { defer func() { rf.matchIndex = old }() }',
+      ),
+    ],
+  },
+  {
+    file: 'replication.go',
+    changes: [
+      ['import "sort"', 'import "sort"\nimport "time"'],
+      before(
+        'rf.mu.Lock()\n\tif rf.role != leader',
+        'slow-to-n2',
+        'if peer == 1 { time.Sleep(5 * time.Millisecond) }',
+      ),
+      before(
+        'rf.mu.Lock()\n\tif rf.role != leader',
+        'fast-to-n2',
+        'if peer != 1 { time.Sleep(40 * time.Millisecond) }',
+      ),
+      before(
+        'if last := args',
+        'commits-to-log-end',
+        'rf.commitUpTo(min(args.LeaderCommit, rf.lastIndex()))',
+      ),
+      before('rf.followNewerTerm(reply.Term)', 'counts-old-replies', 'term = rf.currentTerm'),
+      before('rf.matched(peer, args', 'matches-whole-log', 'rf.matched(peer, rf.lastIndex())'),
+    ],
+  },
+  {
+    file: 'snapshot.go',
+    changes: [
+      ['rf.termAt(index) == term', '(has("keeps-conflicts") || rf.termAt(index) == term)'],
+      before(
+        'rf.compact(index, ',
+        'broadcasts-snapshots',
+        `for peer := range rf.peers {
+          if rf.role == leader && peer != rf.me {
+            go rf.sendSnapshot(peer, InstallSnapshotArgs{rf.currentTerm, rf.me, index, rf.termAt(index), snapshot})
+          }
+        }`,
+      ),
+    ],
+  },
+];
