@@ -27,9 +27,9 @@ export function courseTestsJob(
  * MIT's tests end with their part, such as `3B` (`2B` before 2024). If the rubric names its parts in that way, the
  * tests of other parts are left out, because the student need not have implemented them.
  */
-function testPattern(grade: Grade): string {
+function testPattern(grade: Grade): string | undefined {
   const letters = attemptedParts(grade).map(({ name }) => /^[23]([A-D])$/.exec(name.toUpperCase())?.[1]);
-  return letters.includes(undefined) ? '.' : `[23][${letters.join('')}]`;
+  return letters.includes(undefined) ? undefined : `[23][${letters.join('')}]`;
 }
 
 function attemptedParts({ parts }: Grade): PartGrade[] {

@@ -18,7 +18,7 @@ export type Job =
   /** Runs the rubric's conformance test cases. On a retry, `only` lists the ones that were inconclusive. */
   | { readonly kind: 'rules'; readonly only?: readonly string[] }
   /** Runs the submitted tests of the course that match `pattern`. They only ever mark a grade for review. */
-  | { readonly kind: 'course-tests'; readonly pattern: string }
+  | { readonly kind: 'course-tests'; readonly pattern: string | undefined }
   /** Runs a plan of the rubric with one seed. */
   | { readonly kind: 'plan'; readonly part: string; readonly item: string; readonly plan: Plan };
 

@@ -48,7 +48,7 @@ export type Task =
   | ({ readonly kind: 'prepare'; readonly log: string } & TaskBase)
   | ({ readonly kind: 'contract' } & TaskBase)
   | ({ readonly kind: 'rules'; readonly questions: readonly string[] } & TaskBase)
-  | ({ readonly kind: 'course-tests'; readonly pattern: string } & TaskBase)
+  | ({ readonly kind: 'course-tests'; readonly pattern: string | undefined } & TaskBase)
   | PlanTask;
 
 /** Returns whether a task starts from the submitted files. All others need the built copy. */
