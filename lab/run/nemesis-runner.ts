@@ -53,6 +53,8 @@ export class NemesisRunner {
   readonly #pins: Pins;
   /** The target nodes of each step that has started, by step id. */
   readonly #targets = new Map<string, readonly NodeId[]>();
+  /** The steps that add a spare node, from when they are due until they have finished. */
+  readonly #additions = new Set<Step>();
   readonly #clock: StepClock;
 
   /** @param pins for a replay, the nodes that each plan step targeted in the original run */
@@ -127,6 +129,8 @@ export class NemesisRunner {
     const { cluster, plan } = this.context;
     const random = seededRandom(forkSeed(plan.seed, `step-${step.id}`));
     await this.#clock.untilDue(step.afterMs, beganNs, signal);
+    if (step.fault.kind === 'membership' && step.fault.change === 'add') this.#additions.add(step);
+    using _finished = { [Symbol.dispose]: () => void this.#additions.delete(step) };
     if (step.when !== undefined) await this.#untilCondition(step.when, signal);
     // Plans request a change shortly after a partition begins. The checks need that partition to be in effect.
     if (step.fault.kind === 'membership' && !this.context.isSimulated) await this.#clock.untilLinksChanged();
@@ -144,7 +148,7 @@ export class NemesisRunner {
     this.#targets.set(step.id, found.nodes);
     const remark = pin === undefined ? undefined : pinnedRemark(step.fault, found, this.#view());
     if (cluster.diskFaultsSkipped === undefined || !affectsDisks(fault))
-      return this.#inject(step, found, remark, random, signal);
+      return await this.#inject(step, found, remark, random, signal);
     this.#record('skipped', found, cluster.diskFaultsSkipped.reason);
     const fallback = fallbackFor(fault);
     if (fallback === undefined) return;
@@ -193,11 +197,25 @@ export class NemesisRunner {
       await this.#whileShifting(step, step.anewEveryMs, resolved, random, signal);
     else if (nemesis.isDone === undefined) await this.#clock.sleep(step.forMs, signal);
     else await this.#whileActive(step, signal, () => nemesis.isDone?.(resolved, tools) === true);
+    if (this.#awaitsAddition(resolved)) {
+      await this.context.until(() => !this.#awaitsAddition(resolved), leaderWithinMs, signal);
+      await this.#clock.sleep(step.forMs, signal);
+    }
     // After a failure of the lab, healing could hang on the same cause.
     if (this.context.failure !== undefined) return;
     this.#record('ends', resolved);
     await this.#orFail(resolved, nemesis.end(resolved, tools));
     this.#record('over', resolved);
+  }
+
+  /**
+   * Whether the fault isolates a spare node whose addition is due, but still waits for a leader or an earlier
+   * change. Only its first addition can show a promotion without catching up, so the step cannot be repeated later.
+   */
+  #awaitsAddition({ fault, nodes }: ResolvedFault): boolean {
+    if (this.context.isSimulated || fault.kind !== 'partition' || this.#additions.size === 0) return false;
+    const { spares } = this.#view();
+    return fault.target === 'spare' && nodes.every((node) => spares.includes(node));
   }
 
   #untilCondition({ condition, withinMs }: NonNullable<Step['when']>, signal: AbortSignal): Promise<void> {

@@ -18,10 +18,11 @@ const sleep = (ms: number, signal?: AbortSignal) =>
 const done = () => Promise.resolve();
 
 /** Runs the steps on a fake cluster, and returns the time in milliseconds of each stage of each step. */
-async function timesOf(schedule: Step[], parts: object) {
+async function timesOf(schedule: Step[], parts: object, leaderAtMs = 0) {
   const clock = { nowNs: () => Date.now() * 1e6, sleep };
   const recorder = new Recorder(clock.nowNs, { append: () => undefined, close: done });
-  const plan = { ...generatePlan({ seed: 1, nodes: 3, durationMs: 60_000, kinds: [], rate: 1 }), schedule };
+  const generated = generatePlan({ seed: 1, nodes: 3, durationMs: 60_000, kinds: ['membership'], rate: 1 });
+  const plan = { ...generated, schedule };
   const links = { impose: done, lift: done };
   const cluster = { kind: 'docker', clock, links, start: done, kill: done, onExit: () => undefined };
   const stopping = new AbortController();
@@ -36,7 +37,7 @@ async function timesOf(schedule: Step[], parts: object) {
   Object.assign(cluster, parts);
   Object.defineProperty(recorder, 'openOperations', { value: 1 });
   Object.defineProperties(context.observer, {
-    leader: { value: 'n1' },
+    leader: { get: () => (Date.now() < leaderAtMs ? null : 'n1') },
     status: { value: () => ({ features: ['membership'] }) },
   });
   const operator = { change: () => Promise.resolve({ kind: 'done' }) };
@@ -82,6 +83,20 @@ test('a membership change waits for the partition that it is planned in', async 
   ];
   const { times } = await timesOf(steps, { links: { impose: () => sleep(250), lift: done } });
   expect(times).toMatchObject({ 'cut in-force': 250, 'change begins': 250 });
+});
+
+test.each([
+  [0, 1_000],
+  [3_000, 4_100],
+  [Infinity, 13_100],
+])('a spare stays isolated for its addition, if there is a leader at %d ms', async (leaderAtMs, endMs) => {
+  const add = { kind: 'membership', change: 'add', target: 'spare' } as const;
+  const steps = [
+    { id: 'cut', afterMs: 0, forMs: 1_000, fault: isolate('spare') },
+    { id: 'add', afterMs: 100, forMs: 100, fault: add },
+  ];
+  const { times } = await timesOf(steps, {}, leaderAtMs);
+  expect(times['cut ends']).toBeCloseTo(endMs, -2);
 });
 
 test('an error of the lab stops all steps at once, even one that hangs', async () => {

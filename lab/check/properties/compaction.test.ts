@@ -73,6 +73,11 @@ describe('a lagging node', () => {
     });
   });
 
+  test('is checked although a node that has left the voters never compacted', () => {
+    const run = healed(300, 300).status(1_950, 'n2', { ...snapshot, role: 'idle', snapshotIndex: 0 });
+    expect(compaction(run.build())).toMatchObject({ verdict: 'fail' });
+  });
+
   test('need not catch up if time was too short, it needed no snapshot, or it was removed', () => {
     expect(compaction(healed(300, 300, 5_000).build())).toMatchObject({ verdict: 'pass' });
     expect(compaction(healed(600, 300).build())).toMatchObject({ verdict: 'pass' });

@@ -141,9 +141,10 @@ function laggingNodes(facts: Facts): LaggingNode[] {
   return facts.history.flatMap((event) => {
     if (event.f !== 'fall-behind' || event.value.stage !== 'ends') return [];
     const { index, time: healedNs } = event;
-    const voters = votersAt(facts, healedNs);
     const before = (node: NodeId): Poll | undefined =>
       facts.pollsByNode.get(node)?.findLast(({ answeredNs }) => answeredNs <= healedNs);
+    // After a change with an unknown outcome, a removed node still counts as a possible voter.
+    const voters = votersAt(facts, healedNs).filter((voter) => before(voter)?.status.role !== 'idle');
     return event.value.nodes.flatMap((node) => {
       const lastLogIndex = before(node)?.status.lastLogIndex;
       const others = voters.filter((voter) => voter !== node);
