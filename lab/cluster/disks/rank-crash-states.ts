@@ -20,10 +20,13 @@ const suspicions = [
   'none',
 ] as const;
 
-interface Ranked<State> {
-  readonly state: State;
+export interface Classified {
   /** An index of `suspicions`. */
   readonly suspicion: number;
+}
+
+interface Ranked<State> extends Classified {
+  readonly state: State;
   /** Equal for states that the same code of the node probably leaves, such as in two compactions. */
   readonly shape: string;
 }
@@ -38,7 +41,7 @@ export function rankCrashStates<State extends CrashState>(
   states: readonly State[],
   keyOf: (state: State) => string,
   context: CrashContext,
-): State[] {
+): (State & Classified)[] {
   const distinct = [...Map.groupBy(states, keyOf).values()].flatMap((equal) => {
     const onExt4 = merge(
       equal.filter(({ isPosixOnly }) => !isPosixOnly),
@@ -57,7 +60,10 @@ export function rankCrashStates<State extends CrashState>(
   const sorted = distinct.toSorted(
     (a, b) => a.suspicion - b.suspicion || b.state.point - a.state.point || lossOf(b) - lossOf(a),
   );
-  return firstOfEachKind(sorted, ({ shape }) => shape).map(({ state }) => state);
+  return firstOfEachKind(sorted, ({ shape }) => shape).map(({ state, suspicion }) => ({
+    ...state,
+    suspicion,
+  }));
 }
 
 /** Sorts stably: the first item of each kind, then the second item of each kind, and so on. */

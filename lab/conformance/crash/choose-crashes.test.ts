@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import type { Position } from '../../check/invariants/term-log.ts';
 import { RecordBuilder } from '../../cluster/disks/testdata/record-builder.ts';
 import { FakeLog } from '../harness/fake-log.ts';
-import { crashesOf, faultsOf } from './choose-crashes.ts';
+import { crashesOf, faultsOf, sampleEveryClass } from './choose-crashes.ts';
 import type { Moment } from './moments.ts';
 
 /** Returns, for each crash in which the log still has its first content, the entry that the node must keep. */
@@ -52,4 +52,13 @@ test('faults affect each file of each script before they affect any of them twic
     [0, 2],
   ]);
   expect(faultsOf({ record, actions }, ['failed-flush'])).toHaveLength(3);
+});
+
+test('a sample has the likeliest items, and one of every other class', () => {
+  expect(sampleEveryClass(['a1', 'a2', 'a3', 'b1', 'b2', 'c1'], 2, (item) => item[0])).toEqual([
+    'a1',
+    'a2',
+    'b1',
+    'c1',
+  ]);
 });

@@ -1,6 +1,11 @@
 /** Lists the faults and the crashes that a recorded run allows, the likeliest to expose a bug first. */
 import { CrashModel, type CrashState } from '../../cluster/disks/crash-states.ts';
-import { firstOfEachKind, rankCrashStates, shapeOf } from '../../cluster/disks/rank-crash-states.ts';
+import {
+  firstOfEachKind,
+  rankCrashStates,
+  shapeOf,
+  type Classified,
+} from '../../cluster/disks/rank-crash-states.ts';
 import type { Operation } from '../../cluster/disks/record/operation.ts';
 import type { FaultKind } from '../harness/crash-plan.ts';
 import { periodsOf, type Moment } from './moments.ts';
@@ -15,7 +20,7 @@ export interface Crash extends CrashState {
 export async function crashesOf(
   { record, points, moments }: Pick<RecordedRun, 'record' | 'points' | 'moments'>,
   pause: () => Promise<void>,
-): Promise<Crash[]> {
+): Promise<(Crash & Classified)[]> {
   if (points === undefined) return [];
   const model = new CrashModel(record);
   const periods = periodsOf(moments);
@@ -33,6 +38,16 @@ export async function crashesOf(
   }
   const acknowledgements = moments.flatMap(({ grant, position }) => (grant === undefined ? [] : position));
   return rankCrashStates(crashes, ({ key }) => key, { operations: record.operations, acknowledgements });
+}
+
+/** Returns the first `count` items, followed by the first item of each class that they leave out. */
+export function sampleEveryClass<Item>(
+  items: readonly Item[],
+  count: number,
+  classOf: (item: Item) => unknown,
+): Item[] {
+  const firsts = new Set([...Map.groupBy(items, classOf).values()].map(([first]) => first));
+  return items.filter((item, at) => at < count || firsts.has(item));
 }
 
 /** Lists one fault of each kind for every call of the scripts' actions, in a run without a fault. */

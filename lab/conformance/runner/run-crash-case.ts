@@ -6,7 +6,7 @@ import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
 import { nsPerMs } from '../../check/format.ts';
 import { conclude } from '../../support/check-outcome.ts';
 import { checkRecovery } from '../crash/check-recovery.ts';
-import { crashesOf, faultsOf, type Crash } from '../crash/choose-crashes.ts';
+import { crashesOf, faultsOf, sampleEveryClass, type Crash } from '../crash/choose-crashes.ts';
 import { describeCalls } from '../crash/describe-calls.ts';
 import { recordRun, type Fault, type RecordedRun } from '../crash/record-run.ts';
 import type { CrashPlan, CrashPoint } from '../harness/crash-plan.ts';
@@ -25,7 +25,10 @@ export interface CrashOptions {
   readonly crashPoint?: CrashPoint | undefined;
 }
 
-/** How much a test case tries by default: crash states, faults, and crash states after each fault. */
+/**
+ * How much a test case tries by default: crash states, faults, and crash states after each fault. Without a
+ * fault, it adds one state of each further class that ext4 can leave.
+ */
 const defaultCounts = { ext4: 5, posix: 1, faults: 2, afterFault: 1 };
 /** By default, a test case starts nothing new after this time. Only a node that is slow to start reaches it. */
 const timeLimitMs = 40_000;
@@ -111,6 +114,7 @@ export class CrashCaseRun<Rule extends CheckName> {
         crashes.filter(([, crash]) => crash.isPosixOnly === isPosixOnly),
         count,
         isWanted ? crashPoint.state : undefined,
+        isPosixOnly || fault !== undefined ? undefined : ({ suspicion }) => suspicion,
       );
     for (const [state, crash] of [choose(false, ext4), choose(true, posix)]
       .values()
@@ -133,13 +137,19 @@ export class CrashCaseRun<Rule extends CheckName> {
    * Yields at least one item, if there is any and `count` is positive.
    * @param ranked items with their ranks. Those closest to the rank `first` are chosen.
    */
-  *#choose<Item>(ranked: readonly Ranked<Item>[], count: number, first = 0): Generator<Ranked<Item>> {
+  *#choose<Item>(
+    ranked: readonly Ranked<Item>[],
+    count: number,
+    first = 0,
+    classOf?: (item: Item) => unknown,
+  ): Generator<Ranked<Item>> {
     const sorted = ranked.toSorted(([a], [b]) => Math.abs(a - first) - Math.abs(b - first));
-    for (const [at, item] of sorted.entries()) {
-      const isOverLimit = at >= count || (at > 0 && this.#elapsedMs > timeLimitMs);
-      if (isOverLimit && this.#options.isThorough !== true) return;
-      yield item;
-    }
+    if (this.#options.isThorough === true) yield* sorted;
+    else if (count > 0)
+      for (const chosen of sampleEveryClass(sorted, count, ([, item]) => classOf?.(item))) {
+        yield chosen;
+        if (this.#elapsedMs > timeLimitMs) return;
+      }
   }
 
   async #record(fault?: Fault): Promise<{ readonly result: TestResult<Rule>; readonly run?: RecordedRun }> {
