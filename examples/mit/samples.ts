@@ -55,6 +55,7 @@ export const samples: readonly Patch[] = [
     changes: [
       before('rf.currentTerm, rf.votedFor, rf.role =', 'resets-timer', 'rf.resetElectionTimer()'),
       before('if rf.role != candidate', 'counts-old-votes', 'args.Term = rf.currentTerm'),
+      before('go rf.sendHeartbeats', 'silent-when-reelected', 'if rf.lastIndex() > 0 { return }'),
       before('rf.role = leader', 'leader-clears-vote', 'rf.votedFor = nobody'),
       before(
         'rf.role = leader',
@@ -89,6 +90,7 @@ export const samples: readonly Patch[] = [
   {
     file: 'snapshot.go',
     changes: [
+      before('rf.compact(args.', 'loses-snapshot-term', 'args.LastIncludedTerm = 0'),
       ['rf.termAt(index) == term', '(has("keeps-conflicts") || rf.termAt(index) == term)'],
       before(
         'rf.compact(index, ',

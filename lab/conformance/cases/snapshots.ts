@@ -3,7 +3,14 @@ import { isAppend, isCampaign, isVoteRequest } from '../harness/calls.ts';
 import { allLost } from '../harness/delivery.ts';
 import { probeLogEnd, requireEntry } from '../harness/log-end.ts';
 import { fourVoters } from '../harness/members.ts';
-import { requestVote, clearLog, waitOutLeader, getVote, restartWithoutLeader } from '../harness/actions.ts';
+import {
+  requestVote,
+  clearLog,
+  waitForRepair,
+  waitOutLeader,
+  getVote,
+  restartWithoutLeader,
+} from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
 import { violation, noEvidence } from '../harness/outcome.ts';
 import { requiringFeatures, type CaseDefinitions } from '../harness/test-case.ts';
@@ -94,7 +101,12 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
           'installs-news',
         );
       await leading;
-      await harness.time.until('n5 catches up with the log', () => laggingLog.last.index >= lastIndex);
+      await waitForRepair(
+        harness,
+        'n5 catches up with the log',
+        () => laggingLog.last.index >= lastIndex,
+        'snapshot-sent',
+      );
       const sent = harness.peers
         .rpcsSince(since)
         .find((rpc) => isAppend(rpc) && rpc.entries.some(({ term }) => term === old.term));

@@ -21,6 +21,7 @@ import { HarnessEvidence } from './evidence.ts';
 import { FakeLeader } from './fake-leader.ts';
 import { FakeLog } from './fake-log.ts';
 import { HarnessJudge } from './judge.ts';
+import { requireEntry } from './log-end.ts';
 import { completes, Inconclusive, provenViolation } from './outcome.ts';
 import { FakePeers } from './peers.ts';
 import type { NodeHabits, NodeProfile } from './profile.ts';
@@ -213,10 +214,20 @@ export class Harness implements AsyncDisposable {
     if (leader !== undefined && this.features.includes('transfer'))
       void this.peers.call(leader.name, { type: 'TimeoutNow', term: leader.term });
     const precondition = 'n1 starts an election, receives all votes, and becomes leader';
-    const { term } = await this.peers.waitForRpc(precondition, showsLeader, {
-      since,
-      requiredBy: () => this.ruleRequiringElection(since),
-    });
+    const { term } = await this.peers
+      .waitForRpc(precondition, showsLeader, {
+        since,
+        requiredBy: () => this.ruleRequiringElection(since),
+      })
+      .catch((error: unknown) => {
+        // The peers are right to refuse a candidate that reports an older log than it has acknowledged.
+        const request = this.peers.rpcsSince(since).findLast(isCampaign);
+        const index = leader?.matchIndex ?? 0;
+        const acknowledged = { index, term: leader?.log.termAt(index) ?? 0 };
+        if (error instanceof Inconclusive && request !== undefined && request.lastLogTerm < acknowledged.term)
+          requireEntry(request, acknowledged, 'and so could not be elected');
+        throw error;
+      });
     return term;
   }
 

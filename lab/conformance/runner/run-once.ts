@@ -18,6 +18,7 @@ import {
   type CheckName,
 } from '../harness/outcome.ts';
 import { realNode } from '../harness/settings.ts';
+import { explainedBySilence } from '../harness/silent-leader.ts';
 import { asAdvice, type TestCase } from '../harness/test-case.ts';
 import type { Timeout } from '../harness/witness.ts';
 import { interruptedResult, type PassedOrSkipped, type TestOutcome, type TestResult } from './test-result.ts';
@@ -85,7 +86,9 @@ async function outcomeOf<Rule extends CheckName>(
     const explanation = mayHaveCause
       ? await harness.checkResponses().catch((found: unknown) => found)
       : undefined;
-    const cause = harness.judge.causeOf(explanation ?? error);
+    const cause = harness.judge.causeOf(
+      explanation ?? (hasFinalChecks ? explainedBySilence(harness, error) : error),
+    );
     if (cause instanceof ViolationError) return failure(testCase, cause, harness, ownResult);
     if (cause instanceof Inconclusive) return inconclusive(harness, cause);
     if (cause instanceof Skipped) return outcomeFromEvidence(harness);
