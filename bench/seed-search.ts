@@ -21,7 +21,6 @@ import { courseDefaults, courseKinds, generateCoursePlan } from '../lab/sim/cour
 import { simulateCourse } from '../lab/sim/course/simulate-course.ts';
 import { explainFailure } from '../lab/sim/course-search/explain-failure.ts';
 import { searchSeeds } from '../lab/sim/campaign/search-seeds.ts';
-import { sourcesOf } from '../lab/sim/course-search/source-lines.ts';
 import { median } from './session.ts';
 
 const cpuSecondsMax = 120;
@@ -51,7 +50,7 @@ interface Result {
 
 const { signal } = new AbortController();
 
-async function measure({ program, folder }: BuiltCourse, bug: RareBugName, search: number): Promise<Result> {
+async function measure({ program }: BuiltCourse, bug: RareBugName, search: number): Promise<Result> {
   const began = process.cpuUsage();
   const elapsed = (): number => {
     const { user, system } = process.cpuUsage(began);
@@ -71,7 +70,7 @@ async function measure({ program, folder }: BuiltCourse, bug: RareBugName, searc
   if (worst?.verdict !== 'fail' || result.cpuSeconds > cpuSecondsMax) return result;
   const { seed } = worst;
   const run = await simulateCourse(program, { plan: generateCoursePlan({ seed }), recordsStacks: true });
-  const source = await explainFailure(program, run, { sources: sourcesOf(folder.files), shrinks: false });
+  const source = await explainFailure(program, run, { shrinks: false });
   return { ...result, seed, headline: source?.headline, isRightLine: leadsToLine(source, bug) };
 }
 

@@ -206,6 +206,12 @@ export const rareBugs = {
     ],
     lines: ['// until the request is built'],
   },
+  /** The request shares its entries with the log, which a new leader overwrites before `Call` encodes them. */
+  'shares-entries': {
+    file: 'replication.go',
+    changes: [['append([]Entry{}, rf.log[next-rf.snapshotIndex:]...)', 'rf.log[next-rf.snapshotIndex:]']],
+    lines: ['entries := rf.log['],
+  },
   'blocks-with-lock': { ...bugs['applies-with-lock'], lines: [appliesEntry] },
 } as const satisfies Readonly<Record<string, RareBug>>;
 

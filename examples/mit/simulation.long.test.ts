@@ -6,7 +6,6 @@ import { join, resolve } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
 import type { Judgement } from '../../lab/check/verdict.ts';
 import { buildCourseWasm, canSimulate } from '../../lab/course/build-wasm.ts';
-import { readCourseFolder } from '../../lab/course/course-folder.ts';
 import { allCases } from '../../lab/conformance/cases/all-cases.ts';
 import { judgeItem } from '../../lab/grade/score/judge-item.ts';
 import type { Results } from '../../lab/results/report/results.ts';
@@ -15,7 +14,6 @@ import { generateCoursePlan } from '../../lab/sim/course/course-plan.ts';
 import { loadCourseProgram, type CourseProgram } from '../../lab/sim/course/course-program.ts';
 import { simulateCourse } from '../../lab/sim/course/simulate-course.ts';
 import { explainFailure } from '../../lab/sim/course-search/explain-failure.ts';
-import { sourcesOf } from '../../lab/sim/course-search/source-lines.ts';
 import { leadsToLine, rareBugs, type RareBugName } from './bugs.ts';
 import { writeSolution } from './write-solution.ts';
 import { isNightly } from '../../lab/support/testing/nightly.ts';
@@ -56,6 +54,7 @@ const knownSeeds: Readonly<Record<RareBugName, number>> = {
   'forgets-vote-in-term': 7,
   'returns-with-lock': 3,
   'blocks-with-lock': 4,
+  'shares-entries': 1,
 };
 /** Another version of Go, or a change of the simulator, gives each seed another run. The test then tries this many. */
 const seedsMax = 150;
@@ -64,15 +63,13 @@ const seedsMax = 150;
 async function search(bug: RareBugName): Promise<{ course: string; seed: number | undefined }> {
   const course = await writeSolution(join(directory, bug), { bug });
   const program = loadCourseProgram(await buildCourseWasm(course));
-  const sources = sourcesOf((await readCourseFolder(course)).files);
   for (let seed = knownSeeds[bug]; seed < knownSeeds[bug] + seedsMax; seed += 1) {
     const plan = generateCoursePlan({ seed });
     // Stacks are slow to record, so any other seed must first fail without them.
     if (seed !== knownSeeds[bug] && (await simulateCourse(program, { plan })).judgement.verdict !== 'fail')
       continue;
     const run = await simulateCourse(program, { plan, recordsStacks: true });
-    if (leadsToLine(await explainFailure(program, run, { sources, shrinks: false }), bug))
-      return { course, seed };
+    if (leadsToLine(await explainFailure(program, run, { shrinks: false }), bug)) return { course, seed };
   }
   return { course, seed: undefined };
 }

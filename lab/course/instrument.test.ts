@@ -21,6 +21,8 @@ test.each([
   ['if a { rf.mu.RUnlock() }', 'if a { rf.mu.RUnlock();Point(1) }'],
   ['defer rf.mu.Unlock()', 'defer Point(1);defer rf.mu.Unlock()'],
   ['rf.applyCh <- m', 'BeforeSend(1, rf.applyCh);rf.applyCh <- m'],
+  ['rf.term++ // next', 'rf.term++;Assigned() // next'],
+  ['if a { rf.log, n = nil, 0 }', 'if a { rf.log, n = nil, 0;Assigned() }'],
   ['next() <- m', 'Point(1);next() <- m'],
   ['select { case c <- m: }', 'Point(1);select { case c <- m: }'],
   ['if ok := p.Call("a", b, c); ok {}', 'Point(1);if ok := p.Call("a", b, c); ok {}'],
@@ -34,6 +36,7 @@ test.each([
 
 test.each([
   'm := <-c',
+  'return rf.term == 1',
   'var c <-chan int',
   'select { case <-c: }',
   'for _, n := range []struct{ a int }{{1}} {}',

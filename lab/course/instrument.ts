@@ -74,6 +74,7 @@ class Insertions {
       if (body !== undefined) block = undefined;
       this.#guardLoop(statement, first);
       this.#addStall(statement, first, last);
+      if (assignsField(statement)) this.#insert(endOf(last), `;${alias}.Assigned()`);
     }
   }
 
@@ -126,6 +127,13 @@ class Insertions {
 /** Whether the statement is only a call such as `rf.locks[i].Lock()`, and not an assignment or a return. */
 function isCallOfName(code: string): boolean {
   return !/^return |=/.test(code);
+}
+
+/** Whether the statement is like `rf.term = 1`, `*log = nil`, `rf.term++` or `atomic.StoreInt32(&rf.role, 1)`. */
+function assignsField({ tokens, body }: Statement): boolean {
+  const code = tokens.map(({ text }) => text).join(' ');
+  if (body !== undefined || /^(?:return|panic|go|defer|var|const|type) |:=/.test(code)) return false;
+  return /^[^="`]*[.*][^="`]* (?:= |\+\+$|--$)|^[\w. ]+\. (?:Store|AddU?[Ii]nt)\w* \(|^copy \(/.test(code);
 }
 
 /** Returns the channel's expression if the tokens are a send statement. */

@@ -7,6 +7,8 @@ export const sourceMapSchema = z.object({
   /** The import path of the student's package. The file names in its stack traces begin with it. */
   packagePath: z.string(),
   files: z.array(z.string()),
+  /** The files as the student wrote them. Absent in a module of an earlier release. */
+  sources: z.array(z.object({ path: z.string(), text: z.string() })).optional(),
   /** The places that call the package `bridge/schedule`. Site number n is at index n - 1. */
   sites: z.array(z.object({ ...sourceLine, kind: z.enum(['lock', 'unlock', 'call', 'send', 'go', 'loop']) })),
   blocks: z.array(z.object({ ...sourceLine, endLine: z.int() })),

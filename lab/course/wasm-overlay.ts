@@ -97,6 +97,9 @@ export async function addInstrumentation(
   return {
     packagePath: importPath(course, course.folder),
     files: files.map(({ path }) => basename(path)),
+    sources: chosen
+      .filter(({ path }) => overlay.get(path) !== null)
+      .map(({ path, text }) => ({ path: basename(path), text: text.replaceAll('\uFEFF', '') })),
     sites,
     blocks,
   };

@@ -34,6 +34,10 @@ export function describeLocation(at: Pick<SourceLocation, 'file' | 'line' | 'fun
   return `${at.file}:${at.line}${at.function === undefined ? '' : `, in ${at.function}`}`;
 }
 
+export function isSameLine(a: SourceLocation | undefined, b: SourceLocation | undefined): boolean {
+  return a !== undefined && a.file === b?.file && a.line === b.line;
+}
+
 export const sourceStory = z.object({
   /** Absent if the evidence points to no line. */
   headline: z.string().optional(),

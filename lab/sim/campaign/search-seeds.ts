@@ -10,6 +10,7 @@ export interface SearchOptions extends Omit<CampaignOptions, 'mutant' | 'variant
   /** The kinds of fault that the plans may contain. */
   readonly kinds: readonly FaultKind[];
   readonly stalls: 'all' | 'none';
+  readonly ignoredRules?: CourseTask['ignoredRules'];
   /** Called before each run except the first. Once it returns true, no further run starts. */
   readonly isTimeUp: () => boolean;
   readonly onRun?: (result: CourseSeedResult) => void;
@@ -27,10 +28,16 @@ export interface SearchResult {
 const bySeverity = ['fail', 'error', 'undecided', 'pass'] as const;
 
 export async function searchSeeds(program: CourseProgram, options: SearchOptions): Promise<SearchResult> {
-  const { firstSeed, seeds, nodes, durationMs, rate, kinds, stalls, isTimeUp, onRun } = options;
+  const { firstSeed, seeds, nodes, durationMs, rate, kinds, stalls, ignoredRules, isTimeUp, onRun } = options;
   function* tasks(): Generator<CourseTask> {
     for (let seed = firstSeed; seed < firstSeed + seeds && (seed === firstSeed || !isTimeUp()); seed += 1)
-      yield { seed, program, plan: generateCoursePlan({ seed, nodes, durationMs, rate, kinds }), stalls };
+      yield {
+        seed,
+        program,
+        plan: generateCoursePlan({ seed, nodes, durationMs, rate, kinds }),
+        stalls,
+        ignoredRules,
+      };
   }
   const results: CourseSeedResult[] = [];
   await using workers = new Workers(options, seeds);

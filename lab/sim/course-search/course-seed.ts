@@ -3,7 +3,7 @@ import type { CourseProgram } from '../course/course-program.ts';
 import type { CourseRunOptions } from '../course/course-run.ts';
 import { simulateCourse } from '../course/simulate-course.ts';
 
-export interface CourseTask extends Pick<CourseRunOptions, 'plan' | 'stalls'> {
+export interface CourseTask extends Pick<CourseRunOptions, 'plan' | 'stalls' | 'ignoredRules'> {
   readonly seed: number;
   readonly program: CourseProgram;
 }

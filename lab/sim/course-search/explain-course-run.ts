@@ -11,15 +11,15 @@ import { labCommand } from '../../support/lab-command.ts';
 import { LabError } from '../../support/lab-error.ts';
 import type { BuiltCourse } from '../course/build-for-simulator.ts';
 import type { CourseProgram } from '../course/course-program.ts';
+import type { CourseRunOptions } from '../course/course-run.ts';
 import { reliableConditions } from '../course/reliable-conditions.ts';
 import { simulateCourse } from '../course/simulate-course.ts';
 import { storeCourseRun } from '../course/store-course-run.ts';
 import type { CourseSeedResult } from './course-seed.ts';
 import { explainFailure } from './explain-failure.ts';
 import type { JudgedRun } from './identify-failure.ts';
-import { sourcesOf } from './source-lines.ts';
 
-export interface ExplainRunOptions {
+export interface ExplainRunOptions extends Pick<CourseRunOptions, 'ignoredRules'> {
   readonly stalls: boolean;
   /** Whether the run has the conditions of grading, instead of those of its seed. It then has no stalls. */
   readonly reliable?: boolean;
@@ -43,8 +43,8 @@ export async function explainCourseRun(
   plan: Plan,
   options: ExplainRunOptions,
 ): Promise<{ readonly run: JudgedRun; readonly info: UnjudgedInfo }> {
-  const { program, folder, choice } = built;
-  const { stalls, reliable, out, replay, signal, search, notes = [] } = options;
+  const { program, choice } = built;
+  const { stalls, reliable, out, replay, signal, search, ignoredRules, notes = [] } = options;
   const run = await runWithStacks(program, plan, options);
   const course = { kind: 'course', folder: choice.course, hint: choice.hint } as const;
   const spec = { program: course, cluster: 'process', env: program.env } as const;
@@ -59,7 +59,7 @@ export async function explainCourseRun(
     options.onProgress?.(
       `Seed ${plan.seed} failed. Searching for the stalls that it needs; Ctrl-C skips this.`,
     );
-  const source = await explainFailure(program, run, { sources: sourcesOf(folder.files), shrinks, signal });
+  const source = await explainFailure(program, run, { ignoredRules, shrinks, signal });
   return {
     run,
     info: {
@@ -84,16 +84,22 @@ async function runWithStacks(
   plan: Plan,
   options: ExplainRunOptions,
 ): Promise<JudgedRun> {
-  const { first, signal } = options;
+  const { first, signal, ignoredRules } = options;
   const stalls = options.stalls ? 'all' : 'none';
   const conditions = options.reliable === true ? reliableConditions : undefined;
   if (first?.verdict === 'fail') return repeated(first.digest);
-  const run = await simulateCourse(program, { plan, conditions, stalls, signal });
+  const run = await simulateCourse(program, { plan, conditions, stalls, ignoredRules, signal });
   if (signal.aborted) throw new LabError('interrupted', `interrupted while simulating seed ${plan.seed}`);
   return run.judgement.verdict === 'fail' ? repeated(run.digest) : run;
 
   async function repeated(digest: string): Promise<JudgedRun> {
-    const again = await simulateCourse(program, { plan, conditions, stalls, recordsStacks: true });
+    const again = await simulateCourse(program, {
+      plan,
+      conditions,
+      stalls,
+      ignoredRules,
+      recordsStacks: true,
+    });
     if (again.digest === digest) return again;
     throw new LabError(
       'environment',

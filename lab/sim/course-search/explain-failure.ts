@@ -6,12 +6,12 @@ import type { CourseProgram } from '../course/course-program.ts';
 import type { CourseRunOptions, GoStack, Print, Stall } from '../course/course-run.ts';
 import { simulateCourse } from '../course/simulate-course.ts';
 import { identifyFailure, type Failure, type JudgedRun } from './identify-failure.ts';
-import { locateFailure, type Action } from './locate-failure.ts';
+import { locationOf, type Action } from './action.ts';
+import { locateFailure } from './locate-failure.ts';
 import { shrinkStalls, type ShrunkStalls } from './shrink-stalls.ts';
-import { excerptOf, nameOf, type Sources } from './source-lines.ts';
+import { excerptOf, nameOf, sourcesOf, type Sources } from './source-lines.ts';
 
-export interface ExplainOptions extends Pick<CourseRunOptions, 'signal'> {
-  readonly sources: Sources;
+export interface ExplainOptions extends Pick<CourseRunOptions, 'signal' | 'ignoredRules'> {
   readonly shrinks: boolean;
 }
 
@@ -27,10 +27,11 @@ const toleranceNs = 1e9;
 export async function explainFailure(
   program: CourseProgram,
   run: JudgedRun,
-  { sources, shrinks, signal }: ExplainOptions,
+  { ignoredRules, shrinks, signal }: ExplainOptions,
 ): Promise<SourceStory | undefined> {
   const failure = identifyFailure(run);
   if (failure === undefined) return undefined;
+  const sources = sourcesOf(program.sources ?? []);
   const actions = locateFailure(failure, run, sources);
   // A violation or a crash is visible at once. The other failures need the rest of the run as evidence.
   const isImmediate = failure.kind === 'violation' || failure.kind === 'crash';
@@ -38,6 +39,7 @@ export async function explainFailure(
     const again = identifyFailure(
       await simulateCourse(program, {
         plan: run.plan,
+        ignoredRules,
         stalls: kept.map(({ id }) => id),
         stopAtNs: isImmediate ? failure.atNs + toleranceNs : undefined,
       }),
@@ -86,11 +88,13 @@ function sourceStoryOf(
     ),
   ].toSorted((a, b) => a.atNs - b.atNs);
   const [action] = actions;
+  const origin = actions.find(({ isOrigin }) => isOrigin === true) ?? action;
   const [cause] = stalls;
   const subject = cause?.node === node ? 'it' : node;
   const start = cause === undefined ? 'At' : `${describeStall(cause)}; at`;
   return {
     ...(action && { headline: `${start} ${nameOf(action.at)} ${subject} ${action.did}.` }),
+    ...(origin && { location: locationOf(origin, node, sources) }),
     // Steps that are close in time have the same prints. Show each print only once.
     steps: steps.map((each, at) => ({
       ...each,

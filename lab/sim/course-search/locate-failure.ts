@@ -1,26 +1,28 @@
 /** Finds the source line of a failure in a run with recorded stacks, and describes what happened there. */
 import type { Call, RpcResponse } from '../../formats/history/rpc.ts';
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
-import type { CourseRun, Crash, Deadlock, GoStack, SourceLine } from '../course/course-run.ts';
+import type { CourseRun, Crash, Deadlock, SourceTrace } from '../course/course-run.ts';
+import { actionAt, type Action } from './action.ts';
 import type { Failure, RuleViolation } from './identify-failure.ts';
+import { sharedSlice } from './shared-slice.ts';
 import { applyCaseLine, nameOf, responseLine, type Sources } from './source-lines.ts';
+import { changeBehind } from './state-changes.ts';
 
 const waitersMax = 3;
-
-/** What the failing node did at one line. */
-export interface Action {
-  readonly atNs: number;
-  readonly at: SourceLine;
-  /** A predicate whose subject is the node: "sent AppendEntries in term 2". */
-  readonly did: string;
-  readonly stack?: GoStack | undefined;
-}
 
 /** Returns the action that is the failure, followed by related ones. Empty if the evidence points to no line. */
 export function locateFailure(failure: Failure, run: CourseRun, sources: Sources): readonly Action[] {
   switch (failure.kind) {
-    case 'violation':
-      return violationActions(failure, run, sources);
+    case 'violation': {
+      const steps = run.steps.filter(({ node, atNs }) => node === failure.node && atNs <= failure.atNs);
+      const shared = sharedSlice(failure, steps, run.stalls, sources);
+      if (shared.length > 0) return shared;
+      const origins = changeBehind(failure.rule, steps, sources).map((action) => ({
+        ...action,
+        isOrigin: true,
+      }));
+      return [...violationActions(failure, run, sources), ...origins];
+    }
     case 'crash':
       return crashActions(failure, run, sources);
     case 'deadlock':
@@ -33,11 +35,6 @@ export function locateFailure(failure: Failure, run: CourseRun, sources: Sources
     case 'property':
       return [];
   }
-}
-
-function actionAt(stack: GoStack | undefined, atNs: number, did: string): Action[] {
-  const at = stack?.frames[0];
-  return at === undefined ? [] : [{ atNs, at, did, stack }];
 }
 
 /** For the most common rules, the clause that says what is wrong with the message. */
@@ -77,7 +74,7 @@ function violationActions({ node, atNs, rule }: RuleViolation, run: CourseRun, s
     : [];
 }
 
-function describeResponse(peer: string, { type, term }: Call, response: RpcResponse): string {
+export function describeResponse(peer: string, { type, term }: Call, response: RpcResponse): string {
   return response.voteGranted === true
     ? `granted ${peer} its vote in term ${term}`
     : `answered ${type} from ${peer} with term ${response.term}`;
@@ -86,9 +83,9 @@ function describeResponse(peer: string, { type, term }: Call, response: RpcRespo
 /** The tag with which `exitWith` in the bridge's `node/apply_order.go` starts its message. */
 const outOfOrderTag = 'fatal error: apply out of order:';
 
-function crashActions(
+export function crashActions(
   { node, atNs, message, stack }: Crash,
-  { applied }: CourseRun,
+  { applied }: SourceTrace,
   sources: Sources,
 ): Action[] {
   // The lab's service exits if applyCh skips or repeats an entry. The line to show is that of the send.
@@ -104,7 +101,7 @@ function crashActions(
   return actionAt(stack, atNs, did);
 }
 
-function deadlockActions({ atNs, lockedAt, holder, waiters }: Deadlock): Action[] {
+export function deadlockActions({ atNs, lockedAt, holder, waiters }: Deadlock): Action[] {
   const blocked = typeof holder === 'object' ? holder : undefined;
   const [blockedAt] = blocked?.frames ?? [];
   const reason =

@@ -23,6 +23,41 @@ export function excerptOf(sources: Sources, { file, line }: SourceLine): SourceS
     .filter((each) => Math.abs(each.line - line) <= excerptRadius);
 }
 
+/** Returns a line without its comment and its indentation. */
+export function codeAt(sources: Sources, { file, line }: SourceLine): string {
+  return (sources.get(file)?.[line - 1] ?? '')
+    .slice(0, charactersMax)
+    .replace(/\/\/.*/, '')
+    .trim();
+}
+
+interface DeclaredFunction {
+  readonly name: string;
+  /** The lines of its body for which `isSignificant` holds. */
+  readonly code: readonly string[];
+}
+
+/** Returns the function that contains a line. A function literal counts as part of the function around it. */
+export function functionAt(sources: Sources, { file, line }: SourceLine): DeclaredFunction | undefined {
+  const lines = sources.get(file) ?? [];
+  const from = lines.slice(0, line).findLastIndex((text) => declaration.test(text));
+  const name = declaration.exec(lines[from] ?? '')?.[1];
+  if (name === undefined) return undefined;
+  const to = lines.findIndex((text, at) => at > from && (text.startsWith('}') || declaration.test(text)));
+  const body = lines.slice(from + 1, to < 0 ? undefined : to);
+  return {
+    name,
+    code: body.map((_, at) => codeAt(sources, { file, line: from + at + 2 })).filter(isSignificant),
+  };
+}
+
+const declaration = /^func ?(?:\([^)]*\) ?)?([\p{L}\p{N}_]+)/u;
+
+/** Whether a line does more than print, lock or close a block. */
+export function isSignificant(code: string): boolean {
+  return /\w/.test(code) && !/^defer |lock\(\)$|"[^"]*[ %][^"]*"/i.test(code);
+}
+
 /**
  * Returns the line to show for a response, which has no stack because its handler has returned. If the
  * handler accepted the request and only one of its lines does that, this is the line. Otherwise it is the
@@ -39,7 +74,7 @@ export function responseLine(sources: Sources, method: string, isAccepted: boole
   return undefined;
 }
 
-const acceptance = /^[^/]*\.(?:VoteGranted|Success)\b[^/=]*=[^/=]*\btrue\b/i;
+export const acceptance = /^[^/]*\.(?:VoteGranted|Success)\b[^/=]*=[^/=]*\btrue\b/i;
 
 /** Returns the `select` case that sends on applyCh, if there is only one. Such a send has no recorded stack. */
 export function applyCaseLine(sources: Sources): SourceLine | undefined {

@@ -35,7 +35,7 @@ const withStalls: Skip = {
 };
 
 /** Returns a factory for clusters in which only the node under test runs, for the conformance tests. */
-export function courseSingleNode(program: CourseProgram, seed: number) {
+export function courseSingleNode(program: CourseProgram, seed: number, recordsStacks = false) {
   return ({
     nodes,
     voters,
@@ -52,6 +52,7 @@ export function courseSingleNode(program: CourseProgram, seed: number) {
         snapshotEntries,
         conditions: realConditions,
         stalls: 'none',
+        recordsStacks,
       }),
     );
 }
@@ -95,6 +96,7 @@ export class CourseCluster implements Cluster {
       stalls: [],
       sent: [],
       applied: [],
+      steps: [],
       crashes: [],
       deadlocks: [],
     };
@@ -159,7 +161,11 @@ export class CourseCluster implements Cluster {
   }
 
   stop(id: NodeId): Promise<void> {
-    return this.#with(id, (node) => node.end());
+    return this.#with(id, (node) => {
+      // A test case kills its node before it disposes of the cluster.
+      if (this.#fakePeers !== undefined && this.#context.recordsStacks === true) this.#findDeadlocks(node);
+      node.end();
+    });
   }
 
   /** Some kills are delayed until just after one of the node's next flushes or messages. */

@@ -4,7 +4,15 @@ import type { RunDigest } from '../run-digest.ts';
 import type { Conditions } from '../world/conditions.ts';
 import type { VirtualTime } from '../world/virtual-time.ts';
 import type { CourseProgram } from './course-program.ts';
-import type { AppliedMessage, CourseRunOptions, Crash, Deadlock, SentRequest, Stall } from './course-run.ts';
+import type {
+  AppliedMessage,
+  CourseRunOptions,
+  Crash,
+  Deadlock,
+  NodeStep,
+  SentRequest,
+  Stall,
+} from './course-run.ts';
 import type { Usage } from './limits.ts';
 
 export interface CourseClusterOptions
@@ -23,6 +31,7 @@ export interface Observations {
   readonly stalls: Stall[];
   readonly sent: SentRequest[];
   readonly applied: AppliedMessage[];
+  readonly steps: NodeStep[];
   readonly crashes: Crash[];
   readonly deadlocks: Deadlock[];
   readonly blockCounts: Uint32Array;

@@ -98,6 +98,7 @@ export class CourseNode {
         RAFT_ELECTION_MS: electionMs.join('-'),
         RAFT_SNAPSHOT_ENTRIES: snapshotEntries,
         RAFT_LAB_STACKS: Number(recordsStacks === true),
+        RAFT_LAB_PACKAGE: program.packagePath,
       },
       print: (text) => {
         usage.addWork(text.length);
@@ -186,8 +187,9 @@ export class CourseNode {
       return;
     }
     const { time } = this.#context;
-    this.#run((instance) => {
+    this.#run((instance, observer) => {
       instance.step(time.nowNs(), kind, id, data);
+      observer.endStep(instance, kind === Frame.peerRequest ? data : undefined);
       this.output.survived();
       this.#garbage += garbage.perStep + garbage.perByte * (data?.length ?? 0);
       if (this.#garbage > garbage.collectedAt) {
@@ -208,11 +210,12 @@ export class CourseNode {
   #receive(observer: SourceObserver, kind: number, id: number, data: Buffer): void {
     if (kind === Frame.peerRequest || kind === Frame.peerNotice) {
       this.#context.usage.addRequest(data.length);
-      this.#events.send(this, id, data, observer.takeRequestStack());
+      this.#events.send(this, id, data, observer.sent(data));
       this.#hadEffect(data.length);
     } else if (kind === Frame.peerResponse || kind === Frame.clientResponse) {
       const respond = this.#open.get(id);
       this.#open.delete(id);
+      if (kind === Frame.peerResponse) observer.responded(data);
       respond?.(data);
       if (kind === Frame.peerResponse) this.#hadEffect(data.length);
     } else if (kind === Frame.ready && this.#state === 'starting') {

@@ -1,6 +1,8 @@
 /** The inputs and results of one run of course code in virtual time. The results can be sent between threads. */
+import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
 import type { HistoryEvent, NodeId } from '../../formats/history/history.ts';
 import type { MessageLine } from '../../formats/history/messages.ts';
+import type { Call, RpcResponse } from '../../formats/history/rpc.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { Conditions } from '../world/conditions.ts';
 
@@ -63,6 +65,26 @@ export interface AppliedMessage extends NodeEvent {
   readonly stack: GoStack | undefined;
 }
 
+/** An assignment that changed a variable of Figure 2. `bridge/schedule/watch.go` names and formats them. */
+export interface StateChange {
+  readonly variable: string;
+  /** Undefined for the value with which an incarnation starts. */
+  readonly from: string | undefined;
+  readonly to: string;
+  readonly stack: GoStack | undefined;
+}
+
+/** What a node did between one input, such as a message or a timer, and the moment when all its goroutines blocked. */
+export interface NodeStep extends NodeEvent {
+  /** The peer's request that began the step. */
+  readonly request: (Call & { readonly from: string }) | undefined;
+  readonly response: RpcResponse | undefined;
+  readonly changes: readonly StateChange[];
+  readonly sent: readonly { readonly call: Call; readonly stack: GoStack | undefined }[];
+  /** The blocks of statements that ran. */
+  readonly blocks: readonly (SourceLine & { readonly endLine: number })[];
+}
+
 /** A node that exited by itself: it panicked, called `log.Fatal`, or delivered entries out of order. */
 export interface Crash extends NodeEvent {
   /** The line that begins with `panic:` or `fatal error:`, or else the last line that the node printed. */
@@ -100,6 +122,8 @@ export interface CourseRunOptions {
   readonly stalls?: 'all' | 'none' | readonly string[] | undefined;
   /** Whether to record stacks. That takes several times longer, and does not change the run. */
   readonly recordsStacks?: boolean | undefined;
+  /** Violations of these rules do not fail the run. */
+  readonly ignoredRules?: readonly RaftRuleName[] | undefined;
   /** Stops the run soon after this virtual time. What has happened until then is judged. */
   readonly stopAtNs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -121,9 +145,14 @@ export interface CourseRun {
   readonly sent: readonly SentRequest[];
   /** Empty unless the run records stacks. */
   readonly applied: readonly AppliedMessage[];
+  /** The steps with a message or a change. Empty unless the run records stacks. */
+  readonly steps: readonly NodeStep[];
   readonly crashes: readonly Crash[];
   readonly deadlocks: readonly Deadlock[];
   readonly limit: ExceededLimit | undefined;
   /** How often each of the program's blocks ran, summed over all nodes. */
   readonly blockCounts: Uint32Array;
 }
+
+/** What relates a failure to source lines, in a run or in a test case. */
+export type SourceTrace = Pick<CourseRun, 'steps' | 'applied' | 'crashes' | 'deadlocks'>;

@@ -28,4 +28,6 @@ export const Frame = {
   sourceMap: 11,
   /** From the node: the stack of the goroutine that has just begun a stall. */
   stallStack: 12,
+  /** From the node: a line with a variable's name and new value, and then the stack of the assignment. */
+  change: 13,
 } as const;

@@ -18,6 +18,7 @@ export async function simulateCourse(
     stalls,
     recordsStacks,
     stopAtNs,
+    ignoredRules = [],
     signal,
   } = options;
   const cluster = new CourseCluster({ ...plan, program, conditions, stalls, recordsStacks });
@@ -59,7 +60,15 @@ export async function simulateCourse(
     limit: cluster.limit,
     virtualSeconds: clock.nowNs() / 1e9,
     prints: plan.nodes.flatMap((node) => cluster.outputOf(node).prints).toSorted((a, b) => a.atNs - b.atNs),
-    judgement: judge({ plan, history, messages: observed.messages, logs: printed }),
+    judgement: judge({
+      plan,
+      history,
+      messages: observed.messages,
+      logs: printed,
+      ...(ignoredRules.length > 0 && {
+        accepts: (_, { rule }) => ignoredRules.some((ignored) => ignored === rule),
+      }),
+    }),
   };
 }
 

@@ -1,8 +1,10 @@
 /** Relates what one incarnation does to the lines of the student's source, and decides its stalls. */
 import type { NodeId } from '../../formats/history/history.ts';
+import { rpcRequestSchema, rpcResponseSchema } from '../../formats/history/rpc.ts';
+import { parseJson } from '../../support/parse-json.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
 import type { CourseContext } from './course-context.ts';
-import type { GoStack, SourceLine } from './course-run.ts';
+import type { GoStack, NodeStep, SourceLine, StateChange } from './course-run.ts';
 import { Frame } from './frames.ts';
 import type { GoInstance } from './go-instance.ts';
 import { readStacks } from './go-stacks.ts';
@@ -11,6 +13,11 @@ import { StallSchedule } from './stall-schedule.ts';
 /** Stalls are shortened to this while a node starts, so that they cannot make it miss its time limit. */
 const startingStallNsMax = 20 * nsPerMs;
 const counterBytes = 4;
+
+function requestIn(line: Uint8Array): NodeStep['request'] {
+  const call = rpcRequestSchema.safeParse(parseJson(Buffer.from(line).toString())).data;
+  return call && { ...call, from: String(call.from) };
+}
 
 export class SourceObserver {
   readonly #context: CourseContext;
@@ -21,6 +28,13 @@ export class SourceObserver {
   #counters: number | undefined;
   #lastStack: { readonly id: number; readonly text: string } | undefined;
   #heldLocks: { readonly site: number; readonly sinceNs: number; readonly goroutine: number }[] = [];
+  readonly #values = new Map<string, string>();
+  /** `schedule.Counters.Blocks` at the end of the previous step. */
+  #blockCounts = new Uint32Array();
+  /** What the current step has done so far. */
+  readonly #changes: StateChange[] = [];
+  readonly #sent: NodeStep['sent'][number][] = [];
+  #response: NodeStep['response'];
 
   constructor(context: CourseContext, node: NodeId, incarnation: number, seed: number) {
     this.#context = context;
@@ -57,17 +71,43 @@ export class SourceObserver {
     } else if (kind === Frame.delivery) {
       const delivered = text.startsWith('snapshot') ? 'snapshot' : 'entry';
       applied.push({ ...this.#now(), kind: delivered, index: id, stack: this.#stacksIn(text)[0] });
+    } else if (kind === Frame.change) {
+      const [, variable = '', to = ''] = /^(\w+) (.*)/.exec(text) ?? [];
+      this.#changes.push({ variable, from: this.#values.get(variable), to, stack: this.#stacksIn(text)[0] });
+      this.#values.set(variable, to);
     } else if (kind === Frame.heldLock) {
       const [sinceNs = 0, goroutine = 0] = text.split(' ').map(Number);
       this.#heldLocks.push({ site: id, sinceNs, goroutine });
     }
   }
 
-  /** Returns the stack that the node sent before a request, if it sent one. */
-  takeRequestStack(): GoStack | undefined {
+  /** Notes a request of the node, and returns its stack if stacks are recorded. */
+  sent(line: Buffer): GoStack | undefined {
     const text = this.#lastStack?.text;
     this.#lastStack = undefined;
-    return text === undefined ? undefined : this.#stacksIn(text)[0];
+    if (text === undefined) return undefined;
+    const [call, stack] = [requestIn(line), this.#stacksIn(text)[0]];
+    if (call !== undefined) this.#sent.push({ call, stack });
+    return stack;
+  }
+
+  responded(line: Buffer): void {
+    if (this.#context.recordsStacks === true)
+      this.#response = rpcResponseSchema.safeParse(parseJson(line.toString())).data;
+  }
+
+  /** @param requestLine the peer's request with which the step began */
+  endStep({ memory }: GoInstance, requestLine: Uint8Array | undefined): void {
+    const { recordsStacks, program, observed } = this.#context;
+    if (recordsStacks !== true || this.#counters === undefined) return;
+    const [before, counts] = [this.#blockCounts, new Uint32Array(program.blocks.length)];
+    memory.slice(this.#counters + counterBytes, counts.byteLength).copy(new Uint8Array(counts.buffer));
+    const [changes, sent, response] = [this.#changes.splice(0), this.#sent.splice(0), this.#response];
+    [this.#blockCounts, this.#response] = [counts, undefined];
+    if (changes.length + sent.length === 0 && (requestLine ?? response) === undefined) return;
+    const blocks = program.blocks.filter((_, at) => counts[at] !== (before[at] ?? 0));
+    const request = requestLine && requestIn(requestLine);
+    observed.steps.push({ ...this.#now(), request, response, changes, sent, blocks });
   }
 
   /** Adds the incarnation's counters to those of the run. */

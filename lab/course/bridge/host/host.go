@@ -28,6 +28,7 @@ const (
 	Counters
 	SourceMap
 	StallStack
+	Change
 )
 
 // RecordsStacks tells whether the simulator wants the stack of each request, stall and message on applyCh.

@@ -113,6 +113,11 @@ func begin() {
 	}
 	var service *service
 	service, server, handler = startNode(data, persister, applyCh)
+	if host.RecordsStacks {
+		schedule.Watch(service.student.raft, os.Getenv("RAFT_LAB_PACKAGE"), func(change string) {
+			host.Emit(host.Change, 0, append([]byte(change), host.OwnStack()...))
+		})
+	}
 	host.Emit(host.Ready, 0, nil)
 	service.keepPolling(pollInterval)
 }

@@ -17,6 +17,7 @@ var variables = []struct {
 	{"vote", false, []string{"votedfor", "votefor", "voted", "vote"}},
 	{"role", false, []string{"role", "state", "status", "identity", "isleader", "mode", "type"}},
 	{"commit", false, []string{"commitindex", "commit"}},
+	{"snapshot", false, []string{"includedindex", "includeindex", "snapshotindex", "includedidx", "snapshotidx"}},
 	{"log", true, []string{"log", "entr"}},
 }
 
