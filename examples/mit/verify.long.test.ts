@@ -1,9 +1,10 @@
 /** Tests `raft-lab verify` on a course repository: it finds a bug, tries that first, and sees the fix. */
 import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { folder, raftLab } from '../../lab/cli/testdata/command-line.ts';
+import type { SourceLocation } from '../../lab/results/story/source-story.ts';
 import { writeSolution } from './write-solution.ts';
 
 const hasGo = spawnSync('go', ['version']).status === 0;
@@ -16,36 +17,60 @@ async function verify(cwd: string, ...args: readonly string[]): Promise<unknown>
   return { ...(JSON.parse(stdout) as object), exitCode };
 }
 
-testWithGo('finds a bug, replays it first in the next call, and sees that it is fixed', async () => {
-  const repository = await folder();
-  const reproducer = join(repository, 'store/drill-mistakes/conformance.json');
-  const failed = { outcome: 'failed', failed: 'late-append-deletes-nothing' };
-  await writeSolution(repository, { bug: 'late-append-cuts' });
-  expect(await verify(repository)).toMatchObject({
-    exitCode: 1,
-    stages: [{ name: 'conformance', ...failed }],
-  });
-  expect(await verify(repository)).toMatchObject({
-    exitCode: 1,
-    stages: [{ name: 'last failure', ...failed }],
-  });
-  expect(existsSync(reproducer)).toBe(true);
-  await writeSolution(repository);
-  const notTested = expect.arrayContaining([
-    expect.objectContaining({
-      reason: expect.stringContaining('membership'),
-      remedy: expect.not.stringContaining('/status'),
-    }),
-  ]);
-  expect(await verify(repository, '--stage', 'conformance')).toMatchObject({
-    exitCode: 0,
-    stages: [
-      { name: 'last failure', outcome: 'passed' },
-      { name: 'conformance', outcome: 'passed', notTested },
-    ],
-  });
-  expect(existsSync(reproducer)).toBe(false);
-});
+/** Bugs as a file, a text and its replacement, and then the severity, function and statement to report. */
+const planted = [
+  ['election.go', 'CandidateId\n\trf.persist()', 'CandidateId', 'data', 'RequestVote', 'rf.votedFor = args'],
+  ['election.go', ' || rf.currentTerm != args.Term', '', 'data', 'sendRequestVote', 'rf.lead()'],
+  ['snapshot.go', ' && rf.termAt(index) == term', '', 'data', 'compact', 'rf.log, rf.snapshotIndex'],
+  ['replication.go', '(len(sorted)-1)/2', 'len(sorted)/2', 'harmless', 'matched', 'rf.commitUpTo(majority)'],
+] as const;
+
+interface Listed {
+  readonly findings: readonly { readonly severity: string; readonly location: SourceLocation }[];
+}
+
+testWithGo(
+  'lists all bugs with their lines, lists them again in the next call, and sees the fix',
+  async () => {
+    const repository = await folder();
+    const reproducer = join(repository, 'store/drill-mistakes/conformance.json');
+    const raft = await writeSolution(repository);
+    for (const [file, from, to] of planted)
+      writeFileSync(join(raft, file), readFileSync(join(raft, file), 'utf8').replace(from, to));
+    const { findings } = (await verify(repository, '--stage', 'conformance')) as Listed;
+    expect(
+      findings.map(({ severity, location: at }) => [
+        severity,
+        at.function,
+        at.excerpt.find(({ line }) => line === at.line)?.text,
+      ]),
+    ).toEqual(planted.map(([, , , severity, name, code]) => [severity, name, expect.stringContaining(code)]));
+    expect(readFileSync(join(repository, 'store/findings.html'), 'utf8').match(/<mark>/g)).toHaveLength(
+      planted.length,
+    );
+    expect(await verify(repository, '--stage', 'conformance')).toMatchObject({
+      exitCode: 1,
+      stages: ['last failure', 'conformance'].map((name) => ({ name, failed: 'vote-survives-restart' })),
+      findings,
+    });
+    expect(existsSync(reproducer)).toBe(true);
+    await writeSolution(repository);
+    const notTested = expect.arrayContaining([
+      expect.objectContaining({
+        reason: expect.stringContaining('membership'),
+        remedy: expect.not.stringContaining('/status'),
+      }),
+    ]);
+    expect(await verify(repository, '--stage', 'conformance')).toMatchObject({
+      exitCode: 0,
+      stages: [
+        { name: 'last failure', outcome: 'passed' },
+        { name: 'conformance', outcome: 'passed', notTested },
+      ],
+    });
+    expect(existsSync(reproducer)).toBe(false);
+  },
+);
 
 testWithGo('skips the test cases if the messages cannot be mapped, and does not pass', async () => {
   const repository = await folder();

@@ -6,10 +6,11 @@ import type { TestCase } from '../conformance/harness/test-case.ts';
 import { saveOutput } from '../conformance/report/case-output.ts';
 import { notTestableScreen } from '../conformance/report/suite-failure.ts';
 import { failsAsExpected } from '../conformance/runner/expected-results.ts';
+import type { SuiteFinding } from '../conformance/runner/findings.ts';
 import type { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
 import { resultWithoutRun, type TestResult } from '../conformance/runner/test-result.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
-import type { CheckResult } from './result.ts';
+import type { CheckResult, Finding } from './result.ts';
 import { featureSkip, type StageContext } from './stage.ts';
 
 const skipCauses = {
@@ -43,6 +44,24 @@ export function checkOfCase(
       return { name, outcome: 'inconclusive', cause, reason: describeInconclusive(result) };
     }
   }
+}
+
+export function findingOfCases(
+  { evidence, others, severity, consequence }: SuiteFinding,
+  screen: FailureScreen,
+): Finding {
+  const { testCase, rule, isCrash, location } = evidence;
+  return {
+    name: testCase.name,
+    cases: [evidence, ...others].map((failure) => failure.testCase.name),
+    symptom: isCrash === true ? 'crash' : rule,
+    // A bug that needs a particular number of voters cannot show in a simulated run.
+    harmlessRule: severity === 'harmless' && testCase.cluster?.voters === undefined ? rule : undefined,
+    severity,
+    consequence,
+    location,
+    screen,
+  };
 }
 
 /**

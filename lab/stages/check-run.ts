@@ -8,6 +8,7 @@ import type { PropertyResult } from '../check/property.ts';
 import { describeSurvived } from '../check/survived.ts';
 import type { Judgement } from '../check/verdict.ts';
 import { describeReports, reportsOfRule } from '../conformance/report/bug-reports.ts';
+import { severityRow } from '../conformance/report/describe-failure.ts';
 import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
 import { headline } from '../results/report/headline.ts';
 import { runOutput, withNodeOutput } from '../results/report/node-output.ts';
@@ -19,6 +20,7 @@ import { judgeStored, type UnjudgedInfo } from '../results/run-store/stored-run.
 import type { Language } from '../results/story/text.ts';
 import { LabError } from '../support/lab-error.ts';
 import { countOf, type CheckResult, type StageResult } from './result.ts';
+import { findingOfRun } from './run-finding.ts';
 import type { StageContext } from './stage.ts';
 
 export interface CheckedRun {
@@ -84,7 +86,8 @@ export async function reportRun(
   if (verdict !== 'pass') {
     const screen = runScreen(judgement, info);
     const summary = verdict === 'fail' ? `the run with seed ${seed} failed` : screen.headline;
-    return { checks, summary, screen, seed, evidence };
+    const findings = verdict === 'fail' ? [{ ...findingOfRun(judgement, info), screen }] : [];
+    return { checks, summary, screen, findings, seed, evidence };
   }
   const faults = facts.steps.filter(({ last }) => last.value.stage === 'over').length;
   return {
@@ -110,7 +113,8 @@ export function runScreen(judgement: Judgement, info: RunInfo): FailureScreen {
   const { verdict, properties } = judgement;
   const language = terminalLanguage();
   const failure = verdict === 'fail' ? runFailure(judgement, info, language) : undefined;
-  if (failure !== undefined) return failure;
+  if (failure !== undefined)
+    return { ...failure, facts: [...(failure.facts ?? []), severityRow(findingOfRun(judgement, info))] };
   const open = properties.filter((property) => property.verdict !== 'pass');
   const replay: Row[] = info.replay === undefined ? [] : [['replay', info.replay]];
   const screen: FailureScreen = {

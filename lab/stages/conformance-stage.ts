@@ -8,10 +8,10 @@ import { describeInconclusive } from '../conformance/harness/outcome.ts';
 import type { TestCase } from '../conformance/harness/test-case.ts';
 import { mostInformative, outputFile, withCaseOutput } from '../conformance/report/case-output.ts';
 import { fuzzCaseName } from '../conformance/report/describe-failure.ts';
-import { suiteFailure, type SuiteOutcome } from '../conformance/report/suite-failure.ts';
+import { findingScreen, suiteFailure, type SuiteOutcome } from '../conformance/report/suite-failure.ts';
 import { writeSuiteReports } from '../conformance/report/write-suite-reports.ts';
 import { writeReproducer } from '../conformance/reproducer/reproducer.ts';
-import { compareSuite, failsAsExpected } from '../conformance/runner/expected-results.ts';
+import { compareSuite, newFindings } from '../conformance/runner/expected-results.ts';
 import { NodeLauncher } from '../conformance/runner/node-launcher.ts';
 import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
 import { failedCases, type FuzzSummary } from '../conformance/runner/suite-result.ts';
@@ -22,7 +22,13 @@ import { untestedRow, type FailureScreen } from '../results/report/failure-scree
 import { nodeRecord } from '../results/run-store/node-record.ts';
 import { replayCommand } from '../support/lab-command.ts';
 import { withTimeLimit } from '../support/with-time-limit.ts';
-import { checkOfCase, explainNotTestable, failedToStart, resultNotRun } from './case-checks.ts';
+import {
+  checkOfCase,
+  explainNotTestable,
+  failedToStart,
+  findingOfCases,
+  resultNotRun,
+} from './case-checks.ts';
 import {
   countOf,
   failedName,
@@ -41,7 +47,7 @@ export interface ConformanceOptions {
   readonly cases: readonly TestCase[];
   /** The folder for the reports, such as `rules.html`. */
   readonly folder: string;
-  /** Where to save the first failure as a reproducer. Failed crash points are always saved, next to the reports. */
+  /** Where to save the worst failure as a reproducer. Failed crash points are always saved, next to the reports. */
   readonly reproducerFile?: string;
   /** Fuzzes the node after the test cases, unless one has failed: fuzzing would only find the same bug again. */
   readonly fuzz?: { readonly ms: number; readonly firstSeed: number } | undefined;
@@ -80,7 +86,8 @@ export async function concludeCases(
   const names = new Set(cases.map(({ name }) => name));
   const ran = run.results.filter(({ testCase }) => names.has(testCase.name));
   const left = cases.filter(({ name }) => !ran.some(({ testCase }) => testCase.name === name));
-  const failure = failedCases(ran).find((result) => !failsAsExpected(context.expected, result));
+  const found = newFindings(ran, compareSuite(context.expected, ran));
+  const failure = found[0]?.evidence;
   const command = rerunCommand(node, context, run, failure ? [failure] : ran);
   if (obstacle !== undefined && 'error' in obstacle && ran.length === 0)
     return { ...skippedStage(stageName, 'feature', obstacle), evidence: { run, results: [], command } };
@@ -123,7 +130,8 @@ export async function concludeCases(
   const failed =
     isDown && failure === undefined ? 'starts' : (failure?.testCase.name ?? failedName({ checks }));
   const summary = isDown ? 'the node does not start' : summarize(checks, failed, results, run);
-  return { checks, summary, failed, screen: screen && withNode(screen, node), evidence };
+  const findings = found.map((each) => findingOfCases(each, withNode(findingScreen(each, evidence), node)));
+  return { checks, summary, failed, findings, screen: screen && withNode(screen, node), evidence };
 }
 
 /** A result from virtual time is repeated in virtual time, where it is exact. */
@@ -264,7 +272,8 @@ function summarize(
   results: readonly TestResult[],
   { simulated }: CaseRun,
 ): string {
-  if (failed !== undefined) return `the test case ${failed} failed`;
+  const more = checks.filter((check) => check.outcome === 'failed' && check.isExpected !== true).length - 1;
+  if (failed !== undefined) return `the test case ${failed}${more > 0 ? ` and ${more} more` : ''} failed`;
   if (outcomeOf({ checks }) === 'skipped') return skippedChecks({ checks })[0]?.reason ?? '';
   const having = (outcome: TestResult['outcome']): TestResult[] =>
     results.filter((result) => result.outcome === outcome);

@@ -68,13 +68,14 @@ async function replaySaved(
 /**
  * Handles the failures that have no reproducer file: an API check, a simulated run, and a run that could not be
  * shrunk. The group of a stage that failed like that is moved to the front, and the stage starts with the same seed.
+ * Stages in virtual time all run anyway, and keep their order, because each takes the earlier findings into account.
  */
 export async function withReruns(node: RecordedNode, out: string, groups: StageGroups): Promise<StageGroups> {
   const record = nodeRecord(node);
   const reruns = new Map<string, Awaited<ReturnType<typeof savedRerunOf>>>();
   for (const { name } of groups.flat()) reruns.set(name, await savedRerunOf(out, record, name));
   const remembering = (stage: Stage): Stage => ({
-    name: stage.name,
+    ...stage,
     async run(context) {
       const rerun = reruns.get(stage.name);
       const result = await stage.run(context, rerun?.seed);
@@ -93,7 +94,7 @@ export async function withReruns(node: RecordedNode, out: string, groups: StageG
     },
   });
   const hasRerun = (group: readonly Stage[]): number =>
-    Number(group.some(({ name }) => reruns.get(name) !== undefined));
+    Number(group.some(({ name, isVirtual }) => isVirtual !== true && reruns.get(name) !== undefined));
   return groups.toSorted((a, b) => hasRerun(b) - hasRerun(a)).map((group) => group.map(remembering));
 }
 

@@ -65,7 +65,16 @@ async function simulate(
   const runId = await createFolder(out, options, 'sim-course', { ...record, simulated });
   const directory = join(out, runId);
   await storeCourseRun(directory, run);
+  const { identifyFailure } = await import('../sim/course-search/identify-failure.ts');
+  const { explainFailure } = await import('../sim/course-search/explain-failure.ts');
+  // Stacks are slow to record, so only a failure that points to a node is repeated with them.
+  const traced =
+    identifyFailure(run)?.node === undefined
+      ? undefined
+      : await simulateCourse(virtual, { plan, conditions, stalls: 'none', signal, recordsStacks: true });
   const info = {
+    source:
+      traced?.digest === run.digest ? await explainFailure(virtual, traced, { shrinks: false }) : undefined,
     runId,
     directory,
     cluster: 'sim',

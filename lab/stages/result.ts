@@ -1,6 +1,9 @@
 /** The result of a stage, and the exit code that follows from it. Every entry point gets its verdict from here. */
+import type { RaftRuleName } from '../check/invariants/catalogue.ts';
 import type { ExitCode } from '../check/verdict.ts';
+import type { Impact } from '../conformance/runner/severity.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
+import type { SourceLocation } from '../results/story/source-story.ts';
 import type { Skip } from '../support/check-outcome.ts';
 
 interface Passed {
@@ -41,12 +44,28 @@ interface Inconclusive {
 export type CheckResult = { readonly name: string } & (Passed | Failed | Skipped | Inconclusive);
 export type Outcome = CheckResult['outcome'];
 
+/** A bug that a stage has found. */
+export interface Finding extends Impact {
+  /** The test case or the seed that shows it best. */
+  readonly name: string;
+  /** All test cases that it explains. */
+  readonly cases?: readonly string[];
+  readonly symptom?: RaftRuleName | 'crash' | undefined;
+  /** A rule that simulated runs will violate because of this bug, without harm. The search goes on past it. */
+  readonly harmlessRule?: RaftRuleName | undefined;
+  readonly location?: SourceLocation | undefined;
+  /** Explains this finding alone. */
+  readonly screen: FailureScreen;
+}
+
 export interface StageResult<Evidence = unknown> {
   readonly checks: readonly CheckResult[];
   /** The text of the stage's line. */
   readonly summary: string;
   /** Explains a stage that failed or was inconclusive. Its links replay it on the same node. */
   readonly screen?: FailureScreen | undefined;
+  /** Worst first. Absent if the failure is not one of Raft, such as a malformed response. */
+  readonly findings?: readonly Finding[] | undefined;
   /** Remarks on a stage that passed, such as a warning about low throughput. */
   readonly notes?: readonly string[] | undefined;
   /** What failed, if that is more specific than the name of the failed check. */

@@ -41,7 +41,7 @@ export async function runCases(
   const isOver = (): boolean =>
     signal.aborted || results.length === cases.length || results.some((result) => endsSuite(result, options));
   const add = (result: TestResult): void => {
-    results.push(result);
+    results.push(node.labSyncsWrites === true ? { ...result, isCourseCode: true } : result);
     onResult?.(result);
     onProgress?.(`${results.length} of ${cases.length} test cases`);
   };
@@ -50,7 +50,6 @@ export async function runCases(
     for await (const result of inVirtualTime(context, cases)) {
       simulated.add(result.testCase.name);
       add(result);
-      if (isOver()) break;
     }
     obstacle = isOver() && cases.length > 0 ? undefined : await whyNoFakePeers(node);
     if (!isOver() && obstacle === undefined) {
@@ -82,8 +81,9 @@ export async function* inVirtualTime(
   if (virtual === undefined || possible.length === 0) return;
   // Loaded lazily, because the simulator is slow to load.
   const { testCourseProgram } = await import('../sim/course/course-cases.ts');
+  const { locateCaseFailure } = await import('../sim/course-search/locate-case.ts');
   try {
-    for await (const result of testCourseProgram(virtual, possible, signal))
+    for await (const result of testCourseProgram(virtual, possible, signal, locateCaseFailure))
       if (isDecided(result)) yield result;
   } catch (error) {
     const needsRealNode =

@@ -5,10 +5,18 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { renderFailure, screenLines } from '../results/report/render-failure.ts';
 import { LabError, usage } from '../support/lab-error.ts';
 import { expectGolden } from '../support/testing/golden.ts';
 import { withReruns } from './last-failure.ts';
-import { asRequired, inconclusiveStage, skippedStage, type CheckResult, type StageResult } from './result.ts';
+import {
+  asRequired,
+  inconclusiveStage,
+  skippedStage,
+  type CheckResult,
+  type Finding,
+  type StageResult,
+} from './result.ts';
 import { runStages, type Verdict } from './run-stages.ts';
 import { stageLine, verdictLines } from './stage-lines.ts';
 import { writeStageReports } from './stage-reports.ts';
@@ -138,4 +146,68 @@ test('a run that failed is repeated first with its seed, until it passes', async
   expect(await call(inconclusive)).toEqual(['cluster', 7]);
   expect(await call(passed)).toEqual(['cluster', 7]);
   expect(await call(passed)).toEqual(['api', undefined]);
+});
+
+function finding(
+  name: string,
+  severity: Finding['severity'],
+  symptom?: Finding['symptom'],
+  line?: number,
+): Finding {
+  const location =
+    line === undefined
+      ? undefined
+      : { file: 'raft.go', line, function: 'handle', action: 'n1 acted', excerpt: [{ line, text: 'act()' }] };
+  const screen = { headline: `What ${name} saw`, location, links: [['replay', `replay ${name}`] as const] };
+  return { name, severity, consequence: 'What can happen.', symptom, location, screen };
+}
+
+const virtual = (name: string, ...findings: Finding[]): Stage[] => [
+  { ...returning({ ...unsafe, findings, screen: findings[0]?.screen }, name), isVirtual: true },
+];
+const harmless = finding('harmless', 'harmless', 'committed-on-quorum', 1);
+const cut = finding('cut', 'data', 'truncates-conflicts-only', 2);
+
+test.each([
+  [
+    'a harmless bug hides no worse one of its rule',
+    harmless,
+    finding('new', 'data', 'committed-on-quorum', 3),
+    ['new', 'harmless'],
+  ],
+  [
+    'a harmless bug hides no failure without a line',
+    harmless,
+    finding('new', 'progress'),
+    ['new', 'harmless'],
+  ],
+  ['an unrelated bug is listed', cut, finding('new', 'data', 'elected-by-quorum', 3), ['cut', 'new']],
+  ['the same line is listed once', cut, finding('new', 'data', 'elected-by-quorum', 2), ['cut']],
+  ['a consequence is not listed', cut, finding('new', 'data', 'log-matching', 3), ['cut']],
+])('after a failure, the stages in virtual time still run: %s', async (_name, first, second, names) => {
+  const { stages, findings } = await run(
+    virtual('first', first),
+    [returning(passed)],
+    virtual('second', second),
+  );
+  expect(stages.map(({ name }) => name)).toEqual(['first', 'second']);
+  expect(findings.map(({ name }) => name)).toEqual(names);
+});
+
+test('the worst bug is shown in full, and any number of others fit on its screen', async () => {
+  const shown = async (others: number): Promise<string> => {
+    const { screen } = await run(
+      virtual('first', ...Array<Finding>(others).fill(harmless)),
+      virtual('second', cut),
+    );
+    return renderFailure(screen ?? stuck.screen);
+  };
+  expectGolden(`${await shown(1)}\n`, new URL('testdata/stages-bugs.golden.txt', import.meta.url));
+  for (const others of [7, 20, 60])
+    expect((await shown(others)).split('\n').length).toBeLessThanOrEqual(screenLines);
+});
+
+test('the verdict line of a pass says if conformance was skipped', async () => {
+  const verdict = await run([returning(skipped, 'conformance')], [returning(passed)]);
+  expect(verdictLines('./mine', verdict)[0]).toMatch(/conformance.*skipped/);
 });

@@ -1,7 +1,8 @@
-/** Runs stages until one fails, and derives the verdict of all of them. */
+/** Runs stages, and derives the verdict of all of them. After a failure, only those in virtual time still run. */
 import type { ExitCode } from '../check/verdict.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 import { firstCause, LabError } from '../support/lab-error.ts';
+import { distinctFindings, screenOfAll, type DistinctFinding } from './findings.ts';
 import { asRequired, exitCodeOf, inconclusiveStage, outcomeOf, type StageResult } from './result.ts';
 import type { Stage, StageContext } from './stage.ts';
 
@@ -24,6 +25,8 @@ export interface Verdict {
   readonly exitCode: ExitCode;
   /** The stages that have a result, in the order of the groups. */
   readonly stages: readonly EndedStage[];
+  /** The distinct bugs, worst first. */
+  readonly findings: readonly DistinctFinding[];
   /** Explains the exit code, unless that is due only to skipped checks. */
   readonly screen: FailureScreen | undefined;
 }
@@ -36,21 +39,24 @@ export async function runStages(
   const stages: EndedStage[] = [];
   let isComplete = true;
   for (const group of groups) {
-    const ended = await runGroup(group, context, observer);
+    if (stages.some(endsAll) && !group.every(({ isVirtual }) => isVirtual)) continue;
+    const ended = await runGroup(group, { ...context, findings: distinctFindings(stages) }, observer);
     stages.push(...ended);
     isComplete = ended.length === group.length;
-    if (!isComplete || ended.some(endsAll)) break;
+    if (!isComplete || ended.some(({ blocks }) => blocks)) break;
   }
   const verdict = verdictOf(stages);
   if (isComplete || stages.some(endsAll)) return verdict;
   const { screen } = inconclusiveStage('', 'node', 'Interrupted before all stages had run.');
-  return verdict.exitCode === 4 ? verdict : { stages, exitCode: 3, screen };
+  return verdict.exitCode === 4 ? verdict : { ...verdict, exitCode: 3, screen };
 }
 
 export function verdictOf(stages: readonly EndedStage[]): Verdict {
   const exitCode = exitCodeOf(asRequired({ checks: stages.flatMap(({ checks }) => checks) }));
   const worst = stages.find((stage) => exitCodeOf(stage) === exitCode && stage.screen !== undefined);
-  return { exitCode, stages, screen: exitCode === 0 ? undefined : worst?.screen };
+  const findings = distinctFindings(stages);
+  const screen = (worst?.findings?.length ?? 0) > 0 ? screenOfAll(findings) : worst?.screen;
+  return { exitCode, stages, findings, screen: exitCode === 0 ? undefined : screen };
 }
 
 function endsAll(stage: EndedStage): boolean {

@@ -17,15 +17,19 @@ const seedsMin = 10;
 
 export async function simulationStage(
   course: BuiltCourse,
-  { out, isThorough, signal, logLine, onProgress }: StageContext,
+  { out, isThorough, signal, logLine, onProgress, findings = [] }: StageContext,
   firstSeed = 1,
 ): Promise<StageResult> {
   const endMs = performance.now() + searchMs[isThorough === true ? 'thorough' : 'normal'];
+  const ignoredRules = findings.flatMap(({ harmlessRule }) => harmlessRule ?? []);
+  // A second vote is reported under the other rule if the node has restarted since the first.
+  if (ignoredRules.includes('one-vote-a-term')) ignoredRules.push('votes-remembered');
   let runs = 0;
   const { worst, info: search } = await searchSeeds(course.program, {
     ...courseDefaults,
     kinds: courseKinds,
     stalls: 'all',
+    ignoredRules,
     signal,
     firstSeed,
     seeds: seedMax + 1 - firstSeed,
@@ -45,12 +49,13 @@ export async function simulationStage(
     const remedy = `For a longer search that lists them: ${command}`;
     const unreached =
       search.unreached?.length === 0 ? [] : skippedStage(name, 'no-evidence', { reason, remedy }).checks;
-    const summary = `${countOf(search.runs, 'seed')} passed`;
+    const summary = `${countOf(search.runs, 'seed')} ${ignoredRules.length === 0 ? 'passed' : 'showed no other bug'}`;
     return { checks: [{ name: 'seeds', outcome: 'passed' }, ...unreached], summary, evidence: search };
   }
   onProgress?.(`explaining seed ${seed}`);
   const { run, info } = await explainCourseRun(course, generateCoursePlan({ seed }), {
     stalls: true,
+    ignoredRules,
     shrink: true,
     out,
     replay: `${command} --seed ${seed}`,

@@ -50,7 +50,9 @@ export function verdictLines(
   const { paint } = terminalStyle(options);
   const expected = countExpected({ checks: stages.flatMap(({ checks }) => checks) });
   const besides = expected === 0 ? '' : ` besides ${countOf(expected, 'expected failure')}`;
-  const but = exitCode === 0 ? '' : ', but some stages that you asked for were skipped';
+  const isUntested = stages.some((stage) => stage.name === 'conformance' && outcomeOf(stage) === 'skipped');
+  const skipped = exitCode === 0 ? '' : ', but some stages that you asked for were skipped';
+  const but = isUntested ? ', but the conformance tests, which find most bugs, were skipped' : skipped;
   const word = paint('bold', paint(exitCode === 0 ? 'green' : 'yellow', verdictWords[exitCode]));
   return [
     `${word}  No stage found a bug${besides} in ${node}${but}.`,

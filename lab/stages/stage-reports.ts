@@ -1,4 +1,4 @@
-/** Writes the overall reports of stages: `junit.xml` with every check, and `summary.md` for a CI job. */
+/** Writes the overall reports of stages: `junit.xml` with every check, `summary.md` for a CI job, and `findings.html`. */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { junitXml, type JunitCase } from '../results/report/junit-xml.ts';
@@ -6,17 +6,20 @@ import { codeBlock, markdownDocument, markdownText } from '../results/report/mar
 import { renderFailure } from '../results/report/render-failure.ts';
 import { describeSkip } from '../support/check-outcome.ts';
 import { replaceFile } from '../support/replace-file.ts';
+import { findingsPage } from './findings-page.ts';
+import { linkOf, screenOf, type StageFinding } from './findings.ts';
 import { countExpected, failedName, outcomeOf, skippedChecks, type CheckResult } from './result.ts';
 import { verdictOf, type EndedStage, type Verdict } from './run-stages.ts';
 import { notTestedLines, verdictWords } from './stage-lines.ts';
 
 const [junitFile, summaryFile] = ['junit.xml', 'summary.md'];
+export const findingsFile = 'findings.html';
 /** A file has room for more of a failure than a terminal. */
 const failureLines = 120;
 
 /** Keeps the reports of an earlier call from being mistaken for those of a call that ends with an error. */
 export async function removeStageReports(folder: string): Promise<void> {
-  for (const file of [junitFile, summaryFile]) await rm(join(folder, file), { force: true });
+  for (const file of [junitFile, summaryFile, findingsFile]) await rm(join(folder, file), { force: true });
 }
 
 /**
@@ -31,13 +34,14 @@ export async function writeStageReports(
 ): Promise<string> {
   await replaceFile(join(folder, junitFile), toJunit(node, verdict));
   await replaceFile(join(folder, summaryFile), toMarkdown(node, verdict));
+  if (verdict.findings.length > 0)
+    await replaceFile(join(folder, findingsFile), findingsPage(node, verdict.findings, folder));
   return join(folder, summaryFile);
 }
 
 function toJunit(node: string, { stages, exitCode, screen }: Verdict): string {
   const suites = stages.map((stage) => {
-    const text = stage.screen === undefined ? '' : renderFailure(stage.screen, { lines: failureLines });
-    const cases = stage.checks.map((check) => junitCase(check, text));
+    const cases = stage.checks.map((check) => junitCase(check, stage));
     return { name: stage.name, ms: stage.ms, properties: { node }, cases };
   });
   // An interrupted call must not look green.
@@ -52,7 +56,12 @@ function toJunit(node: string, { stages, exitCode, screen }: Verdict): string {
   return junitXml('raft-lab', ms, isExplained ? suites : [...suites, { name: 'raft-lab', cases: [rest] }]);
 }
 
-function junitCase(check: CheckResult, text: string): JunitCase {
+function failureText(name: string, { findings, screen }: EndedStage): string {
+  const own = findings?.find(({ cases }) => cases?.includes(name))?.screen ?? screen;
+  return own === undefined ? '' : renderFailure(own, { lines: failureLines });
+}
+
+function junitCase(check: CheckResult, stage: EndedStage): JunitCase {
   const { name } = check;
   switch (check.outcome) {
     case 'passed':
@@ -60,7 +69,13 @@ function junitCase(check: CheckResult, text: string): JunitCase {
     case 'failed':
       return check.isExpected === true
         ? { name, outcome: 'skipped', message: `Expected failure: ${check.seen}` }
-        : { name, outcome: 'failure', type: check.concern, message: check.seen, text };
+        : {
+            name,
+            outcome: 'failure',
+            type: check.concern,
+            message: check.seen,
+            text: failureText(name, stage),
+          };
     case 'skipped':
       return {
         name,
@@ -78,7 +93,7 @@ function junitCase(check: CheckResult, text: string): JunitCase {
   }
 }
 
-function toMarkdown(node: string, { stages, exitCode, screen }: Verdict): string {
+function toMarkdown(node: string, { stages, findings, exitCode, screen }: Verdict): string {
   const rows = stages.map(
     (stage) => `| ${markdownText(stage.name)} | ${outcomeOf(stage)} | ${markdownText(stage.summary)} |`,
   );
@@ -90,11 +105,17 @@ function toMarkdown(node: string, { stages, exitCode, screen }: Verdict): string
     `## ${verdictWords[exitCode]}: ${markdownText(node)}`,
     rows.length === 0 ? '' : ['| stage | outcome | details |', '| --- | --- | --- |', ...rows].join('\n'),
     details === '' ? '' : codeBlock(details),
+    ...findings
+      .slice(1)
+      .flatMap((finding, at) => [
+        `### Bug ${at + 2}`,
+        codeBlock(renderFailure(screenOf(finding), { lines: failureLines })),
+      ]),
   ]);
 }
 
 /** Formats the output of `--json`. */
-export function verdictToJson(node: string, { exitCode, stages, screen }: Verdict): string {
+export function verdictToJson(node: string, { exitCode, stages, findings, screen }: Verdict): string {
   const listed = stages.map((stage) => ({
     name: stage.name,
     outcome: outcomeOf(stage),
@@ -104,5 +125,26 @@ export function verdictToJson(node: string, { exitCode, stages, screen }: Verdic
     items: Object.fromEntries(stage.checks.map(({ name, outcome }) => [name, outcome])),
     notTested: skippedChecks(stage).map(({ name: what, reason, remedy }) => ({ what, reason, remedy })),
   }));
-  return JSON.stringify({ exitCode, node, stages: listed, failure: screen }, undefined, 2);
+  const bugs = findings.map((finding) => ({
+    ...findingToJson(finding),
+    related: finding.related.map(findingToJson),
+  }));
+  return JSON.stringify({ exitCode, node, stages: listed, findings: bugs, failure: screen }, undefined, 2);
+}
+
+function findingToJson(finding: StageFinding): object {
+  const { stage, name, cases, symptom, severity, consequence, location, screen } = finding;
+  const [replay, report] = [linkOf(finding, 'replay'), linkOf(finding, 'report')];
+  return {
+    stage,
+    name,
+    cases,
+    symptom,
+    severity,
+    consequence,
+    headline: screen.headline,
+    location,
+    replay,
+    report,
+  };
 }

@@ -8,7 +8,7 @@ import type { Skip } from '../support/check-outcome.ts';
 import { flag } from '../support/lab-command.ts';
 import { firstCause, LabError, messageOf } from '../support/lab-error.ts';
 import type { LogLine } from '../support/report-progress.ts';
-import type { StageResult } from './result.ts';
+import type { Finding, StageResult } from './result.ts';
 
 export interface StageContext {
   /** The folder for runs, reports and reproducers. */
@@ -17,8 +17,10 @@ export interface StageContext {
   readonly signal: AbortSignal;
   readonly expected?: ExpectedFailures | undefined;
   readonly isThorough?: boolean | undefined;
-  /** Whether the stage ends at its first failure, instead of running all its checks. */
+  /** Whether the stage starts nothing more in real time after its first failure. */
   readonly stopsAtFailure?: boolean | undefined;
+  /** What the earlier stages have found. */
+  readonly findings?: readonly Finding[] | undefined;
   /** The factor by which time limits are extended on a slow machine. */
   readonly limitFactor?: number | undefined;
   /** If set, the stage runs in virtual time, and in real time only where the simulator cannot decide. */

@@ -5,6 +5,7 @@ import { describeNode, type NodeSpec } from '../cluster/node-spec.ts';
 import type { CheckFinding } from '../conformance/api/finding.ts';
 import { allCases, casesWithoutCrashPoints } from '../conformance/cases/all-cases.ts';
 import { buildNode, type BuildOptions } from '../prepare/build-node.ts';
+import type { Row } from '../results/report/failure-screen.ts';
 import type { BuiltCourse } from '../sim/course/build-for-simulator.ts';
 import type { Skip } from '../support/check-outcome.ts';
 import { usage } from '../support/lab-error.ts';
@@ -16,7 +17,7 @@ import { asRequired, skippedStage } from './result.ts';
 import { runCases, type CaseRun } from './run-cases.ts';
 import { runStages, type StageGroups, type StageObserver, type Verdict } from './run-stages.ts';
 import { savedReproducerFile } from './saved-failures.ts';
-import { removeStageReports, writeStageReports } from './stage-reports.ts';
+import { findingsFile, removeStageReports, writeStageReports } from './stage-reports.ts';
 import type { Stage, StageContext } from './stage.ts';
 
 export const stageNames = [
@@ -106,8 +107,10 @@ export function standardStages(
 }
 
 function required(stage: Stage): Stage {
-  return { name: stage.name, run: async (context, seed) => asRequired(await stage.run(context, seed)) };
+  return { ...stage, run: async (context, seed) => asRequired(await stage.run(context, seed)) };
 }
+
+const virtualStages: readonly StageName[] = ['conformance', 'simulation', 'course-tests'];
 
 const casesOf = {
   conformance: casesWithoutCrashPoints,
@@ -159,10 +162,14 @@ function groupOf({ node, course }: BothClocks, names: readonly StageName[]): Sta
     },
     cluster: (context, seed) => randomRunsStage(node, context, seed),
   };
-  return names.map((name) => ({ name, run: runs[name] }));
+  return names.map((name) => ({
+    name,
+    run: runs[name],
+    isVirtual: 'program' in course && virtualStages.includes(name),
+  }));
 }
 
-/** Runs the stages until one fails, and writes the overall reports into the context's folder. */
+/** Runs the stages, and writes the overall reports into the context's folder. */
 export async function verifyStages(
   { node, course, description = describeNode(node.spec) }: Subject,
   groups: StageGroups,
@@ -172,7 +179,13 @@ export async function verifyStages(
   await removeStageReports(context.out);
   const virtual = 'program' in course ? course.program : undefined;
   const ended = await runStages(groups, { ...context, virtual, stopsAtFailure: true }, observer);
-  const verdict = { ...ended, screen: ended.screen && { ...ended.screen, node: description } };
+  const all: Row[] = ended.findings.length > 1 ? [['all bugs', join(context.out, findingsFile)]] : [];
+  const screen = ended.screen && {
+    ...ended.screen,
+    node: description,
+    links: [...ended.screen.links, ...all],
+  };
+  const verdict = { ...ended, screen };
   await writeStageReports(context.out, description, verdict.stages, verdict);
   return verdict;
 }

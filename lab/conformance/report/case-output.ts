@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import type { FailureScreen, Row } from '../../results/report/failure-screen.ts';
 import { exceptionRows, withNodeOutput, type NodeOutput } from '../../results/report/node-output.ts';
+import type { SourceLocation } from '../../results/story/source-story.ts';
 import { replaceFile } from '../../support/replace-file.ts';
 import { realNode } from '../harness/settings.ts';
 
@@ -10,6 +11,7 @@ interface HasOutput {
   readonly output?: string | undefined;
   /** Set if the node exited. Its last exception is then the one that matters. */
   readonly isCrash?: boolean | undefined;
+  readonly location?: SourceLocation | undefined;
 }
 
 /** @param name the name of a test case or a reproducer */
@@ -48,7 +50,10 @@ export function mostInformative<Result extends HasOutput>(results: readonly Resu
   );
 }
 
-/** Adds the node's exception to a screen, and the path of the output if it was saved. */
+/** Adds the source line and the node's exception to a screen, and the path of the output if it was saved. */
 export function withCaseOutput(screen: FailureScreen, result: HasOutput, path?: string): FailureScreen {
-  return result.output === undefined ? screen : withNodeOutput(screen, { ...nodeOutputOf(result), path });
+  const { output, location } = result;
+  // A location without an excerpt would only repeat the position of the exception.
+  const located = location === undefined || location.excerpt.length === 0 ? screen : { ...screen, location };
+  return output === undefined ? located : withNodeOutput(located, { ...nodeOutputOf(result), path });
 }

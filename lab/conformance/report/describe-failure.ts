@@ -1,8 +1,11 @@
 /** The text of a failure, shared by the terminal output and the reports. */
 import { describeRule, type RaftRuleName } from '../../check/invariants/catalogue.ts';
+import { describeLocation } from '../../results/story/source-story.ts';
+import { raftRuleOf, type CheckName } from '../harness/outcome.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
 import type { FuzzFailure } from '../runner/suite-result.ts';
 import type { SuiteFinding } from '../runner/findings.ts';
+import { ruleImpacts, severityLabels, type Impact } from '../runner/severity.ts';
 import type { CrashReport, FailedResult } from '../runner/test-result.ts';
 import { describeReports, reportsOf } from './bug-reports.ts';
 
@@ -22,6 +25,7 @@ export interface FailureDescription {
   readonly headline: string;
   /** Pairs of a label and a short text. */
   readonly rows: readonly (readonly [string, string])[];
+  readonly location?: FailedResult['location'];
   /** The steps of a generated scenario. */
   readonly steps?: readonly string[] | undefined;
   /** The file operations before a crash. */
@@ -57,25 +61,46 @@ export function failureHeadline({
 
 const titleWithoutRule = 'The node crashed, or sent an invalid response or message.';
 
+const titleOfTimeout = 'The node stopped making progress, although its peers responded.';
+
+export function locationRows({ location }: Pick<FailedResult, 'location'>): FailureDescription['rows'] {
+  return location === undefined ? [] : [['shows at', `${describeLocation(location)}: ${location.action}`]];
+}
+
+export function severityRow({ severity, consequence }: Impact): readonly [string, string] {
+  return ['severity', `${severityLabels[severity]}. ${consequence}`];
+}
+
+/**
+ * A timeout does not violate a safety rule. Nor does it show which rule is violated if it ends a test case before
+ * the situation that the test case is about.
+ */
+export function titleOf({ rule: check, testCase, isCrash, isTimeout }: FailedResult<CheckName>): string {
+  const [rule, target] = [raftRuleOf(check), raftRuleOf(testCase.rule)];
+  const isViolated = rule !== undefined && rule === (target ?? rule) && ruleImpacts[rule].severity !== 'data';
+  return isTimeout === true && !isViolated ? titleOfTimeout : failureTitle(rule, isCrash);
+}
+
 /** Returns a title as a row of a failure screen. The row is empty if the title names no rule. */
 export function ruleRow(title: string): readonly [string, string] {
-  return ['rule', title === titleWithoutRule ? '' : title];
+  return ['rule', title === titleWithoutRule || title === titleOfTimeout ? '' : title];
 }
 
 /** @param rule undefined if the failed check is not a Raft rule */
-export function failureTitle(rule: RaftRuleName | undefined, isCrash = false): string {
+function failureTitle(rule: RaftRuleName | undefined, isCrash = false): string {
   if (rule === undefined) return titleWithoutRule;
   return isCrash ? `The node crashed in a test of this rule: ${describeRule(rule)}` : describeRule(rule);
 }
 
 /** @param othersShown how many of the other failed test cases are named */
 export function describeFinding(
-  { evidence, others }: SuiteFinding,
+  { evidence, others, ...impact }: SuiteFinding,
   othersShown?: number,
 ): FailureDescription {
-  const { testCase, rule, expected, seen, transcript, output, isCrash, crash } = evidence;
-  const rows = Object.entries({ test: testCase.says, expected, seen });
-  const reports = isCrash === true ? [] : reportsOf(testCase, rule);
+  const { testCase, rule, expected, seen, transcript, output, isCrash, crash, location } = evidence;
+  const rows = [...Object.entries({ test: testCase.says, expected, seen }), severityRow(impact)];
+  const title = titleOf(evidence);
+  const reports = isCrash === true || title === titleOfTimeout ? [] : reportsOf(testCase, rule);
   if (reports.length > 0) rows.push(['similar', describeReports(reports)]);
   const names = others.map((other) => other.testCase.name);
   if (names.length > 0)
@@ -85,7 +110,8 @@ export function describeFinding(
     ]);
   return {
     name: testCase.name,
-    title: failureTitle(rule, isCrash),
+    title,
+    location,
     headline: failureHeadline(evidence),
     rows,
     crash,

@@ -3,6 +3,7 @@ import { describeExamined } from '../../support/check-outcome.ts';
 import { diagramCss } from '../../results/diagram/colours.ts';
 import { renderKey, keyCss } from '../../results/diagram/key.ts';
 import { joined, markup, nothing, stacked, type Markup } from '../../support/escape.ts';
+import { definitions, findingCss, locationHtml } from '../../results/report/finding-html.ts';
 import { htmlPage } from '../../results/report/html-page.ts';
 import type { FuzzSummary } from '../runner/suite-result.ts';
 import { describeInconclusive } from '../harness/outcome.ts';
@@ -20,11 +21,8 @@ import { groupBySection } from './sections.ts';
 import { suiteHeadline, suiteSkips } from './suite-headline.ts';
 
 const css = [
-  'main{max-width:60rem;margin:auto;padding:1rem}',
-  'h1{font-size:1.5rem}h2{font-size:1.1rem;margin:0}',
-  'section{border:1px solid var(--line);border-left:4px solid var(--failed);border-radius:6px;padding:1rem;margin:1rem 0;overflow-x:auto}',
-  'dl{display:grid;grid-template-columns:max-content 1fr;gap:.2rem 1rem}dt{color:var(--soft)}dd{margin:0}',
-  'pre{font-size:12px;overflow-x:auto}table{border-collapse:collapse;width:100%}td{padding:.15rem .6rem .15rem 0;vertical-align:top}',
+  findingCss,
+  'table{border-collapse:collapse;width:100%}td{padding:.15rem .6rem .15rem 0;vertical-align:top}',
   'section.skip{border-left-color:var(--undecided)}.open{color:var(--undecided);font-weight:600;white-space:nowrap}',
   '.calls{list-style:none;margin:.5rem 0;padding-left:.8rem;border-left:2px solid var(--line);font-size:.9rem}',
   '.cases{border-top:1px solid var(--line);padding:.5rem 0}.cases summary>*{margin-right:.6rem}.cases table{margin:.5rem 0}.cases details{margin-left:1.1rem}',
@@ -71,10 +69,6 @@ export function resultsPage(
 function skipSection({ names, skipped: { reason, remedy } }: SkippedCases): Markup {
   const rows = Object.entries({ reason, remedy, cases: names.join(', ') });
   return markup`<section class="skip"><h2>${names.length} skipped</h2>${definitions(rows)}</section>`;
-}
-
-function definitions(rows: FailureDescription['rows']): Markup {
-  return markup`<dl>${rows.map(([label, text]) => markup`<dt>${label}</dt><dd>${text}</dd>`)}</dl>`;
 }
 
 /** Lists the file operations before a crash, and highlights those that were lost or went wrong. */
@@ -168,6 +162,7 @@ function failureSection({
   name,
   title,
   rows,
+  location,
   steps,
   crash,
   transcript,
@@ -179,6 +174,7 @@ function failureSection({
   return stacked([
     markup`<section id="${name}"><code class="failed">${name}</code><h2>${title}</h2>`,
     definitions([...rows, ...caseException({ output, isCrash })]),
+    locationHtml(location),
     output === undefined ? nothing : markup`<p>The node's output: <a href="${file}">${file}</a></p>`,
     steps === undefined ? nothing : markup`<ol>${steps.map((step) => markup`<li>${step}</li>`)}</ol>`,
     callList(crash),

@@ -11,6 +11,7 @@ import {
   describeFinding,
   describeFuzzFailure,
   listNames,
+  locationRows,
   type FailureDescription,
 } from './describe-failure.ts';
 import { countResults } from './render-results.ts';
@@ -57,12 +58,14 @@ export function suiteToMarkdown(
 }
 
 function failureBlocks(
-  { title, rows, steps, crash, transcript }: FailureDescription,
+  { title, rows, location, steps, crash, transcript }: FailureDescription,
   command: string,
 ): string[] {
   return [
     `### ${markdownText(title)}`,
-    rows.map(([label, text]) => `- **${label}**: ${markdownText(text)}`).join('\n'),
+    [...rows, ...locationRows({ location })]
+      .map(([label, text]) => `- **${label}**: ${markdownText(text)}`)
+      .join('\n'),
     ...(steps === undefined ? [] : ['Steps:', numberedList(steps), 'Messages:']),
     ...(crash === undefined ? [] : ['File operations:', codeBlock(crash.calls.join('\n'))]),
     numberedList(renderTranscript(transcript)),

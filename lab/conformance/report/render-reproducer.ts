@@ -7,9 +7,9 @@ import { withCaseOutput } from './case-output.ts';
 import { evidenceOf } from './failure-evidence.ts';
 import { renderSkip } from './render-results.ts';
 import { renderTranscript } from './transcript-lines.ts';
-import { failureHeadline, failureTitle, ruleRow } from './describe-failure.ts';
+import { failureHeadline, ruleRow, titleOf } from './describe-failure.ts';
 import type { Scenario } from '../steps/steps.ts';
-import { describeInconclusive, raftRuleOf, type CheckName } from '../harness/outcome.ts';
+import { describeInconclusive, type CheckName } from '../harness/outcome.ts';
 import type { TestResult } from '../runner/test-result.ts';
 import { describeSteps } from './describe-steps.ts';
 import type { Comparison } from '../../check/expected/expected-failures.ts';
@@ -37,7 +37,6 @@ export function replayFailure(
 ): FailureScreen | undefined {
   if (result.outcome !== 'failed') return undefined;
   const { expected, crash, transcript } = result;
-  const rule = raftRuleOf(result.rule);
   const sentences = describeSteps(steps);
   const isTestCase = steps.length === 1 && steps[0]?.do === 'question';
   const screen: FailureScreen = {
@@ -45,7 +44,7 @@ export function replayFailure(
     ...evidenceOf({ crash, steps: isTestCase ? undefined : sentences, transcript }),
     facts: [
       ['expected', expected],
-      ruleRow(failureTitle(rule, result.isCrash)),
+      ruleRow(titleOf(result)),
       ['test', isTestCase ? sentences.join(' ') : ''],
     ],
     links: file === undefined ? [] : [['replay', replayCommand(file)]],

@@ -4,11 +4,17 @@ import type { Row } from '../../results/report/failure-screen.ts';
 import { caseException, mostInformative, outputFile } from './case-output.ts';
 import { describeExamined, describeSkip, type Skip } from '../../support/check-outcome.ts';
 import { junitXml, type JunitCase } from '../../results/report/junit-xml.ts';
-import { describeRule } from '../../check/invariants/catalogue.ts';
 import { failedCases, exitCodeOf, type FuzzSummary } from '../runner/suite-result.ts';
 import { toStoredCaseResult, toStoredFinding, toStoredFuzzSummary } from '../runner/stored-result.ts';
 import { describeInconclusive } from '../harness/outcome.ts';
-import { describeFuzzFailure, diskFuzzCaseName, fuzzCaseName, listNames } from './describe-failure.ts';
+import {
+  describeFuzzFailure,
+  diskFuzzCaseName,
+  fuzzCaseName,
+  listNames,
+  locationRows,
+  titleOf,
+} from './describe-failure.ts';
 import type { TestResult } from '../runner/test-result.ts';
 import { renderTranscript } from './transcript-lines.ts';
 import { countPassed, countScenarios, suiteFailure } from './suite-failure.ts';
@@ -208,11 +214,15 @@ export function suiteToJunit(
       case 'passed':
         return { name, outcome: 'passed' };
       case 'failed': {
-        const message = `${describeRule(result.rule)} Expected ${result.expected}; ${result.seen}`;
+        const message = `${titleOf(result)} Expected ${result.expected}; ${result.seen}`;
         if (isAdvice === true) return { name, outcome: 'skipped', message };
         const expected = expectedIn(comparison, result);
         if (expected !== undefined) return expectedJunitCase(name, expected);
-        const text = [...(result.crash?.calls ?? []), ...renderTranscript(result.transcript)].join('\n');
+        const text = [
+          ...locationRows(result).map((row) => row.join(' ')),
+          ...(result.crash?.calls ?? []),
+          ...renderTranscript(result.transcript),
+        ].join('\n');
         return { name, outcome: 'failure', type: result.rule, message, text };
       }
       case 'inconclusive':

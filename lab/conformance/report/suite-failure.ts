@@ -8,16 +8,25 @@ import {
   countBySection,
   untestedRow,
   type FailureScreen,
+  type ListedBug,
   type Row,
 } from '../../results/report/failure-screen.ts';
 import { describeInconclusive } from '../harness/outcome.ts';
 import { newFindings } from '../runner/expected-results.ts';
+import type { SuiteFinding } from '../runner/findings.ts';
 import type { NodeNotTestable } from '../runner/node-not-testable.ts';
+import { severityLabels } from '../runner/severity.ts';
 import { skippedCases } from '../runner/skipped-cases.ts';
 import type { FuzzSummary } from '../runner/suite-result.ts';
 import type { TestResult } from '../runner/test-result.ts';
 import { outputFile, withCaseOutput } from './case-output.ts';
-import { describeFinding, describeFuzzFailure, fuzzCaseName, ruleRow } from './describe-failure.ts';
+import {
+  describeFinding,
+  describeFuzzFailure,
+  fuzzCaseName,
+  ruleRow,
+  type FailureDescription,
+} from './describe-failure.ts';
 import { evidenceOf } from './failure-evidence.ts';
 import { groupBySection } from './sections.ts';
 
@@ -33,24 +42,47 @@ export interface SuiteOutcome {
   readonly replays?: ReadonlyMap<string, string> | undefined;
 }
 
-/** Explains the first finding, and gives each further one a line. Returns undefined if there is no new failure. */
+/** Explains the worst finding, and lists the others. Returns undefined if there is no new failure. */
 export function suiteFailure(outcome: SuiteOutcome): FailureScreen | undefined {
-  const { results, command, report, fuzz, comparison, replays } = outcome;
-  const [failure, ...others] = [
-    ...newFindings(results, comparison).map((finding) => describeFinding(finding, 2)),
-    ...(fuzz?.failure === undefined ? [] : [describeFuzzFailure(fuzz.failure)]),
-  ];
-  if (failure === undefined) return undefined;
+  const { results, comparison, fuzz } = outcome;
+  const [worst, ...rest] = newFindings(results, comparison);
+  const fuzzed = fuzz?.failure && describeFuzzFailure(fuzz.failure);
+  if (worst === undefined) return fuzzed && screenOf(fuzzed, outcome);
+  const bugs = rest.map((finding): ListedBug => {
+    const { name, headline, location } = describeFinding(finding);
+    const { severity, consequence } = finding;
+    return {
+      name,
+      headline,
+      location,
+      severity: severityLabels[severity],
+      consequence,
+      replay: replayOf(name, outcome),
+    };
+  });
+  const others = fuzzed === undefined ? [] : [`${fuzzed.name}: ${fuzzed.headline}`];
+  return { ...findingScreen(worst, outcome), bugs, others };
+}
+
+export function findingScreen(finding: SuiteFinding, outcome: SuiteOutcome): FailureScreen {
+  return screenOf(describeFinding(finding, 2), outcome);
+}
+
+function replayOf(name: string, { command, fuzz, replays }: SuiteOutcome): string {
+  const selection = name === fuzzCaseName ? `--fuzz 30s --seed ${fuzz?.failure?.seed}` : `--only ${name}`;
+  return replays?.get(name) ?? `${command} ${selection}`;
+}
+
+function screenOf(failure: FailureDescription, outcome: SuiteOutcome): FailureScreen {
+  const { results, report, fuzz, comparison } = outcome;
   const { name, title, headline, rows } = failure;
   const labelled = (...labels: string[]): Row[] =>
     labels.flatMap((wanted) => rows.filter(([label]) => label === wanted));
-  const selection = name === fuzzCaseName ? `--fuzz 30s --seed ${fuzz?.failure?.seed}` : `--only ${name}`;
   const hints = results.filter((result) => result.outcome === 'failed' && result.testCase.isAdvice === true);
   const screen: FailureScreen = {
     headline,
     ...evidenceOf(failure),
-    facts: [...labelled('expected'), ruleRow(title), ...labelled('test', 'warning')],
-    others: others.map((other) => `${other.name}: ${other.headline}`),
+    facts: [...labelled('expected'), ruleRow(title), ...labelled('severity', 'test', 'warning')],
     counts: [...countRows(results), ['fuzzing', fuzz === undefined ? '' : countScenarios(fuzz)]],
     notes: [
       ...labelled('also'),
@@ -59,7 +91,7 @@ export function suiteFailure(outcome: SuiteOutcome): FailureScreen | undefined {
       ...labelled('similar'),
     ],
     links: [
-      ['replay', replays?.get(name) ?? `${command} ${selection}`],
+      ['replay', replayOf(name, outcome)],
       ...(report === undefined ? [] : [['report', report] as const]),
     ],
   };

@@ -132,7 +132,7 @@ export function failIfRequired<Rule extends CheckName>(result: TestResult<Rule>)
     outcome: 'failed',
     rule: requiredBy,
     expected: precondition,
-    seen: `${result.seen}; ${lastMessage}`,
+    seen: `n1 got stuck at the step "${precondition}": ${result.seen}; ${lastMessage}`,
     isTimingIndependent: false,
     isTimeout: true,
     stepsRun: 1,

@@ -2,6 +2,7 @@
 import { ViolationError } from '../../check/invariants/violation.ts';
 import { RecorderLimit } from '../../cluster/disks/recording.ts';
 import { isUnmapped, Untranslatable } from '../../cluster/protocols/peer-protocol.ts';
+import { exitLocation } from '../../results/report/node-output.ts';
 import { loadCouldExplain, type Attempt } from '../../support/overload.ts';
 import { compareWithLog, mayContradictLog } from '../harness/compare-with-log.ts';
 import { Harness, type HarnessOptions } from '../harness/harness.ts';
@@ -49,7 +50,9 @@ export async function runOnce<Rule extends CheckName>(
   };
   const timingFailures = dependsOnOrder ? [{ kind: 'ordering', load: time.loadWhileConnected } as const] : [];
   if (outcome.outcome === 'passed' || outcome.outcome === 'skipped') return { result, timingFailures };
-  return { result: { ...result, output: await harness.output() }, timingFailures };
+  const output = await harness.output();
+  const location = 'isCrash' in outcome ? exitLocation(realNode, output ?? '') : undefined;
+  return { result: { ...result, output, ...(location && { location }) }, timingFailures };
 }
 
 /** If the recorder has died, it has taken the node with it. The node's silence then proves nothing. */

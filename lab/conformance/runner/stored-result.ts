@@ -96,9 +96,17 @@ function toStoredPassOrSkip(result: PassedOrSkipped): StoredPassOrSkip {
 }
 
 /** Converts a finding to the form in which `rules.json` stores it. Its test cases are given by name. */
-export function toStoredFinding({ evidence, others }: SuiteFinding): object {
-  const { rule, testCase, isCrash = false } = evidence;
-  return { rule, isCrash, evidence: testCase.name, others: others.map((other) => other.testCase.name) };
+export function toStoredFinding({ evidence, others, severity, consequence }: SuiteFinding): object {
+  const { rule, testCase, location, isCrash = false } = evidence;
+  return {
+    rule,
+    isCrash,
+    severity,
+    consequence,
+    location,
+    evidence: testCase.name,
+    others: others.map((other) => other.testCase.name),
+  };
 }
 
 /** Converts the fuzzing summary to the form in which `rules.json` stores it, in the field `conversations`. */

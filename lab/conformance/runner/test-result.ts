@@ -85,6 +85,8 @@ export type TestResult<Rule extends CheckName = RaftRuleName> = {
   readonly transcript: readonly TranscriptEntry[];
   /** What the node printed during the last attempt. Set only if that failed or was inconclusive. */
   readonly output?: string | undefined;
+  /** Set for the code of a course, in whose setting some bugs are harmless. */
+  readonly isCourseCode?: true;
   /** Set if a crash-point test case did not pass after one of its crashes. */
   readonly crash?: CrashReport;
 } & TestOutcome<Rule>;

@@ -2,6 +2,7 @@
  * What a command prints when it has found a failure. Every command describes its failure with this model, and
  * `render-failure.ts` fits the model on one screen.
  */
+import type { SourceLocation } from '../story/source-story.ts';
 
 /** A label of at most 12 columns, and its text. A row with an empty text is not shown. */
 export type Row = readonly [label: string, text: string];
@@ -21,6 +22,17 @@ export interface ScreenStep {
   readonly isSetup?: boolean;
 }
 
+/** A bug that is listed below the one that the screen explains. */
+export interface ListedBug {
+  /** The test case or the seed that shows it. */
+  readonly name: string;
+  readonly headline: string;
+  readonly severity: string;
+  readonly consequence: string;
+  readonly location?: SourceLocation | undefined;
+  readonly replay?: string | undefined;
+}
+
 export interface FailureScreen {
   /** Default: `fail`. */
   readonly verdict?: 'fail' | 'undecided' | 'error';
@@ -30,11 +42,14 @@ export interface FailureScreen {
   readonly node?: string;
   /** An exception or a panic that a node printed, and its position in the source. */
   readonly exception?: readonly Row[];
+  readonly location?: SourceLocation | undefined;
   readonly steps?: readonly ScreenStep[];
   /** Lines of evidence that are quoted as they are, such as a panic or a build error. */
   readonly output?: readonly string[];
   /** The explanation: what was expected, what was seen, and the violated rule. */
   readonly facts?: readonly Row[];
+  /** Further distinct bugs, worst first. */
+  readonly bugs?: readonly ListedBug[];
   /** Further failures. Each gets one line, or is only counted. */
   readonly others?: readonly string[];
   /** What passed, and what was skipped or inconclusive. Each text starts with its number. */

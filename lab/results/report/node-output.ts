@@ -2,6 +2,7 @@
 import type { Judgement } from '../../check/verdict.ts';
 import type { NodeLogs } from '../../formats/history/free-form-lines.ts';
 import type { NodeId } from '../../formats/history/history.ts';
+import type { SourceLocation } from '../story/source-story.ts';
 import type { FailureScreen, Row } from './failure-screen.ts';
 import { findException, mostRelevant, type PrintedException } from './find-exception.ts';
 import type { RunInfo } from './run-info.ts';
@@ -43,6 +44,24 @@ export function exceptionRows({ logs, atExit }: NodeOutput): Row[] {
   const position = `${shortPath(frame.file)}:${frame.line}`;
   rows.push(['at', frame.function === undefined ? position : `${position}, in ${frame.function}`]);
   return frame.source === undefined ? rows : [...rows, ['', frame.source]];
+}
+
+/** Returns the line of the exception or panic that ended a node, if its output has a stack trace. */
+export function exitLocation(node: NodeId, output: string): SourceLocation | undefined {
+  const { frame, message } = findException(output, 'last') ?? {};
+  if (frame === undefined) return undefined;
+  const { file, line } = frame;
+  const name = frame.function
+    ?.replace(/(?:\.(?:func)?\d+)+$/, '')
+    .split('.')
+    .at(-1);
+  return {
+    file: file.slice(file.lastIndexOf('/') + 1),
+    line,
+    function: name,
+    action: `${node} exited: ${message}`,
+    excerpt: [],
+  };
 }
 
 function firstOfAnyNode(logs: NodeLogs): (PrintedException & { readonly node: NodeId }) | undefined {

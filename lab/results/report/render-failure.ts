@@ -2,7 +2,8 @@
  * Renders a failure within a budget of lines. Each part of the screen has a function that fits it into a given
  * number of lines, and `claims` decides how the budget is shared among the parts.
  */
-import type { FailureScreen, Row, ScreenStep } from './failure-screen.ts';
+import { describeLocation, excerptLines, type SourceLocation } from '../story/source-story.ts';
+import type { FailureScreen, ListedBug, Row, ScreenStep } from './failure-screen.ts';
 import { terminalStyle, type TerminalOptions, type TerminalStyle } from './terminal-style.ts';
 import { rowsOf, truncated, wrapped } from './wrapped.ts';
 
@@ -19,18 +20,29 @@ type Part = Exclude<keyof FailureScreen, 'verdict' | 'node' | 'links'>;
 /** The parts from top to bottom. An empty line follows each paragraph, and the links come last. */
 const paragraphs: readonly (readonly Part[])[] = [
   ['headline'],
-  ['exception'],
+  ['exception', 'location'],
   ['steps', 'output'],
   ['facts'],
-  ['others', 'counts', 'notes'],
+  ['bugs', 'others', 'counts', 'notes'],
 ];
 
 /** In this order, each part grows to at most this many lines, as long as lines are left. */
 const claims: readonly Partial<Record<Part, number>>[] = [
-  { headline: 1, exception: 2, counts: 3, others: 1, facts: 3, steps: 3 },
-  { headline: 3, exception: 4, facts: 6, steps: 10, output: 4, notes: 1, others: 3, counts: 5 },
-  { headline: 5, exception: 6, facts: 9, steps: 14, notes: 3, output: 8, counts: 7 },
-  { steps: 20, facts: 14, others: 6, notes: 8, counts: 10 },
+  { headline: 1, exception: 2, location: 2, bugs: 1, counts: 3, others: 1, facts: 3, steps: 3 },
+  {
+    headline: 3,
+    location: 5,
+    bugs: 6,
+    exception: 4,
+    facts: 6,
+    steps: 10,
+    output: 4,
+    notes: 1,
+    others: 3,
+    counts: 5,
+  },
+  { headline: 5, bugs: 12, location: 7, exception: 6, facts: 9, steps: 14, notes: 3, output: 8, counts: 7 },
+  { steps: 20, bugs: 24, facts: 14, others: 6, notes: 8, counts: 10 },
 ];
 
 const labelWidth = 12;
@@ -84,6 +96,8 @@ function fitters(screen: FailureScreen, layout: Layout): Record<Part, (room: num
         layout.paint('bold', line),
       ),
     exception: (room) => fitRows(screen.exception ?? [], room, layout),
+    location: (room) => (screen.location === undefined ? [] : fitLocation(screen.location, room, layout)),
+    bugs: (room) => fitBugs(screen.bugs ?? [], room, layout),
     steps: (room) => fitSteps(steps, room, layout),
     output: (room) => fitOutput(output, room, layout),
     facts: (room) => fitRows(screen.facts ?? [], room, layout),
@@ -118,6 +132,39 @@ function fitRows(all: readonly Row[], room: number, layout: Layout): string[] {
     .toSorted((a, b) => a.depth - b.depth)
     .slice(0, room);
   return rows.flatMap((row) => render(row, granted.filter((line) => line.row === row).length));
+}
+
+function fitLocation(location: SourceLocation, room: number, layout: Layout): string[] {
+  const text = `${describeLocation(location)}: ${location.action}`;
+  const head = fitRows([['shows at', text]], room > 2 ? 2 : 1, layout);
+  const code = excerptLines(location, Math.floor((room - head.length - 1) / 2));
+  return [...head, ...code.map((line) => quoted(line, ' '.repeat(rowIndent), layout))];
+}
+
+/** Gives each bug the same number of lines, with the most important facts first. A command is never cut. */
+function fitBugs(bugs: readonly ListedBug[], room: number, layout: Layout): string[] {
+  const listed = bugs.length <= room ? bugs : bugs.slice(0, room - 1);
+  const width = layout.columns - rowIndent;
+  const lines = listed.flatMap(({ name, headline, severity, consequence, location, replay }, at) => {
+    const where = location === undefined ? '' : `, at ${describeLocation(location)}`;
+    return [
+      `${severity}${where} (${name})`,
+      consequence,
+      headline,
+      replay !== undefined && replay.length <= width ? replay : [],
+    ]
+      .flat()
+      .slice(0, Math.max(1, Math.floor(room / bugs.length)))
+      .map((text, row) => rowHead(row === 0 ? `bug ${at + 2}` : '', layout) + truncated(text, width));
+  });
+  const rest = bugs.length - listed.length;
+  return rest === 0 ? lines : [...lines, rowHead('', layout) + layout.omitted(rest, 'bug')];
+}
+
+/** `excerptLines` marks a step's own line of source code with ">". */
+function quoted(line: string, indent: string, { columns, paint }: Pick<Layout, 'columns' | 'paint'>): string {
+  const shown = truncated(indent + line, columns);
+  return line.startsWith('>') ? paint('bold', shown) : shown;
 }
 
 function fitOthers(others: readonly string[], room: number, layout: Layout): string[] {
@@ -182,11 +229,7 @@ function stepLines(
     const head = `  ${paint(step.isKey === true ? 'red' : 'dim', step.label.padStart(width))}  `;
     lines.push(
       ...wrapped(head, step.text, columns, indent.length, stepLinesMax),
-      ...(step.quote?.(radius) ?? []).map((line) => {
-        const shown = truncated(indent + line, columns);
-        // `excerptLines` marks the step's own line of source code with ">".
-        return line.startsWith('>') ? paint('bold', shown) : shown;
-      }),
+      ...(step.quote?.(radius) ?? []).map((line) => quoted(line, indent, { columns, paint })),
     );
   }
   return lines;

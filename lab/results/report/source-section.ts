@@ -14,11 +14,17 @@ export function sourceSection(source: SourceStory | undefined): Markup[] {
 
 function stepHtml(step: SourceStep): Markup[] {
   const { atNs, node, kind, sentence, printed } = step;
-  const code = excerptLines(step).map((line) => (line.startsWith('>') ? markup`<mark>${line}</mark>` : line));
   const prints = printed.map((line) => `${node} printed: ${line}`);
   return [
     markup`<p><span class="soft">${logTimeOf(atNs)}</span> ${sentence}</p>`,
-    markup`<pre class="code ${kind === 'stall' ? 'undecided' : 'fail'}" tabindex="0">${joined(code, '\n')}</pre>`,
+    markup`<pre class="code ${kind === 'stall' ? 'undecided' : 'fail'}" tabindex="0">${excerptHtml(step)}</pre>`,
     ...(prints.length === 0 ? [] : [markup`<pre class="printed" tabindex="0">${prints.join('\n')}</pre>`]),
   ];
+}
+
+export function excerptHtml(step: Pick<SourceStep, 'line' | 'excerpt'>): Markup {
+  return joined(
+    excerptLines(step).map((line) => (line.startsWith('>') ? markup`<mark>${line}</mark>` : line)),
+    '\n',
+  );
 }

@@ -147,7 +147,9 @@ const go: TraceFormat = {
       : first.replace(/.*http: panic serving \S+ /, 'panic: ');
     return { message, frames, length: stack.length };
   },
-  isLibrary: (frame) => goPackages.test(frame.function ?? '') || /@v\d|\/vendor\//.test(frame.file),
+  isLibrary: (frame) =>
+    goPackages.test(frame.function ?? '') ||
+    /@v\d|\/(?:vendor|labrpc|labgob)\/|raft-?lab[^/]*\/sync\//.test(frame.file),
 };
 
 const rust: TraceFormat = {

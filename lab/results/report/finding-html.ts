@@ -1,0 +1,30 @@
+/** The parts that the pages with a section for each finding share. */
+import { markup, nothing, stacked, type Markup } from '../../support/escape.ts';
+import { describeLocation, type SourceLocation } from '../story/source-story.ts';
+import type { Row } from './failure-screen.ts';
+import { excerptHtml } from './source-section.ts';
+
+export const findingCss = [
+  'main{max-width:60rem;margin:auto;padding:1rem}',
+  'h1{font-size:1.5rem;overflow-wrap:anywhere}h2{font-size:1.1rem;margin:0}',
+  'section{border:1px solid var(--line);border-left:4px solid var(--failed);border-radius:6px;padding:1rem;margin:1rem 0;overflow-x:auto}',
+  'section.harmless{border-left-color:var(--undecided)}',
+  'dl{display:grid;grid-template-columns:max-content 1fr;gap:.2rem 1rem}dt{color:var(--soft)}dd{margin:0}',
+  'pre{font-size:12px;overflow-x:auto}pre.code{border:1px solid var(--line);border-radius:6px;padding:.5rem}',
+  'mark{background:var(--failed-soft);color:inherit;font-weight:700}',
+].join('\n');
+
+export function definitions(rows: readonly Row[]): Markup {
+  const shown = rows.filter(([, text]) => text !== '');
+  return markup`<dl>${shown.map(([label, text]) => markup`<dt>${label}</dt><dd>${text}</dd>`)}</dl>`;
+}
+
+export function locationHtml(location: SourceLocation | undefined): Markup {
+  if (location === undefined) return nothing;
+  return stacked([
+    markup`<p>It shows at <b>${describeLocation(location)}</b>: ${location.action}. <span class="soft">The cause may be in code that ran earlier.</span></p>`,
+    location.excerpt.length === 0
+      ? nothing
+      : markup`<pre class="code" tabindex="0">${excerptHtml(location)}</pre>`,
+  ]);
+}
