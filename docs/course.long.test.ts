@@ -53,7 +53,8 @@ const installed = languages.filter(
 for (const language of languages.filter((each) => !installed.includes(each)))
   process.stderr.write(`SKIPPED: the course in ${language} needs ${compilers[language]}.\n`);
 
-const isCrashTest = (command: string): boolean => command.endsWith(' crash-points');
+/** Lab 3 includes these test cases, but only this command stores all their results. */
+const crashTest = '../raft-lab verify --stage crash-points';
 
 /** Stands for the checkout. Each node gets a folder in it, as in the guide. */
 const checkout = mkdtempSync(join(tmpdir(), 'raft-lab-student-'));
@@ -68,7 +69,11 @@ function run(command: string, cwd: string) {
 
 interface Verification {
   readonly exitCode: number;
-  readonly stages: readonly { readonly outcome: string; readonly failed?: string }[];
+  readonly stages: readonly {
+    readonly outcome: string;
+    readonly failed?: string;
+    readonly notTested?: unknown;
+  }[];
   readonly failure?: unknown;
 }
 
@@ -96,7 +101,9 @@ async function expectPass(command: string, cwd: string): Promise<void> {
   expect(failure).toBeUndefined();
   expect(stages.filter(({ outcome }) => outcome !== 'passed')).toEqual([]);
   expect(exitCode).toBe(0);
-  if (!isCrashTest(command)) return;
+  const notTested = JSON.stringify(stages.map((stage) => stage.notTested));
+  expect(crashCases.filter((name) => notTested.includes(name))).toEqual([]);
+  if (command !== crashTest) return;
   // The stage also passes if some of its test cases were skipped.
   const { answers } = JSON.parse(readFileSync(join(cwd, 'store/crash-points/rules.json'), 'utf8')) as {
     readonly answers: readonly { readonly name: string; readonly outcome: string }[];
@@ -143,6 +150,8 @@ for (const language of languages) {
 
       for (const command of solvedCommands.filter((each) => isComplete || each.endsWith(' contract')))
         test(`passes ${command}`, () => expectPass(command, folder));
+
+      if (isNightly) test('passes every crash point', () => expectPass(crashTest, folder));
 
       for (const command of isComplete ? laterCommands : [])
         test(`lacks the feature for ${command}`, async () => {

@@ -17,9 +17,8 @@ test('the example raft-lab.json is valid, and every field is documented', () => 
   for (const field of Object.keys(manifestSchema.shape)) expect(page).toContain(`\`${field}\``);
 });
 
-test('the example rubric is valid', () => {
-  const [rubric] = fences('yaml');
-  expect(rubricFileSchema.safeParse(parse(rubric?.text ?? ''))).toHaveProperty('success', true);
+test.each([0, 1])('example rubric %i is valid', (at) => {
+  expect(rubricFileSchema.safeParse(parse(fences('yaml')[at]?.text ?? ''))).toHaveProperty('success', true);
 });
 
 test('the table of parts and points matches the default rubric', async () => {

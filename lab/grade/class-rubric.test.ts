@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { classRubric } from './class-rubric.ts';
 import { grade } from './grade.ts';
-import { readRubric } from './rubric/read-rubric.ts';
+import { courseRubric, defaultRubric, predecessorOf, readRubric } from './rubric/read-rubric.ts';
 import { caseNamesOf, withDigest, type Item, type Rubric } from './rubric/rubric.ts';
 import { examined, pass, submission } from './testdata/small-class.ts';
 import { keyVariable } from './work/journal-key.ts';
@@ -141,4 +141,36 @@ test('plans are not run again when the lab gains a property', async () => {
   await beginGrading(cleanup, out, { cluster: 'process', rubric, submissions: [ada] }, logLine);
   expect(jobContents(await classRubric(now, { out, logLine }))).toEqual(jobContents(rubric));
   expect(printed.join('\n')).toContain('p: messages');
+});
+
+describe.each([
+  ['default', defaultRubric],
+  ['course', courseRubric],
+])('a class with the %s rubric', (_, file) => {
+  async function begin(rubric: Rubric): Promise<Rubric> {
+    await using cleanup = new AsyncDisposableStack();
+    await beginGrading(cleanup, out, { cluster: 'process', rubric, submissions: [ada] }, logLine);
+    return rubric;
+  }
+
+  test('keeps all-or-nothing items if it began with them, even with --regrade', async () => {
+    const former = await begin(await readRubric(predecessorOf(file)));
+    const current = await readRubric(file);
+    for (const regrade of [false, true])
+      expect(await classRubric(current, { out, logLine, regrade })).toEqual(former);
+    const edited = withDigest({ ...current, deductions: { data: 1, progress: 1, harmless: 0 } });
+    expect(await classRubric(edited, { out, logLine })).toEqual(edited);
+  });
+
+  test('gets a new test case of a covered part only with --regrade', async () => {
+    const current = await readRubric(file);
+    const older = (item: Item): Item =>
+      item.kind === 'rules'
+        ? { ...item, questions: item.questions.filter((name) => name !== newCase) }
+        : item;
+    const parts = current.parts.map((part) => ({ ...part, items: part.items.map(older) }));
+    const begun = await begin(withDigest({ ...current, parts }));
+    expect(await classRubric(current, { out, logLine })).toEqual(begun);
+    expect(caseNamesOf(await classRubric(current, { out, logLine, regrade: true }))).toContain(newCase);
+  });
 });

@@ -1,6 +1,7 @@
 /** Determines the rubric to use for a class of students, some of whom may already have been graded. */
 import { join } from 'node:path';
 import { leftOutBy, pinRubric } from './rubric/pin-rubric.ts';
+import { courseRubric, defaultRubric, predecessorOf, readRubric } from './rubric/read-rubric.ts';
 import type { Rubric } from './rubric/rubric.ts';
 import { keyForJournal } from './work/journal-key.ts';
 import { contentOf } from './work/journal-lines.ts';
@@ -28,10 +29,12 @@ export async function gradedSoFar(out: string): Promise<ReturnType<typeof conten
  * journal in `out` records those test cases. Logs any test cases that the lab has gained since.
  */
 export async function classRubric(
-  rubric: Rubric,
+  requested: Rubric,
   { out, regrade = false, logLine }: ClassRubricOptions,
 ): Promise<Rubric> {
-  const pinned = pinRubric(rubric, (await gradedSoFar(out)).rubrics);
+  const { rubrics } = await gradedSoFar(out);
+  const rubric = (await formerBuiltIn(requested, rubrics.at(-1), logLine)) ?? requested;
+  const pinned = pinRubric(rubric, rubrics);
   const added = [...leftOutBy(pinned, rubric)].map(([item, names]) => `  ${item}: ${names.join(', ')}`);
   if (regrade) {
     const none = '--regrade: no test case was added since this class was first graded.';
@@ -47,4 +50,25 @@ export async function classRubric(
       ].join('\n'),
     );
   return pinned;
+}
+
+/** If `requested` is a built-in rubric and the class was graded with its predecessor, returns that predecessor. */
+async function formerBuiltIn(
+  requested: Rubric,
+  last: Rubric | undefined,
+  logLine: ClassRubricOptions['logLine'],
+): Promise<Rubric | undefined> {
+  if (last === undefined || last.deductions !== undefined || requested.deductions === undefined)
+    return undefined;
+  const outline = ({ title, parts }: Rubric): string => [title, ...parts.map(({ name }) => name)].join();
+  if (outline(last) !== outline(requested)) return undefined;
+  for (const builtIn of [defaultRubric, courseRubric]) {
+    if ((await readRubric(builtIn)).digest !== requested.digest) continue;
+    const file = predecessorOf(builtIn);
+    logLine(
+      `This class keeps the rubric with which it was first graded, ${file}. The current one has more test cases, and deducts points per bug. To use it, choose another --out.`,
+    );
+    return readRubric(file);
+  }
+  return undefined;
 }

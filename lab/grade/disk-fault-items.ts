@@ -6,7 +6,7 @@ import { describeSkip, type Skip } from '../support/check-outcome.ts';
 import { affectsDisks, type Plan } from '../formats/plan/plan.ts';
 import { needsDiskFaults } from '../conformance/harness/test-case.ts';
 import { allCases } from '../conformance/cases/all-cases.ts';
-import type { Item, Part } from './rubric/rubric.ts';
+import type { Item, Part, RulesItem } from './rubric/rubric.ts';
 import type { SubmissionRecord } from './submission/submission.ts';
 import type { Task } from './work/task.ts';
 
@@ -18,6 +18,12 @@ function casesNeedDiskFaults(names: readonly string[], labSyncsWrites: boolean):
   return allCases.some(
     (testCase) => names.includes(testCase.name) && needsDiskFaults(testCase, labSyncsWrites),
   );
+}
+
+/** With deductions, an item is graded if most of its test cases can run. */
+function isSkippedWithoutDisks({ questions, isWeighted }: RulesItem, labSyncsWrites: boolean): boolean {
+  const { length } = questions.filter((name) => casesNeedDiskFaults([name], labSyncsWrites));
+  return length > 0 && (isWeighted !== true || 2 * length >= questions.length);
 }
 
 /**
@@ -51,7 +57,7 @@ export function diskFaultItems(parts: readonly Part[], labSyncsWrites: boolean):
     if (item.kind === 'contract') return [];
     const plan = item.kind === 'plan' ? item.plan : item.otherwise?.plan;
     const byPlan = plan !== undefined && planNeedsDiskFaults(plan);
-    const byCases = item.kind === 'rules' && casesNeedDiskFaults(item.questions, labSyncsWrites);
+    const byCases = item.kind === 'rules' && isSkippedWithoutDisks(item, labSyncsWrites);
     if (!byPlan && !byCases) return [];
     const isPartial = item.kind === 'rules' && plan !== undefined && byPlan !== byCases;
     const onlyFor = byCases ? 'nodes with rpc' : 'nodes without rpc';
@@ -70,6 +76,6 @@ export function diskFaultNotice(items: readonly DiskFaultItem[], skip: Skip): st
   return [
     `These items cannot be fully tested here, because ${describeSkip(skip)}`,
     ...lines,
-    'These items run with the nodes killed instead of losing power. An item that fails loses its points; otherwise it is skipped.',
+    'These items run with the nodes killed instead of losing power. An item that fails loses points; otherwise it is skipped.',
   ].join('\n');
 }

@@ -1,7 +1,7 @@
 /** Chooses the grading jobs to retry for rubric items that were inconclusive or skipped. */
 import { jobAttemptsMax } from '../support/overload.ts';
 import type { Item, Rubric } from './rubric/rubric.ts';
-import { gradeOf, isUngraded } from './score/grade.ts';
+import { gradeOf } from './score/grade.ts';
 import { planJobs, testFor } from './score/item-status.ts';
 import type { SubmissionRecord } from './submission/submission.ts';
 import { isOpen } from './work/attempts.ts';
@@ -53,7 +53,12 @@ export function nextRetry(
 
   const cases = tests.flatMap(({ test }) => (test.kind === 'rules' ? test.questions : []));
   if (cases.length > 0 && isRepeated({ kind: 'rules' })) return { kind: 'rules' };
-  const only = openChecks('rules').flatMap(({ check }) => (cases.includes(check) ? check : []));
+  // With deductions, an item may have been graded without the test cases that need disk faults.
+  const only = openChecks('rules')
+    .filter(
+      ({ check, skipped }) => cases.includes(check) || (rubric.deductions && skipped?.lacks) !== undefined,
+    )
+    .map(({ check }) => check);
   if (only.length > 0) return { kind: 'rules', only };
 
   return tests
@@ -62,8 +67,8 @@ export function nextRetry(
 }
 
 /**
- * Returns the tests that must run to grade the remaining rubric items. An item with a failed check counts as
- * graded, even if its other checks were inconclusive.
+ * Returns the tests that must run to grade the remaining rubric items. An item that has lost all its points
+ * counts as graded, even if its other checks were inconclusive.
  */
 function ungradedTests(
   rubric: Rubric,
@@ -73,7 +78,8 @@ function ungradedTests(
   if (progress.get('contract')?.outcome.verdict !== 'examined') return [];
   const { parts } = gradeOf(rubric, submission, progress);
   return rubric.parts.flatMap(({ name, items }, at) => {
-    const ungraded = parts[at]?.items.filter(isUngraded).map((item) => item.name) ?? [];
+    const ungraded =
+      parts[at]?.items.filter(({ maximum, points }) => maximum < points).map((item) => item.name) ?? [];
     const tests = items
       .filter((item) => ungraded.includes(item.name))
       .flatMap((item) => testFor(item, progress) ?? []);

@@ -325,7 +325,7 @@ export const elections: CaseDefinitions = {
     },
   },
   'old-leader-does-not-keep-quiet': {
-    part: 'election',
+    part: 'replication',
     rule: 'earlier-terms-ignored',
     source: 'Raft §5.2',
     says: 'Heartbeats from an earlier term do not reset the election timer.',

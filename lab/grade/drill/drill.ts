@@ -9,6 +9,7 @@ import type { StageContext } from '../../stages/stage.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { jobAttemptsMax } from '../../support/overload.ts';
 import type { Item, Part, PlanItem, RulesItem } from '../rubric/rubric.ts';
+import { checksOfItem, tallyOf } from '../score/case-tally.ts';
 import { itemStatus, testFor, type ItemStatus } from '../score/item-status.ts';
 import { decisiveOutcome } from '../work/attempts.ts';
 import { contractOutcome } from '../work/contract-job.ts';
@@ -102,6 +103,12 @@ export function startDrill(node: BuiltNode) {
         return { status: { state: 'lost', why: 'The node does not start.', shown: [] }, api };
       const cases = item.kind === 'rules' && lists('rpc') ? await runCases(context, item) : undefined;
       const planned = testFor(item, progress);
+      const hasFailed = item.kind === 'rules' && tallyOf(checksOfItem(item, progress)).failed.length > 0;
+      // A failed test case decides a drill, so the item's plan need not run.
+      if (hasFailed) {
+        const { otherwise: _, ...withoutPlan } = item;
+        return { status: itemStatus(part.name, withoutPlan, progress), api, cases };
+      }
       if (planned?.kind === 'plan')
         return runPlan(context, part, { ...planned, seeds: planned.seeds.slice(0, 1) });
       return { status: itemStatus(part.name, item, progress), api, cases };

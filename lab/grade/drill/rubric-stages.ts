@@ -74,6 +74,7 @@ async function runPart(
     return isSelected ? asRequired(skipped) : skipped;
   }
   const checks: CheckResult[] = [];
+  const gaps: CheckResult[] = [];
   for (const item of drill.inOrder(part)) {
     const summary = `${item.name}: ${item.says}`;
     context.onProgress?.(summary);
@@ -82,6 +83,7 @@ async function runPart(
     await onResult?.(part, item, result.status);
     const check = checkOfItem(part, item, result, isSelected);
     checks.push(check);
+    if (item.kind === 'rules') gaps.push(...gapsOf(item, result));
     if (check.outcome !== 'failed' && check.outcome !== 'inconclusive') continue;
     const file = savedReproducerFile(context.out, itemFileName(rubric.parts, part.name, item.name));
     const explained = await itemFailure(node, context, { part, check, result, file });
@@ -94,7 +96,14 @@ async function runPart(
     passed.length === 0
       ? (checks.find((check) => check.outcome === 'skipped')?.reason ?? '')
       : `${listed(passed)} passed${skipped.length === 0 ? '' : `; ${listed(skipped)} skipped`}`;
-  return { checks, summary, evidence: undefined };
+  return { checks: [...checks, ...gaps], summary, evidence: undefined };
+}
+
+/** Lists what an item that passed could not test. */
+function gapsOf({ name }: Item, { status }: ItemResult): CheckResult[] {
+  const reasons = status.state === 'earned' ? status.shown.flatMap(({ unchecked = [] }) => unchecked) : [];
+  const remedy = 'The other tests of the item passed.';
+  return reasons.map((reason) => ({ name, outcome: 'skipped', cause: 'no-evidence', reason, remedy }));
 }
 
 function checkOfItem(

@@ -59,7 +59,8 @@ function pinItem(item: Item, before: readonly Item[]): Item {
 }
 
 /** Returns false if the instructor has edited the rubric item's `rules` field since `before` was recorded. */
-function namesSameRules({ selectors = [] }: RulesItem, before: RulesItem): boolean {
+function namesSameRules({ selectors = [], scope }: RulesItem, before: RulesItem): boolean {
+  if (scope !== before.scope) return false;
   if (before.selectors !== undefined) return isDeepStrictEqual(new Set(selectors), new Set(before.selectors));
   // Older journals store the selected test cases, but not the `rules` field itself. Assume that the field is
   // unchanged if:
@@ -71,7 +72,7 @@ function namesSameRules({ selectors = [] }: RulesItem, before: RulesItem): boole
     cases.every((candidate) => selections.some((selected) => selected.includes(candidate))) &&
     selections.every(
       (selected) =>
-        selected.some((candidate) => cases.includes(candidate)) ||
+        cases.some((candidate) => selected.includes(candidate)) ||
         selected.every(({ isAdvice }) => isAdvice === true),
     )
   );

@@ -161,6 +161,26 @@ describe('a rubric', () => {
       expect.stringMatching(/^8: parts\[0\]\.items\[1\]\.rules\[0\]: .*'5\.4'/),
     ],
     [
+      'the rest of no test cases',
+      whole.replace('contract: rest', 'rules: rest'),
+      expect.stringMatching(/^4: parts\[0\]: .*covers/),
+    ],
+    [
+      'covered test cases that no item grades',
+      whole.replace('needs: [idempotency]', 'covers: [reads]'),
+      expect.stringMatching(/^11: parts\[1\]\.covers: .*rest/),
+    ],
+    [
+      'a missing deduction',
+      `deductions: { data: 2, progress: 1 }\n${whole}`,
+      expect.stringMatching(/^1: deductions\.harmless: /),
+    ],
+    [
+      'deductions that reward a worse bug',
+      `deductions: { data: 1, progress: 2, harmless: 0 }\n${whole}`,
+      expect.stringMatching(/^1: deductions: /),
+    ],
+    [
       'a plan without seeds',
       whole.replace('        seeds: [4, 5]\n', ''),
       expect.stringMatching(/^14: parts\[1\]\.items\[0\]: .*seeds: \[1\]/),

@@ -5,7 +5,7 @@ import { documentMebibytesMax, FileError, LocatedDocument } from '../../formats/
 import type { Plan } from '../../formats/plan/plan.ts';
 import { readPlanFile } from '../../formats/plan/read-plan-file.ts';
 import { readText } from '../../support/read-text.ts';
-import { selectCases } from '../../conformance/cases/all-cases.ts';
+import { casesOfItem } from './cases-of-item.ts';
 import {
   rubricFileSchema,
   withDigest,
@@ -21,6 +21,11 @@ export const defaultRubric = join(import.meta.dirname, 'default/rubric.yaml');
 /** The rubric for the Raft lab of MIT's 6.5840. */
 export const courseRubric = join(import.meta.dirname, 'course/rubric.yaml');
 
+/** Returns the file with the predecessor of a built-in rubric, which had no deductions. */
+export function predecessorOf(builtIn: string): string {
+  return join(dirname(builtIn), 'all-or-nothing.yaml');
+}
+
 const advice = 'The fields of a rubric are described in docs/grading.md.';
 
 /** The defaults for a rubric's plans. Three nodes are the cheapest cluster that still exposes most bugs. */
@@ -31,7 +36,7 @@ export async function readRubric(file: string): Promise<Rubric> {
   const text = await readText(file, 'the rubric', documentMebibytesMax);
   const parsed = new LocatedDocument(text, 'rubric').parse(rubricFileSchema);
   if ('problems' in parsed) throw new FileError(file, parsed.problems, advice);
-  const { parts, title, buildSeconds } = parsed.data;
+  const { parts, title, buildSeconds, deductions } = parsed.data;
   const namedSections = parts.flatMap(({ items }) =>
     items.flatMap(({ contract }) => (Array.isArray(contract) ? contract : [])),
   );
@@ -39,15 +44,21 @@ export async function readRubric(file: string): Promise<Rubric> {
   const read: Part[] = [];
   for (const part of parts) {
     const items: Item[] = [];
-    for (const item of part.items) items.push(await readItem(item, part, rest, dirname(file)));
+    for (const item of part.items) items.push(await readItem(item, part, parsed.data, rest, dirname(file)));
     const { name, description = '', says = description, needs, judgedBy } = part;
     read.push({ name, says, needs, judgedBy, items });
   }
-  return withDigest({ title, buildSeconds, parts: read });
+  return withDigest({ title, buildSeconds, ...(deductions && { deductions }), parts: read });
 }
 
 async function readItem(
-  {
+  item: RubricFile['parts'][number]['items'][number],
+  part: RubricFile['parts'][number],
+  { parts, deductions }: RubricFile,
+  rest: readonly string[],
+  directory: string,
+): Promise<Item> {
+  const {
     name,
     points,
     description = '',
@@ -57,11 +68,7 @@ async function readItem(
     seeds = [],
     contract,
     rules,
-  }: RubricFile['parts'][number]['items'][number],
-  part: RubricFile['parts'][number],
-  rest: readonly string[],
-  directory: string,
-): Promise<Item> {
+  } = item;
   if (contract !== undefined)
     return { kind: 'contract', name, points, says, sections: Array.isArray(contract) ? contract : rest };
   const about = { name, points, says, needs: [...new Set([...part.needs, ...needs])] };
@@ -70,12 +77,11 @@ async function readItem(
       ? undefined
       : { kind: 'plan', ...about, plan: await readPlanFile(resolve(directory, plan), planBase), seeds };
   if (planItem !== undefined && rules === undefined) return planItem;
-  const cases = (rules ?? []).flatMap(selectCases).filter(({ isAdvice }) => isAdvice !== true);
   return {
     kind: 'rules',
     ...about,
-    questions: [...new Set(cases.map((testCase) => testCase.name))],
-    selectors: rules ?? [],
+    ...casesOfItem(parts, part, item),
+    ...(deductions && { isWeighted: true }),
     ...(planItem === undefined ? {} : { otherwise: planItem }),
   };
 }

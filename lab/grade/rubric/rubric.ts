@@ -9,6 +9,8 @@ import { formerSections } from '../../support/former-names.ts';
 import { messageOf } from '../../support/lab-error.ts';
 import { planSchema } from '../../formats/plan/plan.ts';
 import { selectCases } from '../../conformance/cases/all-cases.ts';
+import { courseParts } from '../../conformance/harness/test-case.ts';
+import { severities } from '../../conformance/runner/severity.ts';
 import { propertyNames } from '../../check/verdict.ts';
 import { linearizableWrites } from '../score/linearizable-writes.ts';
 
@@ -34,14 +36,24 @@ const section = z
 
 /** A selector of test cases, in the syntax of `raft-lab rules --only`. */
 const rules = z
-  .string({ error: "a section of the paper must be quoted, such as '5.4'" })
+  // A number is accepted here, so that the error is not lost in the union with `rest`.
+  .union([z.string(), z.number()])
   .superRefine((text, context) => {
     try {
+      if (typeof text === 'number') throw new Error("a section of the paper must be quoted, such as '5.4'");
       selectCases(text);
     } catch (error) {
       context.addIssue({ code: 'custom', message: messageOf(error) });
     }
   });
+
+/** The points that one bug costs, by its severity. */
+const deductionsSchema = z
+  .record(z.enum(severities), z.number().min(0).max(1_000))
+  .refine(({ data, progress, harmless }) => data >= progress && progress >= harmless, {
+    error: 'a worse bug must not cost less: data ≥ progress ≥ harmless',
+  });
+export type Deductions = z.infer<typeof deductionsSchema>;
 
 const descriptionFields = {
   /** The expected behaviour, shown to the student. */
@@ -89,9 +101,13 @@ const fileItemSchema = z
     /**
      * The conformance tests that the node must pass, selected by Raft rule, by section of the Raft paper, or
      * by test case name (docs/rules.md). If the item also has a plan, nodes without the `rpc` feature run the
-     * plan instead.
+     * plan instead. `rest` means the test cases that the part covers and none of its other items selects.
      */
-    rules: z.array(rules).min(1).optional(),
+    rules: z
+      .union([z.literal('rest'), z.array(rules).min(1)], {
+        error: 'must be rest, or a list of rules, sections or test cases',
+      })
+      .optional(),
   })
   .superRefine((item, context) => {
     requireOneDescription(item, context);
@@ -131,15 +147,35 @@ const filePartSchema = z
       .array(property)
       .min(1)
       .default([...propertyNames]),
+    /** The parts of the course whose test cases the items select from, unless an earlier part covers them. */
+    covers: z.array(z.enum(courseParts)).min(1).optional(),
+    /** Test cases that need one of these are not covered. */
+    without: z.array(z.enum(['writes', 'disk-faults', ...features])).optional(),
     items: z.array(fileItemSchema).min(1).superRefine(requireDifferentNames),
   })
-  .superRefine(requireOneDescription);
+  .superRefine((part, context) => {
+    requireOneDescription(part, context);
+    const rests = part.items.filter((item) => item.rules === 'rest').length;
+    if (part.covers === undefined && (rests > 0 || part.without !== undefined))
+      context.addIssue({
+        code: 'custom',
+        message: '"rules: rest" and "without" need the field covers, such as covers: [election]',
+      });
+    if (part.covers !== undefined && rests !== 1)
+      context.addIssue({
+        code: 'custom',
+        path: ['covers'],
+        message: 'needs exactly one item with "rules: rest", so that no test case is left out',
+      });
+  });
 
 export const rubricFileSchema = z.strictObject({
   version: z.literal(1),
   title: z.string().min(1).max(200),
   /** The time limit for building a submission. Building a container image is allowed twice this time. */
   buildSeconds: z.int().min(1).max(3_600).default(300),
+  /** Without deductions, a failed item loses all its points. */
+  deductions: deductionsSchema.optional(),
   parts: z.array(filePartSchema).min(1).superRefine(requireDifferentNames),
 });
 export type RubricFile = z.infer<typeof rubricFileSchema>;
@@ -165,6 +201,10 @@ const rulesItemSchema = z.strictObject({
   questions: texts,
   /** The item's `rules` field as written in the rubric file. Missing in the journals of earlier releases. */
   selectors: texts.exactOptional(),
+  /** If the part has `covers`: the other fields of the rubric file on which the item's test cases depend. */
+  scope: z.string().exactOptional(),
+  /** Set if the rubric has `deductions`. */
+  isWeighted: z.literal(true).exactOptional(),
   /** The fallback plan for nodes without the `rpc` feature. */
   otherwise: planItemSchema.exactOptional(),
 });
@@ -189,6 +229,7 @@ export type Part = z.infer<typeof partSchema>;
 export const rubricSchema = z.strictObject({
   title: z.string(),
   buildSeconds: z.number(),
+  deductions: deductionsSchema.exactOptional(),
   /** A digest of the rubric and its plans. It is stored in the journal. */
   digest: z.string(),
   parts: z.array(partSchema).readonly(),
@@ -196,20 +237,23 @@ export const rubricSchema = z.strictObject({
 export type Rubric = z.infer<typeof rubricSchema>;
 
 const digestLength = 16;
+const selectionKeys = ['selectors', 'scope'];
 
 /**
  * Returns the rubric with its digest. The digest covers the descriptions, tests and points. It omits
- * `selectors`, so two ways of selecting the same test cases give the same digest.
+ * `selectionKeys`, so two ways of selecting the same test cases give the same digest.
  */
-export function withDigest({ title, buildSeconds, parts }: Omit<Rubric, 'digest'>): Rubric {
-  const rubric = { title, buildSeconds, parts };
-  const text = JSON.stringify(rubric, (key, value: unknown) => (key === 'selectors' ? undefined : value));
+export function withDigest({ title, buildSeconds, deductions, parts }: Omit<Rubric, 'digest'>): Rubric {
+  const rubric = { title, buildSeconds, ...(deductions && { deductions }), parts };
+  const text = JSON.stringify(rubric, (key, value: unknown) =>
+    selectionKeys.includes(key) ? undefined : value,
+  );
   return { ...rubric, digest: hash('sha256', text).slice(0, digestLength) };
 }
 
 /** Returns whether two rubrics have the same tests and points. Their titles and descriptions may differ. */
 export function haveSameScoring(first: Rubric, second: Rubric): boolean {
-  const ignoredKeys = ['title', 'says', 'digest', 'selectors'];
+  const ignoredKeys = ['title', 'says', 'digest', ...selectionKeys];
   const scoring = (rubric: Rubric): string =>
     JSON.stringify(rubric, (key, value: unknown) => (ignoredKeys.includes(key) ? undefined : value));
   return scoring(first) === scoring(second);

@@ -5,16 +5,13 @@ import type { SubmissionProgress } from '../work/job.ts';
 import { pointsOf, type Item, type Part, type Rubric } from '../rubric/rubric.ts';
 import { isCourse } from '../disk-fault-items.ts';
 import { isAttempted, nameOf, type SubmissionRecord } from '../submission/submission.ts';
-import { itemStatus, skippedStatus, testFor, type ItemStatus } from './item-status.ts';
+import { itemStatus, skippedStatus, testFor } from './item-status.ts';
+import { withDeductions } from './deductions.ts';
+import { isUngraded, rounded, type GradedStatus, type ItemScore } from './item-score.ts';
 import { clockOf } from './clock.ts';
 import { findBlocker, type Blocker } from './blocker.ts';
 
-export type GradedStatus =
-  | ItemStatus
-  /** The submission's manifest excludes the rubric part that contains this item. */
-  | { readonly state: 'not-attempted'; readonly why: string }
-  /** An earlier failure, such as a failed build, prevented this item from running. */
-  | { readonly state: 'out-of-reach'; readonly why: string };
+export { isUngraded, rounded, type GradedStatus };
 
 export type Grade = ReturnType<typeof gradeOf>;
 export type PartGrade = ReturnType<typeof partGrade>;
@@ -22,7 +19,9 @@ export type ItemGrade = PartGrade['items'][number];
 
 export function gradeOf(rubric: Rubric, submission: SubmissionRecord, progress: SubmissionProgress) {
   const blocker = findBlocker(submission, progress);
-  const parts = rubric.parts.map((part) => partGrade(part, submission, progress, blocker));
+  const plain = rubric.parts.map((part) => allOrNothing(part, submission, progress, blocker));
+  const scores = withDeductions(rubric, plain, progress);
+  const parts = rubric.parts.map((part, at) => partGrade(part, scores[at] ?? [], progress));
   const byClusterRuns = blocker === undefined ? describeFallback(rubric, submission, progress) : [];
   const sum = (of: (part: PartGrade) => number): number =>
     rounded(parts.reduce((all, part) => all + of(part), 0));
@@ -74,12 +73,12 @@ function describeFallback(
   ];
 }
 
-function partGrade(
+function allOrNothing(
   part: Part,
   submission: SubmissionRecord,
   progress: SubmissionProgress,
   blocker: Blocker | undefined,
-) {
+): ItemScore[] {
   const statusOf = (item: Item): GradedStatus => {
     if (!isAttempted(submission, part.name))
       return {
@@ -98,37 +97,39 @@ function partGrade(
       return skippedStatus({ reason: unmapped, remedy: 'In the rubric, give the item a plan.' });
     return status;
   };
-  const items = part.items.map((item) => {
+  return part.items.map((item) => {
     const status = statusOf(item);
+    const earned = status.state === 'earned' ? item.points : 0;
+    const maximum = isUngraded({ status }) ? 0 : item.points;
+    return { key: `${part.name}/${item.name}`, item, status, earned, maximum };
+  });
+}
+
+function partGrade(part: Part, scores: readonly ItemScore[], progress: SubmissionProgress) {
+  const items = scores.map(({ item, status, earned, maximum }) => {
     const { name, says, points } = item;
     const hasRun = status.state === 'earned' || status.state === 'lost';
     return {
       name,
       says,
       points,
-      earned: status.state === 'earned' ? points : 0,
+      earned,
       /** The points that could be graded. */
-      maximum: isUngraded({ status }) ? 0 : points,
+      maximum,
       /** Whether the item's plan graded it, because its test cases could not run. */
       isByFallback: hasRun && item.kind === 'rules' && testFor(item, progress)?.kind === 'plan',
       status,
     };
   });
-  const graded = items.filter((item) => !isUngraded(item));
   return {
     name: part.name,
     says: part.says,
     earned: rounded(items.reduce((all, { earned }) => all + earned, 0)),
     /** The maximum score, excluding the rubric items that could not be graded. */
-    maximum: rounded(pointsOf(graded)),
+    maximum: rounded(items.reduce((all, { maximum }) => all + maximum, 0)),
     points: rounded(pointsOf(items)),
     items,
   };
-}
-
-/** Returns whether the item's points are excluded from both the score and the maximum. */
-export function isUngraded({ status }: { readonly status: GradedStatus }): boolean {
-  return status.state === 'not-graded' || status.state === 'skipped';
 }
 
 export function isSkipped({ status }: ItemGrade): boolean {
@@ -148,7 +149,7 @@ export function itemsOf(graded: Grade | PartGrade): readonly ItemGrade[] {
  * the items that it would fail, so that they stay ungraded.
  */
 export function pointsOfTotal(graded: Grade | PartGrade): number | undefined {
-  return hasGradedItem(graded) && !itemsOf(graded).some(isUngraded) ? graded.earned : undefined;
+  return hasGradedItem(graded) && ungradedPoints(graded) === 0 ? graded.earned : undefined;
 }
 
 export function hasGradedItem(graded: Grade | PartGrade): boolean {
@@ -158,9 +159,4 @@ export function hasGradedItem(graded: Grade | PartGrade): boolean {
 /** Returns the points that could not be graded. They count toward neither the score nor the maximum. */
 export function ungradedPoints({ points, maximum }: Grade | PartGrade): number {
   return rounded(points - maximum);
-}
-
-/** Points may be fractional, and 0.1 + 0.2 must not be shown as 0.30000000000000004. */
-export function rounded(points: number): number {
-  return Math.round(points * 1_000) / 1_000;
 }

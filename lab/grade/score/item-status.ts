@@ -1,4 +1,6 @@
 import { describeSkip } from '../../support/check-outcome.ts';
+import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
+import { ruleImpacts } from '../../conformance/runner/severity.ts';
 import { failureLines } from '../../conformance/api/doctor.ts';
 import {
   finalOutcome,
@@ -14,6 +16,7 @@ import {
 import type { Item, PlanItem, RulesItem } from '../rubric/rubric.ts';
 import { sumCounts } from '../../support/sum-counts.ts';
 import type { ReproducerInfo } from '../../results/report/run-info.ts';
+import { checksOfItem, isMostlyDecided, tallyOf } from './case-tally.ts';
 
 /** A failed test case, contract check or property. */
 export interface ItemFinding extends JobFinding {
@@ -41,7 +44,7 @@ export interface ItemEvidence extends Omit<JobEvidence, 'smallTest' | 'findings'
 
 /**
  * The status of a rubric item:
- * - `earned` or `lost`, with the evidence;
+ * - `earned` or `lost`, with the evidence. In a rubric with deductions, a lost item may keep points;
  * - `unsupported`: the node does not list a required feature;
  * - `not-graded`: inconclusive because of the lab or its machine;
  * - `skipped`: the lab cannot test it on this machine;
@@ -49,7 +52,13 @@ export interface ItemEvidence extends Omit<JobEvidence, 'smallTest' | 'findings'
  */
 export type ItemStatus =
   | { readonly state: 'earned'; readonly shown: readonly ItemEvidence[] }
-  | { readonly state: 'lost'; readonly why: string; readonly shown: readonly ItemEvidence[] }
+  | {
+      readonly state: 'lost';
+      readonly why: string;
+      readonly shown: readonly ItemEvidence[];
+      /** In a rubric with deductions: the item's status if its failed test cases are ignored, unless it is a pass. */
+      readonly remainder?: ItemStatus;
+    }
   | { readonly state: 'unsupported'; readonly why: string; readonly reason?: string }
   | { readonly state: 'not-graded'; readonly why: string }
   | { readonly state: 'skipped'; readonly why: string; readonly skipped: JobSkip }
@@ -66,25 +75,34 @@ export function itemStatus(part: string, item: Item, progress: SubmissionProgres
   const test = testFor(item, progress);
   const missingFeatures = test?.needs.filter((feature) => !features.includes(feature)) ?? ['rpc'];
   if (test === undefined || missingFeatures.length > 0) return unsupported(missingFeatures);
-  return test.kind === 'rules' ? rulesStatus(test, progress) : planStatus(part, test, progress);
+  const status = test.kind === 'rules' ? rulesStatus(test, progress) : planStatus(part, test, progress);
+  return item.kind === 'rules' && item.isWeighted ? withFailedCases(status, item, progress) : status;
+}
+
+function withFailedCases(remainder: ItemStatus, item: RulesItem, progress: SubmissionProgress): ItemStatus {
+  const status = checksStatus(tallyOf(checksOfItem(item, progress)).failed, describeViolatedRules);
+  if (status.state !== 'lost' || remainder.state === 'pending') return remainder;
+  const shown = [...('shown' in remainder ? remainder.shown : []), ...status.shown];
+  return { ...status, shown, ...(remainder.state !== 'earned' && { remainder }) };
 }
 
 /**
  * Returns the test that grades a rubric item. This is normally the item itself. But conformance tests need
  * the `rpc` feature. For a node without that feature, the result is the item's fallback plan, or undefined if
  * the item has none. The plan also decides if no test case failed, but some gave no result for a student's
- * raft.go.
+ * raft.go. In a rubric with deductions, it runs only if at least half gave none, or if no test case applies.
  */
 export function testFor<I extends Item>(item: I, progress: SubmissionProgress): I | PlanItem | undefined {
   if (item.kind !== 'rules') return item;
   const contract = progress.get('contract')?.outcome;
   if (contract?.verdict !== 'examined' || !contract.features.includes('rpc')) return item.otherwise;
-  const rules = finalOutcome(progress, 'rules');
-  const checks = rules?.verdict === 'examined' ? rules.checks : [];
-  const own = checks.filter(({ check }) => item.questions.includes(check));
-  const needsRun =
-    own.some(({ cause }) => cause === 'unmapped' || cause === 'unexplained') &&
-    own.every(({ outcome }) => outcome !== 'fail');
+  const checks = checksOfItem(item, progress);
+  const tally = tallyOf(checks);
+  const isUnreadable = checks.some(({ cause }) => cause === 'unmapped' || cause === 'unexplained');
+  const appliesNone = checks.length > 0 && checks.every(({ cause }) => cause === 'feature');
+  const needsRun = item.isWeighted
+    ? appliesNone || (isUnreadable && !isMostlyDecided(tally))
+    : isUnreadable && tally.failed.length === 0;
   return needsRun ? (item.otherwise ?? item) : item;
 }
 
@@ -98,14 +116,43 @@ function rulesStatus(item: RulesItem, progress: SubmissionProgress): ItemStatus 
   if (outcome === undefined) return { state: 'pending', next: { kind: 'rules' } };
   if (outcome.verdict !== 'examined')
     return { state: 'not-graded', why: outcome.findings[0]?.summary ?? 'The test cases were not run.' };
-  const itemChecks = outcome.checks.filter(({ check }) => item.questions.includes(check));
-  const status = checksStatus(itemChecks, describeViolatedRules);
+  const itemChecks = checksOfItem(item, progress);
+  const status = item.isWeighted
+    ? remainderStatus(itemChecks)
+    : checksStatus(itemChecks, describeViolatedRules);
   const missing = item.questions.filter((name) => !itemChecks.some(({ check }) => check === name));
   if (missing.length === 0 || status.state === 'lost') return status;
   return skippedStatus({
     reason: `there is no result for ${missing.join(', ')}`,
     remedy: 'If this version of the lab no longer has these test cases, add --regrade.',
   });
+}
+
+/**
+ * Returns the status of an item with deductions, apart from its failed test cases. Such an item has dozens of test
+ * cases, so a minority without a result is only listed. Overload is the exception: another attempt can decide those
+ * test cases, and a submission could cause it to avoid them.
+ */
+function remainderStatus(checks: readonly CheckResult[]): ItemStatus {
+  const tally = tallyOf(checks);
+  const { passed, failed, undecided } = tally;
+  const overloaded = undecided.filter(({ cause }) => cause === 'lab');
+  if (overloaded.length > 0) return checksStatus(overloaded, describeViolatedRules);
+  if (isMostlyDecided(tally)) {
+    const unchecked = [...Map.groupBy(undecided, ({ text }) => text)].map(
+      ([text, group]) => `No result for ${group.map(({ check }) => check).join(', ')}: ${text}`,
+    );
+    return { state: 'earned', shown: [{ ...noEvidence, examined: examinedBy(passed), unchecked }] };
+  }
+  // The node is to blame only if it prevented more test cases than the machine did.
+  const skipped = undecided.filter((check) => check.skipped !== undefined);
+  const deciding =
+    2 * skipped.length > undecided.length ? skipped : checks.filter((check) => !failed.includes(check));
+  return checksStatus(deciding, describeViolatedRules);
+}
+
+function examinedBy(passed: readonly CheckResult[]): ItemEvidence['examined'] {
+  return sumCounts([{ checks: passed.length }, ...passed.map((check) => check.examined)]);
 }
 
 function describeFailedChecks(failed: readonly CheckResult[]): string {
@@ -159,8 +206,7 @@ function checksStatus(
       why: itemChecks[0]?.text ?? 'The doctor command has no check for this rubric item.',
       ...(itemChecks[0]?.reason !== undefined && { reason: itemChecks[0].reason }),
     };
-  const examined = sumCounts([{ checks: passed.length }, ...passed.map((check) => check.examined)]);
-  return { state: 'earned', shown: [{ ...noEvidence, examined }] };
+  return { state: 'earned', shown: [{ ...noEvidence, examined: examinedBy(passed) }] };
 }
 
 export function skippedStatus(skipped: JobSkip): ItemStatus {
@@ -177,8 +223,21 @@ function findingOf(result: CheckResult): ItemFinding {
     expected: failure?.expected,
     seen: seen ?? failure?.seen,
     replay,
-    ...diagnosis,
+    ...(diagnosis ?? (failure && contractDiagnosis(result))),
   };
+}
+
+/** The checks and sections of the contract that test a Raft rule, and thus fail together with its test cases. */
+const contractRules: Readonly<Partial<Record<string, RaftRuleName>>> = {
+  'restart-keeps-data': 'log-remembered',
+  'kill-keeps-data': 'log-remembered',
+  reading: 'reads-need-round',
+  'exactly-once': 'retries-once',
+};
+
+function contractDiagnosis({ check, section }: CheckResult): CheckResult['diagnosis'] {
+  const rule = contractRules[check] ?? contractRules[section];
+  return rule && { rule, ...ruleImpacts[rule] };
 }
 
 /** Returns one job for each seed. */

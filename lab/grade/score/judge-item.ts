@@ -10,11 +10,15 @@ import { loadDuring } from '../../formats/history/delays.ts';
 import { isUnmet } from '../../check/properties/coverage.ts';
 import type { UnjudgedProperty, PropertyResult } from '../../check/property.ts';
 import { overall, type ExitCode, type Judgement } from '../../check/verdict.ts';
+import { crashed, ruleImpacts, stuck as noProgress, type Impact } from '../../conformance/runner/severity.ts';
 import { judgesByAll } from '../rubric/rubric.ts';
 import { linearizableWithoutReads, linearizableWrites } from './linearizable-writes.ts';
 import { sumCounts } from '../../support/sum-counts.ts';
 
 type RunLocation = Pick<JobEvidence, 'run' | 'replay'>;
+
+/** The name of the finding for nodes that communicate outside the lab's network. */
+export const bypassedLinks = 'links';
 
 export function judgeItem(
   judgement: Judgement,
@@ -51,7 +55,11 @@ export function judgeItem(
   // those addresses work.
   if (judgement.bypass !== undefined) {
     const { summary, details = [] } = judgement.bypass;
-    return { verdict: 'fail', findings: [{ property: 'links', summary, details: [...details] }], ...about };
+    return {
+      verdict: 'fail',
+      findings: [{ property: bypassedLinks, summary, details: [...details] }],
+      ...about,
+    };
   }
   // Another attempt would reach the same limit, and the little progress until then is not the node's fault.
   const limit = judgement.facts.history.find((event) => event.f === 'limit')?.value;
@@ -175,15 +183,26 @@ function withHintAboutWrites(finding: JobFinding): JobFinding {
 /** Adds the probable cause, if one is known, to the first finding. */
 function explained([first, ...others]: readonly JobFinding[], { cause }: Judgement): JobFinding[] {
   if (first === undefined) return [];
-  const why = cause === undefined ? {} : { why: [cause.says, ...cause.proof].join('\n') };
+  const why = cause === undefined ? {} : { rule: cause.rule, why: [cause.says, ...cause.proof].join('\n') };
   return [{ ...first, ...why }, ...others];
 }
 
-function findingOf({ name, verdict, evidence }: PropertyResult): JobFinding {
+function impactOf({ name, verdict, concern, evidence }: PropertyResult): Impact {
+  if (name === 'alive') return crashed;
+  if (verdict !== 'fail' || concern !== 'safety') return noProgress;
+  const rule = evidence[0]?.rule;
+  return rule !== undefined && ruleImpacts[rule].severity === 'data' ? ruleImpacts[rule] : wrongResponse;
+}
+
+const wrongResponse: Impact = { severity: 'data', consequence: 'Clients can get wrong responses.' };
+
+function findingOf(result: PropertyResult): JobFinding {
+  const { name, verdict, concern, evidence } = result;
   const [first, ...others] = evidence;
   return {
     property: name,
     summary: first?.summary ?? verdict,
     details: [...(first?.details ?? []), ...others.map(({ summary }) => summary)],
+    ...(concern !== 'lab' && impactOf(result)),
   };
 }

@@ -34,7 +34,9 @@ const diagnosisSchema = z.strictObject({
   /** What can happen to a cluster of such nodes. */
   consequence: z.string().optional(),
   expected: z.string().optional(),
-  /** Where the bug shows in the student's code, such as `raft.go:120 (RequestVote)`. */
+  /** Set if the node exited or did not act in time. `rule` then says little about the cause. */
+  symptom: z.enum(['crash', 'timeout']).optional(),
+  /** Where the bug shows in the student's code, such as `raft.go:120, in RequestVote`. */
   source: z.string().optional(),
 });
 

@@ -41,7 +41,7 @@ export interface Circumstances {
  * Returns a digest of each job's definition, by job key. After a rubric change, only the jobs whose digest
  * changed are rerun. Points and descriptions are not part of these digests.
  */
-export function jobContents({ parts, buildSeconds }: Rubric): ReadonlyMap<string, string> {
+export function jobContents({ parts, buildSeconds, deductions }: Rubric): ReadonlyMap<string, string> {
   const contents = new Map<string, string>();
   const add = (job: Job, content: unknown): void =>
     void contents.set(jobKey(job), hash('sha256', JSON.stringify(content)).slice(0, 16));
@@ -49,7 +49,8 @@ export function jobContents({ parts, buildSeconds }: Rubric): ReadonlyMap<string
   add({ kind: 'contract' }, 'contract');
   contents.set('course-tests', parts.map(({ name }) => name).join());
   const caseNames = caseNamesOf({ parts });
-  if (caseNames.length > 0) add({ kind: 'rules' }, caseNames);
+  // Deductions need the diagnosis of each failure, which earlier releases did not store.
+  if (caseNames.length > 0) add({ kind: 'rules' }, deductions ? { diagnosed: caseNames } : caseNames);
   for (const { name, judgedBy, items } of parts)
     for (const item of items) {
       const planned = item.kind === 'rules' ? item.otherwise : item;

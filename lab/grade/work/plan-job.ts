@@ -1,5 +1,6 @@
 /** Runs one plan of a rubric item as a stage, and grades the run by the properties that judge the item's part. */
 import type { BuiltNode } from '../../cluster/choose-cluster.ts';
+import { describeLocation } from '../../results/story/source-story.ts';
 import { planStage, type PlanEvidence, type PlanOptions } from '../../stages/plan-stage.ts';
 import type { StageResult } from '../../stages/result.ts';
 import type { StageContext } from '../../stages/stage.ts';
@@ -25,7 +26,13 @@ export async function runPlanJob(
   const { judgement, info, whyRealTime } = stage.evidence;
   const location = { run: run.fixed?.runId ?? info.directory, replay: info.replay };
   const clock = clockFields(info.cluster === 'sim' ? context.virtual : undefined, whyRealTime);
-  return { stage, outcome: { ...judgeItem(judgement, judgedBy, location), ...clock } };
+  const outcome = { ...judgeItem(judgement, judgedBy, location), ...clock };
+  const line = info.source?.location;
+  if (outcome.verdict !== 'fail' || line === undefined) return { stage, outcome };
+  const findings = outcome.findings.map((finding, at) =>
+    at === 0 ? { ...finding, source: describeLocation(line) } : finding,
+  );
+  return { stage, outcome: { ...outcome, findings } };
 }
 
 /**

@@ -14,8 +14,9 @@ import { renderNotTestable } from '../../conformance/report/render-results.ts';
 import { renderTranscript } from '../../conformance/report/transcript-lines.ts';
 import { NodeNotTestable } from '../../conformance/runner/node-not-testable.ts';
 import { impactOf } from '../../conformance/runner/severity.ts';
-import type { PassedOrSkipped, TestResult } from '../../conformance/runner/test-result.ts';
+import type { FailedResult, PassedOrSkipped, TestResult } from '../../conformance/runner/test-result.ts';
 import { exceptionRows } from '../../results/report/node-output.ts';
+import { describeLocation } from '../../results/story/source-story.ts';
 import { conformanceStage, type ConformanceEvidence } from '../../stages/conformance-stage.ts';
 import type { StageResult } from '../../stages/result.ts';
 import { requireFakePeers } from '../../stages/run-cases.ts';
@@ -48,7 +49,8 @@ export async function runRulesJob(
     const result = results.find(({ testCase: { name } }) => name === testCase.name);
     if (result === undefined) return notRun(testCase, node, obstacle);
     const check = toCheckResult(result, node);
-    const isReplayed = check.outcome === 'fail' && replayCase !== undefined && simulated.has(testCase.name);
+    const isReplayed =
+      check.diagnosis !== undefined && replayCase !== undefined && simulated.has(testCase.name);
     return isReplayed ? { ...check, replay: `${replayCase} ${testCase.name}` } : check;
   });
   const real = results.map(({ testCase }) => testCase.name).filter((name) => !simulated.has(name));
@@ -72,37 +74,50 @@ function notRun(
   return withoutViolation(testCase, { outcome: 'skipped', skipped, skipCause: 'unmapped' });
 }
 
-function toCheckResult(result: TestResult, node: TestedNode): CheckResult {
+export function toCheckResult(result: TestResult, node: TestedNode): CheckResult {
   const { testCase, outcome } = result;
   switch (outcome) {
     case 'passed':
     case 'skipped':
       return withoutViolation(testCase, result);
     case 'failed': {
-      const { rule, expected, seen, transcript, ownResult } = result;
-      // The node violated a different Raft rule than the one that this test case is about. Another rubric
-      // item grades that rule, so no points are lost here.
-      if (ownResult !== undefined) return withoutViolation(testCase, ownResult, seen);
+      const { rule, seen, ownResult } = result;
       // An advisory test case checks recommended behaviour. Failing it costs no points here, because
       // `doesHarm` found that a cluster of such nodes would still be safe.
       if (testCase.isAdvice === true)
-        return { ...aboutOf(testCase), outcome: 'pass', text: seen, examined: { hints: 1 } };
-      const lines = [
-        describeRule(rule),
-        `expected  ${expected}`,
-        `seen      ${seen}`,
-        ...renderTranscript(transcript),
-      ];
-      const exception = exceptionRows({ logs: new Map([[realNode, result.output ?? '']]) });
-      const output =
-        result.output === undefined ? [] : outputLines(exception, outputFile(folder, testCase.name));
-      const impact = impactOf(result, node.labSyncsWrites === true ? 'course' : 'general');
-      const failure = { seen, diagnosis: { rule, expected, ...impact }, text: lines.join('\n'), output };
-      return { ...aboutOf(testCase), section: rule, outcome: 'fail', ...failure };
+        return ownResult === undefined
+          ? { ...aboutOf(testCase), outcome: 'pass', text: seen, examined: { hints: 1 } }
+          : withoutViolation(testCase, ownResult, seen);
+      // The node violated a different Raft rule than the one that this test case is about. Whether that costs
+      // points depends on the rubric (`checksOfItem`).
+      if (ownResult !== undefined)
+        return { ...withoutViolation(testCase, ownResult), ...evidenceOf(result, node) };
+      return { ...aboutOf(testCase), section: rule, outcome: 'fail', ...evidenceOf(result, node) };
     }
     case 'inconclusive':
       return notTried(testCase, causeOf(result, node), `Inconclusive: ${describeInconclusive(result)}`);
   }
+}
+
+function evidenceOf(
+  result: FailedResult,
+  node: TestedNode,
+): Pick<CheckResult, 'seen' | 'diagnosis' | 'text' | 'output'> {
+  const { testCase, rule, expected, seen, transcript, isCrash, isTimeout, location, output } = result;
+  const exception = exceptionRows({ logs: new Map([[realNode, output ?? '']]) });
+  return {
+    seen,
+    diagnosis: {
+      rule,
+      expected,
+      ...impactOf(result, node.labSyncsWrites === true ? 'course' : 'general'),
+      ...(isTimeout && { symptom: 'timeout' }),
+      ...(isCrash && { symptom: 'crash' }),
+      ...(location && { source: describeLocation(location) }),
+    },
+    text: [describeRule(rule), ...renderTranscript(transcript)].join('\n'),
+    output: output === undefined ? [] : outputLines(exception, outputFile(folder, testCase.name)),
+  };
 }
 
 function withoutViolation(testCase: TestCase, result: PassedOrSkipped, text = ''): CheckResult {

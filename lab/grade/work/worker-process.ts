@@ -11,6 +11,8 @@ import type { WorkerResponse, WorkerRequest } from './task.ts';
  * own timeout, so this limit only catches a worker that hangs.
  */
 const backstopMs = 10 * 60_000;
+/** The additional time for each test case, because a broken node can make all of them wait for their timeouts. */
+const caseBackstopMs = 10_000;
 /** How long a worker gets to shut down its run cleanly before it is killed. */
 const stopTimeoutMs = 30_000;
 
@@ -93,5 +95,6 @@ function limitOf(request: WorkerRequest): number {
   // `buildSeconds`, here converted to milliseconds.
   if (task.kind === 'prepare') return withRepeat * 3_000 * task.buildSeconds + backstopMs;
   if (task.kind === 'contract') return withRepeat * widening.factor * backstopMs;
+  if (task.kind === 'rules') return widening.factor * (backstopMs + task.questions.length * caseBackstopMs);
   return (task.kind === 'plan' ? task.plan.durationMs : 0) + widening.factor * backstopMs;
 }

@@ -1,0 +1,91 @@
+/** Checks that the built-in rubrics grade every test case once, and no earlier than students can pass it. */
+import { expect, test } from '@jest/globals';
+import { allCases } from '../../conformance/cases/all-cases.ts';
+import {
+  courseParts,
+  needsDiskFaults,
+  type CoursePart,
+  type TestCase,
+} from '../../conformance/harness/test-case.ts';
+import { courseRubric, defaultRubric, readRubric } from './read-rubric.ts';
+import type { Part } from './rubric.ts';
+
+const rubric = await readRubric(courseRubric);
+
+const partsBefore = (name: string): readonly Part[] =>
+  rubric.parts.slice(
+    0,
+    rubric.parts.findIndex((part) => part.name === name),
+  );
+const casesOf = (parts: readonly Part[]): readonly TestCase[] => {
+  const names = parts.flatMap(({ items }) =>
+    items.flatMap((item) => (item.kind === 'rules' ? item.questions : [])),
+  );
+  return allCases.filter(({ name }) => names.includes(name));
+};
+
+const graded = allCases.filter(({ isAdvice }) => isAdvice !== true);
+const placesIn = (parts: readonly Part[]): (readonly [testCase: string, part: string])[] =>
+  parts.flatMap(({ name, items }) =>
+    items.flatMap((item) =>
+      item.kind === 'rules' ? item.questions.map((each) => [each, name] as const) : [],
+    ),
+  );
+
+test('the default rubric has every test case once, in its own part', async () => {
+  const places = placesIn((await readRubric(defaultRubric)).parts);
+  expect(Object.fromEntries(places)).toEqual(
+    Object.fromEntries(graded.map(({ name, part }) => [name, part])),
+  );
+  expect(places).toHaveLength(graded.length);
+});
+
+test('the course rubric has every test case of a student’s own code once', () => {
+  const taught: readonly CoursePart[] = ['election', 'replication', 'persistence', 'snapshots'];
+  const applicable = graded.filter(
+    (testCase) => taught.includes(testCase.part) && !needsDiskFaults(testCase, true),
+  );
+  expect(
+    placesIn(rubric.parts)
+      .map(([name]) => name)
+      .toSorted(),
+  ).toEqual(applicable.map(({ name }) => name).toSorted());
+});
+
+test('no test case needs a restart or a feature of a later part', () => {
+  const taughtIn: Partial<Record<string, CoursePart>> = {
+    disk: 'persistence',
+    idempotency: 'exactly-once',
+    snapshot: 'snapshots',
+  };
+  const early = graded.filter((testCase) =>
+    [...(testCase.needs ?? []), ...(needsDiskFaults(testCase) ? ['disk'] : [])].some(
+      (need) => courseParts.indexOf(taughtIn[need] ?? 'membership') > courseParts.indexOf(testCase.part),
+    ),
+  );
+  expect(early).toEqual([]);
+});
+
+test('before 3B nothing has to be committed', () => {
+  const cases = casesOf(partsBefore('3b'));
+  expect(cases.length).toBeGreaterThan(5);
+  expect(cases.filter(({ withoutWrites }) => withoutWrites !== true)).toEqual([]);
+});
+
+test('before 3C no server is stopped', () => {
+  const parts = partsBefore('3c');
+  expect(casesOf(parts).filter(({ cluster }) => cluster?.powerCuts === true)).toEqual([]);
+  const plans = parts.flatMap(({ items }) =>
+    items.flatMap((item) => {
+      if (item.kind === 'plan') return [item.plan];
+      return item.kind === 'rules' && item.otherwise !== undefined ? [item.otherwise.plan] : [];
+    }),
+  );
+  const faults = plans.flatMap(({ schedule }) => schedule.map(({ fault }) => fault.kind));
+  expect([...new Set(faults)].toSorted()).toEqual(['partition', 'pause']);
+});
+
+test('before 3D nothing is compacted', () => {
+  const needs = casesOf(partsBefore('3d')).flatMap((testCase) => testCase.needs ?? []);
+  expect(needs).toEqual([]);
+});

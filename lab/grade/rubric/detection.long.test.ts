@@ -1,0 +1,91 @@
+/** The default rubric deducts points for every bug that the test cases find, and for nothing else. */
+import { execFileSync, spawnSync } from 'node:child_process';
+import { cp, mkdtempDisposable, readFile, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, jest, test } from '@jest/globals';
+import { allCases } from '../../conformance/cases/all-cases.ts';
+import { failedCases } from '../../conformance/runner/suite-result.ts';
+import { buildNode } from '../../prepare/build-node.ts';
+import { withVariants } from '../../sim/changed-node.ts';
+import { runCasesInVirtualTime } from '../../sim/conformance.ts';
+import { mutantImplementations } from '../../sim/mutant-implementations.ts';
+import type { ChangedNode } from '../../sim/world/world.ts';
+import { mutantNamed } from '../../support/mutants.ts';
+import { sample } from '../../support/testing/nightly.ts';
+import { retryIf, retryTest } from '../../support/testing/retry-test.ts';
+import { variants } from '../../support/variants.ts';
+import { gradeWith, lossesOf } from '../testdata/built-in-grade.ts';
+import { runRulesJob, toCheckResult } from '../work/rules-job.ts';
+import { defaultRubric, readRubric } from './read-rubric.ts';
+
+jest.setTimeout(300_000);
+const rubric = await readRubric(defaultRubric);
+
+/** Grades the test cases alone: the plans and the contract count as passed. */
+async function simulatedGrade(mutant: ChangedNode) {
+  const results = await runCasesInVirtualTime({ seed: 1, mutant });
+  const grade = gradeWith(rubric, { cases: results.map((result) => toCheckResult(result, {})) });
+  return { grade, hasFailed: failedCases(results).length > 0 };
+}
+
+/** These fail test cases of several rules and parts. */
+const widespread = ['early-ack', 'begins-with-all-committed'];
+
+test.each(sample([...mutantImplementations.keys()], (name) => widespread.includes(name)))(
+  'the mutant %s loses points exactly if it fails a test case',
+  async (name) => {
+    const { grade, hasFailed } = await simulatedGrade(mutantNamed(name));
+    expect(grade.earned < grade.maximum).toBe(hasFailed);
+    if (widespread.includes(name)) expect(Object.values(lossesOf(grade))).toEqual([5]);
+  },
+);
+
+test.each(sample(variants, 1))('the variant $name earns all points', async ({ name }) => {
+  expect(lossesOf((await simulatedGrade(withVariants([name]))).grade)).toEqual({});
+});
+
+const hasPython = spawnSync('python3', ['--version']).status === 0;
+if (!hasPython) process.stderr.write('SKIPPED: grading nodes with unsafe recovery needs python3.\n');
+const examples = join(import.meta.dirname, '../../../examples');
+
+const unsafeRecoveries = [
+  {
+    bug: 'replays its journal without truncating',
+    from: 'self.log[record["after"] :] = record["entries"]',
+    to: 'self.log += record["entries"]',
+    foundBy: 'replaced-entries-stay-away',
+  },
+  {
+    bug: 'commits its whole log at startup',
+    from: '\nraft = Raft()\n',
+    to: '\nraft = Raft()\nwith raft.changed:\n    raft.commit(len(raft.log))\n',
+    foundBy: 'log-survives-restart',
+  },
+];
+
+(hasPython ? test : test.skip).each(sample(unsafeRecoveries, 1))(
+  'a node that $bug loses points for persistence',
+  async ({ from, to, foundBy }) => {
+    await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-recovery-'));
+    const directory = folder.path;
+    await cp(join(examples, 'starters/python'), directory, { recursive: true });
+    execFileSync('git', ['apply', join(examples, 'solved/python.patch')], { cwd: directory });
+    const file = join(directory, 'node.py');
+    await writeFile(file, (await readFile(file, 'utf8')).replace(from, to));
+    const program = { kind: 'command', argv: ['python3', 'node.py'], directory } as const;
+    const node = await buildNode({ program, cluster: 'process', env: {} }, { logLine: () => undefined });
+    const persistence = allCases.filter(({ part }) => part === 'persistence').map(({ name }) => name);
+    await retryTest(3, async () => {
+      const context = { out: join(directory, 'store'), signal: new AbortController().signal };
+      const { outcome } = await runRulesJob(
+        node,
+        context,
+        sample(persistence, (name) => name === foundBy),
+      );
+      const grade = gradeWith(rubric, { cases: outcome.checks });
+      retryIf(grade.earned === grade.maximum, 'the bug was missed');
+      expect(Object.keys(lossesOf(grade))).toEqual(['persistence/forgetful-voters']);
+    });
+  },
+);

@@ -1,0 +1,41 @@
+/** Sorts the results of a rubric item's test cases by what they show about the node. */
+import type { RulesItem } from '../rubric/rubric.ts';
+import { finalOutcome, type CheckResult, type SubmissionProgress } from '../work/job.ts';
+
+/** Test cases that do not apply to the node are in none of the lists. */
+export interface CaseTally {
+  readonly passed: readonly CheckResult[];
+  readonly failed: readonly CheckResult[];
+  /** Inconclusive or skipped. */
+  readonly undecided: readonly CheckResult[];
+}
+
+/**
+ * A test case may find a violation of another rule than its own. That fails it only in a rubric with deductions,
+ * where the bug cannot be charged twice.
+ */
+export function checksOfItem(
+  { questions, isWeighted }: RulesItem,
+  progress: SubmissionProgress,
+): CheckResult[] {
+  const outcome = finalOutcome(progress, 'rules');
+  return (outcome?.verdict === 'examined' ? outcome.checks : [])
+    .filter(({ check }) => questions.includes(check))
+    .map((check) => {
+      const rule = isWeighted && check.diagnosis?.rule;
+      return rule === undefined ? check : { ...check, outcome: 'fail', section: rule };
+    });
+}
+
+export function tallyOf(checks: readonly CheckResult[]): CaseTally {
+  const {
+    pass = [],
+    fail = [],
+    'not-tried': untried = [],
+  } = Object.groupBy(checks, ({ outcome }) => outcome);
+  return { passed: pass, failed: fail, undecided: untried.filter(({ cause }) => cause !== 'feature') };
+}
+
+export function isMostlyDecided({ passed, failed, undecided }: CaseTally): boolean {
+  return passed.length + failed.length > undecided.length;
+}
