@@ -1,6 +1,6 @@
 /** Grades variations of the sample solution for MIT's course, in virtual and in real time. */
 import { spawnSync } from 'node:child_process';
-import { cp, readFile, writeFile } from 'node:fs/promises';
+import { appendFile, cp, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { parse } from 'csv-parse/sync';
@@ -53,6 +53,7 @@ schedule:
   beforeAll(async () => {
     process.env.XDG_STATE_HOME = directory;
     await writeClass(directory, {}, rubric, plan);
+    await writeFile(at('snapshots.yaml'), snapshotRubric);
     await writeSolution(at('class/right'));
     await writeWrongSolution(at('class/wrong'));
     await writeWrongSolution(at('alone/wrong'));
@@ -114,13 +115,8 @@ schedule:
   });
 
   test('doubtful grades are provisional until the instructor decides, and the decision stays', async () => {
-    await writeFile(at('snapshots.yaml'), snapshotRubric);
     await writeSnapshotBug(at('doubtful/007'), { quirk: 'unreadable' });
-    const tested = await writeSnapshotBug(at('doubtful/readable'), { year: 2018 });
-    const course = join(import.meta.dirname, '../course');
-    await cp(join(course, 'go-test/testdata/tester_test.go'), join(tested, 'tester_test.go'));
-    await cp(join(course, 'go-test/testdata/labrpc.go'), join(tested, '../labrpc/labrpc.go'));
-    await cp(join(course, 'bridge/labgob'), join(tested, '../labgob'), { recursive: true });
+    await writeUnusualSolution(at('doubtful/unusual'));
     const review = async (...more: string[]) => {
       const flags = ['--rubric', 'snapshots.yaml', '--out', 'reviewed', '-j', '1', ...more];
       const { exitCode } = await raftLab(['grade', 'doubtful', ...flags]);
@@ -138,7 +134,7 @@ schedule:
         { score: '', 'provisional score': '0' },
       ],
     });
-    for (const [id, kind] of Object.entries({ '007': 'conformance-skipped', readable: 'course-tests-pass' }))
+    for (const [id, kind] of Object.entries({ '007': 'conformance-skipped', unusual: 'course-tests-pass' }))
       expect(
         JSON.parse(await readFile(at('reviewed/submissions', id, 'results.json'), 'utf8')),
       ).toMatchObject({
@@ -150,12 +146,18 @@ schedule:
       at('overrides.yaml'),
       `submissions:
   007: { digest: ${first.rows[0]?.digest}, items: { 3b/installs: { points: 1, comment: Keeps entries. } } }
-  readable: { digest: ${first.rows[1]?.digest}, review: The bug is real. }`,
+  unusual: { digest: ${first.rows[1]?.digest}, review: Do not change labrpc. }`,
     );
     const settled = { exitCode: 0, rows: [{ score: '1', 'lab score': '10' }, { score: '0' }] };
     expect(await review('--overrides', 'overrides.yaml')).toMatchObject(settled);
     expect(await review('--regrade')).toMatchObject(settled);
   });
+
+  if (isNightly)
+    test('readable code with the same bug loses the points that were provisional', async () => {
+      await writeSnapshotBug(at('plain/readable'));
+      expect((await grade('plain', 'final', '--rubric', 'snapshots.yaml')).scores).toEqual({ readable: 0 });
+    });
 
   if (isNightly)
     test('--clock real simulates nothing, and deducts the same points', async () => {
@@ -183,4 +185,14 @@ async function writeSnapshotBug(...solution: Parameters<typeof writeSolution>): 
   const file = join(raft, 'snapshot.go');
   await writeFile(file, (await readFile(file, 'utf8')).replace(' && rf.termAt(index) == term', ''));
   return raft;
+}
+
+/** Writes a solution that passes its tests, but does not compile with the lab's replacement for labrpc. */
+async function writeUnusualSolution(folder: string): Promise<void> {
+  const raft = await writeSolution(folder, { year: 2018 });
+  const course = join(import.meta.dirname, '../course');
+  await cp(join(course, 'go-test/testdata/one-process'), join(raft, '..'), { recursive: true });
+  await cp(join(course, 'bridge/labgob'), join(raft, '../labgob'), { recursive: true });
+  await appendFile(join(raft, '../labrpc/labrpc.go'), '\nconst Addition = 1\n');
+  await appendFile(join(raft, 'raft.go'), '\nconst _ = labrpc.Addition\n');
 }
