@@ -193,6 +193,5 @@ async function writeUnusualSolution(folder: string): Promise<void> {
   const course = join(import.meta.dirname, '../course');
   await cp(join(course, 'go-test/testdata/one-process'), join(raft, '..'), { recursive: true });
   await cp(join(course, 'bridge/labgob'), join(raft, '../labgob'), { recursive: true });
-  await appendFile(join(raft, '../labrpc/labrpc.go'), '\nconst Addition = 1\n');
-  await appendFile(join(raft, 'raft.go'), '\nconst _ = labrpc.Addition\n');
+  await appendFile(join(raft, 'raft.go'), '\nvar _ = labrpc.ClientEnd{}.Receiver\n');
 }

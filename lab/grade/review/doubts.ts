@@ -97,8 +97,8 @@ function skippedConformance(items: readonly ScoredItem[], progress: SubmissionPr
 }
 
 /** Further test cases cannot change an item that has lost all its points to a demonstrated failure. */
-function dependsOnCases({ earned, status }: ItemGrade): boolean {
-  return earned > 0 || status.state === 'skipped' || (status.state === 'lost' && status.shown.length === 0);
+function dependsOnCases({ earned, maximum, points, status }: ItemGrade): boolean {
+  return earned > 0 || maximum < points || (status.state === 'lost' && status.shown.length === 0);
 }
 
 function passedCourseTests(items: readonly ScoredItem[], progress: SubmissionProgress): Doubt[] {

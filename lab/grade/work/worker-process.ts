@@ -94,7 +94,8 @@ function limitOf(request: WorkerRequest): number {
   // The build gets `buildSeconds`, and building an image gets twice that. The total is three times
   // `buildSeconds`, here converted to milliseconds.
   if (task.kind === 'prepare') return withRepeat * 3_000 * task.buildSeconds + backstopMs;
-  if (task.kind === 'contract') return withRepeat * widening.factor * backstopMs;
+  if (task.kind === 'contract' || task.kind === 'course-tests')
+    return withRepeat * widening.factor * backstopMs;
   if (task.kind === 'rules') return widening.factor * (backstopMs + task.questions.length * caseBackstopMs);
   return (task.kind === 'plan' ? task.plan.durationMs : 0) + widening.factor * backstopMs;
 }
