@@ -160,6 +160,9 @@ const context = { signal: new AbortController().signal };
       exitCode: 1,
       stages: [{ outcome: 'failed', failed: 'TestAppendsOnce4B' }],
     });
+    expect(found.failure).toMatchObject({
+      output: [expect.any(String), expect.stringMatching(/(<\d>).*\1/)],
+    });
     const replay = argumentsOf(found.failure.links.find(([label]) => label === 'replay')?.[1]);
     const first = await raftLab(replay, source);
     expect(first).toMatchObject({

@@ -48,7 +48,7 @@ interface CourseTestsOptions extends Pick<RunOptions, 'stalls' | 'output'> {
 
 /** After `searchMs`, only runs of the first seed begin. After `limitMs`, all runs are stopped. */
 const budgets = {
-  raft: { searchMs: 10_000, limitMs: 60_000, seeds: 100 },
+  raft: { searchMs: 10_000, limitMs: 120_000, seeds: 100 },
   laterLab: { searchMs: 60_000, limitMs: 180_000, seeds: 100 },
   thorough: { searchMs: 180_000, limitMs: 900_000, seeds: 10_000 },
 };

@@ -9,7 +9,9 @@ export interface Problem {
   /** Set if the runs failed. */
   readonly kind?: FailureKind;
   /** The reason that the lowest seed gave. The reasons of the other seeds differ only in their numbers. */
-  reason: string;
+  readonly reason: string;
+  /** The further lines of the tester's message. */
+  readonly details?: readonly string[];
   /** In ascending order. */
   readonly seeds: number[];
 }
@@ -86,7 +88,7 @@ export async function searchSeeds(program: TestProgram, search: Search): Promise
       }
       const position = known.seeds.findLastIndex((other) => other < seed) + 1;
       known.seeds.splice(position, 0, seed);
-      if (position === 0) known.reason = end.reason;
+      if (position === 0) Object.assign(known, end);
     }
   };
   // A worker that throws closes the shared generator, so the others stop after their current run.

@@ -12,13 +12,19 @@ export type TestEnd =
   | { readonly outcome: 'passed'; readonly virtualSeconds: number }
   /** The test called `t.Skip`. */
   | { readonly outcome: 'skipped' }
-  | { readonly outcome: 'failed'; readonly reason: string; readonly kind: FailureKind }
+  | {
+      readonly outcome: 'failed';
+      readonly reason: string;
+      readonly kind: FailureKind;
+      readonly details: readonly string[];
+    }
   /** The test reached a limit of the lab, so it has no result. */
   | { readonly outcome: 'inconclusive'; readonly reason: string };
 
 /** With `-test.v=test2json`, Go starts its own lines with this character, and prints cannot imitate them. */
 const marker = '\u0016';
 const lineMax = 300;
+const detailLinesMax = 6;
 const stackLinesMax = 60;
 const crash = /^(?:panic: |fatal error: |SIGXCPU: )/;
 /** Matches a message of `t.Fatalf`, and one of the `Fatalf` that the tester has had since 2025. */
@@ -35,6 +41,8 @@ export class TestOutput {
   #result: { readonly word: string; readonly seconds: number } | undefined;
   #lastLine = '';
   #message: string | undefined;
+  #details: string[] = [];
+  #isInMessage = false;
   /** The first lines of a crash report. */
   readonly #crash: string[] = [];
 
@@ -61,8 +69,17 @@ export class TestOutput {
       this.#crash.push(short);
     if (this.#result !== undefined) return;
     this.#lastLine = short;
-    if (this.#message?.startsWith('Fatal: ') !== true && !this.#showsWrongData())
-      this.#message = testerMessage.exec(short)?.[0] ?? this.#message;
+    this.#readMessage(short);
+  }
+
+  #readMessage(line: string): void {
+    // Go indents the further lines of a message, such as the expected and the actual value.
+    this.#isInMessage &&= line.startsWith(' '.repeat(8)) && this.#details.length < detailLinesMax;
+    if (this.#isInMessage) this.#details.push(line.trim());
+    const message = testerMessage.exec(line)?.[0];
+    if (message === undefined || this.#message?.startsWith('Fatal: ') === true || this.#showsWrongData())
+      return;
+    [this.#message, this.#details, this.#isInMessage] = [message, [], true];
   }
 
   #showsWrongData(): boolean {
@@ -85,13 +102,14 @@ export class TestOutput {
     if (typeof exit !== 'number') return inconclusive(`the test was stopped: ${exit.stopped}`);
     if (exit === 0) return inconclusive('the test exited without a result');
     // After one of the tester's clients has failed, the test may wait for it forever.
-    if (this.#showsWrongData()) return failed(this.#message ?? '');
+    if (this.#showsWrongData()) return failed(this.#message ?? '', 'safety', this.#details);
     if (first.startsWith('panic: test timed out'))
       return failed(`the test did not end in ${limits.testMinutes} minutes: a deadlock?`, 'hang');
     if (first !== '') return failed(`${first}${place}`, isOwn ? 'safety' : 'other');
+    if (this.#result !== undefined && this.#message !== undefined)
+      return failed(this.#message.trim(), kindOfMessage(this.#message), this.#details);
     // A test that has no result was ended by `log.Fatalf`, whose message is the last line.
-    const message = this.#result === undefined ? undefined : this.#message;
-    return failed((message ?? this.#lastLine).trim().replace(/^\d{4}\/\d\d\/\d\d [\d:.]+ /, ''));
+    return failed(this.#lastLine.trim().replace(/^\d{4}\/\d\d\/\d\d [\d:.]+ /, ''));
   }
 
   /** Names the innermost line of the crashed goroutine that is in a package of the course. */
@@ -108,5 +126,5 @@ export class TestOutput {
 }
 
 const inconclusive = (reason: string): TestEnd => ({ outcome: 'inconclusive', reason });
-const failed = (reason: string, kind = kindOfMessage(reason)): TestEnd =>
-  machineError.test(reason) ? inconclusive(reason) : { outcome: 'failed', reason, kind };
+const failed = (reason: string, kind = kindOfMessage(reason), details: readonly string[] = []): TestEnd =>
+  machineError.test(reason) ? inconclusive(reason) : { outcome: 'failed', reason, kind, details };

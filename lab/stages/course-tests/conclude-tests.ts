@@ -51,8 +51,9 @@ export function concludeTests(search: EndedSearch): StageResult<CourseTestsEvide
   const screen: FailureScreen | undefined = first && {
     verdict: first.outcome === 'failed' ? 'fail' : 'undecided',
     headline: `The course's ${problemTitle(first, clock)}`,
+    output: first.details?.[0] === undefined ? [] : [first.reason, ...first.details],
     facts: [
-      ['reason', first.reason],
+      ['reason', first.details?.[0] === undefined ? first.reason : ''],
       [first.outcome === 'failed' ? 'confirmed' : 'unconfirmed', first.control ?? ''],
       ['real time', whyRealTime === undefined ? '' : `A replay may differ. ${whyRealTime}`],
     ],

@@ -29,7 +29,7 @@ func TestAppendsOnce4B(t *testing.T) {
 		}
 		fmt.Println(time.Now().UnixNano(), "appended", response.Value)
 		if strings.Count(response.Value, "<") > id {
-			t.Fatalf("duplicate element in %s", response.Value)
+			t.Fatalf("duplicate element in:\n%s", response.Value)
 		}
 	}
 }
