@@ -130,11 +130,18 @@ const context = { signal: new AbortController().signal };
   });
 
   test('a failure does not count if only stalls or virtual time cause it', async () => {
-    const { checks } = await courseTestsStage({ course: raft }, context, { pattern: '5A', seeds: 1 });
+    const { checks, findings } = await courseTestsStage({ course: raft }, context, {
+      pattern: '5A|Panics',
+      seeds: 1,
+    });
     expect(checks).toMatchObject([
       { name: 'TestImpatient5A', outcome: 'skipped', reason: expect.stringContaining('stalls') },
       { name: 'TestRealClock5A', outcome: 'skipped', reason: expect.stringContaining('real time') },
       { name: 'TestSlow5A', outcome: 'failed', concern: 'liveness' },
+      { name: 'TestPanics9Z', outcome: 'failed', concern: 'safety' },
+    ]);
+    expect(findings).toMatchObject([
+      { symptom: 'crash', location: { file: 'raft.go', function: 'GetState' } },
     ]);
   });
 

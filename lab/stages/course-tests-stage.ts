@@ -5,6 +5,7 @@ import { listTests, type RunOptions } from '../course/go-test/run-test.ts';
 import { searchSeeds, type Problem, type Tally } from '../course/go-test/search-seeds.ts';
 import { readTestSuite, whyOptional } from '../course/go-test/test-suite.ts';
 import { seedMax } from '../formats/plan/generate/generate-plan.ts';
+import type { Skip } from '../support/check-outcome.ts';
 import { usage } from '../support/lab-error.ts';
 import { shellWord } from '../support/shell-word.ts';
 import {
@@ -28,7 +29,10 @@ interface Choice extends Pick<RunOptions, 'env'> {
   readonly course: string;
 }
 
-type Context = Pick<StageContext, 'signal' | 'isThorough' | 'stopsAtFailure' | 'onProgress' | 'logLine'>;
+type Context = Pick<
+  StageContext,
+  'signal' | 'isThorough' | 'stopsAtFailure' | 'onProgress' | 'logLine' | 'findings'
+>;
 
 interface CourseTestsOptions extends Pick<RunOptions, 'stalls' | 'output'> {
   /** As for `go test -run`. By default, all tests run except the optional ones. */
@@ -46,14 +50,16 @@ interface CourseTestsOptions extends Pick<RunOptions, 'stalls' | 'output'> {
   readonly onProblem?: ((description: string) => void) | undefined;
 }
 
-/** After `searchMs`, only runs of the first seed begin. After `limitMs`, all runs are stopped. */
+/**
+ * After `searchMs`, only runs of the first seed begin. After `limitMs`, all runs are stopped. `controlMs` is the time
+ * for all control runs; the course allows a test two minutes.
+ */
 const budgets = {
-  raft: { searchMs: 10_000, limitMs: 120_000, seeds: 100 },
-  laterLab: { searchMs: 60_000, limitMs: 180_000, seeds: 100 },
-  thorough: { searchMs: 180_000, limitMs: 900_000, seeds: 10_000 },
+  raft: { searchMs: 10_000, limitMs: 120_000, controlMs: 150_000, seeds: 100 },
+  afterBug: { searchMs: 10_000, limitMs: 20_000, controlMs: 10_000, seeds: 100 },
+  laterLab: { searchMs: 60_000, limitMs: 180_000, controlMs: 150_000, seeds: 100 },
+  thorough: { searchMs: 180_000, limitMs: 900_000, controlMs: 150_000, seeds: 10_000 },
 };
-/** The time for all control runs. The course allows a test two minutes. */
-const controlMs = 150_000;
 /** In real time, the tests of Raft mostly sleep. Those of a service keep the cores busy. */
 const sleepingTestsPerCore = 3;
 
@@ -73,17 +79,21 @@ export async function courseTestsStage(
       .map((line) => line.trim())
       .join(' ');
     const remedy = 'This stage needs a copy of the course\'s repository in which "go test" works.';
-    const runs = { passed: 0, failed: 0, inconclusive: 0, skipped: 0 };
-    return {
-      ...skippedStage('course-tests', 'machine', { reason, remedy }),
-      evidence: { outcome: 'inconclusive', tests: [], runs, virtualSeconds: 0, problems: [] },
-    };
+    return notRun('machine', { reason, remedy });
   }
+}
+
+function notRun(cause: 'machine' | 'earlier-failure', skip: Skip): StageResult<CourseTestsEvidence> {
+  const runs = { passed: 0, failed: 0, inconclusive: 0, skipped: 0 };
+  return {
+    ...skippedStage('course-tests', cause, skip),
+    evidence: { outcome: 'inconclusive', tests: [], runs, virtualSeconds: 0, problems: [] },
+  };
 }
 
 async function runTests(
   { course, env }: Choice,
-  { signal, isThorough = false, stopsAtFailure = false, onProgress, logLine }: Context,
+  { signal, isThorough = false, stopsAtFailure = false, onProgress, logLine, findings = [] }: Context,
   options: CourseTestsOptions,
 ): Promise<StageResult<CourseTestsEvidence>> {
   const { pattern, firstSeed = 1, stalls = true, timeMs, isolation, output } = options;
@@ -92,12 +102,19 @@ async function runTests(
   await using programs = new TestPrograms(suite, { env, signal }, isolation);
   const program = await programs.preferred();
   const isReal = program.clock === 'real';
+  if (isReal && findings.length > 0)
+    return notRun('earlier-failure', {
+      reason: 'these tests need real time, and an earlier stage has failed',
+      remedy: 'Run them with --stage course-tests.',
+    });
   if (output !== undefined && !isReal && !program.isPrintSafe)
     logLine?.('With this version of Go, adding prints may change the run of a seed.');
   const tests = await selectTests(program, pattern, programs.runOptions);
   const omitted = pattern === undefined ? program.tests.filter((test) => !tests.includes(test)) : [];
 
-  const usual = suite.isLaterLab ? budgets.laterLab : budgets.raft;
+  const hasBug = findings.some(({ severity }) => severity !== 'harmless');
+  const forRaft = hasBug ? budgets.afterBug : budgets.raft;
+  const usual = suite.isLaterLab ? budgets.laterLab : forRaft;
   const budget = isThorough ? budgets.thorough : usual;
   const perCore = isReal && !suite.isLaterLab ? sleepingTestsPerCore : 1;
   const workers = isolation === undefined ? (options.workers ?? perCore * availableParallelism()) : 1;
@@ -123,9 +140,9 @@ async function runTests(
     onProblem: (problem) => options.onProblem?.(describeProblem(problem, program.clock)),
   });
 
-  using controlTime = timeLimit(signal, timeMs ?? controlMs);
+  using controlTime = timeLimit(signal, timeMs ?? budget.controlMs);
   const rank = (problem: Problem): number =>
-    Number(problem.kind === 'safety') + Number(isCertain(problem, program));
+    Number(problem.kind === 'safety' && problem.panic === undefined) + Number(isCertain(problem, program));
   const judged: JudgedProblem[] = [];
   for (const problem of tally.problems.toSorted((a, b) => rank(b) - rank(a))) {
     onProgress?.(`confirming the failure of ${problem.test}`);

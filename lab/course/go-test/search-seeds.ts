@@ -1,17 +1,13 @@
 /** Runs tests with many seeds in parallel, and counts how they end. */
-import type { FailureKind } from './failure-kind.ts';
 import { runTest, type RunOptions, type TestProgram } from './run-test.ts';
+import type { Failure } from './test-output.ts';
 
 /** The runs of one test that ended in the same way. */
-export interface Problem {
+export interface Problem extends Partial<Failure> {
   readonly test: string;
   readonly outcome: 'failed' | 'inconclusive';
-  /** Set if the runs failed. */
-  readonly kind?: FailureKind;
   /** The reason that the lowest seed gave. The reasons of the other seeds differ only in their numbers. */
   readonly reason: string;
-  /** The further lines of the tester's message. */
-  readonly details?: readonly string[];
   /** In ascending order. */
   readonly seeds: number[];
 }

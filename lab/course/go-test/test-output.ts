@@ -8,16 +8,19 @@ import type { TestSuite } from './test-suite.ts';
 /** The test's exit code, or why it has none. */
 export type Exit = number | { readonly stopped: string };
 
+export interface Failure {
+  readonly kind: FailureKind;
+  /** The further lines of the tester's message. */
+  readonly details?: readonly string[];
+  /** The student's line that panicked. */
+  readonly panic?: { readonly path: string; readonly line: number };
+}
+
 export type TestEnd =
   | { readonly outcome: 'passed'; readonly virtualSeconds: number }
   /** The test called `t.Skip`. */
   | { readonly outcome: 'skipped' }
-  | {
-      readonly outcome: 'failed';
-      readonly reason: string;
-      readonly kind: FailureKind;
-      readonly details: readonly string[];
-    }
+  | ({ readonly outcome: 'failed'; readonly reason: string } & Failure)
   /** The test reached a limit of the lab, so it has no result. */
   | { readonly outcome: 'inconclusive'; readonly reason: string };
 
@@ -92,7 +95,7 @@ export class TestOutput {
       return { outcome: 'passed', virtualSeconds: this.#result.seconds };
     if (exit === 0 && this.#result?.word === 'SKIP') return { outcome: 'skipped' };
     const [first = ''] = this.#crash;
-    const { place, isOwn } = this.#crashedAt();
+    const { place, panic } = this.#crashedAt();
     if (first.startsWith('SIGXCPU'))
       return inconclusive(
         `out of CPU time${place}: a busy loop, or RPCs without a pause? The limits are ${limits.tickCpuSeconds} s for 0.1 s of virtual time, and ${limits.cpuSeconds} s in all`,
@@ -102,29 +105,33 @@ export class TestOutput {
     if (typeof exit !== 'number') return inconclusive(`the test was stopped: ${exit.stopped}`);
     if (exit === 0) return inconclusive('the test exited without a result');
     // After one of the tester's clients has failed, the test may wait for it forever.
-    if (this.#showsWrongData()) return failed(this.#message ?? '', 'safety', this.#details);
+    if (this.#showsWrongData()) return failed(this.#message ?? '', { details: this.#details });
     if (first.startsWith('panic: test timed out'))
-      return failed(`the test did not end in ${limits.testMinutes} minutes: a deadlock?`, 'hang');
-    if (first !== '') return failed(`${first}${place}`, isOwn ? 'safety' : 'other');
+      return failed(`the test did not end in ${limits.testMinutes} minutes: a deadlock?`, { kind: 'hang' });
+    if (first !== '')
+      return failed(`${first}${place}`, panic === undefined ? { kind: 'other' } : { kind: 'safety', panic });
     if (this.#result !== undefined && this.#message !== undefined)
-      return failed(this.#message.trim(), kindOfMessage(this.#message), this.#details);
+      return failed(this.#message.trim(), { details: this.#details });
     // A test that has no result was ended by `log.Fatalf`, whose message is the last line.
     return failed(this.#lastLine.trim().replace(/^\d{4}\/\d\d\/\d\d [\d:.]+ /, ''));
   }
 
   /** Names the innermost line of the crashed goroutine that is in a package of the course. */
-  #crashedAt(): { readonly place: string; readonly isOwn: boolean } {
+  #crashedAt(): { readonly place: string } & Pick<Failure, 'panic'> {
     const { course, folder, ownFiles } = this.#suite;
     for (const frame of this.#crash) {
       const [, file = '', line] = /^\t(.*\.go):(\d+)/.exec(frame) ?? [];
       if (!file.startsWith(join(course.root, sep)) || file.startsWith(programFolder(course))) continue;
       const name = dirname(file) === folder ? basename(file) : relative(course.root, file);
-      return { place: ` at ${name}:${line}`, isOwn: ownFiles.some(({ path }) => path === file) };
+      const isOwn = ownFiles.some(({ path }) => path === file);
+      return { place: ` at ${name}:${line}`, ...(isOwn && { panic: { path: file, line: Number(line) } }) };
     }
-    return { place: '', isOwn: false };
+    return { place: '' };
   }
 }
 
 const inconclusive = (reason: string): TestEnd => ({ outcome: 'inconclusive', reason });
-const failed = (reason: string, kind = kindOfMessage(reason), details: readonly string[] = []): TestEnd =>
-  machineError.test(reason) ? inconclusive(reason) : { outcome: 'failed', reason, kind, details };
+const failed = (reason: string, known: Partial<Failure> = {}): TestEnd =>
+  machineError.test(reason)
+    ? inconclusive(reason)
+    : { outcome: 'failed', reason, kind: kindOfMessage(reason), ...known };

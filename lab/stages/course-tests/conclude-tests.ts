@@ -1,10 +1,14 @@
 /** Turns a search of the course's tests into checks, a summary and a failure screen. */
+import { basename } from 'node:path';
 import { commandFor, type NodeSpec } from '../../cluster/node-spec.ts';
+import { severityRow } from '../../conformance/report/describe-failure.ts';
+import { crashed, type Impact } from '../../conformance/runner/severity.ts';
 import type { Problem, Tally } from '../../course/go-test/search-seeds.ts';
-import { whyOptional } from '../../course/go-test/test-suite.ts';
+import { whyOptional, type TestSuite } from '../../course/go-test/test-suite.ts';
 import type { FailureScreen } from '../../results/report/failure-screen.ts';
+import { excerptOf, functionAt, sourcesOf } from '../../sim/course-search/source-lines.ts';
 import { shellWord } from '../../support/shell-word.ts';
-import { countOf, type CheckResult, type StageResult } from '../result.ts';
+import { countOf, type CheckResult, type Finding, type StageResult } from '../result.ts';
 import type { JudgedProblem } from './confirm-failure.ts';
 import type { ListedProgram } from './test-programs.ts';
 
@@ -62,14 +66,22 @@ export function concludeTests(search: EndedSearch): StageResult<CourseTestsEvide
     links: [['replay', first.replay]],
   };
   const evidence = { clock, tests, ...search.range, runs, virtualSeconds: tally.virtualSeconds, problems };
-  if (first?.outcome === 'failed') {
+  if (first?.outcome === 'failed' && screen !== undefined) {
     const [seed = 1] = first.seeds;
     const failure = {
       failed: first.test,
       summary: problemTitle(first, clock),
       ...(clock === 'virtual' && { seed }),
     };
-    return { ...failure, checks, screen, evidence: { outcome: 'failed', ...evidence } };
+    // A tester's messages do not tell bugs apart, so the worst problem stands for all.
+    const finding = findingOf(first, screen, program.suite);
+    return {
+      ...failure,
+      checks,
+      screen: finding.screen,
+      findings: [finding],
+      evidence: { outcome: 'failed', ...evidence },
+    };
   }
   const passed = checks.filter(({ outcome }) => outcome === 'passed');
   const seeds = Math.min(...passed.map(({ name }) => tally.passes.get(name) ?? 0));
@@ -85,6 +97,32 @@ export function concludeTests(search: EndedSearch): StageResult<CourseTestsEvide
       whyRealTime === undefined ? [] : [`The course's tests ran without seeds and stalls. ${whyRealTime}`],
     evidence: { outcome: isComplete ? 'passed' : 'inconclusive', ...evidence },
   };
+}
+
+const wrongData: Impact = { severity: 'data', consequence: 'A service or its clients can get wrong data.' };
+const failedTest: Impact = {
+  severity: 'progress',
+  consequence: "The same can happen in the course's grading.",
+};
+
+function findingOf(
+  { test: name, kind, panic }: Problem,
+  plain: FailureScreen,
+  { ownFiles }: TestSuite,
+): Finding {
+  const reported = kind === 'safety' ? wrongData : failedTest;
+  const impact = panic === undefined ? reported : crashed;
+  const screen = { ...plain, facts: [...(plain.facts ?? []), severityRow(impact)] };
+  if (panic === undefined) return { name, ...impact, screen };
+  const sources = sourcesOf(ownFiles.filter(({ path }) => path === panic.path));
+  const at = { file: basename(panic.path), line: panic.line };
+  const location = {
+    ...at,
+    function: functionAt(sources, at)?.name,
+    action: 'a server panicked',
+    excerpt: excerptOf(sources, at),
+  };
+  return { name, ...impact, symptom: 'crash', location, screen: { ...screen, location } };
 }
 
 function checkOf(name: string, problems: readonly ReportedProblem[], search: EndedSearch): CheckResult {
