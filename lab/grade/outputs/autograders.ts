@@ -1,18 +1,19 @@
 /** Renders a grade in the formats of Gradescope, PrairieLearn and Autolab. */
-import { hasGradedItem, isSkipped, isUngraded, itemsOf, pointsOfTotal, rounded } from '../score/grade.ts';
+import { hasGradedItem, isUngraded, itemsOf, pointsOfTotal, rounded } from '../score/grade.ts';
 import {
   needsReview,
   type ReviewedGrade,
   type ReviewedItem,
   type ReviewedPart,
 } from '../review/reviewed-grade.ts';
-import { formatItem, describeGrade, labelOf } from './describe-grade.ts';
+import { formatItem, describeGrade, labelOf, openStatusOf } from './describe-grade.ts';
 
 /** Renders `results.json` for Gradescope's autograder. The schema is in `testdata/gradescope.schema.json`. */
 export function renderGradescope(grade: ReviewedGrade): string {
   // A score is reported even if some rubric items were skipped, because rerunning the autograder would only
   // skip them again. Course staff can add the points of those items manually.
-  const isFinal = hasGradedItem(grade) && itemsOf(grade).filter(isUngraded).every(isSkipped);
+  const isFinal =
+    hasGradedItem(grade) && itemsOf(grade).every((item) => openStatusOf(item).state !== 'not-graded');
   const tests = grade.parts.flatMap((part, at) =>
     part.items.map((item, i) => testOf(part, item, `${at + 1}.${i + 1}`)),
   );

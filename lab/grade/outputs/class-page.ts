@@ -14,7 +14,7 @@ import {
   type ReviewedPart,
 } from '../review/reviewed-grade.ts';
 import type { WorkerStatus } from '../work/worker-pool.ts';
-import { describeTimeLimits, describeSkips } from './describe-grade.ts';
+import { describeTimeLimits, describeSkips, openStatusOf } from './describe-grade.ts';
 import { describeClocks } from './describe-clock.ts';
 import { isComplete } from './summary.ts';
 import { progressSection } from './progress.ts';
@@ -169,7 +169,8 @@ function notGradedSection(grades: readonly ReviewedGrade[]): Markup[] {
 }
 
 function linesOf(grade: ReviewedGrade, { name: part, items }: ReviewedPart): Markup[] {
-  return items.flatMap(({ name, points, status }) =>
+  const open = items.map((item) => ({ ...item, status: openStatusOf(item) }));
+  return open.flatMap(({ name, points, status }) =>
     status.state === 'not-graded'
       ? [
           markup`<li><a href="${partLink(grade, part)}">${grade.id}</a>, ${part}: ${name} (${points}): ${status.why.split('\n')[0] ?? ''}</li>`,

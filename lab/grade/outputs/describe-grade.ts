@@ -3,7 +3,7 @@ import { describeExamined } from '../../support/check-outcome.ts';
 import type { ItemEvidence, ItemFinding } from '../score/item-status.ts';
 import { sumCounts } from '../../support/sum-counts.ts';
 import { describeClock } from './describe-clock.ts';
-import { isSkipped, ungradedPoints, type GradedStatus } from '../score/grade.ts';
+import { ungradedPoints, type GradedStatus } from '../score/grade.ts';
 import { needsReview, type ReviewedGrade, type ReviewedItem } from '../review/reviewed-grade.ts';
 import type { ReproducerInfo } from '../../results/report/run-info.ts';
 import { describeOverride, describeReview } from './describe-review.ts';
@@ -71,13 +71,19 @@ export function describeSkips(grades: readonly ReviewedGrade[]): string[] {
   const skipped = grades.flatMap(({ parts }) =>
     parts.flatMap((part) =>
       part.items
-        .filter(isSkipped)
+        .map((item) => ({ name: item.name, status: openStatusOf(item) }))
+        .filter(({ status }) => status.state === 'skipped')
         .map(({ name, status }) => ({ name: `${part.name}/${name}`, why: reasonOf(status) })),
     ),
   );
   return [...Map.groupBy(skipped, ({ why }) => why)].map(
     ([why, items]) => `Skipped ${[...new Set(items.map(({ name }) => name))].join(', ')}. ${why}`,
   );
+}
+
+/** Returns the status that explains an item's ungraded points. A failed item can have some too. */
+export function openStatusOf({ status, maximum, points }: ReviewedItem): GradedStatus {
+  return status.state === 'lost' && maximum < points ? (status.remainder ?? status) : status;
 }
 
 export function reasonOf(status: GradedStatus): string {

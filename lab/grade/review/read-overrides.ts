@@ -49,7 +49,7 @@ interface OverriddenClass extends Partial<Pick<FoundClass, 'uploads'>> {
   readonly out: string;
 }
 
-type Mistake = readonly [path: Path, message: string];
+type FieldError = readonly [path: Path, message: string];
 
 /** @throws LabError `usage` that lists every invalid line, or if a student could have supplied the file */
 export async function readOverrides(file: string, graded: OverriddenClass): Promise<Overrides> {
@@ -71,7 +71,7 @@ export async function readOverrides(file: string, graded: OverriddenClass): Prom
     if (decisions.has(id)) return document.problemAt(at, 'appears twice');
     decisions.set(id, { ...entry, digest: entry.digest ?? '', items: entry.items ?? {} });
     const digest = submissions.find((submission) => submission.id === id)?.digest;
-    return [...entryMistakes(entry, digest), ...itemMistakes(entry, rubric)].map(([path, message]) =>
+    return [...entryErrors(entry, digest), ...itemErrors(entry, rubric)].map(([path, message]) =>
       document.problemAt([...at, ...path], message),
     );
   });
@@ -79,7 +79,7 @@ export async function readOverrides(file: string, graded: OverriddenClass): Prom
   return new Map(submissions.map(({ id }) => [id, decisions.get(id)]));
 }
 
-function* entryMistakes({ digest = '', review, items = {} }: Entry, current?: string): Generator<Mistake> {
+function* entryErrors({ digest = '', review, items = {} }: Entry, current?: string): Generator<FieldError> {
   if (digest !== current && !/^(?:[\da-f]{16}|unread)$/.test(digest))
     yield [
       ['digest'],
@@ -89,7 +89,7 @@ function* entryMistakes({ digest = '', review, items = {} }: Entry, current?: st
     yield [[], 'decides nothing. Add "review" with a comment, or "items"'];
 }
 
-function* itemMistakes({ items = {} }: Entry, { parts }: Rubric): Generator<Mistake> {
+function* itemErrors({ items = {} }: Entry, { parts }: Rubric): Generator<FieldError> {
   const maxima = new Map<string, number>(
     parts.flatMap((part) => part.items.map((item) => [`${part.name}/${item.name}`, item.points] as const)),
   );

@@ -87,6 +87,16 @@ test('no output awards provisional points, and each gives the reason', () => {
   for (const text of outputs.texts) expect(text).toContain(grade.review?.doubts[0]?.reason);
 });
 
+test('Gradescope gets no score if the rest of a failed item could not be graded', () => {
+  const grade = courseGrade(readable);
+  const status = { state: 'lost', why: '', shown: [], remainder: { state: 'not-graded', why: '' } } as const;
+  const parts = grade.parts.map((part) => ({
+    ...part,
+    items: part.items.map((item) => ({ ...item, earned: 0, maximum: 1, status })),
+  }));
+  expect(outputsOf({ ...grade, parts }).gradescope).not.toHaveProperty('score');
+});
+
 describe("the instructor's decision", () => {
   const comment = 'Keeps conflicting entries.';
   const items = { '3d/installs': { points: 2.5, comment } };

@@ -5,7 +5,7 @@ import type { Part, Rubric } from '../rubric/rubric.ts';
 import type { CheckResult, JobOutcome } from '../work/job.ts';
 import { examined, pass, planItem, progress, smallRubric, submission } from './small-class.ts';
 
-const questions = ['first', 'second', 'third', 'fourth'];
+const caseNames = ['first', 'second', 'third', 'fourth'];
 const part = (name: string, ...items: Part['items']): Part => ({
   name,
   says: 'Works.',
@@ -13,7 +13,7 @@ const part = (name: string, ...items: Part['items']): Part => ({
   judgedBy: [],
   items,
 });
-const installs = { name: 'installs', points: 6, says: 'Installs.', needs: [], questions };
+const installs = { name: 'installs', points: 6, says: 'Installs.', needs: [], questions: caseNames };
 
 export const rubric: Rubric = {
   ...smallRubric,
@@ -28,7 +28,7 @@ export const student = { ...submission({ course: 'src/raft' }, '007'), digest };
 /** Returns the outcome of the test cases, which pass unless `changes` says otherwise. */
 export function cases(...changes: Partial<CheckResult>[]): JobOutcome {
   const passed = { section: 'installs-news', says: 'Installs.', text: '', outcome: 'pass' } as const;
-  const checks = questions.map((check, at) => ({ check, ...passed, ...changes[at] }));
+  const checks = caseNames.map((check, at) => ({ check, ...passed, ...changes[at] }));
   return { verdict: 'examined', features: [], checks };
 }
 
