@@ -54,7 +54,7 @@ const knownSeeds: Readonly<Record<RareBugName, number>> = {
   'forgets-vote-in-term': 7,
   'returns-with-lock': 3,
   'blocks-with-lock': 4,
-  'shares-entries': 1,
+  'shares-entries': 9,
 };
 /** Another version of Go, or a change of the simulator, gives each seed another run. The test then tries this many. */
 const seedsMax = 150;

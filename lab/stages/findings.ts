@@ -55,7 +55,7 @@ export function screenOf({ screen, related }: DistinctFinding): FailureScreen {
   return { ...screen, notes: [...notes, ...(screen.notes ?? [])] };
 }
 
-/** Shows the worst finding in full, and lists the others. */
+/** Shows the worst finding in full, and lists the others in place of the counts of one stage. */
 export function screenOfAll([worst, ...rest]: readonly DistinctFinding[]): FailureScreen | undefined {
   const bugs = rest.map((finding) => ({
     severity: severityLabels[finding.severity],
@@ -65,5 +65,5 @@ export function screenOfAll([worst, ...rest]: readonly DistinctFinding[]): Failu
     name: finding.name,
     replay: linkOf(finding, 'replay'),
   }));
-  return worst && { ...screenOf(worst), ...(bugs.length > 0 && { bugs }) };
+  return worst && { ...screenOf(worst), ...(bugs.length > 0 && { bugs, counts: [] }) };
 }

@@ -24,6 +24,8 @@ export async function simulationStage(
   const ignoredRules = findings.flatMap(({ harmlessRule }) => harmlessRule ?? []);
   // A second vote is reported under the other rule if the node has restarted since the first.
   if (ignoredRules.includes('one-vote-a-term')) ignoredRules.push('votes-remembered');
+  // The user is waiting for a bug that is known already, and a failed seed probably shows the same one.
+  const hasBug = findings.some(({ severity }) => severity !== 'harmless');
   let runs = 0;
   const { worst, info: search } = await searchSeeds(course.program, {
     ...courseDefaults,
@@ -34,7 +36,7 @@ export async function simulationStage(
     firstSeed,
     seeds: seedMax + 1 - firstSeed,
     workers: availableParallelism(),
-    isTimeUp: () => performance.now() >= endMs && runs >= seedsMin,
+    isTimeUp: () => performance.now() >= endMs && (hasBug || runs >= seedsMin),
     onRun() {
       runs += 1;
       onProgress?.(countOf(runs, 'seed'));
@@ -56,7 +58,7 @@ export async function simulationStage(
   const { run, info } = await explainCourseRun(course, generateCoursePlan({ seed }), {
     stalls: true,
     ignoredRules,
-    shrink: true,
+    shrink: !hasBug,
     out,
     replay: `${command} --seed ${seed}`,
     signal,

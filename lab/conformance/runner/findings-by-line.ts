@@ -2,6 +2,7 @@
 import { isSameLine } from '../../results/story/source-story.ts';
 import { findingsOf, type SuiteFinding } from './findings.ts';
 import { worstFirst, type Setting } from './severity.ts';
+import type { FailedResult } from './test-result.ts';
 
 export function regroupedByLine(findings: readonly SuiteFinding[], setting: Setting): SuiteFinding[] {
   const distinct: SuiteFinding[] = [];
@@ -14,19 +15,33 @@ export function regroupedByLine(findings: readonly SuiteFinding[], setting: Sett
   return distinct;
 }
 
+/** A restart also involves `persist`, and the line of a timeout or a crash may be far from its cause. */
+function functionOf({
+  rule,
+  testCase,
+  location,
+  hasRestarted,
+  isTimeout,
+  isCrash,
+}: FailedResult): string | undefined {
+  return rule === testCase.rule && (hasRestarted ?? isTimeout ?? isCrash) === undefined
+    ? location?.function
+    : undefined;
+}
+
 /**
- * Two functions that violate the same rule have a bug each. That does not follow after a restart, which involves
- * `persist` too, nor from a timeout or a crash, whose line may be far from the cause.
+ * Two functions that violate the same rule have a bug each. A vote for an outdated log is a bug of its own too,
+ * unless a snapshot is involved: had the voter lost entries, its line would be the one that removed them.
  */
 function split(finding: SuiteFinding, setting: Setting): readonly SuiteFinding[] {
   const { evidence, others } = finding;
-  const [own, ...functions] = [evidence, ...others].map(
-    ({ rule, testCase, location, hasRestarted, isTimeout, isCrash }) =>
-      rule === evidence.rule && rule === testCase.rule && !(hasRestarted ?? isTimeout ?? isCrash)
-        ? location?.function
-        : undefined,
-  );
-  const other = functions.find((name) => name !== undefined && name !== own);
+  const own = functionOf(evidence);
+  const other = others
+    .filter(
+      ({ rule, testCase }) => rule === evidence.rule || (rule === 'votes-for-newer-logs' && !testCase.needs),
+    )
+    .map(functionOf)
+    .find((name) => name !== undefined && name !== own);
   if (own === undefined || other === undefined) return [finding];
   return [...Map.groupBy([evidence, ...others], ({ location }) => location?.function === other).values()]
     .flatMap((failures) => findingsOf(failures, setting))

@@ -47,7 +47,7 @@ export interface FuzzFailure extends Pick<
  */
 export function failedCases(results: readonly TestResult[]): readonly FailedResult[] {
   const rank = ({ testCase, rule }: FailedResult): number =>
-    allCases.indexOf(testCase) + (rule === testCase.rule ? 0 : allCases.length);
+    allCases.findIndex((known) => known === testCase) + (rule === testCase.rule ? 0 : allCases.length);
   return results
     .filter((result) => result.outcome === 'failed')
     .filter(({ testCase }) => testCase.isAdvice !== true)

@@ -3,7 +3,7 @@ import { reportedJudgement } from '../../check/expected/compare-run.ts';
 import type { PropertyResult } from '../../check/property.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { buildStory, failureToExplain } from '../story/build-story.ts';
-import { excerptLines, logTimeOf, type SourceStory } from '../story/source-story.ts';
+import { describeLocation, excerptLines, logTimeOf, type SourceStory } from '../story/source-story.ts';
 import type { Story, StoryStep } from '../story/story.ts';
 import { timeOf, type Language } from '../story/text.ts';
 import { comparisonRows } from './comparison.ts';
@@ -45,6 +45,7 @@ export function runFailure(
     steps,
     output: atExit === undefined ? details : linesWithoutException(atExit.output),
     facts: [
+      ['shows at', source?.location === undefined ? '' : describeLocation(source.location)],
       [labels.observed[language], cause !== '' && observed.includes(cause) ? '' : observed],
       [
         labels.cause[language],

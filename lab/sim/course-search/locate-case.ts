@@ -17,6 +17,7 @@ import {
   firstOf,
   logChanges,
   nouns,
+  shortenedLog,
   type Finder,
 } from './state-changes.ts';
 
@@ -208,7 +209,7 @@ const unsavedChange: Finder = (steps) => {
 const finders: Readonly<Partial<Record<RaftRuleName, Finder>>> = {
   'one-vote-a-term': lastVote,
   'votes-remembered': lastVote,
-  'votes-for-newer-logs': lastVote,
+  'votes-for-newer-logs': (steps, sources) => firstOf(shortenedLog(steps, sources), lastVote(steps, sources)),
   'earlier-terms-ignored': staleRequest,
   'durable-before-said': unsavedChange,
   'agrees-before-appending': lastAppend,

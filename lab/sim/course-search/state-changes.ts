@@ -105,7 +105,7 @@ export function logChanges(steps: readonly NodeStep[], sources: Sources): Change
 }
 
 /** Finds the first cut in the last step that left the log shorter. */
-const shortenedLog: Finder = (steps, sources) => {
+export const shortenedLog: Finder = (steps, sources) => {
   const changes = [...Map.groupBy(logChanges(steps, sources), ({ step }) => step).values()].findLast(
     (inStep) => lengthOf(inStep.at(-1)?.to) < lengthOf(inStep[0]?.from),
   );
