@@ -12,7 +12,7 @@ import { countOf } from './result.ts';
 export function findingsPage(node: string, findings: readonly DistinctFinding[], folder: string): string {
   return htmlPage(`Bugs in ${node}`, findingCss, [
     markup`<main><h1>${countOf(findings.length, 'bug')} in ${node}</h1>`,
-    markup`<p class="soft">The worst comes first. One mistake can show in several ways, so test again after each fix.</p>`,
+    markup`<p class="soft">The worst comes first. One bug can show in several ways, so test again after each fix.</p>`,
     ...findings.map((finding, at) => section(finding, at + 1, folder)),
     markup`</main>`,
   ]);

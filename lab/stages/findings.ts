@@ -38,7 +38,8 @@ function explains(known: Finding, { symptom, severity, location }: Finding): boo
   // Nothing tells a failure without a rule or a line from a known bug.
   if (symptom === undefined) return location === undefined;
   if (known.symptom === undefined || severity === 'harmless') return false;
-  if (known.symptom === 'crash') return symptom === 'crash' && location === undefined;
+  // A panic at a line of its own is usually a race. The course's tests name only the innermost line of one.
+  if (symptom === 'crash' && location !== undefined) return isSameLine(location, known.location?.helper);
   return mayCause(known.symptom, symptom);
 }
 

@@ -183,6 +183,7 @@ test.each([
   ],
   ['an unrelated bug is listed', cut, finding('new', 'data', 'elected-by-quorum', 3), ['cut', 'new']],
   ['the same line is listed once', cut, finding('new', 'data', 'elected-by-quorum', 2), ['cut']],
+  ['a panic at another line is listed', cut, finding('new', 'progress', 'crash', 3), ['cut', 'new']],
   ['a consequence is not listed', cut, finding('new', 'data', 'log-matching', 3), ['cut']],
 ])('after a failure, the stages in virtual time still run: %s', async (_name, first, second, names) => {
   const { stages, findings } = await run(

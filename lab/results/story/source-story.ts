@@ -21,11 +21,13 @@ const sourceStep = z.object({
 });
 export type SourceStep = Readonly<z.infer<typeof sourceStep>>;
 
-/** The statement at which a violation shows. The mistake itself may be in code that ran earlier. */
+/** The statement at which a violation shows. The cause may be in code that ran earlier. */
 export const sourceLocation = sourceStep.pick({ file: true, line: true, excerpt: true }).extend({
   function: z.string().optional(),
   /** What the node did there, as a clause: "n1 granted n3 its vote in term 20". */
   action: z.string(),
+  /** Set if the statement is the call of a helper, in which this line performed the action. */
+  helper: sourceStep.pick({ file: true, line: true }).optional(),
 });
 export type SourceLocation = Readonly<z.infer<typeof sourceLocation>>;
 
@@ -34,7 +36,9 @@ export function describeLocation(at: Pick<SourceLocation, 'file' | 'line' | 'fun
   return `${at.file}:${at.line}${at.function === undefined ? '' : `, in ${at.function}`}`;
 }
 
-export function isSameLine(a: SourceLocation | undefined, b: SourceLocation | undefined): boolean {
+type Line = Pick<SourceStep, 'file' | 'line'>;
+
+export function isSameLine(a: Line | undefined, b: Line | undefined): boolean {
   return a !== undefined && a.file === b?.file && a.line === b.line;
 }
 

@@ -47,6 +47,7 @@ export function locationOf(
     line: frame.line,
     function: functionAt(sources, frame)?.name,
     action: `${node} ${did}${inner}`,
+    ...(frame !== at && { helper: at }),
     excerpt: excerptOf(sources, frame),
   };
 }
