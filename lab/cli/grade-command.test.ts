@@ -1,7 +1,7 @@
-/** Tests `grade --list` and `grade --single` without starting any node. */
+/** Tests `grade --list`, `grade --single` and `grade merge` without starting any node. */
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { readdir, readFile } from 'node:fs/promises';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { classFolder, raftGo, zipOf } from '../grade/submission/testdata/class-folder.ts';
@@ -9,15 +9,13 @@ import { classFolder, raftGo, zipOf } from '../grade/submission/testdata/class-f
 const folder = classFolder();
 const timeoutMs = 60_000;
 
-function grade(...flags: string[]) {
+const grade = (...flags: string[]) => run(folder.path(), '--out', folder.path('../grades'), ...flags);
+
+function run(...args: string[]) {
   const lab = ['--conditions=raft-lab:source', join(import.meta.dirname, 'main.ts')];
   const env = { ...process.env, XDG_STATE_HOME: folder.path('../state') };
-  const options = { env, encoding: 'utf8', timeout: timeoutMs } as const;
-  return spawnSync(
-    process.execPath,
-    [...lab, 'grade', folder.path(), '--out', folder.path('../grades'), ...flags],
-    options,
-  );
+  const options = { env, cwd: folder.path('..'), encoding: 'utf8', timeout: timeoutMs } as const;
+  return spawnSync(process.execPath, [...lab, 'grade', ...args], options);
 }
 
 test(
@@ -41,6 +39,23 @@ test(
     const output = (name: string) => readFile(folder.path(`../grades/submissions/class/${name}`), 'utf8');
     for (const text of [stderr, stdout, await output('results.json'), await output('index.html')])
       expect(text).toMatch(/class\/node\/raft-lab\.json.*class\/old\/raft-lab\.json/s);
+  },
+  timeoutMs,
+);
+
+test(
+  'merge obeys --out and --overrides',
+  async () => {
+    await folder.write({ 'ada.zip': 'damaged' });
+    run('class/ada.zip', '--single', '--out', 'share');
+    await writeFile(
+      folder.path('../overrides.yaml'),
+      'submissions: { ada.zip: { digest: unread, review: Checked. } }',
+    );
+    expect(run('merge', 'share', '--out', 'all', '--overrides', 'overrides.yaml')).toMatchObject({
+      status: 0,
+    });
+    expect(await readFile(folder.path('../all/grades.csv'), 'utf8')).toContain('Checked.');
   },
   timeoutMs,
 );

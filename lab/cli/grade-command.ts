@@ -214,8 +214,6 @@ function slurmJobs(
 
 function addMergeCommand(grade: Command, finish: (exitCode: number) => void): void {
   grade
-    // Without positional options, `grade` would take the `--out` flag that is meant for `grade merge`.
-    .enablePositionalOptions()
     .helpCommand(false)
     .command('merge')
     .description('combine the output folders of several shares into one class')
@@ -225,15 +223,12 @@ function addMergeCommand(grade: Command, finish: (exitCode: number) => void): vo
     .argument('<folders...>', 'the --out of each share')
     .option('--out <directory>', 'output folder; grades that it already has are kept', 'grades')
     .addOption(overridesOption())
-    .action(
-      async (
-        folders: [string, ...string[]],
-        { out, overrides }: Pick<GradeCommandOptions, 'out' | 'overrides'>,
-      ) => {
-        const { merge } = await import('../grade/merge/merge.ts');
-        finish(printGrades(await merge(folders, out, logLine, overrides), out));
-      },
-    );
+    .action(async (folders: [string, ...string[]]) => {
+      // `grade` has flags of the same names, and parses them first.
+      const { out, overrides } = grade.opts<GradeCommandOptions>();
+      const { merge } = await import('../grade/merge/merge.ts');
+      finish(printGrades(await merge(folders, out, logLine, overrides), out));
+    });
 }
 
 /** Prints a line for each submission. Returns exit code 0 if every grade is complete and final. */
