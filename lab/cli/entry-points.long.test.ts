@@ -164,6 +164,11 @@ test('grade gives the points to the correct node only, and keeps the output of t
       }
     ).score;
   expect(await Promise.all(nodes.map(({ id }) => earned(id)))).toEqual([1, 0, 0]);
+  const feedback = await readFile(join(cwd, 'grades/submissions/faulty/autolab.txt'), 'utf8');
+  expect(await shell(/replay: (.*)/.exec(feedback)?.[1] ?? '', cwd)).toMatchObject({
+    verdict: 'failed',
+    output: expect.stringContaining(testCase),
+  });
   expect(await readFile(join(cwd, 'grades/submissions/broken/api/nodes/n1.log'), 'utf8')).toContain(
     'NameError',
   );

@@ -72,7 +72,7 @@ function reviewSection(marked: readonly ReviewedGrade[]): Markup[] {
     markup`<section class="begin doubt" id="review"><h2>Needs review: ${marked.length} ${marked.length === 1 ? 'grade' : 'grades'}</h2>`,
     notesOn(marked, describeDoubts),
     markup`<details id="settle"><summary>How to settle a review</summary>`,
-    markup`<p>Until then, the gradebook has no score. Save this as <code>overrides.yaml</code>, write a comment after each <code>review</code>, and repeat the command with <code>--overrides overrides.yaml</code>. That accepts the points. To change some, add <code>items: { PART/ITEM: { points: 0, comment: … } }</code>.</p>`,
+    markup`<p>Until then, the gradebook has no score. Add these entries to your <code>overrides.yaml</code>, write a comment after each <code>review</code>, and repeat the command with <code>--overrides overrides.yaml</code>. That accepts the points. To change some, add <code>items: { PART/ITEM: { points: 0, comment: … } }</code>.</p>`,
     markup`<pre>${overridesTemplate(marked)}</pre></details></section>`,
   ];
 }
@@ -122,7 +122,7 @@ function mostLostSection(grades: readonly ReviewedGrade[]): Markup[] {
   const losses = mostLost(grades);
   if (losses.length === 0) return [];
   return [
-    markup`<section class="losses"><h2>Most often lost</h2><ol>`,
+    markup`<section class="losses"><h2>Most often failed</h2><ol>`,
     ...losses.map(lossLine),
     markup`</ol></section>`,
   ];

@@ -60,7 +60,9 @@ function bugsOf(item: ReviewedItem, grade: ReviewedGrade): Fact[][] {
   if (status.state !== 'lost') return [];
   const findings = findingsOf(item);
   if (findings.length === 0)
-    return [known({ expected: says, seen: status.why, ...(override === undefined && { replay }) })];
+    return [
+      known(override ? { instructor: override.comment } : { expected: says, seen: status.why, replay }),
+    ];
   const charged = findings.filter(({ charge }) => charge !== undefined && charge.points > 0);
   return (charged.length > 0 ? charged : findings.slice(0, 1)).map((finding) => factsOf(finding, item));
 }
