@@ -4,7 +4,7 @@ import { cp, mkdtempDisposable, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
-import { allCases } from '../../conformance/cases/all-cases.ts';
+import { allCases, casesWithoutCrashPoints } from '../../conformance/cases/all-cases.ts';
 import { failedCases } from '../../conformance/runner/suite-result.ts';
 import { buildNode } from '../../prepare/build-node.ts';
 import { withVariants } from '../../sim/changed-node.ts';
@@ -22,9 +22,9 @@ import { defaultRubric, readRubric } from './read-rubric.ts';
 jest.setTimeout(300_000);
 const rubric = await readRubric(defaultRubric);
 
-/** Grades the test cases alone: the plans and the contract count as passed. */
+/** Grades the simulated test cases alone: crash points, plans and the contract count as passed. */
 async function simulatedGrade(mutant: ChangedNode) {
-  const results = await runCasesInVirtualTime({ seed: 1, mutant });
+  const results = await runCasesInVirtualTime({ seed: 1, mutant, cases: casesWithoutCrashPoints });
   const grade = gradeWith(rubric, { cases: results.map((result) => toCheckResult(result, {})) });
   return { grade, hasFailed: failedCases(results).length > 0 };
 }

@@ -95,7 +95,12 @@ export const mechanisms: Readonly<Record<string, Mechanism>> = {
   },
   committing: {
     rules: ['committed-on-quorum', 'answered-when-committed', 'committed-never-changes', 'done-when-said'],
-    cases: ['own-copy-waits-for-disk', 'late-commit-is-applied', 'one-change-at-a-time'],
+    cases: [
+      'own-copy-waits-for-disk',
+      'late-commit-is-applied',
+      'read-index-covers-later-commits',
+      'one-change-at-a-time',
+    ],
   },
   catchingUp: {
     rules: [

@@ -1,6 +1,6 @@
 /** Solves a small weighted set cover exactly. */
 
-export interface Choice<Element> {
+interface Choice<Element> {
   readonly cost: number;
   readonly covers: readonly Element[];
 }

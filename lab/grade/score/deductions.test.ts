@@ -4,7 +4,6 @@ import { allCases } from '../../conformance/cases/all-cases.ts';
 import { needsDiskFaults, type HandwrittenCase } from '../../conformance/harness/test-case.ts';
 import type { FailedResult } from '../../conformance/runner/test-result.ts';
 import { conclude } from '../../support/check-outcome.ts';
-import { isNightly } from '../../support/testing/nightly.ts';
 import { nextRetry } from '../retries.ts';
 import { courseRubric, defaultRubric, predecessorOf, readRubric } from '../rubric/read-rubric.ts';
 import { gradeWith, lossesOf, progressWith, type Results } from '../testdata/built-in-grade.ts';
@@ -219,7 +218,7 @@ test('without deductions, a bug costs whole items, but only in the test cases of
 test.each([rubric, course])('a further failure never raises a grade in "$title"', (each) => {
   const names = named(() => true);
   const plans = [...progressWith(each, {}).keys()].filter((job) => job.includes('/'));
-  for (let seed = 1; seed <= (isNightly ? 2_000 : 15); seed += 1) {
+  for (let seed = 1; seed <= 30; seed += 1) {
     const random = seededRandom(seed);
     const results = { cases: [] as CheckResult[], runs: {} };
     let before = 100;

@@ -3,13 +3,13 @@
  * grading job.
  */
 import { join } from 'node:path';
-import { describeRule } from '../../check/invariants/catalogue.ts';
 import type { BuiltNode } from '../../cluster/choose-cluster.ts';
 import { allCases } from '../../conformance/cases/all-cases.ts';
 import { describeInconclusive } from '../../conformance/harness/outcome.ts';
 import { realNode } from '../../conformance/harness/settings.ts';
 import type { TestCase } from '../../conformance/harness/test-case.ts';
 import { outputFile } from '../../conformance/report/case-output.ts';
+import { titleOf } from '../../conformance/report/describe-failure.ts';
 import { renderNotTestable } from '../../conformance/report/render-results.ts';
 import { renderTranscript } from '../../conformance/report/transcript-lines.ts';
 import { NodeNotTestable } from '../../conformance/runner/node-not-testable.ts';
@@ -115,7 +115,7 @@ function evidenceOf(
       ...(isCrash && { symptom: 'crash' }),
       ...(location && { source: describeLocation(location) }),
     },
-    text: [describeRule(rule), ...renderTranscript(transcript)].join('\n'),
+    text: [titleOf(result), ...renderTranscript(transcript)].join('\n'),
     output: output === undefined ? [] : outputLines(exception, outputFile(folder, testCase.name)),
   };
 }

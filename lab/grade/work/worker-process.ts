@@ -97,5 +97,5 @@ function limitOf(request: WorkerRequest): number {
   if (task.kind === 'contract' || task.kind === 'course-tests')
     return withRepeat * widening.factor * backstopMs;
   if (task.kind === 'rules') return widening.factor * (backstopMs + task.questions.length * caseBackstopMs);
-  return (task.kind === 'plan' ? task.plan.durationMs : 0) + widening.factor * backstopMs;
+  return task.plan.durationMs + widening.factor * backstopMs;
 }
