@@ -42,11 +42,11 @@ export class ScheduleTime {
   }
 
   /**
-   * Awaits the injection or healing of a fault. If `change` takes longer than `promptMs`, this clock pauses
+   * Awaits the injection or healing of a fault. If `change` takes longer than `graceMs`, this clock pauses
    * until `change` is done, but for at most `pauseMsMax`.
    */
-  async during<T>(change: Promise<T>, pauseMsMax = Infinity): Promise<T> {
-    const fromNs = this.#clock.nowNs() + promptMs * 1e6;
+  async during<T>(change: Promise<T>, pauseMsMax = Infinity, graceMs = promptMs): Promise<T> {
+    const fromNs = this.#clock.nowNs() + graceMs * 1e6;
     const pause = { fromNs, toNs: fromNs + pauseMsMax * 1e6 };
     this.#pauses.add(pause);
     try {
@@ -59,8 +59,8 @@ export class ScheduleTime {
 
   #count(): void {
     const nowNs = this.#clock.nowNs();
-    // The set is ordered by `fromNs`, so overlapping pauses count once.
-    for (const pause of this.#pauses) {
+    // In this order, overlapping pauses count once.
+    for (const pause of [...this.#pauses].toSorted((a, b) => a.fromNs - b.fromNs)) {
       const [fromNs, toNs] = [Math.max(this.#countedNs, pause.fromNs), Math.min(nowNs, pause.toNs)];
       if (toNs <= fromNs) continue;
       this.#delayNs += toNs - fromNs;

@@ -85,6 +85,17 @@ test('a membership change waits for the partition that it is planned in', async 
   expect(times).toMatchObject({ 'cut in-force': 250, 'change begins': 250 });
 });
 
+test('a stalled disk gets its whole time within a partition that was slow to begin', async () => {
+  const steps = [
+    { id: 'cut', afterMs: 0, forMs: 700, fault: isolate('n1') },
+    { id: 'stall', afterMs: 5, forMs: 1_400, fault: { kind: 'stalled-disk', target: 'n2' } as const },
+    { id: 'crash', afterMs: 655, forMs: 100, fault: { kind: 'kill', target: 'n2' } as const },
+  ];
+  const links = { impose: () => sleep(400), lift: done };
+  const { times } = await timesOf(steps, { links, stallDisk: () => sleep(200), resumeDisk: done });
+  expect(times).toMatchObject({ 'cut in-force': 400, 'crash begins': 1_050 });
+});
+
 test.each([
   [0, 1_000],
   [3_000, 4_100],

@@ -51,6 +51,9 @@ export class StepClock {
   /** Awaits the injection or healing of a fault, and lets the schedule wait for it. */
   during<T>({ fault, rules }: ResolvedFault, change: Promise<T>): Promise<T> {
     if (restartsNodes(fault)) return this.waitForNodes(change);
+    // Plans leave just one election between a stall and a power cut, so none of that time may go into the setup.
+    if (fault.kind === 'stalled-disk')
+      void this.#realTime?.during(Promise.allSettled([change, this.#linkChanges]), nodeWaitMsMax, 0);
     // A `message` fault spends its injection time waiting for a node to send a matching message.
     const changesLinks = rules.length > 0 && fault.kind !== 'message';
     if (!changesLinks) return change;
