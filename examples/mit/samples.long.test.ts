@@ -37,6 +37,7 @@ if (!hasGo) process.stderr.write('\nSKIPPED: the course samples did not run. The
   test.each([
     ['slow-to-n2', 'followers-learned-anew'],
     ['slow-to-n2', 'hopeless-candidate-keeps-nobody-quiet'],
+    ['short-timeouts', 'own-vote-remembered-under-a-leader'],
     ['broadcasts-snapshots', 'other-history-discarded'],
   ])('with %s passes %s', async (names, caseName) => {
     expect(await resultOf(names, caseName)).toMatchObject({ outcome: 'passed' });

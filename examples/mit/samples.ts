@@ -13,6 +13,9 @@ import (
 
 func has(sample string) bool { return strings.Contains(os.Getenv("SAMPLES"), sample) }
 
+// The tester of this year never calls this method.
+func (rf *Raft) CondInstallSnapshot(int, int, []byte) bool { return false }
+
 type Peer interface {
 	Call(name string, args interface{}, reply interface{}) bool
 }
@@ -44,6 +47,11 @@ export const samples: readonly Patch[] = [
         'rf.electionAt = ',
         'long-timeouts',
         'defer func() { rf.electionAt = rf.electionAt.Add(time.Second) }()',
+      ),
+      before(
+        'rf.electionAt = time',
+        'short-timeouts',
+        'rf.electionAt = time.Now().Add(electionAfter); return',
       ),
       before('applyCh <- message', 'no-snapshot-flag', 'message.SnapshotValid = false'),
       before('applyCh <- message', 'no-snapshot-index', 'message.SnapshotIndex = 0'),

@@ -167,11 +167,21 @@ async function addNode(
   const contract = join(program, 'contract');
   await replacePackage(overlay, contract, 'contract');
   const packages: Readonly<Record<string, string>> = { ...places, contract };
-  const built = { hasSnapshots: course.hasSnapshots, countsFromZero: course.skeleton === 'tinykv' };
+  const built = {
+    hasSnapshots: course.hasSnapshots,
+    countsFromZero: course.skeleton === 'tinykv',
+    callsCondInstall: callsCondInstall(course),
+  };
   const constants = Object.entries(built).map(([name, value]) => `const ${name} = ${value}\n`);
   overlay.set(join(program, 'built.go'), ['package main\n', ...constants].join('\n'));
   resolveBridgeImports(overlay, course, packages);
   return importPath(course, program);
+}
+
+/** Without a tester for snapshots, the module decides: the course dropped that method when it became 6.5840. */
+function callsCondInstall({ files, module }: CourseFolder): boolean {
+  const tester = withoutComments(textsOf(files.filter(isTester)).join('\n'));
+  return tester.includes('.SnapshotValid') ? tester.includes('.CondInstallSnapshot(') : module !== '6.5840';
 }
 
 /**

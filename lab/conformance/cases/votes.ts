@@ -73,7 +73,8 @@ export const votes: CaseDefinitions = {
       'microsoft/CCF#8094, 2026',
     ],
     async run(harness) {
-      const begin = async (): Promise<number> => leadThenGoSilent(harness, await getVote(harness, 'n2'));
+      const begin = async (isHurried: boolean): Promise<number> =>
+        leadThenGoSilent(harness, await getVote(harness, 'n2'), isHurried);
       await requestVoteIn(harness, begin, candidateSequence, harness.heartbeatMs);
     },
   },
@@ -84,8 +85,8 @@ export const votes: CaseDefinitions = {
     reports: ['eliben/raft#27, 2026'],
     withoutWrites: true,
     async run(harness) {
-      const lose = async (): Promise<number> =>
-        leadThenGoSilent(harness, (await startCampaign(harness)).term);
+      const lose = async (isHurried: boolean): Promise<number> =>
+        leadThenGoSilent(harness, (await startCampaign(harness)).term, isHurried);
       await requestVoteIn(harness, lose, candidateSequence, harness.heartbeatMs);
       await getVote(harness, 'n4');
     },
@@ -290,11 +291,13 @@ const candidateSequence = ['n3', 'n4', 'n5', 'n3', 'n4'];
  * Sends a heartbeat from n2 as the leader of `term`, then stops n2. Waits until leader stickiness has
  * expired, so that the node no longer ignores vote requests. Not every node has stickiness, so n3 already
  * requests votes in the meantime.
+ * @param isHurried skips the wait, for a node whose own election always comes first
  */
-async function leadThenGoSilent(harness: Harness, term: number): Promise<number> {
+async function leadThenGoSilent(harness: Harness, term: number, isHurried: boolean): Promise<number> {
   const { time, peers, settings, heartbeatMs } = harness;
   await time.within(harness.lead('n2', undefined, term).sendHeartbeat(), prematureWaitMs);
   harness.stopLeader();
+  if (isHurried) return term;
   await peers.whileIsolated(async () => {
     for (let waitedMs = 0; waitedMs <= settings.electionMs[0]; waitedMs += heartbeatMs) {
       void peers.call('n3', voteRequest(term, peers.follower('n3').log.last));
@@ -309,6 +312,7 @@ async function requirePreVotes(harness: Harness): Promise<void> {
   harness.peers.deliveryFilter = allLost;
   const call = await harness.peers.waitForRpc('n1 requests votes', isCampaign);
   if (!isPreVote(call)) throw notApplicable('n1 does not use PreVote');
+  if (harness.isCourseCode) throw notApplicable('PreVote is not part of the course');
 }
 
 function requestPreVote(

@@ -202,16 +202,17 @@ export async function getVote(
  * Calls `prepare` to get a term. Each candidate in turn then requests the node's vote in that term. If the
  * node is already in a later term, its rejections prove nothing, so the function starts over. The harness
  * checks the votes; this function does not.
+ * @param prepare is told to hurry once the node has left its term too early in several attempts
  * @returns the node's last response in that term, or undefined if the node ignored the request
  */
 export async function requestVoteIn(
   harness: Harness,
-  prepare: () => Promise<number>,
+  prepare: (isHurried: boolean) => Promise<number>,
   candidates: readonly NodeId[],
   pauseMs = 0,
 ): Promise<RpcResponse | undefined> {
   for (let tries = 0; tries < laterTermsMax; tries += 1) {
-    const term = await prepare();
+    const term = await prepare(tries >= laterTermsMax / 2);
     const responses: (RpcResponse | undefined)[] = [];
     for (const candidate of candidates) {
       const response = await requestVote(harness, candidate, term, undefined, prematureWaitMs);

@@ -20,7 +20,7 @@ type fieldSpec struct {
 var figure2 = map[string][]fieldSpec{
 	"RequestVote": {
 		{"lastLogTerm", `(last|latest|log).*t(er|re)m`, isNumber, false},
-		{"lastLogIndex", `(last|latest).*(ind|idx)|log(ind|idx)`, isNumber, false},
+		{"lastLogIndex", `(last|latest).*(ind|idx|logid$)|log(ind|idx)`, isNumber, false},
 		{"term", `t(er|re)m`, isNumber, false},
 		{"preVote", preVote, isBool, true},
 	},
@@ -32,7 +32,7 @@ var figure2 = map[string][]fieldSpec{
 		{"entries", ``, isEntries, false},
 		{"leaderCommit", `comm?it`, isNumber, false},
 		{"prevLogTerm", `(pre|last).*t(er|re)m|term.*(before|pre)`, isNumber, false},
-		{"prevLogIndex", `(pre|last).*(ind|idx)|(ind|idx).*(before|pre)`, isNumber, false},
+		{"prevLogIndex", `(pre|last).*(ind|idx|logid$)|(ind|idx).*(before|pre)`, isNumber, false},
 		{"term", `t(er|re)m`, isNumber, false},
 	},
 	"AppendEntries response": {
@@ -44,7 +44,7 @@ var figure2 = map[string][]fieldSpec{
 	"InstallSnapshot": {
 		{"data", ``, isBytes, false},
 		{"lastIncludedTerm", `(last|incl|snap).*t(er|re)m`, isNumber, false},
-		{"lastIncludedIndex", `(last|incl|snap).*(ind|idx)|included$`, isNumber, false},
+		{"lastIncludedIndex", `(last|incl|snap).*(ind|idx)|included$|included?id$`, isNumber, false},
 		{"term", `t(er|re)m`, isNumber, false},
 		{"offset", `offset`, isNumber, true},
 		{"done", `done`, isBool, true},

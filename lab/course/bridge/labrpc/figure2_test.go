@@ -296,3 +296,10 @@ func TestAHandlerMayReturnAnError(t *testing.T) {
 		t.Errorf("got %v", fatal)
 	}
 }
+
+func TestAnIndexMayBeCalledAnID(t *testing.T) {
+	args := struct{ Term, CandidateID, LastLogID, LastLogTerm int }{}
+	if got := readShape(reflect.TypeOf(args), "RequestVote").fields["lastLogIndex"].words; got != "lastlogid" {
+		t.Errorf("got %q", got)
+	}
+}

@@ -6,3 +6,6 @@ const hasSnapshots = true
 // countsFromZero is true if the course prescribes index 0 for an empty log, as TinyKV does. Otherwise
 // labrpc.Learn detects which index the student uses.
 const countsFromZero = false
+
+// callsCondInstall is false if the course's tester never calls CondInstallSnapshot, so that it is dead code.
+const callsCondInstall = true

@@ -24,7 +24,7 @@ func (m message) snapshotProblem(applied int, isStrict bool) string {
 		}
 		return ""
 	}
-	if !isStrict || !hasField(m.value.Type(), "SnapshotIndex") {
+	if !isStrict || !m.has("SnapshotIndex") {
 		return ""
 	}
 	const unchecked = -1

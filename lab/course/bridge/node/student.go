@@ -149,7 +149,7 @@ func (s student) snapshot(index int, data []byte) {
 // 2022 leaves that decision to the student's CondInstallSnapshot. In other years it is always installed.
 func (s student) takesSnapshot(m message) bool {
 	condInstall := labrpc.MethodOf(s.raft, "CondInstallSnapshot")
-	return !condInstall.IsValid() || condInstall.Call([]reflect.Value{m.field("SnapshotTerm"), m.field("SnapshotIndex"), m.field("Snapshot")})[0].Bool()
+	return !callsCondInstall || !condInstall.IsValid() || condInstall.Call([]reflect.Value{m.field("SnapshotTerm"), m.field("SnapshotIndex"), m.field("Snapshot")})[0].Bool()
 }
 
 func savedSnapshot(persister reflect.Value) []byte {
@@ -178,11 +178,25 @@ func (m message) snapshot() []byte {
 	return nil
 }
 
+func (m message) has(names ...string) bool {
+	for _, name := range names {
+		if hasField(m.value.Type(), name) {
+			return true
+		}
+	}
+	return false
+}
+
+var commandIndexNames = []string{"CommandIndex", "Index", "CommandIdx", "CommandId", "CommandID"}
+
 // command returns the message's index and command. The index is 0 if the message has no command.
 func (m message) command() (index int, text string) {
 	if m.isFalse("CommandValid") {
 		return 0, ""
 	}
+	if !m.has("Command") || !m.has(commandIndexNames...) {
+		exitUnsupported("ApplyMsg lacks the field Command or CommandIndex", "Keep the course's names for the fields of ApplyMsg.")
+	}
 	text, _ = m.field("Command").Interface().(string)
-	return intOf(m.field("CommandIndex", "Index")), text
+	return intOf(m.field(commandIndexNames...)), text
 }

@@ -41,3 +41,13 @@ func TestDrainingEndsWhenAModelClosesItsChannel(t *testing.T) {
 		t.Error("a message is left")
 	}
 }
+
+func TestARenamedCommandIndexIsRead(t *testing.T) {
+	renamed := struct {
+		Command   interface{}
+		CommandId uint64
+	}{"put", 7}
+	if index, text := (message{reflect.ValueOf(renamed)}).command(); index != 7 || text != "put" {
+		t.Errorf("got %d and %q", index, text)
+	}
+}
