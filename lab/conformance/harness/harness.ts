@@ -224,8 +224,15 @@ export class Harness implements AsyncDisposable {
         const request = this.peers.rpcsSince(since).findLast(isCampaign);
         const index = leader?.matchIndex ?? 0;
         const acknowledged = { index, term: leader?.log.termAt(index) ?? 0 };
-        if (error instanceof Inconclusive && request !== undefined && request.lastLogTerm < acknowledged.term)
+        if (
+          error instanceof Inconclusive &&
+          request !== undefined &&
+          request.lastLogTerm < acknowledged.term
+        ) {
+          // The judge names the rule more precisely, but does not follow snapshots.
+          this.judge.throwIfEntryLost(undefined);
           requireEntry(request, acknowledged, 'and so could not be elected');
+        }
         throw error;
       });
     return term;
