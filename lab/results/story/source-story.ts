@@ -22,7 +22,7 @@ const sourceStep = z.object({
 export type SourceStep = Readonly<z.infer<typeof sourceStep>>;
 
 /** The statement at which a violation shows. The cause may be in code that ran earlier. */
-export const sourceLocation = sourceStep.pick({ file: true, line: true, excerpt: true }).extend({
+const sourceLocation = sourceStep.pick({ file: true, line: true, excerpt: true }).extend({
   function: z.string().optional(),
   /** What the node did there, as a clause: "n1 granted n3 its vote in term 20". */
   action: z.string(),
