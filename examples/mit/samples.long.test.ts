@@ -53,6 +53,7 @@ if (!hasGo) process.stderr.write('\nSKIPPED: the course samples did not run. The
     ['loses-snapshot-term', 'snapshot-brings-state', {}],
     ['leader-clears-vote', 'leader-keeps-its-vote', { rule: 'one-vote-a-term' }],
     ['keeps-conflicts', 'other-history-discarded', { seen: expect.stringMatching(/\d+–\d+/) }],
+    ['erases-snapshot', 'snapshot-survives-restart', { seen: expect.stringContaining('Persister') }],
     ['no-snapshot-flag', 'snapshot-brings-state', { seen: expect.stringContaining('SnapshotValid') }],
     ['no-snapshot-index', 'snapshot-brings-state', { seen: expect.stringContaining('SnapshotIndex') }],
     ['no-snapshot-data', 'snapshot-brings-state', { seen: expect.stringContaining('SnapshotValid') }],

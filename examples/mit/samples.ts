@@ -37,6 +37,7 @@ export const samples: readonly Patch[] = [
       ['[]*labrpc.ClientEnd', '[]Peer'],
       ['[]*labrpc.ClientEnd', '[]Peer'],
       before('rf.readPersist(', 'panics-in-bridge', 'return nil'),
+      before('rf.persister.Save(', 'erases-snapshot', 'defer rf.persister.Save(state.Bytes(), nil)'),
       before('rf.replicateToAll()', 'panics-in-start', 'rf.log[len(rf.log)].Term++'),
       before(
         'return rf.lastIndex(), ',

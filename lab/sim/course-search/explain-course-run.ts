@@ -111,12 +111,14 @@ async function runWithStacks(
 /** The faults that never restart a node. */
 const faultsWithoutRestart = 'partition,pause';
 
+/** Matches a call that saves, also of a method that the student has added to the Persister. */
+const saveCall = /\.\w*Save\w*\(|\bpersister\.(?!Read|Copy|\w*Size)\w+\(/;
+
 function notesOn({ program, folder }: BuiltCourse, { judgement }: JudgedRun): string[] {
   const neverSaves =
     folder.skeleton === 'mit' &&
     !folder.files.some(
-      ({ path, text }) =>
-        !/(?:persister|config|_test)\.go$/.test(path) && /\.Save\w*\(/.test(withoutComments(text)),
+      ({ path, text }) => !/(?:config|_test)\.go$/.test(path) && saveCall.test(withoutComments(text)),
     );
   const hasRestart = [...judgement.facts.lives.values()].some(({ length }) => length > 1);
   return [

@@ -159,10 +159,9 @@ function logUpdateAt(steps: readonly NodeStep[], from: number, sources: Sources)
     steps.slice(Math.max(0, from), next < 0 || from < 0 ? undefined : next),
     sources,
   ).at(-1);
-  return firstOf(
-    actionOf(change, 'updated its log'),
-    handled(steps[from], sources, ', and left its log as it was'),
-  );
+  // Without any recorded change, the log may have a name that the lab does not recognize.
+  const remark = changesOf('log', steps).length > 0 ? ', and left its log as it was' : '';
+  return firstOf(actionOf(change, 'updated its log'), handled(steps[from], sources, remark));
 }
 
 const lastAppend: Finder = (steps, sources) => {

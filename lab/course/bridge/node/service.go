@@ -209,6 +209,9 @@ func (s *service) applyCommand(index int, text string) bool {
 			"again. The course's tests allowed that until 2021, but the lab cannot rebuild its state machine without them", index),
 			"To test restarts, do not persist lastApplied (Figure 2 lists it as volatile).")
 	}
+	if s.isRestart && !s.order.hasEntry && s.registers.Applied == 0 && index > 1 {
+		exitWithoutSnapshot(index)
+	}
 	isStrict := s.snapshotAt > 0 && s.isMade() && s.student.hasStrictTester
 	if !s.order.admits(index, s.registers.Applied, isStrict) {
 		return false
