@@ -3,7 +3,8 @@ import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { Option, type Command } from 'commander';
 import { parseArgsStringToArgv } from 'string-argv';
-import { defaultRubric, readRubric } from '../grade/rubric/read-rubric.ts';
+import { isCourse } from '../grade/disk-fault-items.ts';
+import { courseRubric, defaultRubric, readRubric } from '../grade/rubric/read-rubric.ts';
 import { readOverrides } from '../grade/review/read-overrides.ts';
 import { rubricPoints } from '../grade/rubric/rubric.ts';
 import { describeClocks } from '../grade/outputs/describe-clock.ts';
@@ -147,6 +148,10 @@ async function gradeClass(directory: string, options: GradeCommandOptions): Prom
   logLine(
     `${rubric.title}: ${rubricPoints(rubric)} points, ${submissions.length} submissions, ${workers} at a time${options.slurm === undefined ? '' : ' in each job'}, into ${options.out}`,
   );
+  if (options.rubric === defaultRubric && submissions.some(isCourse))
+    logLine(
+      `This rubric is for the lab's own course. For MIT's course or TinyKV, add --rubric ${relative('.', courseRubric)}.`,
+    );
   if (submissions.length === 0)
     logLine(
       'This share of the grading is empty: the submissions were split into more shares than there are submissions.',
