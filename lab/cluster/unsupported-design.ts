@@ -18,7 +18,8 @@ export class UnsupportedDesign extends Untranslatable {
 
 /** Returns undefined if the node exited for any other reason, in which case the node is to blame. */
 export function unsupportedDesignIn(output: string): UnsupportedDesign | undefined {
-  const { reason, remedy }: Partial<Skip> = marker.exec(output)?.groups ?? panicOfBridge(output) ?? {};
+  const found: Partial<Skip> = marker.exec(output)?.groups ?? panicOfBridge(output) ?? {};
+  const { reason, remedy } = found;
   return reason === undefined || remedy === undefined ? undefined : new UnsupportedDesign({ reason, remedy });
 }
 

@@ -147,8 +147,10 @@ export class NemesisRunner {
     // nodes (`like:<step>`).
     this.#targets.set(step.id, found.nodes);
     const remark = pin === undefined ? undefined : pinnedRemark(step.fault, found, this.#view());
-    if (cluster.diskFaultsSkipped === undefined || !affectsDisks(fault))
-      return await this.#inject(step, found, remark, random, signal);
+    if (cluster.diskFaultsSkipped === undefined || !affectsDisks(fault)) {
+      await this.#inject(step, found, remark, random, signal);
+      return;
+    }
     this.#record('skipped', found, cluster.diskFaultsSkipped.reason);
     const fallback = fallbackFor(fault);
     if (fallback === undefined) return;

@@ -116,7 +116,10 @@ describe('a submission that the lab could not grade', () => {
       without(whole.parts.length),
     ];
     const rendered = [...samples.map(renderAutolab), ...summaryLines(samples), ''].join('\n');
-    expectGolden(rendered.replaceAll(labCommand, 'raft-lab'), new URL('testdata/reports.golden.txt', import.meta.url));
+    expectGolden(
+      rendered.replaceAll(labCommand, 'raft-lab'),
+      new URL('testdata/reports.golden.txt', import.meta.url),
+    );
   });
 
   test('has no score before grading starts, in case the lab fails at that point', () => {
