@@ -68,6 +68,7 @@ export default {
         'lab/cluster/docker/images/submission-image.long.test.ts',
         'lab/grade/work/prepare-course.long.test.ts',
         'examples/python/python.long.test.ts',
+        'examples/mit/samples.long.test.ts',
         'examples/mit/simulation.long.test.ts',
         'docs/mutants.test.ts',
         'docs/mutants.long.test.ts',

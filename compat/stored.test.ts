@@ -5,7 +5,6 @@ import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { Readable } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
-import { parse } from 'csv-parse/sync';
 import { run as checkHistory } from '../checker/cli/run.ts';
 import { grade } from '../lab/grade/grade.ts';
 import { formerDigest } from '../lab/grade/rubric/former-digest.ts';
@@ -119,9 +118,8 @@ test.each(['7d7b012', 'd14cd4e', '6d462f2c'])(
       replaced.restore();
     }
     expect(stopping.signal.aborted).toBe(false);
-    const released = parse(await readFile(join(grades, 'grades.csv')));
-    const rows = parse(await readFile(join(copy, 'grades.csv')));
-    // New columns may only follow the released ones.
-    expect(rows.map((row) => row.slice(0, released[0]?.length))).toEqual(released);
+    expect(await readFile(join(copy, 'grades.csv'), 'utf8')).toBe(
+      await readFile(join(grades, 'grades.csv'), 'utf8'),
+    );
   },
 );

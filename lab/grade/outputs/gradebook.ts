@@ -8,15 +8,8 @@ import { describeDecision, describeDoubts } from './describe-review.ts';
 
 const ownColumns = {
   first: ['submission', 'name', 'score', 'maximum', 'not graded', 'finished'],
-  last: [
-    'note',
-    'digest',
-    'review status',
-    'review reason',
-    'provisional score',
-    'lab score',
-    'instructor comment',
-  ],
+  last: ['note', 'digest'],
+  review: ['review status', 'review reason', 'provisional score', 'lab score', 'instructor comment'],
 };
 
 /** A part that is named like one of the lab's columns gets a prefix. No part has a space in its name. */
@@ -44,9 +37,11 @@ export function renderGradebook(grades: readonly ReviewedGrade[]): string {
     'lab score': grade.labEarned,
     'instructor comment': describeDecision(grade).join(' '),
   }));
+  // Regrading a class without reviews must leave its gradebook as earlier releases wrote it.
+  const hasReview = grades.some(({ review, labEarned }) => (review ?? labEarned) !== undefined);
   return stringify(rows, {
     header: true,
-    columns: [...ownColumns.first, ...parts, ...ownColumns.last],
+    columns: [...ownColumns.first, ...parts, ...ownColumns.last, ...(hasReview ? ownColumns.review : [])],
     // A name that starts with "=" must not be evaluated as a formula by a spreadsheet.
     escape_formulas: true,
   });

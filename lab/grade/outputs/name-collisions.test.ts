@@ -41,7 +41,7 @@ test.each([...columns, 'constructor', 'prepare', 'contract', 'rules', 'scores', 
     const files = renderAll([fullMarks(name, [name, 'other'])], info);
     const [names = [], row = []] = parse(files.get('grades.csv') ?? '');
     expect(new Set(names).size).toBe(header.length + 2);
-    expect(row).toEqual([name, 'Ada', '3', '3', '0', 'yes', '1', '2', '', 'digest', '', '', '', '', '']);
+    expect(row).toEqual([name, 'Ada', '3', '3', '0', 'yes', '1', '2', '', 'digest']);
     expect(names[row.indexOf('1')]).toBe(columns.includes(name) ? `part ${name}` : name);
     const own = (file: string): string => files.get(`submissions/${name}/${file}`) ?? '';
     expect(JSON.parse(own('results.json'))).toMatchObject({ score: 3, tests: [{ score: 1 }, { score: 2 }] });
