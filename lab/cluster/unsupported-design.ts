@@ -1,5 +1,4 @@
 /** Recognizes a node of course code that exited because the lab's own Go code cannot support its design. */
-import { basename } from 'node:path';
 import type { Skip } from '../support/check-outcome.ts';
 import { Untranslatable } from './protocols/peer-protocol.ts';
 
@@ -39,7 +38,7 @@ function panicOfBridge(output: string): Skip | undefined {
   const [, , place = ''] = frames.find(([, name = '']) => !standardLibrary.test(name)) ?? [];
   if (!bridgeFile.test(place) || asInCourse.test(place)) return undefined;
   return {
-    reason: `the lab's bridge to your Raft panicked at ${basename(place)} (${panic[1]})`,
+    reason: `the lab's bridge to your Raft panicked at ${place.replace(/.*\//, '')} (${panic[1]})`,
     remedy:
       "This shows no bug in your Raft. Check that Make, Start, GetState and ApplyMsg have the course's types.",
   };
