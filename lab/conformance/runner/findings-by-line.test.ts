@@ -15,6 +15,7 @@ function failuresIn(functions: Readonly<Partial<Record<string, string>>>): Faile
 }
 
 test.each([
+  [2, { 'late-append-deletes-nothing': 'append', 'other-history-discarded': 'install' }],
   [2, { 'late-append-deletes-nothing': 'append', 'entries-behind-snapshot-stay': 'install' }],
   [2, { 'late-append-deletes-nothing': 'append', 'shorter-log-loses': 'vote' }],
   [1, { 'late-append-deletes-nothing': 'append', 'shorter-log-loses': 'append' }],

@@ -30,15 +30,19 @@ function functionOf({
 }
 
 /**
- * Two functions that violate the same rule have a bug each. A vote for an outdated log is a bug of its own too,
- * unless a snapshot is involved: had the voter lost entries, its line would be the one that removed them.
+ * Two functions that violate the same rule have a bug each. A wrongly installed snapshot is a bug of its own. So is a
+ * vote for an outdated log, unless a snapshot is involved: had the voter lost entries, its line would be the one that
+ * removed them.
  */
 function split(finding: SuiteFinding, setting: Setting): readonly SuiteFinding[] {
   const { evidence, others } = finding;
   const own = functionOf(evidence);
   const other = others
     .filter(
-      ({ rule, testCase }) => rule === evidence.rule || (rule === 'votes-for-newer-logs' && !testCase.needs),
+      ({ rule, testCase }) =>
+        rule === evidence.rule ||
+        rule === 'installs-news' ||
+        (rule === 'votes-for-newer-logs' && !testCase.needs),
     )
     .map(functionOf)
     .find((name) => name !== undefined && name !== own);
