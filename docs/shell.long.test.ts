@@ -111,6 +111,7 @@ beforeAll(async () => {
     cpSync(join(home, 'examples/python'), join(parent, 'submissions/ann'), { recursive: true });
     cpSync(join(home, 'lab/grade/rubric/default'), parent, { recursive: true });
     renameSync(join(parent, 'rubric.yaml'), join(parent, 'my-rubric.yaml'));
+    writeFileSync(join(parent, 'overrides.yaml'), 'submissions:\n');
     writeScript(join(parent, 'my-node'), node);
   }
   writeFileSync(join(checkout, 'my-bug.json'), JSON.stringify(reproducer));

@@ -74,6 +74,7 @@ interface StoredResult {
   readonly rule: string;
   readonly outcome: string;
   readonly seen?: string;
+  readonly isAdvice?: boolean;
   readonly wasBusy?: boolean;
 }
 
@@ -207,7 +208,11 @@ testWith('etcd')('etcd passes the conformance tests, and fails them without fsyn
   using _disks = selectDisks('loop');
   const withOutcome = runSuite('etcd', 'etcd', ...(isNightly ? [] : ['--only', '5.2']));
   expect(withOutcome('kept').length).toBeGreaterThan(isNightly ? 100 : 10);
-  expect(withOutcome('broken').map(({ name, seen }) => ({ name, seen }))).toEqual([]);
+  // etcd resets its election timer for every higher term. Without PreVote, the default until 3.5, that earns a hint.
+  const unexpected = withOutcome('broken').filter(
+    ({ name, isAdvice }) => !(isAdvice === true && name === 'hopeless-candidate-keeps-nobody-quiet'),
+  );
+  expect(unexpected.map(({ name, seen }) => ({ name, seen }))).toEqual([]);
   // A stall of the lab during the restart makes the test case inconclusive.
   await retryTest(attemptsMax, () => {
     const withoutFsync = runSuite('etcd', 'etcd --unsafe-no-fsync', '--only', 'log-survives-restart');
