@@ -1,7 +1,7 @@
 /**
  * Follows the course as a student does, in every language: creates a starter, verifies it, applies the solution
  * from `examples/solved`, and runs the commands of the labs. The commands are read from the pages. Except in the
- * nightly run, only Python runs them all.
+ * nightly run, Python runs some of the labs, and the other languages only the first command.
  */
 import { spawnSync } from 'node:child_process';
 import { cpSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
@@ -148,12 +148,13 @@ for (const language of languages) {
         expect(run(`git apply '${patch}'`, folder)).toMatchObject({ status: 0, stderr: '' });
       });
 
-      for (const command of solvedCommands.filter((each) => isComplete || each.endsWith(' contract')))
+      const parts = isComplete ? / (?:election|persistence)$/ : / contract$/;
+      for (const command of sample(solvedCommands, (each) => parts.test(each)))
         test(`passes ${command}`, () => expectPass(command, folder));
 
       if (isNightly) test('passes every crash point', () => expectPass(crashTest, folder));
 
-      for (const command of isComplete ? laterCommands : [])
+      for (const command of isComplete ? sample(laterCommands, 1) : [])
         test(`lacks the feature for ${command}`, async () => {
           const { exitCode, stages } = await verify(command, folder);
           expect(stages.at(-1)).toMatchObject({ outcome: 'skipped' });

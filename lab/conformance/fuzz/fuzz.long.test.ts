@@ -42,15 +42,16 @@ if (isNightly)
     limitMs,
   );
 
-test(
-  'a leader that serves stale reads is caught',
-  async () => {
-    const { summary, reproducer } = await search(limitMs / 2, 'stale-reads');
-    expect(reproducer).toMatchObject({ mistake: 'answers' });
-    expect(reproducer?.steps.map((step) => step.do)).toContain('elect');
-    const screen = suiteFailure({ results: [], command: 'raft-lab rules', fuzz: summary });
-    expect(screen?.headline).toContain(reproducer?.seen);
-    expect(screen?.steps?.map(({ text }) => text)).toEqual(summary.failure?.steps);
-  },
-  limitMs,
-);
+if (isNightly)
+  test(
+    'a leader that serves stale reads is caught',
+    async () => {
+      const { summary, reproducer } = await search(limitMs / 2, 'stale-reads');
+      expect(reproducer).toMatchObject({ mistake: 'answers' });
+      expect(reproducer?.steps.map((step) => step.do)).toContain('elect');
+      const screen = suiteFailure({ results: [], command: 'raft-lab rules', fuzz: summary });
+      expect(screen?.headline).toContain(reproducer?.seen);
+      expect(screen?.steps?.map(({ text }) => text)).toEqual(summary.failure?.steps);
+    },
+    limitMs,
+  );
