@@ -9,6 +9,7 @@ import {
   type EndpointErrorCode,
   type EndpointRequest,
 } from './endpoint.ts';
+import { Transcript } from './transcript.ts';
 
 /** The maximum number of connections to one node. Further requests wait for a free connection. */
 const connectionsMax = 256;
@@ -54,6 +55,10 @@ export class HttpEndpoint implements Endpoint, AsyncDisposable {
   send(request: EndpointRequest): Promise<EndpointResponse> {
     const { method, path, headers, body = null, timeoutMs } = request;
     const call = new Call(`${method} ${this.origin}${path}`, timeoutMs);
+    Transcript.current?.add(
+      `${method} ${path} ${body ?? ''}`,
+      call.response.promise.then((response) => `${response.status} ${response.body}`),
+    );
     try {
       this.#pool.dispatch({ method, path, headers: { ...headers }, body }, call);
     } catch (error) {
