@@ -8,7 +8,7 @@ export type {
 } from './cluster/custom-cluster.ts';
 export { createDockerCluster } from './cluster/create-docker-cluster.ts';
 export { createProcessCluster } from './cluster/process/process-cluster.ts';
-export type { Adapter, LaunchSettings, NodeHandle } from './cluster/adapters/adapter.ts';
+export type { FullAdapter as Adapter, Adapter as BasicAdapter, LaunchSettings, NodeHandle } from './cluster/adapters/adapter.ts';
 export { adapterFor } from './cluster/adapters/load-adapter.ts';
 export type { HistoryEvent } from './formats/history/history.ts';
 export { readHistory } from './formats/history/read-history.ts';

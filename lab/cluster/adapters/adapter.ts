@@ -19,16 +19,18 @@ export interface LaunchSettings {
   /** The data directory. It is empty at first, and is the only storage that survives a restart. */
   readonly data: string;
   /**
-   * The address at which this node reaches each peer. These addresses differ from node to node, because each
-   * directed link has its own proxy.
+   * The address at which this node reaches each peer. On assigned links these addresses differ from node to
+   * node, because each directed link has its own proxy.
    */
   readonly peers: ReadonlyMap<NodeId, string>;
-  /**
-   * Each node's advertised address, such as `n2:7002`. The host name resolves differently on each node. For
-   * example, on n1 the name `n2` resolves to the proxy for the link from n1 to n2. A node also reaches
-   * itself at its own address.
-   */
+  /** Each node's advertised address, such as `n2:7001`. It is valid on every node, including its owner. */
   readonly names: ReadonlyMap<NodeId, string>;
+  /** Each node's IP address. Only transparent links have them. */
+  readonly ips?: ReadonlyMap<NodeId, string>;
+  /** The address at which the nodes reach each node's client port. Only transparent links have them. */
+  readonly clientAddresses?: ReadonlyMap<NodeId, string>;
+  /** Whether the node has not been ready since its disk was last empty. */
+  readonly isFirstStart?: boolean;
   /** The addresses for each of the adapter's `extraPorts`, by name. */
   readonly extraPorts?: Readonly<Record<string, ExtraPort>>;
   /** Whether this is the only real node, as in `raft-lab rules`. Its fake peers serve only Raft RPCs. */
@@ -60,6 +62,8 @@ export type DataFiles = Readonly<Record<string, string | Uint8Array>>;
 export interface Launch {
   readonly arguments?: readonly string[];
   readonly environment?: Readonly<Record<string, string>>;
+  /** Whether the node's working directory is its data directory, for a system that writes to relative paths. */
+  readonly startsInData?: boolean;
 }
 
 /** A node's HTTP response. `json` is undefined if the body is not JSON. */
@@ -137,7 +141,30 @@ export interface Adapter {
    * lab then injects power cuts and disk failures only if the user selects these faults explicitly.
    */
   readonly acknowledgesUnflushed?: boolean;
-  /** Names for further TCP ports on which the nodes connect to each other. */
+  /**
+   * With `transparent` links, each node has one address in a private network, and may use any port. With
+   * `assigned` links, it must use the addresses in its settings, and a process stays in this machine's network.
+   * By default, clusters have transparent links if the machine supports them.
+   */
+  readonly links?: 'transparent' | 'assigned';
+  /** Returns the ports on which a node listens, if the lab cannot choose them. */
+  ports?(node: NodeId): { readonly client: number; readonly peer?: number | undefined };
+  /** Set this if the nodes dial each other as `localhost:PORT`. A port then leads to the node that listens on it. */
+  readonly localhost?: boolean;
+  /** The number of nodes, if the system supports only one cluster size. */
+  readonly nodes?: number;
+  /** Whether the nodes of a new cluster start one by one, each after the cluster has accepted a write. */
+  readonly startsInOrder?: boolean;
+  /**
+   * Adds a node to a new cluster, once that node has started. The lab repeats the call until it succeeds. This
+   * method implies `startsInOrder`.
+   * @param first the node that started the cluster
+   * @param settings those of `joiner`
+   */
+  join?(first: NodeHandle, settings: LaunchSettings, joiner: NodeHandle): Promise<void>;
+  /** Releases what the adapter holds for a cluster that has ended. */
+  dispose?(token: string): Promise<void> | void;
+  /** Names for further ports, whose addresses the lab adds to the settings. Nodes may also choose their own. */
   readonly extraPorts?: readonly string[];
   /** Returns the files to put into the data directory whenever a node starts with an empty disk. */
   prepareNode?(settings: LaunchSettings): DataFiles | Promise<DataFiles>;
@@ -155,9 +182,9 @@ export interface Adapter {
    * If the key's value is `from`, writes `to` and returns `true`. Otherwise returns `{ found }` with the
    * current value, or `false` if the system does not report that value.
    */
-  compareAndSet(node: NodeHandle, key: string, from: string | null, to: string): Promise<boolean | Mismatch>;
+  compareAndSet?(node: NodeHandle, key: string, from: string | null, to: string): Promise<boolean | Mismatch>;
   /** Returns the node's role and term from its local state. This must also work while there is no leader. */
-  status(node: NodeHandle): Promise<AdapterStatus>;
+  status?(node: NodeHandle): Promise<AdapterStatus>;
   /** Transfers leadership to the node `to`. */
   transfer?(node: NodeHandle, to: NodeId): Promise<void>;
   readonly members?: Members;
@@ -168,4 +195,10 @@ export interface Adapter {
    * field to run the conformance tests.
    */
   readonly wire?: KnownProtocol;
+}
+
+/** An adapter that has a compare-and-set and a status. The package exports this type as `Adapter`. */
+export interface FullAdapter extends Adapter {
+  compareAndSet(node: NodeHandle, key: string, from: string | null, to: string): Promise<boolean | Mismatch>;
+  status(node: NodeHandle): Promise<AdapterStatus>;
 }

@@ -5,19 +5,19 @@
 import { inspect } from 'node:util';
 import * as z from 'zod';
 import { usage } from '../../support/lab-error.ts';
+import { needsTransparentLinks } from '../network/transparent/addresses.ts';
 import { protocolNames } from '../protocols/known-protocols.ts';
 import type { Adapter } from './adapter.ts';
 
-const required = ['launch', 'read', 'write', 'compareAndSet', 'status'] as const;
+const required = ['launch', 'read', 'write'] as const;
 /**
  * The upper limit for an adapter's timeouts. It must be far below one day, the longest duration that a test
  * plan accepts, because a fault lasts a multiple of the election timeout.
  */
 const timeMsMax = 600_000;
-/** The port numbers of a container cluster (`docker/ports.ts`) have room for this many. */
-const extraPortsMax = 8;
 
 const method = z.custom((value) => typeof value === 'function', 'a function');
+const flag = z.boolean('true or false');
 const milliseconds = z.int(`whole milliseconds from 1 to ${timeMsMax}`).min(1).max(timeMsMax);
 const times = z
   .object(
@@ -50,11 +50,19 @@ const extraPorts = z
     z.string('a name').regex(/^[a-z]\w*$/i, 'a name of letters, digits and underscores'),
     'a list of names',
   )
-  .max(extraPortsMax, `at most ${extraPortsMax} names`)
   .refine((names) => new Set(names).size === names.length, 'distinct names');
 const optionalFields = z.object({
   times: times.optional(),
-  acknowledgesUnflushed: z.boolean('true or false').optional(),
+  acknowledgesUnflushed: flag.optional(),
+  links: z.enum(['transparent', 'assigned'], '"transparent" or "assigned"').optional(),
+  ports: method.optional(),
+  localhost: flag.optional(),
+  nodes: z.int('a number from 1 to 15').min(1).max(15).optional(),
+  startsInOrder: flag.optional(),
+  join: method.optional(),
+  dispose: method.optional(),
+  compareAndSet: method.optional(),
+  status: method.optional(),
   extraPorts: extraPorts.optional(),
   prepareNode: method.optional(),
   prepareCluster: method.optional(),
@@ -78,6 +86,10 @@ export function checkAdapter(adapter: Partial<Adapter> | undefined, name: string
     );
   const wire = typeof adapter?.wire === 'object' ? protocolOptions : protocolName;
   const issues = optionalFields.extend({ wire: wire.optional() }).safeParse(adapter).error?.issues ?? [];
+  if (adapter?.links === 'assigned' && needsTransparentLinks(adapter))
+    throw usage(
+      `${name} sets "ports", "extraPorts" or "localhost", which need transparent links. Remove "links".`,
+    );
   if (issues.length === 0) return adapter as Adapter;
   const lines = issues.map(({ path, message }) => {
     const found = path.reduce<unknown>((value, key) => (value as Record<PropertyKey, unknown>)[key], adapter);

@@ -13,7 +13,7 @@ test('reports the status of a learner, although a learner refuses to list the me
     ],
   ]);
   const learner = { http: (_method: string, path: string) => Promise.resolve(responses.get(path)) };
-  expect(await etcd.status(learner as unknown as NodeHandle)).toEqual({
+  expect(await etcd.status?.(learner as unknown as NodeHandle)).toEqual({
     role: 'follower',
     term: 4,
     commitIndex: 9,

@@ -40,11 +40,17 @@ export class ProxiedLink {
   #enabled = false;
   #turn: Promise<void> = Promise.resolve();
 
-  /** @param proxy a newly created proxy, disabled and without toxics */
+  /** @param proxy a new proxy, disabled and without toxics */
   constructor(proxy: Proxy, recovery: ServerRecovery, onDrop?: DropListener) {
     this.#proxy = proxy;
     this.#recovery = recovery;
     this.#onDrop = onDrop;
+  }
+
+  /** Creates the proxy, if the server does not have it yet. */
+  async create(toxics: readonly NamedToxic[]): Promise<void> {
+    for (const toxic of toxics) this.#toxics.set(toxic.name, toxic);
+    await this.#inTurn(() => this.#recovery.apply(() => this.recreate()));
   }
 
   async add(toxics: readonly NamedToxic[]): Promise<void> {

@@ -9,7 +9,7 @@ import type { Flow, LinkEffect, LinkRule } from './links.ts';
 export interface DirectedProxy extends Flow {
   readonly listen: string;
   readonly upstream: string;
-  /** The name of the adapter's extra port to which this proxy leads. Its traffic is never captured. */
+  /** The port to which this proxy leads, if it is not the link's main one. Its traffic is never captured. */
   readonly extraPort?: string;
   /**
    * This proxy's position on a link whose messages are captured. Toxiproxy cannot parse messages, so such a

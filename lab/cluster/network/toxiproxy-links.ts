@@ -1,4 +1,4 @@
-import type { Toxiproxy } from 'toxiproxy-node-client';
+import { Proxy, type ICreateProxyBody, type Toxiproxy } from 'toxiproxy-node-client';
 import { LabError } from '../../support/lab-error.ts';
 import { inParallel } from './in-parallel.ts';
 import type { Flow, LinkRule, Links } from './links.ts';
@@ -11,9 +11,15 @@ import { takesToxics, toxicsOf, type DirectedProxy, type ToxicPlacement } from '
 /** The maximum number of links that are updated concurrently through the proxy's API. */
 const linksMax = 16;
 
-interface LinkToxics {
-  readonly link: ProxiedLink;
+/** The toxics of one fault, for one stream of all proxies between two ends. */
+interface Placement extends ToxicPlacement {
   readonly toxics: readonly NamedToxic[];
+}
+
+interface Link {
+  readonly ends: DirectedProxy;
+  readonly link: ProxiedLink;
+  readonly server: ProxyServer;
 }
 
 /** A server and the proxies to create on it. */
@@ -32,18 +38,16 @@ export interface ProxyServer {
  * the others active.
  */
 export class ToxiproxyLinks implements Links {
-  /** Each link with the description of its proxy. */
-  readonly #links: readonly (readonly [DirectedProxy, ProxiedLink])[];
+  readonly #links: Link[] = [];
+  readonly #recoveries = new Map<ProxyServer, ServerRecovery>();
+  readonly #capture: Toxiproxy | undefined;
   readonly #messageFaults: MessageFaults;
-  readonly #imposed = new Map<string, readonly LinkToxics[]>();
+  readonly #imposed = new Map<string, readonly Placement[]>();
   #impositions = 0;
 
-  private constructor(
-    servers: readonly ProxyServer[],
-    links: readonly (readonly [DirectedProxy, ProxiedLink])[],
-  ) {
-    this.#links = links;
-    this.#messageFaults = new MessageFaults(servers.find(({ isCapturing }) => isCapturing)?.toxiproxy);
+  private constructor(servers: readonly ProxyServer[]) {
+    this.#capture = servers.find(({ isCapturing }) => isCapturing)?.toxiproxy;
+    this.#messageFaults = new MessageFaults(this.#capture);
   }
 
   /**
@@ -52,37 +56,25 @@ export class ToxiproxyLinks implements Links {
    * not respond or cannot listen.
    */
   static async create(...servers: readonly ProxyServer[]): Promise<ToxiproxyLinks> {
-    const capture = servers.find(({ isCapturing }) => isCapturing)?.toxiproxy;
-    const links = await Promise.all(
-      servers.map(async ({ toxiproxy, proxies, restart }) => {
-        const byName = await toxiproxy.populate(
-          proxies.map(({ listen, upstream, ...ends }) => ({
-            name: proxyNameOf(ends),
-            listen,
-            upstream,
-            enabled: false,
-          })),
-        );
-        const recovery: ServerRecovery = new ServerRecovery(restart, async () => {
-          await inParallel(
-            linksMax,
-            created.map(
-              ([, link]) =>
-                () =>
-                  link.recreate(),
-            ),
-          );
-        });
-        const created = proxies.map((ends) => {
-          const proxy = byName[proxyNameOf(ends)];
-          if (proxy === undefined)
-            throw new LabError('links', `the network proxy did not create ${proxyNameOf(ends)}`);
-          return [ends, new ProxiedLink(proxy, recovery, capture && dropListenerOf(capture, ends))] as const;
-        });
-        return created;
+    const links = new ToxiproxyLinks(servers);
+    await Promise.all(
+      servers.map(async (server) => {
+        const { toxiproxy, proxies } = server;
+        await toxiproxy.populate(proxies.map(settingsOf));
+        for (const ends of proxies) links.#register(server, ends);
       }),
     );
-    return new ToxiproxyLinks(servers, links.flat());
+    return links;
+  }
+
+  /** Creates further proxies, disabled and with the active faults. No fault may change meanwhile. */
+  async addProxies(server: ProxyServer, proxies: readonly DirectedProxy[]): Promise<void> {
+    const active = [...this.#imposed.values()].flat();
+    const calls = proxies.map((ends) => () => {
+      const toxics = active.filter((placement) => isFor(ends, placement)).flatMap(({ toxics }) => toxics);
+      return this.#register(server, ends).create(toxics);
+    });
+    await inParallel(linksMax, calls);
   }
 
   async impose(name: string, rules: readonly LinkRule[]): Promise<void> {
@@ -101,7 +93,7 @@ export class ToxiproxyLinks implements Links {
   async move(name: string, rules: readonly LinkRule[]): Promise<void> {
     const before = this.#activePlacements(name);
     const wanted = this.#placementsOf(rules);
-    const isIn = (all: readonly LinkToxics[], placement: LinkToxics): boolean =>
+    const isIn = (all: readonly Placement[], placement: Placement): boolean =>
       all.some((other) => isSameStream(placement, other));
     const added = wanted.filter((placement) => !isIn(before, placement));
     const kept = before.filter((placement) => isIn(wanted, placement));
@@ -137,39 +129,62 @@ export class ToxiproxyLinks implements Links {
    * one connection at a time, which would block the links for seconds after the node has restarted.
    */
   async suspend(node: NodeId): Promise<void> {
-    await this.#enable(node, false);
+    await this.enable(({ to }) => to === node, false);
   }
 
   /** Opens all links to a node, with the faults that are currently active. */
   async resume(node: NodeId): Promise<void> {
-    await this.#enable(node, true);
+    await this.enable(({ to }) => to === node, true);
   }
 
-  async #enable(node: NodeId, enabled: boolean): Promise<void> {
-    const calls = this.#links.flatMap(([{ to }, link]) => (to === node ? [() => link.enable(enabled)] : []));
+  /** Opens or closes the selected proxies. */
+  async enable(isSelected: (ends: DirectedProxy) => boolean, enabled: boolean): Promise<void> {
+    const calls = this.#links.flatMap(({ ends, link }) =>
+      isSelected(ends) ? [() => link.enable(enabled)] : [],
+    );
     await inParallel(linksMax, calls);
   }
 
-  #activePlacements(name: string): readonly LinkToxics[] {
+  #register(server: ProxyServer, ends: DirectedProxy): ProxiedLink {
+    const recovery =
+      this.#recoveries.get(server) ?? new ServerRecovery(server.restart, () => this.#recreate(server));
+    this.#recoveries.set(server, recovery);
+    const proxy = new Proxy(server.toxiproxy, { ...settingsOf(ends), toxics: [] });
+    const link = new ProxiedLink(proxy, recovery, this.#capture && dropListenerOf(this.#capture, ends));
+    this.#links.push({ ends, link, server });
+    return link;
+  }
+
+  async #recreate(restarted: ProxyServer): Promise<void> {
+    const calls = this.#links.flatMap(({ server, link }) =>
+      server === restarted ? [() => link.recreate()] : [],
+    );
+    await inParallel(linksMax, calls);
+  }
+
+  #activePlacements(name: string): readonly Placement[] {
     const placements = this.#imposed.get(name);
     if (placements === undefined) throw new LabError('links', `no fault named ${name} is active`);
     return placements;
   }
 
-  #placementsOf(rules: readonly LinkRule[]): LinkToxics[] {
+  #placementsOf(rules: readonly LinkRule[]): Placement[] {
     const imposition = ++this.#impositions;
-    return rules.flatMap(toxicsOf).flatMap(({ toxics, stream, ...pair }, index) => {
-      const named = toxics.map((body, position) => ({
+    return rules.flatMap(toxicsOf).map((placement, index) => {
+      const { from, to, stream } = placement;
+      if (!this.#links.some(({ ends }) => isFor(ends, placement)))
+        throw new LabError('links', `there is no link from ${from} to ${to}`);
+      const toxics = placement.toxics.map((body, position) => ({
         ...body,
         stream,
         name: `fault-${imposition}-${index}-${position}`,
       }));
-      return this.#linksOf(pair, stream).map((link) => ({ link, toxics: named }));
+      return { ...placement, toxics };
     });
   }
 
-  async #add(placements: readonly LinkToxics[]): Promise<void> {
-    const calls = placements.map((placement) => () => placement.link.add(placement.toxics));
+  async #add(placements: readonly Placement[]): Promise<void> {
+    const calls = this.#onLinks(placements).map((part) => () => part.link.add(part.toxics));
     await inParallel(linksMax, calls);
   }
 
@@ -177,8 +192,8 @@ export class ToxiproxyLinks implements Links {
    * Removes the toxics with one `remove` call per link. Each call waits for buffered bytes to drain, so one
    * call per toxic would be slower.
    */
-  async #remove(placements: readonly LinkToxics[]): Promise<void> {
-    const byLink = Map.groupBy(placements, ({ link }) => link);
+  async #remove(placements: readonly Placement[]): Promise<void> {
+    const byLink = Map.groupBy(this.#onLinks(placements), ({ link }) => link);
     const calls = [...byLink].map(([link, parts]) => {
       const names = parts.flatMap(({ toxics }) => toxics.map(({ name }) => name));
       return () => link.remove(names);
@@ -186,14 +201,20 @@ export class ToxiproxyLinks implements Links {
     await inParallel(linksMax, calls);
   }
 
-  /** Returns one link for each port of `to`. */
-  #linksOf({ from, to }: Flow, stream: ToxicPlacement['stream']): ProxiedLink[] {
-    const links = this.#links.flatMap(([ends, link]) =>
-      ends.from === from && ends.to === to && takesToxics(ends, stream) ? [link] : [],
+  /** Two ends have one link for each port. */
+  #onLinks(placements: readonly Placement[]): (Placement & Pick<Link, 'link'>)[] {
+    return placements.flatMap((placement) =>
+      this.#links.flatMap(({ ends, link }) => (isFor(ends, placement) ? [{ ...placement, link }] : [])),
     );
-    if (links.length === 0) throw new LabError('links', `there is no link from ${from} to ${to}`);
-    return links;
   }
+}
+
+function settingsOf({ listen, upstream, ...ends }: DirectedProxy): Required<ICreateProxyBody> {
+  return { name: proxyNameOf(ends), listen, upstream, enabled: false };
+}
+
+function isFor(ends: DirectedProxy, { from, to, stream }: ToxicPlacement): boolean {
+  return ends.from === from && ends.to === to && takesToxics(ends, stream);
 }
 
 /**
@@ -208,8 +229,8 @@ function dropListenerOf({ host, api }: Toxiproxy, ends: DirectedProxy): DropList
 }
 
 /** Whether both sets of toxics act on the same link and in the same direction. */
-function isSameStream(placement: LinkToxics, other: LinkToxics): boolean {
-  return placement.link === other.link && placement.toxics[0]?.stream === other.toxics[0]?.stream;
+function isSameStream({ from, to, stream }: Placement, other: Placement): boolean {
+  return from === other.from && to === other.to && stream === other.stream;
 }
 
 /**

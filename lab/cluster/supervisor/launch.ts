@@ -6,11 +6,11 @@ import type { ClusterOptions } from '../cluster.ts';
 /** A node's listening addresses, its data directory, and the address at which it reaches each peer. */
 export type NodeAddresses = Pick<
   LaunchSettings,
-  'peers' | 'listenPeer' | 'listenClient' | 'data' | 'extraPorts'
+  'peers' | 'listenPeer' | 'listenClient' | 'data' | 'extraPorts' | 'ips' | 'clientAddresses'
 >;
 
 /** The launch settings that do not come from the cluster's options. */
-type NodeSettings = NodeAddresses & Pick<LaunchSettings, 'names' | 'members' | 'joins'>;
+type NodeSettings = NodeAddresses & Pick<LaunchSettings, 'names' | 'members' | 'joins' | 'isFirstStart'>;
 
 /**
  * The environment variables that the lab does not pass on to nodes, because they are settings for Node.js,
@@ -58,7 +58,7 @@ export function launchOf(
     // messages. Without it, the node may use any protocol.
     ...(usesRpc(options) && { RAFT_RPC: 'on' }),
   };
-  return { arguments: own.arguments ?? [], environment };
+  return { arguments: own.arguments ?? [], environment, startsInData: own.startsInData ?? false };
 }
 
 /**

@@ -3,7 +3,7 @@
  * retains only the last message of each subject. That message's sequence number serves as the key's version.
  */
 import type { NodeId } from '../../../formats/history/history.ts';
-import type { Adapter, NodeHandle, AdapterStatus } from '../adapter.ts';
+import type { FullAdapter, NodeHandle, AdapterStatus } from '../adapter.ts';
 import { NatsConnection, type NatsReply } from './connection.ts';
 
 const stream = 'registers';
@@ -46,7 +46,7 @@ interface Cluster {
 const clusters = new Map<string, Cluster>();
 const connections = new Map<string, Promise<NatsConnection>>();
 
-export const nats: Adapter = {
+export const nats: FullAdapter = {
   // The timeouts of NATS are fixed.
   times: { heartbeatMs: 1_000, electionMs: [4_000, 9_000] },
   // NATS flushes only every two minutes: https://docs.nats.io/reference/config/jetstream/sync_interval

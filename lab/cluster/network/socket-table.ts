@@ -1,0 +1,52 @@
+/** Reads the listening sockets of a network namespace from Linux's /proc/PID/net. */
+import { open } from 'node:fs/promises';
+
+export interface Listener {
+  readonly protocol: 'tcp' | 'udp';
+  /** An IPv4 address, or `0.0.0.0` for all addresses. Any other IPv6 address is `ipv6`. */
+  readonly host: string;
+  readonly port: number;
+  readonly inode: string;
+}
+
+/** A socket without a remote end, in the state LISTEN (0A), or CLOSE (07) for UDP. */
+const listenerLine = /^ *\d+: (\w+):(\w{4}) 0+:0000 (0A|07)(?: +\S+){5} +(\d+) /gm;
+
+/** @param tables the text of any of the files tcp, tcp6, udp and udp6 */
+export function listenersIn(tables: string): Listener[] {
+  return [...tables.matchAll(listenerLine)].map(([, host = '', port = '', state, inode = '']) => ({
+    protocol: state === '0A' ? 'tcp' : 'udp',
+    host: hostOf(host),
+    port: Number.parseInt(port, 16),
+    inode,
+  }));
+}
+
+/** Returns the listeners in the namespace of a process, or none if the process is gone. */
+export async function readListeners(
+  pid: number,
+  protocol: Listener['protocol'] = 'tcp',
+): Promise<Listener[]> {
+  const read = async (table: string): Promise<Listener[]> => {
+    await using file = await open(`/proc/${pid}/net/${table}`).catch(() => undefined);
+    const listeners: Listener[] = [];
+    for await (const line of file?.readLines() ?? []) {
+      const found = listenersIn(line).filter((listener) => listener.protocol === protocol);
+      // The kernel lists TCP listeners first, and tens of thousands of closed connections may follow.
+      if (protocol === 'tcp' && found.length === 0 && line.includes(':')) break;
+      listeners.push(...found);
+    }
+    return listeners;
+  };
+  return (await Promise.all([read(protocol), read(`${protocol}6`)])).flat();
+}
+
+export function isLoopback(host: string): boolean {
+  return host.startsWith('127.');
+}
+
+/** The tables print each 32 bits of an address in little-endian order. */
+function hostOf(hex: string): string {
+  const isIpv4 = /^(0+|(0{16}FFFF0000)?\w{8})$/.test(hex);
+  return isIpv4 ? Buffer.from(hex.slice(-8), 'hex').reverse().join('.') : 'ipv6';
+}

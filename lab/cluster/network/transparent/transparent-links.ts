@@ -1,0 +1,209 @@
+/**
+ * Links that carry every port between the nodes (`router.ts`). A proxy serves one port, so the lab watches for the
+ * nodes' listeners, and opens a port's proxies once it has one. Until then connections are refused, exactly as if
+ * the node had begun to listen a moment later.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { NodeId } from '../../../formats/history/history.ts';
+import { LabError, messageOf } from '../../../support/lab-error.ts';
+import type { Adapter } from '../../adapters/adapter.ts';
+import type { LinkRule, Links } from '../links.ts';
+import { isLoopback, type Listener } from '../socket-table.ts';
+import type { DirectedProxy } from '../toxics-of.ts';
+import { ToxiproxyLinks, type ProxyServer } from '../toxiproxy-links.ts';
+import { portsOf, type NodeIps } from './addresses.ts';
+import { cutRules, proxiesTo } from './router.ts';
+
+/** The interval between looks at a node's listeners grows with the time since it last opened one. */
+const pollMsMin = 20;
+const pollMsMax = 500;
+const pollGrowth = 1.1;
+
+/** The nodes' networks and their router, as namespaces or in containers. */
+export interface RoutedNetwork {
+  readonly ips: NodeIps;
+  /** Runs `nft` commands in the router. */
+  applyRules(commands: string): Promise<void>;
+  listenersOf(node: NodeId): Promise<readonly Listener[]>;
+  /** Lets the other nodes reach these listeners as `localhost:PORT`. Defined if the adapter asks for that. */
+  readonly shareLocalhost?: ((node: NodeId, listeners: readonly Listener[]) => Promise<void>) | undefined;
+}
+
+export interface TransparentLinkOptions {
+  readonly network: RoutedNetwork;
+  readonly adapter?: Adapter | undefined;
+  /** The only real node, if the others are fake peers. */
+  readonly alone?: NodeId | undefined;
+  /**
+   * The server in the router, and any others. Their proxies must include `proxiesTo` each node's peer port, and
+   * those of the lab, whose upstream is a node's own address.
+   */
+  readonly servers: readonly [ProxyServer, ...ProxyServer[]];
+}
+
+export class TransparentLinks implements Links, AsyncDisposable {
+  readonly #failure = Promise.withResolvers<LabError>();
+  /** Resolves if the proxies for a new port cannot be opened. */
+  readonly failure = this.#failure.promise;
+  readonly #options: TransparentLinkOptions;
+  readonly #links: ToxiproxyLinks;
+  readonly #active = new Map<string, readonly LinkRule[]>();
+  readonly #watches = new Map<NodeId, AbortController>();
+  readonly #listeners = new Map<NodeId, readonly Listener[]>();
+  /** The further ports that have proxies, as `node:port`. */
+  readonly #proxied = new Set<string>();
+  #cutRules: string;
+  /** Changes of faults and nodes run concurrently, but never while proxies are being added. */
+  #changes: Promise<unknown> = Promise.resolve();
+  #additions: Promise<unknown> = Promise.resolve();
+  #datagrams: Promise<unknown> = Promise.resolve();
+
+  private constructor(options: TransparentLinkOptions, links: ToxiproxyLinks) {
+    this.#options = options;
+    this.#links = links;
+    this.#cutRules = cutRules(options.network.ips, []);
+  }
+
+  static async create(options: TransparentLinkOptions): Promise<TransparentLinks> {
+    return new TransparentLinks(options, await ToxiproxyLinks.create(...options.servers));
+  }
+
+  impose(name: string, rules: readonly LinkRule[]): Promise<void> {
+    if (!this.#active.has(name)) this.#active.set(name, rules);
+    return this.#changeFaults(() => this.#links.impose(name, rules));
+  }
+
+  move(name: string, rules: readonly LinkRule[]): Promise<void> {
+    if (this.#active.has(name)) this.#active.set(name, rules);
+    return this.#changeFaults(() => this.#links.move(name, rules));
+  }
+
+  lift(name: string): Promise<void> {
+    this.#active.delete(name);
+    return this.#changeFaults(() => this.#links.lift(name));
+  }
+
+  reset(): Promise<void> {
+    this.#active.clear();
+    return this.#changeFaults(() => this.#links.reset());
+  }
+
+  hasMet(name: string): Promise<boolean> {
+    return this.#links.hasMet(name);
+  }
+
+  suspend(node: NodeId): Promise<void> {
+    this.#watches.get(node)?.abort();
+    this.#watches.delete(node);
+    return this.#change(() => this.#links.suspend(node));
+  }
+
+  async resume(node: NodeId): Promise<void> {
+    const { alone = node } = this.#options;
+    if (node !== alone) return this.#change(() => this.#links.resume(node));
+    // The links of a node that exited by itself are still open.
+    if (this.#watches.has(node)) await this.suspend(node);
+    const watch = new AbortController();
+    this.#watches.set(node, watch);
+    this.#watch(node, watch.signal).catch((cause: unknown) => {
+      if (watch.signal.aborted) return;
+      const message = `The lab could not open the links to ${node}: ${messageOf(cause)}`;
+      this.#failure.resolve(new LabError('links', message, { cause }));
+    });
+  }
+
+  /** Explains why the lab's requests do not reach a node, if its listeners show it. */
+  whyUnreachable(node: NodeId): string | undefined {
+    const { client } = portsOf(this.#options.adapter, node);
+    const listeners = this.#listeners.get(node)?.filter(({ protocol }) => protocol === 'tcp') ?? [];
+    const onPort = listeners.filter(({ port }) => port === client);
+    if (onPort.some((listener) => this.#isReachable(listener))) return undefined;
+    if (onPort.some(({ host }) => isLoopback(host)))
+      return `${node} listens on port ${client} only at localhost. Make it bind its own address, or set "localhost: true" in the adapter.`;
+    if (onPort.length > 0)
+      return `${node} listens on port ${client} only over IPv6. Make it bind its IPv4 address.`;
+    const ports = [...new Set(listeners.map(({ port }) => port))].join(', ') || 'no port';
+    return `The adapter expects ${node} to serve clients on port ${client}, but it listens on ${ports}.`;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    for (const watch of this.#watches.values()) watch.abort();
+    await Promise.all([this.#changes, this.#additions, this.#datagrams]);
+  }
+
+  async #watch(node: NodeId, signal: AbortSignal): Promise<never> {
+    const { network } = this.#options;
+    const seen = new Set<string>();
+    const keyOf = ({ protocol, port }: Listener): string => `${protocol}:${port}`;
+    for (let pollMs = pollMsMin; ; pollMs = Math.min(pollMs * pollGrowth, pollMsMax)) {
+      await sleep(pollMs, undefined, { signal });
+      const listeners = await network.listenersOf(node);
+      this.#listeners.set(node, listeners);
+      const fresh = listeners.filter((listener) => this.#isReachable(listener) && !seen.has(keyOf(listener)));
+      if (fresh.length === 0) continue;
+      for (const listener of fresh) seen.add(keyOf(listener));
+      await network.shareLocalhost?.(node, fresh);
+      const ports = new Set(fresh.flatMap(({ protocol, port }) => (protocol === 'tcp' ? [port] : [])));
+      for (const port of ports) await this.#addProxies(node, port, signal);
+      await this.#open(node, ports, signal);
+      pollMs = pollMsMin;
+    }
+  }
+
+  #isReachable({ host }: Listener): boolean {
+    return host !== 'ipv6' && (!isLoopback(host) || this.#options.network.shareLocalhost !== undefined);
+  }
+
+  async #addProxies(node: NodeId, port: number, signal: AbortSignal): Promise<void> {
+    const { adapter, network, servers, alone } = this.#options;
+    signal.throwIfAborted();
+    if (alone !== undefined || port === portsOf(adapter, node).peer || this.#proxied.has(`${node}:${port}`))
+      return;
+    this.#proxied.add(`${node}:${port}`);
+    const proxies = proxiesTo(network.ips, node, port).map((proxy) => ({ ...proxy, extraPort: `${port}` }));
+    const added = Promise.all([this.#changes, this.#additions]).then(() =>
+      this.#links.addProxies(servers[0], proxies),
+    );
+    this.#additions = Promise.allSettled([added]);
+    await added;
+  }
+
+  /** The observer's link opens last, so that peers and clients reach a node by the time that it counts as ready. */
+  async #open(node: NodeId, ports: ReadonlySet<number>, signal: AbortSignal): Promise<void> {
+    const { adapter, network } = this.#options;
+    const isOfLab = ({ from }: DirectedProxy): boolean => !network.ips.has(from);
+    const portOf = (ends: DirectedProxy): number =>
+      Number(isOfLab(ends) ? ends.upstream.split(':')[1] : (ends.extraPort ?? portsOf(adapter, node).peer));
+    const opensLast = (ends: DirectedProxy): boolean =>
+      ends.from === 'observer' && ends.extraPort === undefined;
+    for (const isLast of [false, true]) {
+      signal.throwIfAborted();
+      const isDue = (ends: DirectedProxy): boolean =>
+        ends.to === node && ports.has(portOf(ends)) && opensLast(ends) === isLast;
+      await this.#change(() => this.#links.enable(isDue, true));
+    }
+  }
+
+  #change(change: () => Promise<void>): Promise<void> {
+    const changed = this.#additions.then(change);
+    this.#changes = Promise.allSettled([this.#changes, changed]).then(() => undefined);
+    return changed;
+  }
+
+  async #changeFaults(change: () => Promise<void>): Promise<void> {
+    const cut = this.#datagrams.then(() => this.#cutDatagrams());
+    this.#datagrams = Promise.allSettled([cut]);
+    await Promise.all([cut, this.#change(change)]);
+  }
+
+  async #cutDatagrams(): Promise<void> {
+    const { network } = this.#options;
+    const flows = [...this.#active.values()]
+      .flat()
+      .flatMap(({ flow, effect }) => (['close', 'black-hole', 'hold'].includes(effect.kind) ? [flow] : []))
+      .filter(({ from, to }) => network.ips.has(from) && network.ips.has(to));
+    const rules = cutRules(network.ips, flows);
+    if (rules !== this.#cutRules) await network.applyRules(rules);
+    this.#cutRules = rules;
+  }
+}
