@@ -63,6 +63,11 @@ test('blames a premature read if the node had not applied the missed write', () 
   expect(ruleNamed(oldRead(applied(1, 'a')))).toBe('reads-wait-for-applying');
 });
 
+test('a follower that led an earlier term is not taken for a deposed leader', () => {
+  const run = oldRead(applied(1, 'a')).status(5, 'n2', { role: 'leader', term: 0, leader: 'n2' });
+  expect(ruleNamed(run)).toBe('reads-wait-for-applying');
+});
+
 test('blames the snapshot if the node had applied the missed write', () => {
   expect(ruleNamed(oldRead({ ...applied(2, 'b', 2), snapshotsInstalled: 1 }))).toBe('snapshots-are-whole');
   expect(ruleNamed(oldRead(applied(2, 'b')))).toBeUndefined();

@@ -138,9 +138,8 @@ function hasNewerLeader(
  * Returns whether the node still claimed to be the leader when another node was the leader of a later term.
  */
 function isDeposedLeader({ polls }: Facts, node: NodeId, read: Operation): boolean {
-  const earlier = polls.filter(
-    ({ status, answeredNs }) => status.role === 'leader' && answeredNs < read.endNs,
-  );
-  const own = earlier.findLast((poll) => poll.node === node);
-  return own !== undefined && earlier.some(({ status }) => status.term > own.status.term);
+  const earlier = polls.filter(({ answeredNs }) => answeredNs < read.endNs);
+  const own = earlier.findLast((poll) => poll.node === node && poll.answeredNs < read.startNs);
+  if (own?.status.role !== 'leader') return false;
+  return earlier.some(({ status }) => status.role === 'leader' && status.term > own.status.term);
 }

@@ -1,5 +1,9 @@
 import { expect, test } from '@jest/globals';
-import { crashes, headline, nodeChange, response, stall } from './step-text.ts';
+import { join } from 'node:path';
+import type { Status } from '../../formats/history/history.ts';
+import type { Fault } from '../../formats/plan/plan.ts';
+import { expectGolden } from '../../support/testing/golden.ts';
+import { crashes, headline, linkChange, nodeChange, response, stall, type StepText } from './step-text.ts';
 import { stacksMark } from '../../formats/history/stacks.ts';
 import type { Evidence } from '../../check/property.ts';
 import { cutBetween, RunBuilder } from '../../check/testdata/run-builder.ts';
@@ -128,4 +132,95 @@ test.each([
   const statuses = failed.properties.map((property) => ({ ...property, name: 'status-promises', concern }));
   const story = buildStory({ ...failed, properties: [...statuses, ...failed.properties] });
   expect(story?.headline).toEqual(headline(expected, undefined));
+});
+
+const started = (): RunBuilder => new RunBuilder().allUp(1).phase(2, 'faults');
+const storyOf = (run: RunBuilder) => buildStory(judge(run.phase(30_000, 'stop').build()));
+const sentencesOf = (steps: readonly StepText[] = []): string[] => steps.map(({ sentence }) => sentence.en);
+
+/** Brings the nodes down at `ms`, as a kill, a power cut or the end of a disk failure does. */
+function crashed(run: RunBuilder, ms: number, fault: Fault, nodes: readonly string[]): RunBuilder {
+  const step = `at ${ms}`;
+  run.stage(ms - 20, step, 'begins', fault, { nodes });
+  run.stage(fault.kind === 'failing-disk' ? ms - 10 : ms + 10, step, 'in-force', fault, { nodes });
+  for (const node of nodes) run.life(ms, node, 'down', 1);
+  return run.stage(ms + 20, step, 'ends', fault, { nodes }).stage(ms + 200, step, 'over', fault, { nodes });
+}
+
+/** n2 is elected after a kill of n1, from which n1 recovers. */
+function afterHarmlessKill(): RunBuilder {
+  return crashed(started().status(10, 'n1', { role: 'leader' }), 100, { kind: 'kill', target }, ['n1'])
+    .life(200, 'n1', 'up', 2)
+    .status(400, 'n2', { role: 'leader', term: 2 });
+}
+
+const exit = { f: 'exit', node: 'n3', value: { code: 1, signal: null, output: '' } };
+
+test.each([
+  [{ kind: 'kill', target }, ['killed']],
+  [{ kind: 'power-cut', target }, ['lost-power']],
+  [{ kind: 'failing-disk', target, how: 'full' }, ['disk-failed', 'killed-with-failed-disk']],
+] as const)('a node that cannot restart after %j is explained by that fault', (fault, changes) => {
+  const run = () => crashed(afterHarmlessKill(), 5_000, fault, ['n3']);
+  const ofN3 = (last: 'start-failed' | 'ended') =>
+    sentencesOf([...changes, last].map((change) => nodeChange(change, ['n3'])));
+  const value = { reason: 'exited', message: 'n3 exited.', output: '' };
+  const neverReady = run().observe(5_100, { f: 'start-failed', node: 'n3', value });
+  expect(sentencesOf(storyOf(neverReady)?.steps)).toEqual(ofN3('start-failed'));
+  const exitsSoon = run().life(5_100, 'n3', 'up', 2).observe(5_500, exit);
+  expect(sentencesOf(storyOf(exitsSoon)?.steps)).toEqual(expect.arrayContaining(ofN3('ended')));
+});
+
+test.each([
+  ['kill', 'killed', false],
+  ['power-cut', 'lost-power', true],
+] as const)('an exit long after a %s shows "%s": %s', (kind, change, isShown) => {
+  const run = crashed(started(), 100, { kind, target }, ['n3']).life(200, 'n3', 'up', 2);
+  const sentences = sentencesOf(storyOf(run.observe(20_000, exit))?.steps);
+  expect(sentences.includes(nodeChange(change, ['n3']).sentence.en)).toBe(isShown);
+});
+
+test('a lost write is explained by the kill of all nodes, even if no election is known', () => {
+  const nodes = ['n1', 'n2', 'n3'];
+  const run = started().write('one', { process: 0, from: 10, to: 20 });
+  crashed(run, 100, { kind: 'kill', target: 'all' }, nodes);
+  for (const node of nodes) run.life(200, node, 'up', 2);
+  const story = storyOf(run.read(null, { process: 1, from: 700, to: 710 }));
+  expect(sentencesOf(story?.steps)).toContain(nodeChange('killed', nodes).sentence.en);
+});
+
+test('a cluster that does not recover is explained by the power cut after which it served nothing', () => {
+  const nodes = ['n2', 'n3'];
+  const run = afterHarmlessKill().write('one', { process: 0, from: 500, to: 510 });
+  crashed(run, 1_000, { kind: 'power-cut', target }, nodes);
+  const failed = failedWith('recovers', { summary: 'No write was accepted.', events: [] });
+  const properties = failed.properties.map((property) => ({ ...property, concern: 'liveness' as const }));
+  const story = buildStory({ ...failed, properties, facts: run.phase(9_000, 'stop').build() });
+  expect(sentencesOf(story?.steps)).toContain(nodeChange('lost-power', nodes).sentence.en);
+});
+
+/** The isolated n3 serves a stale read. It reports the first role before the read, and the second after it. */
+function staleRead(...roles: Status['role'][]): RunBuilder {
+  const run = started()
+    .write('old', { process: 0, from: 10, to: 20 })
+    .step(100, 900, 'cut', cut, { nodes: ['n3'], rules: cutBetween(['n3'], ['n1', 'n2']) })
+    .write('new', { process: 0, from: 500, to: 510 })
+    .read('old', { process: 1, from: 600, to: 610, node: 'n3' });
+  roles.forEach((role, at) => run.status(550 + 100 * at, 'n3', { role }));
+  return run;
+}
+
+test('a stale read is explained by the partition of its node, even if that caused no election', () => {
+  const partition = linkChange([['n3'], ['n1', 'n2']], [{ from: 'n3', to: 'n1' }]);
+  expect(sentencesOf(storyOf(staleRead())?.steps)).toContain(partition.sentence.en);
+});
+
+test('the headline of a stale read names a role only if the node certainly had it', () => {
+  const roles = [['leader', 'leader'], ['follower', 'follower'], ['leader', 'follower'], []] as const;
+  const stories = roles.map((reported) => storyOf(staleRead(...reported)));
+  expect(new Set(stories.map((story) => story?.headline.en)).size).toBe(3);
+  const texts = stories.map(
+    (story, at) => `[${roles[at]?.join(', ')}]\n${story?.headline.en}\n${story?.correctBehaviour?.en}\n`,
+  );
+  expectGolden(texts.join('\n'), join(import.meta.dirname, 'testdata/stale-read-roles.txt'));
 });

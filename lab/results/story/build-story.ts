@@ -12,12 +12,11 @@ import type { Evidence, PropertyResult } from '../../check/property.ts';
 import { stallsIn } from '../../check/stalled-nodes.ts';
 import { lastWord } from '../../check/invariants/traces/applied-writes.ts';
 import type { Judgement } from '../../check/verdict.ts';
+import { causingFaults } from './causing-faults.ts';
 import { describeViolationOf, describeCorrectBehaviour } from './rule-texts/describe-rule.ts';
 import {
-  diskFaultsIn,
   disruptionsIn,
   electionsIn,
-  isCrash,
   type Disruption,
   type Election,
   type StoryEvent,
@@ -67,7 +66,7 @@ export function buildStory({ facts, verdict, properties, cause }: Judgement): St
   const clusterAt = watchedCluster(facts, traces, key, marked);
   return {
     headline: violation
-      ? describeViolationOf(violation.rule, violation.node)
+      ? describeViolationOf(violation.rule, violation.node, violation.role)
       : wording.headline(failed.name, key),
     rule: cause?.rule,
     steps: events.map((event): StoryStep => {
@@ -88,7 +87,7 @@ export function buildStory({ facts, verdict, properties, cause }: Judgement): St
     node: violation?.node,
     faultyBehaviour: violation?.details && explainViolation(violation),
     symptom: wording.finding(failed.name, key, firstSentence(evidence.summary), evidence.anomaly),
-    correctBehaviour: cause && describeCorrectBehaviour(cause.rule),
+    correctBehaviour: cause && describeCorrectBehaviour(cause.rule, violation?.role),
     key,
     marked,
   };
@@ -184,18 +183,20 @@ function violationEvents(violation: LocatedViolation | undefined): readonly Stor
 }
 
 /**
- * Converts a node's status response or exit to a step of the explanation. Other history events produce no
- * step.
+ * Converts a node's status response, exit or failed start to a step of the explanation. Other history events
+ * produce no step.
  */
 function eventsOf(event: HistoryEvent | undefined, violation: LocatedViolation | undefined): StoryEvent[] {
-  if (event?.f !== 'status' && event?.f !== 'exit') return [];
+  if (event?.f !== 'status' && event?.f !== 'exit' && event?.f !== 'start-failed') return [];
   // The simulator terminates a node that violates an invariant. The violation already has a step, so omit the
   // exit.
   if (event.node === violation?.node && event.time === violation.atNs) return [];
   const { node, time: atNs } = event;
-  const stepText =
-    event.f === 'exit' ? wording.nodeChange('ended', [node]) : wording.status(node, event.value.status);
-  return [{ atNs, describe: () => stepText, mark: 'symptom' }];
+  if (event.f === 'status')
+    return [{ atNs, describe: () => wording.status(node, event.value.status), mark: 'symptom' }];
+  const isAtStart = event.f === 'start-failed';
+  const stepText = wording.nodeChange(isAtStart ? 'start-failed' : 'ended', [node]);
+  return [{ atNs, describe: () => stepText, mark: 'symptom', lost: { node, isAtStart } }];
 }
 
 /** Returns an operation's completion time, or its invocation time if it never completed. */
@@ -243,8 +244,10 @@ function withContext(
   const events = own === undefined ? needed : needed.filter(({ atNs }) => atNs !== violation?.atNs);
   const isRestart = violation?.details?.line?.raft === 'start';
   // Before each event, the explanation shows how the leader of that time was elected. The exception is a
-  // violation that is detected at a node's restart, because the leader is irrelevant to it.
-  const led = events.filter(({ atNs }) => !isRestart || atNs !== violation.atNs);
+  // failure that is detected at a node's restart, because the leader is irrelevant to it.
+  const led = events.filter(
+    ({ atNs, lost }) => lost?.isAtStart !== true && (!isRestart || atNs !== violation.atNs),
+  );
   const before = [...led, ...(own ? [own] : [])].toSorted((a, b) => b.atNs - a.atNs);
   const leaders = new Set<Election>();
   for (const { atNs } of before) {
@@ -260,19 +263,9 @@ function withContext(
   }
   // For a liveness failure, include the last time that a fault was healed.
   const healed = events.some(({ isLast }) => isLast) ? disruptions.findLast(isRepair) : undefined;
-  const crash = isRestart
-    ? lastCrashOf(violation.node, violation.atNs, disruptions)
-    : largestLossAmid(events, disruptions);
-  // A disk fault explains what a node lost when it crashed, or had not stored when it violated a rule.
-  const diskFault = diskFaultsIn(facts).findLast(({ nodes, atNs, untilNs }) => {
-    const affects = (node: NodeId | undefined, timeNs = -Infinity): boolean =>
-      node !== undefined && nodes.includes(node) && atNs <= timeNs && timeNs <= untilNs;
-    return (
-      affects(violation?.node, violation?.atNs) || crash?.nodes.some((node) => affects(node, crash.atNs))
-    );
-  });
+  const faults = causingFaults(events, violation, disruptions, facts);
   const room = stepsMax - events.length - (own ? 1 : 0);
-  const context = [...new Set([crash, diskFault, healed, ...leaders, ...causes])]
+  const context = [...new Set([...faults, healed, ...leaders, ...causes])]
     .filter((event) => event !== undefined)
     .slice(0, Math.max(0, room));
   return [...events, ...(own ? [{ ...own, mark: 'violation' as const }] : []), ...context].toSorted(
@@ -294,31 +287,6 @@ function reasonBetween(
     (event) => event.atNs > leader.atNs && event.atNs < next.atNs && !isRepair(event),
   );
   return between.findLast(({ nodes }) => nodes.includes(leader.node)) ?? between.at(-1);
-}
-
-function lastCrashOf(
-  node: NodeId | undefined,
-  atNs = 0,
-  disruptions: readonly Disruption[],
-): Disruption | undefined {
-  return disruptions.findLast(
-    (event) => event.atNs < atNs && isCrash(event) && event.nodes.includes(node ?? ''),
-  );
-}
-
-/** Returns the crash that lost the unflushed writes of the most nodes, between the first and the last event. */
-function largestLossAmid(
-  events: readonly StoryEvent[],
-  disruptions: readonly Disruption[],
-): Disruption | undefined {
-  const times = events.map(({ atNs }) => atNs);
-  const losses = disruptions.filter(
-    ({ change, atNs }) =>
-      (change === 'lost-power' || change === 'killed-with-failed-disk') &&
-      atNs > Math.min(...times) &&
-      atNs < Math.max(...times),
-  );
-  return losses.toSorted((a, b) => a.nodes.length - b.nodes.length).at(-1);
 }
 
 function isRepair({ change }: Disruption): boolean {

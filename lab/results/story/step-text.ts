@@ -112,7 +112,13 @@ export function linkChange(
 /** The ways in which a node goes down. */
 export const crashes = ['killed', 'lost-power', 'killed-with-failed-disk', 'ended'] as const;
 export type NodeStateChange =
-  (typeof crashes)[number] | 'started' | 'paused' | 'resumed' | 'disk-stalled' | 'disk-failed';
+  | (typeof crashes)[number]
+  | 'started'
+  | 'start-failed'
+  | 'paused'
+  | 'resumed'
+  | 'disk-stalled'
+  | 'disk-failed';
 const changes: Readonly<
   Record<NodeStateChange, readonly [title: string, sentence: string, titleZh: string, sentenceZh: string]>
 > = {
@@ -153,6 +159,7 @@ const changes: Readonly<
     '{} 重新启动',
     '{} 重新启动，只剩下磁盘上的状态。',
   ],
+  'start-failed': ['{} does not start', '{} fails to start.', '{} 无法启动', '{} 启动失败。'],
   paused: [
     '{} paused',
     'The lab pauses {}. A paused node sends no messages.',

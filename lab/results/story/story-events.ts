@@ -18,6 +18,8 @@ export interface StoryEvent {
   readonly printed?: Printout;
   /** Whether this is the final step of a liveness failure, at which the lab stopped waiting for progress. */
   readonly isLast?: boolean;
+  /** Set if the step shows that a node exited or failed to start. */
+  readonly lost?: { readonly node: NodeId; readonly isAtStart: boolean };
 }
 
 export interface Election extends StoryEvent {
@@ -78,7 +80,9 @@ const togetherNs = 3e8;
 
 /** Returns the partitions, crashes and pauses, and the healing of each, in chronological order. */
 export function disruptionsIn({ periods, history }: Facts): readonly Disruption[] {
-  const ended = new Set(history.flatMap((event) => (event.f === 'exit' ? [event.index] : [])));
+  const ended = new Set(
+    history.flatMap((event) => (event.f === 'exit' || event.f === 'start-failed' ? [event.index] : [])),
+  );
   const found: Disruption[] = [];
   const nodesChange = (change: wording.NodeStateChange, nodes: ReadonlySet<NodeId>, atNs: number): void => {
     if (nodes.size === 0) return;

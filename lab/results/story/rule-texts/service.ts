@@ -169,3 +169,19 @@ export const serviceTexts = {
     '领导者等到对方拥有自己的全部日志。',
   ],
 } satisfies Partial<Record<RaftRuleName, RuleTexts>>;
+
+/** `reads-need-round` for a follower. It may have used its own state, or asked a deposed leader. */
+export const followerRead: RuleTexts = [
+  '{}, a follower, served a read that no leader had confirmed with a majority.',
+  'A follower forwards a read to the leader or asks it for a read index, and the leader first hears from a majority.',
+  '跟随者 {} 响应了读请求，但没有领导者向多数派确认过这次读。',
+  '跟随者把读请求转发给领导者，或向它索取读索引；领导者先得到多数派的响应。',
+];
+
+/** `reads-need-round` for a node whose role is neither leader nor follower, or is unknown. */
+export const unconfirmedRead: RuleTexts = [
+  '{} served a read without confirming with a majority that its data was current.',
+  'Whichever node receives a read, it is served only after a majority has responded to the leader.',
+  '{} 没有向多数派确认自己的数据是最新的，就响应了读请求。',
+  '无论哪个节点收到读请求，都要等多数派响应领导者之后才能处理。',
+];
