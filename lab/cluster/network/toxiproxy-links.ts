@@ -246,3 +246,9 @@ export function proxyNameOf({
   if (extraPort !== undefined) return `${from}~${to}~port-${extraPort}`;
   return hop === 'after-capture' ? `${from}~${to}~return` : `${from}~${to}`;
 }
+
+/** The inverse of `proxyNameOf`. */
+export function flowOfProxy(name: string): Flow {
+  const [from = '', to = ''] = name.split('~');
+  return { from, to };
+}

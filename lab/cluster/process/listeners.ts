@@ -1,20 +1,22 @@
 /** Finds the processes that listen on a TCP port, by reading Linux's /proc. */
-import { open, readdir, readlink } from 'node:fs/promises';
+import { readdir, readlink } from 'node:fs/promises';
+import { readListeners } from '../network/socket-table.ts';
 import type { ProcessStat } from './proc.ts';
 
-const listenState = '0A';
 
 /**
  * Returns the members of `processes` that listen on `port`. If there are none, returns:
  * - `outsider` if some other process listens on the port;
  * - `nobody` if no process listens on it;
  * - `unknown` if the lab cannot read the open files of one of `processes`.
+ * @param networkOf a process in their network namespace
  */
 export async function listenersOn(
   port: number,
   processes: readonly ProcessStat[],
+ networkOf = process.pid,
 ): Promise<readonly ProcessStat[] | 'outsider' | 'nobody' | 'unknown'> {
-  const sockets = await socketsOn(port);
+  const sockets = await socketsOn(port, networkOf);
   if (sockets.length === 0) return 'nobody';
   const files = await Promise.all(processes.map(({ pid }) => openFilesOf(pid)));
   const listeners = processes.filter((_, at) => files[at]?.some((file) => sockets.includes(file)));
@@ -22,26 +24,13 @@ export async function listenersOn(
   if (files.includes(undefined)) return 'unknown';
   // Check that the port still has a listener. The listener may have been one of `processes`, and may have
   // exited during the search.
-  return (await socketsOn(port)).length > 0 ? 'outsider' : 'nobody';
-}
-
-async function socketsOn(port: number): Promise<string[]> {
-  return (await Promise.all(['tcp', 'tcp6'].map((table) => socketsIn(table, port)))).flat();
+  return (await socketsOn(port, networkOf)).length > 0 ? 'outsider' : 'nobody';
 }
 
 /** Returns the sockets that listen on `port`, in the form `socket:[INODE]` that /proc/PID/fd uses. */
-async function socketsIn(table: string, port: number): Promise<string[]> {
-  await using file = await open(`/proc/net/${table}`).catch(() => undefined);
-  const sockets: string[] = [];
-  for await (const line of file?.readLines() ?? []) {
-    const [slot, local = '', , state, , , , , , inode] = line.trim().split(/ +/);
-    if (slot === 'sl') continue;
-    // The kernel lists listeners first. Stop here, because tens of thousands of closed connections may
-    // follow.
-    if (state !== listenState) break;
-    if (Number.parseInt(local.slice(local.indexOf(':') + 1), 16) === port) sockets.push(`socket:[${inode}]`);
-  }
-  return sockets;
+async function socketsOn(port: number, networkOf: number): Promise<string[]> {
+  const listeners = await readListeners(networkOf);
+  return listeners.filter((listener) => listener.port === port).map(({ inode }) => `socket:[${inode}]`);
 }
 
 /**

@@ -1,4 +1,5 @@
 import { chown, mkdir, readdir, rm, writeFile } from 'node:fs/promises';
+import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stacksMark } from '../../formats/history/stacks.ts';
@@ -11,6 +12,7 @@ import type { HostedNode } from '../supervisor/supervised-cluster.ts';
 import type { Watchdog } from '../watchdog/watchdog.ts';
 import { diskUseOf } from './disk-bytes.ts';
 import { listenersOn } from './listeners.ts';
+import type { Namespace } from './namespaces/namespace.ts';
 import type { SandboxUser } from './sandbox-user.ts';
 import { catchesSignal, isAlive, readStat, signalTo, type ProcessStat } from './proc.ts';
 import { ProcessTree, type NodeProcesses } from './process-tree.ts';
@@ -35,6 +37,8 @@ export interface ProcessHostOptions extends HostedNode {
   readonly clientAddress: string;
   /** The path of the file that the node sees as `/etc/hosts`, if it finds its peers by host name. */
   readonly hostsFile: string;
+  /** The node's own network, on transparent links. */
+  readonly namespace?: Namespace | undefined;
   readonly outputPipe: string | undefined;
   readonly watchdog: Watchdog;
 }
@@ -186,7 +190,8 @@ class ProcessIncarnation implements Incarnation {
     await waitWhile(() => !this.#isReady && isRunning());
     if (this.#tree instanceof ProcessTree) {
       const processes = this.#tree.search().find();
-      const listeners = await listenersOn(portOf(this.#options.clientAddress), processes);
+      const { clientAddress, namespace } = this.#options;
+const listeners = await listenersOn(portOf(clientAddress), processes, namespace?.pid);
       if (listeners === 'nobody' || listeners === 'outsider') return;
       await waitWhile(() => (listeners === 'unknown' ? processes : listeners).some(isStillAlive));
     } else if (isRunning()) await waitWhile(isRunning);
@@ -202,21 +207,20 @@ class ProcessIncarnation implements Incarnation {
   }
 }
 
-/**
- * Builds the node's command. If the node runs through an adapter, it also gets its own hosts file. That file
- * maps each peer's host name to the proxy for the link from this node to that peer. So a fault can target a
- * single link, although all nodes use the same host names.
- */
+/** Builds the node's command. With an adapter, it gets a hosts file in which each node's name leads to that node. */
 async function commandOf(options: ProcessHostOptions): Promise<Command> {
-  const { command, launch, hosts, hostsFile, outputPipe, directory, user, log } = options;
-  const { arguments: more, environment } = launch();
+  const { id, command, launch, hosts, hostsFile, namespace, outputPipe, user, log } = options;
+  const { arguments: more, environment, startsInData } = launch();
   if (hosts !== undefined) {
-    const lines = ['127.0.0.1 localhost', ...hosts.map(([node, host]) => `${host} ${node}`), ''];
+    // Many programs find their own address by resolving the machine's name.
+    const alias = (node: string): string => (node === id && namespace !== undefined ? ` ${hostname()}` : '');
+    const lines = ['127.0.0.1 localhost', ...hosts.map(([node, host]) => `${host} ${node}${alias(node)}`), ''];
     await writeFile(hostsFile, lines.join('\n'));
   }
   return {
     argv: [...command, ...more],
-    directory,
+    directory: startsInData ? options.dataDirectory : options.directory,
+ entry: namespace?.entry(user),
     environment,
     user,
     hostsFile: hosts && hostsFile,

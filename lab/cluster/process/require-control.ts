@@ -12,6 +12,7 @@ import { groupsListeningOn } from './ps.ts';
 interface ReadyNode {
   readonly id: string;
   readonly clientAddress: string;
+  readonly namespace?: { readonly pid: number } | undefined;
   readonly command: readonly string[];
   readonly directory: string;
 }
@@ -26,7 +27,7 @@ export async function requireControl(node: ReadyNode, processes: NodeProcesses):
   if (processes instanceof ProcessTree) {
     const found = processes.search().find();
     if (found.some(isForeign)) throw notControlled(`pause or kill ${id}`, found);
-    if ((await listenersOn(portOf(clientAddress), found)) !== 'outsider') return;
+    if ((await listenersOn(portOf(clientAddress), found, node.namespace?.pid)) !== 'outsider') return;
     throw new LabError(
       'environment',
       `${cannot} is not a descendant of its command. Start the node directly, not through a service such as docker, systemd-run or tmux. For a container, use --image.`,

@@ -10,6 +10,7 @@ import { LabError, messageOf } from '../../support/lab-error.ts';
 import { hasLinuxFacilities, requireLinux } from '../../support/linux-facilities.ts';
 import type { Channel } from '../disks/channel.ts';
 import type { NodeEnd } from '../supervisor/node-host.ts';
+import { namespaceRemedy } from './namespaces/prerequisites.ts';
 import { openOutputPipe } from './output-pipe.ts';
 import { boundedCommand, isRoot, type SandboxUser } from './sandbox-user.ts';
 import { processGroupOf } from './process-group.ts';
@@ -39,6 +40,8 @@ export interface Command {
   readonly user: SandboxUser | undefined;
   /** A file that the command sees as `/etc/hosts`. */
   readonly hostsFile?: string | undefined;
+  /** A prefix that enters the command's network namespace. */
+  readonly entry?: readonly string[] | undefined;
   /** If set, the command runs under this recorder, which records the changes to `directory`. */
   readonly recorder?:
     { readonly program: string; readonly directory: string; readonly channel: Channel } | undefined;
@@ -134,7 +137,7 @@ function spawnWrapped(command: Command, tag: number): { child: ChildProcess; rea
   return { child, reader: pipe?.reader };
 }
 
-function wrap({ argv, environment, user, hostsFile, recorder }: Command, tag: number): Argv {
+function wrap({ argv, environment, user, hostsFile, entry = [], recorder }: Command, tag: number): Argv {
   const script = [
     ...(hasLinuxFacilities() ? [tagCommand(tag)] : []),
     ...(hostsFile === undefined ? [] : ['mount --bind "$1" /etc/hosts || exit', 'shift']),
@@ -160,7 +163,8 @@ function wrap({ argv, environment, user, hostsFile, recorder }: Command, tag: nu
       ? [...shell, ...restore, ...argv]
       : // With slave propagation, a disk that the lab unmounts is also unmounted in this namespace.
         ['unshare', '--mount', '--propagation=slave', ...asRoot, ...shell, hostsFile, ...restore, ...argv];
-  return user === undefined ? whole : boundedCommand(whole);
+  const [program, ...args] = [...entry, ...whole];
+  return user === undefined ? [program, ...args] : boundedCommand([program, ...args]);
 }
 
 function notPrepared({ hostsFile }: Command, cause: string): LabError {
@@ -171,13 +175,5 @@ function notPrepared({ hostsFile }: Command, cause: string): LabError {
     );
   return new LabError(
     'environment',
-    [
-      `With an adapter (--adapter) each node needs a namespace for its own /etc/hosts, and this machine refused one (${cause}).`,
-      'Run the nodes in containers (--image), or allow namespaces.',
-      'On Ubuntu 23.10 and newer: "sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0".',
-      'If user namespaces are disabled: "sudo sysctl user.max_user_namespaces=15000".',
-      'Inside a container: start it with "--cap-add SYS_ADMIN --security-opt apparmor=unconfined".',
-      'If unshare is missing: install util-linux (docs/trouble.md).',
-    ].join(' '),
-  );
+`With an adapter (--adapter) each node needs a namespace for its own /etc/hosts, and this machine refused one (${cause}). ${namespaceRemedy}`);
 }

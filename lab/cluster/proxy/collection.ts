@@ -1,5 +1,6 @@
 import type { MessageCapture } from './messages/message-capture.ts';
 import { Proxy, type ProxySettings } from './proxy.ts';
+import { ownSockets, type Sockets } from './sockets.ts';
 import type { Traffic } from './toxic.ts';
 
 /**
@@ -27,6 +28,11 @@ export class ProxyCollection {
    * up.
    */
   messageCapture: MessageCapture | undefined;
+  readonly #sockets: Sockets;
+
+  constructor(sockets = ownSockets) {
+ this.#sockets = sockets;
+}
 
   get(name: string): Proxy {
     const proxy = this.proxies.get(name);
@@ -39,7 +45,7 @@ export class ProxyCollection {
     const { name, enabled } = settings;
     if (this.proxies.has(name)) throw new ApiError(409, 'proxy already exists');
     const traffic = this.traffic.get(name) ?? { upstream: 0, downstream: 0 };
-    const proxy = new Proxy(settings, traffic, this.messageCapture);
+    const proxy = new Proxy(settings, this.#sockets, traffic, this.messageCapture);
     this.proxies.set(name, proxy);
     this.traffic.set(name, traffic);
     try {

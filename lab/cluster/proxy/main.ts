@@ -5,21 +5,23 @@
  */
 import { fstatSync } from 'node:fs';
 import { createServer } from 'node:http';
-import { addressOf, parseAddress } from './address.ts';
+import { addressOf } from './address.ts';
 import { createApi } from './api.ts';
 import { ProxyCollection } from './collection.ts';
+import { ownSockets, socketsWithParent } from './sockets.ts';
 
 const [, , address = '127.0.0.1:0'] = process.argv;
-const proxies = new ProxyCollection();
+const sockets = process.send === undefined ? ownSockets : socketsWithParent();
+const proxies = new ProxyCollection(sockets);
 // No keep-alive timeout: closing an idle connection could race with a new API call on it.
 const server = createServer({ keepAliveTimeout: 0 }, createApi(proxies));
-server.on('error', (error) => {
-  process.stderr.write(`the proxy cannot listen at ${address}: ${error.message}\n`);
-  process.exit(1);
-});
-server.listen({ ...parseAddress(address), exclusive: true }, () => {
-  process.stdout.write(`${JSON.stringify({ listening: addressOf(server) })}\n`);
-});
+sockets.listen(server, address).then(
+  () => process.stdout.write(`${JSON.stringify({ listening: addressOf(server) })}\n`),
+  (error: unknown) => {
+    process.stderr.write(`the proxy cannot listen at ${address}: ${(error as Error).message}\n`);
+    process.exit(1);
+  },
+);
 process.on('exit', () => proxies.messageCapture?.[Symbol.dispose]());
 if (!fstatSync(0).isCharacterDevice())
   process.stdin

@@ -1,4 +1,4 @@
-import { spawn, type ChildProcess } from 'node:child_process';
+import { spawn, type ChildProcess, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -10,6 +10,7 @@ import { captureSettingsOf, type KnownProtocol } from '../protocols/known-protoc
 import { connectToxiproxy } from '../network/toxiproxy-client.ts';
 import type { DirectedProxy } from '../network/toxics-of.ts';
 import { proxyNameOf, type ProxyServer } from '../network/toxiproxy-links.ts';
+import { serveSockets } from './sockets.ts';
 import type { Traffic } from './toxic.ts';
 
 /**
@@ -59,17 +60,21 @@ export class ProxyProcess implements AsyncDisposable {
    * Starts the proxy, and resolves when its API is ready at `address`. Port 0 picks a free port. Rejects with
    * `LabError('links')`.
    * @param environment additional environment variables, which mark the process as belonging to a test run
+   * @param entry a command prefix that enters the network namespace of a router
    */
   static async start(
     address = '127.0.0.1:0',
     environment: Readonly<Record<string, string>> = {},
+    entry: readonly string[] = [],
   ): Promise<ProxyProcess> {
     const { NODE_OPTIONS: _, ...inherited } = process.env;
-    const child = spawn(process.execPath, [siblingModule(import.meta.url, './main'), address], {
+    const [program, ...args] = [...entry, process.execPath, siblingModule(import.meta.url, './main'), address];
+ const child = spawn(program, args, {
       detached: true,
-      stdio: ['pipe', 'pipe', 'pipe'],
+      stdio: ['pipe', 'pipe', 'pipe', entry.length > 0 ? 'ipc' : 'ignore'],
       env: { ...inherited, ...environment },
-    });
+    }) as ChildProcessWithoutNullStreams;
+ serveSockets(child);
     let errorOutput = '';
     child.stderr.on('data', (chunk: Buffer) => {
       errorOutput = `${errorOutput}${chunk.toString('utf8')}`.slice(-2000);
@@ -97,7 +102,7 @@ export class ProxyProcess implements AsyncDisposable {
     const { logDirectory, timeNs, voters, adapter } = options;
     const originNs = options.originNs ?? process.hrtime.bigint() - BigInt(Math.round(timeNs?.() ?? 0));
     const between = proxies.filter(
-      ({ from, to, extraPort }) => from !== 'clients' && from !== to && extraPort === undefined,
+      ({ from, to, extraPort }) => from !== 'clients' && from !== 'observer' && from !== to && extraPort === undefined,
     );
     const toxiproxy = connectToxiproxy(this.url);
     await toxiproxy.api.post(`${this.url}/listening`, {

@@ -1,14 +1,13 @@
-import { once } from 'node:events';
-import { connect, createServer, type Server, type Socket } from 'node:net';
+import { createServer, type Server, type Socket } from 'node:net';
 import * as z from 'zod';
-import { addressOf, parseAddress } from './address.ts';
+import { addressOf } from './address.ts';
 import { Connection } from './connection.ts';
 import type { MessageCapture } from './messages/message-capture.ts';
+import type { Sockets } from './sockets.ts';
 import type { Toxic, Traffic } from './toxic.ts';
 
 /** Connections to one proxy beyond this number are closed immediately. */
 const connectionsMax = 4096;
-const dialTimeoutMs = 10_000;
 
 const address = z.string().regex(/^[\w.-]+:\d{1,5}$/, 'expected host:port');
 export const proxySchema = z.object({
@@ -27,6 +26,7 @@ export class Proxy {
   readonly name: string;
   readonly toxics = new Map<string, Toxic>();
   readonly #upstream: string;
+  readonly #sockets: Sockets;
   readonly #traffic: Traffic;
   readonly #messageCapture: MessageCapture | undefined;
   readonly #connections = new Set<Connection>();
@@ -39,10 +39,11 @@ export class Proxy {
    * @param traffic the byte counters to add to
    * @param messageCapture captures the messages between nodes
    */
-  constructor({ name, listen, upstream }: ProxySettings, traffic: Traffic, messageCapture?: MessageCapture) {
+  constructor({ name, listen, upstream }: ProxySettings, sockets: Sockets, traffic: Traffic, messageCapture?: MessageCapture) {
     this.name = name;
     this.#listen = listen;
     this.#upstream = upstream;
+    this.#sockets = sockets;
     this.#traffic = traffic;
     this.#messageCapture = messageCapture;
   }
@@ -84,11 +85,10 @@ export class Proxy {
     // Allow half-open sockets. If one side closes while a toxic still delays some bytes, the other side must
     // receive those bytes before the close.
     const server = createServer({ allowHalfOpen: true, pauseOnConnect: true, noDelay: true }, (client) =>
-      this.#accept(client),
+      void this.#accept(client),
     );
     server.maxConnections = connectionsMax;
-    server.listen({ ...parseAddress(this.#listen), exclusive: true });
-    await once(server, 'listening');
+    await this.#sockets.listen(server, this.#listen);
     // An error in accepting, such as too many open files, must not affect existing connections.
     server.on('error', () => undefined);
     this.#listen = addressOf(server);
@@ -110,34 +110,20 @@ export class Proxy {
    * Connects a new client to the upstream. Clients are connected concurrently, so a hanging attempt blocks no
    * others.
    */
-  #accept(client: Socket): void {
-    const target = parseAddress(this.#upstream);
-    const upstream = connect({ ...target, allowHalfOpen: true, noDelay: true, timeout: dialTimeoutMs });
-    const sockets = [client, upstream];
-    const giveUp = (): void => {
-      for (const socket of sockets) {
-        this.#dialling.delete(socket);
-        socket.destroy();
-      }
-    };
-    for (const socket of sockets) {
-      this.#dialling.add(socket);
-      socket.on('error', () => undefined).once('close', giveUp);
+  async #accept(client: Socket): Promise<void> {
+    this.#dialling.add(client.on('error', () => undefined));
+    const upstream = await this.#sockets.dial(this.#upstream).catch(() => undefined);
+    this.#dialling.delete(client);
+    if (upstream === undefined || client.destroyed) {
+      for (const socket of [client, upstream]) socket?.destroy();
+      return;
     }
-    upstream.once('timeout', giveUp);
-    upstream.once('connect', () => {
-      upstream.setTimeout(0);
-      for (const socket of sockets) {
-        this.#dialling.delete(socket);
-        socket.off('close', giveUp);
-      }
-      client.on('data', (bytes) => (this.#traffic.upstream += bytes.length));
-      upstream.on('data', (bytes) => (this.#traffic.downstream += bytes.length));
-      const tap = this.#messageCapture?.connection(this.name, this.#upstream);
-      const connection = new Connection(client, upstream, [...this.toxics.values()], tap, () =>
-        this.#connections.delete(connection),
-      );
-      this.#connections.add(connection);
-    });
+    client.on('data', (bytes) => (this.#traffic.upstream += bytes.length));
+    upstream.on('data', (bytes) => (this.#traffic.downstream += bytes.length)).resume();
+    const tap = this.#messageCapture?.connection(this.name, this.#upstream);
+    const connection = new Connection(client, upstream, [...this.toxics.values()], tap, () =>
+      this.#connections.delete(connection),
+    );
+    this.#connections.add(connection);
   }
 }

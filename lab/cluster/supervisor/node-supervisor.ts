@@ -13,6 +13,7 @@ import { untilReady } from './until-ready.ts';
 export interface LinkGate {
   suspend(node: NodeId): Promise<void>;
   resume(node: NodeId): Promise<void>;
+  whyUnreachable?(node: NodeId): string | undefined;
 }
 
 export interface SupervisorOptions {
@@ -50,6 +51,7 @@ export class NodeSupervisor {
   #starting: Promise<void> | undefined;
   #isDiskFailing = false;
   #wasEverReady = false;
+  #isEmpty = true;
   /** Whether the lab has asked for the node's end since its latest start began. */
   #isEndWanted = false;
 
@@ -61,6 +63,11 @@ export class NodeSupervisor {
   get starting(): Promise<void> | undefined {
     return this.#starting;
   }
+
+  /** Whether the node has not been ready since its disk was created or wiped. */
+  get isEmpty(): boolean {
+ return this.#isEmpty;
+}
 
   async start(): Promise<void> {
     if (this.#running !== undefined)
@@ -130,6 +137,7 @@ export class NodeSupervisor {
     if (this.#running !== undefined)
       throw new Error(`${id} is running; stop or kill it before its disk is wiped`);
     await host.wipe();
+ this.#isEmpty = true;
   }
 
   diskBytes(): Promise<number | undefined> {
@@ -168,6 +176,7 @@ export class NodeSupervisor {
     };
     await (control?.(start) ?? start.launch());
     this.#wasEverReady = true;
+ this.#isEmpty = false;
   }
 
   /** @param note why the node is launched again, for its log */
@@ -208,6 +217,7 @@ export class NodeSupervisor {
         readyTimeoutMs,
         signal: giveUp.signal,
         output: () => log.tail(),
+ whyUnreachable: () => gate.whyUnreachable?.(id),
       });
       await incarnation.onReady?.();
       // The node may have exited after its first response.

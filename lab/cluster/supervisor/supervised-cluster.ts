@@ -5,7 +5,7 @@ import type { Launch, LaunchSettings } from '../adapters/adapter.ts';
 import { initialDataOf, type DataEntry } from '../adapters/data-files.ts';
 import type { Endpoint } from '../adapters/endpoint.ts';
 import { hasLeaderContact, JoinCoordinator, type ProcessControl } from '../adapters/join-coordinator.ts';
-import { AdapterEndpoint } from '../adapters/adapter-endpoint.ts';
+import { AdapterEndpoint, createHandle } from '../adapters/adapter-endpoint.ts';
 import type { DiskFailure } from '../../formats/plan/plan.ts';
 import type {
   Cluster,
@@ -26,8 +26,12 @@ import type { NodeHost } from './node-host.ts';
 import { NodeLog } from './node-log.ts';
 import { loadPerCore, processorWaitMs } from '../process/proc.ts';
 import { NodeSupervisor, type LinkGate } from './node-supervisor.ts';
+import { OrderedStart, type StartingNode } from './ordered-start.ts';
 import { RecorderControl } from './recorder-control.ts';
 import { openPeers } from '../peers/open-peers.ts';
+
+/** `peers` and `client-peers` lead to a node's peer port. Only the second is subject to the clients' faults. */
+export type LabAccess = AccessPath | 'peers' | 'client-peers';
 
 export interface SupervisedClusterOptions extends Pick<Cluster, 'proxy' | 'captureSkipped' | 'failure'> {
   readonly kind: ClusterKind;
@@ -41,11 +45,8 @@ export interface SupervisedClusterOptions extends Pick<Cluster, 'proxy' | 'captu
   /** The lab's environment variables that a node needs to run, such as `PATH`. */
   readonly inherited: NodeJS.ProcessEnv;
   readonly hostOf: (hosted: HostedNode) => NodeHost;
-  /**
-   * Returns the URL at which the lab reaches a node, such as `http://127.0.0.1:8080`. If `via` is `peers`,
-   * the URL leads to the node's peer port instead of its client port.
-   */
-  readonly originOf: (node: NodeId, via: AccessPath | 'peers') => string;
+  /** Returns the URL at which the lab reaches a node, such as `http://127.0.0.1:8080`. */
+  readonly originOf: (node: NodeId, via: LabAccess) => string;
   readonly peerBytesSent: Cluster['peerBytesSent'];
   /**
    * Returns the addresses on which a node's fake peers listen. Undefined if the cluster does not support fake
@@ -78,7 +79,7 @@ export interface HostedNode {
 
 type AddressedEndpoint = Endpoint & { readonly origin: string };
 
-interface Member {
+interface Member extends Pick<StartingNode, 'settings' | 'handle'> {
   readonly supervisor: NodeSupervisor;
   readonly log: NodeLog;
   readonly endpoints: Readonly<Record<AccessPath, AddressedEndpoint>>;
@@ -112,6 +113,8 @@ export class SupervisedCluster implements Cluster {
    * starts.
    */
   readonly #joins: JoinCoordinator | undefined;
+  readonly #voters: readonly NodeId[];
+  readonly #orderedStart: OrderedStart | undefined;
   readonly #hasFakePeers: boolean;
   readonly #preparation = { isDone: false };
 
@@ -127,6 +130,7 @@ export class SupervisedCluster implements Cluster {
   readonly resume = async (node: NodeId): Promise<void> => this.#supervisor(node).resume();
   readonly wipe = async (node: NodeId): Promise<void> => {
     await this.#supervisor(node).wipe();
+    this.#orderedStart?.onWiped(node);
     // Also forget all membership changes. Otherwise a node that was removed earlier would not be started
     // again.
     if (this.#hasFakePeers) this.#joins?.reset();
@@ -142,6 +146,7 @@ export class SupervisedCluster implements Cluster {
     this.hasAdapter = adapter !== undefined;
     this.#hasFakePeers = alone !== undefined;
     this.nodes = options.nodes;
+    this.#voters = voters;
     this.token = token;
     this.#disks = parts.disks;
     this.#control = new RecorderControl(options, parts.create);
@@ -163,6 +168,9 @@ export class SupervisedCluster implements Cluster {
         return fakePeers;
       });
     this.#resources = resources.move();
+    this.#resources.defer(() => adapter?.dispose?.(token));
+    if (alone === undefined && (adapter?.startsInOrder === true || adapter?.join !== undefined))
+      this.#orderedStart = this.#resources.use(new OrderedStart(adapter, options.readyTimeoutMs + 5 * options.electionMs[1]));
     this.#joins =
       adapter?.members && new JoinCoordinator(adapter.members, voters, this.#controlWith(names, alone));
     this.promotesLearners = this.#joins !== undefined;
@@ -178,8 +186,14 @@ export class SupervisedCluster implements Cluster {
   }
 
   async start(node: NodeId): Promise<void> {
-    const supervisor = this.#startable(node);
-    await (this.#joins?.start(node) ?? supervisor.start());
+    const { supervisor, endpoints, settings, handle } = this.#member(node);
+    const start = async (): Promise<void> => {
+      this.#startable(node);
+      await (this.#joins?.start(node) ?? supervisor.start());
+    };
+    const ordered = supervisor.isEmpty ? this.#orderedStart : undefined;
+    if (ordered === undefined || !this.#voters.includes(node)) return start();
+    await ordered.start({ id: node, start, settings, handle, endpoint: endpoints.observer });
   }
 
   endpoint(node: NodeId, via: AccessPath): AddressedEndpoint {
@@ -234,16 +248,19 @@ export class SupervisedCluster implements Cluster {
     const { options, links, hostOf, originOf, token } = parts;
     const { adapter, voters } = options;
     const joins = this.#joins;
-    const httpAt = (via: AccessPath | 'peers'): HttpEndpoint =>
+    const httpAt = (via: LabAccess): HttpEndpoint =>
       this.#resources.use(new HttpEndpoint(originOf(id, via)));
+    const portsAt = (via: AccessPath) => ({
+      id,
+      token,
+      client: httpAt(via),
+      peer: httpAt(via === 'clients' ? 'client-peers' : 'peers'),
+    });
     const endpointAt = (via: AccessPath): AddressedEndpoint =>
       adapter === undefined
         ? httpAt(via)
         : new AdapterEndpoint(adapter, {
-            id,
-            token,
-            client: httpAt(via),
-            peer: httpAt('peers'),
+            ...portsAt(via),
             joins,
             hasFakePeers: this.#hasFakePeers,
             preparation: this.#hasFakePeers ? undefined : this.#preparation,
@@ -253,7 +270,7 @@ export class SupervisedCluster implements Cluster {
     const addresses = parts.addressesOf(id);
     const settings = (): LaunchSettings => {
       const membership = joins?.launchMembershipOf(id) ?? initialMembership(id, voters);
-      return settingsOf(id, options, token, { ...addresses, names, ...membership });
+      return settingsOf(id, options, token, { ...addresses, names, ...membership, isFirstStart: supervisor.isEmpty });
     };
     const launch = (): Required<Launch> => launchOf(options, settings(), parts.inherited);
     const initialData = (): Promise<readonly DataEntry[]> => initialDataOf(adapter, settings());
@@ -261,7 +278,7 @@ export class SupervisedCluster implements Cluster {
     // be valid on every node.
     const hosts = adapter && hostsOf(addresses.peers);
     const disk = parts.disks.disks.get(id);
-    const supervisor = new NodeSupervisor({
+    const supervisor: NodeSupervisor = new NodeSupervisor({
       id,
       host: hostOf({ id, launch, initialData, hosts, disk, log }),
       disk,
@@ -273,7 +290,8 @@ export class SupervisedCluster implements Cluster {
       onExit: (exit) => this.#exitListeners.forEach((listener) => listener(exit)),
       onFailure: this.#failure.resolve,
     });
-    return { supervisor, log, endpoints };
+    const handle: Member['handle'] = (timeoutMs) => createHandle(portsAt('observer'), timeoutMs);
+    return { supervisor, log, endpoints, settings, handle };
   }
 
   /** @param alone the only real node, if its peers are fake. Operations on the fake peers then do nothing. */

@@ -1,10 +1,10 @@
-/** Tests what a cluster offers to an adapter: its nodes' own addresses, extra ports, and prepared files. */
+/** Tests what a cluster offers to an adapter: transparent links, and prepared files. */
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Adapter, LaunchSettings } from '../adapters/adapter.ts';
-import type { Cluster, CreateCluster, NodeSource } from '../cluster.ts';
+import type { AccessPath, Cluster, CreateCluster, NodeSource } from '../cluster.ts';
 import { eventually } from '../testdata/eventually.ts';
 import { optionsOf } from '../testdata/options.ts';
 
@@ -18,19 +18,19 @@ export function testAdapterSupport(create: CreateCluster, source: NodeSource, po
     prepareNode: ({ id }) => ({ 'raft/seed/name': id, empty: new Uint8Array() }),
     launch(given) {
       settings = given;
-      const { id, data, listenClient, listenPeer, extraPorts } = given;
-      return { arguments: [id, data, listenClient, listenPeer, extraPorts?.gossip?.listen ?? ''] };
+      const { id, data, listenClient, names, extraPorts } = given;
+      return { arguments: [id, data, listenClient, names.get(id) ?? '', extraPorts?.gossip?.listen ?? ''] };
     },
     // The key is a route of the node.
-    read: async (node, key) => (await node.http('GET', `/${key}`)).body,
+    read: async (node, key) => (await node.http('GET', `/${key}`, undefined, { port: key === 'peer' ? 'peer' : 'client' })).body,
     write: (node) => node.refuse('unsupported', 'no writes'),
     compareAndSet: (node) => node.refuse('unsupported', 'no writes'),
     status: (node) => node.http('GET', '/status').then(() => ({ role: 'follower', leader: null })),
   };
-  const ask = async (node: string, route: string): Promise<unknown> => {
+  const ask = async (node: string, route: string, via: AccessPath = 'observer'): Promise<unknown> => {
     const path = `/registers/${encodeURIComponent(route)}`;
     const { body } = await cluster
-      .endpoint(node, 'observer')
+      .endpoint(node, via)
       .send({ method: 'GET', path, timeoutMs: 30_000 });
     return (JSON.parse(body) as { readonly value?: unknown }).value;
   };
@@ -50,12 +50,45 @@ export function testAdapterSupport(create: CreateCluster, source: NodeSource, po
   afterAll(() => resources.disposeAsync());
 
   test('a partition cuts both ports of a peer, but not those of the node itself', async () => {
-    expect(await dialBothPorts('n2', 'n1')).toEqual(['n1 peer', 'n1 extra']);
+    await eventually(async () => expect(await dialBothPorts('n2', 'n1')).toEqual(['n1 peer', 'n1 extra']));
     await cluster.links.impose('cut', [{ flow: { from: 'n2', to: 'n1' }, effect: { kind: 'close' } }]);
     expect(await dialBothPorts('n2', 'n1')).toEqual(['closed', 'closed']);
     expect(await dialBothPorts('n2', 'n2')).toEqual(['n2 peer', 'n2 extra']);
     await cluster.links.lift('cut');
     await eventually(async () => expect(await dialBothPorts('n2', 'n1')).toEqual(['n1 peer', 'n1 extra']));
+  });
+
+  test("a port that opens during a partition is cut too, and its owner sees the caller's address", async () => {
+    const address = `${settings.ips?.get('n1')}:4321`;
+    expect(await ask('n2', `dial/${address}`)).toBe('refused');
+    await cluster.links.impose('cut', [{ flow: { from: 'n2', to: 'n1' }, effect: { kind: 'close' } }]);
+    await ask('n1', 'listen/0.0.0.0:4321');
+    await eventually(async () => expect(await ask('n2', `dial/${address}`)).toBe('closed'));
+    await cluster.links.lift('cut');
+    expect(await ask('n2', `dial/${address}`)).toBe('n1 late');
+    expect(await ask('n1', 'caller')).toBe(settings.ips?.get('n2'));
+  });
+
+  test('a partition drops datagrams, only in its direction', async () => {
+    const sendBothWays = async (text: string) => {
+      await ask('n1', `send/${settings.names.get('n2')}:${text}`);
+      await ask('n2', `send/${settings.names.get('n1')}:${text}`);
+    };
+    await sendBothWays('before');
+    await cluster.links.impose('cut', [{ flow: { from: 'n2', to: 'n1' }, effect: { kind: 'black-hole' } }]);
+    await sendBothWays('during');
+    await cluster.links.reset();
+    await sendBothWays('after');
+    await eventually(async () => expect(await ask('n1', 'received')).toBe('before,after'));
+    await eventually(async () => expect(await ask('n2', 'received')).toBe('before,during,after'));
+  });
+
+  test("the clients' faults affect their requests to the peer port, but not the observer's", async () => {
+    expect(await ask('n1', 'peer', 'clients')).toBe('n1 peer');
+    await cluster.links.impose('lost', [{ flow: { from: 'n1', to: 'clients' }, effect: { kind: 'close' } }]);
+    await expect(ask('n1', 'peer', 'clients')).rejects.toMatchObject({ code: 'closed' });
+    expect(await ask('n1', 'peer')).toBe('n1 peer');
+    await cluster.links.lift('lost');
   });
 
   test('prepared files are on disk, and are written again only after the disk was wiped', async () => {

@@ -1,0 +1,81 @@
+/** Forms a new cluster one node at a time, for systems in which the first node bootstraps and the others join it. */
+import type { NodeId } from '../../formats/history/history.ts';
+import { messageOf, usage } from '../../support/lab-error.ts';
+import { retry } from '../../support/retry.ts';
+import type { Adapter, LaunchSettings, NodeHandle } from '../adapters/adapter.ts';
+import type { Endpoint } from '../adapters/endpoint.ts';
+
+const requestTimeoutMs = 2_000;
+const pauseMs = 100;
+
+export interface StartingNode {
+  readonly id: NodeId;
+  readonly start: () => Promise<void>;
+  readonly settings: () => LaunchSettings;
+  readonly endpoint: Endpoint;
+  readonly handle: (timeoutMs: number) => NodeHandle;
+}
+
+export class OrderedStart implements Disposable {
+  readonly #adapter: Pick<Adapter, 'join'>;
+  readonly #limitMs: number;
+  readonly #started = new Map<NodeId, StartingNode>();
+  #turn: Promise<unknown> = Promise.resolve();
+  #hasGivenUp = false;
+  #isDisposed = false;
+
+  /** @param limitMs how long to wait for a write, and for a join */
+  constructor(adapter: Pick<Adapter, 'join'>, limitMs: number) {
+    this.#adapter = adapter;
+    this.#limitMs = limitMs;
+  }
+
+  /**
+   * Starts an empty node after those of all earlier calls.
+   * @throws LabError `usage` if the adapter's `join` keeps failing
+   */
+  start(node: StartingNode): Promise<void> {
+    const started = this.#turn.then(() => this.#start(node));
+    this.#turn = started.catch(() => this.#giveUp());
+    return started;
+  }
+
+  onWiped(node: NodeId): void {
+    this.#started.delete(node);
+  }
+
+  [Symbol.dispose](): void {
+    this.#isDisposed = true;
+  }
+
+  async #start(node: StartingNode): Promise<void> {
+    const members = [...this.#started.values()];
+    const [first] = members;
+    // Without a write the nodes start anyway, so that the adapter check can report the cause.
+    if (first !== undefined && !this.#hasGivenUp)
+      await this.#repeat(() => Promise.any(members.map(write))).catch(() => this.#giveUp());
+    await node.start();
+    this.#started.set(node.id, node);
+    if (first === undefined) return;
+    const join = async (): Promise<void> =>
+      this.#adapter.join?.(first.handle(this.#limitMs), node.settings(), node.handle(this.#limitMs));
+    await this.#repeat(join).catch((error: unknown) => {
+      throw usage(`${node.id} could not join ${first.id}: ${messageOf(error)}\nCheck the adapter's "join".`);
+    });
+  }
+
+  #giveUp(): void {
+    this.#hasGivenUp = true;
+  }
+
+  #repeat(attempt: () => Promise<void>): Promise<void> {
+    const untilMs = performance.now() + (this.#hasGivenUp ? requestTimeoutMs : this.#limitMs);
+    return retry(attempt, () => !this.#isDisposed && performance.now() < untilMs, pauseMs);
+  }
+}
+
+async function write({ endpoint }: StartingNode): Promise<void> {
+  const request = { method: 'PUT', path: '/registers/started', body: '{"value":"1"}' } as const;
+  const { status, body } = await endpoint.send({ ...request, timeoutMs: requestTimeoutMs });
+  if (status !== 200) throw new Error(body);
+}
