@@ -124,6 +124,8 @@ export interface Cluster extends AsyncDisposable {
   readonly kind: ClusterKind;
   /** Whether the nodes run through an adapter, instead of implementing `docs/contract.md`. */
   readonly hasAdapter?: boolean;
+  /** Whether all network traffic between the nodes passes the links, whatever address they dial. */
+  readonly hasTransparentLinks?: boolean;
   readonly nodes: readonly NodeId[];
   readonly clock: Clock;
   readonly links: Links;
@@ -205,6 +207,8 @@ export interface Cluster extends AsyncDisposable {
    * only with systems such as etcd, in which a node is added before it starts.
    */
   onEmptied?(listener: (node: NodeId) => void): void;
+  /** Calls `listener` if an adapter's client program is late, so that the node may only seem unavailable. */
+  onClientStall?(listener: (stall: { readonly node: NodeId; readonly message: string }) => void): void;
   /** Resolves if the infrastructure fails, for example if the container engine is stopped. */
   readonly failure?: Promise<LabError>;
   /** The last lines that a node printed, since it was last started. */

@@ -18,6 +18,8 @@ export interface LaunchSettings {
   readonly listenClient: string;
   /** The data directory. It is empty at first, and is the only storage that survives a restart. */
   readonly data: string;
+  /** Where the command's folder is mounted, if the command runs in a container. */
+  readonly mountedAt?: string | undefined;
   /**
    * The address at which this node reaches each peer. On assigned links these addresses differ from node to
    * node, because each directed link has its own proxy.
@@ -126,8 +128,8 @@ export interface Members {
   remove(node: NodeHandle, member: NodeId): Promise<void>;
 }
 
-/** The status that a node reports about itself. If `term` is missing, the last reported term is used. */
-export type AdapterStatus = Omit<Status, 'id' | 'features' | 'term'> & Partial<Pick<Status, 'term'>>;
+/** The status that a node reports about itself. The checks that need a missing field are skipped. */
+export type AdapterStatus = Partial<Omit<Status, 'id' | 'features'>>;
 
 export interface Mismatch {
   readonly found: string | null;
@@ -141,6 +143,8 @@ export interface Adapter {
    * lab then injects power cuts and disk failures only if the user selects these faults explicitly.
    */
   readonly acknowledgesUnflushed?: boolean;
+  /** Set this if the system keeps no data across restarts. Default runs then never restart a node. */
+  readonly inMemory?: boolean;
   /**
    * With `transparent` links, each node has one address in a private network, and may use any port. With
    * `assigned` links, it must use the addresses in its settings, and a process stays in this machine's network.
@@ -200,5 +204,5 @@ export interface Adapter {
 /** An adapter that has a compare-and-set and a status. The package exports this type as `Adapter`. */
 export interface FullAdapter extends Adapter {
   compareAndSet(node: NodeHandle, key: string, from: string | null, to: string): Promise<boolean | Mismatch>;
-  status(node: NodeHandle): Promise<AdapterStatus>;
+  status(node: NodeHandle): Promise<AdapterStatus & Pick<Status, 'role' | 'leader'>>;
 }

@@ -54,6 +54,7 @@ const extraPorts = z
 const optionalFields = z.object({
   times: times.optional(),
   acknowledgesUnflushed: flag.optional(),
+  inMemory: flag.optional(),
   links: z.enum(['transparent', 'assigned'], '"transparent" or "assigned"').optional(),
   ports: method.optional(),
   localhost: flag.optional(),

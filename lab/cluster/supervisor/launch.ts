@@ -6,7 +6,7 @@ import type { ClusterOptions } from '../cluster.ts';
 /** A node's listening addresses, its data directory, and the address at which it reaches each peer. */
 export type NodeAddresses = Pick<
   LaunchSettings,
-  'peers' | 'listenPeer' | 'listenClient' | 'data' | 'extraPorts' | 'ips' | 'clientAddresses'
+  'peers' | 'listenPeer' | 'listenClient' | 'data' | 'extraPorts' | 'ips' | 'mountedAt' | 'clientAddresses'
 >;
 
 /** The launch settings that do not come from the cluster's options. */

@@ -9,6 +9,9 @@ import type { NodeLog } from './node-log.ts';
 import type { NodeStart } from './recorder-control.ts';
 import { untilReady } from './until-ready.ts';
 
+/** A failed first start is a set-up error, which should come soon. A failed restart is an accusation. */
+const adapterStartFactors = { first: 2, restart: 6 };
+
 /** Closes the links to a node while the node is down, and reopens them when it starts. */
 export interface LinkGate {
   suspend(node: NodeId): Promise<void>;
@@ -28,6 +31,8 @@ export interface SupervisorOptions {
   /** The node's HTTP endpoint for readiness polls. Injected faults never affect it. */
   readonly endpoint: Endpoint;
   readonly readyTimeoutMs: number;
+  /** Whether the node is exempt from the contract, including its limit on the time to start. */
+  readonly hasAdapter?: boolean;
   readonly onExit: (exit: NodeExit) => void;
   readonly onFailure: (error: LabError) => void;
 }
@@ -197,7 +202,8 @@ export class NodeSupervisor {
   }
 
   async #launch(): Promise<void> {
-    const { id, host, log, gate, endpoint, readyTimeoutMs } = this.#options;
+    const { id, host, log, gate, endpoint, hasAdapter = false } = this.#options;
+ const factor = hasAdapter ? adapterStartFactors[this.#wasEverReady ? 'restart' : 'first'] : 1;
     const incarnation = await host.start();
     const running: Running = { incarnation, isEndedByLab: false, wasReady: false };
     this.#running = running;
@@ -214,7 +220,8 @@ export class NodeSupervisor {
       await untilReady({
         node: id,
         endpoint,
-        readyTimeoutMs,
+        hasAdapter,
+ readyTimeoutMs: factor * this.#options.readyTimeoutMs,
         signal: giveUp.signal,
         output: () => log.tail(),
  whyUnreachable: () => gate.whyUnreachable?.(id),
@@ -262,10 +269,11 @@ export class NodeSupervisor {
 
   #endedEarly({ code, signal, limit, failure }: NodeEnd): NodeStartError | LabError {
     if (failure !== undefined) return failure;
-    const { id, log } = this.#options;
+    const { id, log, hasAdapter } = this.#options;
+ const readiness = hasAdapter === true ? 'it was ready' : 'GET /status returned 200';
     const how = signal === null ? `exit code ${code}` : `signal ${signal}`;
     const why = limit === undefined ? '' : `, because ${limit},`;
-    const message = `${id} exited with ${how}${why} before GET /status returned 200. See its last output for the cause.`;
+    const message = `${id} exited with ${how}${why} before ${readiness}. See its last output for the cause.`;
     return new NodeStartError(id, 'exited', message, log.tail());
   }
 }

@@ -1,5 +1,6 @@
 import type { LabError } from '../../support/lab-error.ts';
 import type { Links } from '../network/links.ts';
+import { TransparentLinks } from '../network/transparent/transparent-links.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Launch, LaunchSettings } from '../adapters/adapter.ts';
 import { initialDataOf, type DataEntry } from '../adapters/data-files.ts';
@@ -95,6 +96,7 @@ export class SupervisedCluster implements Cluster {
   readonly captureSkipped: Cluster['captureSkipped'];
   readonly token: string;
   readonly hasAdapter: boolean;
+  readonly hasTransparentLinks: boolean;
   readonly promotesLearners: boolean;
   readonly peerBytesSent: Cluster['peerBytesSent'];
   readonly playPeers: Cluster['playPeers'];
@@ -144,6 +146,7 @@ export class SupervisedCluster implements Cluster {
     const names = namesIn(options.nodes, (node) => parts.addressesOf(node).peers);
     this.kind = kind;
     this.hasAdapter = adapter !== undefined;
+    this.hasTransparentLinks = links instanceof TransparentLinks;
     this.#hasFakePeers = alone !== undefined;
     this.nodes = options.nodes;
     this.#voters = voters;
@@ -287,6 +290,7 @@ export class SupervisedCluster implements Cluster {
       gate: links,
       endpoint: endpoints.observer,
       readyTimeoutMs: options.readyTimeoutMs,
+      hasAdapter: adapter !== undefined && !this.#hasFakePeers,
       onExit: (exit) => this.#exitListeners.forEach((listener) => listener(exit)),
       onFailure: this.#failure.resolve,
     });

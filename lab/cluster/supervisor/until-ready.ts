@@ -19,6 +19,7 @@ export interface ReadinessOptions {
   readonly signal: AbortSignal;
   /** Returns the node's last output, for the error. */
   readonly output: () => string;
+  readonly hasAdapter?: boolean;
   readonly whyUnreachable?: () => string | undefined;
   /** Returns the total time that processes on this machine have waited for a CPU. */
   readonly processorWaitMs?: () => number;
@@ -69,7 +70,8 @@ export async function untilReady(options: ReadinessOptions): Promise<void> {
     if (performance.now() - asleepMs > pollIntervalMs + stallMsMin)
       [beganMs, waitedBeforeMs] = [performance.now(), waitedMs()];
   }
-  const why = options.whyUnreachable?.() ?? `GET /status at RAFT_LISTEN_CLIENT must return 200. Last seen: ${lastProblem ?? 'nothing'}.`;
+  const expected = options.hasAdapter === true ? 'it must respond on its client port' : 'GET /status at RAFT_LISTEN_CLIENT must return 200';
+  const why = options.whyUnreachable?.() ?? `${expected}. Last seen: ${lastProblem ?? 'nothing'}.`;
   throw new NodeStartError(
     node,
     'not-ready',
