@@ -172,7 +172,10 @@ export class AdapterEndpoint implements Endpoint {
  * Returns the `NodeHandle` for one request from the lab. The adapter may use the handle for several HTTP
  * calls.
  */
-function createHandle({ id, token, client, peer }: AdaptedNode, timeoutMs: number): NodeHandle {
+export function createHandle(
+  { id, token, client, peer }: Pick<AdaptedNode, 'id' | 'token' | 'client' | 'peer'>,
+  timeoutMs: number,
+): NodeHandle {
   const untilMs = performance.now() + timeoutMs;
   let hasSent = false;
   return {

@@ -3,7 +3,6 @@ import { readdir, readlink } from 'node:fs/promises';
 import { readListeners } from '../network/socket-table.ts';
 import type { ProcessStat } from './proc.ts';
 
-
 /**
  * Returns the members of `processes` that listen on `port`. If there are none, returns:
  * - `outsider` if some other process listens on the port;
@@ -14,7 +13,7 @@ import type { ProcessStat } from './proc.ts';
 export async function listenersOn(
   port: number,
   processes: readonly ProcessStat[],
- networkOf = process.pid,
+  networkOf = process.pid,
 ): Promise<readonly ProcessStat[] | 'outsider' | 'nobody' | 'unknown'> {
   const sockets = await socketsOn(port, networkOf);
   if (sockets.length === 0) return 'nobody';

@@ -78,7 +78,8 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
     inherited: environmentFor(user, directory),
     addressesOf: (id) => ({ ...addressesOf(id), data: dataDirectoryOf(id) }),
     hostOf(hosted) {
-      if (whyAssigned !== undefined) hosted.log.write(Buffer.from(`[raft-lab] using assigned links. ${whyAssigned}\n`));
+      if (whyAssigned !== undefined)
+        hosted.log.write(Buffer.from(`[raft-lab] using assigned links. ${whyAssigned}\n`));
       return processHost({
         ...hosted,
         command: argv,
@@ -87,11 +88,11 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
         watchdog,
         dataDirectory: dataDirectoryOf(hosted.id),
         clientAddress: addressesOf(hosted.id).listenClient,
- namespace: namespaces?.get(hosted.id),
+        namespace: namespaces?.get(hosted.id),
         hostsFile: join(runDirectory, hosted.id, 'hosts'),
         outputPipe: outputPipes.get(hosted.id),
       });
-},
+    },
     peerBytesSent: async () => sentBytes(options.nodes, (await proxy?.traffic()) ?? new Map()),
     async remove(supervisors) {
       const kills = await Promise.allSettled(supervisors.map((supervisor) => supervisor.kill()));

@@ -191,7 +191,7 @@ class ProcessIncarnation implements Incarnation {
     if (this.#tree instanceof ProcessTree) {
       const processes = this.#tree.search().find();
       const { clientAddress, namespace } = this.#options;
-const listeners = await listenersOn(portOf(clientAddress), processes, namespace?.pid);
+      const listeners = await listenersOn(portOf(clientAddress), processes, namespace?.pid);
       if (listeners === 'nobody' || listeners === 'outsider') return;
       await waitWhile(() => (listeners === 'unknown' ? processes : listeners).some(isStillAlive));
     } else if (isRunning()) await waitWhile(isRunning);
@@ -214,13 +214,17 @@ async function commandOf(options: ProcessHostOptions): Promise<Command> {
   if (hosts !== undefined) {
     // Many programs find their own address by resolving the machine's name.
     const alias = (node: string): string => (node === id && namespace !== undefined ? ` ${hostname()}` : '');
-    const lines = ['127.0.0.1 localhost', ...hosts.map(([node, host]) => `${host} ${node}${alias(node)}`), ''];
+    const lines = [
+      '127.0.0.1 localhost',
+      ...hosts.map(([node, host]) => `${host} ${node}${alias(node)}`),
+      '',
+    ];
     await writeFile(hostsFile, lines.join('\n'));
   }
   return {
     argv: [...command, ...more],
     directory: startsInData ? options.dataDirectory : options.directory,
- entry: namespace?.entry(user),
+    entry: namespace?.entry(user),
     environment,
     user,
     hostsFile: hosts && hostsFile,

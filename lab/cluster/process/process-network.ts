@@ -6,7 +6,12 @@ import { directLinks } from '../network/direct-links.ts';
 import type { DirectedProxy } from '../network/toxics-of.ts';
 import { connectToxiproxy } from '../network/toxiproxy-client.ts';
 import { ToxiproxyLinks } from '../network/toxiproxy-links.ts';
-import { addressesOf, needsTransparentLinks, portsOf, prefersTransparentLinks } from '../network/transparent/addresses.ts';
+import {
+  addressesOf,
+  needsTransparentLinks,
+  portsOf,
+  prefersTransparentLinks,
+} from '../network/transparent/addresses.ts';
 import { proxiesTo } from '../network/transparent/router.ts';
 import { TransparentLinks } from '../network/transparent/transparent-links.ts';
 import { ProxyProcess } from '../proxy/proxy-process.ts';
@@ -17,7 +22,10 @@ import { reservePorts } from './ports.ts';
 import type { SandboxUser } from './sandbox-user.ts';
 import { addressFromLab, addressIn, createTopology, peersOf, portsNeeded } from './topology.ts';
 
-export interface ProcessNetwork extends Pick<SupervisedClusterOptions, 'links' | 'originOf' | 'fakePeersOf' | 'failure'> {
+export interface ProcessNetwork extends Pick<
+  SupervisedClusterOptions,
+  'links' | 'originOf' | 'fakePeersOf' | 'failure'
+> {
   readonly proxy: ProxyProcess | undefined;
   readonly addressesOf: (node: NodeId) => Omit<NodeAddresses, 'data'>;
   readonly namespaces?: NamespaceNetwork['ofNode'];
@@ -42,15 +50,23 @@ export async function createProcessNetwork(
   return transparentNetwork(options, network, resources);
 }
 
-async function assignedNetwork(options: ClusterOptions, resources: AsyncDisposableStack): Promise<ProcessNetwork> {
+async function assignedNetwork(
+  options: ClusterOptions,
+  resources: AsyncDisposableStack,
+): Promise<ProcessNetwork> {
   const { nodes, firstPort, adapter, runId } = options;
   const isDirect = options.alone !== undefined;
   const ports = resources.use(await reservePorts(portsNeeded(nodes.length), firstPort));
   const topology = createTopology(nodes, ports, { isDirect, hasAdapter: adapter !== undefined });
-  const proxy = isDirect ? undefined : resources.use(await ProxyProcess.start(topology.proxyAddress, { RAFT_LAB_RUN: runId }));
+  const proxy = isDirect
+    ? undefined
+    : resources.use(await ProxyProcess.start(topology.proxyAddress, { RAFT_LAB_RUN: runId }));
   return {
     proxy,
-    links: proxy === undefined ? directLinks : await ToxiproxyLinks.create(await proxy.recording(options, topology.proxies)),
+    links:
+      proxy === undefined
+        ? directLinks
+        : await ToxiproxyLinks.create(await proxy.recording(options, topology.proxies)),
     addressesOf: (node) => ({
       peers: peersOf(node, topology),
       listenPeer: addressIn(topology.peerAddresses, node),
@@ -92,7 +108,9 @@ async function transparentNetwork(
   const toFakePeers = betweenNodes
     .filter(({ from }) => from === alone)
     .map((link) => ({ ...link, upstream: onLoopback(link.to, 'peers') }));
-  const proxy = resources.use(await ProxyProcess.start(`${host}:${first}`, { RAFT_LAB_RUN: runId }, router.entry()));
+  const proxy = resources.use(
+    await ProxyProcess.start(`${host}:${first}`, { RAFT_LAB_RUN: runId }, router.entry()),
+  );
   const server =
     alone === undefined
       ? await proxy.recording(options, [...fromLab, ...betweenNodes])

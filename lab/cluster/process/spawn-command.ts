@@ -175,5 +175,6 @@ function notPrepared({ hostsFile }: Command, cause: string): LabError {
     );
   return new LabError(
     'environment',
-`With an adapter (--adapter) each node needs a namespace for its own /etc/hosts, and this machine refused one (${cause}). ${namespaceRemedy}`);
+    `With an adapter (--adapter) each node needs a namespace for its own /etc/hosts, and this machine refused one (${cause}). ${namespaceRemedy}`,
+  );
 }

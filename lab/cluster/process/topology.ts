@@ -63,7 +63,9 @@ export function createTopology(
     return [
       link('clients', hostAt(clientsAt), clientAddresses),
       ...nodes.flatMap((from, at) => (from === to ? [] : [link(from, hostAt(at + 1))])),
-      ...(hasAdapter ? [link(to, ports.host), { ...link('clients', hostAt(clientsAt + 1)), extraPort: 'peer' }] : []),
+      ...(hasAdapter
+        ? [link(to, ports.host), { ...link('clients', hostAt(clientsAt + 1)), extraPort: 'peer' }]
+        : []),
     ];
   });
   return { proxyAddress, peerAddresses, clientAddresses, proxies: isDirect ? [] : proxies };
@@ -80,7 +82,11 @@ export function peersOf(node: NodeId, { peerAddresses, proxies }: Topology): Map
   );
 }
 
-export function addressFromLab(node: NodeId, via: LabAccess, { proxies, clientAddresses, peerAddresses }: Topology): string {
+export function addressFromLab(
+  node: NodeId,
+  via: LabAccess,
+  { proxies, clientAddresses, peerAddresses }: Topology,
+): string {
   const own = addressIn(via === 'clients' || via === 'observer' ? clientAddresses : peerAddresses, node);
   if (via === 'observer' || via === 'peers') return own;
   return proxies.find(({ from, upstream }) => from === 'clients' && upstream === own)?.listen ?? own;

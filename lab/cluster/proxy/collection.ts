@@ -31,8 +31,8 @@ export class ProxyCollection {
   readonly #sockets: Sockets;
 
   constructor(sockets = ownSockets) {
- this.#sockets = sockets;
-}
+    this.#sockets = sockets;
+  }
 
   get(name: string): Proxy {
     const proxy = this.proxies.get(name);

@@ -68,13 +68,18 @@ export class ProxyProcess implements AsyncDisposable {
     entry: readonly string[] = [],
   ): Promise<ProxyProcess> {
     const { NODE_OPTIONS: _, ...inherited } = process.env;
-    const [program, ...args] = [...entry, process.execPath, siblingModule(import.meta.url, './main'), address];
- const child = spawn(program, args, {
+    const [program, ...args] = [
+      ...entry,
+      process.execPath,
+      siblingModule(import.meta.url, './main'),
+      address,
+    ];
+    const child = spawn(program, args, {
       detached: true,
       stdio: ['pipe', 'pipe', 'pipe', entry.length > 0 ? 'ipc' : 'ignore'],
       env: { ...inherited, ...environment },
     }) as ChildProcessWithoutNullStreams;
- serveSockets(child);
+    serveSockets(child);
     let errorOutput = '';
     child.stderr.on('data', (chunk: Buffer) => {
       errorOutput = `${errorOutput}${chunk.toString('utf8')}`.slice(-2000);
@@ -102,7 +107,8 @@ export class ProxyProcess implements AsyncDisposable {
     const { logDirectory, timeNs, voters, adapter } = options;
     const originNs = options.originNs ?? process.hrtime.bigint() - BigInt(Math.round(timeNs?.() ?? 0));
     const between = proxies.filter(
-      ({ from, to, extraPort }) => from !== 'clients' && from !== 'observer' && from !== to && extraPort === undefined,
+      ({ from, to, extraPort }) =>
+        from !== 'clients' && from !== 'observer' && from !== to && extraPort === undefined,
     );
     const toxiproxy = connectToxiproxy(this.url);
     await toxiproxy.api.post(`${this.url}/listening`, {

@@ -39,7 +39,12 @@ export class Proxy {
    * @param traffic the byte counters to add to
    * @param messageCapture captures the messages between nodes
    */
-  constructor({ name, listen, upstream }: ProxySettings, sockets: Sockets, traffic: Traffic, messageCapture?: MessageCapture) {
+  constructor(
+    { name, listen, upstream }: ProxySettings,
+    sockets: Sockets,
+    traffic: Traffic,
+    messageCapture?: MessageCapture,
+  ) {
     this.name = name;
     this.#listen = listen;
     this.#upstream = upstream;
@@ -84,8 +89,9 @@ export class Proxy {
     if (this.#server !== undefined) return;
     // Allow half-open sockets. If one side closes while a toxic still delays some bytes, the other side must
     // receive those bytes before the close.
-    const server = createServer({ allowHalfOpen: true, pauseOnConnect: true, noDelay: true }, (client) =>
-      void this.#accept(client),
+    const server = createServer(
+      { allowHalfOpen: true, pauseOnConnect: true, noDelay: true },
+      (client) => void this.#accept(client),
     );
     server.maxConnections = connectionsMax;
     await this.#sockets.listen(server, this.#listen);

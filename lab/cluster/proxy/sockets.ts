@@ -32,8 +32,15 @@ export const ownSockets: Sockets = {
     await once(server.listen({ ...parseAddress(address), exclusive: true }), 'listening');
   },
   async dial(address) {
-    const socket = connect({ ...parseAddress(address), allowHalfOpen: true, noDelay: true, timeout: dialTimeoutMs });
-    socket.on('error', () => undefined).once('timeout', () => socket.destroy(new Error('the dial timed out')));
+    const socket = connect({
+      ...parseAddress(address),
+      allowHalfOpen: true,
+      noDelay: true,
+      timeout: dialTimeoutMs,
+    });
+    socket
+      .on('error', () => undefined)
+      .once('timeout', () => socket.destroy(new Error('the dial timed out')));
     // Bytes that this process has read would be lost if the socket is passed on.
     await once(socket.pause(), 'connect');
     return socket.setTimeout(0);

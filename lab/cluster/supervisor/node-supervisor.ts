@@ -71,8 +71,8 @@ export class NodeSupervisor {
 
   /** Whether the node has not been ready since its disk was created or wiped. */
   get isEmpty(): boolean {
- return this.#isEmpty;
-}
+    return this.#isEmpty;
+  }
 
   async start(): Promise<void> {
     if (this.#running !== undefined)
@@ -142,7 +142,7 @@ export class NodeSupervisor {
     if (this.#running !== undefined)
       throw new Error(`${id} is running; stop or kill it before its disk is wiped`);
     await host.wipe();
- this.#isEmpty = true;
+    this.#isEmpty = true;
   }
 
   diskBytes(): Promise<number | undefined> {
@@ -181,7 +181,7 @@ export class NodeSupervisor {
     };
     await (control?.(start) ?? start.launch());
     this.#wasEverReady = true;
- this.#isEmpty = false;
+    this.#isEmpty = false;
   }
 
   /** @param note why the node is launched again, for its log */
@@ -203,7 +203,7 @@ export class NodeSupervisor {
 
   async #launch(): Promise<void> {
     const { id, host, log, gate, endpoint, hasAdapter = false } = this.#options;
- const factor = hasAdapter ? adapterStartFactors[this.#wasEverReady ? 'restart' : 'first'] : 1;
+    const factor = hasAdapter ? adapterStartFactors[this.#wasEverReady ? 'restart' : 'first'] : 1;
     const incarnation = await host.start();
     const running: Running = { incarnation, isEndedByLab: false, wasReady: false };
     this.#running = running;
@@ -221,10 +221,10 @@ export class NodeSupervisor {
         node: id,
         endpoint,
         hasAdapter,
- readyTimeoutMs: factor * this.#options.readyTimeoutMs,
+        readyTimeoutMs: factor * this.#options.readyTimeoutMs,
         signal: giveUp.signal,
         output: () => log.tail(),
- whyUnreachable: () => gate.whyUnreachable?.(id),
+        whyUnreachable: () => gate.whyUnreachable?.(id),
       });
       await incarnation.onReady?.();
       // The node may have exited after its first response.
@@ -270,7 +270,7 @@ export class NodeSupervisor {
   #endedEarly({ code, signal, limit, failure }: NodeEnd): NodeStartError | LabError {
     if (failure !== undefined) return failure;
     const { id, log, hasAdapter } = this.#options;
- const readiness = hasAdapter === true ? 'it was ready' : 'GET /status returned 200';
+    const readiness = hasAdapter === true ? 'it was ready' : 'GET /status returned 200';
     const how = signal === null ? `exit code ${code}` : `signal ${signal}`;
     const why = limit === undefined ? '' : `, because ${limit},`;
     const message = `${id} exited with ${how}${why} before ${readiness}. See its last output for the cause.`;

@@ -173,7 +173,9 @@ export class SupervisedCluster implements Cluster {
     this.#resources = resources.move();
     this.#resources.defer(() => adapter?.dispose?.(token));
     if (alone === undefined && (adapter?.startsInOrder === true || adapter?.join !== undefined))
-      this.#orderedStart = this.#resources.use(new OrderedStart(adapter, options.readyTimeoutMs + 5 * options.electionMs[1]));
+      this.#orderedStart = this.#resources.use(
+        new OrderedStart(adapter, options.readyTimeoutMs + 5 * options.electionMs[1]),
+      );
     this.#joins =
       adapter?.members && new JoinCoordinator(adapter.members, voters, this.#controlWith(names, alone));
     this.promotesLearners = this.#joins !== undefined;
@@ -251,8 +253,7 @@ export class SupervisedCluster implements Cluster {
     const { options, links, hostOf, originOf, token } = parts;
     const { adapter, voters } = options;
     const joins = this.#joins;
-    const httpAt = (via: LabAccess): HttpEndpoint =>
-      this.#resources.use(new HttpEndpoint(originOf(id, via)));
+    const httpAt = (via: LabAccess): HttpEndpoint => this.#resources.use(new HttpEndpoint(originOf(id, via)));
     const portsAt = (via: AccessPath) => ({
       id,
       token,
@@ -273,7 +274,12 @@ export class SupervisedCluster implements Cluster {
     const addresses = parts.addressesOf(id);
     const settings = (): LaunchSettings => {
       const membership = joins?.launchMembershipOf(id) ?? initialMembership(id, voters);
-      return settingsOf(id, options, token, { ...addresses, names, ...membership, isFirstStart: supervisor.isEmpty });
+      return settingsOf(id, options, token, {
+        ...addresses,
+        names,
+        ...membership,
+        isFirstStart: supervisor.isEmpty,
+      });
     };
     const launch = (): Required<Launch> => launchOf(options, settings(), parts.inherited);
     const initialData = (): Promise<readonly DataEntry[]> => initialDataOf(adapter, settings());

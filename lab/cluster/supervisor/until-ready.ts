@@ -70,7 +70,10 @@ export async function untilReady(options: ReadinessOptions): Promise<void> {
     if (performance.now() - asleepMs > pollIntervalMs + stallMsMin)
       [beganMs, waitedBeforeMs] = [performance.now(), waitedMs()];
   }
-  const expected = options.hasAdapter === true ? 'it must respond on its client port' : 'GET /status at RAFT_LISTEN_CLIENT must return 200';
+  const expected =
+    options.hasAdapter === true
+      ? 'it must respond on its client port'
+      : 'GET /status at RAFT_LISTEN_CLIENT must return 200';
   const why = options.whyUnreachable?.() ?? `${expected}. Last seen: ${lastProblem ?? 'nothing'}.`;
   throw new NodeStartError(
     node,

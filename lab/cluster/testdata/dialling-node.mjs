@@ -15,10 +15,12 @@ function listen(kind, address) {
   const datagrams = createSocket('udp4').bind(port, host);
   datagrams.on('message', (bytes) => received.push(`${bytes}`));
   createServer((socket) => {
-    socket.on('error', () => undefined).once('data', (bytes) => {
-      caller = socket.remoteAddress;
-      socket.end(bytes.includes('HTTP') ? `HTTP/1.0 200 OK\r\n\r\n${id} ${kind}` : `${id} ${kind}`);
-    });
+    socket
+      .on('error', () => undefined)
+      .once('data', (bytes) => {
+        caller = socket.remoteAddress;
+        socket.end(bytes.includes('HTTP') ? `HTTP/1.0 200 OK\r\n\r\n${id} ${kind}` : `${id} ${kind}`);
+      });
   }).listen({ host, port });
 }
 
@@ -41,7 +43,10 @@ const routes = {
     }),
   dial: (address) =>
     new Promise((resolve) => {
-      const socket = connect(parse(address)).on('error', ({ code }) => code === 'ECONNREFUSED' && resolve('refused'));
+      const socket = connect(parse(address)).on(
+        'error',
+        ({ code }) => code === 'ECONNREFUSED' && resolve('refused'),
+      );
       socket.once('data', resolve).once('close', () => resolve('closed'));
       socket.write('hello');
     }),

@@ -22,16 +22,15 @@ export function testAdapterSupport(create: CreateCluster, source: NodeSource, po
       return { arguments: [id, data, listenClient, names.get(id) ?? '', extraPorts?.gossip?.listen ?? ''] };
     },
     // The key is a route of the node.
-    read: async (node, key) => (await node.http('GET', `/${key}`, undefined, { port: key === 'peer' ? 'peer' : 'client' })).body,
+    read: async (node, key) =>
+      (await node.http('GET', `/${key}`, undefined, { port: key === 'peer' ? 'peer' : 'client' })).body,
     write: (node) => node.refuse('unsupported', 'no writes'),
     compareAndSet: (node) => node.refuse('unsupported', 'no writes'),
     status: (node) => node.http('GET', '/status').then(() => ({ role: 'follower', leader: null })),
   };
   const ask = async (node: string, route: string, via: AccessPath = 'observer'): Promise<unknown> => {
     const path = `/registers/${encodeURIComponent(route)}`;
-    const { body } = await cluster
-      .endpoint(node, via)
-      .send({ method: 'GET', path, timeoutMs: 30_000 });
+    const { body } = await cluster.endpoint(node, via).send({ method: 'GET', path, timeoutMs: 30_000 });
     return (JSON.parse(body) as { readonly value?: unknown }).value;
   };
   const dialBothPorts = (from: string, to: string): Promise<unknown[]> =>

@@ -13,14 +13,22 @@ export const localhostRules = `table ip lab {
 }`;
 
 /** Returns the commands that fill a node's maps. An address at which the node itself listens stays its own. */
-export function localhostMaps(node: NodeId, ips: NodeIps, listeners: ReadonlyMap<NodeId, readonly Listener[]>): string {
+export function localhostMaps(
+  node: NodeId,
+  ips: NodeIps,
+  listeners: ReadonlyMap<NodeId, readonly Listener[]>,
+): string {
   const keyOf = ({ host, protocol, port }: Listener): string =>
     `${isLoopback(host) ? host : '127.0.0.1'} . ${protocol} . ${port}`;
   const own = listeners.get(node) ?? [];
-  const remote = new Map([...listeners].flatMap(([owner, all]) => all.map((one) => [keyOf(one), ips.get(owner)])));
+  const remote = new Map(
+    [...listeners].flatMap(([owner, all]) => all.map((one) => [keyOf(one), ips.get(owner)])),
+  );
   for (const listener of own) remote.delete(keyOf(listener));
   const local = new Map(
-    own.filter(({ host }) => isLoopback(host)).map(({ host, protocol, port }) => [`${protocol} . ${port}`, host]),
+    own
+      .filter(({ host }) => isLoopback(host))
+      .map(({ host, protocol, port }) => [`${protocol} . ${port}`, host]),
   );
   return Object.entries({ remote, local })
     .flatMap(([name, map]) => [

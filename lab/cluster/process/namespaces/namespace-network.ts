@@ -63,7 +63,12 @@ function setUpRouter(router: Namespace, ips: NodeIps): Promise<void> {
   return router.run(script, `${routerRoutes}\naddress add ${routerIp} dev lo`, routerRules(ips));
 }
 
-async function connect(router: Namespace, node: Namespace, ip: string, usesLocalhost: boolean): Promise<void> {
+async function connect(
+  router: Namespace,
+  node: Namespace,
+  ip: string,
+  usesLocalhost: boolean,
+): Promise<void> {
   const device = `to${node.pid}`;
   await router.run(`
     ip link add ${device} up type veth peer name eth0 netns ${node.pid}
@@ -79,7 +84,10 @@ async function connect(router: Namespace, node: Namespace, ip: string, usesLocal
   if (usesLocalhost) await node.run(`echo 1 > ${settings}/conf/all/route_localnet; nft "$1"`, localhostRules);
 }
 
-function localhostSharing(ips: NodeIps, ofNode: ReadonlyMap<NodeId, Namespace>): RoutedNetwork['shareLocalhost'] {
+function localhostSharing(
+  ips: NodeIps,
+  ofNode: ReadonlyMap<NodeId, Namespace>,
+): RoutedNetwork['shareLocalhost'] {
   const listeners = new Map<NodeId, readonly Listener[]>();
   const applied = new Map<NodeId, string>();
   let turn: Promise<unknown> = Promise.resolve();
