@@ -22,6 +22,7 @@ const dataFiles = [
   'cli/start-node.cjs',
   'cluster/disks/recorder',
   'cluster/docker/init',
+  'cli/new-adapter.yaml',
   'course/bridge',
   'grade/outputs/page',
   'grade/outputs/page.css',

@@ -35,10 +35,11 @@ export const commands: readonly CommandEntry[] = [
   },
   {
     name: 'new',
-    usage: '<language> <folder>',
+    usage: '<language> <folder> | adapter [file]',
     group: groups.start,
-    summary: 'create a starter node in one of five languages',
-    description: 'create a starter node that serves clients but has no consensus yet',
+    summary: 'create a starter node, or an adapter for a store',
+    description:
+      'create a starter node that serves clients but has no consensus yet, or a YAML adapter for an existing store',
     load: async () => (await import('./new-command.ts')).defineNew,
   },
   {

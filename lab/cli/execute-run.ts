@@ -4,6 +4,7 @@
  */
 import { resolve } from 'node:path';
 import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import { requireSize } from '../cluster/cluster-size.ts';
 import type { NodeSpec } from '../cluster/node-spec.ts';
 import { buildNode } from '../prepare/build-node.ts';
 import { openStore } from '../prepare/own-folders.ts';
@@ -40,6 +41,7 @@ export interface ExecuteOptions
 
 /** @returns the exit code */
 export async function executeRun(spec: NodeSpec, options: ExecuteOptions): Promise<number> {
+  await requireSize(spec, options.plan.nodes.length);
   const expected = await openExpectedFailures(options);
   const out = await openStore(options.out);
   // From here on, Ctrl-C stops the run cleanly. Before this point there is nothing to clean up.

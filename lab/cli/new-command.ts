@@ -1,10 +1,13 @@
-/** `raft-lab new`: copies a starter node into a new folder. */
+/** `raft-lab new`: copies a starter node into a new folder, or writes a YAML adapter. */
+import { existsSync } from 'node:fs';
 import { cp, mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
-import { isAbsolute, join, relative, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Command } from 'commander';
+import { isYamlAdapter } from '../cluster/adapters/load-adapter.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { messageOf, usage } from '../support/lab-error.ts';
+import { labRoot } from '../support/lab-root.ts';
 import { shellWord } from '../support/shell-word.ts';
 import { listed } from '../check/format.ts';
 
@@ -30,14 +33,29 @@ const buildOutput: Readonly<Record<string, readonly string[]>> = {
 
 export function defineNew(command: Command): void {
   command
-    .argument('<language>', 'go, java, python, rust or typescript')
-    .argument('<folder>', 'the folder to create the node in')
-    .action(async (language: string, folder: string) => {
-      process.stdout.write(`${await createProject(language, folder)}\n`);
+    .argument('<language>', 'go, java, python, rust or typescript; or adapter, to test an existing store')
+    .argument('[folder]', "the folder to create the node in, or the adapter's file (default: store.yaml)")
+    .action(async (language: string, folder: string | undefined) => {
+      const created = language === 'adapter' ? createAdapter(folder) : createProject(language, folder);
+      process.stdout.write(`${await created}\n`);
     });
 }
 
-async function createProject(language: string, folder: string): Promise<string> {
+async function createAdapter(path = '.'): Promise<string> {
+  const file = isYamlAdapter(path) ? path : join(path, 'store.yaml');
+  const schema = pathToFileURL(join(labRoot, 'docs/adapter.schema.json')).href;
+  const template = await readFile(new URL('new-adapter.yaml', import.meta.url), 'utf8');
+  try {
+    await mkdir(dirname(file), { recursive: true });
+    await writeFile(file, `# yaml-language-server: $schema=${schema}\n${template}`, { flag: 'wx' });
+  } catch (error) {
+    const cause = existsSync(file) ? 'it already exists' : messageOf(error);
+    throw usage(`cannot create ${file}: ${cause}. Choose another name; nothing was changed.`);
+  }
+  return `Created ${file}. Enter your store's command and requests, and then run:\n\n  ${labCommand} verify --adapter ${shellWord(file)}`;
+}
+
+async function createProject(language: string, folder: string | undefined): Promise<string> {
   const languages = (await readdir(starters, { withFileTypes: true }))
     .filter((entry) => entry.isDirectory())
     .map(({ name }) => name)
@@ -46,6 +64,7 @@ async function createProject(language: string, folder: string): Promise<string> 
     throw usage(
       `There is no starter for ${language}. Available: ${listed(languages)}. For another language, start from docs/contract.md.`,
     );
+  if (folder === undefined) throw usage(`Name the folder to create: ${labCommand} new ${language} my-raft`);
   await createEmptyFolder(folder);
   const starter = join(starters, language);
   await cp(starter, folder, { recursive: true });

@@ -1,6 +1,14 @@
 /** Tests the files and the output of `raft-lab new`. `docs/course.long.test.ts` builds and runs the starters. */
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import {
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
@@ -56,4 +64,13 @@ test('rejects a non-empty folder and an unknown language', () => {
     status: 64,
     stderr: expect.stringMatching(/cobol.*python/),
   });
+});
+
+test('writes an adapter, but never over an existing file', () => {
+  expect(create('adapter', '')).toMatchObject({ status: 0 });
+  const file = join(directory, 'store.yaml');
+  expect(readFileSync(file, 'utf8')).toMatch(/^command: /m);
+  writeFileSync(file, 'edited');
+  expect(create('adapter', 'store.yaml')).toMatchObject({ status: 64 });
+  expect(readFileSync(file, 'utf8')).toBe('edited');
 });

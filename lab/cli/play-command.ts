@@ -3,20 +3,29 @@ import { ManualDriver } from '../run/manual-driver.ts';
 import { manualPlan } from '../formats/plan/generate/manual-plan.ts';
 import { randomSeed } from '../formats/plan/generate/generate-plan.ts';
 import { planOptionsForAdapter } from '../cluster/adapters/load-adapter.ts';
+import { allowsSpares, defaultSizeOf } from '../cluster/cluster-size.ts';
 import { findNode } from '../prepare/find-node.ts';
 import { executeRun } from './execute-run.ts';
 import { clusterOption, numberOption, rateOption } from './option-values.ts';
 import { addFolderArgument, addRunOptions, type RunOptions } from './run-options.ts';
 
 interface PlayOptions extends RunOptions {
-  readonly nodes: number;
+  readonly nodes?: number;
   readonly rate: number;
 }
+
+const nodesDefault = 5;
 
 export function definePlay(command: Command, finish: (exitCode: number) => void): void {
   addFolderArgument(command)
     .addOption(clusterOption())
-    .addOption(numberOption('--nodes <count>', 'number of nodes; one more can be added later', [1, 9], 5))
+    .addOption(
+      numberOption(
+        '--nodes <count>',
+        `number of nodes; one more can be added later (default: ${nodesDefault})`,
+        [1, 9],
+      ),
+    )
     .addOption(rateOption(1_000, 20));
   addRunOptions(command).action(async (folder: string | undefined, options: PlayOptions) =>
     finish(await play({ ...options, folder })),
@@ -28,8 +37,8 @@ async function play(options: PlayOptions): Promise<number> {
   const spec = await findNode(options, { command: 'play' });
   const plan = manualPlan({
     seed: randomSeed(),
-    nodes,
-    spares: 1,
+    nodes: nodes ?? (await defaultSizeOf(spec, nodesDefault)),
+    spares: (await allowsSpares(spec)) ? 1 : 0,
     rate,
     ...(await planOptionsForAdapter(options.adapter)),
   });

@@ -47,12 +47,13 @@ export function addNodeOptions(command: Command, verb: string): Command {
     );
 }
 
-/** Adds `--adapter`, for commands that also work with a node that has its own client API. */
+/** Adds `--adapter` and `--compose`, for commands that also work with a node that has its own client API. */
 export function addAdapterOption(command: Command): Command {
   command.option(
     '--adapter <system>',
-    `for a node with its own API: ${adapterNames.join(', ')}, or the file of your adapter (docs/adapter.md)`,
+    `for a node with its own API: ${adapterNames.join(', ')}, a YAML file (docs/stores.md), or a module (docs/adapter.md)`,
   );
+  command.option('--compose <file>', 'with --adapter: start the nodes from this Compose file');
   return addFlagAlias(command, '--adapter', '--speaks');
 }
 

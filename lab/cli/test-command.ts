@@ -15,7 +15,7 @@ import { clusterOption, nemesisList, numberOption, rateOption } from './option-v
 import { addFolderArgument, addRunOptions, type RunOptions } from './run-options.ts';
 
 interface TestOptions extends RunOptions {
-  readonly nodes: number;
+  readonly nodes?: number;
   readonly time: number;
   readonly rate: number;
   readonly concurrency?: number;
@@ -30,7 +30,13 @@ interface TestOptions extends RunOptions {
 export function defineTest(command: Command, finish: (exitCode: number) => void): void {
   addFolderArgument(command)
     .addOption(clusterOption())
-    .addOption(numberOption('--nodes <count>', 'number of nodes', [1, 15], defaultRun.nodes))
+    .addOption(
+      numberOption(
+        '--nodes <count>',
+        `number of nodes (default: ${defaultRun.nodes}, or what suits the adapter)`,
+        [1, 15],
+      ),
+    )
     .addOption(
       numberOption(
         '--time <seconds>',
@@ -99,7 +105,7 @@ async function testOnce(
     seed,
     nodes,
     durationMs: options.time * 1_000,
-    kinds: isDefaultPlan ? undefined : nemesis,
+    kinds: nemesis === generatedKinds ? undefined : nemesis,
     rate,
     ...(concurrency === undefined ? {} : { concurrency }),
   });
@@ -109,9 +115,7 @@ async function testOnce(
       : { plan: await readPlanFile(file, generatePlan({ ...wanted, requiredKinds: [] })), notes: [] };
   // Print the notes before the run too, so that the user can restart with another --time.
   for (const note of notes) logLine(note);
-  if (leftOut.length > 0)
-    notes.push(
-      `This system does not guarantee that writes survive a power cut, so the plan has no ${leftOut.join(' and no ')}. Use --nemesis to request them.`,
-    );
+  for (const { kinds, reason, remedy } of isDefaultPlan ? leftOut : [])
+    notes.push(`The plan has no ${kinds.join(' and no ')}, because ${reason}. ${remedy}`);
   return executeRun(spec, { ...options, plan, notes, diskFaultsOptional: isDefaultPlan });
 }

@@ -19,7 +19,18 @@ export type Program =
   | ({ readonly kind: 'reference' } & Optional<'mutant' | 'variant'>)
   | ({ readonly kind: 'command'; readonly argv: Argv; readonly directory: string } & Optional<'image'>)
   | { readonly kind: 'image'; readonly image: string }
+  | {
+      readonly kind: 'compose';
+      readonly file: string;
+      /** The services that are nodes, n1 first. */
+      readonly services?: string[] | undefined;
+      /** The services that run once, to bootstrap the cluster. */
+      readonly setup?: string[] | undefined;
+    }
   | ({ readonly kind: 'course'; readonly folder: string } & Optional<'hint' | 'image'>);
+
+/** Where a container sees the directory of its command. */
+export const mountedAt = '/node';
 
 /** A folder whose manifest says how to build a program. */
 export interface Project extends Optional<'image'> {
@@ -33,6 +44,8 @@ export interface NodeSpec {
   readonly cluster: 'auto' | 'docker' | 'process';
   /** For a node with its own client API: the name of a built-in adapter, the path of a file, or the adapter. */
   readonly adapter?: string | Adapter | undefined;
+  /** Whether the program comes from the adapter's YAML file, so that printed commands need not name it. */
+  readonly isNamedByAdapter?: boolean;
   /** Extra environment variables for every node. */
   readonly env: Readonly<Record<string, string>>;
 }
@@ -40,6 +53,10 @@ export interface NodeSpec {
 /** The user's input, named like the flags. `folder` is where the node is searched for, or where `cmd` starts. */
 export interface NodeOptions extends Optional<'folder' | 'course' | 'hint' | 'image' | 'mutant' | 'variant'> {
   readonly cmd?: string | Argv | undefined;
+  readonly compose?: string | undefined;
+  /** With `compose`. Only a YAML adapter sets these two. */
+  readonly services?: string[] | undefined;
+  readonly setupServices?: string[] | undefined;
   readonly reference?: boolean | undefined;
   readonly cluster?: NodeSpec['cluster'] | undefined;
   readonly adapter?: NodeSpec['adapter'];
@@ -54,13 +71,14 @@ const asFlag: SpellOption = (option) => (option === 'folder' ? 'The folder' : `-
 export function namesProgram({
   folder,
   cmd,
+  compose,
   course,
   image,
   mutant,
   variant,
   reference,
 }: NodeOptions): boolean {
-  const named = cmd ?? course ?? mutant ?? variant ?? (folder === undefined ? image : undefined);
+  const named = cmd ?? compose ?? course ?? mutant ?? variant ?? (folder === undefined ? image : undefined);
   return named !== undefined || reference === true;
 }
 
@@ -78,6 +96,12 @@ export function nodeSpec(options: NodeOptions, spell = asFlag, project?: Project
     throw usage(
       `${spell('adapter')} needs your own node. Specify it with ${spell('cmd')} or ${spell('image')}.`,
     );
+  if (program.kind === 'compose' && adapter === undefined)
+    throw usage(
+      `${spell('compose')} needs ${spell('adapter')}, which gives the client port and the requests (docs/stores.md).`,
+    );
+  if (program.kind === 'compose' && cluster === 'process')
+    throw usage(`A Compose file needs containers. Omit ${spell('cluster')} process.`);
   if (image !== undefined && cluster === 'process')
     throw usage(
       `${spell('image')} needs containers. Omit ${spell('cluster')} process, or use ${spell('cmd')} without ${spell('image')}.`,
@@ -95,8 +119,9 @@ export function nodeSpec(options: NodeOptions, spell = asFlag, project?: Project
 
 /** Each option, and those that cannot be combined with it. */
 const conflicts: readonly (readonly [keyof NodeOptions, ...(keyof NodeOptions)[]])[] = [
-  ['folder', 'course', 'mutant', 'variant', 'reference'],
+  ['folder', 'compose', 'course', 'mutant', 'variant', 'reference'],
   ['course', 'cmd', 'mutant', 'variant', 'reference', 'adapter'],
+  ['compose', 'cmd', 'image', 'course', 'mutant', 'variant', 'reference'],
   ['mutant', 'variant', 'cmd', 'image'],
   ['variant', 'cmd', 'image'],
   ['reference', 'cmd', 'image'],
@@ -113,7 +138,10 @@ function rejectConflicts(options: NodeOptions, spell: SpellOption): void {
   }
 }
 
-function programOf({ folder = '.', cmd, course, hint, image, mutant, variant }: NodeOptions): Program {
+function programOf(options: NodeOptions): Program {
+  const { folder = '.', cmd, course, hint, image, mutant, variant, compose, services } = options;
+  if (compose !== undefined)
+    return { kind: 'compose', file: resolve(compose), services, setup: options.setupServices };
   if (course !== undefined) return { kind: 'course', folder: course, hint, image };
   if (cmd !== undefined) return { kind: 'command', argv: argvOf(cmd), directory: resolve(folder), image };
   return image === undefined ? { kind: 'reference', mutant, variant } : { kind: 'image', image };
@@ -132,6 +160,8 @@ export function optionsOf({ program, ...rest }: NodeSpec): NodeOptions {
     }
     case 'image':
       return { ...rest, image: program.image };
+    case 'compose':
+      return { ...rest, compose: program.file, services: program.services, setupServices: program.setup };
     case 'course':
       return { ...rest, course: program.folder, hint: program.hint, image: program.image };
     case 'project': {
@@ -150,7 +180,8 @@ export function optionsOf({ program, ...rest }: NodeSpec): NodeOptions {
  * secret, or the file of an adapter that a test passed as an object.
  */
 export function nodeArguments(spec: NodeSpec): string[] {
-  const { folder, cmd, course, hint, image, mutant, variant, reference } = optionsOf(spec);
+  const options: NodeOptions = spec.isNamedByAdapter === true ? {} : optionsOf(spec);
+  const { folder, cmd, compose, course, hint, image, mutant, variant, reference } = options;
   const { cluster, adapter, env } = spec;
   return [
     ...(folder === undefined ? [] : [shellWord(folder)]),
@@ -159,6 +190,7 @@ export function nodeArguments(spec: NodeSpec): string[] {
     ...flag('--hint', hint),
     ...flag('--cmd', cmd && commandLineOf(argvOf(cmd))),
     ...flag('--image', image),
+    ...flag('--compose', compose),
     ...flag('--mutant', mutant),
     ...flag('--variant', variant),
     ...(reference === true ? ['--reference'] : []),
@@ -203,6 +235,8 @@ function describeProgram(program: NodeSpec['program']): string {
       return commandLineOf(program.argv);
     case 'image':
       return program.image;
+    case 'compose':
+      return program.file;
     case 'course':
       return `the Raft in ${program.folder === '.' ? 'this folder' : program.folder}`;
     case 'project':

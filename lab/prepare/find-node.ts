@@ -1,6 +1,7 @@
 /** Decides which node is tested: the one that the options name, or the one in a folder. */
 import { readdir, stat } from 'node:fs/promises';
 import { basename, dirname, join, resolve, sep } from 'node:path';
+import { isYamlAdapter } from '../cluster/adapters/load-adapter.ts';
 import {
   namesProgram,
   nodeSpec,
@@ -14,6 +15,7 @@ import { usage } from '../support/lab-error.ts';
 import { labRoot } from '../support/lab-root.ts';
 import type { FolderEntry } from '../support/read-folder.ts';
 import { shellWord } from '../support/shell-word.ts';
+import { nodeOfAdapter } from './adapter-program.ts';
 import { findCandidates, type Candidate } from './candidates.ts';
 import { isArchive, isClutter, manifestName } from './file-names.ts';
 import { readManifest } from './read-manifest.ts';
@@ -34,7 +36,13 @@ export async function findNode(
   { command = 'verify', isRequired = false, acceptsLaterLab = false, spell }: Search = {},
 ): Promise<NodeSpec> {
   const folder = options.folder === undefined ? undefined : await folderAt(options.folder);
+  const adapted = await nodeOfAdapter({ ...options, folder }, spell);
+  if (adapted !== undefined) return adapted;
   if (namesProgram(options)) return nodeSpec({ ...options, folder }, spell);
+  if (isYamlAdapter(options.adapter))
+    throw usage(
+      `${options.adapter} does not say how a node starts. Add the field command, image or compose (docs/stores.md).`,
+    );
   const isOptional = folder === undefined && !isRequired;
   // The lab's own folder is that of the reference node, whatever the user has created in it.
   if (isOptional && process.cwd() === labRoot) return nodeSpec(options, spell);

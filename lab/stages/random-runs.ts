@@ -1,13 +1,20 @@
 /** Generates the plans of `raft-lab test`, and runs the default one as the last stage of `verify`. */
 import { worthwhileRuns } from '../check/notes/power-estimate.ts';
-import { planOptionsForAdapter, unsupportedFaultsOf } from '../cluster/adapters/load-adapter.ts';
+import {
+  isYamlAdapter,
+  planOptionsForAdapter,
+  unsupportedFaultsOf,
+} from '../cluster/adapters/load-adapter.ts';
 import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import { allowsSpares, defaultSizeOf } from '../cluster/cluster-size.ts';
 import type { NodeSpec } from '../cluster/node-spec.ts';
 import { randomSeed, type PlanOptions } from '../formats/plan/generate/generate-plan.ts';
 import { requestedPlan } from '../formats/plan/generate/requested-plan.ts';
 import { generatedKinds, type FaultKind } from '../formats/plan/plan.ts';
 import { phaseLabels, Progress } from '../run/progress.ts';
+import type { Skip } from '../support/check-outcome.ts';
 import { labCommand } from '../support/lab-command.ts';
+import { usage } from '../support/lab-error.ts';
 import { clusterStage, withReproducer } from './cluster-stage.ts';
 import { countOf, outcomeOf, type CheckResult, type StageResult } from './result.ts';
 import { savedReproducerFile } from './saved-failures.ts';
@@ -16,20 +23,58 @@ import { interrupted, type StageContext } from './stage.ts';
 /** The run for which docs/power.md gives the detection rate. */
 export const defaultRun = { nodes: 5, durationMs: 60_000, rate: 400 };
 
+/** Faults that a default plan leaves out. */
+interface Omission extends Skip {
+  readonly kinds: readonly FaultKind[];
+}
+
 export interface PlanRequest {
   readonly options: PlanOptions;
-  /** The faults that were left out, because the system does not guarantee that writes survive them. */
-  readonly leftOut: readonly FaultKind[];
+  readonly leftOut: readonly Omission[];
+}
+
+interface WantedPlan extends Omit<PlanOptions, 'kinds' | 'nodes'> {
+  readonly kinds?: readonly FaultKind[] | undefined;
+  readonly nodes?: number | undefined;
 }
 
 /** Adapts the options of a plan to the node. Without `kinds`, the plan has all faults that the node should survive. */
-export async function planRequest(
-  { adapter }: NodeSpec,
-  wanted: Omit<PlanOptions, 'kinds'> & { readonly kinds?: readonly FaultKind[] | undefined },
-): Promise<PlanRequest> {
-  const leftOut = wanted.kinds === undefined ? await unsupportedFaultsOf(adapter) : [];
-  const kinds = wanted.kinds ?? generatedKinds.filter((kind) => !leftOut.includes(kind));
-  return { options: { ...wanted, kinds, ...(await planOptionsForAdapter(adapter)) }, leftOut };
+export async function planRequest(spec: NodeSpec, wanted: WantedPlan): Promise<PlanRequest> {
+  const impossible = await impossibleFaults(spec);
+  for (const { kinds, reason } of impossible) {
+    const kind = kinds.find((each) => wanted.kinds?.includes(each));
+    if (kind !== undefined)
+      throw usage(`The fault ${kind} cannot run, because ${reason}. Remove it from --nemesis.`);
+  }
+  const leftOut = wanted.kinds === undefined ? [...(await lossyFaults(spec)), ...impossible] : [];
+  const kinds =
+    wanted.kinds ?? generatedKinds.filter((kind) => !leftOut.some((each) => each.kinds.includes(kind)));
+  const nodes = wanted.nodes ?? (await defaultSizeOf(spec, defaultRun.nodes));
+  return { options: { ...wanted, nodes, kinds, ...(await planOptionsForAdapter(spec.adapter)) }, leftOut };
+}
+
+async function lossyFaults({ adapter }: NodeSpec): Promise<Omission[]> {
+  const kinds = await unsupportedFaultsOf(adapter);
+  const reason = `this system does not guarantee that writes survive a ${kinds.includes('kill') ? 'restart' : 'power cut'}`;
+  const remedy = `To inject them anyway, use ${labCommand} test --nemesis.`;
+  return kinds.length === 0 ? [] : [{ kinds, reason, remedy }];
+}
+
+async function impossibleFaults(spec: NodeSpec): Promise<Omission[]> {
+  if (await allowsSpares(spec)) return [];
+  return [
+    isYamlAdapter(spec.adapter)
+      ? {
+          kinds: ['membership', 'transfer', 'snapshot'],
+          reason: 'a YAML adapter has no administrative operations',
+          remedy: 'An adapter in TypeScript can add them (docs/adapter.md).',
+        }
+      : {
+          kinds: ['membership'],
+          reason: "the cluster's size is fixed",
+          remedy: 'That fault needs a spare node.',
+        },
+  ];
 }
 
 export async function randomRunsStage(
@@ -52,7 +97,7 @@ export async function randomRunsStage(
 }
 
 async function runOnce(node: BuiltNode, context: StageContext, seed: number): Promise<StageResult> {
-  const { options, leftOut } = await planRequest(node.spec, { ...defaultRun, seed });
+  const { options, leftOut } = await planRequest(node.spec, { ...defaultRun, nodes: undefined, seed });
   const { plan } = requestedPlan(options, { hasNemesisOption: false, hasTimeOption: false });
   const progress = new Progress();
   const checked = await clusterStage(node, context, {
@@ -69,12 +114,8 @@ async function runOnce(node: BuiltNode, context: StageContext, seed: number): Pr
   const result = await withReproducer(node, context, checked, {
     file: savedReproducerFile(context.out, 'cluster'),
   });
-  const skips = leftOut.map((name): CheckResult => ({
-    name,
-    outcome: 'skipped',
-    cause: 'feature',
-    reason: 'this system does not guarantee that writes survive a power cut',
-    remedy: `To inject them anyway, use ${labCommand} test --nemesis.`,
-  }));
+  const skips = leftOut.flatMap(({ kinds, ...skip }) =>
+    kinds.map((name): CheckResult => ({ name, outcome: 'skipped', cause: 'feature', ...skip })),
+  );
   return { ...result, checks: [...skips, ...result.checks] };
 }

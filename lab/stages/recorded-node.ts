@@ -10,6 +10,7 @@ import {
   type NodeOptions,
   type NodeSpec,
 } from '../cluster/node-spec.ts';
+import { nodeOfAdapter } from '../prepare/adapter-program.ts';
 import { manifestName } from '../prepare/file-names.ts';
 import { findNode } from '../prepare/find-node.ts';
 import { recordedSpec, type NodeRecord } from '../results/run-store/node-record.ts';
@@ -29,12 +30,16 @@ export async function recordedNode(
   record: NodeRecord | undefined,
   given: NodeOptions,
 ): Promise<NodeSpec> {
-  const isOwnProgram = (given.cmd ?? given.image) !== undefined && given.course === undefined;
+  const isOwnProgram =
+    (given.cmd ?? given.image ?? given.compose) !== undefined && given.course === undefined;
   const recordedAdapter = isOwnProgram || !namesProgram(given) ? record?.speaks : undefined;
   const adapter = given.adapter === noAdapter ? undefined : (given.adapter ?? recordedAdapter);
   const options = { ...given, adapter, env: { ...record?.env, ...given.env } };
   if (given.adapter === undefined && typeof adapter === 'string' && isAbsolute(adapter))
     requirePath(from, adapter, 'the adapter', '--adapter');
+  const adapted =
+    namesProgram(given) || given.adapter !== undefined ? await nodeOfAdapter(options) : undefined;
+  if (adapted !== undefined) return adapted;
   if (namesProgram(given)) return nodeSpec(options);
   if (record === undefined) return nodeInThisFolder(from, options);
   const missing = record.withheld.filter((name) => options.env[name] === undefined);
@@ -51,6 +56,7 @@ export async function recordedNode(
   const recorded = optionsOf(recordedSpec(record));
   const hint = given.hint ?? recorded.hint;
   if (node.kind === 'command') requirePath(from, node.directory, 'a node in', '--cmd');
+  if (node.kind === 'compose') requirePath(from, node.file, 'the Compose file', '--compose');
   if (node.kind === 'course') requirePath(from, node.folder, 'a node in', '--course');
   if (given.hint === undefined && hint !== undefined) requirePath(from, hint, 'the hint file', '--hint');
   return nodeSpec({ ...recorded, ...overrides, hint });

@@ -1,5 +1,6 @@
 /** Prepares a run for a user's test, with the same run folder, cluster and checks as on the command line. */
 import { relative } from 'node:path';
+import { requireSize } from '../cluster/cluster-size.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { buildNode } from '../prepare/build-node.ts';
 import type { RunDriver } from '../run/phases.ts';
@@ -20,6 +21,7 @@ export interface OpenRun {
 
 export async function openRun(settings: NodeSettings, plan: Plan): Promise<OpenRun> {
   const spec = await specFrom(settings);
+  await requireSize(spec, plan.nodes.length);
   const given = await contextFrom(settings, new AbortController().signal);
   const context = { ...given, out: relative(process.cwd(), given.out) || '.' };
   const node = await buildNode(spec, { ...context, prefersContainers: true });

@@ -5,18 +5,17 @@ import { openRun } from './open-run.ts';
 import { watchTimers } from './real-timers.ts';
 import { ReportNotice } from './report-notice.ts';
 import type { RunHistory } from './run-history.ts';
-import { adapterOf, type NodeSettings } from './settings.ts';
+import { adapterOf, defaultNodesOf, type NodeSettings } from './settings.ts';
 import { outOfTime, requireTime } from './test-time.ts';
 
 export interface PlanSettings extends NodeSettings {
-  /** The number of nodes, if the plan does not name them. Default 3. */
+  /** The number of nodes, if the plan does not name them. Default 3, unless the adapter fixes it. */
   readonly nodes?: number;
   /** Operations per second, if the plan does not specify a rate. Default 200. */
   readonly rate?: number;
 }
 
 const rateDefault = 200;
-const nodesDefault = 3;
 const durationMsDefault = 10_000;
 
 /**
@@ -25,7 +24,7 @@ const durationMsDefault = 10_000;
  * short.
  */
 export async function runPlan(file: string, settings: PlanSettings = {}): Promise<RunHistory> {
-  const { nodes = nodesDefault, rate = rateDefault, seed = randomSeed() } = settings;
+  const { nodes = await defaultNodesOf(settings), rate = rateDefault, seed = randomSeed() } = settings;
   const suited = await planOptionsForAdapter(adapterOf(settings));
   const base = generatePlan({ seed, nodes, durationMs: durationMsDefault, kinds: [], rate, ...suited });
   const plan = await readPlanFile(file, base);

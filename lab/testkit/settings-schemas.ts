@@ -32,6 +32,7 @@ const clusterFields = {
   course: text,
   hint: text,
   image: text,
+  compose: text,
   mutant: z.string(),
   variant: z.string(),
   adapter,
@@ -46,7 +47,7 @@ const clusterFields = {
 } satisfies Fields<ClusterSettings>;
 
 /** The settings that select the user's own node. Without any of them, the reference node is tested. */
-const ownNodeFields = ['command', 'image', 'course', 'folder'];
+const ownNodeFields = ['command', 'image', 'compose', 'course', 'folder'];
 
 /**
  * The settings of a function that starts a node. They include those of `startCluster` even if the function needs

@@ -1,5 +1,6 @@
 /** A test's settings for the node and its cluster. */
 import type { Adapter } from '../cluster/adapters/adapter.ts';
+import { defaultSizeOf } from '../cluster/cluster-size.ts';
 import type { NodeSpec, SpellOption } from '../cluster/node-spec.ts';
 import { readExpectedFailures } from '../conformance/expected/read-file.ts';
 import { findNode } from '../prepare/find-node.ts';
@@ -32,6 +33,8 @@ export interface NodeSettings {
    * instead of the entrypoint.
    */
   readonly image?: string;
+  /** A Compose file that starts the nodes. It needs an `adapter`. */
+  readonly compose?: string;
   /** Tests the reference node, even if the working directory has a node. */
   readonly reference?: boolean;
   /**
@@ -74,7 +77,18 @@ const asSetting: SpellOption = (option) => (option === 'cmd' ? 'command' : optio
 export function specFrom(settings: NodeSettings, isRequired = false): Promise<NodeSpec> {
   const { cluster, folder, command: cmd, course, hint, image, reference, mutant, variant, env } = settings;
   const options = { cluster, folder, cmd, course, hint, image, reference, mutant, variant, env };
-  return findNode({ ...options, adapter: adapterOf(settings) }, { isRequired, spell: asSetting });
+  return findNode(
+    { ...options, compose: settings.compose, adapter: adapterOf(settings) },
+    { isRequired, spell: asSetting },
+  );
+}
+
+const nodesDefault = 3;
+
+export async function defaultNodesOf(settings: NodeSettings): Promise<number> {
+  return adapterOf(settings) === undefined
+    ? nodesDefault
+    : defaultSizeOf(await specFrom(settings), nodesDefault);
 }
 
 export async function contextFrom(settings: NodeSettings, signal: AbortSignal): Promise<StageContext> {

@@ -2,13 +2,13 @@ import { randomSeed } from '../formats/plan/generate/generate-plan.ts';
 import { planOptionsForAdapter } from '../cluster/adapters/load-adapter.ts';
 import { openRun } from './open-run.ts';
 import { manualPlan } from '../formats/plan/generate/manual-plan.ts';
-import { adapterOf, type NodeSettings } from './settings.ts';
+import { adapterOf, defaultNodesOf, type NodeSettings } from './settings.ts';
 import { TestCluster } from './test-cluster.ts';
 import { TestRun } from './test-run.ts';
 import { usage } from '../support/lab-error.ts';
 
 export interface ClusterSettings extends NodeSettings {
-  /** The number of nodes, which are named n1, n2, … Default 3. */
+  /** The number of nodes, which are named n1, n2, … Default 3, unless the adapter fixes it. */
   readonly nodes?: number;
   /** The number of spare nodes that can be added to the configuration later. Default 0. */
   readonly spares?: number;
@@ -24,7 +24,6 @@ export function runOf(cluster: TestCluster): TestRun {
 }
 
 const rateDefault = 200;
-const nodesDefault = 3;
 
 /**
  * Starts a cluster. Resolves when all nodes are up and a leader is elected, or after 10 s without a leader.
@@ -40,7 +39,7 @@ export async function startClusterWith(
   open: typeof openRun,
   settings: ClusterSettings,
 ): Promise<TestCluster> {
-  const { nodes = nodesDefault, spares = 0, seed = randomSeed() } = settings;
+  const { nodes = await defaultNodesOf(settings), spares = 0, seed = randomSeed() } = settings;
   const suited = await planOptionsForAdapter(adapterOf(settings));
   const plan = manualPlan({ seed, nodes, spares, rate: rateDefault, ...suited });
   const run = new TestRun(plan, await open(settings, plan));

@@ -15,16 +15,20 @@ const builtInAdapters: Readonly<Record<string, () => Promise<Adapter>>> = {
 
 export const adapterNames = Object.keys(builtInAdapters);
 
+export function isYamlAdapter(source: string | Adapter | undefined): source is `${string}.${'yaml' | 'yml'}` {
+  return typeof source === 'string' && /\.ya?ml$/i.test(source);
+}
+
 /**
  * Returns the test plan options that an adapter requires. The plan uses the adapter's timeouts, and each
- * membership change adds or removes only one node.
+ * membership change adds or removes only one node. A correct store may be slow, so few operations are required.
  */
 export async function planOptionsForAdapter(
   source: string | Adapter | undefined,
-): Promise<Pick<PlanOptions, 'times' | 'changesJointly'>> {
+): Promise<Pick<PlanOptions, 'times' | 'changesJointly' | 'operationsPerSecondMin'>> {
   if (source === undefined) return {};
   const { times } = await adapterFor(source);
-  return { times, changesJointly: false };
+  return { times, changesJointly: false, operationsPerSecondMin: 1 };
 }
 
 /**
@@ -34,7 +38,8 @@ export async function planOptionsForAdapter(
 export async function unsupportedFaultsOf(
   source: string | Adapter | undefined,
 ): Promise<readonly FaultKind[]> {
-  const { acknowledgesUnflushed } = source === undefined ? {} : await adapterFor(source);
+  const { acknowledgesUnflushed, inMemory } = source === undefined ? {} : await adapterFor(source);
+  if (inMemory === true) return ['kill', 'power-cut', 'failing-disk', 'stalled-disk'];
   return acknowledgesUnflushed === true ? ['power-cut', 'failing-disk'] : [];
 }
 
@@ -46,14 +51,19 @@ export function withoutPeerProtocol(source: string | Adapter): LabError {
 }
 
 /**
- * Returns the adapter for `source`, which is the name of a built-in adapter, the path of a file that exports
- * `adapter`, or an adapter object. A user's adapter is validated.
+ * Returns the adapter for `source`, which is the name of a built-in adapter, the path of a YAML file or of a
+ * module that exports `adapter`, or an adapter object. A user's adapter is validated.
  * @throws LabError `usage`
  */
 export async function adapterFor(source: string | Adapter): Promise<Adapter> {
   if (typeof source !== 'string') return checkAdapter(source, 'The option "adapter"');
   const load = Object.hasOwn(builtInAdapters, source) ? builtInAdapters[source] : undefined;
   if (load !== undefined) return load();
+  if (isYamlAdapter(source)) {
+    const { readStore } = await import('./yaml/read-store.ts');
+    const { yamlAdapter } = await import('./yaml/yaml-adapter.ts');
+    return yamlAdapter(await readStore(source));
+  }
   if (!/[./\\]/.test(source))
     throw usage(
       `There is no built-in adapter "${source}". Choose one of ${adapterNames.join(', ')}, or give the path of your own adapter, such as ./${source}.ts (docs/adapter.md).`,

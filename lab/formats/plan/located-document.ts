@@ -84,11 +84,19 @@ export class LocatedDocument {
       this.parseProblem = { line: undefined, message: `the ${what} is empty` };
   }
 
-  /** Validates the document against `schema`. Returns the data, or all problems. */
-  parse<Data>(schema: z.ZodType<Data>): { readonly data: Data } | { readonly problems: readonly Problem[] } {
+  /**
+   * Validates the document against `schema`. Returns the data, or all problems.
+   * @param explain replaces an issue with more specific ones
+   */
+  parse<Data>(
+    schema: z.ZodType<Data>,
+    explain = (issue: z.core.$ZodIssue): z.core.$ZodIssue[] => [issue],
+  ): { readonly data: Data } | { readonly problems: readonly Problem[] } {
     if (this.parseProblem !== undefined) return { problems: [this.parseProblem] };
     const parsed = schema.safeParse(this.#data);
-    return parsed.success ? parsed : { problems: parsed.error.issues.map((issue) => this.problemOf(issue)) };
+    return parsed.success
+      ? parsed
+      : { problems: parsed.error.issues.flatMap(explain).map((issue) => this.problemOf(issue)) };
   }
 
   problemAt(path: Path, message: string): Problem {

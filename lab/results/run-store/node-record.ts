@@ -32,6 +32,12 @@ export const nodeRecordSchema = z.strictObject({
       image: z.string().optional(),
     }),
     z.strictObject({ kind: z.literal('image'), image: z.string() }),
+    z.strictObject({
+      kind: z.literal('compose'),
+      file: z.string(),
+      services: z.array(z.string()).optional(),
+      setup: z.array(z.string()).optional(),
+    }),
     /**
      * The folder of a student's Raft implementation for MIT's course. A replay rebuilds the node from this
      * folder.
@@ -99,6 +105,8 @@ export function testedNode({ node }: NodeRecord): string {
       return [node.argv.join(' '), ...(node.image === undefined ? [] : [node.image])].join(' in ');
     case 'image':
       return node.image;
+    case 'compose':
+      return node.file;
     case 'course':
       return node.folder;
   }

@@ -25,6 +25,8 @@ export interface PlanOptions {
   readonly times?: Times | undefined;
   /** Whether the nodes can change several voters at once. Default true. */
   readonly changesJointly?: boolean;
+  /** The minimum throughput for a run to count as a test. Default 5, which any working node far exceeds. */
+  readonly operationsPerSecondMin?: number;
   /** Whether the plan may kill the nodes one after another, which leaves logs of different lengths. Default true. */
   readonly staggersKills?: boolean;
   /**
@@ -88,7 +90,7 @@ export function generatePlan(options: PlanOptions): Plan {
       keys: options.keys ?? keysByDefault,
     },
     schedule,
-    coverage: coverageNeeds(schedule, scheduled, durationMs, requiredKinds),
+    coverage: coverageNeeds(schedule, scheduled, options, requiredKinds),
   };
 }
 
@@ -149,13 +151,11 @@ const electionsNeeded = 3;
  * nodes fall behind or join.
  */
 const installsNeeded = 2;
-/** The minimum throughput for a run to count as a test. Any working cluster is far above it. */
-const operationsPerSecondMin = 5;
 
 function coverageNeeds(
   schedule: readonly Step[],
   scheduled: readonly ScheduledTemplate[],
-  durationMs: number,
+  { durationMs, operationsPerSecondMin = 5 }: PlanOptions,
   requiredKinds: readonly FaultKind[],
 ): CoverageNeed[] {
   const deposed = scheduled.filter(({ template }) => template.deposes).length;

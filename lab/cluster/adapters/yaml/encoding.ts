@@ -1,0 +1,51 @@
+/**
+ * Encodes keys and values as letters and digits, since many stores split their commands at punctuation, or cannot
+ * tell an empty value from a missing key. A value also gets a frame, so that no error message passes for one.
+ */
+import type { Adapter, NodeHandle } from '../adapter.ts';
+
+export type Operations = Pick<Adapter, 'read' | 'write' | 'compareAndSet' | 'status' | 'dispose'>;
+
+/** Any other byte, and Z itself, becomes Z and two hexadecimal digits. */
+function escape(text: string): string {
+  return text.replaceAll(/[^a-zA-Y0-9]+/g, (run) =>
+    Buffer.from(run).toString('hex').replaceAll(/../g, 'Z$&'),
+  );
+}
+
+function encodeValue(value: string): string {
+  return `vq${escape(value)}qv`;
+}
+
+/** Returns undefined if the lab cannot have written this text. */
+export function decodeValue(stored: string): string | undefined {
+  const value = stored
+    .slice(2, -2)
+    .replaceAll(/(?:Z[0-9a-f]{2})+/g, (run) => Buffer.from(run.replaceAll('Z', ''), 'hex').toString());
+  return encodeValue(value) === stored ? value : undefined;
+}
+
+/** @param prefixOf returns the start of all keys in the node's cluster */
+export function withEncoding(raw: Operations, prefixOf: (node: NodeHandle) => string): Operations {
+  const keyOf = (node: NodeHandle, key: string): string => `${prefixOf(node)}${escape(key)}`;
+  const decoded = (key: string, stored: string | null): string | null => {
+    const value = stored === null ? null : decodeValue(stored);
+    if (value !== undefined) return value;
+    throw new Error(
+      `the client returned ${JSON.stringify(stored?.slice(0, 200))} for the key ${key}, which is neither a value that the lab writes nor null, for a missing key`,
+    );
+  };
+  const compareAndSet = raw.compareAndSet?.bind(raw);
+  return {
+    ...raw,
+    read: async (node, key) => decoded(keyOf(node, key), await raw.read(node, keyOf(node, key))),
+    write: (node, key, value) => raw.write(node, keyOf(node, key), encodeValue(value)),
+    ...(compareAndSet && {
+      async compareAndSet(node, key, from, to) {
+        const expected = from === null ? null : encodeValue(from);
+        const result = await compareAndSet(node, keyOf(node, key), expected, encodeValue(to));
+        return typeof result === 'boolean' ? result : { found: decoded(keyOf(node, key), result.found) };
+      },
+    }),
+  };
+}

@@ -1,0 +1,68 @@
+/** Applies a YAML adapter's conditions, JSON paths and patterns to a response. */
+import type { HttpResponse } from '../adapter.ts';
+import type { Condition } from './schema.ts';
+
+/** Fills in the placeholders of a condition or a path. */
+type Fill = (template: string) => string;
+
+export const isSuccess = (status: number): boolean => status >= 200 && status < 300;
+
+/** Returns undefined unless the text has the form `/pattern/flags`. */
+export function patternOf(text: string): RegExp | undefined {
+  const [, source, flags] = /^\/(.*)\/([ims]*)$/s.exec(text) ?? [];
+  return source === undefined ? undefined : new RegExp(source, flags);
+}
+
+export function partsOfCondition(text: string): { readonly status?: number; readonly body?: string } {
+  const [, status, body] = /^([1-5]\d\d)(?: +(.*))?$/s.exec(text) ?? [];
+  return status === undefined ? { body: text } : { status: Number(status), ...(body && { body }) };
+}
+
+/** @param isImplied whether a condition that names no status accepts this one */
+export function matches(
+  response: HttpResponse,
+  conditions: readonly Condition[],
+  isImplied: (status: number) => boolean,
+  fill: Fill,
+): boolean {
+  return conditions.some((condition) => {
+    if (typeof condition !== 'string')
+      return isImplied(response.status) && hasFields(response.json, condition, fill);
+    const { status, body } = partsOfCondition(condition);
+    if (status === undefined ? !isImplied(response.status) : status !== response.status) return false;
+    return body === undefined || bodyPattern(fill(body)).test(response.body.trim());
+  });
+}
+
+function hasFields(json: unknown, fields: Exclude<Condition, string>, fill: Fill): boolean {
+  if (typeof json !== 'object' || json === null) return false;
+  return Object.entries(fields).every(([path, expected]) => {
+    const found = fieldAt(json, fill(path)) ?? null;
+    return expected === null ? found === null : textOf(found) === fill(String(expected));
+  });
+}
+
+/** A text matches only whole words, so that `ok` does not match "broken". */
+function bodyPattern(text: string): RegExp {
+  if (text === '') return /^$/;
+  const literal = text.replaceAll(/\W/g, '\\$&');
+  const [start, end] = [/^\w/, /\w$/].map((edge) => (edge.test(text) ? '\\b' : ''));
+  return patternOf(text) ?? new RegExp(`${start}${literal}${end}`, 'i');
+}
+
+/** Returns the text at a JSON path, or a pattern's first group. The path `.` is the whole body, JSON or not. */
+export function select({ body, json }: HttpResponse, selector: string): string | undefined {
+  if (selector === '.') return textOf(json) ?? body.trim();
+  const match = patternOf(selector)?.exec(body.trim());
+  return match === undefined ? textOf(fieldAt(json, selector)) : (match?.[1] ?? match?.[0]);
+}
+
+/** Accepts `kvs.0.value`, and also `.kvs[0].value` and `$.kvs[0].value`, as in jq and JSONPath. */
+function fieldAt(json: unknown, path: string): unknown {
+  const names: readonly string[] = path.replace(/^\$(?=[.[])/, '').match(/[^.[\]]+/g) ?? [];
+  return names.reduce((value, name) => (value as Record<string, unknown> | undefined)?.[name], json);
+}
+
+function textOf(value: unknown): string | undefined {
+  return ['string', 'number', 'boolean'].includes(typeof value) ? String(value) : undefined;
+}
