@@ -4,12 +4,13 @@ import type { NodeHandle, Members } from './adapter.ts';
 import { JoinCoordinator } from './join-coordinator.ts';
 import { Refusal } from './refusal.ts';
 
-const node = (id: string): NodeHandle => ({ id, leftMs: 100 }) as NodeHandle;
+const node = (id: string): NodeHandle => ({ id, leftMs: 60_000 }) as NodeHandle;
 
 /** Returns a fake system of three voters. `done` records the starts, wipes and kills of its nodes. */
 function system(changes: Partial<Members> = {}) {
   let now: Membership = { voters: ['n1', 'n2', 'n3'], learners: [] };
   const done: string[] = [];
+  const running = new Set<string>();
   const act = (what: string) => (id: string) => Promise.resolve(void done.push(`${what} ${id}`));
   const without = (id: string): Membership => ({
     voters: now.voters.filter((other) => other !== id),
@@ -25,9 +26,12 @@ function system(changes: Partial<Members> = {}) {
   };
   const control = {
     names: new Map([['n4', 'n4:7004']]),
-    start: act('start'),
+    start: (id: string) => {
+      running.add(id);
+      return act('start')(id);
+    },
     wipe: act('wipe'),
-    kill: act('kill'),
+    kill: (id: string) => (running.delete(id) ? act('kill')(id) : Promise.resolve()),
     expectExit: (id: string) => void done.push(`expectExit ${id}`),
     isReached: () => Promise.resolve(true),
   };
@@ -205,4 +209,48 @@ test('starts a removed node again after a reset', async () => {
   await joins.start('n3');
   expect(done).toEqual(['start n3']);
   expect(joins.launchMembershipOf('n3')).toEqual({ members: three.voters, joins: false });
+});
+
+test('a new node whose start hangs does not block its removal', async () => {
+  const { joins, control } = system();
+  control.start = () => new Promise(() => undefined);
+  await joins.start('n4');
+  await expect(joins.change({ ...node('n1'), leftMs: 1 }, four)).rejects.not.toBeInstanceOf(Refusal);
+  expect(await joins.change(node('n1'), three)).toMatchObject(three);
+});
+
+test('a new node that was killed in its first start begins again with an empty disk', async () => {
+  const { joins, control, done } = system();
+  const { start } = control;
+  control.start = (id) => {
+    joins.onNodeDown(id);
+    return Promise.reject(new Error('killed'));
+  };
+  await joins.start('n4');
+  await expect(joins.change(node('n1'), four)).rejects.toThrow('killed');
+  control.start = start;
+  await joins.start('n4');
+  await joins.change(node('n1'), four);
+  expect(done).toEqual(['wipe n4', 'wipe n4', 'start n4']);
+});
+
+test('kills a node whose removal got no response, before it joins again', async () => {
+  const { joins, members, done } = system();
+  const remove = members.remove.bind(members);
+  members.remove = (...given) => remove(...given).then(() => Promise.reject(new Error('timeout')));
+  await joins.start('n3');
+  await expect(joins.change(node('n1'), { voters: ['n1', 'n2'], learners: [] })).rejects.toThrow('timeout');
+  await joins.change(node('n1'), three);
+  expect(done.slice(-3)).toEqual(['kill n3', 'wipe n3', 'start n3']);
+});
+
+test('restarts a killed member with its data, once its removal turns out to be lost', async () => {
+  const { joins, done } = system({ remove: () => Promise.reject(new Error('timeout')) });
+  await expect(joins.change(node('n1'), { voters: ['n1', 'n2'], learners: [] })).rejects.toThrow('timeout');
+  joins.onNodeDown('n3');
+  await joins.start('n3');
+  expect(done).toEqual(['expectExit n3']);
+  await joins.change(node('n1'), three);
+  await joins.change(node('n1'), three);
+  expect(done).toEqual(['expectExit n3', 'start n3']);
 });

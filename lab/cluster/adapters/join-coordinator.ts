@@ -4,7 +4,7 @@
  * this module defers the start until the node has been added. A removed node stays down until it is added
  * again, and then starts with an empty disk.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
+import { clearTimeout, setTimeout } from 'node:timers';
 import { isSameMembership } from '../../formats/history/configurations.ts';
 import type { Membership, MembershipResponse, Status, NodeId } from '../../formats/history/history.ts';
 import { retry } from '../../support/retry.ts';
@@ -57,6 +57,10 @@ export class JoinCoordinator {
   readonly #wanted = new Set<NodeId>();
   /** The nodes that were added but have not been started since. */
   readonly #unstarted = new Set<NodeId>();
+  /** The first starts that are in progress. They can outlast the change that began them. */
+  readonly #firstStarts = new Map<NodeId, Promise<void>>();
+  /** The nodes that were not started because they seemed to be outside. Their removal may have been lost. */
+  readonly #deferred = new Set<NodeId>();
   #isChanging = false;
 
   constructor(members: Members, first: readonly NodeId[], control: ProcessControl) {
@@ -67,7 +71,9 @@ export class JoinCoordinator {
 
   async start(node: NodeId): Promise<void> {
     this.#wanted.add(node);
-    if (!this.isOutside(node)) await this.#control.start(node);
+    if (this.#firstStarts.has(node)) return;
+    if (this.isOutside(node)) this.#deferred.add(node);
+    else await this.#control.start(node);
   }
 
   /**
@@ -77,12 +83,19 @@ export class JoinCoordinator {
   reset(): void {
     this.#configurations.length = 1;
     this.#appliedAt.length = 0;
-    for (const record of [this.#configIndexes, this.#lastPolledIndexes, this.#joinCounts, this.#unstarted])
+    for (const record of [
+      this.#configIndexes,
+      this.#lastPolledIndexes,
+      this.#joinCounts,
+      this.#unstarted,
+      this.#deferred,
+    ])
       record.clear();
   }
 
   onNodeDown(node: NodeId): void {
     this.#wanted.delete(node);
+    this.#deferred.delete(node);
     this.#lastPolledIndexes.delete(node);
   }
 
@@ -106,9 +119,7 @@ export class JoinCoordinator {
 
   async configuration(node: NodeHandle, own?: Promise<AdapterStatus>): Promise<MembershipResponse> {
     const memberList = await this.#members.list(node);
-    for (const id of this.#unstarted)
-      if (isIn(memberList, id) && this.#wanted.has(id))
-        void this.#startNewNode(id).catch(() => this.#unstarted.add(id));
+    for (const id of this.#unstarted) if (isIn(memberList, id)) this.#beginFirstStart(id);
     const applied = (await own)?.appliedIndex;
     const least = applied === undefined ? 0 : this.#reachedWith(node.id, applied);
     return { ...memberList, index: this.#configIndexOf(node.id, memberList, least), joint: null };
@@ -154,8 +165,8 @@ export class JoinCoordinator {
       const { voters, learners } = this.#latest;
       const next = { voters: without(voters, id), learners: without(learners, id) };
       this.#control.expectExit(id);
-      this.#unstarted.delete(id);
       await this.#step(next, () => this.#members.remove(node, id));
+      this.#unstarted.delete(id);
       await this.#control.kill(id);
     }
     // A system may allow only one learner at a time, so promote each new node before adding the next.
@@ -163,7 +174,9 @@ export class JoinCoordinator {
       if (isNew(id)) await this.#add(node, id);
       // Start the node if it is waiting to start. It was added either just now, or by an earlier request whose
       // response was lost.
-      if (this.#unstarted.has(id) && this.#wanted.has(id)) await this.#startNewNode(id);
+      this.#beginFirstStart(id);
+      const starting = this.#firstStarts.get(id) ?? this.#startIfDeferred(id);
+      await untilStarted(id, starting, node.leftMs);
       if (to.voters.includes(id) && !now.voters.includes(id)) await this.#promote(node, id);
     }
     // Return the requested configuration, not this node's member list: the node may not have applied the
@@ -179,26 +192,38 @@ export class JoinCoordinator {
     await this.#step(next, () => this.#members.add(node, newNode, this.#control.names.get(newNode) ?? ''));
   }
 
+  async #startIfDeferred(member: NodeId): Promise<void> {
+    if (!this.isOutside(member) && this.#deferred.delete(member)) await this.#control.start(member);
+  }
+
+  /** Starts a node that was added and waits for its start. If that fails, the node waits for the next call. */
+  #beginFirstStart(id: NodeId): void {
+    if (!this.#wanted.has(id) || !isIn(this.#latest, id) || this.#firstStarts.has(id)) return;
+    if (!this.#unstarted.delete(id)) return;
+    this.#deferred.delete(id);
+    this.#configIndexes.set(id, this.#configurations.length - 1);
+    const starting = this.#startNewNode(id).finally(() => this.#firstStarts.delete(id));
+    starting.catch(() => this.#unstarted.add(id));
+    this.#firstStarts.set(id, starting);
+  }
+
   /**
    * Starts a new node, and starts it again if it exits. A new node exits if it contacts a member that has not
-   * yet learned of the addition. Gives up if the new node has been removed in the meantime, because then
-   * every start would fail.
+   * yet learned of the addition. Gives up if the new node has been killed or removed in the meantime.
    */
   async #startNewNode(newNode: NodeId): Promise<void> {
-    this.#unstarted.delete(newNode);
-    this.#configIndexes.set(newNode, this.#configurations.length - 1);
     const untilMs = performance.now() + startRetryLimitMs;
-    for (;;) {
+    const joins = this.timesJoined(newNode);
+    const isDue = (): boolean =>
+      this.#wanted.has(newNode) && isIn(this.#latest, newNode) && this.timesJoined(newNode) === joins;
+    const start = async (): Promise<void> => {
       await this.#control.wipe(newNode);
-      if (!isIn(this.#latest, newNode)) return;
-      try {
-        await this.#control.start(newNode);
-        return;
-      } catch (error) {
-        if (performance.now() > untilMs || !this.#wanted.has(newNode)) throw error;
-        await sleep(retryIntervalMs);
-      }
-    }
+      if (!isDue()) throw new Error(`${newNode} was killed or removed before its start.`);
+      await this.#control.start(newNode);
+    };
+    // The node is still running if its removal got no response.
+    await this.#control.kill(newNode);
+    await retry(start, () => isDue() && performance.now() < untilMs, retryIntervalMs);
   }
 
   /**
@@ -286,6 +311,16 @@ export async function hasLeaderContact(newNode: Endpoint, timeoutMs: number): Pr
   if (response?.status !== 200) return false;
   const { leader, appliedIndex = 0 } = JSON.parse(response.body) as Status;
   return leader !== null || appliedIndex > 0;
+}
+
+/**
+ * Rejects when the request's time is up. A node that cannot reach its peers may take far longer to start, and no
+ * other change is accepted during this wait, not even the removal of that node.
+ */
+async function untilStarted(node: NodeId, starting: Promise<void>, withinMs: number): Promise<void> {
+  const late = Promise.withResolvers<never>();
+  const timer = setTimeout(() => late.reject(new Error(`${node} has not started yet.`)), withinMs);
+  await Promise.race([starting, late.promise]).finally(() => clearTimeout(timer));
 }
 
 function isIn({ voters, learners }: Membership, node: NodeId): boolean {
