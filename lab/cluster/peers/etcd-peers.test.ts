@@ -1,12 +1,13 @@
 import { once } from 'node:events';
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { buffer } from 'node:stream/consumers';
 import { expect, test } from '@jest/globals';
 import type { Call } from '../../formats/history/rpc.ts';
-import { writeMessage } from '../protocols/etcd/raftpb.ts';
+import { frameOf } from '../protocols/etcd/framings.ts';
+import { types } from '../protocols/etcd/messages.ts';
+import { readMessage, writeMessage, type Message } from '../protocols/etcd/raftpb.ts';
 import { openEtcdPeers } from './etcd-peers.ts';
-
-const appResp = 4;
 
 /**
  * Starts a stub of the etcd member n1, and returns a fake peer n2 that is connected to it. The stub accepts
@@ -14,9 +15,17 @@ const appResp = 4;
  */
 async function openFakePeer() {
   const stream = Promise.withResolvers<ServerResponse>();
+  const posted = Promise.withResolvers<Message>();
   const member = createServer((request, response) => {
     if (request.method === 'GET') stream.resolve(response);
-    else request.resume().once('end', () => response.writeHead(204).end());
+    else
+      void buffer(request).then(
+        (body) => {
+          posted.resolve(readMessage(body));
+          response.writeHead(204).end();
+        },
+        () => undefined,
+      );
   });
   await once(member.listen(0, '127.0.0.1'), 'listening');
   const node = `127.0.0.1:${(member.address() as AddressInfo).port}`;
@@ -27,14 +36,13 @@ async function openFakePeer() {
     { voters, names: new Map(voters.map((name) => [name, `${name}:7000`])), token: 't' },
   );
   const toPeer = await stream.promise;
+  const send = (message: Partial<Message>) =>
+    toPeer.write(frameOf(writeMessage({ from: '1', to: '2', ...message })));
   return {
     call: (call: Call) => peers.call('n2', call),
-    acknowledge(index: number) {
-      const message = writeMessage({ type: appResp, from: '1', to: '2', term: 5, index });
-      const length = Buffer.alloc(8);
-      length.writeBigUInt64BE(BigInt(message.length));
-      toPeer.write(Buffer.concat([length, message]));
-    },
+    send,
+    acknowledge: (index: number) => send({ type: types.appResp, term: 5, index }),
+    firstReceived: posted.promise,
     async [Symbol.asyncDispose]() {
       await peers[Symbol.asyncDispose]();
       member.closeAllConnections();
@@ -57,4 +65,30 @@ test('one response resolves both an RPC and its retransmission', async () => {
 test('TimeoutNow resolves without a response, because etcd sends none', async () => {
   await using peer = await openFakePeer();
   expect(await peer.call({ type: 'TimeoutNow', term: 5 })).toBeUndefined();
+});
+
+test('a member that becomes leader gets back the proposal with its client URL, but no write', async () => {
+  await using peer = await openFakePeer();
+  const entriesWith = (text: string) => [{ type: 0, term: 0, index: 0, data: Buffer.from(text) }];
+  const publication = { type: types.prop, entries: entriesWith('{"clientURLs":["http://n1:2379"]}') };
+  peer.send(publication);
+  peer.send({ type: types.prop, entries: entriesWith('x one') });
+  peer.send({ type: types.app, term: 6 });
+  expect(await peer.firstReceived).toMatchObject(publication);
+});
+
+test('an RPC that the member has dropped does not take the response to a later one', async () => {
+  await using peer = await openFakePeer();
+  const entry = { term: 5, command: null };
+  const append = {
+    type: 'AppendEntries',
+    term: 5,
+    prevLogIndex: 3,
+    prevLogTerm: 5,
+    leaderCommit: 0,
+  } as const;
+  const dropped = peer.call({ ...append, entries: [entry] }).then(() => 'dropped');
+  const later = peer.call({ ...append, entries: [entry, entry] });
+  peer.acknowledge(5);
+  expect(await Promise.race([dropped, later])).toEqual({ term: 5, success: true, matchIndex: 5 });
 });

@@ -9,7 +9,7 @@ import { messageOf } from '../../support/lab-error.ts';
 import type { RpcResponse, Call } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { frameAt, frameOf, keepAliveSender } from '../protocols/etcd/framings.ts';
-import { readResponse, readCall, writeResponse, writeCall } from '../protocols/etcd/messages.ts';
+import { readResponse, readCall, types, writeResponse, writeCall } from '../protocols/etcd/messages.ts';
 import { FakeMembers } from '../protocols/etcd/fake-members.ts';
 import { readMessage, writeMessage, type Message } from '../protocols/etcd/raftpb.ts';
 import {
@@ -56,6 +56,13 @@ interface OpenCall {
   readonly resolve: (response: RpcResponse | undefined) => void;
 }
 
+/** Whether the message has the term and the index with which etcd normally responds to this RPC. */
+function isExactResponse({ type, term, index, reject }: Message, call: Call): boolean {
+  if (type !== types.appResp || term !== call.term || index === 0) return false;
+  if (call.type === 'InstallSnapshot') return !reject && index === call.lastIncludedIndex;
+  return call.type === 'AppendEntries' && index === call.prevLogIndex + (reject ? 0 : call.entries.length);
+}
+
 class EtcdPeer implements FakePeer {
   readonly server = createServer((incoming, response) => this.#serve(incoming, response));
   readonly #name: NodeId;
@@ -69,6 +76,8 @@ class EtcdPeer implements FakePeer {
    */
   readonly #agent = new Agent({ keepAlive: true, maxSockets: 1 });
   #fromMember: ReturnType<typeof get> | undefined;
+  /** The proposal in which the member has published its client URL, until this peer has forwarded it. */
+  #publication: Message['entries'] | undefined;
   #isOver = false;
 
   constructor(name: NodeId, link: PeerLink, events: PeerEvents) {
@@ -184,6 +193,7 @@ class EtcdPeer implements FakePeer {
       const message = readMessage(bytes);
       if (message.from === keepAliveSender) return;
       this.#link.members.setId(this.#name, message.to);
+      this.#forwardPublication(message);
       const call = readCall(message, database);
       if (call === undefined) this.#matchResponse(message);
       else
@@ -196,8 +206,24 @@ class EtcdPeer implements FakePeer {
     }
   }
 
+  /**
+   * After each start, a member serves no client until a proposal with its client URL is committed. A fake leader
+   * appends no proposals, and the member would repeat it only after more than five seconds. So this peer treats
+   * the proposal as delayed until the member leads, and then forwards it, as every etcd follower does.
+   */
+  #forwardPublication({ type, entries }: Message): void {
+    if (type === types.prop && entries.some(({ data }) => data.includes(`http://${this.#link.to}:`)))
+      this.#publication = entries;
+    if (type !== types.app || this.#publication === undefined) return;
+    this.#send({ type: types.prop, entries: this.#publication });
+    this.#publication = undefined;
+  }
+
   #matchResponse(message: Message): void {
-    for (const open of this.#open) {
+    // A member drops messages while it installs a snapshot. If the oldest RPC always came first, a dropped one
+    // would take the response to its successor, and so would every later RPC.
+    const exact = this.#open.filter(({ call }) => isExactResponse(message, call));
+    for (const open of [...exact, ...this.#open]) {
       const response = readResponse(message, open.call, open.isHeartbeat);
       if (response === undefined) continue;
       // etcd sends only one response for appends that arrive together. So use this response for every

@@ -7,6 +7,7 @@ import type { Entry, Message } from './raftpb.ts';
 
 /** The values of etcd's `MessageType`. */
 export const types = {
+  prop: 2,
   app: 3,
   appResp: 4,
   vote: 5,
