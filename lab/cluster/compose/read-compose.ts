@@ -95,8 +95,8 @@ function whyUnsupported(service: ServiceModel): string | undefined {
     return `uses "${key}", which the lab does not support. Remove it in a copy of the file`;
   if ((service.deploy?.replicas ?? service.scale ?? 1) !== 1)
     return 'has replicas. Give each node its own service';
-  if (/^(service|container):/.test(service.network_mode ?? ''))
-    return 'shares the network of another container. Remove "network_mode" in a copy of the file';
+  if (/^(host$|service:|container:)/.test(service.network_mode ?? ''))
+    return 'has no network of its own. Remove "network_mode" in a copy of the file, or run the nodes as processes';
   if (staticIpsOf(service).length > 1)
     return 'has several static addresses, but a node has only one. Use a single network';
   const mount = service.volumes.find(

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type Docker from 'dockerode';
 import type { MountSettings } from 'dockerode';
 import { LabError, messageOf, usage } from '../../support/lab-error.ts';
@@ -5,9 +6,8 @@ import { NodeStartError } from '../cluster.ts';
 import { LoopDisk } from '../disks/loop-disk.ts';
 import { RecordedDisk } from '../disks/recorded-disk.ts';
 import type { Incarnation, NodeHost } from '../supervisor/node-host.ts';
-import { incarnationOf } from './container-incarnation.ts';
-import { ContainerInit } from './container-init.ts';
-import { captureOutput } from './container-output.ts';
+import { incarnationOf, restartContainer } from './container-incarnation.ts';
+import { ContainerInit, type NodeCommand } from './container-init.ts';
 import { engineStatus, tolerate } from './engine.ts';
 import { InitOutput } from './init-output.ts';
 import type { LabContainer } from './lab-container.ts';
@@ -35,6 +35,8 @@ export class ContainerHost implements NodeHost {
   /** The volume of the node's data, and those that its image declares. */
   #volumes: readonly Volume[] = [];
   #hasInitialData = false;
+  /** The command of a container without the init. */
+  #command: NodeCommand | undefined;
 
   constructor(options: ContainerHostOptions) {
     this.#options = options;
@@ -61,14 +63,18 @@ export class ContainerHost implements NodeHost {
   }
 
   async start(): Promise<Incarnation> {
+    const { engine, log } = this.#options;
     try {
       if (this.#init?.isAlive === false) await this.#abandonInit();
       await this.prepare();
-      if (this.#container === undefined) return await this.#startAsFirstProcess();
+      const command = await commandOf(this.#options);
+      // A container's command is fixed, but a node's may change, for example because it joins only once.
+      if (this.#init === undefined && !isDeepStrictEqual(command, this.#command))
+        await this.#removeContainer();
+      if (this.#container === undefined) return await this.#startAsFirstProcess(command);
       await this.#prepareDisk(this.#container);
-      if (this.#init === undefined) return await this.#restart(this.#container);
-      const { argv, environment } = await commandOf(this.#options);
-      return await this.#init.start(argv, environment);
+      if (this.#init === undefined) return await restartContainer(engine, this.#container, log);
+      return await this.#init.start(command);
     } catch (error) {
       throw whyNotStarted(error, this.#container !== undefined, this.#options);
     }
@@ -111,17 +117,11 @@ export class ContainerHost implements NodeHost {
     return engine.getContainer(started.getId());
   }
 
-  async #startAsFirstProcess(): Promise<Incarnation> {
-    const container = await containerOfNode(this.#options);
+  async #startAsFirstProcess(command: NodeCommand): Promise<Incarnation> {
+    this.#command = command;
+    const container = containerOfNode(this.#options, command);
     const started = await this.#create(container.withPreparation((created) => this.#prepareDisk(created)));
     return incarnationOf(this.#options.engine, started, container.waitForEnd());
-  }
-
-  async #restart(stopped: Docker.Container): Promise<Incarnation> {
-    const { engine, log } = this.#options;
-    const waitForEnd = await captureOutput(engine, stopped, log);
-    await stopped.start();
-    return incarnationOf(engine, stopped, waitForEnd());
   }
 
   async #prepareDisk(container: Docker.Container): Promise<void> {

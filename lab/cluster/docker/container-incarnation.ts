@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers';
 import type Docker from 'dockerode';
 import { LabError } from '../../support/lab-error.ts';
 import { stopLimitMs, type Incarnation, type NodeEnd } from '../supervisor/node-host.ts';
-import type { ContainerEnd } from './container-output.ts';
+import { captureOutput, type ContainerEnd, type OutputSink } from './container-output.ts';
 import { engineStatus, tolerate } from './engine.ts';
 import { memoryMebibytes } from './limits.ts';
 
@@ -42,6 +42,16 @@ export function incarnationOf(
     pause: () => tolerate(container.pause(), 409),
     resume: () => tolerate(container.unpause(), 409),
   };
+}
+
+export async function restartContainer(
+  engine: Docker,
+  stopped: Docker.Container,
+  log: OutputSink,
+): Promise<Incarnation> {
+  const waitForEnd = await captureOutput(engine, stopped, log);
+  await stopped.start();
+  return incarnationOf(engine, stopped, waitForEnd());
 }
 
 export function nodeEndOf({ code, signal, isOutOfMemory }: ContainerEnd): NodeEnd {

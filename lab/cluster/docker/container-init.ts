@@ -10,7 +10,7 @@ import { buildProgram, isStatic } from '../c-program.ts';
 import { stopLimitMs, type Incarnation } from '../supervisor/node-host.ts';
 import { incarnationOf, nodeEndOf } from './container-incarnation.ts';
 import type { ContainerEnd } from './container-output.ts';
-import { dial } from './engine.ts';
+import { attachInput } from './engine.ts';
 import type { InitOutput } from './init-output.ts';
 
 /** The path of the init inside a container. */
@@ -26,6 +26,14 @@ export async function initMount(): Promise<MountSettings | undefined> {
   const program = await buildProgram(new URL('init', import.meta.url)).catch(() => undefined);
   if (program === undefined || !(await isStatic(program))) return undefined;
   return { Type: 'bind', Source: program, Target: initPath, ReadOnly: true };
+}
+
+export interface NodeCommand {
+  readonly argv: string[];
+  /** Added to the image's variables. */
+  readonly environment: Readonly<Record<string, string>>;
+  /** Replaces the container's working directory. */
+  readonly directory: string | undefined;
 }
 
 export class ContainerInit {
@@ -44,23 +52,15 @@ export class ContainerInit {
     ended: Promise<ContainerEnd>,
     output: InitOutput,
   ): Promise<ContainerInit> {
-    // dockerode's `attach` would send its options as a request body, which the init would read as a command.
-    const commands = await dial(container, {
-      path: `/containers/${container.id}/attach?stream=true&stdin=true`,
-      method: 'POST',
-      isStream: true,
-      hijack: true,
-      statusCodes: { 200: true, 404: 'no such container', 500: 'server error' },
-    });
-    return new ContainerInit(incarnationOf(engine, container, ended), commands as Duplex, output);
+    // If the connection breaks, a kill times out, and then kills the container.
+    const commands = await attachInput(container);
+    return new ContainerInit(incarnationOf(engine, container, ended), commands, output);
   }
 
   private constructor(container: Incarnation, commands: Duplex, output: InitOutput) {
     this.#container = container;
     this.#commands = commands;
     this.#output = output;
-    // A broken connection needs no handling here: a kill then times out, and kills the container.
-    commands.on('error', () => undefined).resume();
     void container.ended.then(() => {
       this.#isAlive = false;
       commands.destroy();
@@ -72,13 +72,12 @@ export class ContainerInit {
     return this.#isAlive;
   }
 
-  /** @param environment is added to the image's variables */
-  async start(argv: readonly string[], environment: Readonly<Record<string, string>>): Promise<Incarnation> {
+  async start({ argv, environment, directory = '.' }: NodeCommand): Promise<Incarnation> {
     // The previous incarnation may have exited just as it was paused.
     await this.#resume();
     const ended = Promise.race([this.#output.nextEnd.then(nodeEndOf), this.#container.ended]);
     const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
-    this.#send('start', this.#output.marker, argv.length, ...argv, variables.length, ...variables);
+    this.#send('start', this.#output.marker, directory, argv.length, ...argv, variables.length, ...variables);
 
     /** Sends the command, and returns whether the node exited in time. */
     const endsAfter = async (command: 'stop' | 'kill', timeoutMs: number): Promise<boolean> => {

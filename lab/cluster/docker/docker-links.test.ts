@@ -5,10 +5,10 @@ import { ProxyProcess } from '../proxy/proxy-process.ts';
 import { connectToxiproxy } from '../network/toxiproxy-client.ts';
 import { reservePorts } from '../process/ports.ts';
 import { optionsOf } from '../testdata/options.ts';
-import { createLinks } from './docker-links.ts';
+import { proxyServersOf } from './docker-links.ts';
 import { labMachineOf, whyUnreachable, type Route } from './lab-machine.ts';
 import type { LabNetwork } from './networks.ts';
-import { probePort } from './ports.ts';
+import { assignedProxies, probePort } from './ports.ts';
 
 /**
  * The first three bytes of a loopback address. Each test process gets its own address, so that concurrent
@@ -62,12 +62,16 @@ describe('if the bridge is in another network namespace, as with rootless Docker
   const linksFor = async (options: { alone?: string; strikesMessages?: boolean }) => {
     await using resources = new AsyncDisposableStack();
     const source = { kind: 'image', image: 'none' } as const;
-    return await createLinks({
-      ...routeVia(absentAddress),
-      options: { runId: 'r', source, logDirectory: '/nowhere', ...optionsOf('n1', 'n2'), ...options },
-      watchdog: { guard: () => () => undefined },
-      resources,
-    });
+    const route = routeVia(absentAddress);
+    return await proxyServersOf(
+      {
+        ...route,
+        options: { runId: 'r', source, logDirectory: '/nowhere', ...optionsOf('n1', 'n2'), ...options },
+        watchdog: { guard: () => () => undefined },
+        resources,
+      },
+      assignedProxies(route.networks, false),
+    );
   };
 
   test('fake peers fail with an environment error, which does not blame the node', async () => {

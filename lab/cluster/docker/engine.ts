@@ -1,4 +1,5 @@
 /** Finds the container engine. The lab shares Testcontainers' dockerode client, so both use the same engine. */
+import type { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import Docker from 'dockerode';
@@ -75,6 +76,25 @@ type DialOptions = Parameters<Docker['modem']['dial']>[0];
  */
 export function dial({ modem }: Pick<Docker, 'modem'>, call: DialOptions): Promise<unknown> {
   return promisify(modem.dial.bind(modem))(call);
+}
+
+/** Connects to a container's standard input. If the connection breaks, further input is lost without an error. */
+export async function attachInput(container: Docker.Container): Promise<Duplex> {
+  // dockerode's `attach` would send its options as a request body, which the container would read as input.
+  const stream = await dial(container, {
+    path: `/containers/${container.id}/attach?stream=true&stdin=true`,
+    method: 'POST',
+    isStream: true,
+    hijack: true,
+    statusCodes: { 200: true, 404: 'no such container', 500: 'server error' },
+  });
+  return (stream as Duplex).on('error', () => undefined).resume();
+}
+
+/** Like `Promise.all`, but rejects only when all calls have ended, so that none creates anything after a cleanup. */
+export async function allFinished<Result>(calls: readonly Promise<Result>[]): Promise<Result[]> {
+  await Promise.allSettled(calls);
+  return Promise.all(calls);
 }
 
 /**

@@ -33,7 +33,7 @@ export class LabContainer extends GenericContainer {
   #waitForEnd: (() => Promise<ContainerEnd>) | undefined;
 
   /** @param output receives standard output and standard error, from the first byte on */
-  constructor(engine: Docker, image: string, output: OutputSink) {
+  constructor(engine: Docker, image: string, output: OutputSink, limits: HostConfig = hardened) {
     super(image);
     // Restore the image name, because Testcontainers prepends TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX to it,
     // even for images that were built locally.
@@ -46,7 +46,7 @@ export class LabContainer extends GenericContainer {
       .withAutoCleanup(false)
       .withWaitStrategy(new NoWait())
       .withNetworkMode('none')
-      .withHostConfig(hardened)
+      .withHostConfig(limits)
       .withPreparation(
         async (container) => (this.#waitForEnd = await captureOutput(engine, container, output)),
       );
@@ -77,6 +77,12 @@ export class LabContainer extends GenericContainer {
    */
   withHostConfig(hostConfig: HostConfig): this {
     Object.assign(this.hostConfig, hostConfig);
+    return this;
+  }
+
+  /** Like `withHostConfig`, for the options of the container itself. */
+  withConfig(config: Docker.ContainerCreateOptions): this {
+    Object.assign(this.createOpts, config);
     return this;
   }
 
@@ -122,6 +128,11 @@ export class LabContainer extends GenericContainer {
     return this.withNetworkMode(first.name).withPreparation((container) =>
       Promise.all(others.map((network) => connect(network, container))),
     );
+  }
+
+  /** Shares another container's network, host name and hosts file. */
+  withNetworkOf(owner: StartedTestContainer): this {
+    return this.withNetworkMode(`container:${owner.getId()}`);
   }
 
   /**

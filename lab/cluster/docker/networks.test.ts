@@ -15,7 +15,11 @@ async function requestsFor(isVirtualMachine: boolean, errors: string[] = []) {
     },
   } as unknown as Docker;
   const options = { runId: 'r', source: { kind: 'image', image: 'none' }, logDirectory: '' } as const;
-  const { isRouted } = await createNetworks(engine, { ...options, ...optionsOf('n1') }, {}, isVirtualMachine);
+  const { isRouted } = await createNetworks(
+    engine,
+    { ...options, ...optionsOf('n1') },
+    { isVirtualMachine, bridged: ['n1'] },
+  );
   expect(isRouted).toBe(false);
   return requests;
 }

@@ -1,5 +1,5 @@
 /**
- * The container networks of a run. Each node has one network, shared only with Toxiproxy. One more network,
+ * The container networks of a run. On assigned links, each node has one, shared only with Toxiproxy. One more,
  * the "front network", carries the lab's own requests to Toxiproxy.
  */
 import { readFile } from 'node:fs/promises';
@@ -7,7 +7,7 @@ import type Docker from 'dockerode';
 import type { NodeId } from '../../formats/history/history.ts';
 import { LabError, messageOf } from '../../support/lab-error.ts';
 import type { ClusterOptions } from '../cluster.ts';
-import { runningNodes } from '../supervisor/launch.ts';
+import { labelsOf } from './engine.ts';
 import { freeSubnets, parseCidr, parseRoutes, type AddressRange, type Subnet } from './subnets.ts';
 
 /** How many subnets to try. A concurrent run may take a free subnet before this run creates its network. */
@@ -24,26 +24,32 @@ export interface LabNetworks {
   readonly front: LabNetwork;
   /** Whether this machine has a route to the front network, as with a native container engine on Linux. */
   readonly isRouted: boolean;
-  /** The network of each real node. */
+  /** The network of each real node. Empty on transparent links. */
   readonly ofNode: ReadonlyMap<NodeId, LabNetwork>;
 }
 
-/**
- * Creates the networks of a run. Rejects with `LabError('engine')` when no subnet is free.
- * @param isVirtualMachine whether the container engine runs in a virtual machine
- */
+interface NetworkNeeds {
+  /** Whether the container engine runs in a virtual machine. */
+  readonly isVirtualMachine: boolean;
+  /** The nodes that get a network. */
+  readonly bridged?: readonly NodeId[];
+  /** The addresses and subnets to avoid. */
+  readonly reserved?: readonly string[];
+}
+
+/** Creates the networks of a run. Rejects with `LabError('engine')` when no subnet is free. */
 export async function createNetworks(
   engine: Docker,
   options: ClusterOptions,
-  labels: Record<string, string>,
-  isVirtualMachine: boolean,
+  { isVirtualMachine, bridged = [], reserved = [] }: NetworkNeeds,
 ): Promise<LabNetworks> {
-  const subnets = freeSubnets(await takenRanges(engine), Math.random);
+  const labels = labelsOf(options.runId);
+  const subnets = freeSubnets([...(await takenRanges(engine)), ...reserved.map(parseCidr)], Math.random);
   const create = (name: string, kind: Partial<Docker.NetworkCreateOptions>): Promise<LabNetwork> =>
     createNetwork(engine, { ...kind, Name: `raft-lab-${options.runId}-${name}`, Labels: labels }, subnets);
   const [front, ...ofNode] = await Promise.all([
     create('front', frontOptions(isVirtualMachine)),
-    ...runningNodes(options).map(async (node) => [node, await create(`${node}-net`, nodeOptions)] as const),
+    ...bridged.map(async (node) => [node, await create(`${node}-net`, nodeOptions)] as const),
   ]);
   // The subnet was free before, so a route to it can only come from the new network.
   const { first } = parseCidr(front.subnet.cidr);

@@ -5,8 +5,10 @@
 import type { Flow } from '../network/links.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { DirectedProxy } from '../network/toxics-of.ts';
-import type { Adapter, ExtraPort } from '../adapters/adapter.ts';
-import type { AccessPath } from '../cluster.ts';
+import type { ClusterOptions } from '../cluster.ts';
+import type { NodePorts } from '../network/transparent/addresses.ts';
+import { runningNodes, usesRpc } from '../supervisor/launch.ts';
+import type { LabAccess } from '../supervisor/supervised-cluster.ts';
 import type { LabNetworks } from './networks.ts';
 
 /**
@@ -20,16 +22,15 @@ export const clientPort = 8080;
 
 /** On each node's network, Toxiproxy forwards port `firstLinkPort + i` to the node with index i. */
 const firstLinkPort = 7001;
-/** Each of an adapter's extra ports moves `peerPort` and `firstLinkPort` up by this much. */
-const extraPortStep = 100;
 /**
  * The ports through which the lab reaches the nodes. For each kind of access, Toxiproxy forwards
  * port `firstPortTo[kind] + i` to the node with index i.
  */
-const firstPortTo: Readonly<Record<AccessPath | 'peers', number>> = {
+const firstPortTo: Readonly<Record<LabAccess, number>> = {
   clients: 9001,
   observer: 9501,
   peers: 8701,
+  'client-peers': 8801,
 };
 /** The Toxiproxy port that is used to test whether Toxiproxy can connect to the lab's machine. */
 export const probePort = 8601;
@@ -40,26 +41,25 @@ export const probePort = 8601;
 const firstReturnPort = 10_001;
 
 /** Returns the port that leads to a node's client port or, with `peers`, to its peer port. */
-export function portOf({ nodes }: LabNetworks, node: NodeId, via: AccessPath | 'peers'): number {
+export function portOf({ nodes }: LabNetworks, node: NodeId, via: LabAccess): number {
   return firstPortTo[via] + nodes.indexOf(node);
 }
 
 /**
  * Returns the Toxiproxy ports to publish on this machine. If the lab can connect to the container's own address,
  * there are none. That keeps the API private, and saves a hop through the engine's proxy.
- * @param withReturnPorts whether to include the ports on which captured messages return to Toxiproxy
  */
-export function publishedPorts(networks: LabNetworks, withReturnPorts: boolean): number[] {
+export function publishedPorts(networks: LabNetworks, options: ClusterOptions): number[] {
   const { nodes, isRouted } = networks;
   if (isRouted) return [];
   const ofNodes = Object.values(firstPortTo).flatMap((first) => nodes.map((_, index) => first + index));
-  const ofPairs = withReturnPorts ? pairsOf(networks).map((pair) => returnPortOf(networks, pair)) : [];
+  const captured = usesRpc(options) ? pairsOf(runningNodes(options), nodes) : [];
+  const ofPairs = captured.map((pair) => returnPortOf(networks, pair));
   return [adminPort, probePort, ...ofNodes, ...ofPairs];
 }
 
-/** Returns every directed pair of nodes whose sender is a real node, not a fake peer. */
-export function pairsOf({ nodes, ofNode }: LabNetworks): Flow[] {
-  return [...ofNode.keys()].flatMap((from) => nodes.filter((to) => to !== from).map((to) => ({ from, to })));
+function pairsOf(senders: readonly NodeId[], nodes: readonly NodeId[]): Flow[] {
+  return senders.flatMap((from) => nodes.filter((to) => to !== from).map((to) => ({ from, to })));
 }
 
 export function returnPortOf({ nodes }: LabNetworks, { from, to }: Flow): number {
@@ -67,12 +67,12 @@ export function returnPortOf({ nodes }: LabNetworks, { from, to }: Flow): number
 }
 
 /** Returns the address that `from` dials to reach `to`: a Toxiproxy port on the network of `from`. */
-function linkAt({ nodes, ofNode }: LabNetworks, from: NodeId, to: NodeId, offset = 0): string {
-  return `${ofNode.get(from)?.subnet.proxy}:${firstLinkPort + offset + nodes.indexOf(to)}`;
+function linkAt({ nodes, ofNode }: LabNetworks, from: NodeId, to: NodeId): string {
+  return `${ofNode.get(from)?.subnet.proxy}:${firstLinkPort + nodes.indexOf(to)}`;
 }
 
-function peerAddressOf(networks: LabNetworks, node: NodeId, offset = 0): string {
-  return `${networks.ofNode.get(node)?.subnet.node}:${peerPort + offset}`;
+function peerAddressOf(networks: LabNetworks, node: NodeId): string {
+  return `${networks.ofNode.get(node)?.subnet.node}:${peerPort}`;
 }
 
 /**
@@ -85,89 +85,55 @@ export function peersOf(networks: LabNetworks, node: NodeId): Map<NodeId, string
   return new Map(networks.nodes.map((peer) => [peer, addressOf(peer)]));
 }
 
-/**
- * Returns the proxies that the nodes dial to reach their peers.
- * @param upstreamOf returns the address to which a proxy forwards; by default, the peer's own address
- */
-export function peerProxies(
-  networks: LabNetworks,
-  upstreamOf = ({ to }: Flow): string => peerAddressOf(networks, to),
-): DirectedProxy[] {
-  return pairsOf(networks).map((pair) => ({
-    ...pair,
-    listen: linkAt(networks, pair.from, pair.to),
-    upstream: upstreamOf(pair),
-  }));
+/** Toxiproxy's proxies, if no messages are captured and no peers are fake. */
+export interface DirectProxies {
+  /** From each real node to the peer port of each other node. */
+  readonly betweenNodes: readonly DirectedProxy[];
+  readonly others: readonly DirectedProxy[];
 }
 
-export function extraPortsOf(
-  { nodes }: LabNetworks,
-  names: readonly string[] = [],
-): Record<string, ExtraPort> {
-  return Object.fromEntries(
-    names.map((name, at) => {
-      const offset = (at + 1) * extraPortStep;
-      const advertised = new Map(
-        nodes.map((node, index) => [node, `${node}:${firstLinkPort + offset + index}`]),
-      );
-      return [name, { listen: `0.0.0.0:${peerPort + offset}`, names: advertised }];
-    }),
-  );
-}
-
-/** Returns the proxies that only nodes with an adapter need: to the node itself, and to the extra ports. */
-export function adapterProxies(networks: LabNetworks, { extraPorts = [] }: Adapter): DirectedProxy[] {
-  const running = [...networks.ofNode.keys()];
-  const link = (from: NodeId, to: NodeId, offset: number): DirectedProxy => ({
+/** Only with an adapter may a node dial its own advertised address, or a client use the peer port. */
+export function assignedProxies(networks: LabNetworks, hasAdapter: boolean): DirectProxies {
+  const { nodes, ofNode } = networks;
+  const link = ({ from, to }: Flow): DirectedProxy => ({
     from,
     to,
-    listen: linkAt(networks, from, to, offset),
-    upstream: peerAddressOf(networks, to, offset),
+    listen: linkAt(networks, from, to),
+    upstream: peerAddressOf(networks, to),
   });
-  return running.flatMap((from) => [
-    link(from, from, 0),
-    ...extraPorts.flatMap((extraPort, at) =>
-      running.map((to) => ({ ...link(from, to, (at + 1) * extraPortStep), extraPort })),
-    ),
-  ]);
+  return {
+    betweenNodes: pairsOf([...ofNode.keys()], nodes).map(link),
+    others: [...ofNode].flatMap(([to, { subnet }]) => [
+      ...labProxies(networks, to, subnet.node, { client: clientPort, peer: peerPort }).filter(
+        ({ extraPort }) => hasAdapter || extraPort === undefined,
+      ),
+      ...(hasAdapter ? [link({ from: to, to })] : []),
+    ]),
+  };
 }
 
 /**
- * Returns the proxies that forward captured messages from the lab's machine to their destination nodes. Each
- * directed pair of nodes has one such proxy. Faults that delay or drop requests are injected in these
- * proxies.
+ * Returns the proxy that forwards a link's captured messages from the lab's machine to their destination. Faults
+ * that delay or drop requests are injected in this proxy.
  */
-export function returnProxies(networks: LabNetworks): DirectedProxy[] {
-  return pairsOf(networks).map((pair) => ({
-    ...pair,
-    hop: 'after-capture',
-    listen: `${networks.front.subnet.proxy}:${returnPortOf(networks, pair)}`,
-    upstream: peerAddressOf(networks, pair.to),
-  }));
+export function returnProxyOf(networks: LabNetworks, direct: DirectedProxy): DirectedProxy {
+  const listen = `${networks.front.subnet.proxy}:${returnPortOf(networks, direct)}`;
+  return { ...direct, hop: 'after-capture', listen };
 }
 
-/**
- * Returns two proxies to each real node's HTTP API. Injected faults affect the `clients` proxy, but never the
- * `observer` proxy.
- */
-export function clientProxies(networks: LabNetworks): DirectedProxy[] {
-  return [...networks.ofNode].flatMap(([to, { subnet }]) =>
-    (['clients', 'observer'] as const).map((from) => {
-      const listen = frontAddressOf(networks, to, from);
-      return { from, to, listen, upstream: `${subnet.node}:${clientPort}` };
-    }),
-  );
-}
-
-/** Returns the proxies through which the lab reaches each real node's peer port. */
-export function peerPortProxies(networks: LabNetworks): DirectedProxy[] {
-  return [...networks.ofNode.keys()].map((to) => {
-    const listen = frontAddressOf(networks, to, 'peers');
-    return { from: ':', to, listen, upstream: peerAddressOf(networks, to) };
-  });
-}
-
-/** Returns the address at which Toxiproxy listens for the lab's requests to `node`. */
-function frontAddressOf(networks: LabNetworks, node: NodeId, via: AccessPath | 'peers'): string {
-  return `${networks.front.subnet.proxy}:${portOf(networks, node, via)}`;
+/** Returns the proxies through which the lab reaches a real node. Injected faults affect only those of `clients`. */
+export function labProxies(networks: LabNetworks, to: NodeId, ip: string, ports: NodePorts): DirectedProxy[] {
+  const listenOf = (via: LabAccess): string => `${networks.front.subnet.proxy}:${portOf(networks, to, via)}`;
+  return [
+    { from: 'clients', to, listen: listenOf('clients'), upstream: `${ip}:${ports.client}` },
+    { from: 'observer', to, listen: listenOf('observer'), upstream: `${ip}:${ports.client}` },
+    {
+      from: 'clients',
+      to,
+      extraPort: 'peer',
+      listen: listenOf('client-peers'),
+      upstream: `${ip}:${ports.peer}`,
+    },
+    { from: ':', to, listen: listenOf('peers'), upstream: `${ip}:${ports.peer}` },
+  ];
 }

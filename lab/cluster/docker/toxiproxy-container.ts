@@ -3,11 +3,13 @@ import type { StartedTestContainer } from 'testcontainers';
 import type { Toxiproxy } from 'toxiproxy-node-client';
 import { LabError, messageOf } from '../../support/lab-error.ts';
 import { retry } from '../../support/retry.ts';
+import type { ClusterOptions } from '../cluster.ts';
 import { connectToxiproxy } from '../network/toxiproxy-client.ts';
 import type { ContainerEnd, OutputSink } from './container-output.ts';
+import { labelsOf } from './engine.ts';
 import { LabContainer } from './lab-container.ts';
 import type { LabNetworks } from './networks.ts';
-import { adminPort } from './ports.ts';
+import { adminPort, publishedPorts } from './ports.ts';
 import { publishedAddress, type PublishedAddress } from './published-address.ts';
 
 /**
@@ -17,7 +19,7 @@ import { publishedAddress, type PublishedAddress } from './published-address.ts'
 const startupTimeoutMs = 60_000;
 const probeIntervalMs = 50;
 
-const kernelSettings = {
+export const proxyKernelSettings = {
   // The container must not route between the nodes' networks.
   'net.ipv4.ip_forward': '0',
   // Toxiproxy dials without a timeout, and cannot disable a proxy meanwhile. With this setting, a dial to a
@@ -41,14 +43,13 @@ export interface StartedToxiproxy {
 
 export interface ToxiproxyOptions {
   readonly engine: Docker;
-  readonly runId: string;
-  readonly labels: Record<string, string>;
-  readonly image: string;
+  readonly options: ClusterOptions;
+  readonly proxyImage: string;
   readonly networks: LabNetworks;
-  /** The ports to publish. They include the API's, unless the lab has a route to the container. */
-  readonly ports: readonly number[];
+  /** If set, Toxiproxy uses this container's network and published ports, which then outlive a restart. */
+  readonly router?: StartedTestContainer;
   /** Receives Toxiproxy's output, which consists only of errors. */
-  readonly log: OutputSink;
+  readonly proxyLog: OutputSink;
 }
 
 /**
@@ -56,7 +57,7 @@ export interface ToxiproxyOptions {
  * responds. Rejects with `LabError('links')`.
  */
 export async function startToxiproxy(options: ToxiproxyOptions): Promise<StartedToxiproxy> {
-  const { engine, image, networks, log } = options;
+  const { engine, proxyImage: image, networks, proxyLog: log, router } = options;
   const address = await publishedAddress();
   const exited = Promise.withResolvers<number>();
   const replaced = new WeakSet<StartedTestContainer>();
@@ -66,7 +67,7 @@ export async function startToxiproxy(options: ToxiproxyOptions): Promise<Started
   const urlOf = (started: StartedTestContainer, port: number): string =>
     networks.isRouted
       ? `http://${networks.front.subnet.proxy}:${port}`
-      : `http://${address.host}:${started.getMappedPort(port)}`;
+      : `http://${address.host}:${(router ?? started).getMappedPort(port)}`;
 
   async function start(previous?: StartedTestContainer): Promise<StartedTestContainer> {
     const container = toxiproxyContainer(options, address, previous);
@@ -117,19 +118,20 @@ async function waitForApi(url: string, ended: Promise<ContainerEnd>): Promise<vo
 
 /** @param previous a container whose published ports the new one takes over */
 function toxiproxyContainer(
-  { engine, runId, labels, image, networks, ports, log }: ToxiproxyOptions,
+  { engine, options, proxyImage, networks, proxyLog, router }: ToxiproxyOptions,
   address: PublishedAddress,
   previous: StartedTestContainer | undefined,
 ): LabContainer {
-  return (
-    new LabContainer(engine, image, log)
-      .withName(`raft-lab-${runId}-toxiproxy`)
-      .withLabels(labels)
-      .withCommand([`-host=${networks.front.subnet.proxy}`, `-port=${adminPort}`])
-      .withEnvironment({ LOG_LEVEL: 'fatal' })
-      .withStaticAddresses([networks.front, ...networks.ofNode.values()], 'proxy')
-      .withExposedPortsOn(address.bind, ports, previous && ((port) => previous.getMappedPort(port)))
-      // Set no CPU limit, because a throttled proxy would slow down all links.
-      .withHostConfig({ Sysctls: kernelSettings })
-  );
+  // Set no CPU limit, because a throttled proxy would slow down all links.
+  const container = new LabContainer(engine, proxyImage, proxyLog)
+    .withName(`raft-lab-${options.runId}-toxiproxy`)
+    .withLabels(labelsOf(options.runId))
+    .withCommand([`-host=${networks.front.subnet.proxy}`, `-port=${adminPort}`])
+    .withEnvironment({ LOG_LEVEL: 'fatal' });
+  if (router !== undefined) return container.withNetworkOf(router);
+  const ports = publishedPorts(networks, options);
+  return container
+    .withStaticAddresses([networks.front, ...networks.ofNode.values()], 'proxy')
+    .withExposedPortsOn(address.bind, ports, previous && ((port) => previous.getMappedPort(port)))
+    .withHostConfig({ Sysctls: proxyKernelSettings });
 }

@@ -11,7 +11,6 @@ import { labelsOf, requireEngine } from './engine.ts';
 import { prepareProxyImage } from './images/proxy-image.ts';
 import { LabContainer } from './lab-container.ts';
 import { createNetworks } from './networks.ts';
-import { adminPort } from './ports.ts';
 import { removeLabelled } from './remove-labelled.ts';
 import { describeWithEngine } from './testing/test-engine.ts';
 import { startToxiproxy } from './toxiproxy-container.ts';
@@ -26,16 +25,19 @@ let runs = 0;
     const runId = `hangs-${process.pid}-${(runs += 1)}`;
     stack.defer(() => removeLabelled(runId));
     const labels = labelsOf(runId);
-    const options = { runId, source: { kind: 'image', image: echoImage }, logDirectory: '' } as const;
-    const networks = await createNetworks(engine, { ...options, ...optionsOf('n1') }, labels, false);
+    const options = {
+      runId,
+      source: { kind: 'image', image: echoImage },
+      logDirectory: '',
+      ...optionsOf('n1', 'n2'),
+    } as const;
+    const networks = await createNetworks(engine, options, { isVirtualMachine: false, bridged: ['n1'] });
     const server = await startToxiproxy({
       engine,
-      runId,
-      labels,
-      image: (await prepareProxyImage(engine)).image,
+      options,
+      proxyImage: (await prepareProxyImage(engine)).image,
       networks: { ...networks, isRouted },
-      ports: [adminPort, ...Object.values(ports)],
-      log: { write: () => undefined },
+      proxyLog: { write: () => undefined },
     });
     const linksTo = (upstream: string) =>
       ToxiproxyLinks.create({

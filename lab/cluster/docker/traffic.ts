@@ -36,9 +36,7 @@ export function receivedByNetwork(
   networks: ReadonlyMap<NodeId, LabNetwork>,
 ): Map<NodeId, number> {
   const interfaces = parseRoutes(routes);
-  // A line of `/proc/net/dev` begins with the interface, a colon and the bytes received.
-  const lines = counters.matchAll(/^ *([^\s:]+): *(\d+)/gm);
-  const received = new Map(lines.map(([, name, count]) => [name, Number(count)]));
+  const received = receivedByInterface(counters);
   const bytes = new Map<NodeId, number>();
   for (const [node, { subnet }] of networks) {
     const { first } = parseCidr(subnet.cidr);
@@ -47,4 +45,10 @@ export function receivedByNetwork(
     if (count !== undefined) bytes.set(node, count);
   }
   return bytes;
+}
+
+/** Each line of `/proc/net/dev` begins with an interface, a colon and the bytes received. */
+export function receivedByInterface(counters: string): Map<string, number> {
+  const lines = counters.matchAll(/^ *([^\s:]+): *(\d+)/gm);
+  return new Map(lines.map(([, name = '', count]) => [name, Number(count)]));
 }

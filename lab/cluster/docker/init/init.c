@@ -3,9 +3,9 @@
 //
 // Commands arrive on standard input, as words that each end with a zero byte:
 //
-//   start MARKER COUNT ARGUMENT... COUNT NAME=VALUE...    start the node
-//   stop                                                  send SIGTERM to the node's first process
-//   kill                                                  send SIGKILL to all its processes
+//   start MARKER DIRECTORY COUNT ARGUMENT... COUNT NAME=VALUE...    start the node
+//   stop                                                            send SIGTERM to the node's first process
+//   kill                                                            send SIGKILL to all its processes
 //
 // The node writes to this process's standard output. When the node's first process has exited, this process
 // kills the others, and appends the line "MARKER EXIT_CODE OOM_KILLS". The node never learns the marker.
@@ -87,7 +87,7 @@ static void remove_temporary_files(void) {
     nftw(folders[i], remove_entry, OPEN_FOLDERS_MAX, FTW_DEPTH | FTW_MOUNT | FTW_PHYS);
 }
 
-static _Noreturn void become_node(char **arguments, char **variables) {
+static _Noreturn void become_node(const char *directory, char **arguments, char **variables) {
   sigset_t none;
   sigemptyset(&none);
   sigprocmask(SIG_SETMASK, &none, NULL);
@@ -96,6 +96,7 @@ static _Noreturn void become_node(char **arguments, char **variables) {
   if (dup2(open("/dev/null", O_RDONLY | O_CLOEXEC), 0) < 0 || dup2(1, 2) < 0) fail("dup2");
   // Resolve the path again, because a power cut may have mounted another disk there.
   if (chdir(working_directory) != 0) fail(working_directory);
+  if (chdir(directory) != 0) fail(directory);
   for (; *variables != NULL; variables++) putenv(*variables);
   execvp(arguments[0], arguments);
   fprintf(stderr, "cannot run %s: %s\n", arguments[0], strerror(errno));
@@ -105,12 +106,14 @@ static _Noreturn void become_node(char **arguments, char **variables) {
 static void start_node(void) {
   free(marker);
   marker = read_word();
+  char *directory = read_word();
   char **arguments = read_list();
   char **variables = read_list();
   oom_kills_at_start = oom_kills();
   node = fork();
   if (node < 0) fail("fork");
-  if (node == 0) become_node(arguments, variables);
+  if (node == 0) become_node(directory, arguments, variables);
+  free(directory);
   free_list(arguments);
   free_list(variables);
 }
