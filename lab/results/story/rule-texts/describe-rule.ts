@@ -14,8 +14,8 @@ const texts: Readonly<Record<RaftRuleName, RuleTexts>> = {
 };
 
 /** A node of any role can serve an unconfirmed read, but the rule's own text is about a leader. */
-function textsOf(rule: RaftRuleName, role: Status['role'] | undefined): RuleTexts {
-  if (rule !== 'reads-need-round' || role === 'leader') return texts[rule];
+function textsOf(name: RaftRuleName, role: Status['role'] | undefined): RuleTexts {
+  if (name !== 'reads-need-round' || role === 'leader') return texts[name];
   return role === 'follower' ? followerRead : unconfirmedRead;
 }
 
