@@ -1,13 +1,17 @@
 /** Builds a node and runs a list of stages on it, for `verify` and `drill` on the command line and in the testkit. */
 import { join } from 'node:path';
+import { unsupportedFaultsOf } from '../cluster/adapters/load-adapter.ts';
 import type { BuiltNode } from '../cluster/choose-cluster.ts';
 import { describeNode, type NodeSpec } from '../cluster/node-spec.ts';
 import type { CheckFinding } from '../conformance/api/finding.ts';
 import { allCases, casesWithoutCrashPoints } from '../conformance/cases/all-cases.ts';
+import type { TestCase } from '../conformance/harness/test-case.ts';
+import { resultWithoutRun } from '../conformance/runner/test-result.ts';
 import { buildNode, type BuildOptions } from '../prepare/build-node.ts';
 import type { Row } from '../results/report/failure-screen.ts';
 import type { BuiltCourse } from '../sim/course/build-for-simulator.ts';
 import type { Skip } from '../support/check-outcome.ts';
+import { labCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
 import { apiStage } from './api-stage.ts';
 import { concludeCases } from './conformance-stage.ts';
@@ -129,7 +133,7 @@ function groupOf({ node, course }: BothClocks, names: readonly StageName[]): Sta
   let pool: Promise<CaseRun> | undefined;
   const caseStage = async (name: keyof typeof casesOf, context: StageContext) => {
     if (pool !== undefined) context.onProgress?.('counted with the test cases above');
-    pool ??= runCases(node, context, pooled).finally(() => started.promise);
+    pool ??= runPromisedCases(node, context, pooled).finally(() => started.promise);
     const options = { name, cases: casesOf[name], folder: join(context.out, name) };
     return concludeCases(
       node,
@@ -167,6 +171,31 @@ function groupOf({ node, course }: BothClocks, names: readonly StageName[]): Sta
     run: runs[name],
     isVirtual: 'program' in course && virtualStages.includes(name),
   }));
+}
+
+const noPowerCuts: Skip = {
+  reason: 'this system does not guarantee that writes survive a power cut',
+  remedy: `To run these test cases anyway, use ${labCommand} rules.`,
+};
+
+/** Skips the test cases with power cuts, if the adapter says that its system need not survive them. */
+async function runPromisedCases(
+  node: BuiltNode,
+  context: StageContext,
+  cases: readonly TestCase[],
+): Promise<CaseRun> {
+  const isExempt = (await unsupportedFaultsOf(node.spec.adapter)).includes('power-cut');
+  const leftOut = cases.filter(({ cluster }) => isExempt && cluster?.powerCuts === true);
+  const run = await runCases(
+    node,
+    context,
+    cases.filter((testCase) => !leftOut.includes(testCase)),
+  );
+  if (run.obstacle !== undefined) return run;
+  const skips = leftOut.map((testCase) =>
+    resultWithoutRun(testCase, { outcome: 'skipped', skipped: noPowerCuts, skipCause: 'node' }),
+  );
+  return { ...run, results: [...run.results, ...skips] };
 }
 
 /** Runs the stages, and writes the overall reports into the context's folder. */
