@@ -19,7 +19,8 @@ import {
 
 const { O_RDONLY, O_WRONLY, O_CREAT, O_EXCL, O_DIRECTORY, O_NOFOLLOW, O_NONBLOCK } = constants;
 
-const chunkBytes = 256 * pageBytes;
+const chunkBytes = 1_024 * pageBytes;
+const zeroChunk = Buffer.alloc(chunkBytes);
 /** The limit on the total length of the files. It is higher than the record's, because holes take no memory. */
 const lengthMax = 16 * recordBytesMax;
 const entriesMax = 100_000;
@@ -49,6 +50,8 @@ export async function readState(directory: string): Promise<RealState> {
     const chunk = Buffer.allocUnsafe(Math.min(length, chunkBytes));
     for (let start = 0; start < length; start += chunkBytes) {
       const { bytesRead } = await handle.read(chunk, 0, chunk.length, start);
+      // A preallocated log consists mostly of such chunks.
+      if (chunk.equals(zeroChunk)) continue;
       for (let at = 0; at < bytesRead; at += pageBytes) {
         const page = chunk.subarray(at, Math.min(at + pageBytes, bytesRead));
         if (page.equals(zeroPage)) continue;

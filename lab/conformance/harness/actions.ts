@@ -34,6 +34,9 @@ export function urgentVoteRequest({ features }: Harness, term: number, last: Pos
  */
 export const afterRestart = { powerCuts: true, electionMs: [1_000, 1_500] } as const;
 
+/** How long a slow node may take to begin a requested leadership transfer. */
+const transferRequestMs = 4_000;
+
 /**
  * How long to watch for a response that the node must not send yet. This is long enough for a faulty node to
  * respond, and short enough that a leader does not step down in the meantime.
@@ -256,7 +259,9 @@ export async function waitForTimeoutNow(harness: Harness, successor: NodeId): Pr
   const since = harness.peers.received.length;
   void harness.client.requestTransfer(successor);
   const isTimeoutNow: CallMatcher = (call, to) => to === successor && call.type === 'TimeoutNow';
-  await harness.peers.waitForRpc(`n1 sends TimeoutNow to ${successor}`, isTimeoutNow, { since });
+  // A leader abandons a transfer after an election timeout (thesis §3.10), so a longer wait would be wasted.
+  const withinMs = transferRequestMs + harness.settings.electionMs[1];
+  await harness.peers.waitForRpc(`n1 sends TimeoutNow to ${successor}`, isTimeoutNow, { since, withinMs });
 }
 
 /**
