@@ -15,7 +15,7 @@ const staleComparisonShare = 0.1;
 /** The probability that a write uses the empty string as its value. This happens at most once per key. */
 const emptyShare = 0.05;
 
-export function registersGenerator({ seed, roles, keys }: GeneratorOptions): Generator {
+export function registersGenerator({ seed, roles, keys, writesEmpty = true }: GeneratorOptions): Generator {
   const names = registerKeys(keys);
   const streams: Random[] = roles.map((_, client) => seededRandom(forkSeed(seed, `client-${client}`)));
   const written = roles.map(() => 0);
@@ -43,7 +43,7 @@ export function registersGenerator({ seed, roles, keys }: GeneratorOptions): Gen
       const stale = random.chance(staleComparisonShare);
       const empties = random.chance(emptyShare);
       if (reads) return { f: 'read', key };
-      const isEmpty = empties && !emptied.has(key);
+      const isEmpty = writesEmpty && empties && !emptied.has(key);
       if (isEmpty) emptied.add(key);
       const value = isEmpty ? '' : uniqueValue(client);
       if (!compares) return { f: 'write', key, value };

@@ -39,4 +39,6 @@ export interface GeneratorOptions {
   /** One role for each client. */
   readonly roles: readonly ClientRole[];
   readonly keys: number;
+  /** Whether one of the values is the empty string. Default true. */
+  readonly writesEmpty?: boolean;
 }

@@ -8,7 +8,7 @@ import type { NodeId } from '../formats/history/history.ts';
 import { valueToWrite, type Operation } from '../formats/history/operations.ts';
 import { peerBytesSent } from './properties/budget.ts';
 import { lastLineOf, nodeOf, requestTargets } from './describe-operation.ts';
-import type { Facts } from './facts/facts.ts';
+import { lacksTerms, type Facts } from './facts/facts.ts';
 import type { Poll } from './facts/polls.ts';
 import { mayDeliver, reachableFrom, connectivityOf, type Connectivity } from './facts/connectivity.ts';
 import { skippedProperty, type Evidence, type PropertyResult, type UnjudgedProperty } from './property.ts';
@@ -227,13 +227,20 @@ function commitAcrossCut(partitions: readonly Connectivity[], { polls }: Facts):
 /**
  * Returns the nodes outside `side` that a leader on that side may have reached by a bypass which
  * `commitAcrossCut` cannot detect. They report no log indexes, and remained followers in the leader's term
- * until the end of the interval.
+ * until the end of the interval. Without terms, only transparent links rule out a bypass. They count no UDP traffic,
+ * so a node that seems silent proves nothing.
  */
 export function unrefutedBypass(
-  { pollsByNode }: Facts,
-  { nodes, fromNs, toNs, down, paused }: Connectivity,
+  facts: Facts,
+  { nodes, fromNs, toNs, down, paused, silent }: Connectivity,
   side: ReadonlySet<NodeId>,
 ): NodeId[] {
+  const { pollsByNode, hasTransparentLinks = false } = facts;
+  if (lacksTerms(facts)) {
+    const running = nodes.filter((node) => !down.has(node) && !paused.has(node));
+    const isRefuted = hasTransparentLinks && !running.some((node) => silent.has(node));
+    return isRefuted ? [] : running.filter((node) => !side.has(node));
+  }
   const pollsOf = (node: NodeId) =>
     pollsByNode.get(node)?.filter(({ answeredNs }) => answeredNs < toNs) ?? [];
   const leaderTerms = [...side].flatMap((node) => {

@@ -1,6 +1,6 @@
 /** Counts what the nodes went through during a run, so that a pass shows how much it means. */
 import type { FaultKind } from '../formats/plan/plan.ts';
-import type { Facts } from './facts/facts.ts';
+import { lacksTerms, type Facts } from './facts/facts.ts';
 import { injectedSteps } from './facts/steps.ts';
 import { seenCounts } from './properties/coverage.ts';
 
@@ -11,6 +11,8 @@ export interface Survived {
   readonly powerCuts: number;
   /** The leader changes that the lab saw while operations were in flight. */
   readonly elections: number;
+  /** Set if the nodes report no terms, so that the lab could not count the elections. */
+  readonly lacksTerms?: true;
   /** Committed changes only. */
   readonly membershipChanges: number;
   readonly snapshotInstalls: number;
@@ -26,6 +28,7 @@ export function survivedIn(facts: Facts): Survived {
     crashes: ofKinds('kill', 'failing-disk').flatMap(({ nodes }) => nodes).length,
     powerCuts: ofKinds('power-cut').flatMap(({ nodes }) => nodes).length,
     elections: seen.get('elections') ?? 0,
+    ...(lacksTerms(facts) && { lacksTerms: true }),
     membershipChanges: facts.committed.length,
     snapshotInstalls: seen.get('snapshot-installs') ?? 0,
   };
@@ -41,5 +44,8 @@ export function describeSurvived(survived: Survived): string {
     [survived.membershipChanges, 'membership change', 'membership changes'],
     [survived.snapshotInstalls, 'snapshot install', 'snapshot installs'],
   ] as const;
-  return counts.map(([count, one, many]) => `${count} ${count === 1 ? one : many}`).join(', ');
+  return counts
+    .filter(([, one]) => one !== 'election' || survived.lacksTerms !== true)
+    .map(([count, one, many]) => `${count} ${count === 1 ? one : many}`)
+    .join(', ');
 }

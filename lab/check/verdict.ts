@@ -19,7 +19,7 @@ import { factsOf, type Facts, type Run } from './facts/facts.ts';
 import type { Evidence, UnjudgedProperty, Property, PropertyResult, SkippedCheck } from './property.ts';
 import { quorum } from './properties/quorum.ts';
 import { recovers } from './properties/recovers.ts';
-import { statusInvariants } from './properties/status/status-invariants.ts';
+import { statusInvariantsIfReported } from './properties/status/status-invariants.ts';
 import { withoutUnfairTiming } from './unfair-timing.ts';
 
 export type OverallVerdict = 'pass' | 'fail' | 'undecided' | 'error';
@@ -69,7 +69,7 @@ const properties: Readonly<Record<string, readonly [property: Property, descript
   alive: [alive, 'A node starts successfully, and keeps running until it is stopped.'],
   answers: [responseFormat, 'Every response has the format that the node contract specifies.'],
   'status-promises': [
-    statusInvariants,
+    statusInvariantsIfReported,
     'Status responses are consistent: each term has one leader, terms and indexes never decrease, state hashes match at the same applied index, and every committed entry is applied.',
   ],
   recovers: [recovers, 'Soon after the last fault is healed, there is a leader and a write succeeds.'],

@@ -57,8 +57,8 @@ export function frame(plan: Plan, title: string, progress: Progress, nowNs: numb
     row(
       'leader',
       progress.leader === undefined
-        ? styleText('yellow', 'none')
-        : `${progress.leader} in term ${progress.term}`,
+        ? styleText('yellow', progress.knowsLeader ? 'none' : 'unknown')
+        : `${progress.leader}${progress.inTerm}`,
     ),
     row('faults', faults.size === 0 ? 'none' : styleText('red', [...faults.values()].join(' · '))),
     ...alarms.map((alarm) => row('alarm', styleText('red', alarm))),
@@ -76,12 +76,11 @@ function plainLines({ plan, title, progress, stream, nowNs }: ScreenOptions): Sc
     phase = progress.phase;
     printedAtMs = now / 1e6;
     const { counts } = progress;
-    const leader =
-      progress.leader === undefined ? 'no leader' : `${progress.leader} leads in term ${progress.term}`;
+    const leader = progress.leader === undefined ? 'no leader' : `${progress.leader} leads${progress.inTerm}`;
     const faults = progress.faults.size === 0 ? '' : `; ${[...progress.faults.values()].join(' · ')}`;
     const done = `${counts.ok} ok, ${counts.fail} refused, ${counts.info} unknown`;
     stream.write(
-      `${(now / 1e9).toFixed(1).padStart(6)} s  ${phaseLabels[phase]}${timeLeft(plan, progress, now)}: ${done}; ${leader}${faults}\n`,
+      `${(now / 1e9).toFixed(1).padStart(6)} s  ${phaseLabels[phase]}${timeLeft(plan, progress, now)}: ${done}${progress.knowsLeader ? `; ${leader}` : ''}${faults}\n`,
     );
   }, redrawEveryMs);
   return { close: () => clearInterval(timer) };

@@ -10,7 +10,7 @@ import {
   type RegisterRequest,
   type Route,
 } from '@raft-lab/workloads';
-import type { Outcome, RegisterResult } from './client/outcome.ts';
+import { isUnsupported, type Outcome, type RegisterResult } from './client/outcome.ts';
 import {
   registerClient,
   type RetryPolicy,
@@ -46,6 +46,20 @@ const impatientMs = 500;
  */
 const loyaltyAfterLoss = 2 / 3;
 
+/**
+ * While a store with an adapter is slow, only this many clients follow the leader. More would fill its queue until
+ * every request times out.
+ */
+const slowStoreClients = 2;
+/** The clients of a slow store wait for at least this multiple of its median latency. */
+const slowStoreLatencies = 3;
+/**
+ * Without compare-and-set, the probability that a client reads after an unsuccessful operation. A write that was
+ * lost in an outage shows only if its key is read before it is written again.
+ */
+const readAfterFailure = 0.75;
+const probeKey = 'raft-lab-ready';
+
 /** Runs the clients, assigns their process numbers, and records their operations in the history. */
 export class Clients implements ClientControl {
   readonly #context: RunContext;
@@ -67,6 +81,7 @@ export class Clients implements ClientControl {
    */
   #generator: Generator | undefined;
   #processes = 0;
+  #hasCompareAndSet = true;
 
   constructor(context: RunContext) {
     const { plan, cluster, recorder } = context;
@@ -85,16 +100,24 @@ export class Clients implements ClientControl {
 
   /** Runs the workload until the signal is aborted and all pending operations have completed. */
   async work(workload: Plan['workload'], signal: AbortSignal): Promise<void> {
-    const { plan } = this.#context;
+    const { plan, cluster } = this.#context;
     const { concurrency, keys } = workload;
     const roles = clientRoles(concurrency, plan.nodes);
-    const generator = registersGenerator({ seed: forkSeed(plan.seed, 'workload'), roles, keys });
+    // Many stores do not distinguish an empty value from a missing key.
+    const writesEmpty = cluster.hasAdapter !== true;
+    const generator = registersGenerator({ seed: forkSeed(plan.seed, 'workload'), roles, keys, writesEmpty });
     this.#workload = workload;
     this.#generator = generator;
     await Promise.all(
       roles.map((role, client) => this.#workAs(role, client, () => generator.next(client), signal)),
     );
     await Promise.all(this.#extraOperations);
+  }
+
+  /** Sends a write to each node. Its key is never read, so the history omits it. */
+  async probe(nodes: readonly NodeId[]): Promise<void> {
+    const request = { f: 'write', key: probeKey, value: 'yes' } as const;
+    await Promise.all(nodes.map((node) => this.#send(request, this.#once(node))));
   }
 
   sendBurst(node: NodeId, f: 'read' | 'write', count: number, name: string): void {
@@ -147,7 +170,7 @@ export class Clients implements ClientControl {
   }
 
   #once(first: NodeId): RetryPolicy {
-    const { requestTimeoutMs: timeoutMs } = this.#context.plan;
+    const timeoutMs = this.#timeoutMs(true);
     return { first, next: () => undefined, idempotencyKey: undefined, timeoutMs };
   }
 
@@ -167,22 +190,44 @@ export class Clients implements ClientControl {
     let dueNs = clock.nowNs() + (everyNs * client) / concurrency;
     let process = this.#newProcess();
     let lastNode: NodeId | undefined;
+    let hasFailed = false;
+    const isDispensable = route.kind === 'leader' && client < concurrency - slowStoreClients;
     for (let n = 1; ; n += 1) {
       await this.#context.sleep(Math.max(0, (dueNs - clock.nowNs()) / 1e6), signal);
       if (signal.aborted) return;
       const node = this.#isThere(lastNode) ? lastNode : this.#nodeFor(route, random);
-      if (node === undefined) {
+      if (node === undefined || (isDispensable && this.#isStoreSlow)) {
         dueNs = clock.nowNs() + noNodeMs * 1e6;
         continue;
       }
       dueNs = Math.max(dueNs + everyNs, clock.nowNs());
-      const performed = await this.#perform(process, next(), this.#policy(node, role, process, n, random));
+      const request = this.#supported(next(), hasFailed, random);
+      const performed = await this.#perform(process, request, this.#policy(node, role, process, n, random));
+      hasFailed = performed.outcome.type !== 'ok';
       if (route.kind === 'leader' && route.isLoyal)
         lastNode = staysWith(performed.outcome.type, random) ? performed.node : undefined;
       if (performed.outcome.type !== 'info') continue;
       process = this.#newProcess();
       dueNs = Math.max(dueNs, clock.nowNs() + afterLossMs * 1e6);
     }
+  }
+
+  #supported(request: RegisterRequest, hasFailed: boolean, random: Random): RegisterRequest {
+    if (this.#hasCompareAndSet) return request;
+    const reads = request.f === 'cas' || (hasFailed && random.chance(readAfterFailure));
+    return reads ? { f: 'read', key: request.key } : request;
+  }
+
+  get #isStoreSlow(): boolean {
+    const { cluster, observer } = this.#context;
+    return cluster.hasAdapter === true && observer.writes.isSlow;
+  }
+
+  #timeoutMs(isPatient: boolean): number {
+    const { plan, observer } = this.#context;
+    if (this.#isStoreSlow)
+      return Math.max(plan.requestTimeoutMs, Math.ceil(slowStoreLatencies * observer.writes.medianMs));
+    return isPatient ? plan.requestTimeoutMs : Math.min(impatientMs, plan.requestTimeoutMs);
   }
 
   #policy(
@@ -192,13 +237,13 @@ export class Clients implements ClientControl {
     n: number,
     random: Random,
   ): RetryPolicy {
-    const { plan, observer, keeper } = this.#context;
+    const { observer, keeper } = this.#context;
     const hasIdempotency = (): boolean => observer.everyNodeLists('idempotency');
     const keyed = this.#workload.retries !== false && hasIdempotency();
     const retries = random.chance(retryShare);
     return {
       first,
-      timeoutMs: isPatient ? plan.requestTimeoutMs : Math.min(impatientMs, plan.requestTimeoutMs),
+      timeoutMs: this.#timeoutMs(isPatient),
       idempotencyKey: keyed ? `p${process}/${n}` : undefined,
       next: (previous, leader) => {
         // A node that was started since the first attempt may not support idempotency keys.
@@ -235,7 +280,7 @@ export class Clients implements ClientControl {
     const { recorder } = this.#context;
     const invoked = invocation(request);
     recorder.record({ process, type: 'invoke', ...invoked, key, node: policy.first, ...origin });
-    const performed = await this.#client.perform(request, policy);
+    const performed = await this.#send(request, policy);
     const { outcome, node, attempts } = performed;
     const about = { process, key, node, ...(attempts.length > 1 ? { attempts: [...attempts] } : {}) };
     if (outcome.type === 'info' && outcome.broken !== undefined) {
@@ -247,6 +292,21 @@ export class Clients implements ClientControl {
       this.#generator?.saw(key, valueAfter(request, outcome.answer));
     } else recorder.record({ ...about, type: outcome.type, ...invoked, error: outcome.error });
     return performed;
+  }
+
+  /** Sends a request. If the store has an adapter, learns from the outcome. */
+  #send(request: RegisterRequest, policy: RetryPolicy): Promise<OperationResult> {
+    const { cluster, observer, recorder } = this.#context;
+    if (cluster.hasAdapter !== true) return this.#client.perform(request, policy);
+    const sentNs = recorder.timeNs();
+    return this.#client.perform(request, policy).then((performed) => {
+      const { node, outcome } = performed;
+      if (request.f === 'write') observer.writes.see(node, outcome.type === 'ok', sentNs, recorder.timeNs());
+      // Some stores lack only the comparison with a missing key.
+      if (request.f === 'cas' && request.from !== null && isUnsupported(outcome))
+        this.#hasCompareAndSet = false;
+      return performed;
+    });
   }
 
   #newProcess(): number {

@@ -32,7 +32,9 @@ export async function finalReads(context: RunContext, operator: Operator, client
   }
   for (const voter of voters) {
     const others = voters.filter((node) => node !== voter);
-    await readWithout([voter], others, context, clients);
+    const isRead = await readWithout([voter], others, context, clients);
+    // With an adapter's long limit, further rounds would take minutes to show the same failure.
+    if (!isRead && context.cluster.hasAdapter === true) return;
   }
   const cutSize = largestMinority(voters.length);
   const installers = observer.installers.filter((node) => voters.includes(node)).slice(0, installersMax);
@@ -54,18 +56,19 @@ async function readWithout(
   through: readonly NodeId[],
   context: RunContext,
   clients: Clients,
-): Promise<void> {
+): Promise<boolean> {
   const { cluster, keeper, recorder, signal } = context;
-  if (signal.aborted) return;
+  if (signal.aborted) return false;
   const rest = keeper.started.filter((node) => !cut.includes(node));
   await cluster.links.impose(
     cutName,
     cut.flatMap((node) => isolating(node, rest)),
   );
   recorder.observe({ f: 'cut-off', value: { cut: [...cut] } });
-  await readAll(through, context, clients);
+  const isRead = await readAll(through, context, clients);
   await cluster.links.lift(cutName);
   recorder.observe({ f: 'cut-off', value: { cut: [] } });
+  return isRead;
 }
 
 function isolating(node: NodeId, rest: readonly NodeId[]): LinkRule[] {
@@ -76,22 +79,27 @@ function isolating(node: NodeId, rest: readonly NodeId[]): LinkRule[] {
 }
 
 /**
- * Reads every key. A failed read is retried at the next of `nodes`, until it succeeds or the plan's time
- * limit for recovery has passed.
+ * Reads every key. A failed read is retried at the next of `nodes`, until it succeeds or the time
+ * limit for recovery has passed. Returns whether all reads succeeded.
  */
-async function readAll(nodes: readonly NodeId[], context: RunContext, clients: Clients): Promise<void> {
-  const { plan, signal } = context;
-  const hasTime = context.fairTime(plan.recoverWithinMs, limitFactorMax * plan.recoverWithinMs);
-  await Promise.all(
+async function readAll(nodes: readonly NodeId[], context: RunContext, clients: Clients): Promise<boolean> {
+  const { plan, cluster, clock, recoveryLimitMs, signal } = context;
+  const hasTime = context.fairTime(recoveryLimitMs, limitFactorMax * recoveryLimitMs);
+  const overdueNs = clock.nowNs() + plan.recoverWithinMs * 1e6;
+  const areRead = await Promise.all(
     clients.keys.map(async (key, i) => {
       const perform = clients.visitor();
       for (let turn = i; hasTime() && !signal.aborted; turn += 1) {
         const node = nodes[turn % nodes.length];
-        if (node === undefined) return;
+        if (node === undefined) break;
         const { outcome } = await perform({ f: 'read', key }, node);
-        if (outcome.type === 'ok') return;
+        if (outcome.type === 'ok') return true;
+        // A new leader that appends no no-op entry can serve reads only after a write.
+        if (cluster.hasAdapter === true && clock.nowNs() > overdueNs) await clients.probe([node]);
         await context.sleep(retryEveryMs);
       }
+      return false;
     }),
   );
+  return areRead.every(Boolean);
 }

@@ -108,12 +108,15 @@ export class NemesisRunner {
    * @param lacking returns the names of the coverage requirements that are not yet met
    */
   async secondChances(lacking: () => readonly string[], signal: AbortSignal): Promise<void> {
-    const { clock, plan } = this.context;
-    const untilNs = clock.nowNs() + retryWithinMs * 1e6;
+    const { clock, cluster, keeper, plan, recoveryLimitMs } = this.context;
+    const hasAdapter = cluster.hasAdapter === true;
+    const untilNs = clock.nowNs() + (hasAdapter ? recoveryLimitMs : retryWithinMs) * 1e6;
     let wanted = lacking();
     for (const step of plan.schedule) {
       if (signal.aborted || clock.nowNs() > untilNs) return;
       if (!needsOfFault(step.fault).some((name) => wanted.includes(name))) continue;
+      // A store may need longer to recover from the previous fault than a step waits for its target.
+      if (hasAdapter && !(await this.context.untilWritten(keeper.running))) return;
       await this.runStep({ ...step, id: again(step.id), afterMs: 0 }, clock.nowNs(), signal);
       wanted = lacking();
     }

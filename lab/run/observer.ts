@@ -4,10 +4,17 @@ import type { Cluster } from '../cluster/cluster.ts';
 import type { Feature } from '../formats/history/features.ts';
 import { cpuWaitMsMin, isExtremeLoad } from '../support/overload.ts';
 import { waitReportIntervalMs } from '../formats/history/delays.ts';
-import { statusSchema, type Status, type NodeId } from '../formats/history/history.ts';
+import {
+  partialStatusSchema,
+  statusSchema,
+  type PartialStatus,
+  type Status,
+  type NodeId,
+} from '../formats/history/history.ts';
 import { parseJson } from '../support/parse-json.ts';
 import type { NodeController } from './node-controller.ts';
 import type { Recorder } from './recorder.ts';
+import { RecentWrites } from './recent-writes.ts';
 
 const pollEveryMs = 100;
 const pollTimeoutMs = 1_000;
@@ -19,7 +26,12 @@ const compiledStatusSchema = z.compile(statusSchema);
 interface StatusPoll {
   readonly sentNs: number;
   readonly body: string;
+  readonly life: number;
+  readonly reported: PartialStatus;
+  /** `reported` with defaults for a missing role or term. It is never recorded in that case. */
   readonly status: Status;
+  /** Since when the node has had its role. */
+  readonly sinceNs: number;
 }
 
 /**
@@ -27,6 +39,10 @@ interface StatusPoll {
  * affect. Records every response, the nodes' network and disk usage, and how long processes waited for a CPU.
  */
 export class Observer {
+  /** The clients report their writes here, if the nodes have an adapter. */
+  readonly writes = new RecentWrites();
+  /** What the statuses have contained so far. `leaderTerm` is the role of a leader together with its term. */
+  readonly hasSeen = { status: false, role: false, leader: false, leaderTerm: false };
   readonly #cluster: Cluster;
   readonly #keeper: NodeController;
   readonly #recorder: Recorder;
@@ -68,7 +84,10 @@ export class Observer {
    * time is in nanoseconds since the start of the run.
    */
   statusSince(node: NodeId, sinceNs: number): Status | undefined {
-    return (this.#latest.get(node)?.sentNs ?? -1) >= sinceNs ? this.status(node) : undefined;
+    const poll = this.#latest.get(node);
+    // A node without a status is polled only once in each incarnation.
+    const isCurrent = poll !== undefined && (poll.sentNs >= sinceNs || poll.reported.hasStatus === false);
+    return isCurrent ? this.status(node) : undefined;
   }
 
   /**
@@ -84,16 +103,20 @@ export class Observer {
     return [...this.#installs.keys()].toReversed();
   }
 
-  /** The running nodes that claim to be leader, highest term first. */
+  /** The running nodes that claim to be leader, highest term first. Without terms, the newest claim is first. */
   get leaders(): readonly NodeId[] {
+    const rank = (node: NodeId): number => {
+      const poll = this.#latest.get(node);
+      return poll?.reported.term ?? poll?.sinceNs ?? 0;
+    };
     return this.#keeper.running
       .filter((node) => this.status(node)?.role === 'leader')
-      .sort((a, b) => (this.status(b)?.term ?? 0) - (this.status(a)?.term ?? 0));
+      .sort((a, b) => rank(b) - rank(a));
   }
 
-  /** The running node that claims to be leader in the highest term. */
+  /** The first of `leaders`. If no node with an adapter has ever claimed to be leader, this is a guess. */
   get leader(): NodeId | null {
-    return this.leaders[0] ?? null;
+    return (this.hasSeen.leader ? this.leaders[0] : this.writes.likelyLeader(this.#keeper.running)) ?? null;
   }
 
   async #poll(node: NodeId): Promise<void> {
@@ -104,6 +127,8 @@ export class Observer {
       return;
     }
     const life = this.#keeper.life(node);
+    const latest = this.#latest.get(node);
+    if (latest?.life === life && latest.reported.hasStatus === false) return;
     const sentNs = this.#recorder.timeNs();
     try {
       const response = await this.#cluster
@@ -118,11 +143,12 @@ export class Observer {
 
   #recordStatus(node: NodeId, life: number, sentNs: number, body: string): void {
     const latest = this.#latest.get(node);
+    const schema = this.#cluster.hasAdapter === true ? partialStatusSchema : compiledStatusSchema;
     // An idle node returns the same body every time, so it need not be parsed again.
     const read =
       latest?.body === body
-        ? { success: true as const, data: latest.status }
-        : compiledStatusSchema.safeParse(parseJson(body));
+        ? { success: true as const, data: latest.reported }
+        : schema.safeParse(parseJson(body));
     if (!read.success) {
       const problem = read.error.issues
         .map(({ path, message }) => `${path.join('.') || 'body'}: ${message}`)
@@ -133,9 +159,19 @@ export class Observer {
     }
     this.#features.set(node, read.data.features);
     this.#countInstalls(node, read.data.snapshotsInstalled ?? 0);
-    if (life === this.#keeper.life(node)) this.#latest.set(node, { sentNs: sentNs, body, status: read.data });
-    const value = { life, asked: sentNs, status: read.data };
-    this.#recorder.record({ process: 'observer', type: 'info', node, f: 'status', value });
+    const reported: PartialStatus = read.data;
+    const status = isComplete(reported) ? reported : withDefaults(reported);
+    this.hasSeen.status ||= reported.hasStatus !== false;
+    this.hasSeen.role ||= reported.role !== undefined;
+    this.hasSeen.leader ||= status.role === 'leader';
+    this.hasSeen.leaderTerm ||= status.role === 'leader' && isComplete(reported);
+    const sinceNs = latest?.status.role === status.role ? latest.sinceNs : sentNs;
+    if (life === this.#keeper.life(node))
+      this.#latest.set(node, { sentNs, body, life, reported, status, sinceNs });
+    const value = { life, asked: sentNs, status };
+    if (isComplete(reported))
+      this.#recorder.record({ process: 'observer', type: 'info', node, f: 'status', value });
+    else this.#recorder.observe({ node, f: 'partial-status', value: { ...value, status: reported } });
   }
 
   async #recordUsage(signal: AbortSignal): Promise<void> {
@@ -176,4 +212,13 @@ export class Observer {
     // The count is stored even if it has decreased, because a restart resets the node's counter to 0.
     if (installs > 0 || before !== undefined) this.#installs.set(node, installs);
   }
+}
+
+function isComplete(status: PartialStatus): status is Status {
+  return status.role !== undefined && status.term !== undefined;
+}
+
+function withDefaults(status: PartialStatus): Status {
+  const { id, leader, role = leader === id ? 'leader' : 'follower', term = 0 } = status;
+  return { ...status, role, term };
 }

@@ -7,6 +7,7 @@ import type { Pins } from './nemesis/pins.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { Clients } from './clients.ts';
 import { completeChecks, type CheckNeeds } from './complete-checks.ts';
+import { forceFailovers } from './failovers.ts';
 import { finalReads } from './final-reads.ts';
 import { NemesisRunner } from './nemesis-runner.ts';
 import { Operator } from './operator.ts';
@@ -72,6 +73,7 @@ export async function runPhases(
   onStarted: () => void,
 ): Promise<void> {
   const { plan, recorder, observer, signal } = context;
+  const hasAdapter = context.cluster.hasAdapter === true;
   const operator = new Operator(context);
   const clients = new Clients(context);
   const nemesis = new NemesisRunner(context, { operator, clients }, pins);
@@ -87,7 +89,8 @@ export async function runPhases(
   const observing = observer.observe(watching.signal);
   observing.catch(fail);
   try {
-    await context.until(() => observer.leader !== null, firstLeaderWithinMs);
+    if (hasAdapter) await awaitStore(context, clients);
+    else await context.until(() => observer.leader !== null, firstLeaderWithinMs);
     const hasLeader = observer.leader !== null;
     const workload = (await driver?.begin(nemesis, clients)) ?? plan.workload;
     if (isStuck !== undefined && driver === undefined)
@@ -101,8 +104,11 @@ export async function runPhases(
         // Retry the required faults that have not occurred. Finding them needs the whole history in memory.
         // If the history no longer fits, skip this: a run that long is assumed to have met all its coverage
         // requirements.
-        if (lacking !== undefined && recorder.hasAll && !isOver(context))
-          await nemesis.secondChances(() => lacking(recorder.events), signal);
+        if (lacking !== undefined && recorder.hasAll && !isOver(context)) {
+          const unmet = (): readonly string[] => lacking(recorder.events);
+          if (hasAdapter && driver === undefined) await forceFailovers(nemesis, unmet);
+          await nemesis.secondChances(unmet, signal);
+        }
         const isComplete = plan.durationMs >= completeFromMs && driver === undefined && recorder.hasAll;
         if (checkNeeds !== undefined && isComplete && !isOver(context))
           await completeChecks(context, nemesis, operator, checkNeeds(recorder.events));
@@ -135,12 +141,27 @@ export async function runPhases(
   }
 }
 
+/** Waits until a store with an adapter reports a leader, or else accepts a write. */
+async function awaitStore(context: RunContext, clients: Clients): Promise<void> {
+  const { observer, keeper, recoveryLimitMs } = context;
+  const hasTime = context.fairTime(recoveryLimitMs, waitFactorMax * recoveryLimitMs);
+  const hasLeader = (): boolean => observer.leader !== null;
+  await context.until(hasLeader, pollIntervalMs);
+  if (observer.hasSeen.role) await context.until(hasLeader, firstLeaderWithinMs);
+  while (!hasLeader() && hasTime() && !isOver(context)) {
+    await clients.probe(keeper.running);
+    await context.until(hasLeader, pollIntervalMs);
+  }
+}
+
 /**
  * Sends SIGQUIT to nodes that have stopped responding, to get their stack dumps. The resulting exits are not
  * counted as crashes.
  */
-async function dumpStalledNodes({ cluster, keeper, recorder, failure }: RunContext): Promise<void> {
+async function dumpStalledNodes({ cluster, keeper, observer, recorder, failure }: RunContext): Promise<void> {
   if (cluster.quit === undefined || failure !== undefined) return;
+  // Without a status, a follower that rejects all requests would look stalled.
+  if (cluster.hasAdapter === true && !observer.hasSeen.status) return;
   const stalled = stalledNodes(recorder.events, keeper.running, recorder.timeNs());
   // Errors are ignored. A node that survives SIGQUIT is killed when the cluster is torn down, and any failure
   // is reported then.
@@ -170,7 +191,7 @@ async function heal({ cluster, keeper, signal }: RunContext): Promise<void> {
  * recovery, the run is stopped, since later phases would reveal nothing more.
  */
 async function awaitRecovery(context: RunContext): Promise<void> {
-  const { plan, recorder, observer } = context;
+  const { recoveryLimitMs, recorder, observer } = context;
   const invoked = new Set<number>();
   const service = { accepted: false, served: false };
   recorder.onEvent((event) => {
@@ -179,7 +200,7 @@ async function awaitRecovery(context: RunContext): Promise<void> {
     service.served ||= event.type === 'ok';
     service.accepted ||= invoked.has(event.process) && hasWritten(event);
   });
-  const hasTime = context.fairTime(plan.recoverWithinMs, waitFactorMax * plan.recoverWithinMs);
+  const hasTime = context.fairTime(recoveryLimitMs, waitFactorMax * recoveryLimitMs);
   await context.until(() => (service.accepted && observer.leader !== null) || !hasTime(), Infinity);
   if (!service.served && !isOver(context))
     context.stopWith('the cluster served no requests after all faults were healed');
@@ -220,7 +241,7 @@ async function stopWhenStuck(
  * machines.
  */
 async function awaitQuiet(context: RunContext): Promise<void> {
-  const { plan, configurations, keeper, observer } = context;
+  const { recoveryLimitMs, configurations, keeper, observer } = context;
   const restNs = context.recorder.timeNs();
   await context.until(() => {
     const statuses = possibleVoters(configurations.possible)
@@ -229,7 +250,7 @@ async function awaitQuiet(context: RunContext): Promise<void> {
     const highest = Math.max(...statuses.map((status) => status?.commitIndex ?? 0));
     // A node that does not report `appliedIndex` counts as caught up.
     return statuses.every((status) => status !== undefined && (status.appliedIndex ?? highest) >= highest);
-  }, plan.recoverWithinMs);
+  }, recoveryLimitMs);
 }
 
 /**

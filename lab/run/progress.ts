@@ -24,7 +24,10 @@ export class Progress {
   isOpenEnded = false;
   readonly counts = { ok: 0, fail: 0, info: 0 };
   leader: string | undefined;
+  /** Zero if the nodes report no term. */
   term = 0;
+  /** False if the nodes have no status. */
+  knowsLeader = true;
   /** Descriptions of the active faults, by step id. */
   readonly faults = new Map<string, string>();
   /** For each plan step that has started: how far it has progressed, and a description of its fault. */
@@ -58,6 +61,11 @@ export class Progress {
     if (event.type === 'ok') this.#okTimesNs.push(event.time);
   }
 
+  /** The words that follow the leader's name, such as " in term 3". */
+  get inTerm(): string {
+    return this.term === 0 ? '' : ` in term ${this.term}`;
+  }
+
   /** Returns the successful operations per second during the two seconds before `nowNs`. */
   okPerSecond(nowNs: number): number {
     const firstRecent = this.#okTimesNs.findIndex((time) => time > nowNs - rateWindowNs);
@@ -77,6 +85,13 @@ export class Progress {
           this.leader = event.node;
           this.term = term;
         } else if (this.leader === event.node && role !== 'leader') this.leader = undefined;
+        return;
+      }
+      case 'partial-status': {
+        const { leader, hasStatus = true } = event.value.status;
+        this.knowsLeader = hasStatus;
+        if (leader === event.node) this.leader = leader;
+        else if (this.leader === event.node) this.leader = undefined;
         return;
       }
       case 'life':

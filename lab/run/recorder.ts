@@ -112,5 +112,5 @@ function withoutOld(events: readonly HistoryEvent[], count: number): HistoryEven
 
 function isStateChange({ process, f }: HistoryEvent): boolean {
   if (typeof process === 'number') return false;
-  return f !== 'status' && f !== 'usage' && f !== 'lag' && f !== 'processor-wait';
+  return !['status', 'partial-status', 'usage', 'lag', 'processor-wait'].includes(f);
 }

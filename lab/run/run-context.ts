@@ -17,6 +17,8 @@ import { isDoneBefore } from './is-done-before.ts';
 import { NodeController } from './node-controller.ts';
 import { Observer } from './observer.ts';
 import type { Recorder } from './recorder.ts';
+import { adapterLimitMs } from '../formats/history/limits.ts';
+import { limitFactorMax } from '../support/overload.ts';
 
 const pollIntervalMs = 20;
 
@@ -71,6 +73,11 @@ export class RunContext implements Parts {
     return this.cluster.kind === 'sim';
   }
 
+  /** How long the cluster may take to recover. */
+  get recoveryLimitMs(): number {
+    return Math.max(this.plan.recoverWithinMs, this.cluster.hasAdapter === true ? adapterLimitMs : 0);
+  }
+
   /** The failure of the lab or its environment that stopped the run, if any. */
   get failure(): LabError | undefined {
     const reason: unknown = this.signal.reason;
@@ -108,6 +115,18 @@ export class RunContext implements Parts {
     const untilNs = this.clock.nowNs() + withinMs * 1e6;
     while (!holds() && this.clock.nowNs() < untilNs && !signal.aborted)
       await this.sleep(pollIntervalMs, signal);
+  }
+
+  /**
+   * Waits until one of the nodes, which must have an adapter, accepts a new write from the workload. Returns false
+   * if none does within the limit for recovery.
+   */
+  async untilWritten(nodes: readonly string[]): Promise<boolean> {
+    const sinceNs = this.recorder.timeNs();
+    const hasTime = this.fairTime(this.recoveryLimitMs, limitFactorMax * this.recoveryLimitMs);
+    const isWritten = (): boolean => this.observer.writes.hasAccepted(nodes, sinceNs);
+    await this.until(() => isWritten() || !hasTime(), Infinity);
+    return isWritten();
   }
 
   /**

@@ -15,6 +15,7 @@ import { StallDetector } from '../support/load-meter.ts';
 import { runPhases, type PhaseSettings } from './phases.ts';
 import { Recorder, type HistorySink } from './recorder.ts';
 import { RunContext } from './run-context.ts';
+import { adapterLimitMs } from '../formats/history/limits.ts';
 
 export interface RunSettings extends PhaseSettings {
   readonly plan: Plan;
@@ -193,14 +194,15 @@ function startRecorder(
 
 function recordSetup(
   recorder: Recorder,
-  { proxy, hasAdapter, captureSkipped, timingSkipped, diskFaultsSkipped }: Cluster,
+  { proxy, hasAdapter, hasTransparentLinks, captureSkipped, timingSkipped, diskFaultsSkipped }: Cluster,
   { plan, diskFaultsOptional = false }: RunSettings,
 ): void {
   const skipsDiskFaults =
     diskFaultsSkipped !== undefined && plan.schedule.some(({ fault }) => affectsDisks(fault));
   const value = {
     ...(proxy && { proxy }),
-    ...(hasAdapter === true && { hasAdapter }),
+    ...(hasAdapter === true && { hasAdapter, progressWithinMs: adapterLimitMs }),
+    ...(hasTransparentLinks === true && { hasTransparentLinks }),
     ...(captureSkipped && { captureSkipped }),
     ...(timingSkipped && { timingSkipped }),
     ...(skipsDiskFaults && {

@@ -21,7 +21,7 @@ import {
   type RequestedChange,
   type ChangeAttempt,
 } from './changes.ts';
-import { uptimesOf, pollsOf, type Uptime, type Poll } from './polls.ts';
+import { uptimesOf, partialPollsOf, pollsOf, type PartialPoll, type Uptime, type Poll } from './polls.ts';
 import { periodsOf, type Period, type Span } from './periods.ts';
 import { stepsOf, type StepTimes } from './steps.ts';
 import type { HasSimViolation } from '../violation-formats.ts';
@@ -60,6 +60,7 @@ export interface Facts extends Run, Delays, RunSetup {
   /** The nodes' responses to `GET /status`, in order of arrival. */
   readonly polls: readonly Poll[];
   readonly pollsByNode: ReadonlyMap<NodeId, readonly Poll[]>;
+  readonly partialPolls: readonly PartialPoll[];
   /** The features that at least one node reported. */
   readonly features: ReadonlySet<string>;
   /** The steps of the plan that the run reached, in order. */
@@ -100,6 +101,7 @@ export function factsOf(run: Run): Facts {
   const phases = phasesOf(history);
   const lives = uptimesOf(history);
   const polls = pollsOf(history, lives);
+  const partialPolls = partialPollsOf(history);
   const goals = requestedChangesOf(history);
   const periods = periodsOf(plan, history);
   const finalConfigurations = possibleAt(periods, phases.get('final-reads')?.fromNs ?? Infinity);
@@ -113,7 +115,8 @@ export function factsOf(run: Run): Facts {
     lives,
     polls,
     pollsByNode: Map.groupBy(polls, ({ node }) => node),
-    features: featuresOf(polls),
+    partialPolls,
+    features: featuresOf([...polls, ...partialPolls]),
     steps: stepsOf(history, endNs, setup.skippedDiskFaults === undefined),
     goals,
     tries: goals.flatMap(({ tries }) => tries),
@@ -127,7 +130,17 @@ export function factsOf(run: Run): Facts {
   };
 }
 
-function featuresOf(polls: readonly Poll[]): Set<string> {
+/** Whether the nodes' adapter reports no role together with a term. The lab itself supplies the role `idle`. */
+export function lacksTerms({ polls, partialPolls }: Facts): boolean {
+  return partialPolls.length > 0 && polls.every(({ status }) => status.role === 'idle');
+}
+
+/** Returns how long the cluster may take to recover. */
+export function recoveryLimitMs({ plan, progressWithinMs = 0 }: Facts): number {
+  return Math.max(plan.recoverWithinMs, progressWithinMs);
+}
+
+function featuresOf(polls: readonly PartialPoll[]): Set<string> {
   const features = new Set<string>();
   for (const { status } of polls) for (const feature of status.features) features.add(feature);
   return features;

@@ -5,6 +5,7 @@
 import type { Membership, NodeId } from '../../formats/history/history.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import { mergePeriods, type Period, type Span } from './periods.ts';
+import type { RunSetup } from '../../formats/history/setup.ts';
 
 /**
  * An interval with no fault, a known configuration, and no membership change or leadership transfer in
@@ -40,6 +41,6 @@ function isFaultFree({ phase, isCutOff, faults, down }: Period): boolean {
 const electionsInGrace = 10;
 
 /** Returns how long a healthy cluster may take to make progress, for example to catch up a follower. */
-export function graceNs({ plan }: { readonly plan: Plan }): number {
-  return Math.max(plan.recoverWithinMs, electionsInGrace * plan.electionMs[1]) * 1e6;
+export function graceNs({ plan, progressWithinMs = 0 }: { readonly plan: Plan } & RunSetup): number {
+  return Math.max(plan.recoverWithinMs, progressWithinMs, electionsInGrace * plan.electionMs[1]) * 1e6;
 }

@@ -1,5 +1,5 @@
 /** Extracts each node's incarnations and its responses to `GET /status` from the history. */
-import type { HistoryEvent, NodeId, Status } from '../../formats/history/history.ts';
+import type { HistoryEvent, NodeId, PartialStatus, Status } from '../../formats/history/history.ts';
 import type { Span } from './periods.ts';
 
 /** An interval in which a node was definitely running. `toNs` is `Infinity` if the node never went down. */
@@ -48,6 +48,17 @@ export function pollsOf(
         ?.some((span) => span.life === life && span.fromNs <= askedNs && answeredNs <= span.toNs);
       return { index, node, askedNs, answeredNs, status, life: isCertain === true ? life : undefined };
     });
+}
+
+/** A status without a role or without a term. Reports show it, but no check relies on it. */
+export interface PartialPoll extends Pick<Poll, 'node' | 'answeredNs'> {
+  readonly status: PartialStatus;
+}
+
+export function partialPollsOf(history: readonly HistoryEvent[]): PartialPoll[] {
+  return history
+    .filter((event) => event.f === 'partial-status')
+    .map(({ node, time, value }) => ({ node, answeredNs: time, status: value.status }));
 }
 
 /** Returns the pairs of consecutive responses of one node that definitely come from the same incarnation. */

@@ -8,9 +8,11 @@ import { listed, nsPerMs, seconds } from '../format.ts';
 import { applyOrder } from './apply-order.ts';
 import { lowThroughput } from './low-throughput.ts';
 import { powerEstimate } from './power-estimate.ts';
+import { servingIntervals } from '../facts/majorities.ts';
+import { hasWritten } from '../../formats/history/operations.ts';
 
 export function notesOn(facts: Facts): string[] {
-  return [applyOrder, stalledNode, lowThroughput, spuriousElections, powerEstimate]
+  return [applyOrder, stalledNode, lowThroughput, slowRecovery, spuriousElections, powerEstimate]
     .map((note) => note(facts))
     .filter((note) => note !== undefined);
 }
@@ -21,6 +23,19 @@ function stalledNode(facts: Facts): string | undefined {
   if (first === undefined) return undefined;
   const { node, fromNs, waits } = first;
   return `${node} stalled at ${seconds(fromNs)}, although no fault was blocking it. It was waiting at: ${waits.join(', ')}.`;
+}
+
+/** Warns if a store with an adapter needed longer than the plan assumes. Most faults then end too early. */
+function slowRecovery(facts: Facts): string | undefined {
+  const { plan, operations, progressWithinMs } = facts;
+  if (progressWithinMs === undefined) return undefined;
+  const writes = operations.filter(({ completion }) => hasWritten(completion));
+  const longestNs = servingIntervals(facts).reduce((longest, { fromNs, toNs }) => {
+    const endNs = writes.find(({ startNs }) => startNs >= fromNs)?.endNs ?? Infinity;
+    return endNs <= toNs ? Math.max(longest, endNs - fromNs) : longest;
+  }, 0);
+  if (longestNs <= settledAfterTimeouts * plan.electionMs[1] * nsPerMs) return undefined;
+  return `Slow recovery: a healthy majority needed up to ${seconds(longestNs)} to accept a write, but the faults are timed for elections of ${plan.electionMs[1]} ms. If the store's election timeout is longer, declare it in the adapter; the run then finds more bugs.`;
 }
 
 /**

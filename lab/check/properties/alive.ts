@@ -2,7 +2,7 @@
 import { conclude } from '../../support/check-outcome.ts';
 import type { HistoryEvent, NodeId } from '../../formats/history/history.ts';
 import { parseExitOutput } from './exit-output.ts';
-import { late, property, violation, type Finding } from '../property.ts';
+import { inconclusive, late, property, violation, type Finding } from '../property.ts';
 import { runToTheEnd } from './skips.ts';
 import { nsPerMs, seconds } from '../format.ts';
 
@@ -10,6 +10,7 @@ import { nsPerMs, seconds } from '../format.ts';
 const readyWithinMs = 10_000;
 
 export const alive = property('alive', 'safety', (facts) => {
+  const isBoundByContract = facts.progressWithinMs === undefined;
   const goingDown = new Set<NodeId>();
   /** The last time at which each node came up or went down. */
   const changedNs = new Map<NodeId, number>();
@@ -21,7 +22,17 @@ export const alive = property('alive', 'safety', (facts) => {
       changedNs.set(event.node, event.time);
     }
     // An exit is expected once the lab has recorded that it is stopping the node.
-    if (event.f === 'exit' && !goingDown.has(event.node)) return [violation(exitEvidence(event))];
+    if (event.f === 'exit' && !goingDown.has(event.node)) {
+      const evidence = exitEvidence(event);
+      if (isBoundByContract || event.value.limit === undefined) return [violation(evidence)];
+      return [
+        inconclusive(
+          'safety',
+          `${evidence.summary} That is a limit of the lab, not a rule of Raft.`,
+          evidence.events,
+        ),
+      ];
+    }
     if (event.f !== 'start-failed') return [];
     const { node, time, index, value } = event;
     const { crash, lines } = parseExitOutput(value.output);
@@ -32,6 +43,10 @@ export const alive = property('alive', 'safety', (facts) => {
       details: lines,
     };
     if (value.reason !== 'not-ready') return [violation(evidence)];
+    if (!isBoundByContract) {
+      const summary = `${evidence.summary} Raft allows a node to wait for its peers first. Check its output and its client port.`;
+      return [{ verdict: 'undecided', concern: 'liveness', evidence: { ...evidence, summary } }];
+    }
     // The node was not ready in time. Time spent waiting for a CPU is no excuse here, because the lab has
     // already added that time to the limit. But if the lab itself stalled, the node may have had less than
     // the full limit, and the finding is then inconclusive.

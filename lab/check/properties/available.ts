@@ -41,7 +41,7 @@ interface Service {
   readonly operations: readonly Operation[];
   /** Whether operations succeeded throughout the interval, with no gap longer than the grace period. */
   readonly isServed: boolean;
-  /** The gaps longer than the grace period in which no operation succeeded. */
+  /** The gaps longer than `limitNs` in which no operation succeeded. */
   readonly outages: readonly Span[];
 }
 
@@ -49,14 +49,20 @@ export const available = property('available', 'liveness', (facts) => {
   if (facts.plan.othersChangeVoters === true) return notApplicable(voterSetUnknown);
   const graceNs = graceMs(facts) * nsPerMs;
   const services = servicesIn(facts, graceNs);
-  const noInterval = {
-    reason: `no healthy majority received requests for longer than ${seconds(graceNs)}, the time allowed for an election`,
-    remedy: 'Run longer, or leave enough time for an election between two faults of the plan.',
-  };
+  const isSlow = facts.progressWithinMs !== undefined && services.length > 0;
+  const noInterval = isSlow
+    ? {
+        reason: `the store paused for more than ${seconds(graceNs)} in every healthy interval, which Raft allows`,
+        remedy: "Declare the store's election timeout in its adapter, or run longer.",
+      }
+    : {
+        reason: `no healthy majority received requests for longer than ${seconds(graceNs)}, the time allowed for an election`,
+        remedy: 'Run longer, or leave enough time for an election between two faults of the plan.',
+      };
   const checkOf = (kind: Service['kind'], unit: string): Check => {
     const ofKind = services.filter((service) => service.kind === kind);
     return {
-      findings: ofKind.flatMap((service) => findingsOn(facts, service, graceNs)),
+      findings: ofKind.flatMap((service) => findingsOn(facts, service)),
       ...conclude({ [unit]: ofKind.filter(({ isServed }) => isServed).length }, noInterval),
     };
   };
@@ -87,7 +93,7 @@ export function isStuck(facts: Facts): boolean {
     .filter(({ outages }) => outages.length > 0);
   return (
     now.length === kinds.length &&
-    now.every((service) => findingsOn(facts, service, graceNs).every(({ verdict }) => verdict === 'fail'))
+    now.every((service) => findingsOn(facts, service).every(({ verdict }) => verdict === 'fail'))
   );
 }
 
@@ -110,16 +116,23 @@ function servicesIn(facts: Facts, graceNs: number): Service[] {
       const operations = overlapping.filter(({ f }) => (f === 'read') === (kind === 'read'));
       const served = servedTimes(operations, interval);
       const gaps = outagesOf(interval, served, graceNs);
-      const outages = gaps.filter((gap) => everyVoterGotRequest(interval, gap, operations, graceNs));
+      const outages = outagesOf(interval, served, limitNs(facts)).filter((gap) =>
+        everyVoterGotRequest(interval, gap, operations, limitNs(facts)),
+      );
       return { kind, interval, operations, isServed: gaps.length === 0, outages };
     });
   });
 }
 
-function findingsOn(facts: Facts, service: Service, graceNs: number): Finding[] {
+function findingsOn(facts: Facts, service: Service): Finding[] {
   return service.outages.map((outage) =>
-    late(facts, outage, graceNs, evidenceOf(facts, service, outage, graceNs)),
+    late(facts, outage, limitNs(facts), evidenceOf(facts, service, outage, limitNs(facts))),
   );
+}
+
+/** With an adapter, a gap between the grace period and this limit counts neither for nor against the store. */
+function limitNs(facts: Facts): number {
+  return Math.max(graceMs(facts), facts.progressWithinMs ?? 0) * nsPerMs;
 }
 
 function graceMs({ plan }: Facts): number {

@@ -33,7 +33,7 @@ const bytesPerEntry = 128 * 1_024;
 
 export const compaction = property('compaction', 'safety', (facts) => {
   const { features, finalVoters, pollsByNode } = facts;
-  if (!features.has('snapshot')) return notApplicable(withoutFeature('snapshot'));
+  if (!features.has('snapshot')) return notApplicable(withoutFeature('snapshot', facts));
   const finalPolls = finalVoters
     .flatMap((voter) => pollsByNode.get(voter)?.at(-1) ?? [])
     .filter(({ status }) => status.features.includes('snapshot'));

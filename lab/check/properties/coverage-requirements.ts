@@ -5,16 +5,17 @@
 import type { Skip } from '../../support/check-outcome.ts';
 import { cutDescriptions, shapeDescriptions } from '../../formats/plan/describe-fault.ts';
 import { affectsDisks } from '../../formats/plan/plan.ts';
-import type { Facts } from '../facts/facts.ts';
+import { lacksTerms, type Facts } from '../facts/facts.ts';
 import { lagWithin } from '../../formats/history/delays.ts';
 import type { SkippedCheck } from '../property.ts';
-import { withoutFeature, withoutStatusFields } from './skips.ts';
+import { withoutFeature, withoutStatusFields, withoutTerms } from './skips.ts';
 
 const meanings = new Map([
   ...Object.entries({
     'operations-ok': 'successful operations',
     'scripted-writes': 'a successful write by the test itself',
     elections: 'leader changes under load',
+    failovers: 'a different voter is away while the others accept a write',
     'deposed-leaders': 'a read at a deposed leader after its successor has written',
     'snapshot-installs': 'a node catches up through a snapshot',
     'snapshot-installs:joiner': 'a new node catches up through a snapshot',
@@ -87,7 +88,8 @@ export function skipOfRequirement(facts: Facts, need: string): Skip | undefined 
   const { polls, features, phases } = facts;
   const diskFault = skippedDiskRequirements(facts).find(({ name }) => name === need);
   if (diskFault !== undefined) return diskFault;
-  if (polls.length === 0) return undefined;
+  if (lacksTerms(facts) && (need === 'elections' || need === 'deposed-leaders')) return withoutTerms;
+  if (polls.length + facts.partialPolls.length === 0) return undefined;
   if (need === 'deposed-leaders') {
     // This requirement needs an old leader that is still in office after its successor has written. That
     // cannot happen if every leader steps down in time, so skip the requirement. Keep it only if the lab
@@ -102,7 +104,7 @@ export function skipOfRequirement(facts: Facts, need: string): Skip | undefined 
   }
   const needed = featuresNeeded.find(([prefix]) => need.startsWith(prefix))?.[1] ?? [];
   const absent = needed.find((feature) => !features.has(feature));
-  if (absent !== undefined) return withoutFeature(absent);
+  if (absent !== undefined) return withoutFeature(absent, facts);
   const isCounted = polls.some(({ status }) => status.snapshotsInstalled !== undefined);
   return need.startsWith('snapshot-installs') && !isCounted
     ? withoutStatusFields('snapshotsInstalled')

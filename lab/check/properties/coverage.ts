@@ -6,6 +6,7 @@
  * | `operations-ok` | successful operations |
  * | `scripted-writes` | successful writes that a user's test chose |
  * | `elections` | leader changes (a leader in a higher term) observed while operations were in flight |
+ * | `failovers` | voters that were away while the others accepted a write; replaces `elections` if the nodes report no terms |
  * | `deposed-leaders` | leaders that received a read of a key after their successor had acknowledged a write to it |
  * | `fault:<kind>` | steps of this kind whose fault was active while operations were open |
  * | `fault:partition:<cut>`, `fault:partition:<shape>` | partitions with this kind of cut, or this shape, that were active while operations were open |
@@ -20,7 +21,7 @@ import type { NodeId } from '../../formats/history/history.ts';
 import { hasWritten, isScripted, type Operation } from '../../formats/history/operations.ts';
 import { needsOfFault } from '../../formats/plan/needs-of-fault.ts';
 import type { Fault } from '../../formats/plan/plan.ts';
-import { factsOf, type Facts, type Run } from '../facts/facts.ts';
+import { factsOf, lacksTerms, type Facts, type Run } from '../facts/facts.ts';
 import type { Span } from '../facts/periods.ts';
 import { injectedSteps, type StepTimes } from '../facts/steps.ts';
 import {
@@ -32,6 +33,8 @@ import {
 import { inconclusive, notApplicable, property, type Finding, type SkippedCheck } from '../property.ts';
 import { starvation } from '../starvation.ts';
 import { listed } from '../format.ts';
+import { failoverFault } from '../../formats/plan/failover-fault.ts';
+import { connectivityOf, mayDeliver } from '../facts/connectivity.ts';
 
 export interface CoverageCount {
   readonly name: string;
@@ -117,11 +120,32 @@ function couldMeet(fault: Fault, need: string): boolean {
 export function coverageCounts(facts: Facts): CoverageCount[] {
   if (facts.plan.coverage.length === 0) return [];
   const counts = seenCounts(facts);
-  return facts.plan.coverage.map(({ name, atLeast }) => {
+  const planned = facts.plan.coverage.map(({ name, atLeast }) => {
     const count = { name, needed: atLeast, seen: counts.get(name) ?? 0 };
     const skip = isUnmet(count) ? skipOfRequirement(facts, name) : undefined;
     return skip === undefined ? count : { ...count, notJudged: skip.reason, remedy: skip.remedy };
   });
+  const needsFailovers = lacksTerms(facts) && failoverFault(facts.plan, 'leader') !== undefined;
+  return needsFailovers ? [...planned, failovers(facts)] : planned;
+}
+
+/** If the cluster has accepted a write without each of its voters, then its leader must have changed. */
+function failovers(facts: Facts): CoverageCount {
+  const { finalVoters, operations } = facts;
+  const intervals = connectivityOf(facts, []);
+  const writes = operations.filter(({ completion }) => hasWritten(completion));
+  const dispensable = finalVoters.filter((voter) =>
+    intervals
+      .filter((interval) =>
+        interval.nodes.every((node) => node === voter || !mayDeliver(interval, voter, node)),
+      )
+      .some(({ fromNs, toNs }) =>
+        writes.some(
+          ({ invoke, startNs, endNs }) => invoke.node !== voter && startNs >= fromNs && endNs <= toNs,
+        ),
+      ),
+  );
+  return { name: 'failovers', needed: finalVoters.length, seen: dispensable.length };
 }
 
 /** Returns the observed counts by requirement name, including those that the plan does not require. */

@@ -8,7 +8,7 @@ import { isQuorum, possibleVoters } from '../../formats/history/configurations.t
 import type { NodeId } from '../../formats/history/history.ts';
 import { describeResult, lastLineOf, requestTargets } from '../describe-operation.ts';
 import { lostElections } from '../diagnosis/lost-elections.ts';
-import type { Facts } from '../facts/facts.ts';
+import { recoveryLimitMs, type Facts } from '../facts/facts.ts';
 import type { Span } from '../facts/periods.ts';
 import { inconclusive, late, notApplicable, property, type Finding } from '../property.ts';
 import { runToTheEnd } from './skips.ts';
@@ -58,7 +58,7 @@ function roundsOf({ history, phases, endNs }: Facts): Round[] {
 }
 
 function checkRound(facts: Facts, round: Round, keys: readonly string[]): Finding[] {
-  const { plan, lives, finalConfigurations } = facts;
+  const { lives, finalConfigurations } = facts;
   const { index, cut, fromNs, toNs } = round;
   const reads = facts.operations.filter(
     ({ f, startNs, endNs, completion }) =>
@@ -81,7 +81,7 @@ function checkRound(facts: Facts, round: Round, keys: readonly string[]): Findin
   ];
   if (!isQuorum(finalConfigurations, (node) => rest.includes(node)))
     return inconclusiveBecause(`only ${listed(rest)} kept running throughout, which is not a majority`);
-  const limitNs = plan.recoverWithinMs * nsPerMs;
+  const limitNs = recoveryLimitMs(facts) * nsPerMs;
   if (toNs - fromNs < limitNs)
     return inconclusiveBecause(
       `the lab gave up after ${seconds(toNs - fromNs)}, before the time limit of ${seconds(limitNs)}`,

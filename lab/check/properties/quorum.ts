@@ -18,7 +18,7 @@ import type { ChangeEvent, Membership, NodeId } from '../../formats/history/hist
 import { hasWritten, type Operation } from '../../formats/history/operations.ts';
 import { unrefutedBypass } from '../bypass.ts';
 import { describeOperation, nodeOf, requestTargets } from '../describe-operation.ts';
-import type { Facts } from '../facts/facts.ts';
+import { lacksTerms, type Facts } from '../facts/facts.ts';
 import { mayDeliver, reachableFrom, connectivityOf, type Connectivity } from '../facts/connectivity.ts';
 import { operationTimes } from '../operation-times.ts';
 import {
@@ -57,7 +57,7 @@ export const quorum = property('quorum', 'safety', (facts) => {
   // that all of them were.
   const isEarly = alone.some(({ operation }) => respondedBeforeCommit(facts, operation));
   const findings = alone.map(({ operation, connectivity, nodes }) => {
-    const evidence = evidenceOf(operation, connectivity, nodes);
+    const evidence = evidenceOf(facts, operation, connectivity, nodes);
     if (isEarly) return violation({ ...evidence, rule: 'answered-when-committed' });
     return unlessBypassed(facts, connectivity, nodes, { ...evidence, rule: 'committed-on-quorum' });
   });
@@ -87,7 +87,9 @@ function unlessBypassed(
   const mayHaveStored = (node: NodeId): boolean => nodes.has(node) || followers.includes(node);
   if (followers.length === 0 || !connectivity.possible.some((one) => isQuorum([one], mayHaveStored)))
     return violation(evidence);
-  const why = `However, ${listed(followers)} kept following in the leader's term, so the nodes may bypass the links of the lab. To tell, report commitIndex and lastLogIndex in the status, or use longer partitions.`;
+  const why = lacksTerms(facts)
+    ? `However, the lab cannot rule out that ${listed(followers)} received it outside its links. To tell, use transparent links and TCP between the nodes, or report the role and the term in the status.`
+    : `However, ${listed(followers)} kept following in the leader's term, so the nodes may bypass the links of the lab. To tell, report commitIndex and lastLogIndex in the status, or use longer partitions.`;
   return inconclusive('safety', `${evidence.summary} ${why}`, evidence.events);
 }
 
@@ -192,7 +194,12 @@ function evidenceOfChange(
   };
 }
 
-function evidenceOf(operation: Operation, connectivity: Connectivity, nodes: ReadonlySet<NodeId>): Evidence {
+function evidenceOf(
+  { hasAdapter }: Facts,
+  operation: Operation,
+  connectivity: Connectivity,
+  nodes: ReadonlySet<NodeId>,
+): Evidence {
   const { invoke, completion, startNs, endNs } = operation;
   const voters = possibleVoters(connectivity.possible);
   const timeText = operationTimes([operation]);
@@ -201,7 +208,11 @@ function evidenceOf(operation: Operation, connectivity: Connectivity, nodes: Rea
       `Expected a write to be acknowledged only after a majority of ${listed(voters)} has stored it, but ${nodeOf(operation)} acknowledged a write between ` +
       `${timeText(startNs)} and ${timeText(endNs)}, when replication could be confirmed only by ${listed([...nodes].toSorted())}.`,
     events: [invoke.index, completion?.index ?? invoke.index],
-    details: [...obstacles(connectivity, voters), sideChannelHint, describeOperation(operation, timeText)],
+    details: [
+      ...obstacles(connectivity, voters),
+      ...(hasAdapter === true ? [] : [sideChannelHint]),
+      describeOperation(operation, timeText),
+    ],
   };
 }
 

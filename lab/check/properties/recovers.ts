@@ -7,14 +7,14 @@ import { hasWritten } from '../../formats/history/operations.ts';
 import { impairsNodes } from '../../formats/plan/plan.ts';
 import { describeResult, lastLineOf } from '../describe-operation.ts';
 import { lostElections } from '../diagnosis/lost-elections.ts';
-import { votersAt, type Facts } from '../facts/facts.ts';
+import { lacksTerms, recoveryLimitMs, votersAt, type Facts } from '../facts/facts.ts';
 import { inconclusive, late, requiredProperty, type PropertyOutcome } from '../property.ts';
 import { counted, listed, nsPerMs, seconds } from '../format.ts';
 
 export const recovers = requiredProperty('recovers', 'liveness', (facts) => {
   const recover = facts.phases.get('recover');
   if (recover !== undefined)
-    return recoversFrom(facts, recover.fromNs, recover.index, facts.plan.recoverWithinMs);
+    return recoversFrom(facts, recover.fromNs, recover.index, recoveryLimitMs(facts));
   return [
     inconclusive(
       'liveness',
@@ -102,7 +102,8 @@ function checkLeaderReported(
   const took = `A write succeeded ${seconds(acceptedNs - healedNs)} after ${describeStart(facts)}`;
   const leading = later.filter(({ status }) => status.role === 'leader').length;
   const outcome = conclude(
-    { 'leader statuses': leading },
+    // Only the contract requires a leader to report its role.
+    leading === 0 && facts.progressWithinMs !== undefined ? { writes: 1 } : { 'leader statuses': leading },
     {
       reason: `${took}, but not every voter was polled for its role afterwards`,
       remedy: 'Run longer.',
@@ -118,7 +119,9 @@ function checkLeaderReported(
 }
 
 /** Describes each node's last status up to `untilNs`. */
-function roles({ plan, pollsByNode }: Facts, untilNs: number): string[] {
+function roles(facts: Facts, untilNs: number): string[] {
+  if (lacksTerms(facts)) return [];
+  const { plan, pollsByNode } = facts;
   return plan.nodes.map((node) => {
     const last = pollsByNode.get(node)?.findLast(({ answeredNs }) => answeredNs <= untilNs);
     return last === undefined

@@ -1,9 +1,10 @@
 /** Checks that every successful response has the format that the node contract specifies. */
 import { conclude } from '../../support/check-outcome.ts';
 import type { HistoryEvent } from '../../formats/history/history.ts';
-import type { Facts } from '../facts/facts.ts';
+import { lacksTerms, type Facts } from '../facts/facts.ts';
 import { allOf, property, violation, type Finding } from '../property.ts';
 import { nsPerMs, seconds } from '../format.ts';
+import { withoutTerms } from './skips.ts';
 
 /** Limits how much of a malformed body is shown in the evidence. */
 const bodyCharactersMax = 300;
@@ -17,7 +18,10 @@ export const responseFormat = property('answers', 'safety', (facts) => {
     {
       status: {
         findings: malformed(facts, 'bad-status'),
-        ...conclude({ statuses: facts.polls.length }, nothing('no node responded to GET /status')),
+        ...conclude(
+          { statuses: facts.polls.length },
+          lacksTerms(facts) ? withoutTerms : nothing('no node responded to GET /status'),
+        ),
       },
       registers: {
         findings: malformed(facts, 'bad-answer'),

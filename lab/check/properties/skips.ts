@@ -18,10 +18,18 @@ export const notBoundByContract: Skip = {
   remedy: 'There is nothing to fix.',
 };
 
-export function withoutFeature(feature: string): Skip {
+export const withoutTerms: Skip = {
+  reason: 'the adapter reports no status with a role and a term',
+  remedy: 'That is optional (docs/adapter.md).',
+};
+
+export function withoutFeature(feature: string, { hasAdapter }: Pick<Facts, 'hasAdapter'> = {}): Skip {
   return {
     reason: `no node lists the feature "${feature}"`,
-    remedy: 'The feature is optional. A node that has it lists it in GET /status (docs/contract.md).',
+    remedy:
+      hasAdapter === true
+        ? withoutTerms.remedy
+        : 'The feature is optional. A node that has it lists it in GET /status (docs/contract.md).',
   };
 }
 
@@ -36,9 +44,11 @@ export function withoutStatusFields(fields: string): Skip {
  * Returns the reason to skip a membership check if the run requested no membership change. Otherwise returns
  * undefined.
  */
-export function withoutChanges({ goals, polls, features }: Facts): Skip | undefined {
+export function withoutChanges(facts: Facts): Skip | undefined {
+  const { goals, polls, partialPolls, features } = facts;
   if (goals.length > 0) return undefined;
-  if (polls.length > 0 && !features.has('membership')) return withoutFeature('membership');
+  if (polls.length + partialPolls.length > 0 && !features.has('membership'))
+    return withoutFeature('membership', facts);
   return {
     reason: 'this run requested no membership change',
     remedy: 'Add membership faults to the plan, or run longer.',

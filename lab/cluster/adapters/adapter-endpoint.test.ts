@@ -1,5 +1,7 @@
+import { once } from 'node:events';
+import { createServer, type AddressInfo } from 'node:net';
 import { expect, test } from '@jest/globals';
-import type { Adapter } from './adapter.ts';
+import type { Adapter, AdapterStatus } from './adapter.ts';
 import { EndpointError } from './endpoint.ts';
 import type { JoinCoordinator } from './join-coordinator.ts';
 import { AdapterEndpoint } from './adapter-endpoint.ts';
@@ -89,13 +91,43 @@ test('reports the old term of a node that rejoins with an empty disk until it ha
   expect(await termAfter({ term: 3 })).toMatchObject({ term: 3 });
 });
 
-test('reports the last known term if the status has none', async () => {
-  const statuses = [{ term: 7 }, {}];
-  const node = endpoint({
-    status: () => Promise.resolve({ role: 'follower', leader: null, ...statuses.shift() }),
+test.each<[AdapterStatus, object]>([
+  [{ role: 'leader' }, { role: 'leader', leader: 'n1' }],
+  [
+    { role: 'leader', term: 0 },
+    { role: 'leader', leader: 'n1' },
+  ],
+  [{ leader: 'n1' }, { leader: 'n1' }],
+  [{ leader: '' }, { leader: null }],
+  [
+    { role: 'candidate', term: 9 },
+    { role: 'candidate', leader: null, term: 9, persistedTerm: 7 },
+  ],
+])('invents no role, term or durability for the status %j', async (own, expected) => {
+  const statuses: AdapterStatus[] = [{ role: 'leader', term: 7 }];
+  const node = endpoint({ status: () => Promise.resolve(statuses.shift() ?? own) });
+  await call(node, 'GET', '/status');
+  expect(await call(node, 'GET', '/status')).toEqual({ status: 200, id: 'n1', features: [], ...expected });
+});
+
+test('with only a read and a write, a node is ready once it keeps a connection open', async () => {
+  await using server = createServer().once('connection', (socket) => socket.destroy());
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const never = () => new Promise<never>(() => undefined);
+  const client = { origin: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, send: never };
+  const node = new AdapterEndpoint(
+    { launch: () => ({}), read: never, write: never },
+    { id: 'n1', token: 't', client, peer: client, joins: undefined },
+  );
+  const status = () => node.send({ method: 'GET', path: '/status', timeoutMs: 10_000 });
+  await expect(status()).rejects.toMatchObject({ code: 'not-sent' });
+  expect(JSON.parse((await status()).body)).toEqual({
+    id: 'n1',
+    features: [],
+    leader: null,
+    hasStatus: false,
   });
-  expect(await call(node, 'GET', '/status')).toMatchObject({ term: 7 });
-  expect(await call(node, 'GET', '/status')).toMatchObject({ term: 7 });
+  expect(await call(node, 'POST', '/registers/x/cas', { from: 'a', to: 'b' })).toMatchObject({ status: 405 });
 });
 
 test('returns a definite error only if the adapter refuses the request', async () => {

@@ -4,7 +4,7 @@
  */
 import { clearTimeout, setTimeout } from 'node:timers';
 import type { Feature } from '../../formats/history/features.ts';
-import type { Membership, Status, NodeId } from '../../formats/history/history.ts';
+import type { Membership, PartialStatus, NodeId } from '../../formats/history/history.ts';
 import { messageOf } from '../../support/lab-error.ts';
 import { parseJson } from '../../support/parse-json.ts';
 import { isReadable } from '../protocols/known-protocols.ts';
@@ -20,6 +20,7 @@ import type { JoinCoordinator } from './join-coordinator.ts';
 import { DurableTerm } from './durable-term.ts';
 import { statusOfProblem } from './problem-types.ts';
 import { Refusal } from './refusal.ts';
+import { requireListener } from './require-listener.ts';
 
 export interface AdaptedNode {
   readonly id: NodeId;
@@ -94,6 +95,7 @@ export class AdapterEndpoint implements Endpoint {
         await adapter.write(node, decodeURIComponent(key), fields().value ?? '');
         return {};
       case 'POST registers/cas': {
+        if (adapter.compareAndSet === undefined) break;
         const { from = null, to = '' } = fields();
         const done = await adapter.compareAndSet(node, decodeURIComponent(key), from, to);
         return typeof done === 'boolean' ? { swapped: done } : { swapped: false, value: done.found };
@@ -129,7 +131,7 @@ export class AdapterEndpoint implements Endpoint {
     preparation.isDone = true;
   }
 
-  async #status(node: NodeHandle): Promise<Status> {
+  async #status(node: NodeHandle): Promise<PartialStatus> {
     const { id, joins, hasFakePeers } = this.#node;
     const can = (feature: Feature, call: 'transfer' | 'snapshot' | 'wire'): Feature[] =>
       this.#adapter[call] === undefined ? [] : [feature];
@@ -143,19 +145,18 @@ export class AdapterEndpoint implements Endpoint {
     // wiped could be attributed to the rejoined node.
     const timesJoined = joins?.timesJoined(id) ?? 0;
     const idle: AdapterStatus = { role: 'idle', leader: null };
-    const pendingStatus = isOutside ? Promise.resolve(idle) : this.#adapter.status(node);
+    const pendingStatus = isOutside ? Promise.resolve(idle) : this.#ownStatus(node);
     // With fake peers, omit the member list: the node may be unable to produce it while those peers are
     // silent. Test cases that need the list request it separately.
     const membership = hasFakePeers === true ? undefined : joins?.membership(node, pendingStatus);
     const [own, configuration] = await Promise.all([pendingStatus, membership]);
     if (timesJoined > this.#timesJoined) this.#termAtLeast = this.#term;
     this.#timesJoined = timesJoined;
-    const diskTerm = this.#durableTerm.after(own);
-    this.#term = Math.max(diskTerm, this.#termAtLeast);
-    if (own.term !== undefined && diskTerm >= this.#termAtLeast) this.#termAtLeast = 0;
-    // `own.leader` belongs to the node's in-memory term, `own.term`. If this status reports another term,
-    // omit the leader, so that it is not attributed to the wrong term.
-    const leader = own.term === undefined || own.term === this.#term ? own.leader : null;
+    const { term, ...fields } = own;
+    const terms = this.#terms(own, isOutside);
+    const named = own.role === 'leader' ? id : (own.leader ?? '');
+    // If this status reports another term than the node did, the leader would be attributed to the wrong term.
+    const leader = named !== '' && (terms.term ?? term) === term ? named : null;
     // In a cluster of real nodes, list the snapshot feature only if the status has a snapshot index. Without
     // that index, the lab cannot check that a snapshot was taken.
     if (hasFakePeers === true || own.snapshotIndex !== undefined)
@@ -164,7 +165,24 @@ export class AdapterEndpoint implements Endpoint {
     const log = own.lastLogIndex !== undefined && {
       lastLogIndex: Math.max(own.lastLogIndex, own.commitIndex ?? 0),
     };
-    return { id, features, ...own, ...log, leader, term: this.#term, ...configuration };
+    const absence = this.#adapter.status === undefined && ({ hasStatus: false } as const);
+    return { id, features, ...fields, ...log, leader, ...terms, ...configuration, ...absence };
+  }
+
+  async #ownStatus(node: NodeHandle): Promise<AdapterStatus> {
+    if (this.#adapter.status !== undefined) return this.#adapter.status(node);
+    await requireListener(this.origin);
+    return { leader: null };
+  }
+
+  /** Term 0 counts as no term: it has no leader, and a node may report it until it has loaded its state. */
+  #terms(own: AdapterStatus, isOutside: boolean): Pick<PartialStatus, 'term' | 'persistedTerm'> {
+    const { term = 0 } = own;
+    if (term === 0 && !isOutside && this.#termAtLeast === 0) return {};
+    if (term !== 0) this.#term = Math.max(term, this.#termAtLeast);
+    if (term >= this.#termAtLeast) this.#termAtLeast = 0;
+    const persistedTerm = own.persistedTerm ?? this.#durableTerm.after(own);
+    return { term: this.#term, ...(persistedTerm < this.#term && { persistedTerm }) };
   }
 }
 

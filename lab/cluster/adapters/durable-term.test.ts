@@ -24,9 +24,9 @@ test('reports a term once the applied index has advanced twice in it', () => {
   expect(reportedTerms(follower(3, 7), follower(3, 7), follower(3, 8), follower(3, 9))).toEqual([0, 0, 0, 3]);
 });
 
-test('reports the term at once for a leader, and for a node without an applied index', () => {
+test('reports the term at once for a leader, and never for a follower without an applied index', () => {
   expect(reportedTerms({ role: 'leader', leader: 'n1', term: 4, appliedIndex: 1 })).toEqual([4]);
-  expect(reportedTerms({ role: 'follower', leader: null, term: 5 })).toEqual([5]);
+  expect(reportedTerms({ role: 'follower', leader: null, term: 5 })).toEqual([0]);
 });
 
 test('reports the decrease if a node loses a durable term', () => {

@@ -17,8 +17,8 @@ export class DurableTerm {
 
   /** Takes the node's latest status, and returns the term that the node is known to have on disk. */
   after({ role, term = this.#durableTerm, appliedIndex }: AdapterStatus): number {
-    if (term <= this.#durableTerm || role === 'leader' || appliedIndex === undefined)
-      this.#durableTerm = term;
+    if (term <= this.#durableTerm || role === 'leader') this.#durableTerm = term;
+    else if (appliedIndex === undefined) return this.#durableTerm;
     else if (term !== this.#new.term) this.#new = { term, appliedIndex, times: 0 };
     else if (appliedIndex > this.#new.appliedIndex) {
       const times = this.#new.times + 1;

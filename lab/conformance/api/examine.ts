@@ -121,7 +121,8 @@ async function recoverNodes(nodes: ExaminedNodes): Promise<SkipError | undefined
     return new SkipError('earlier-failure', `nodes have exited unexpectedly ${exits} times so far`);
   }
   const { timeouts } = nodes.records;
-  if (timeouts >= timeoutsMax)
+  // A store may block requests during every election.
+  if (timeouts >= timeoutsMax && (!nodes.hasAdapter || nodes.leaderMs < nodes.limits.leaderMs))
     return new SkipError(
       'earlier-failure',
       `${timeouts} requests have timed out so far, after ${nodes.limits.callMs / 1_000} s each`,

@@ -5,20 +5,24 @@
 import { NodeStartError, type Cluster, type AccessPath } from '../../cluster/cluster.ts';
 import type { EndpointRequest } from '../../cluster/adapters/endpoint.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import type { ApiRequest } from './requests.ts';
-import { exchange, jsonObjectOf, type Exchange } from './exchange.ts';
+import { write, type ApiRequest } from './requests.ts';
+import { exchange, jsonObjectOf, responseOf, type Exchange } from './exchange.ts';
 import { isMaybe, problemTypeOf, type Expectation } from './expectations.ts';
 import type { DoctorLimits } from './limits.ts';
 import { Mismatch, SkipError } from './mismatch.ts';
 import { Records } from './records.ts';
+import { adapterLimitMs } from '../../formats/history/limits.ts';
 
 /** The interval for polling and retries. */
 const pollMs = 50;
+/** A check waits for a leader at most this often. */
+const leaderWaitsMax = 6;
 
 export type StartOutcome = 'up' | NodeStartError;
 
 export class ExaminedNodes {
   readonly cluster: Cluster;
+  readonly hasAdapter: boolean;
   readonly limits: DoctorLimits;
   readonly names: readonly NodeId[];
   /** How long to wait for a leader. */
@@ -36,9 +40,11 @@ export class ExaminedNodes {
   constructor(cluster: Cluster, limits: DoctorLimits, signal?: AbortSignal) {
     this.#signal = signal;
     this.cluster = cluster;
-    this.limits = limits;
+    this.hasAdapter = cluster.hasAdapter === true;
+    const leaderMs = Math.max(limits.leaderMs, adapterLimitMs);
+    this.limits = this.hasAdapter ? { ...limits, leaderMs, checkMs: leaderWaitsMax * leaderMs } : limits;
     this.names = cluster.nodes;
-    this.leaderMs = limits.leaderMs;
+    this.leaderMs = this.limits.leaderMs;
     cluster.onExit((exit) => {
       this.#running.delete(exit.node);
       this.records.exits.push(exit);
@@ -86,28 +92,35 @@ export class ExaminedNodes {
   /**
    * Sends a request to the leader, and returns the last exchange. Follows `not-leader` redirects, and retries
    * while there is no leader or the outcome is unknown. A compare-and-set with an unknown outcome is not
-   * retried: if the first attempt took effect, the retry would fail.
+   * retried: if the first attempt took effect, the retry would fail. With an adapter, a missing response is
+   * retried too, because a store may block a request, or forward it to a leader that is gone.
    */
   async sendToLeader(
     request: ApiRequest,
     send = (node: NodeId) => this.send(node, request),
   ): Promise<Exchange> {
     const until = this.#deadline(this.leaderMs);
+    const overdue = this.#deadline(this.limits.callMs);
     let node = this.running.find((name) => name === this.#leader) ?? this.running[0] ?? this.first;
     for (;;) {
       const response = await send(node);
       const type = problemTypeOf(response);
+      const isLost = isMaybe(response) || (this.hasAdapter && responseOf(response) === undefined);
       const mayTryAgain =
         type === 'not-leader' ||
         type === 'no-leader' ||
-        (isMaybe(response) && !(request.method === 'POST' && request.path.startsWith('/registers/')));
+        (isLost && !(request.method === 'POST' && request.path.startsWith('/registers/')));
       if (!mayTryAgain) {
         this.#leader = node;
         return response;
       }
       if (this.cluster.clock.nowNs() > until) return response;
+      // A new leader that appends no no-op entry can serve reads only after a write.
+      if (this.hasAdapter && request.method === 'GET' && this.cluster.clock.nowNs() > overdue)
+        await this.send(node, write(this.freshKey(), 'one'));
       node = this.#nodeNamedBy(response) ?? (await this.#reportedLeader()) ?? this.#after(node);
-      if (node === response.node || type !== 'not-leader') await this.cluster.clock.sleep(pollMs);
+      if (node === response.node || type !== 'not-leader' || this.hasAdapter)
+        await this.cluster.clock.sleep(pollMs);
     }
   }
 
@@ -143,11 +156,12 @@ export class ExaminedNodes {
 
   /**
    * Waits until the same node reports that it is the leader in two consecutive polls. Throws `SkipError`
-   * after `leaderMs`.
+   * after `leaderMs`. If a store reports no leader, returns a node that accepts a write, which is only a guess.
    */
   async leader(): Promise<NodeId> {
     const leader = await this.eventually(this.leaderMs, async () => {
       const reportedLeader = await this.#reportedLeader();
+      if (reportedLeader === undefined && (await this.lacksRoles())) return this.writableNode();
       return reportedLeader === (await this.#reportedLeader()) ? reportedLeader : undefined;
     });
     if (leader === undefined) {
@@ -160,9 +174,23 @@ export class ExaminedNodes {
     return leader;
   }
 
-  /** Waits for a leader, and returns the other nodes. */
+  /** Whether the nodes have an adapter that reports no roles. */
+  async lacksRoles(): Promise<boolean> {
+    return (
+      this.hasAdapter && (await this.statuses()).every((status) => jsonObjectOf(status)?.role === undefined)
+    );
+  }
+
+  /** Waits until a node accepts a write, and returns that node. Returns undefined after `leaderMs`. */
+  async writableNode(): Promise<NodeId | undefined> {
+    const response = await this.sendToLeader(write(this.freshKey(), 'one'));
+    return responseOf(response)?.status === 200 ? response.node : undefined;
+  }
+
+  /** Waits for a leader, and returns the other nodes. Without roles, any node may be a follower. */
   async followers(): Promise<readonly NodeId[]> {
-    return this.othersThan(await this.leader());
+    const leader = await this.leader();
+    return [...this.othersThan(leader), ...((await this.lacksRoles()) ? [leader] : [])];
   }
 
   async follower(): Promise<NodeId> {
@@ -244,7 +272,7 @@ export class ExaminedNodes {
 
   async #reportedLeader(): Promise<NodeId | undefined> {
     const claims = (await this.statuses()).flatMap((response) => {
-      const { role, term } = jsonObjectOf(response) ?? {};
+      const { role, term = this.hasAdapter ? 0 : undefined } = jsonObjectOf(response) ?? {};
       return role === 'leader' && typeof term === 'number' ? [{ node: response.node, term }] : [];
     });
     return claims.sort((a, b) => b.term - a.term)[0]?.node;

@@ -95,7 +95,8 @@ export class Records {
     if (status === undefined) return;
     const latest = this.#latest.get(node);
     if (latest !== undefined) {
-      const before = jsonObjectOf(latest.exchange) ?? {};
+      const before = { ...jsonObjectOf(latest.exchange) };
+      if (!latest.isOfThisIncarnation) before.term = before.persistedTerm ?? before.term;
       for (const field of latest.isOfThisIncarnation
         ? monotonicFields.withinIncarnation
         : monotonicFields.acrossRestarts) {

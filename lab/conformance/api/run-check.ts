@@ -13,7 +13,10 @@ const exitNoticeMs = 1_000;
 
 /** Runs a check. The check also fails if a node exits or stops responding while it runs. */
 export async function runCheck(nodes: ExaminedNodes, check: Check): Promise<CheckFinding> {
-  const finding = await checkAndWatchNodes(nodes, check);
+  const hint = (nodes.hasAdapter ? check.adapterHint : undefined) ?? check.hint;
+  const finding = await checkAndWatchNodes(nodes, { ...check, hint });
+  if (nodes.hasAdapter && finding.outcome === 'skipped' && ['feature', 'unreported'].includes(finding.cause))
+    return { ...finding, remedy: 'That is optional (docs/adapter.md).' };
   const design = finding.outcome === 'failed' ? unsupportedDesignIn(finding.output ?? '') : undefined;
   if (design === undefined) return finding;
   return { ...skippedFinding(check, new SkipError('unmapped', design.message)), remedy: design.remedy };

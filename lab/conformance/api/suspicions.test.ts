@@ -102,12 +102,3 @@ test('an error of an adapter is an unknown outcome', async () => {
   const thrown = once(isWrite, () => ({ status: 500, headers: { via: viaAdapter }, body: '{}' }));
   expect(await outcomeOf('reads-what-was-written', thrown)).toBe('passed');
 });
-
-test('the lab may withhold the term and the leader of a follower with an adapter', async () => {
-  const reply = rewriteResponses((response) =>
-    response.body.includes('"follower"')
-      ? { ...response, headers: { via: viaAdapter }, body: '{"role":"follower","term":0,"leader":null}' }
-      : undefined,
-  );
-  expect(await outcomeOf('one-leader', { reply })).toBe('passed');
-});

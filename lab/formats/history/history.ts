@@ -174,6 +174,12 @@ export const statusSchema = z.object({
 });
 export type Status = z.infer<typeof statusSchema>;
 
+/** The status of a node with an adapter. `hasStatus` is false if the lab only knows that the node listens. */
+export const partialStatusSchema = statusSchema
+  .partial({ role: true, term: true })
+  .extend({ hasStatus: z.literal(false).optional() });
+export type PartialStatus = z.infer<typeof partialStatusSchema>;
+
 /**
  * The phases of a run, in order. Clients and the nemesis run during `faults`. `recover` starts once all
  * faults are healed and all nodes are restarted.
@@ -203,6 +209,10 @@ export const observerEventSchema = z.discriminatedUnion('f', [
       .optional(),
     /** Set if the nodes ran through an adapter, and so are not bound by the limits of the node contract. */
     hasAdapter: z.literal(true).optional(),
+    /** Set if the nodes may take this long to make progress, even if the plan's `recoverWithinMs` is shorter. */
+    progressWithinMs: z.int().min(0).optional(),
+    /** Set if the nodes had no network path around the lab's links. */
+    hasTransparentLinks: z.literal(true).optional(),
     captureSkipped: z.strictObject(skip).optional(),
     /** Set if the simulator slows the nodes down in ways that the plan does not show. */
     timingSkipped: z.strictObject(skip).optional(),
@@ -216,6 +226,8 @@ export const observerEventSchema = z.discriminatedUnion('f', [
    * poll was sent, and `time` is when the response arrived.
    */
   aboutNode('status', { life: z.int(), asked: time, status: statusSchema }),
+  /** A status without a role or without a term. It is no evidence for or against any invariant. */
+  aboutNode('partial-status', { life: z.int(), asked: time, status: partialStatusSchema }),
   /** A 200 response to `GET /status` whose body violates the contract. */
   aboutNode('bad-status', { life: z.int(), problem: z.string(), body: z.string() }),
   /** A 2xx response to a read, write or compare-and-set, with a body that violates the contract. */

@@ -3,3 +3,9 @@
  * support its design.
  */
 export const unsupportedDesign = 'unsupported-design';
+
+/**
+ * How long a store with an adapter may make no progress although no fault prevents it. Raft sets no such limit, and
+ * the contract's limits do not bind the store. This one allows for the reconnect backoff of common RPC libraries.
+ */
+export const adapterLimitMs = 60_000;

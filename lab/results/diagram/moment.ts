@@ -5,7 +5,7 @@
 
 export type NodeState = 'down' | 'starting' | 'up' | 'paused';
 /** A `pre-candidate` is in the pre-vote phase (thesis §9.6). Real nodes do not report this role. */
-export type NodeRole = 'leader' | 'follower' | 'pre-candidate' | 'candidate' | 'learner' | 'idle';
+export type NodeRole = 'leader' | 'follower' | 'pre-candidate' | 'candidate' | 'learner' | 'idle' | 'unknown';
 
 /** A node's election timer. */
 interface Timer {
@@ -71,7 +71,7 @@ export function initialNode(id: string): NodeMoment {
 
 /** Returns a node's Raft role if the node is running, and otherwise its process state, such as `down`. */
 export function describeRole({ state, role }: Pick<NodeMoment, 'state' | 'role'>): string {
-  if (state !== 'up') return state;
+  if (state !== 'up' || role === 'unknown') return state;
   return role === 'pre-candidate' ? 'pre-vote' : role;
 }
 

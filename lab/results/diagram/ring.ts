@@ -88,7 +88,9 @@ function renderNode(node: NodeMoment, { x, y }: Point, atNs: number): Markup {
     electionTimer(node, atNs),
     ...ballots(node),
     markup`<text class="name" y="1">${id}</text>`,
-    markup`<text class="name" style="font-size:11px;font-weight:500" y="16">term ${term}</text>`,
+    term === 0
+      ? nothing
+      : markup`<text class="name" style="font-size:11px;font-weight:500" y="16">term ${term}</text>`,
     markup`<text class="soft" y="${nodeRadius + 18}">${describeRole(node)}</text>`,
     markup`</g>`,
   ]);

@@ -1,11 +1,11 @@
 /** Computes each node's role and state over time from its `GET /status` responses and the injected faults. */
 import type { NodeId, Status } from '../../formats/history/history.ts';
 import type { Facts } from '../../check/facts/facts.ts';
-import type { Uptime, Poll } from '../../check/facts/polls.ts';
+import type { Uptime, PartialPoll } from '../../check/facts/polls.ts';
 import { injectedSteps } from '../../check/facts/steps.ts';
 
 export interface NodeBand {
-  readonly state: Status['role'] | 'down' | 'paused';
+  readonly state: Status['role'] | 'up' | 'down' | 'paused';
   readonly term: number;
   readonly fromNs: number;
   readonly toNs: number;
@@ -23,7 +23,8 @@ const shownAfterLastResponseNs = 150_000_000;
  */
 export function nodeBands({
   plan,
-  pollsByNode,
+  polls,
+  partialPolls,
   lives,
   steps,
   endNs,
@@ -35,26 +36,31 @@ export function nodeBands({
         .filter(({ nodes }) => nodes.includes(node))
         .map(({ fromNs, toNs }): NodeBand => ({ state: 'paused', term: 0, fromNs, toNs }));
       const silent = [...paused, ...downBands(lives.get(node) ?? [], endNs)];
-      const bands = [...roleBands(pollsByNode.get(node) ?? [], silent, endNs), ...silent];
+      const own = [...polls, ...partialPolls]
+        .filter((poll) => poll.node === node)
+        .sort((a, b) => a.answeredNs - b.answeredNs);
+      const bands = [...roleBands(own, silent, endNs), ...silent];
       return [node, bands.toSorted((a, b) => a.fromNs - b.fromNs)];
     }),
   );
 }
 
-function roleBands(polls: readonly Poll[], silent: readonly NodeBand[], endNs: number): NodeBand[] {
+function roleBands(polls: readonly PartialPoll[], silent: readonly NodeBand[], endNs: number): NodeBand[] {
   const bands: NodeBand[] = [];
   polls.forEach(({ status, answeredNs }, at) => {
     const nextNs = polls[at + 1]?.answeredNs ?? endNs;
-    const validUntilNs = nextNs - answeredNs > silentAfterNs ? answeredNs + shownAfterLastResponseNs : nextNs;
+    // A node without a status is polled only once in each incarnation.
+    const { role: state = 'up', term = 0, hasStatus = true } = status;
+    const validUntilNs =
+      hasStatus && nextNs - answeredNs > silentAfterNs ? answeredNs + shownAfterLastResponseNs : nextNs;
     const silencedNs = silent
-      .filter((band) => band.toNs > answeredNs)
+      .filter((band) => band.toNs > answeredNs && (hasStatus || band.state === 'down'))
       .map((band) => Math.max(band.fromNs, answeredNs));
     const toNs = Math.min(validUntilNs, ...silencedNs);
     const last = bands.at(-1);
-    if (last?.state === status.role && last.term === status.term && last.toNs === answeredNs)
+    if (last?.state === state && last.term === term && last.toNs === answeredNs)
       bands[bands.length - 1] = { ...last, toNs };
-    else if (toNs > answeredNs)
-      bands.push({ state: status.role, term: status.term, fromNs: answeredNs, toNs });
+    else if (toNs > answeredNs) bands.push({ state, term, fromNs: answeredNs, toNs });
   });
   return bands;
 }

@@ -46,7 +46,9 @@ export function timelineData(facts: Facts, properties: readonly PropertyResult[]
     /** Each node's responses to `GET /status`. */
     statuses: plan.nodes.map((node) => (pollsByNode.get(node) ?? []).map(statusRow)),
     /** The hue of each term, so that the timeline uses the same colours as the diagrams. */
-    hues: Object.fromEntries(polls.map(({ status: { term } }) => [term, termHue(term)])),
+    hues: Object.fromEntries(
+      [...polls, ...facts.partialPolls].map(({ status: { term = 0 } }) => [term, termHue(term)]),
+    ),
   };
 }
 

@@ -50,7 +50,7 @@ export function perSecondParts(run: LiveRun): Parts {
 
 /** Renders the same progress rows that the terminal shows. */
 function numbers({ progress, nowNs }: LiveRun): Markup {
-  const { counts, faults, alarms, leader, term, phase } = progress;
+  const { counts, faults, alarms, leader, phase } = progress;
   const row = (name: string, value: string, mark = ''): Markup =>
     markup`<dt class="soft">${name}</dt><dd class="${mark}">${value}</dd>`;
   return joined([
@@ -58,8 +58,8 @@ function numbers({ progress, nowNs }: LiveRun): Markup {
     row('clients', `${progress.okPerSecond(nowNs)} ok/s`),
     row('', `${counts.ok} ok, ${counts.fail} refused, ${counts.info} unknown`),
     leader === undefined
-      ? row('leader', 'none', 'word undecided')
-      : row('leader', `${leader} in term ${term}`),
+      ? row('leader', progress.knowsLeader ? 'none' : 'unknown', 'word undecided')
+      : row('leader', `${leader}${progress.inTerm}`),
     row(
       'faults',
       faults.size === 0 ? 'none active' : [...faults.values()].join(' · '),

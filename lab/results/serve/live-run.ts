@@ -96,6 +96,9 @@ export class LiveRun {
       case 'cut-off':
         this.#cutOff = event.value.cut;
         return;
+      case 'partial-status':
+        this.#change(event.node, { role: event.value.status.role ?? 'unknown' });
+        return;
       case 'status': {
         const { role, term, leader, voters, commitIndex = 0, snapshotIndex = 0 } = event.value.status;
         const { lastLogIndex: lastIndex = commitIndex } = event.value.status;

@@ -5,7 +5,7 @@
 import type { Moment, NodeMoment, NodeRole, NodeState } from '../diagram/moment.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Traces } from '../../formats/history/trace.ts';
-import type { Facts } from '../../check/facts/facts.ts';
+import { lacksTerms, type Facts } from '../../check/facts/facts.ts';
 import { cutsBy, type Period } from '../../check/facts/periods.ts';
 import type { Poll } from '../../check/facts/polls.ts';
 import { WatchedNode } from './watched-node.ts';
@@ -35,6 +35,11 @@ export function watchedCluster(
   const first = { voters: plan.voters, outgoing: [] };
   const all = plan.nodes.map((node) => new WatchedNode(node, first, traces.get(node) ?? [], key));
 
+  const reportedRole = (id: NodeId, fromNs: number, toNs: number): NodeRole =>
+    facts.partialPolls.findLast(
+      ({ node, answeredNs }) => node === id && answeredNs >= fromNs && answeredNs <= toNs,
+    )?.status.role ?? 'unknown';
+
   const nodeAt = (
     watched: WatchedNode,
     { from, count }: LogPart,
@@ -55,6 +60,7 @@ export function watchedCluster(
       id,
       state: stateOf(id, period),
       ...roleAndTerm(watched, poll, latest),
+      ...(!traces.has(id) && lacksTerms(facts) && { role: reportedRole(id, incarnation?.fromNs ?? 0, atNs) }),
       votedFor: traced.vote,
       leader: status?.leader ?? null,
       snapshotIndex: traced.log.base.index,

@@ -62,6 +62,11 @@ export function outcomeOfProblem({ status, body }: EndpointResponse): Exclude<Ou
   return { type: 'fail', error, ...(leader === undefined ? {} : { leader }) };
 }
 
+/** Whether the node's API lacks the operation. */
+export function isUnsupported(outcome: Outcome): boolean {
+  return outcome.type === 'fail' && outcome.error.startsWith(`${statusOfProblem['method-not-allowed']} `);
+}
+
 export function outcomeOfError(error: EndpointError): Exclude<Outcome, { type: 'ok' }> {
   // `not-sent` means that no connection was made, so the request cannot have taken effect.
   return { type: error.code === 'not-sent' ? 'fail' : 'info', error: error.code };

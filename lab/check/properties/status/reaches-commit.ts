@@ -3,13 +3,13 @@
  * commit index that any node reported before the final reads.
  */
 import { conclude } from '../../../support/check-outcome.ts';
-import type { Facts } from '../../facts/facts.ts';
+import { recoveryLimitMs, type Facts } from '../../facts/facts.ts';
 import { inconclusive, late, type Check } from '../../property.ts';
 import { runToTheEnd, withoutStatusFields } from '../skips.ts';
 import { nsPerMs, seconds } from '../../format.ts';
 
 export function behindCommit(facts: Facts): Check {
-  const { plan, polls, pollsByNode, phases, finalVoters, tries } = facts;
+  const { polls, pollsByNode, phases, finalVoters, tries } = facts;
   const recover = phases.get('recover');
   if (recover === undefined)
     return {
@@ -39,7 +39,7 @@ export function behindCommit(facts: Facts): Check {
     const elapsedNs = last.askedNs - fromNs;
     const events = [highest.index, last.index].toSorted((a, b) => a - b);
     const lag = `${voter} had applied only up to index ${last.status.appliedIndex} at ${seconds(last.answeredNs)}, while ${highest.node} had reported commitIndex ${commitIndex} at ${seconds(highest.answeredNs)}`;
-    const limitNs = plan.recoverWithinMs * nsPerMs;
+    const limitNs = recoveryLimitMs(facts) * nsPerMs;
     if (elapsedNs < limitNs)
       return [
         inconclusive(

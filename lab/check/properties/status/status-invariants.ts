@@ -1,7 +1,7 @@
 /**
  * Checks the invariants that the node contract (docs/contract.md) specifies for responses to `GET /status`.
  */
-import { allOf, requiredProperty } from '../../property.ts';
+import { allOf, requiredProperty, skippedProperty, type Property } from '../../property.ts';
 import { differentConfigurations } from './equal-configurations.ts';
 import { differentHashes } from './equal-hashes.ts';
 import { decreasedFields } from './monotonic.ts';
@@ -9,8 +9,15 @@ import { forgottenConfigurations } from './known-configuration.ts';
 import { twoLeaders } from './one-leader.ts';
 import { behindCommit } from './reaches-commit.ts';
 import { removedLeaders } from './removed-leader.ts';
+import { lacksTerms } from '../../facts/facts.ts';
+import { withoutTerms } from '../skips.ts';
 
-export const statusInvariants = requiredProperty('status-promises', 'safety', (facts) =>
+const name = 'status-promises';
+
+export const statusInvariantsIfReported: Property = (facts) =>
+  lacksTerms(facts) ? skippedProperty(name, withoutTerms, 'not-applicable') : statusInvariants(facts);
+
+export const statusInvariants = requiredProperty(name, 'safety', (facts) =>
   allOf(
     {
       'one-leader': twoLeaders(facts),

@@ -177,6 +177,8 @@ export const adminChecks: readonly Check[] = [
       const response = await nodes.status(to);
       const { role, term } = jsonObjectOf(response) ?? {};
       if (role === 'leader') return;
+      if (nodes.hasAdapter && (role === undefined || term === undefined))
+        throw new SkipError('unreported', 'the adapter reports no status with a role and a term');
       if (Number(term) > termBefore + 1)
         throw new SkipError('no-evidence', `a further election may have replaced ${to} as the leader`);
       throw new Mismatch(`${to} to be the leader`, `its role is ${String(role)}`, [transfer, response]);

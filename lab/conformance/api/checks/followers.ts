@@ -2,8 +2,8 @@
 import { cas, read, write } from '../requests.ts';
 import type { Check, Evidence } from '../check.ts';
 import { responseOf, jsonObjectOf, type Exchange } from '../exchange.ts';
-import { holds, problemTypeOf, refused, swapped, written } from '../expectations.ts';
-import { Mismatch } from '../mismatch.ts';
+import { holds, isMaybe, problemTypeOf, refused, swapped, written } from '../expectations.ts';
+import { Mismatch, SkipError } from '../mismatch.ts';
 import type { ExaminedNodes } from '../examined-nodes.ts';
 
 const readRounds = 10;
@@ -14,6 +14,8 @@ const readRounds = 10;
  */
 function forwards(nodes: ExaminedNodes, exchange: Exchange): boolean {
   if (responseOf(exchange)?.status === 200) return true;
+  // A store's follower may fail in any way. An unsupported operation makes the check skip.
+  if (nodes.hasAdapter && problemTypeOf(exchange) !== 'method-not-allowed') return false;
   refused('not-leader', 'no-leader', 'maybe')(exchange);
   if (problemTypeOf(exchange) !== 'not-leader') return false;
   const name = jsonObjectOf(exchange)?.leader;
@@ -26,8 +28,12 @@ function forwards(nodes: ExaminedNodes, exchange: Exchange): boolean {
  * `maybe`, so that response is no evidence that the node is correct.
  */
 function countDefinite(exchanges: readonly Exchange[]): Evidence {
-  const responses = exchanges.filter((exchange) => problemTypeOf(exchange) !== 'maybe').length;
+  const responses = exchanges.filter(isDefinite).length;
   return { counts: { responses }, skipReason: 'the followers only responded with "maybe"' };
+}
+
+function isDefinite(exchange: Exchange): boolean {
+  return responseOf(exchange) !== undefined && !isMaybe(exchange);
 }
 
 const hint =
@@ -56,6 +62,7 @@ export const followerChecks: readonly Check[] = [
     name: 'follower-refusals-are-true',
     says: 'A rejected write never takes effect.',
     section: 'outcomes',
+    adapterHint: 'The adapter may treat a response as a refusal only if the write can never take effect.',
     hint: 'Return 503 only if the write was certainly not appended to any log. If it was forwarded or appended and its outcome is unknown, return 504 with the error type "maybe".',
     run: async (nodes) => {
       const counts = { refusals: 0, forwardedWrites: 0 };
@@ -76,9 +83,11 @@ export const followerChecks: readonly Check[] = [
     name: 'follower-reads-are-current',
     says: 'A read at any node returns the latest acknowledged write.',
     section: 'reading',
+    adapterHint:
+      'A node must not serve a read from its local state alone. If the store has an option for consistent reads, use it in the adapter.',
     hint,
     run: async (nodes) => {
-      const followers = await nodes.followers();
+      const followers = new Set(await nodes.followers());
       const key = nodes.freshKey();
       const exchanges: Exchange[] = [];
       for (let round = 1; round <= readRounds; round += 1) {
@@ -87,6 +96,7 @@ export const followerChecks: readonly Check[] = [
         for (const node of followers) {
           const exchange = await nodes.send(node, read(key));
           if (forwards(nodes, exchange)) holds(value)(exchange, [acknowledged]);
+          if (responseOf(exchange) === undefined) followers.delete(node);
           exchanges.push(exchange);
         }
       }
@@ -105,7 +115,7 @@ export const followerChecks: readonly Check[] = [
         const exchange = await nodes.send(node, cas(key, null, 'one'));
         exchanges.push(exchange);
         if (forwards(nodes, exchange)) swapped(exchange);
-        else if (problemTypeOf(exchange) !== 'maybe') {
+        else if (isDefinite(exchange)) {
           await nodes.expect(read(key), holds(null), [exchange]);
         }
       }
@@ -118,6 +128,7 @@ export const followerChecks: readonly Check[] = [
     section: 'asking-a-node-that-does-not-lead',
     hint: 'Use the RAFT_PEERS name of the node that sends heartbeats in the current term, or null if there is none.',
     run: async (nodes) => {
+      if (await nodes.lacksRoles()) throw new SkipError('unreported', 'the adapter reports no role');
       const leader = await nodes.leader();
       let refusals = 0;
       for (const node of nodes.othersThan(leader)) {
@@ -128,6 +139,8 @@ export const followerChecks: readonly Check[] = [
         };
         const response = await send();
         if (problemTypeOf(response) === 'not-leader') refusals += 1;
+        if (nodes.hasAdapter && namesAnother(response))
+          throw new SkipError('unreported', 'the adapter’s refusals do not name the leader');
         if (!namesAnother(response)) continue;
         // A follower names the previous leader until the new one has contacted it.
         if (await nodes.eventually(nodes.limits.effectMs, async () => !namesAnother(await send()))) continue;

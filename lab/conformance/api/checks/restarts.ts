@@ -39,6 +39,13 @@ function lostWriteHint(before: Exchange, after: Exchange): string {
   return commitIndex < committed ? lostWriteHints.notCommitted : lostWriteHints.notApplied;
 }
 
+const lostWriteOfStore =
+  'A store must persist an entry before it acknowledges it, and apply it again before it serves reads. Also check that the adapter passes the data directory to the node.';
+
+function requireDisk({ cluster }: ExaminedNodes): void {
+  if (cluster.inMemory === true) throw new SkipError('feature', 'the store keeps no data across restarts');
+}
+
 /** Writes `value` to an unused key, and returns the key and the exchange. */
 async function writeFreshKey(nodes: ExaminedNodes, value: string): Promise<readonly [key: string, Exchange]> {
   const key = nodes.freshKey();
@@ -50,6 +57,7 @@ async function writeFreshKey(nodes: ExaminedNodes, value: string): Promise<reado
  * responses from before and after the restart determine which hint the user sees.
  */
 async function survivesRestart(nodes: ExaminedNodes, how: 'kill' | 'stop'): Promise<void> {
+  requireDisk(nodes);
   const [key, first] = await writeFreshKey(nodes, 'before');
   const before = await nodes.status(first.node);
   await nodes.end(nodes.names, how);
@@ -58,6 +66,7 @@ async function survivesRestart(nodes: ExaminedNodes, how: 'kill' | 'stop'): Prom
   try {
     holds('before')(response, [first]);
   } catch (error) {
+    if (nodes.hasAdapter) throw error;
     const after = await statusOfLeader(nodes);
     if (!(error instanceof Mismatch) || after === undefined) throw error;
     const exchanges = [first, before, response, after];
@@ -80,6 +89,7 @@ async function stopInTime(nodes: ExaminedNodes, node: NodeId): Promise<void> {
   const startNs = clock.nowNs();
   await nodes.end([node], 'stop');
   if ((clock.nowNs() - startNs) / 1e6 < stopLimitMs) return;
+  if (nodes.hasAdapter) throw new SkipError('no-evidence', `${node} had to be killed, which Raft allows`);
   const expected = `${node} to exit within ${stopLimitMs} ms after SIGTERM`;
   throw new Mismatch(expected, 'it had to be killed', [], { output: await nodes.cluster.output(node) });
 }
@@ -91,6 +101,7 @@ export const restartChecks: readonly Check[] = [
     section: 'ends',
     hint: 'Handle SIGTERM, and do not wait for idle connections to close. A wrapper shell script must start the node with exec.',
     run: async (nodes) => {
+      requireDisk(nodes);
       const node = await nodes.follower();
       try {
         await stopInTime(nodes, node);
@@ -105,6 +116,7 @@ export const restartChecks: readonly Check[] = [
     says: 'Acknowledged writes survive stopping and restarting all nodes.',
     section: 'ends',
     hint: lostWriteHints.unknown,
+    adapterHint: lostWriteOfStore,
     run: (nodes) => survivesRestart(nodes, 'stop'),
   },
   {
@@ -112,6 +124,7 @@ export const restartChecks: readonly Check[] = [
     says: 'Acknowledged writes survive SIGKILL of all nodes at once.',
     section: 'ends',
     hint: lostWriteHints.unknown,
+    adapterHint: lostWriteOfStore,
     run: (nodes) => survivesRestart(nodes, 'kill'),
   },
   {
@@ -120,6 +133,7 @@ export const restartChecks: readonly Check[] = [
     section: 'the-cluster-as-a-whole',
     hint: 'Followers must start an election when heartbeats stop, and the new leader must need only a majority to commit. Set SO_REUSEADDR on both listeners.',
     run: async (nodes) => {
+      requireDisk(nodes);
       const leader = await nodes.leader();
       const [key, first] = await writeFreshKey(nodes, 'before');
       await nodes.end([leader], 'kill');

@@ -1,7 +1,7 @@
 /** Checks that the nodes start and elect a leader. Most other checks depend on this. */
 import type { Check } from '../check.ts';
-import { describeOutcome, isFromAdapter, jsonObjectOf } from '../exchange.ts';
-import { Mismatch } from '../mismatch.ts';
+import { describeOutcome, jsonObjectOf } from '../exchange.ts';
+import { Mismatch, SkipError } from '../mismatch.ts';
 import type { ExaminedNodes } from '../examined-nodes.ts';
 
 export const nodesStart: Check = {
@@ -9,31 +9,50 @@ export const nodesStart: Check = {
   says: 'GET /status returns 200 within 10 s of a node’s start, whether or not its peers are up.',
   section: 'readiness',
   hint: 'Serve HTTP on RAFT_LISTEN_CLIENT before you connect to peers, and listen on all interfaces if the host is 0.0.0.0.',
+  adapterHint: 'Check the node’s output, and that the adapter passes the client address to its command.',
   runsWithNodesDown: true,
   run: (nodes) => {
     for (const [node, start] of nodes.starts) {
       if (start === 'up') continue;
-      throw new Mismatch(`${node} to respond to GET /status with 200`, start.message, [], {
-        output: start.output,
-      });
+      throw new Mismatch(
+        `${node} to ${nodes.hasAdapter ? 'serve its client port' : 'respond to GET /status with 200'}`,
+        start.message,
+        [],
+        {
+          output: start.output,
+        },
+      );
     }
     return { counts: { starts: nodes.starts.size } };
   },
 };
 
-/** Returns whether there is exactly one leader, and every node reports that leader and its term. */
+/** Returns whether there is exactly one leader. Without an adapter, every node must also report it and its term. */
 async function agreeOnLeader(nodes: ExaminedNodes): Promise<boolean> {
   const responses = await nodes.statuses(nodes.names);
   const [leader, ...rivals] = responses.filter((response) => jsonObjectOf(response)?.role === 'leader');
   if (leader === undefined || rivals.length > 0) return false;
+  if (nodes.hasAdapter) return true;
   const term = jsonObjectOf(leader)?.term;
   return responses.every((response) => {
     const status = jsonObjectOf(response);
-    // With an adapter, the lab withholds a follower's new term and leader until the term is certainly on disk.
-    const isWithheld =
-      isFromAdapter(response) && status?.leader === null && Number(status.term) < Number(term);
-    return isWithheld || (status?.leader === leader.node && status.term === term);
+    return status?.leader === leader.node && status.term === term;
   });
+}
+
+/** A store shows that it has a leader by accepting a write. Its status need not show it. */
+async function storeElectsLeader(nodes: ExaminedNodes): Promise<void> {
+  if ((await nodes.writableNode()) === undefined) {
+    nodes.leaderMs = nodes.limits.leaderMs / 10;
+    throw new Mismatch(
+      `a node to accept a write within ${nodes.limits.leaderMs} ms`,
+      'no write succeeded',
+      nodes.records.latestOfCheck,
+    );
+  }
+  if (await nodes.lacksRoles()) throw new SkipError('unreported', 'the adapter reports no role');
+  if (!(await nodes.eventually(nodes.limits.effectMs, () => agreeOnLeader(nodes))))
+    throw new SkipError('unreported', 'a write succeeded, but the statuses do not show exactly one leader');
 }
 
 export const nodesElectLeader: Check = {
@@ -41,7 +60,10 @@ export const nodesElectLeader: Check = {
   says: 'The nodes elect one leader, and all of them report it in /status.',
   section: 'status',
   hint: 'Connect to every peer at its address in RAFT_PEERS, and retry at least twice a second. Pick a new random timeout from RAFT_ELECTION_MS for each election. Set "leader" when a heartbeat arrives.',
+  adapterHint:
+    'Check the nodes’ output, and the peer addresses and join flags that the adapter passes to them.',
   run: async (nodes) => {
+    if (nodes.hasAdapter) return storeElectsLeader(nodes);
     const agreed = await nodes.eventually(
       nodes.limits.leaderMs,
       async () => (await agreeOnLeader(nodes)) && (await agreeOnLeader(nodes)),

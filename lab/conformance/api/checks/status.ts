@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { inSection, type Check } from '../check.ts';
 import { features } from '../../../formats/history/features.ts';
 import { statusSchema } from '../../../formats/history/history.ts';
-import { describeOutcome, jsonObjectOf, type Exchange } from '../exchange.ts';
+import { describeOutcome, isFromAdapter, jsonObjectOf, type Exchange } from '../exchange.ts';
 import { expectObject } from '../expectations.ts';
 import { Mismatch, SkipError } from '../mismatch.ts';
 import type { ExaminedNodes } from '../examined-nodes.ts';
@@ -39,9 +39,15 @@ function runningNodes({ running }: ExaminedNodes): ExaminedNodes['running'] {
   throw new SkipError('earlier-failure', 'no node started (see the check "starts")');
 }
 
+function requireStatus(response: Exchange): void {
+  if (isFromAdapter(response) && jsonObjectOf(response)?.hasStatus === false)
+    throw new SkipError('unreported', 'the adapter has no status');
+}
+
 async function statuses(nodes: ExaminedNodes): Promise<readonly Exchange[]> {
   const responses = await nodes.statuses(runningNodes(nodes));
   const readable = responses.filter((response) => jsonObjectOf(response) !== undefined);
+  readable.forEach(requireStatus);
   if (readable.length > 0) return readable;
   throw new SkipError('earlier-failure', 'no node responded to GET /status with a JSON object');
 }
@@ -57,6 +63,8 @@ const requires =
     for (const response of await statuses(nodes)) {
       const { [field]: value, role } = jsonObjectOf(response) ?? {};
       if (accepts(value, response.node, role)) continue;
+      if (value === undefined && nodes.hasAdapter)
+        throw new SkipError('unreported', `the adapter reports no ${field}`);
       throw new Mismatch(`"${field}": ${expected}`, `"${field}": ${describeValue(value)}`, [response]);
     }
   };
@@ -83,7 +91,9 @@ export const statusChecks = inSection({ section: 'status', runsWithNodesDown: tr
     hint: 'Respond from memory. Do not contact the leader or wait for an election.',
     run: async (nodes) => {
       for (const node of runningNodes(nodes)) {
-        expectObject(await nodes.status(node), '200 with a JSON object');
+        const response = await nodes.status(node);
+        requireStatus(response);
+        expectObject(response, '200 with a JSON object');
       }
     },
   },

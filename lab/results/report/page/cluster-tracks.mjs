@@ -9,7 +9,7 @@ const bandLabels = { down: 'down', paused: 'paused', learner: 'learner', idle: '
  * A node's row is filled with the colour of the node's term. This table gives the opacity of that colour for
  * each role. Roles and states that are not listed have a fixed colour.
  */
-const termStrengths = { leader: 1, follower: 0.28, learner: 0.16, idle: 0.06 };
+const termStrengths = { leader: 1, follower: 0.28, up: 0.16, learner: 0.16, idle: 0.06 };
 const bandPx = 18;
 /** Followers and candidates get a thinner bar. This is the padding above and below that bar, in pixels. */
 const insetsPx = { follower: 7, candidate: 4 };
@@ -87,7 +87,8 @@ export function clusterTracks({ painter, data, layout, view, state }) {
         if (role === 'leader') {
           painter.roundRect(left, top, wide, bandPx, 2);
           context.fillStyle = colours.leaderText;
-          painter.label(`leader, term ${term}`, left, right, top + 9.5, `t${term}`);
+          if (term === 0) painter.label('leader', left, right, top + 9.5);
+          else painter.label(`leader, term ${term}`, left, right, top + 9.5, `t${term}`);
         } else {
           context.fillRect(left, top + inset, wide, bandPx - 2 * inset);
           context.fillStyle = colours.soft;
