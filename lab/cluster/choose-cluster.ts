@@ -3,7 +3,8 @@
  * machine supports.
  */
 import { parse } from 'node:path';
-import { LabError } from '../support/lab-error.ts';
+import { LabError, usage } from '../support/lab-error.ts';
+import type { Adapter } from './adapters/adapter.ts';
 import { adapterFor } from './adapters/load-adapter.ts';
 import type { CreateCluster, NodeSource } from './cluster.ts';
 import { imageFor } from './docker/images/image-for.ts';
@@ -40,6 +41,7 @@ export interface ClusterPreferences {
   readonly isUntrusted?: boolean | undefined;
   /** Receives progress messages while images are prepared. */
   readonly logLine: (line: string) => void;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** A program that needs no build. */
@@ -49,6 +51,7 @@ type Placement = Pick<BuiltNode, 'kind' | 'create' | 'source' | 'whyProcesses'>;
 /** Returns where the node runs: as a process, unless it has only an image or the user asked for containers. */
 export function clusterKindOf({ program, cluster }: NodeSpec): BuiltNode['kind'] {
   if (cluster !== 'auto') return cluster;
+  if (program.kind === 'compose') return 'docker';
   if ('image' in program && program.image !== undefined) return 'docker';
   if (program.kind !== 'project') return 'process';
   const { command, image, dockerfile } = program.manifest;
@@ -62,6 +65,7 @@ export async function chooseCluster(
   preferences: ClusterPreferences,
 ): Promise<BuiltNode> {
   const adapter = spec.adapter === undefined ? undefined : await adapterFor(spec.adapter);
+  if (program.kind === 'compose') requireComposeAdapter(adapter ?? {});
   const placement = await place(spec, program, preferences);
   const create: CreateCluster = (options) =>
     placement.create({
@@ -74,8 +78,20 @@ export async function chooseCluster(
   return { ...placement, spec, program, create, name };
 }
 
+/** A Compose file fixes the nodes' arguments and files, so the adapter must not depend on choosing them. */
+function requireComposeAdapter(adapter: Partial<Adapter>): void {
+  if (adapter.ports === undefined)
+    throw usage(
+      'With a Compose file, the adapter must give the client port inside the containers: "port" in YAML, or "ports" in TypeScript (docs/compose.md).',
+    );
+  if (adapter.members !== undefined || adapter.prepareNode !== undefined)
+    throw usage(
+      'With a Compose file, the lab can neither add nodes nor prepare their files. Remove "members", "prepareNode" and "files" from the adapter.',
+    );
+}
+
 function shortName(program: Runnable): string {
-  if (program.kind !== 'reference') return program.kind === 'command' ? 'cmd' : 'image';
+  if (program.kind !== 'reference') return program.kind === 'command' ? 'cmd' : program.kind;
   return program.mutant ?? (program.variant === undefined ? 'reference' : 'variants');
 }
 
@@ -83,7 +99,7 @@ async function place(spec: NodeSpec, program: Runnable, preferences: ClusterPref
   const isOpen =
     spec.cluster === 'auto' && program.kind === 'reference' && preferences.prefersContainers === true;
   if (!isOpen)
-    return program.kind === 'image' || clusterKindOf(spec) === 'docker'
+    return program.kind === 'image' || program.kind === 'compose' || clusterKindOf(spec) === 'docker'
       ? inContainers(program, preferences)
       : inProcesses(program);
   const { whyNoEngine } = await import('./docker/engine.ts');
@@ -98,7 +114,7 @@ async function place(spec: NodeSpec, program: Runnable, preferences: ClusterPref
 }
 
 async function inProcesses(
-  program: Exclude<Runnable, { kind: 'image' }>,
+  program: Exclude<Runnable, { kind: 'image' | 'compose' }>,
   whyProcesses?: string,
 ): Promise<Placement> {
   if (process.platform === 'win32')
@@ -116,7 +132,7 @@ async function inProcesses(
 
 async function inContainers(
   program: Runnable,
-  { isUntrusted = false, logLine }: ClusterPreferences,
+  { isUntrusted = false, logLine, signal }: ClusterPreferences,
 ): Promise<Placement> {
   // An unknown mutant is reported before any image is prepared.
   const command =
@@ -137,6 +153,13 @@ async function inContainers(
   if (program.kind === 'image') {
     await prepareProxyImage(engine, logLine);
     return { ...base, source: program };
+  }
+  if (program.kind === 'compose') {
+    const { readCompose } = await import('./compose/read-compose.ts');
+    const { prepareCompose } = await import('./docker/services/compose-cluster.ts');
+    const project = await readCompose(program);
+    await prepareProxyImage(engine, logLine);
+    return { ...base, ...(await prepareCompose(engine, project, logLine, signal)) };
   }
   const { requireImage } = await import('./docker/images/pull-image.ts');
   const { argv, directory, image = imageFor(argv[0]) } = program;

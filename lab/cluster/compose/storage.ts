@@ -8,8 +8,8 @@ import type { ComposeProject } from './read-compose.ts';
 
 const copyMebibytesMax = 512;
 const dataName =
-  /(data|(^|[^a-z])(datadir|database|db|state|storage|wal|snapshots?|logs?|tmp|var\/lib))($|[^a-z])/i;
-const settingsName = /conf|cert|tls|ssl|script|secret/i;
+  /(data|(^|[^a-z])(datadir|database|db|state|storage|volumes?|node-?\d+|wal|snapshots?|logs?|tmp|var\/lib))($|[^a-z])/i;
+const settingsName = /conf|cert|tls|ssl|script|secret|\.d$/i;
 const settingsFile = /\.(conf|cfg|ini|toml|hcl|ya?ml|properties|sh|pem|crt)$|^config\.json$/i;
 
 /** A volume of the run, which stands in for a volume or a folder of the user. */

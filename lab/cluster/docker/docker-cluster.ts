@@ -3,6 +3,7 @@ import type { NodeId } from '../../formats/history/history.ts';
 import { usage } from '../../support/lab-error.ts';
 import type { CreateCluster } from '../cluster.ts';
 import { noDisks } from '../disks/disk.ts';
+import { mountedAt } from '../node-spec.ts';
 import { runningNodes } from '../supervisor/launch.ts';
 import { createContainerCluster } from './container-cluster.ts';
 import { ContainerHost } from './container-host.ts';
@@ -27,7 +28,7 @@ export const createDockerCluster: CreateCluster = async (options) => {
     );
   const [init] = await Promise.all([initMount(), requireImage(engine, source.image)]);
   const folder =
-    source.directory === undefined ? undefined : await mountedFolder(engine, source.directory, '/node');
+    source.directory === undefined ? undefined : await mountedFolder(engine, source.directory, mountedAt);
   return createContainerCluster(engine, options, async ({ topology, info }) => {
     const labels = labelsOf(runId);
     const volumeOf = (node: NodeId) => `raft-lab-${runId}-${node}-data`;

@@ -19,9 +19,13 @@ export type ContainerCases = (echoImage: string) => void;
 /**
  * Returns a `describe` function for container tests. Await this call at the top of the test file. It checks
  * for a container engine and prepares the images, which is slow only the first time.
+ * @param prerequisite rejects with a `LabError` if something else is missing
  */
-export async function describeWithEngine(): Promise<(name: string, cases: ContainerCases) => void> {
+export async function describeWithEngine(
+  prerequisite?: () => Promise<unknown>,
+): Promise<(name: string, cases: ContainerCases) => void> {
   try {
+    await prerequisite?.();
     const image = await prepareEchoImage(await requireEngine());
     return (name, cases) => describe(name, () => cases(image));
   } catch (error) {

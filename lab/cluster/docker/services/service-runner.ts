@@ -1,0 +1,91 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type Docker from 'dockerode';
+import { LabError, messageOf, usage } from '../../../support/lab-error.ts';
+import type { Incarnation, NodeEnd } from '../../supervisor/node-host.ts';
+import type { NodeLog } from '../../supervisor/node-log.ts';
+import { incarnationOf, restartContainer } from '../container-incarnation.ts';
+import { engineStatus } from '../engine.ts';
+import type { LabContainer } from '../lab-container.ts';
+import { startWithRestarts } from './restart-policy.ts';
+import type { Service } from './service-container.ts';
+
+const healthPollMs = 100;
+const healthPollsMax = 100;
+
+/**
+ * Runs one Compose service. Every start uses the same container, and not the lab's init: a store may keep its data
+ * anywhere in the container, even in /tmp, which the init would empty.
+ */
+export class ServiceRunner {
+  readonly service: Service;
+  readonly log: NodeLog;
+  readonly #engine: Docker;
+  readonly #configure: () => LabContainer;
+  #container: Docker.Container | undefined;
+  #end: NodeEnd | undefined;
+
+  constructor(engine: Docker, service: Service, log: NodeLog, configure: () => LabContainer) {
+    this.#engine = engine;
+    this.service = service;
+    this.log = log;
+    this.#configure = configure;
+  }
+
+  get hasStarted(): boolean {
+    return this.#container !== undefined;
+  }
+
+  /** Set from the service's exit until its next start. */
+  get end(): NodeEnd | undefined {
+    return this.#end;
+  }
+
+  async start(): Promise<Incarnation> {
+    this.#end = undefined;
+    const incarnation = await startWithRestarts(
+      this.service.model,
+      () => this.#startOnce(),
+      (line) => this.log.note(line),
+    );
+    void incarnation.ended.then((end) => (this.#end = end));
+    return incarnation;
+  }
+
+  /** Runs the health check now. The engine would first wait for its interval, which is 30 s by default. */
+  async isHealthy(): Promise<boolean> {
+    const { model, image } = this.service;
+    const { Config: config } = await this.#engine.getImage(image).inspect();
+    const [kind = 'NONE', ...words] =
+      model.healthcheck?.test ?? (config as Docker.ContainerCreateOptions).Healthcheck?.Test ?? [];
+    if (this.#container === undefined || kind === 'NONE') return this.hasStarted;
+    try {
+      const check = await this.#container.exec({ Cmd: kind === 'CMD' ? words : ['/bin/sh', '-c', ...words] });
+      (await check.start({ Detach: true })).resume();
+      for (let poll = 0; poll < healthPollsMax; poll++) {
+        await sleep(healthPollMs);
+        const { Running: isRunning, ExitCode: code } = await check.inspect();
+        if (!isRunning) return code === 0;
+      }
+    } catch (error) {
+      // The engine refuses while the container is down.
+      if (engineStatus(error) === undefined) throw error;
+    }
+    return false;
+  }
+
+  async #startOnce(): Promise<Incarnation> {
+    const engine = this.#engine;
+    try {
+      if (this.#container !== undefined) return await restartContainer(engine, this.#container, this.log);
+      const container = this.#configure();
+      this.#container = engine.getContainer((await container.start()).getId());
+      return incarnationOf(engine, this.#container, container.waitForEnd());
+    } catch (cause) {
+      if (cause instanceof LabError) throw cause;
+      const problem = `The service ${this.service.name} could not be started: ${messageOf(cause).trim()}`;
+      throw engineStatus(cause) === 400
+        ? usage(`${problem}. Check its command and mounts.`)
+        : new LabError('engine', problem, { cause });
+    }
+  }
+}
