@@ -11,7 +11,7 @@ import { expectGolden } from '../lab/support/testing/golden.ts';
 import { fencesIn } from './testing/markdown.ts';
 
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8');
-const schema = z.toJSONSchema(storeSchema, { io: 'input', reused: 'ref' });
+const schema = z.toJSONSchema(storeSchema, { io: 'input' });
 const isValid = new Ajv2020({ strict: false }).compile(schema);
 const template = read('../lab/cli/new-adapter.yaml');
 

@@ -22,7 +22,7 @@ const invalid = [
   'env:\n  ID: {id}',
   "vars:\n  a: '{a}'",
   'vars:\n  id: x',
-  'vars:\n  a: { other: x }',
+  'vars:\n  a: { all: x, seperator: x }',
   'vars:\n  a: { separator: x }',
   'files:\n  a: { from: absent }',
   'read: GET http://localhost/{key}',

@@ -55,7 +55,7 @@ const condition = z.union([
 const conditions = oneOrMore(
   condition,
   'expected a status, a text, a /pattern/, JSON fields such as { error.code: 5 }, or a list of these',
-);
+).meta({ id: 'conditions' });
 export type Condition = z.infer<typeof condition>;
 
 const headers = z.record(z.string().regex(/^[\w-]+$/), scalar).optional();
@@ -74,7 +74,7 @@ function orLine<Fields>(fields: z.ZodType<Fields>): z.ZodType<Fields> {
   return z.union([name.transform((line) => fields.parse({ request: line })), fields], expectedRequest);
 }
 
-const requests = oneOrMore(orLine(acknowledged), expectedRequest);
+const requests = oneOrMore(orLine(acknowledged), expectedRequest).meta({ id: 'requests' });
 
 const nodeList = fieldsOf({ all: text, others: text, earlier: text, separator: text }, orQuoteIt)
   .partial()

@@ -125,9 +125,13 @@ describe('requests', () => {
   });
 
   test('a client program gets encoded data, and its error text is no value', async () => {
-    const script = `while read -r line; do echo "$line" >>requests; echo '{"ok":true,"value":"no leader"}'; done`;
-    writeFileSync(join(folder, 'client.sh'), script);
-    const { adapter, node } = await start('port: 1\nclient: sh client.sh');
+    const script = `console.log('{"ready":true}');
+      require('readline').createInterface(process.stdin).on('line', (line) => {
+        require('fs').appendFileSync('requests', line);
+        console.log(JSON.stringify({ id: JSON.parse(line).id, ok: true, value: 'no leader' }));
+      });`;
+    writeFileSync(join(folder, 'client.cjs'), script);
+    const { adapter, node } = await start('port: 1\nclient: node client.cjs');
     try {
       await adapter.write(node, 'x', '');
       await expect(adapter.read(node, 'x')).rejects.toThrow('no leader');
