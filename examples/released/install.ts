@@ -68,7 +68,7 @@ export function natsServer(version: string): Install {
 }
 
 /** Installs a requirements file with pip unless it is cached, and returns the target folder. */
-function installed(requirements: string): string {
+export function installed(requirements: string): string {
   const folder = join(cache, readFileSync(requirements, 'utf8').trim());
   if (existsSync(folder)) return folder;
   // Install into a temporary folder and rename it afterwards, so that an interrupted installation is not

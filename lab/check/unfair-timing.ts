@@ -1,4 +1,4 @@
-/** Skips the properties that a correct node can fail because of what the simulator or a limit of the lab did to it. */
+/** Skips the properties that a correct node can fail because of what the simulator, a limit of the lab or a client program did to it. */
 import type { Facts } from './facts/facts.ts';
 import { skippedProperty, type PropertyResult, type UnjudgedProperty } from './property.ts';
 
@@ -14,10 +14,15 @@ const stoppedByLimit = {
 
 export function withoutUnfairTiming({ timingSkipped, history }: Facts, results: readonly Result[]): Result[] {
   const hasLimit = history.some(({ f }) => f === 'limit');
+  const stall = history.find((event) => event.f === 'client-stall');
   return results.map((result) => {
     if (timingSkipped !== undefined && boundTimesOrData.includes(result.name))
       return skippedProperty(result.name, timingSkipped, 'not-applicable');
     const isLate = 'verdict' in result && result.verdict === 'fail' && result.concern === 'liveness';
+    if (isLate && stall !== undefined) {
+      const excuse = { summary: stall.value.message, events: [stall.index] };
+      return { ...result, verdict: 'undecided', evidence: [excuse, ...result.evidence] };
+    }
     return hasLimit && isLate ? skippedProperty(result.name, stoppedByLimit, 'not-checked') : result;
   });
 }

@@ -133,6 +133,9 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
     if (await isDoneBefore(signal, creating)) {
       const own = await creating;
       void own.failure?.then(stopWith);
+      own.onClientStall?.(({ node, message }) => {
+        recorder.observe({ f: 'client-stall', node, value: { message } });
+      });
       void own.exceededLimit?.then(({ node, kind, message }) => {
         recorder.observe({ f: 'limit', node, value: { kind, message } });
       });

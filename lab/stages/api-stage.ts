@@ -11,12 +11,14 @@ import type { Check } from '../conformance/api/check.ts';
 import { nodesElectLeader } from '../conformance/api/checks/start.ts';
 import { clusterToExamine, examine, examinedOutput } from '../conformance/api/examine.ts';
 import { exchange, featuresIn, jsonObjectOf } from '../conformance/api/exchange.ts';
-import type { CheckFinding } from '../conformance/api/finding.ts';
+import type { CheckFinding, FailedCheck } from '../conformance/api/finding.ts';
 import { defaultLimits } from '../conformance/api/limits.ts';
 import { findingsToJson } from '../conformance/api/render-findings.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 import { withNodeOutput, type NodeOutput } from '../results/report/node-output.ts';
+import { LabError } from '../support/lab-error.ts';
 import { replaceFile } from '../support/replace-file.ts';
+import { withAdapterCheck } from './adapter-check/with-adapter-check.ts';
 import { apiChecks } from './api-checks.ts';
 import {
   describeOverload,
@@ -87,7 +89,8 @@ async function examineOnce(
 ): Promise<TimedAttempt<ApiEvidence>> {
   const { adapter, env } = node.spec;
   await using cleanup = new AsyncDisposableStack();
-  const cluster = await clusterToExamine(cleanup, toleratingCleanup(node, context), {
+  const checked = withAdapterCheck(toleratingCleanup(node, context), context.signal);
+  const cluster = await clusterToExamine(cleanup, checked, {
     runId: `api-${process.pid}-${randomBytes(4).toString('hex')}`,
     readyTimeoutMs: readyTimeoutMs(context),
     ...(await planOptionsForAdapter(adapter)).times,
@@ -95,7 +98,24 @@ async function examineOnce(
     logDirectory,
   });
   const checks = options.checks ?? (adapter === undefined ? catalogue : checksOfSystems);
-  return await runChecks(cluster, context, { ...options, checks });
+  const failed = new AbortController();
+  void cluster.failure?.then((error) => failed.abort(error));
+  let stall: LabError | undefined;
+  cluster.onClientStall?.(({ message }) => (stall ??= new LabError('environment', message)));
+  const onFinding = (finding: CheckFinding): void => {
+    // A late client program explains a missing response, but no wrong one.
+    if (stall !== undefined && finding.outcome === 'failed' && !hasWrongResponse(finding)) throw stall;
+    options.onFinding?.(finding);
+  };
+  const signal = AbortSignal.any([context.signal, failed.signal]);
+  const attempt = await runChecks(cluster, { ...context, signal }, { ...options, checks, onFinding });
+  failed.signal.throwIfAborted();
+  return attempt;
+}
+
+function hasWrongResponse({ exchanges }: FailedCheck): boolean {
+  const last = exchanges.at(-1)?.outcome;
+  return last?.kind === 'answer' && last.answer.status === 200;
 }
 
 async function runChecks(

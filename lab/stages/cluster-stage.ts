@@ -16,6 +16,7 @@ import { hasReplayableFaults, pinsOf, type Pins } from '../run/nemesis/pins.ts';
 import type { RunDriver } from '../run/phases.ts';
 import type { RunOutcome, RunSettings } from '../run/run.ts';
 import { flag, labCommand, replayCommand } from '../support/lab-command.ts';
+import { withAdapterCheck } from './adapter-check/with-adapter-check.ts';
 import { checkRun, reportRun, type CheckedRun } from './check-run.ts';
 import { replayNotes } from './replay-notes.ts';
 import type { StageResult } from './result.ts';
@@ -72,7 +73,7 @@ export async function openRun(node: BuiltNode, context: StageContext, options: R
     runId,
     directory,
     async start(signal, driver, onEvent) {
-      const outcome = await runInto(directory, node, {
+      const outcome = await runInto(directory, withAdapterCheck(node, signal), {
         plan,
         signal,
         clusterOptions: {
@@ -95,7 +96,7 @@ export async function openRun(node: BuiltNode, context: StageContext, options: R
     async finish(outcome, executed = plan) {
       const { history, rest, durationsMs, failure } = outcome;
       if (executed !== plan) await writePlanFile(directory, executed);
-      // A command that cannot be started is a usage error, and there is no run to report.
+      // A command that cannot be started or a wrong adapter is a usage error, and there is no run to report.
       if (failure?.code === 'usage') throw failure;
       const replay = options.fixed?.replay ?? rerunCommand(node, context, options, directory, outcome);
       const info = {

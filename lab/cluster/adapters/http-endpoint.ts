@@ -55,10 +55,7 @@ export class HttpEndpoint implements Endpoint, AsyncDisposable {
   send(request: EndpointRequest): Promise<EndpointResponse> {
     const { method, path, headers, body = null, timeoutMs } = request;
     const call = new Call(`${method} ${this.origin}${path}`, timeoutMs);
-    Transcript.current?.add(
-      `${method} ${path} ${body ?? ''}`,
-      call.response.promise.then((response) => `${response.status} ${response.body}`),
-    );
+    Transcript.current?.add(`${method} ${path} ${body ?? ''}`, call.response.promise);
     try {
       this.#pool.dispatch({ method, path, headers: { ...headers }, body }, call);
     } catch (error) {

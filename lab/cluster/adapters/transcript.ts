@@ -5,10 +5,11 @@ import { messageOf } from '../../support/lab-error.ts';
 export interface RawExchange {
   readonly request: string;
   response: string;
+  /** Set for an HTTP response. */
+  status?: number | undefined;
 }
 
 const exchangesMax = 3;
-const charactersMax = 300;
 const current = new AsyncLocalStorage<Transcript>();
 
 export class Transcript {
@@ -34,19 +35,23 @@ export class Transcript {
     }
   }
 
-  add(request: string, response: Promise<string>): void {
-    const exchange = { request: excerpt(request), response: 'none in time' };
-    const others = this.#exchanges.filter((other) => other.request !== exchange.request);
+  add(request: string, response: Promise<{ readonly status?: number; readonly body: string }>): void {
+    const earlier = this.#exchanges.find((other) => other.request === excerpt(request));
+    const exchange = earlier ?? { request: excerpt(request), response: 'none in time' };
+    const others = this.#exchanges.filter((other) => other !== exchange);
     this.#exchanges = [...others, exchange].slice(-exchangesMax);
     response.then(
-      (text) => (exchange.response = excerpt(text)),
-      (error: unknown) => (exchange.response = excerpt(`none: ${messageOf(error)}`)),
+      ({ status, body }) => Object.assign(exchange, { status, response: excerpt(`${status ?? ''} ${body}`) }),
+      (error: unknown) => {
+        // The last of several polls is cut short, and an earlier response says more.
+        if (exchange.status === undefined) exchange.response = excerpt(`none: ${messageOf(error)}`);
+      },
     );
   }
 }
 
 /** Returns the start of a text as one line that is safe to print. */
-export function excerpt(text: string): string {
+export function excerpt(text: string, charactersMax = 300): string {
   const line = text
     .slice(0, charactersMax)
     .replaceAll(/\p{Cc}+/gu, ' ')

@@ -22,8 +22,6 @@ export interface PoolOptions extends Omit<ProcessOptions, 'onReady'>, ClientLimi
 const processesMax = 4;
 /** Writes block on a leader that is cut off. One process is kept from them, because that is when reads go stale. */
 const writersMax = processesMax - 1;
-/** The timeout for the last free process. If all could block for long, a node's recovery would be seen late. */
-const lastProcessMs = 500;
 /** Another process starts only if a request has waited this long. */
 const growAfterMs = 50;
 /** A request gives up waiting this long before its timeout, so that it is recorded as not sent. */
@@ -96,7 +94,6 @@ export class ClientPool {
   #assign(call: Call, child: ClientProcess): void {
     const { node, lateMs, hungMs, onLate } = this.#options;
     const leftMs = Math.max(1, Math.floor(call.untilMs - performance.now()));
-    const timeoutMs = this.#roomFor(call) === 1 ? Math.min(leftMs, lastProcessMs) : leftMs;
     const release = (): void => {
       clearTimers(call);
       this.#busy.delete(child);
@@ -108,13 +105,13 @@ export class ClientPool {
     after(call, leftMs, () =>
       call.reject(new EndpointError('timeout', 'the client program did not respond')),
     );
-    after(call, timeoutMs + lateMs, () => onLate(call.request));
+    after(call, leftMs + lateMs, () => onLate(call.request));
     after(call, leftMs + lateMs + hungMs, () => {
       void child.end();
       this.#processes.delete(child);
       release();
     });
-    const request = { ...call.request, node: node.id, address: node.address, timeoutMs };
+    const request = { ...call.request, node: node.id, address: node.address, timeoutMs: leftMs };
     child.send(request, (response) => {
       call.resolve(response);
       release();

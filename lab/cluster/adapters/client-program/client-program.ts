@@ -42,7 +42,7 @@ export function clientProgram(options: ClientProgramOptions, limits = defaultLim
     const pending = clientsOf(node.token).send(node, request);
     Transcript.current?.add(
       JSON.stringify(request),
-      pending.then(({ line }) => line),
+      pending.then(({ line }) => ({ body: line })),
     );
     const response = await pending;
     if (response.ok) return response.result as ResultOf<Request['op']>;

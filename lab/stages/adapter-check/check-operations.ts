@@ -1,0 +1,196 @@
+/**
+ * Checks an adapter's operations on a healthy cluster (docs/adapter-check.md). Every step is repeated until it
+ * succeeds, because a stale read or an occasional lost write is the store's bug, and is left to the run.
+ */
+import { partialStatusSchema, type NodeId } from '../../formats/history/history.ts';
+import { adapterLimitMs } from '../../formats/history/limits.ts';
+import { Probe, type Call, type ProbedCluster, type Setback } from './probe.ts';
+import type { SetupProblem } from './setup-error.ts';
+
+export interface CheckOptions {
+  readonly voters: readonly NodeId[];
+  readonly electionMs: readonly [min: number, max: number];
+  readonly hasStatus: boolean;
+  readonly hasCas: boolean;
+  readonly signal: AbortSignal;
+}
+
+const stepMsMin = 10_000;
+const electionsInStep = 3;
+const casDelayMs = 200;
+/** These mean a wrong request. They get some time all the same, because a server may add its routes late. */
+const wrongRequestStatuses = [401, 404, 405, 415, 501];
+
+/** No workload uses these keys. Like a workload's, they have only letters and digits. None is a prefix of another. */
+const keyNamed = (name: string): string => `labcheck${name}0`;
+const mainKey = keyNamed('main');
+const unwrittenKey = keyNamed('unwritten');
+const scratchKey = keyNamed('first');
+
+/** @throws SetupError */
+export async function checkOperations(cluster: ProbedCluster, options: CheckOptions): Promise<void> {
+  const { voters, electionMs, hasStatus, hasCas, signal } = options;
+  const stepMs = Math.max(stepMsMin, electionsInStep * electionMs[1]);
+  const probe = new Probe(cluster, voters, stepMs, signal);
+  await acceptsWrite(probe, hasStatus, stepMs);
+  await readsBack(probe, 'old-1', 'lost-write');
+  const missing = await readsMissing(probe);
+  await readsBack(probe, 'new-2', 'overwrite');
+  await Promise.all(
+    voters.map(async (node) => {
+      await hasJoined(probe, node, hasStatus, missing);
+      await probe.eventually(async () => probe.misread(unwrittenKey, [await probe.read(node, unwrittenKey)]));
+      await keepsWrites(probe, node);
+    }),
+  );
+  if (hasCas) await comparesAndSets(probe);
+  if (hasStatus) await reportsLeader(probe);
+}
+
+async function acceptsWrite(probe: Probe, hasStatus: boolean, stepMs: number): Promise<void> {
+  await probe.eventually(async () => {
+    // An adapter may finish setting up its cluster during the status polls, as that of NATS does.
+    if (hasStatus) await Promise.all(probe.nodes.map((node) => probe.status(node)));
+    const calls = await Promise.all(probe.nodes.map((node) => probe.write(node, scratchKey, 'first-0')));
+    if (calls.some(({ isOk }) => isOk)) return undefined;
+    const unseen = calls.filter((call) => unrefusedStatus(call) < 300);
+    const reads = await Promise.all(unseen.map(({ node }) => probe.read(node, scratchKey)));
+    if (reads.some(({ body }) => body.value === 'first-0'))
+      return { problem: 'unseen-success', calls: unseen, limitMs: stepMs / 2 };
+    const statuses = calls.map(unrefusedStatus);
+    if (statuses.every((status) => wrongRequestStatuses.includes(status)))
+      return { problem: 'no-write', calls, limitMs: stepMs / 2 };
+    const mayBeElecting = statuses.every((status) => status >= 500);
+    const limitMs = Math.max(2 * stepMs, mayBeElecting ? adapterLimitMs : 0);
+    return { problem: 'no-write', calls, limitMs, outputOf: probe.nodes[0] };
+  });
+}
+
+/** Returns the store's HTTP status, or 503 if there is none or the adapter knows it as a refusal. */
+function unrefusedStatus({ exchanges, body }: Call): number {
+  return body.status === 503 ? 503 : (exchanges.at(-1)?.status ?? 503);
+}
+
+async function readsBack(probe: Probe, value: string, problem: SetupProblem): Promise<void> {
+  await probe.eventually(async () => {
+    const writes = await probe.onAnyNode((node) => probe.write(node, mainKey, value));
+    const isRejected = problem === 'lost-write' && !writes.some(({ isOk }) => isOk);
+    return unlessRead(probe, mainKey, value, { problem: isRejected ? 'no-write' : problem, calls: writes });
+  });
+}
+
+/** Returns a setback unless some node returns the value. */
+async function unlessRead(
+  probe: Probe,
+  key: string,
+  value: string,
+  setback: Setback,
+): Promise<Setback | undefined> {
+  const hasValue = ({ body }: Call): boolean => body.value === value;
+  const reads = await probe.onAnyNode((node) => probe.read(node, key), hasValue);
+  if (reads.some(hasValue)) return undefined;
+  const found = probe.misread(key, reads) ?? { ...setback, calls: reads };
+  const problem =
+    found.problem === 'lost-write' && !reads.some(({ isOk }) => isOk) ? 'no-read' : found.problem;
+  return { ...found, problem, calls: [...setback.calls, ...found.calls] };
+}
+
+/** Returns the store's HTTP response for a missing key. */
+async function readsMissing(probe: Probe): Promise<string | undefined> {
+  let calls: Call[] = [];
+  await probe.eventually(async () => {
+    calls = await probe.onAnyNode((node) => probe.read(node, unwrittenKey));
+    if (calls.some(({ body }) => body.value === null)) return undefined;
+    const misread = probe.misread(unwrittenKey, calls);
+    return misread?.problem === 'shared-key' ? misread : { calls, ...misread, problem: 'missing-key' };
+  });
+  const exchange = calls[0]?.exchanges.at(-1);
+  return exchange?.status === undefined ? undefined : exchange.response.replaceAll(unwrittenKey, mainKey);
+}
+
+async function hasJoined(probe: Probe, node: NodeId, hasStatus: boolean, missing?: string): Promise<void> {
+  const isPeer = (leader: unknown): boolean => probe.nodes.some((peer) => peer === leader && peer !== node);
+  await probe.eventually(async (isLate) => {
+    const read = await probe.read(node, mainKey);
+    if (read.isOk && read.body.value !== null) return probe.misread(mainKey, [read]);
+    const follows = isPeer(read.body.leader) || (hasStatus && isPeer((await probe.status(node)).body.leader));
+    if (!read.isOk) {
+      if (follows || (await probe.cluster.peerBytesSent()).get(node) !== 0) return undefined;
+      return { problem: 'not-joined', calls: [read], outputOf: node, limitMs: adapterLimitMs };
+    }
+    // A member that really responds "missing" serves stale reads, and the adapter is right.
+    if (isLate && follows && missing !== undefined && read.exchanges.at(-1)?.response === missing)
+      return undefined;
+    // Some followers learn of a commit only with the next entry.
+    await probe.onAnyNode((other) => probe.write(other, scratchKey, 'first-0'));
+    return { problem: 'not-replicated', calls: [read], outputOf: node };
+  });
+}
+
+/** A node may reject writes, but one that it acknowledges must become visible. */
+async function keepsWrites(probe: Probe, node: NodeId): Promise<void> {
+  const [key, value] = [keyNamed(`${node}write`), `${node}-3`];
+  await probe.eventually(async () => {
+    const write = await probe.write(node, key, value);
+    return write.isOk ? unlessRead(probe, key, value, { problem: 'lost-write', calls: [write] }) : undefined;
+  });
+}
+
+/** Each case must succeed on some node, and no node may give a wrong result. */
+async function comparesAndSets(probe: Probe): Promise<void> {
+  let attempts = 0;
+  await probe.eventually(async () => {
+    attempts += 1;
+    const byNode = await Promise.all(probe.nodes.map((node) => casCases(probe, node, attempts)));
+    const isUnsupported = ({ body }: Call): boolean => body.type === 'method-not-allowed';
+    const cases = byNode.flat();
+    const failed = cases.find(
+      ({ name, call, isRight }) =>
+        !isRight &&
+        !isUnsupported(call) &&
+        (call.isOk || !cases.some((other) => other.name === name && other.isRight)),
+    );
+    return (
+      failed && {
+        problem: 'cas',
+        calls: [{ ...failed.call, operation: `${failed.call.operation} (${failed.name})` }],
+      }
+    );
+  });
+}
+
+interface CasCase {
+  readonly name: string;
+  readonly call: Call;
+  readonly isRight: boolean;
+}
+
+async function casCases(probe: Probe, node: NodeId, attempt: number): Promise<CasCase[]> {
+  const [key, newKey] = [keyNamed(`${node}try${attempt}cas`), keyNamed(`${node}try${attempt}new`)];
+  const value = `${node}-4`;
+  await probe.onAnyNode((other) => probe.write(other, key, value));
+  // A store that compares with stale state gets more time in each attempt.
+  await probe.cluster.clock.sleep((attempt - 1) * casDelayMs);
+  const differs = await probe.cas(node, key, 'other-5', 'never-6');
+  const matches = await probe.cas(node, key, value, 'swapped-7');
+  const creates = await probe.cas(node, newKey, null, 'created-8');
+  const { swapped, value: found = value } = differs.body;
+  return [
+    { name: `the key has "${value}"`, call: differs, isRight: swapped === false && found === value },
+    { name: 'the key has that value', call: matches, isRight: matches.body.swapped === true },
+    { name: 'the key is missing', call: creates, isRight: creates.body.swapped === true },
+  ];
+}
+
+async function reportsLeader(probe: Probe): Promise<void> {
+  await probe.eventually(async () => {
+    const calls = await Promise.all(probe.nodes.map((node) => probe.status(node)));
+    const named = new Set(calls.flatMap(({ body }) => body.leader ?? []));
+    const hasRoles = calls.some(({ body }) => body.role !== undefined);
+    const isLeader = ({ node, body }: Call): boolean =>
+      named.has(node) && (!hasRoles || body.role === 'leader');
+    const agree = named.size === 0 ? !hasRoles : named.size === 1 && calls.some(isLeader);
+    const areValid = calls.every(({ body }) => partialStatusSchema.safeParse(body).success);
+    return agree && areValid ? undefined : { problem: 'status', calls };
+  });
+}
