@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { planOptionsForAdapter } from '../cluster/adapters/load-adapter.ts';
 import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import { fixedSizeOf } from '../cluster/cluster-size.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { commandFor, describeNode } from '../cluster/node-spec.ts';
 import { apiFailure } from '../conformance/api/api-failure.ts';
@@ -89,11 +90,14 @@ async function examineOnce(
 ): Promise<TimedAttempt<ApiEvidence>> {
   const { adapter, env } = node.spec;
   await using cleanup = new AsyncDisposableStack();
+  const size = await fixedSizeOf(node.spec);
+  const nodes = size === undefined ? undefined : Array.from({ length: size }, (_, at) => `n${at + 1}`);
   const checked = withAdapterCheck(toleratingCleanup(node, context), context.signal);
   const cluster = await clusterToExamine(cleanup, checked, {
     runId: `api-${process.pid}-${randomBytes(4).toString('hex')}`,
     readyTimeoutMs: readyTimeoutMs(context),
     ...(await planOptionsForAdapter(adapter)).times,
+    ...(nodes && { nodes, voters: nodes }),
     env,
     logDirectory,
   });

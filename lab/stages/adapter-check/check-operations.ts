@@ -176,7 +176,7 @@ async function casCases(probe: Probe, node: NodeId, attempt: number): Promise<Ca
   const creates = await probe.cas(node, newKey, null, 'created-8');
   const { swapped, value: found = value } = differs.body;
   return [
-    { name: `the key has "${value}"`, call: differs, isRight: swapped === false && found === value },
+    { name: 'the key has another value', call: differs, isRight: swapped === false && found === value },
     { name: 'the key has that value', call: matches, isRight: matches.body.swapped === true },
     { name: 'the key is missing', call: creates, isRight: creates.body.swapped === true },
   ];
