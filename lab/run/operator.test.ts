@@ -70,7 +70,7 @@ function operating(responses: readonly (EndpointResponse | EndpointError)[], lea
     signal: new AbortController().signal,
     stopWith: () => undefined,
   });
-  Object.defineProperty(context.observer, 'leader', { value: leader });
+  Object.defineProperty(context.observer, 'leader', { get: () => leader });
   const operator = new Operator(context);
   const events = () =>
     recorder.events
@@ -79,7 +79,8 @@ function operating(responses: readonly (EndpointResponse | EndpointError)[], lea
   const force = (configuration: typeof membership): void => void (membership = configuration);
   const possible = () =>
     context.configurations.possible.map((configuration) => configuration.voters.join('+'));
-  return { operator, events, force, possible, seen };
+  const elect = (node: string | null): void => void (leader = node);
+  return { operator, elect, events, force, possible, seen };
 }
 
 const withoutLast = () => editOf(['n3'], 'outside');
@@ -184,6 +185,17 @@ describe('at the end of the run', () => {
     expect(possible()).toHaveLength(2);
     await operator.settle();
     expect(possible()).toEqual(['n1+n2']);
+  });
+
+  test('a spare is removed, although no leader received the first request for that', async () => {
+    const { operator, elect, possible } = operating([]);
+    await operator.change('s', () => editOf(['n4'], 'voter'));
+    elect(null);
+    const revert = editOf(['n4'], 'outside');
+    await operator.change('s', () => revert, revert);
+    elect('n1');
+    await operator.settle();
+    expect(possible()).toEqual(['n1+n2+n3']);
   });
 
   test('nothing is requested if all changes were accepted', async () => {

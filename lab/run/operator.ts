@@ -49,15 +49,22 @@ export class Operator implements ClusterOperator {
     this.#wanted = { voters: context.plan.voters, learners: [] };
   }
 
-  change(step: string, choose: (leader: NodeId, isFree: boolean) => Edit): Promise<RequestOutcome> {
-    return this.#inTurn(() => this.#changeWithRetries(step, changeTimeoutMs, choose));
+  change(
+    step: string,
+    choose: (leader: NodeId, isFree: boolean) => Edit,
+    owed?: Edit,
+  ): Promise<RequestOutcome> {
+    return this.#inTurn(() => {
+      if (owed !== undefined) this.#wanted = edited(this.#wanted, owed);
+      return this.#changeWithRetries(step, changeTimeoutMs, choose);
+    });
   }
 
   /**
    * Requests the configuration that the cluster should have after all plan steps. Does nothing if that
    * configuration is already known to be in effect.
    */
-  async settle(): Promise<void> {
+  async settle(forMs = settleTimeoutMs): Promise<void> {
     await this.#changes;
     const { certain } = this.#context.configurations;
     if (certain !== undefined && isSameMembership(certain, this.#wanted)) return;
@@ -67,8 +74,8 @@ export class Operator implements ClusterOperator {
       ...voters.map((node) => [node, 'voter'] as const),
       ...learners.map((node) => [node, 'learner'] as const),
     ]);
-    const hasTimeLeft = this.#context.fairTime(settleTimeoutMs, 2 * settleTimeoutMs);
-    await this.#inTurn(() => this.#changeWithRetries(settling, settleTimeoutMs, () => wanted, hasTimeLeft));
+    const hasTimeLeft = this.#context.fairTime(forMs, 2 * forMs);
+    await this.#inTurn(() => this.#changeWithRetries(settling, forMs, () => wanted, hasTimeLeft));
   }
 
   /**

@@ -107,7 +107,7 @@ export async function runPhases(
         if (lacking !== undefined && recorder.hasAll && !isOver(context)) {
           const unmet = (): readonly string[] => lacking(recorder.events);
           if (hasAdapter && driver === undefined) await forceFailovers(nemesis, unmet);
-          await nemesis.secondChances(unmet, signal);
+          await retrySteps(nemesis, operator, unmet);
         }
         const isComplete = plan.durationMs >= completeFromMs && driver === undefined && recorder.hasAll;
         if (checkNeeds !== undefined && isComplete && !isOver(context))
@@ -152,6 +152,21 @@ async function awaitStore(context: RunContext, clients: Clients): Promise<void> 
     await clients.probe(keeper.running);
     await context.until(hasLeader, pollIntervalMs);
   }
+}
+
+/** How long a change that timed out is requested again, before membership steps are retried. */
+const revertWithinMs = 10_000;
+
+async function retrySteps(
+  nemesis: NemesisRunner,
+  operator: Operator,
+  lacking: () => readonly string[],
+): Promise<void> {
+  const unmet = lacking();
+  // A change that could not be reverted may have left the spare node in the configuration.
+  if (unmet.some((name) => name === 'fault:membership' || name.startsWith('change:')))
+    await operator.settle(revertWithinMs);
+  if (unmet.length > 0) await nemesis.secondChances(lacking, nemesis.context.signal);
 }
 
 /**

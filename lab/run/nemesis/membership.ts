@@ -85,7 +85,7 @@ export const membership: Nemesis<Change> = {
     const away = leaving.filter((node) => spares.includes(node));
     const back = leaving.filter((node) => !spares.includes(node));
     const everyone = new Map([...editOf(back, 'voter'), ...editOf([...away, ...joining], 'outside')]);
-    await operator.change(step, () => everyone);
+    await operator.change(step, () => everyone, everyone);
   },
 };
 

@@ -64,8 +64,13 @@ export interface ClusterOperator {
    * @param choose is called before an attempt, and returns the change to request. It receives the current
    * leader and `isFree`, which is true if all earlier attempts were definitely rejected. If `isFree` is
    * false, `choose` must return the same change as before.
+   * @param owed a change that is made up for after the schedule, even if no leader responds now
    */
-  change(step: string, choose: (leader: NodeId, isFree: boolean) => Edit): Promise<RequestOutcome>;
+  change(
+    step: string,
+    choose: (leader: NodeId, isFree: boolean) => Edit,
+    owed?: Edit,
+  ): Promise<RequestOutcome>;
   takeSnapshot(step: string, node: NodeId): Promise<void>;
   transferLeadership(step: string, to: NodeId): Promise<RequestOutcome>;
 }
