@@ -105,6 +105,11 @@ export async function whyNoFakePeers({ spec, unmapped }: BuiltNode): Promise<NoF
       remedy: `Describe them in a file for --hint. To see which fields are unclear: ${commandFor('rules', spec)}`,
       error: usage(`${unmapped}\n`),
     };
+  if (spec.program.kind === 'compose') {
+    const reason = 'a service of a Compose file cannot run among fake peers';
+    const remedy = 'Use --image with an adapter that starts the nodes, and names their peer protocol.';
+    return { reason, remedy, error: usage(`These tests cannot run, because ${reason}. ${remedy}`) };
+  }
   if (spec.adapter === undefined || (await adapterFor(spec.adapter)).wire !== undefined) return undefined;
   return {
     reason: 'the adapter names no peer protocol',

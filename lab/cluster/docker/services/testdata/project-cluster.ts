@@ -6,7 +6,11 @@ import { diallingAdapter } from '../../testdata/dialling-adapter.ts';
 
 /** Creates a cluster from a copy of `project`, which is inside `folder`. */
 export async function createProjectCluster(runId: string, folder: string): Promise<Cluster> {
-  const program = { kind: 'compose', file: join(folder, 'project/compose.yaml') } as const;
+  const program = {
+    kind: 'compose',
+    file: join(folder, 'project/compose.yaml'),
+    services: ['seed', 'follower'],
+  } as const;
   const adapter = { ...diallingAdapter, ports: () => ({ client: 8080 }) };
   const spec = { program, adapter, cluster: 'auto', env: {} } as const;
   const { create, source } = await chooseCluster(spec, program, { logLine: () => undefined });
