@@ -202,6 +202,10 @@ bench-course-determinism: $(RUNTIME) ## check that 100 seeds of course code repe
 bench-disks: $(RUNTIME) ## compare a cluster's throughput on recorded disks and on loop disks (needs root and Docker); TURNS= CLUSTER=
 	node --conditions=raft-lab:source bench/disks.ts $(or $(TURNS),12) $(filter process docker,$(CLUSTER))
 
+.PHONY: bench-links
+bench-links: $(RUNTIME) ## compare a cluster's throughput on transparent and on assigned links; fails below 0.9; TURNS= CLUSTER=
+	node --conditions=raft-lab:source bench/links.ts $(or $(TURNS),12) $(filter process docker,$(CLUSTER))
+
 .PHONY: bench-containers
 bench-containers: $(RUNTIME) ## run one plan in processes and in containers; fails below 0.9 of the throughput, or if over 5 % of the steps lose their order; SEED= lists the seeds
 	node --conditions=raft-lab:source bench/containers.ts $(SEED)

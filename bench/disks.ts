@@ -1,107 +1,18 @@
 /**
  * `make bench-disks`: compares the throughput of three reference nodes on recorded disks and on loop disks, as
- * processes and in containers. Both clusters of a pair stay up, and take turns under the same load, so that
- * they share the machine's noise. Loop disks need root. The arguments are the number of turns and the kinds of
- * cluster.
+ * processes and in containers. Loop disks need root. The arguments are the number of turns and the kinds of cluster.
  */
-import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
-import type { Endpoint } from '../lab/cluster/adapters/endpoint.ts';
-import { nodeSpec } from '../lab/cluster/node-spec.ts';
-import { buildNode } from '../lab/prepare/build-node.ts';
-import type { Cluster } from '../lab/cluster/cluster.ts';
-import { makeFolder } from '../lab/support/make-folder.ts';
-import { median, temporaryDirectory } from './session.ts';
+import { compare, printHeading, startCluster } from './throughput.ts';
 
 const [turns = '12', kinds = 'process,docker'] = process.argv.slice(2);
-const nodes = ['n1', 'n2', 'n3'];
-const clients = 15;
-const turnMs = 2_000;
-/** The first turns of each cluster are not counted, because the nodes' JIT compilers are still at work. */
-const warmUpTurns = 3;
-const timeoutMs = 10_000;
-const logs = temporaryDirectory('raft-lab-bench-disks');
 
-async function startCluster(kind: 'process' | 'docker', disks: 'loop' | 'recorder'): Promise<Cluster> {
-  const { create, source } = await buildNode(nodeSpec({ cluster: kind }));
-  const runId = `bench-${process.pid}-${kind}-${disks}`;
-  await makeFolder(join(logs, runId));
-  process.env.RAFT_LAB_DISKS = disks;
-  const cluster = await create({
-    runId,
-    source,
-    nodes,
-    voters: nodes,
-    logDirectory: join(logs, runId),
-    env: {},
-    powerCuts: true,
-    heartbeatMs: 250,
-    electionMs: [2_000, 3_000],
-    snapshotEntries: 1_000,
-    readyTimeoutMs: 60_000,
-  });
-  try {
-    if (cluster.diskFaultsSkipped !== undefined) throw new Error(cluster.diskFaultsSkipped.reason);
-    await Promise.all(nodes.map((node) => cluster.start(node)));
-    return cluster;
-  } catch (error) {
-    await cluster[Symbol.asyncDispose]();
-    throw error;
-  }
-}
-
-async function leaderOf(cluster: Cluster): Promise<Endpoint> {
-  for (const deadline = performance.now() + timeoutMs; performance.now() < deadline;) {
-    for (const node of nodes) {
-      const { body } = await cluster
-        .endpoint(node, 'observer')
-        .send({ method: 'GET', path: '/status', timeoutMs });
-      if ((JSON.parse(body) as { role?: string }).role === 'leader') return cluster.endpoint(node, 'clients');
-    }
-    await sleep(50);
-  }
-  throw new Error(`no leader was elected within ${timeoutMs} ms`);
-}
-
-/** Returns the operations per second of clients that alternate between a write and a read. */
-async function throughputOf(cluster: Cluster): Promise<number> {
-  const leader = await leaderOf(cluster);
-  const began = performance.now();
-  let succeeded = 0;
-  const client = async (_: unknown, key: number): Promise<void> => {
-    const request = {
-      path: `/registers/k${key}`,
-      headers: { 'content-type': 'application/json' },
-      timeoutMs,
-    };
-    for (let count = 0; performance.now() - began < turnMs; count += 1) {
-      const write = { method: 'PUT', body: JSON.stringify({ value: `${count}` }) } as const;
-      const { status } = await leader.send({ ...request, ...(count % 2 === 0 ? write : { method: 'GET' }) });
-      if (status === 200) succeeded += 1;
-    }
-  };
-  await Promise.all(Array.from({ length: clients }, client));
-  return (1_000 * succeeded) / (performance.now() - began);
-}
-
-const row = (name: string, ...figures: string[]): void =>
-  void process.stdout.write(`${name.padEnd(14)}${figures.map((figure) => figure.padStart(14)).join('')}\n`);
-const percent = (ratio: number): string => `${Math.round(100 * ratio)} %`;
-
-row('operations/s', 'loop', 'recorder', 'median ratio', 'lowest', 'highest');
+printHeading('loop', 'recorder');
 for (const kind of (['process', 'docker'] as const).filter((name) => kinds.includes(name))) {
-  await using loop = await startCluster(kind, 'loop');
-  await using recorder = await startCluster(kind, 'recorder');
-  const pairs: { readonly loop: number; readonly recorder: number }[] = [];
-  for (let turn = -warmUpTurns; turn < Number(turns); turn += 1) {
-    const pair = { loop: await throughputOf(loop), recorder: await throughputOf(recorder) };
-    if (turn >= 0) pairs.push(pair);
-  }
+  process.env.RAFT_LAB_DISKS = 'loop';
+  await using loop = await startCluster(kind, 'loop', { powerCuts: true });
+  process.env.RAFT_LAB_DISKS = 'recorder';
+  await using recorder = await startCluster(kind, 'recorder', { powerCuts: true });
+  await compare(loop, recorder, Number(turns));
   // A power cut throws if the record does not explain the directory.
-  await Promise.all(nodes.map((node) => recorder.cutPower(node)));
-  const ratios = pairs.map((pair) => pair.recorder / pair.loop);
-  const rates = (['loop', 'recorder'] as const).map((disks) =>
-    median(pairs.map((pair) => pair[disks])).toFixed(0),
-  );
-  row(kind, ...rates, ...[median(ratios), Math.min(...ratios), Math.max(...ratios)].map(percent));
+  await Promise.all(recorder.nodes.map((node) => recorder.cutPower(node)));
 }

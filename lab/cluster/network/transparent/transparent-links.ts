@@ -99,10 +99,15 @@ export class TransparentLinks implements Links, AsyncDisposable {
   }
 
   async resume(node: NodeId): Promise<void> {
-    const { alone = node } = this.#options;
-    if (node !== alone) return this.#change(() => this.#links.resume(node));
+    const { alone, adapter, network } = this.#options;
     // The links of a node that exited by itself are still open.
     if (this.#watches.has(node)) await this.suspend(node);
+    // Fake peers do not retry, so their links must be open before the node is ready.
+    if (alone !== undefined) await this.#change(() => this.#links.resume(node));
+    if (alone !== undefined && node !== alone) {
+      const port = portsOf(adapter, node).peer;
+      return network.shareLocalhost?.(node, [{ protocol: 'tcp', host: '0.0.0.0', port, inode: '' }]);
+    }
     const watch = new AbortController();
     this.#watches.set(node, watch);
     this.#watch(node, watch.signal).catch((cause: unknown) => {

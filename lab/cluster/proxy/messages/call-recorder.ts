@@ -4,7 +4,7 @@ import type { RpcResponse, Call } from '../../../formats/history/rpc.ts';
 import type { MessageRecord } from './message-record.ts';
 import type { Chunk } from './spool.ts';
 
-/** How many recent RPCs to remember. Responses to older ones are ignored. */
+/** How many recent RPCs to remember at least. Responses to forgotten ones are ignored. */
 const callsMax = 2 ** 16;
 
 /**
@@ -43,8 +43,9 @@ export class CallRecorder {
   addCall(link: NodeLink, id: number, call: Call, chunk: Chunk): void {
     this.#calls.delete(id);
     this.#calls.set(id, this.#idOf(link, call, chunk));
-    const [oldest] = this.#calls.keys();
-    if (this.#calls.size > callsMax && oldest !== undefined) this.#calls.delete(oldest);
+    // Evict in batches, because finding a Map's first key walks past all its deleted entries.
+    if (this.#calls.size > 2 * callsMax)
+      for (const old of this.#calls.keys().take(callsMax)) this.#calls.delete(old);
   }
 
   addResponse(re: number, response: RpcResponse, chunk: Chunk): void {

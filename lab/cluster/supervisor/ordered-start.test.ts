@@ -1,0 +1,55 @@
+import { expect, test } from '@jest/globals';
+import type { Adapter, LaunchSettings, NodeHandle } from '../adapters/adapter.ts';
+import { OrderedStart } from './ordered-start.ts';
+
+/** Starts three nodes at once. Only n1 accepts writes, after it has refused some. */
+async function startAll(
+  events: string[],
+  refusals: number,
+  limitMs: number,
+  adapter: Pick<Adapter, 'join'> = {},
+) {
+  using ordered = new OrderedStart(adapter, limitMs);
+  let writes = 0;
+  const send = (id: string) => {
+    const status = id === 'n1' && ++writes > refusals ? 200 : 503;
+    if (status === 200) events.push('write');
+    return Promise.resolve({ status, headers: {}, body: '' });
+  };
+  await Promise.all(
+    ['n1', 'n2', 'n3'].map((id) =>
+      ordered.start({
+        id,
+        start: () => Promise.resolve(void events.push(id)),
+        settings: () => ({ id }) as LaunchSettings,
+        endpoint: { send: () => send(id) },
+        handle: () => ({ id }) as NodeHandle,
+      }),
+    ),
+  );
+}
+
+test('each node starts after a write, and joins before the next one starts', async () => {
+  const events: string[] = [];
+  let joins = 0;
+  await startAll(events, 1, 60_000, {
+    join: (first, { id }) =>
+      ++joins === 1
+        ? Promise.reject(new Error('busy'))
+        : Promise.resolve(void events.push(`${id} joins ${first.id}`)),
+  });
+  expect(events).toEqual(['n1', 'write', 'n2', 'n2 joins n1', 'write', 'n3', 'n3 joins n1']);
+});
+
+test('the nodes also start if no write is accepted', async () => {
+  const events: string[] = [];
+  await startAll(events, Infinity, 0);
+  expect(events).toEqual(['n1', 'n2', 'n3']);
+});
+
+test('a join that keeps failing is a set-up error', async () => {
+  await expect(startAll([], 0, 0, { join: () => Promise.reject(new Error('404')) })).rejects.toMatchObject({
+    code: 'usage',
+    message: expect.stringContaining('n2 could not join n1: 404'),
+  });
+});
