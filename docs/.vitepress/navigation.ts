@@ -25,7 +25,13 @@ const groups: readonly (Readonly<Record<Language, string>> & { readonly pages: r
   {
     en: 'Connecting a node',
     zh: '接入节点',
-    pages: ['docs/{contract,rpc,trace}.md', 'docs/stores.md', 'docs/adapter.md'],
+    pages: [
+      'docs/{contract,rpc,trace}.md',
+      'docs/stores.md',
+      'docs/{client-program,compose}.md',
+      'docs/adapter.md',
+      'docs/{adapter-check,links}.md',
+    ],
   },
   {
     en: 'Testing',

@@ -103,24 +103,27 @@ describeWithNamespaces()('transparent links', () => {
     await expect(ask(cluster, 'n1', 'peer', 'clients')).rejects.toMatchObject({ code: 'closed' });
   });
 
-  test('a node and its fake peers reach each other', async () => {
-    const adapter: Adapter = {
-      links: 'transparent',
-      wire: 'rpc',
-      launch: launchByContract,
-      read: (node) => node.refuse('unsupported', 'no reads'),
-      write: (node) => node.refuse('unsupported', 'no writes'),
-      status: async (node) => (await node.http('GET', '/status')).json as object,
-    };
-    const command = referenceCommand(process.execPath, await referenceNodeDirectory());
-    const result = await runConformanceTests({
-      command,
-      adapter,
-      only: ['one-vote', 'refusals-elect-nobody'],
-      out: scratch,
-    });
-    expect(result).toMatchObject({ outcome: 'passed' });
-  });
+  test.each(['one-vote', 'refusals-elect-nobody'])(
+    'a node and its fake peers reach each other: %s',
+    async (only) => {
+      const adapter: Adapter = {
+        links: 'transparent',
+        wire: 'rpc',
+        launch: launchByContract,
+        read: (node) => node.refuse('unsupported', 'no reads'),
+        write: (node) => node.refuse('unsupported', 'no writes'),
+        status: async (node) => (await node.http('GET', '/status')).json as object,
+      };
+      const command = referenceCommand(process.execPath, await referenceNodeDirectory());
+      const result = await runConformanceTests({
+        command,
+        adapter,
+        only,
+        out: scratch,
+      });
+      expect(result).toMatchObject({ outcome: 'passed' });
+    },
+  );
 
   test('kill -9 of the lab leaves no process, and so no namespace', async () => {
     const runId = `killed-namespaces-${process.pid}`;
