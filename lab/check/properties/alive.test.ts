@@ -81,3 +81,15 @@ describe('alive', () => {
     expect(alive(run.build())).toMatchObject({ verdict: 'undecided' });
   });
 });
+
+test.each([
+  { f: 'start-failed', value: { reason: 'not-ready', message: 'n1 was not ready.', output: '' } },
+  { f: 'exit', value: { code: null, signal: 'SIGKILL', limit: 'it used too much memory', output: '' } },
+] as const)('a limit of the contract does not fail a store with an adapter ($f)', (event) => {
+  const history = [
+    { index: 0, time: 70e9, process: 'observer', type: 'info', node: 'n1', ...event } as const,
+  ];
+  const facts = { ...new RunBuilder().build(), history };
+  expect(alive(facts)).toMatchObject({ verdict: 'fail' });
+  expect(alive({ ...facts, progressWithinMs: 60_000 })).toMatchObject({ verdict: 'undecided' });
+});

@@ -49,14 +49,14 @@ export async function clusterToExamine(
   { create, source }: BuiltNode,
   options: Pick<ClusterOptions, 'runId' | 'env' | 'readyTimeoutMs' | 'logDirectory'>,
 ): Promise<Cluster> {
-  await clearLogs(options.logDirectory, nodes);
+  await clearLogs(options.logDirectory);
   const env = { ...examinedEnvironment, ...options.env };
   return cleanup.use(await create({ ...examinedCluster, ...options, source, env }));
 }
 
 /** Reads what the nodes printed. Call this after the cluster was disposed of, which completes the files. */
 export function examinedOutput(logDirectory: string): Promise<NodeOutput> {
-  return readLogs(logDirectory, nodes);
+  return readLogs(logDirectory);
 }
 
 export interface ExamineOptions {

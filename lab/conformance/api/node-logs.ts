@@ -1,5 +1,5 @@
 /** The folder with the logs of the examined nodes. */
-import { readFile, rm } from 'node:fs/promises';
+import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { NodeOutput } from '../../results/report/node-output.ts';
@@ -8,18 +8,24 @@ import { writeError } from '../../support/lab-error.ts';
 import { makeFolder } from '../../support/make-folder.ts';
 
 /** Creates the folder, and removes the logs of an earlier examination, to which the nodes would append. */
-export async function clearLogs(directory: string, nodes: readonly NodeId[]): Promise<void> {
+export async function clearLogs(directory: string): Promise<void> {
   try {
     await makeFolder(directory);
+    const nodes = await nodesIn(directory);
     await Promise.all(nodes.map((node) => rm(join(directory, `${node}.log`), { force: true })));
   } catch (cause) {
     throw writeError(`cannot write to ${directory}`, cause, 'Choose another path with --out.');
   }
 }
 
-export async function readLogs(directory: string, nodes: readonly NodeId[]): Promise<NodeOutput> {
+export async function readLogs(directory: string): Promise<NodeOutput> {
   const logs = new Map<NodeId, string>();
-  for (const node of nodes)
+  for (const node of await nodesIn(directory))
     logs.set(node, (await ifPresent(readFile(join(directory, `${node}.log`), 'utf8'))) ?? '');
   return { logs, path: directory };
+}
+
+async function nodesIn(directory: string): Promise<NodeId[]> {
+  const files = (await ifPresent(readdir(directory))) ?? [];
+  return files.flatMap((file) => /^(n\d+)\.log$/.exec(file)?.[1] ?? []).sort();
 }
