@@ -173,7 +173,7 @@ export const serviceTexts = {
 /** `reads-need-round` for a follower. It may have used its own state, or asked a deposed leader. */
 export const followerRead: RuleTexts = [
   '{}, a follower, served a read that no leader had confirmed with a majority.',
-  'A follower forwards a read to the leader or asks it for a read index, and the leader first hears from a majority.',
+  'A follower forwards a read to the leader or asks it for a read index, and the leader first confirms it with a majority.',
   '跟随者 {} 响应了读请求，但没有领导者向多数派确认过这次读。',
   '跟随者把读请求转发给领导者，或向它索取读索引；领导者先得到多数派的响应。',
 ];
