@@ -124,6 +124,8 @@ export interface Cluster extends AsyncDisposable {
   readonly kind: ClusterKind;
   /** Whether the nodes run through an adapter, instead of implementing `docs/contract.md`. */
   readonly hasAdapter?: boolean;
+  /** Whether the adapter declares that the nodes keep no data across restarts. */
+  readonly inMemory?: boolean;
   /** Whether all network traffic between the nodes passes the links, whatever address they dial. */
   readonly hasTransparentLinks?: boolean;
   readonly nodes: readonly NodeId[];

@@ -130,6 +130,7 @@ export interface Members {
 
 /** The status that a node reports about itself. The checks that need a missing field are skipped. */
 export type AdapterStatus = Partial<Omit<Status, 'id' | 'features'>>;
+export type StatusWithRole = AdapterStatus & Pick<Status, 'role' | 'leader'>;
 
 export interface Mismatch {
   readonly found: string | null;
@@ -204,5 +205,5 @@ export interface Adapter {
 /** An adapter that has a compare-and-set and a status. The package exports this type as `Adapter`. */
 export interface FullAdapter extends Adapter {
   compareAndSet(node: NodeHandle, key: string, from: string | null, to: string): Promise<boolean | Mismatch>;
-  status(node: NodeHandle): Promise<AdapterStatus & Pick<Status, 'role' | 'leader'>>;
+  status(node: NodeHandle): Promise<StatusWithRole>;
 }

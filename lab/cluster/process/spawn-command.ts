@@ -163,7 +163,7 @@ function wrap({ argv, environment, user, hostsFile, entry = [], recorder }: Comm
       ? [...shell, ...restore, ...argv]
       : // With slave propagation, a disk that the lab unmounts is also unmounted in this namespace.
         ['unshare', '--mount', '--propagation=slave', ...asRoot, ...shell, hostsFile, ...restore, ...argv];
-  const [program, ...args] = [...entry, ...whole];
+  const [program = '', ...args] = [...entry, ...whole];
   return user === undefined ? [program, ...args] : boundedCommand([program, ...args]);
 }
 

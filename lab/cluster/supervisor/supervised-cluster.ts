@@ -96,6 +96,7 @@ export class SupervisedCluster implements Cluster {
   readonly captureSkipped: Cluster['captureSkipped'];
   readonly token: string;
   readonly hasAdapter: boolean;
+  readonly inMemory: boolean;
   readonly hasTransparentLinks: boolean;
   readonly promotesLearners: boolean;
   readonly peerBytesSent: Cluster['peerBytesSent'];
@@ -146,6 +147,7 @@ export class SupervisedCluster implements Cluster {
     const names = namesIn(options.nodes, (node) => parts.addressesOf(node).peers);
     this.kind = kind;
     this.hasAdapter = adapter !== undefined;
+    this.inMemory = adapter?.inMemory === true;
     this.hasTransparentLinks = links instanceof TransparentLinks;
     this.#hasFakePeers = alone !== undefined;
     this.nodes = options.nodes;

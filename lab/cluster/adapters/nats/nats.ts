@@ -3,7 +3,7 @@
  * retains only the last message of each subject. That message's sequence number serves as the key's version.
  */
 import type { NodeId } from '../../../formats/history/history.ts';
-import type { FullAdapter, NodeHandle, AdapterStatus } from '../adapter.ts';
+import type { FullAdapter, NodeHandle, StatusWithRole } from '../adapter.ts';
 import { NatsConnection, type NatsReply } from './connection.ts';
 
 const stream = 'registers';
@@ -93,7 +93,7 @@ export const nats: FullAdapter = {
   },
 };
 
-function statusOf(node: NodeHandle, leader: NodeId | null, lastIndex: number | undefined): AdapterStatus {
+function statusOf(node: NodeHandle, leader: NodeId | null, lastIndex: number | undefined): StatusWithRole {
   const cluster = clusters.get(node.token);
   if (cluster === undefined || leader === null) return { role: 'follower', leader: null };
   const before = cluster.leaderships.get(node.id);

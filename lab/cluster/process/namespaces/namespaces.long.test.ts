@@ -111,10 +111,13 @@ describeWithNamespaces()('transparent links', () => {
         wire: 'rpc',
         launch: launchByContract,
         read: (node) => node.refuse('unsupported', 'no reads'),
-        write: (node) => node.refuse('unsupported', 'no writes'),
+        async write(node, key, value) {
+          const { status, body } = await node.http('PUT', `/registers/${key}`, { value });
+          if (status !== 200) throw new Error(body);
+        },
         status: async (node) => (await node.http('GET', '/status')).json as object,
       };
-      const command = referenceCommand(process.execPath, await referenceNodeDirectory());
+      const command = referenceCommand(process.execPath, await referenceNodeDirectory(), undefined);
       const result = await runConformanceTests({
         command,
         adapter,
