@@ -31,7 +31,7 @@ const requestTimeoutMs = 3_000;
 const retryMs = 100;
 /** An adapter's error may quote the response before it names the fix. */
 const resultCharactersMax = 800;
-/** One wrong response may be a rare bug of the store, or follow a stall of the machine. An adapter's mistake repeats. */
+/** One wrong response may be a rare bug of the store, or follow a stall of the machine. An adapter's bug repeats. */
 const attemptsMin = 3;
 
 export class Probe {

@@ -137,7 +137,9 @@ test.each<[string, SetupProblem, Change]>([
     'a write that only creates',
     'overwrite',
     (right) => ({
-      write: async (node, key, value) => void (await right.compareAndSet(node, key, null, value)),
+      write: async (node, key, value) => {
+        await right.compareAndSet(node, key, null, value);
+      },
     }),
   ],
   [

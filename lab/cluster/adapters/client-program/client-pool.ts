@@ -73,7 +73,7 @@ export class ClientPool {
     // The request with the most time left goes first. In order of arrival, a long queue would leave every request
     // too little time, and a slow store would seem unavailable.
     for (const call of [...this.#waiting].toSorted((a, b) => b.untilMs - a.untilMs)) {
-      if (this.#roomFor(call) === 0) continue;
+      if (!this.#hasRoomFor(call)) continue;
       const processes = [...this.#processes];
       const idle = processes.find((child) => child.isReady && !this.#busy.has(child));
       const isNeeded = call.hasWaited || processes.length === 0;
@@ -83,12 +83,9 @@ export class ClientPool {
     }
   }
 
-  /** Returns how many more requests of this kind may be in progress. */
-  #roomFor(call: Call): number {
-    const room = processesMax - this.#busy.size;
-    return isWrite(call)
-      ? Math.min(room, writersMax - [...this.#busy.values()].filter(isWrite).length)
-      : room;
+  #hasRoomFor(call: Call): boolean {
+    const busy = [...this.#busy.values()];
+    return busy.length < processesMax && (!isWrite(call) || busy.filter(isWrite).length < writersMax);
   }
 
   #assign(call: Call, child: ClientProcess): void {
