@@ -17,6 +17,8 @@ export function problemsOf(store: Store): Found[] {
 const excludes: Partial<Record<Field, readonly Field[]>> = {
   command: ['arguments'],
   compose: ['command', 'arguments', 'image', 'bootstrap', 'join'],
+  // A node that bootstraps alone would not count its fake peers as voters, and so fail the conformance tests.
+  wire: ['bootstrap', 'join', 'joinRequest', 'joinCommand'],
   client: ['read', 'write', 'cas', 'status', 'refused'],
 };
 const requires: Partial<Record<Field, Field>> = { operations: 'client', wire: 'peerPort' };

@@ -37,6 +37,7 @@ const invalid = [
   'status: GET /status',
   'status: { request: GET /status }',
   'wire: etcd',
+  'wire: etcd\npeerPort: 1\njoin: -j n1',
 ];
 
 test('an error has its line, its cause and a fix', async () => {

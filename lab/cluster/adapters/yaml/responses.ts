@@ -45,7 +45,7 @@ function hasFields(json: unknown, fields: Exclude<Condition, string>, fill: Fill
 /** A text matches only whole words, so that `ok` does not match "broken". */
 function bodyPattern(text: string): RegExp {
   if (text === '') return /^$/;
-  const literal = text.replaceAll(/\W/g, '\\$&');
+  const literal = text.replaceAll(/[^\w\s]/g, '\\$&').replaceAll(/\s+/g, '\\s+');
   const [start, end] = [/^\w/, /\w$/].map((edge) => (edge.test(text) ? '\\b' : ''));
   return patternOf(text) ?? new RegExp(`${start}${literal}${end}`, 'i');
 }

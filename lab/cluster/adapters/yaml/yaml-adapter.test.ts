@@ -155,6 +155,7 @@ describe('responses', () => {
     ['value: v', '200 {"error":"timeout"}', 'unknown'],
     ['value: /v=(\\w+)/', '200 v=vqaqv;', 'a'],
     ['missing: not found', '503 leader not found', 'unknown'],
+    ['missing: not\u00A0found', '404 not found', null],
     ['missing: 500 not found', '500 Key not found.', null],
     ["missing: { v: '', error: null }", '200 {"v":""}', null],
     ["missing: { v: '', error: null }", '200 {"v":"","error":"timeout"}', 'unknown'],
