@@ -134,7 +134,9 @@ export async function startRoutedContainers(
     return [node, holder];
   }
 
-  const applyRules = async (commands: string): Promise<void> => void (await router.run('nft -f -', commands));
+  const applyRules = async (commands: string): Promise<void> => {
+    await router.run('nft -f -', commands);
+  };
   await router.run('ip -batch -', routerRoutes).catch(unsupported);
   await applyRules(`${routerRules(ips)}\n${isolationRules}`).catch(unsupported);
   const holders = new Map(await allFinished(runningNodes(options).map(startHolder)).catch(unsupported));

@@ -37,14 +37,19 @@ import { createProjectCluster } from './testdata/project-cluster.ts';
     const engine = await requireEngine();
     folder = resources.use(await mkdtempDisposable(join(tmpdir(), 'raft-lab-compose-'))).path;
     await cp(join(import.meta.dirname, 'testdata/project'), inProject(), { recursive: true });
+    await cp(join(import.meta.dirname, 'testdata/entry.mjs'), inProject('entry.mjs'));
     await cp(join(import.meta.dirname, '../../testdata/dialling-node.mjs'), inProject('dialling-node.mjs'));
     await writeFile(
       inProject('.env'),
       `COMPOSE_PROJECT_NAME=${name}\nTAG=${name}\nBASE=${image}\nSUBNET=${subnet}`,
     );
     await engine.getImage(image).tag({ repo: name });
-    resources.defer(async () => void (await engine.getImage(name).remove()));
-    resources.defer(async () => void (await compose('down', '--volumes')));
+    resources.defer(async () => {
+      await engine.getImage(name).remove();
+    });
+    resources.defer(async () => {
+      await compose('down', '--volumes');
+    });
     await compose('up', '--detach', 'monitor');
     await eventually(async () => expect((before = await stateOfUser())).toMatchObject({ volume: 'mine\n' }));
   });
@@ -55,7 +60,9 @@ import { createProjectCluster } from './testdata/project-cluster.ts';
     await Promise.all(cluster.nodes.map((node) => cluster.start(node)));
     const engine = await requireEngine();
     const { Config: built } = await engine.getContainer(`raft-lab-${runId}-service-seed`).inspect();
-    resources.defer(async () => void (await engine.getImage(built.Image).remove({ noprune: true })));
+    resources.defer(async () => {
+      await engine.getImage(built.Image).remove({ noprune: true });
+    });
     const call = (node: string, route: string) => callRoute(cluster, node, route);
     for (const host of ['seed', 'first', 'leader', `${subnet}.10`])
       await eventually(async () => expect(await call('n2', `dial/${host}:7000`)).toBe('first peer'));

@@ -60,9 +60,11 @@ export class StartOrder {
 
   /** Returns false after a timeout. */
   async #until(isMet: () => boolean | Promise<boolean>): Promise<boolean> {
-    for (const untilMs = performance.now() + waitMsMax; performance.now() < untilMs; await sleep(pollMs)) {
+    const untilMs = performance.now() + waitMsMax;
+    while (performance.now() < untilMs) {
       this.#over.signal.throwIfAborted();
       if (await isMet()) return true;
+      await sleep(pollMs);
     }
     return false;
   }
