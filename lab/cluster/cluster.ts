@@ -209,7 +209,7 @@ export interface Cluster extends AsyncDisposable {
    * only with systems such as etcd, in which a node is added before it starts.
    */
   onEmptied?(listener: (node: NodeId) => void): void;
-  /** Calls `listener` if an adapter's client program is late, so that the node may only seem unavailable. */
+  /** Calls `listener` if an adapter's client program is late or crashes, so that the node may only seem unavailable. */
   onClientStall?(listener: (stall: { readonly node: NodeId; readonly message: string }) => void): void;
   /** Resolves if the infrastructure fails, for example if the container engine is stopped. */
   readonly failure?: Promise<LabError>;

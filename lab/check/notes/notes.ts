@@ -12,7 +12,15 @@ import { servingIntervals } from '../facts/majorities.ts';
 import { hasWritten } from '../../formats/history/operations.ts';
 
 export function notesOn(facts: Facts): string[] {
-  return [applyOrder, stalledNode, lowThroughput, slowRecovery, spuriousElections, powerEstimate]
+  return [
+    applyOrder,
+    stalledNode,
+    faultyClient,
+    lowThroughput,
+    slowRecovery,
+    spuriousElections,
+    powerEstimate,
+  ]
     .map((note) => note(facts))
     .filter((note) => note !== undefined);
 }
@@ -23,6 +31,10 @@ function stalledNode(facts: Facts): string | undefined {
   if (first === undefined) return undefined;
   const { node, fromNs, waits } = first;
   return `${node} stalled at ${seconds(fromNs)}, although no fault was blocking it. It was waiting at: ${waits.join(', ')}.`;
+}
+
+function faultyClient({ history }: Facts): string | undefined {
+  return history.find((event) => event.f === 'client-stall')?.value.message;
 }
 
 /** Warns if a store with an adapter needed longer than the plan assumes. Most faults then end too early. */

@@ -25,7 +25,7 @@ export const withoutTerms: Skip = {
 
 export function withoutFeature(feature: string, { hasAdapter }: Pick<Facts, 'hasAdapter'> = {}): Skip {
   return {
-    reason: `no node lists the feature "${feature}"`,
+    reason: `${hasAdapter === true ? 'the adapter lacks' : 'no node lists'} the feature "${feature}"`,
     remedy:
       hasAdapter === true
         ? withoutTerms.remedy

@@ -1,4 +1,5 @@
 /** Forms a new cluster one node at a time, for systems in which the first node bootstraps and the others join it. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeId } from '../../formats/history/history.ts';
 import { messageOf, usage } from '../../support/lab-error.ts';
 import { retry } from '../../support/retry.ts';
@@ -19,13 +20,18 @@ export interface StartingNode {
 export class OrderedStart implements Disposable {
   readonly #adapter: Pick<Adapter, 'join'>;
   readonly #limitMs: number;
+  readonly #settleMs: number;
   readonly #started = new Map<NodeId, StartingNode>();
   #turn: Promise<unknown> = Promise.resolve();
   #hasGivenUp = false;
   #isDisposed = false;
 
-  /** @param limitMs how long to wait for a write, and for a join */
-  constructor(adapter: Pick<Adapter, 'join'>, limitMs: number) {
+  /**
+   * @param limitMs how long to wait for a write, and for a join
+   * @param settleMs how long a new node gets no requests. Many listen before they have bootstrapped or joined.
+   */
+  constructor(adapter: Pick<Adapter, 'join'>, limitMs: number, settleMs = 0) {
+    this.#settleMs = settleMs;
     this.#adapter = adapter;
     this.#limitMs = limitMs;
   }
@@ -55,6 +61,7 @@ export class OrderedStart implements Disposable {
     if (first !== undefined && !this.#hasGivenUp)
       await this.#repeat(() => Promise.any(members.map(write))).catch(() => this.#giveUp());
     await node.start();
+    if (!this.#hasGivenUp) await sleep(this.#settleMs);
     this.#started.set(node.id, node);
     if (first === undefined) return;
     const join = async (): Promise<void> =>

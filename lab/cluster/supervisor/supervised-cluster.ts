@@ -176,7 +176,7 @@ export class SupervisedCluster implements Cluster {
     this.#resources.defer(() => adapter?.dispose?.(token));
     if (alone === undefined && (adapter?.startsInOrder === true || adapter?.join !== undefined))
       this.#orderedStart = this.#resources.use(
-        new OrderedStart(adapter, options.readyTimeoutMs + 5 * options.electionMs[1]),
+        new OrderedStart(adapter, options.readyTimeoutMs + 5 * options.electionMs[1], options.electionMs[1]),
       );
     this.#joins =
       adapter?.members && new JoinCoordinator(adapter.members, voters, this.#controlWith(names, alone));

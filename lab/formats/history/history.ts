@@ -264,7 +264,7 @@ export const observerEventSchema = z.discriminatedUnion('f', [
   aboutRun('processor-wait', { ms: z.number(), loadPerCore: z.number().optional() }),
   /** The lab or its environment failed. This never counts against a node. */
   aboutRun('lab-failure', { message: z.string() }),
-  /** An adapter's client program was late, for the first time at this node. */
+  /** An adapter's client program was late or crashed, for the first time at this node. */
   aboutNode('client-stall', { message: z.string() }),
   /** A simulated node used more work, messages or memory than the simulator allows. */
   aboutNode('limit', { kind: z.string(), message: z.string(), remedy: z.string().optional() }),

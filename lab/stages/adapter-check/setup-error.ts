@@ -1,12 +1,13 @@
 /** The text of a set-up error. */
 import type { RawExchange } from '../../cluster/adapters/transcript.ts';
 import type { NodeId } from '../../formats/history/history.ts';
+import { exceptionRows } from '../../results/report/node-output.ts';
 import { LabError } from '../../support/lab-error.ts';
 
 const problems = {
   exited: [
     'a node exited before any fault was injected',
-    'Check the command and its arguments against the output.',
+    'Check the command and its arguments against the output. If they are right, the crash is a bug of the store.',
   ],
   'not-ready': [
     'a node did not become ready at its first start',
@@ -110,5 +111,7 @@ function describeOutput(node: NodeId, output: string): string {
   if (output.trim() === '') return `  ${node} printed nothing.`;
   const lines = output.trim().split('\n');
   if (lines.length > outputLinesMax) lines.splice(outputLinesMax / 3, lines.length - outputLinesMax, '…');
-  return [`  ${node} printed:`, ...lines].join('\n    ');
+  const exception = exceptionRows({ logs: new Map(), atExit: { output } });
+  const rows = exception.map(([label, text]) => `\n  ${label.padEnd(10)}${text}`);
+  return [`  ${node} printed:`, ...lines].join('\n    ') + rows.join('');
 }

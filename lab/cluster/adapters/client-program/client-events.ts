@@ -3,9 +3,9 @@ import type { NodeId } from '../../../formats/history/history.ts';
 import type { LabError } from '../../../support/lab-error.ts';
 
 export interface ClientListener {
-  /** The program did not start, exited, or broke the protocol. It gets no further requests. */
+  /** The program has never worked, or broke the protocol. It gets no further requests. */
   onFailure(error: LabError): void;
-  /** The program has not responded long after a request's timeout. */
+  /** The program has crashed, or has not responded long after a request's timeout. */
   onStall(stall: { readonly node: NodeId; readonly message: string }): void;
 }
 

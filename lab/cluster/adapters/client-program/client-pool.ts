@@ -78,9 +78,34 @@ export class ClientPool {
       const idle = processes.find((child) => child.isReady && !this.#busy.has(child));
       const isNeeded = call.hasWaited || processes.length === 0;
       if (idle !== undefined) this.#assign(call, idle);
-      else if (isNeeded && processes.every(({ isReady }) => isReady))
-        this.#processes.add(new ClientProcess({ ...this.#options, onReady: () => this.#dispatch() }));
+      else if (isNeeded && processes.every(({ isReady }) => isReady)) this.#startProcess();
     }
+  }
+
+  #startProcess(): void {
+    const child: ClientProcess = new ClientProcess({
+      ...this.#options,
+      onReady: () => this.#dispatch(),
+      onCrash: (error) => {
+        this.#options.onCrash(error);
+        this.#busy.get(child)?.reject(new EndpointError('closed', 'the client program has crashed'));
+        this.#replace(child);
+      },
+    });
+    this.#processes.add(child);
+  }
+
+  #replace(child: ClientProcess): void {
+    void child.end();
+    this.#processes.delete(child);
+    this.#release(child);
+  }
+
+  #release(child: ClientProcess): void {
+    const call = this.#busy.get(child);
+    if (call !== undefined) clearTimers(call);
+    this.#busy.delete(child);
+    this.#dispatch();
   }
 
   #hasRoomFor(call: Call): boolean {
@@ -91,11 +116,6 @@ export class ClientPool {
   #assign(call: Call, child: ClientProcess): void {
     const { node, lateMs, hungMs, onLate } = this.#options;
     const leftMs = Math.max(1, Math.floor(call.untilMs - performance.now()));
-    const release = (): void => {
-      clearTimers(call);
-      this.#busy.delete(child);
-      this.#dispatch();
-    };
     this.#waiting.delete(call);
     this.#busy.set(child, call);
     clearTimers(call);
@@ -103,15 +123,11 @@ export class ClientPool {
       call.reject(new EndpointError('timeout', 'the client program did not respond')),
     );
     after(call, leftMs + lateMs, () => onLate(call.request));
-    after(call, leftMs + lateMs + hungMs, () => {
-      void child.end();
-      this.#processes.delete(child);
-      release();
-    });
+    after(call, leftMs + lateMs + hungMs, () => this.#replace(child));
     const request = { ...call.request, node: node.id, address: node.address, timeoutMs: leftMs };
     child.send(request, (response) => {
       call.resolve(response);
-      release();
+      this.#release(child);
     });
   }
 

@@ -16,8 +16,10 @@ export interface ProcessOptions {
   readonly watchdog: Watchdog;
   readonly startMs: number;
   readonly onReady: () => void;
-  /** Called if the process does not start, exits, or breaks the protocol. */
+  /** Called if the process does not start, or breaks the protocol. */
   readonly onFailure: (error: LabError) => void;
+  /** Called if it exits after it was ready. */
+  readonly onCrash: (error: LabError) => void;
 }
 
 interface Pending {
@@ -131,14 +133,19 @@ export class ClientProcess {
 
   #onExit(how: string): void {
     const fail = (): void => {
-      if (this.#isReady) this.#fail(`exited with ${how}`, 'Catch every error, and respond with "ok": false');
+      if (this.#isReady)
+        this.#fail(
+          `exited with ${how}`,
+          'Catch every error, and respond with "ok": false',
+          this.#options.onCrash,
+        );
       else this.#fail(`exited with ${how} before it printed {"ready": true}`, 'Try the command in a shell');
     };
     this.#child.on('close', fail);
     setTimeout(fail, lastOutputMs).unref();
   }
 
-  #fail(problem: string, fix: string): void {
+  #fail(problem: string, fix: string, report = this.#options.onFailure): void {
     if (this.#ended !== undefined) return;
     void this.end();
     const lines = [
@@ -146,6 +153,6 @@ export class ClientProcess {
       ...(this.#pending ? [`Its last request: ${JSON.stringify(this.#pending.request)}`] : []),
       ...(this.output === '' ? [] : ['Its last output:', this.output]),
     ];
-    this.#options.onFailure(new LabError('environment', lines.join('\n')));
+    report(new LabError('environment', lines.join('\n')));
   }
 }

@@ -89,6 +89,14 @@ test('a late response is discarded, and its process is used again', async () => 
   await until(async () => (await client.read(client.node(), 'x')) === pid);
 });
 
+test('a process that crashes after the program has worked is replaced, and its outcome is unknown', async () => {
+  await using client = open();
+  const pid = await client.read(client.node(), 'x');
+  await expect(client.write(client.node(), 'crash', '1')).rejects.toMatchObject({ code: 'closed' });
+  expect(await client.read(client.node(), 'x')).not.toBe(pid);
+  expect(client).toMatchObject({ failures: [], stalls: ['n1'] });
+});
+
 test('a hung process is replaced', async () => {
   await using client = open({}, { hungMs: 10 });
   const pid = await client.read(client.node(), 'x');

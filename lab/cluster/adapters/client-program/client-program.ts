@@ -81,6 +81,7 @@ class ClusterClients {
   #watchdog: Promise<Watchdog | undefined> | undefined;
   #closed: Promise<void> | undefined;
   #failure: LabError | undefined;
+  #hasWorked = false;
 
   constructor(token: string, options: ClientProgramOptions & ClientLimits) {
     this.#token = token;
@@ -94,7 +95,9 @@ class ClusterClients {
       throw new EndpointError('not-sent', this.#failure?.message ?? 'the cluster has ended');
     const pool = this.#pools.get(node.address) ?? this.#createPool(node, watchdog);
     this.#pools.set(node.address, pool);
-    return pool.send(request, node.leftMs);
+    const response = await pool.send(request, node.leftMs);
+    this.#hasWorked ||= response.ok;
+    return response;
   }
 
   close(): Promise<void> {
@@ -125,6 +128,10 @@ class ClusterClients {
       environment: { [markName]: this.#mark },
       watchdog,
       onFailure: (error) => this.#fail(error),
+      onCrash: (error) => {
+        if (this.#hasWorked) clientListeners.get(this.#token)?.onStall({ node: id, message: error.message });
+        else this.#fail(error);
+      },
       onLate: ({ op }) => {
         const message = `The client program did not respond to a ${op} request for ${id} in time, so the store may only seem unavailable. Make it give up after "timeoutMs" (docs/client-program.md).`;
         clientListeners.get(this.#token)?.onStall({ node: id, message });
