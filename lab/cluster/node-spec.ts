@@ -23,9 +23,9 @@ export type Program =
       readonly kind: 'compose';
       readonly file: string;
       /** The services that are nodes, n1 first. */
-      readonly services?: string[] | undefined;
+      readonly services?: readonly string[] | undefined;
       /** The services that run once, to bootstrap the cluster. */
-      readonly setup?: string[] | undefined;
+      readonly setup?: readonly string[] | undefined;
     }
   | ({ readonly kind: 'course'; readonly folder: string } & Optional<'hint' | 'image'>);
 
@@ -55,8 +55,8 @@ export interface NodeOptions extends Optional<'folder' | 'course' | 'hint' | 'im
   readonly cmd?: string | Argv | undefined;
   readonly compose?: string | undefined;
   /** With `compose`. Only a YAML adapter sets these two. */
-  readonly services?: string[] | undefined;
-  readonly setupServices?: string[] | undefined;
+  readonly services?: readonly string[] | undefined;
+  readonly setupServices?: readonly string[] | undefined;
   readonly reference?: boolean | undefined;
   readonly cluster?: NodeSpec['cluster'] | undefined;
   readonly adapter?: NodeSpec['adapter'];

@@ -27,7 +27,7 @@ test('explains an unknown name, a missing file and an incomplete adapter', async
   );
   const file = join(folder, 'half.mjs');
   await writeFile(file, 'export const adapter = { launch() {}, read() {} };');
-  await expect(adapterFor(file)).rejects.toThrow('write, compareAndSet, status');
+  await expect(adapterFor(file)).rejects.toThrow('Missing methods: write.');
 });
 
 test('excludes power cuts and disk failures for a system that acknowledges unflushed writes', async () => {

@@ -35,8 +35,8 @@ export const nodeRecordSchema = z.strictObject({
     z.strictObject({
       kind: z.literal('compose'),
       file: z.string(),
-      services: z.array(z.string()).optional(),
-      setup: z.array(z.string()).optional(),
+      services: z.array(z.string()).readonly().optional(),
+      setup: z.array(z.string()).readonly().optional(),
     }),
     /**
      * The folder of a student's Raft implementation for MIT's course. A replay rebuilds the node from this
