@@ -1,7 +1,5 @@
 /** The library API: generate or read a plan, run it on a cluster, and check the history. */
 import './support/needs-node.ts';
-import type { Adapter, FullAdapter } from './cluster/adapters/adapter.ts';
-import { adapterFor as loadAdapter } from './cluster/adapters/load-adapter.ts';
 
 export type { ClusterOptions, NodeSource } from './cluster/cluster.ts';
 export type {
@@ -16,6 +14,7 @@ export type {
   LaunchSettings,
   NodeHandle,
 } from './cluster/adapters/adapter.ts';
+export { adapterFor } from './cluster/adapters/public-loader.ts';
 export type { HistoryEvent } from './formats/history/history.ts';
 export { readHistory } from './formats/history/read-history.ts';
 export { LabError, type LabErrorCode } from './support/lab-error.ts';
@@ -37,14 +36,3 @@ export {
   /** @deprecated Use `generatePlan`. */
   generatePlan as drawPlan,
 } from './formats/plan/generate/generate-plan.ts';
-
-/** Loads an adapter by name or path, or validates an object. A module's adapter is assumed to have the type `Adapter`. */
-export const adapterFor = loadAdapter as <Source extends string | Adapter>(
-  source: Source,
-) => Promise<
-  Source extends `${string}.${'yaml' | 'yml'}`
-    ? Adapter
-    : Source extends string | FullAdapter
-      ? FullAdapter
-      : Adapter
->;

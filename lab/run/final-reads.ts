@@ -71,7 +71,7 @@ async function readWithout(
   return isRead;
 }
 
-function isolating(node: NodeId, rest: readonly NodeId[]): LinkRule[] {
+export function isolating(node: NodeId, rest: readonly NodeId[]): LinkRule[] {
   return rest.flatMap((other): LinkRule[] => [
     { flow: { from: node, to: other }, effect: { kind: 'black-hole' } },
     { flow: { from: other, to: node }, effect: { kind: 'black-hole' } },

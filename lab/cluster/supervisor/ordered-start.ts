@@ -17,6 +17,10 @@ export interface StartingNode {
   readonly handle: (timeoutMs: number) => NodeHandle;
 }
 
+export function startsInOrder(adapter: Adapter): boolean {
+  return adapter.startsInOrder === true || adapter.join !== undefined;
+}
+
 export class OrderedStart implements Disposable {
   readonly #adapter: Pick<Adapter, 'join'>;
   readonly #limitMs: number;

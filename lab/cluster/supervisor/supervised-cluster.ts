@@ -27,7 +27,7 @@ import type { NodeHost } from './node-host.ts';
 import { NodeLog } from './node-log.ts';
 import { loadPerCore, processorWaitMs } from '../process/proc.ts';
 import { NodeSupervisor, type LinkGate } from './node-supervisor.ts';
-import { OrderedStart, type StartingNode } from './ordered-start.ts';
+import { OrderedStart, startsInOrder, type StartingNode } from './ordered-start.ts';
 import { RecorderControl } from './recorder-control.ts';
 import { openPeers } from '../peers/open-peers.ts';
 
@@ -174,7 +174,7 @@ export class SupervisedCluster implements Cluster {
       });
     this.#resources = resources.move();
     this.#resources.defer(() => adapter?.dispose?.(token));
-    if (alone === undefined && (adapter?.startsInOrder === true || adapter?.join !== undefined))
+    if (alone === undefined && adapter !== undefined && startsInOrder(adapter))
       this.#orderedStart = this.#resources.use(
         new OrderedStart(adapter, options.readyTimeoutMs + 5 * options.electionMs[1], options.electionMs[1]),
       );

@@ -4,6 +4,7 @@
  */
 import { partialStatusSchema, type NodeId } from '../../formats/history/history.ts';
 import { adapterLimitMs } from '../../formats/history/limits.ts';
+import { isolating } from '../../run/final-reads.ts';
 import { Probe, type Call, type ProbedCluster, type Setback } from './probe.ts';
 import type { SetupProblem } from './setup-error.ts';
 
@@ -12,11 +13,15 @@ export interface CheckOptions {
   readonly electionMs: readonly [min: number, max: number];
   readonly hasStatus: boolean;
   readonly hasCas: boolean;
+  /** Whether the other nodes have joined the first one. */
+  readonly hasJoiners: boolean;
   readonly signal: AbortSignal;
 }
 
 const stepMsMin = 10_000;
 const electionsInStep = 3;
+const votersMin = 3;
+const retryMs = 100;
 const casDelayMs = 200;
 /** These mean a wrong request. They get some time all the same, because a server may add its routes late. */
 const wrongRequestStatuses = [401, 404, 405, 415, 501];
@@ -43,6 +48,7 @@ export async function checkOperations(cluster: ProbedCluster, options: CheckOpti
       await keepsWrites(probe, node);
     }),
   );
+  if (options.hasJoiners && voters.length >= votersMin) await joinersVote(probe, stepMs, signal);
   if (hasCas) await comparesAndSets(probe);
   if (hasStatus) await reportsLeader(probe);
 }
@@ -133,6 +139,30 @@ async function keepsWrites(probe: Probe, node: NodeId): Promise<void> {
   await probe.eventually(async () => {
     const write = await probe.write(node, key, value);
     return write.isOk ? unlessRead(probe, key, value, { problem: 'lost-write', calls: [write] }) : undefined;
+  });
+}
+
+/**
+ * A node may join as a learner. Until its promotion, the first node rightly commits alone, and a run would report
+ * that as a violation. So the others must show that they can elect a leader.
+ */
+async function joinersVote(probe: Probe, stepMs: number, signal: AbortSignal): Promise<void> {
+  const { links, clock } = probe.cluster;
+  const [first = '', ...joiners] = probe.nodes;
+  let attempts = 0;
+  await probe.eventually(async () => {
+    // Consul promotes a node only after it has been reachable for 10 to 20 s.
+    if (attempts++ > 0) await clock.sleep(adapterLimitMs / 2, signal);
+    await links.impose('adapter-check', isolating(first, joiners));
+    const untilNs = clock.nowNs() + attempts * stepMs * 1e6;
+    let calls: Call[] = [];
+    const isWritten = (): boolean => calls.some(({ isOk }) => isOk);
+    while (!isWritten() && clock.nowNs() < untilNs) {
+      await clock.sleep(retryMs, signal);
+      calls = await Promise.all(joiners.map((node) => probe.write(node, scratchKey, 'first-0')));
+    }
+    await links.lift('adapter-check');
+    return isWritten() ? undefined : { problem: 'not-voters', calls, outputOf: joiners[0] };
   });
 }
 

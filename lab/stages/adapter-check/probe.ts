@@ -9,7 +9,7 @@ import { SetupError, type SetupProblem, type ShownCall } from './setup-error.ts'
 
 export type ProbedCluster = Pick<
   Cluster,
-  'endpoint' | 'clock' | 'output' | 'peerBytesSent' | 'processorWaitMs'
+  'endpoint' | 'clock' | 'links' | 'output' | 'peerBytesSent' | 'processorWaitMs'
 >;
 
 export interface Call extends ShownCall {

@@ -6,7 +6,7 @@ import { LabError } from '../../support/lab-error.ts';
 
 const problems = {
   exited: [
-    'a node exited before any fault was injected',
+    'a node exited before the test began',
     'Check the command and its arguments against the output. If they are right, the crash is a bug of the store.',
   ],
   'not-ready': [
@@ -53,6 +53,10 @@ const problems = {
   cas: [
     'a compare-and-set did not give the expected result',
     'It must swap exactly if the key has the expected value, and an error must not count as either result. Correct it, or remove it from the adapter.',
+  ],
+  'not-voters': [
+    'the nodes that joined accept no write while the first node is cut off',
+    'Make them join as voters. If they are voters, the store fails to elect a new leader.',
   ],
   status: [
     'the statuses do not show one cluster with one leader',

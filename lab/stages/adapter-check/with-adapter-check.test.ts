@@ -232,3 +232,27 @@ test('a failure of the client program is a set-up error at first, and later a fa
   clientListeners.get(token)?.onFailure(error);
   expect(await late.failure).toBe(error);
 });
+
+test.each([
+  [20_000, 'accepted'],
+  [Infinity, 'not-voters'],
+])('joiners that become voters after %d ms are %s', async (promotedMs, expected) => {
+  const faults = new Set<string>();
+  const links = {
+    impose: (name: string) => Promise.resolve(void faults.add(name)),
+    lift: (name: string) => Promise.resolve(void faults.delete(name)),
+  } as unknown as Cluster['links'];
+  await using cluster = await create(
+    (right, nowMs) => ({
+      startsInOrder: true,
+      write: (...all) => (faults.size > 0 && nowMs() < promotedMs ? fail() : right.write(...all)),
+    }),
+    { links },
+  );
+  const outcome = await startAll(cluster).then(
+    () => 'accepted',
+    (error: unknown) => (error as { problem: string }).problem,
+  );
+  expect([outcome, faults.size]).toEqual([expected, 0]);
+  expect(cluster.clock.nowNs()).toBeGreaterThan(20e9);
+});

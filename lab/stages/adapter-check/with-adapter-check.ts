@@ -5,6 +5,7 @@ import { adapterFor } from '../../cluster/adapters/load-adapter.ts';
 import { Transcript } from '../../cluster/adapters/transcript.ts';
 import type { BuiltNode } from '../../cluster/choose-cluster.ts';
 import { NodeStartError, type Cluster, type ClusterOptions } from '../../cluster/cluster.ts';
+import { startsInOrder } from '../../cluster/supervisor/ordered-start.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { isDoneBefore } from '../../run/is-done-before.ts';
 import { usage, type LabError } from '../../support/lab-error.ts';
@@ -62,7 +63,14 @@ function checked(
     await firstStart(() => start(node));
     if (!unstarted.delete(node) || unstarted.size > 0) return;
     const [hasStatus, hasCas] = [adapter.status !== undefined, adapter.compareAndSet !== undefined];
-    await checkOperations(cluster, { voters, electionMs, hasStatus, hasCas, signal });
+    await checkOperations(cluster, {
+      voters,
+      electionMs,
+      hasStatus,
+      hasCas,
+      hasJoiners: startsInOrder(adapter),
+      signal,
+    });
     isChecked = !signal.aborted;
   }
 
