@@ -19,7 +19,9 @@ const adapter: Adapter = {
   launch: launchByContract,
   read: async (node, key) =>
     ((await call(node, 'GET', `/registers/${key}`)) as { value: string | null }).value,
-  write: async (node, key, value) => void (await call(node, 'PUT', `/registers/${key}`, { value })),
+  async write(node, key, value) {
+    await call(node, 'PUT', `/registers/${key}`, { value });
+  },
   status: async (node) => (await call(node, 'GET', '/status')) as AdapterStatus,
 };
 // As for most stores, no messages are captured.

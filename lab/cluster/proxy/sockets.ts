@@ -76,10 +76,10 @@ export function socketsWithParent(): Sockets {
 
 /** Creates the sockets that the proxy process asks for. */
 export function serveSockets(proxy: ChildProcess): void {
-  const respond = (response: SocketResponse, handle?: Server | Socket): Promise<unknown> =>
-    new Promise((resolve) => proxy.send(response, handle, resolve));
+  const respond = (response: SocketResponse, handle?: Server | Socket): Promise<void> =>
+    new Promise((resolve) => proxy.send(response, handle, () => resolve()));
   async function serve({ id, kind, address }: SocketRequest): Promise<void> {
-    if (kind === 'dial') return void (await respond({ id }, (await ownSockets.dial(address)).unref()));
+    if (kind === 'dial') return respond({ id }, (await ownSockets.dial(address)).unref());
     // A connection can arrive before the proxy has the socket.
     const server = createServer((early) => early.destroy()).unref();
     await ownSockets.listen(server, address);

@@ -14,6 +14,7 @@ async function startAll(
   const send = (id: string) => {
     const status = id === 'n1' && ++writes > refusals ? 200 : 503;
     if (status === 200) events.push('write');
+    if (id !== 'n1' && writes > refusals) events.push('needless write');
     return Promise.resolve({ status, headers: {}, body: '' });
   };
   await Promise.all(
@@ -50,6 +51,6 @@ test('the nodes also start if no write is accepted', async () => {
 test('a join that keeps failing is a set-up error', async () => {
   await expect(startAll([], 0, 0, { join: () => Promise.reject(new Error('404')) })).rejects.toMatchObject({
     code: 'usage',
-    message: expect.stringContaining('n2 could not join n1: 404'),
+    message: expect.stringMatching(/^n2 .* n1: 404/),
   });
 });

@@ -63,7 +63,7 @@ export class OrderedStart implements Disposable {
     const [first] = members;
     // Without a write the nodes start anyway, so that the adapter check can report the cause.
     if (first !== undefined && !this.#hasGivenUp)
-      await this.#repeat(() => Promise.any(members.map(write))).catch(() => this.#giveUp());
+      await this.#repeat(() => write(members)).catch(() => this.#giveUp());
     await node.start();
     if (!this.#hasGivenUp) await sleep(this.#settleMs);
     this.#started.set(node.id, node);
@@ -85,8 +85,12 @@ export class OrderedStart implements Disposable {
   }
 }
 
-async function write({ endpoint }: StartingNode): Promise<void> {
+/** Tries the members in turn, so that no write is still in progress when the next node joins. */
+async function write(members: readonly StartingNode[]): Promise<void> {
   const request = { method: 'PUT', path: '/registers/started', body: '{"value":"1"}' } as const;
-  const { status, body } = await endpoint.send({ ...request, timeoutMs: requestTimeoutMs });
-  if (status !== 200) throw new Error(body);
+  for (const { endpoint } of members) {
+    const response = await endpoint.send({ ...request, timeoutMs: requestTimeoutMs }).catch(() => undefined);
+    if (response?.status === 200) return;
+  }
+  throw new Error('no member accepts a write');
 }

@@ -143,7 +143,7 @@ async function keepsWrites(probe: Probe, node: NodeId): Promise<void> {
 }
 
 /**
- * A node may join as a learner. Until its promotion, the first node rightly commits alone, and a run would report
+ * A node may join as a learner. Until its promotion, the first node may commit alone, and a run would report
  * that as a violation. So the others must show that they can elect a leader.
  */
 async function joinersVote(probe: Probe, stepMs: number, signal: AbortSignal): Promise<void> {

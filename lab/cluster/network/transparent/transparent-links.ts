@@ -1,7 +1,6 @@
 /**
  * Links that carry every port between the nodes (`router.ts`). A proxy serves one port, so the lab watches for the
- * nodes' listeners, and opens a port's proxies once it has one. Until then connections are refused, exactly as if
- * the node had begun to listen a moment later.
+ * nodes' listeners, and opens a port's proxies once it has one. Until then connections are refused.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeId } from '../../../formats/history/history.ts';
