@@ -7,6 +7,9 @@ export type NodeState = 'down' | 'starting' | 'up' | 'paused';
 /** A `pre-candidate` is in the pre-vote phase (thesis §9.6). Real nodes do not report this role. */
 export type NodeRole = 'leader' | 'follower' | 'pre-candidate' | 'candidate' | 'learner' | 'idle' | 'unknown';
 
+/** Stands for the term of a node that reports none. */
+export const unknownTerm = -1;
+
 /** A node's election timer. */
 interface Timer {
   readonly endNs: number;

@@ -1,7 +1,14 @@
 /** Renders the nodes in a ring, with the messages that are in flight between them. */
 import { joined, markup, nothing, type Markup } from '../../support/escape.ts';
 import { termColour } from './colours.ts';
-import { describeRole, type Moment, type NodeMoment, type NodeRole, type Transmission } from './moment.ts';
+import {
+  describeRole,
+  unknownTerm,
+  type Moment,
+  type NodeMoment,
+  type NodeRole,
+  type Transmission,
+} from './moment.ts';
 
 const width = 560;
 const height = 470;
@@ -88,7 +95,7 @@ function renderNode(node: NodeMoment, { x, y }: Point, atNs: number): Markup {
     electionTimer(node, atNs),
     ...ballots(node),
     markup`<text class="name" y="1">${id}</text>`,
-    term === 0
+    term === unknownTerm
       ? nothing
       : markup`<text class="name" style="font-size:11px;font-weight:500" y="16">term ${term}</text>`,
     markup`<text class="soft" y="${nodeRadius + 18}">${describeRole(node)}</text>`,

@@ -1,7 +1,14 @@
 /** Renders a space-time diagram: one lane per node, and one arrow per message from sender to receiver. */
 import { joined, markup, type Markup } from '../../support/escape.ts';
 import { termColour } from './colours.ts';
-import { describeRole, type Mark, type Transmission, type RoleSpan, type TimeWindow } from './moment.ts';
+import {
+  describeRole,
+  unknownTerm,
+  type Mark,
+  type Transmission,
+  type RoleSpan,
+  type TimeWindow,
+} from './moment.ts';
 import { round } from './ring.ts';
 
 const width = 760;
@@ -61,7 +68,7 @@ function grid({ fromNs, toNs }: TimeWindow, x: Across, height: number): Markup[]
 
 function lane({ node, fromNs, toNs, state, role, term }: RoleSpan, x: Across, y: Down): Markup {
   const style = state === 'down' || state === 'starting' ? 'down' : `${state} ${role}`;
-  return markup`<line class="lane ${style}" style="--term:${termColour(term)}" x1="${x(fromNs)}" x2="${x(toNs)}" y1="${y(node)}" y2="${y(node)}"><title>${node}: ${describeRole({ state, role })}${term === 0 ? '' : `, term ${term}`}</title></line>`;
+  return markup`<line class="lane ${style}" style="--term:${termColour(term)}" x1="${x(fromNs)}" x2="${x(toNs)}" y1="${y(node)}" y2="${y(node)}"><title>${node}: ${describeRole({ state, role })}${term === unknownTerm ? '' : `, term ${term}`}</title></line>`;
 }
 
 function arrow(transmission: Transmission, toNs: number, x: Across, y: Down): Markup[] {

@@ -71,9 +71,9 @@ function numbers({ progress, nowNs }: LiveRun): Markup {
 
 function card({ id, state, role, term, commitIndex, lastIndex }: NodeMoment, { members }: LiveRun): Markup {
   const isMember = members.voters.includes(id) || members.learners.includes(id);
-  // Term 0 means that there is no status to show. A spare node, for example, reports none until it joins the
+  // Without a term there are no figures to show. A spare node, for example, reports none until it joins the
   // cluster.
-  const figures = term === 0 ? [] : [`term ${term}`, `committed ${commitIndex} of ${lastIndex}`];
+  const figures = term <= 0 ? [] : [`term ${term}`, `committed ${commitIndex} of ${lastIndex}`];
   const rest = [...figures, ...(isMember ? [] : ['not a member'])].join(', ');
   return markup`<i style="--term:${termColour(term)}"></i><b>${id}</b> ${describeRole({ state, role })} <span class="soft">${rest}</span>`;
 }

@@ -3,6 +3,7 @@ import { LatestRequests } from '../diagram/requests.ts';
 import { RoleSpans } from '../diagram/role-spans.ts';
 import {
   initialNode,
+  unknownTerm,
   type LinkCut,
   type Moment,
   type NodeMoment,
@@ -97,7 +98,7 @@ export class LiveRun {
         this.#cutOff = event.value.cut;
         return;
       case 'partial-status':
-        this.#change(event.node, { role: event.value.status.role ?? 'unknown' });
+        this.#change(event.node, { role: event.value.status.role ?? 'unknown', term: unknownTerm });
         return;
       case 'status': {
         const { role, term, leader, voters, commitIndex = 0, snapshotIndex = 0 } = event.value.status;
