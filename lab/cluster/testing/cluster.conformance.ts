@@ -6,6 +6,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { EndpointError } from '../adapters/endpoint.ts';
 import type { Cluster, CreateCluster, NodeExit, NodeSource } from '../cluster.ts';
 import { testDisks } from './disks.conformance.ts';
 import { testLinks } from './links.conformance.ts';
@@ -152,7 +153,10 @@ export function describeCluster(name: string, subject: ClusterSubject): void {
       await eventually(async () =>
         expect(await cluster.diskBytes('n2')).toBeGreaterThanOrEqual(diskBytesMax / 2),
       );
-      await echo.fill('n2', diskBytesMax / 2);
+      // The node may be killed between its write and its response.
+      await echo.fill('n2', diskBytesMax / 2).catch((error: unknown) => {
+        if (!(error instanceof EndpointError && error.code === 'closed')) throw error;
+      });
       await eventually(() => expect(exits).toHaveLength(before + 1));
       const limit = expect.stringMatching(/\b8 MiB.*RAFT_DATA/);
       expect(exits.at(-1)).toMatchObject({ node: 'n2', signal: 'SIGKILL', limit });
