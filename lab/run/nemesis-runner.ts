@@ -6,10 +6,18 @@ import { nemesisFor } from './nemesis/nemeses.ts';
 import type { Context, Resolution, ResolvedFault, View } from './nemesis/nemesis.ts';
 import { pinnedFault, pinnedRemark, resolvePinned, turnOf, type Pins } from './nemesis/pins.ts';
 import { needsOfFault } from '../formats/plan/needs-of-fault.ts';
-import { affectsDisks, impairsNodes, stepNamed, type Fault, type Step } from '../formats/plan/plan.ts';
+import {
+  affectsDisks,
+  impairsNodes,
+  isTriggered,
+  stepNamed,
+  type Fault,
+  type Step,
+} from '../formats/plan/plan.ts';
 import { viewOf } from './nemesis-view.ts';
 import type { RunContext } from './run-context.ts';
 import { StepClock } from './step-clock.ts';
+import { Triggers, type Trigger } from './triggers.ts';
 
 const pollIntervalMs = 20;
 /**
@@ -56,6 +64,7 @@ export class NemesisRunner {
   /** The steps that add a spare node, from when they are due until they have finished. */
   readonly #additions = new Set<Step>();
   readonly #clock: StepClock;
+  readonly #triggers: Triggers;
 
   /** @param pins for a replay, the nodes that each plan step targeted in the original run */
   constructor(context: RunContext, actors: Pick<Context, 'operator' | 'clients'>, pins: Pins = new Map()) {
@@ -63,6 +72,7 @@ export class NemesisRunner {
     this.#actors = actors;
     this.#pins = pins;
     this.#clock = new StepClock(context);
+    this.#triggers = new Triggers(context);
   }
 
   /**
@@ -74,7 +84,12 @@ export class NemesisRunner {
     const { clock, plan } = this.context;
     const beganNs = clock.nowNs();
     this.#clock.startSchedule(beganNs);
-    return this.#awaitSteps(plan.schedule.map((step) => this.runStep(step, beganNs, signal)));
+    const running = plan.schedule
+      .filter((step) => !isTriggered(step))
+      .map((step) => this.runStep(step, beganNs, signal));
+    if (plan.schedule.some(isTriggered))
+      running.push(this.#triggers.run(this.#runTriggered.bind(this), signal));
+    return this.#awaitSteps(running);
   }
 
   /** Runs plan steps once more after the schedule has ended, with the same intervals between them. */
@@ -114,7 +129,7 @@ export class NemesisRunner {
     let wanted = lacking();
     for (const step of plan.schedule) {
       if (signal.aborted || clock.nowNs() > untilNs) return;
-      if (!needsOfFault(step.fault).some((name) => wanted.includes(name))) continue;
+      if (isTriggered(step) || !needsOfFault(step.fault).some((name) => wanted.includes(name))) continue;
       // A store may need longer to recover from the previous fault than a step waits for its target.
       if (hasAdapter && !(await this.context.untilWritten(keeper.running))) return;
       await this.runStep({ ...step, id: again(step.id), afterMs: 0 }, clock.nowNs(), signal);
@@ -129,8 +144,7 @@ export class NemesisRunner {
    * @param hasWorkload whether clients are running. If so, the fault waits for an operation to be in flight.
    */
   async runStep(step: Step, beganNs: number, signal: AbortSignal, hasWorkload = true): Promise<void> {
-    const { cluster, plan } = this.context;
-    const random = seededRandom(forkSeed(plan.seed, `step-${step.id}`));
+    const random = this.#randomOf(step);
     await this.#clock.untilDue(step.afterMs, beganNs, signal);
     if (step.fault.kind === 'membership' && step.fault.change === 'add') this.#additions.add(step);
     using _finished = { [Symbol.dispose]: () => void this.#additions.delete(step) };
@@ -139,13 +153,42 @@ export class NemesisRunner {
     if (step.fault.kind === 'membership' && !this.context.isSimulated) await this.#clock.untilLinksChanged();
     if (signal.aborted) return;
     const resolution = await this.#resolve(step, beganNs, random, signal, hasWorkload);
-    const pin = this.#pins.get(step.id);
+    await this.#carryOut(step, resolution, random, signal);
+  }
+
+  /** A triggered step does not wait for its target. In a replay, it follows its event and not the recorded nodes. */
+  #runTriggered(step: Step, { event, view }: Trigger, signal: AbortSignal): Promise<void> {
+    const random = this.#randomOf(step);
+    const resolution = nemesisFor(step.fault).resolve(step.fault, { ...this.#view(), ...view }, random);
+    return this.#carryOut(step, resolution, random, signal, event);
+  }
+
+  #randomOf({ id }: Step): Random {
+    return seededRandom(forkSeed(this.context.plan.seed, `step-${id}`));
+  }
+
+  /** Injects the fault of a step or a substitute for it, or records why the step is skipped. */
+  async #carryOut(
+    step: Step,
+    resolution: Resolution,
+    random: Random,
+    signal: AbortSignal,
+    trigger?: Trigger['event'],
+  ): Promise<void> {
+    const { cluster } = this.context;
+    const pin = isTriggered(step) ? undefined : this.#pins.get(step.id);
     const fault = pin === undefined ? step.fault : pinnedFault(step.fault, pin);
     if (resolution.kind === 'skipped') {
-      this.#record('skipped', { step: step.id, fault, nodes: [], rules: [] }, resolution.reason);
+      this.#record('skipped', { step: step.id, fault, trigger, nodes: [], rules: [] }, resolution.reason);
       return;
     }
-    const found: ResolvedFault = { step: step.id, fault, nodes: resolution.nodes, rules: resolution.rules };
+    const found: ResolvedFault = {
+      step: step.id,
+      fault,
+      trigger,
+      nodes: resolution.nodes,
+      rules: resolution.rules,
+    };
     // Store the target nodes even if this step is skipped below, because a later step can refer to the same
     // nodes (`like:<step>`).
     this.#targets.set(step.id, found.nodes);
@@ -200,6 +243,7 @@ export class NemesisRunner {
     this.#record('in-force', resolved);
     if (step.anewEveryMs !== undefined)
       await this.#whileShifting(step, step.anewEveryMs, resolved, random, signal);
+    else if (step.until !== undefined) await this.#triggers.untilEnd(step, resolved, signal);
     else if (nemesis.isDone === undefined) await this.#clock.sleep(step.forMs, signal);
     else await this.#whileActive(step, signal, () => nemesis.isDone?.(resolved, tools) === true);
     if (this.#awaitsAddition(resolved)) {
@@ -331,7 +375,7 @@ export class NemesisRunner {
 
   #record(
     stage: NemesisEvent['value']['stage'],
-    { step, fault, nodes, rules }: ResolvedFault,
+    { step, fault, trigger, nodes, rules }: ResolvedFault,
     reason?: string,
   ): void {
     this.context.recorder.record({
@@ -346,6 +390,7 @@ export class NemesisRunner {
         // To keep the history small, the link rules are stored only in the event in which the fault becomes
         // active.
         rules: stage === 'in-force' ? [...rules] : [],
+        ...(trigger && { trigger }),
         ...(reason === undefined ? {} : { reason }),
       },
     });

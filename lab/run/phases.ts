@@ -4,7 +4,7 @@ import { possibleVoters } from '../formats/history/configurations.ts';
 import type { HistoryEvent } from '../formats/history/history.ts';
 import { hasWritten, isClientEvent } from '../formats/history/operations.ts';
 import type { Pins } from './nemesis/pins.ts';
-import type { Plan } from '../formats/plan/plan.ts';
+import { isTriggered, type Plan } from '../formats/plan/plan.ts';
 import { Clients } from './clients.ts';
 import { completeChecks, type CheckNeeds } from './complete-checks.ts';
 import { forceFailovers } from './failovers.ts';
@@ -100,7 +100,8 @@ export async function runPhases(
     try {
       if (hasLeader) {
         recorder.enter('faults');
-        await (driver?.drive() ?? Promise.all([nemesis.run(signal), context.sleep(plan.durationMs)]));
+        const leastMs = plan.schedule.some(isTriggered) ? 0 : plan.durationMs;
+        await (driver?.drive() ?? Promise.all([nemesis.run(signal), context.sleep(leastMs)]));
         // Retry the required faults that have not occurred. Finding them needs the whole history in memory.
         // If the history no longer fits, skip this: a run that long is assumed to have met all its coverage
         // requirements.
@@ -109,7 +110,7 @@ export async function runPhases(
           if (hasAdapter && driver === undefined) await forceFailovers(nemesis, unmet);
           await retrySteps(nemesis, operator, unmet);
         }
-        const isComplete = plan.durationMs >= completeFromMs && driver === undefined && recorder.hasAll;
+        const isComplete = leastMs >= completeFromMs && driver === undefined && recorder.hasAll;
         if (checkNeeds !== undefined && isComplete && !isOver(context))
           await completeChecks(context, nemesis, operator, checkNeeds(recorder.events));
       }

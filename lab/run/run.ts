@@ -9,7 +9,7 @@ import type { HistoryEvent } from '../formats/history/history.ts';
 import type { HistoryTail, StoredHistory } from '../formats/history/read-history.ts';
 import { isClientEvent } from '../formats/history/operations.ts';
 import { LabError } from '../support/lab-error.ts';
-import { affectsDisks, type Plan } from '../formats/plan/plan.ts';
+import { affectsDisks, isTriggered, type Plan } from '../formats/plan/plan.ts';
 import { isDoneBefore } from './is-done-before.ts';
 import { StallDetector } from '../support/load-meter.ts';
 import { runPhases, type PhaseSettings } from './phases.ts';
@@ -127,7 +127,7 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
       // Prepare the disks for power cuts if the plan has a disk fault, or if a user could inject one
       // manually.
       powerCuts: settings.conductor !== undefined || plan.schedule.some(({ fault }) => affectsDisks(fault)),
-      strikesMessages: plan.schedule.some(({ fault }) => fault.kind === 'message'),
+      strikesMessages: plan.schedule.some((step) => step.fault.kind === 'message' || isTriggered(step)),
     });
     // A busy container engine may need a minute to create the cluster, and Ctrl-C must not wait for that.
     if (await isDoneBefore(signal, creating)) {

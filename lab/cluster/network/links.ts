@@ -2,6 +2,7 @@
  * The interface for injecting faults into the directed links between nodes, and between clients and nodes.
  */
 import type { LinkRule } from '../../formats/history/history.ts';
+import type { MessageLine } from '../../formats/history/messages.ts';
 
 export type { LinkRule };
 
@@ -28,6 +29,12 @@ export type LinkEffect = LinkRule['effect'];
 export type MessageEffect = Extract<LinkEffect, { kind: 'message' }>;
 
 /**
+ * Returns true if the message triggers a step. A simulator then lets pending promises run before its next event,
+ * so that the fault takes effect at the same instant, with the message still in flight.
+ */
+export type MessageListener = (line: MessageLine) => boolean;
+
+/**
  * Injects faults into the links of a cluster. Several faults can be active at once, each under its own name.
  * Lifting (ending) one fault leaves the others active.
  */
@@ -48,5 +55,10 @@ export interface Links {
    * Implementations that cannot parse messages omit this method and reject such faults.
    */
   hasMet?(name: string): Promise<boolean>;
+  /**
+   * Passes every message between nodes to `listener` from now on, in order, as soon as possible after it is sent.
+   * It is called at most once. Without this method, triggered steps begin when their time runs out.
+   */
+  onMessage?(listener: MessageListener): Promise<void>;
   reset(): Promise<void>;
 }

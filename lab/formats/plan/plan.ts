@@ -21,16 +21,17 @@ const positiveMs = z.int().positive().max(durationMsMax);
  * - `spare`: a node outside the configuration, preferably one that was never started.
  * - `like:STEP`: the nodes of an earlier step. `unlike:STEP`: the running followers that the step did not
  * target.
+ * - `event:node`, `event:peer`: in a triggered step, the sender and the receiver of the event's message.
  */
 export const targetSchema = z
   .string()
   .regex(
-    /^(leader|all|spare|minority|majority|ahead|behind|followers:[1-9]\d*|voters:[1-9]\d*|(un)?like:.{1,64}|[A-Za-z0-9._-]+(\+[A-Za-z0-9._-]+)*)$/,
-    'a target is leader, followers:K, voters:K, minority, majority, ahead, behind, all, spare, like:STEP, unlike:STEP, or node names joined by +',
+    /^(leader|all|spare|minority|majority|ahead|behind|event:(node|peer)|followers:[1-9]\d*|voters:[1-9]\d*|(un)?like:.{1,64}|[A-Za-z0-9._-]+(\+[A-Za-z0-9._-]+)*)$/,
+    'a target is leader, followers:K, voters:K, minority, majority, ahead, behind, all, spare, like:STEP, unlike:STEP, event:node, event:peer, or node names joined by +',
   );
 /** Matches targets that are resolved at run time, as opposed to lists of node names. */
 const dynamicTarget =
-  /^(leader|all|spare|minority|majority|ahead|behind|followers:\d+|voters:\d+|(un)?like:.+)$/;
+  /^(leader|all|spare|minority|majority|ahead|behind|event:(node|peer)|followers:\d+|voters:\d+|(un)?like:.+)$/;
 
 export function namedNodes(target: Target): readonly string[] {
   return dynamicTarget.test(target) ? [] : target.split('+');
@@ -68,6 +69,8 @@ export const messageEffectSchema = z.strictObject({
   entries: z.boolean().optional(),
   /** Selects the nth matching message. Default: the first. */
   nth: z.int().min(1).max(1_000_000).optional(),
+  /** Affects up to this many matching messages, from the nth on. The step then does not wait for the first. */
+  upTo: z.int().min(1).max(1_000).optional(),
   how: z.enum(['lose', 'hold', 'repeat']),
 });
 
@@ -165,7 +168,7 @@ export function adviceForUnknownFault(kind: unknown): string | undefined {
 export type Fault = z.infer<typeof faultSchema>;
 export type FaultKind = Fault['kind'];
 export const faultKinds: readonly FaultKind[] = faultSchema.options.map(({ shape }) => shape.kind.value);
-/** Generated plans have no `message` faults: only the author of a plan can choose a meaningful message. */
+/** The kinds in generated plans with fixed times. Only a triggered step can choose a meaningful message. */
 export const generatedKinds = faultKinds.filter((kind) => kind !== 'message');
 
 export type Target = z.infer<typeof targetSchema>;
@@ -175,6 +178,23 @@ export function targetsOf(fault: Fault): readonly (readonly [field: string, targ
   const others = 'others' in fault ? fault.others : undefined;
   return [['target', fault.target], ...(others === undefined ? [] : ([['others', others]] as const))];
 }
+
+/** What a node can be seen to do in its messages. `lab/run/protocol-events.ts` derives these events. */
+export const eventNames = [
+  'campaigns',
+  'votes',
+  'is-elected',
+  'steps-down',
+  'appends',
+  'appends-configuration',
+  'acknowledges',
+  'rejects',
+  'commits',
+  'sends-snapshot',
+  'installs-snapshot',
+] as const;
+export type EventName = (typeof eventNames)[number];
+const events = z.array(z.enum(eventNames)).optional();
 
 const stepSchema = z.strictObject({
   /** Identifies the step in the history. Unique within the plan. */
@@ -192,13 +212,26 @@ const stepSchema = z.strictObject({
   when: z
     .strictObject({ condition: z.enum(['leader', 'two-leaders', 'change']), withinMs: positiveMs })
     .optional(),
+  /**
+   * Makes this a triggered step. It waits until the previous triggered step has begun, and then for the next of
+   * `events`, but for at most `withinMs`. If `heals` is set, all earlier triggered steps end when it begins.
+   */
+  on: z
+    .strictObject({ events, withinMs: z.int().min(0).max(durationMsMax), heals: z.literal(true).optional() })
+    .optional(),
   fault: faultSchema,
+  /** Ends a triggered step at the next of these events, even if `forMs` has not passed. */
+  until: events,
   /** For a partition only: how often the nodes on each side are chosen again. */
   anewEveryMs: positiveMs.optional(),
   /** How long the fault stays active before it is healed. */
   forMs: positiveMs,
 });
 export type Step = z.infer<typeof stepSchema>;
+
+export function isTriggered(step: Step): step is Step & { on: NonNullable<Step['on']> } {
+  return step.on !== undefined;
+}
 
 const workloadSchema = z.strictObject({
   name: z.enum(['registers']),

@@ -2,7 +2,7 @@ import type { z } from 'zod';
 import { usage } from '../../support/lab-error.ts';
 import { whyUnfit } from './fits-cluster.ts';
 import { FileError, LocatedDocument, type Path, type Problem } from './located-document.ts';
-import { namedNodes, planSchema, stallMsMax, stepNamed, targetsOf, type Plan } from './plan.ts';
+import { isTriggered, namedNodes, planSchema, stallMsMax, stepNamed, targetsOf, type Plan } from './plan.ts';
 
 /**
  * Every field of a plan file is optional. A field that is present overrides the value from the generated
@@ -110,17 +110,23 @@ export function contradictions(plan: Plan): { path: Path; message: string }[] {
       const like = stepNamed(target);
       if (like !== undefined && !ids.has(like))
         report([...at, 'fault', field], `no earlier step has the id "${like}"`);
+      if (target.startsWith('event:') && !isTriggered(step))
+        report([...at, 'fault', field], `${target} only applies to a triggered step; add the field on`);
       for (const name of namedNodes(target).filter((node) => !plan.nodes.includes(node)))
         report([...at, 'fault', field], `${name} is not one of the nodes ${plan.nodes.join(', ')}`);
     }
     ids.add(step.id);
+    if (isTriggered(step) && (step.afterMs > 0 || step.when !== undefined || step.anewEveryMs !== undefined))
+      report([...at, 'on'], 'a triggered step must have afterMs 0, and neither when nor anewEveryMs');
+    if (step.until !== undefined && !isTriggered(step))
+      report([...at, 'until'], 'only applies to a triggered step; add the field on');
     if (step.afterMs < previousMs)
       report(
         [...at, 'afterMs'],
         `${step.afterMs} is earlier than the previous step (${previousMs}); sort the steps by afterMs`,
       );
     previousMs = step.afterMs;
-    if (step.afterMs + step.forMs > plan.durationMs) {
+    if (!isTriggered(step) && step.afterMs + step.forMs > plan.durationMs) {
       report(
         [...at, 'forMs'],
         `the step ends ${step.afterMs + step.forMs} ms after the start, but the run lasts only ${plan.durationMs} ms (durationMs)`,

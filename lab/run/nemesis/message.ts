@@ -12,7 +12,9 @@ const pollIntervalMs = 20;
 
 const onMessage = linkFault<Message>({
   resolve(fault, view, random) {
-    const ends = missingFeature(view, view.running, 'rpc') ?? resolveEnds(fault, view, random);
+    // A triggered step cannot wait for the first status of a node that has just restarted.
+    const known = view.running.filter((node) => view.event === undefined || view.status(node) !== undefined);
+    const ends = missingFeature(view, known, 'rpc') ?? resolveEnds(fault, view, random);
     if ('reason' in ends) return ends;
     const { nodes, others } = ends;
     const flows = between(nodes, others).filter(({ from, to }) => from !== to);
@@ -30,6 +32,7 @@ export const message: Nemesis<Message> = {
   async begin(resolved, context) {
     const { links, sleep } = context;
     await onMessage.begin(resolved, context);
+    if (resolved.fault.upTo !== undefined) return undefined;
     for (let waitedMs = 0; waitedMs < messageTimeoutMs; waitedMs += pollIntervalMs) {
       if ((await links.hasMet?.(resolved.step)) === true) return undefined;
       await sleep(pollIntervalMs);

@@ -3,7 +3,7 @@
  * fault, and heals it. A nemesis uses only the interfaces in this file, so it works with any kind of cluster.
  */
 import type { Random } from '@raft-lab/workloads';
-import type { Membership, Status, NodeId } from '../../formats/history/history.ts';
+import type { Membership, Status, NodeId, ProtocolEvent } from '../../formats/history/history.ts';
 import type { LinkRule, Links } from '../../cluster/network/links.ts';
 import type { DiskFailure, Fault } from '../../formats/plan/plan.ts';
 import type { Edit } from './edit.ts';
@@ -30,6 +30,8 @@ export interface View {
   readonly spares: readonly NodeId[];
   /** Spare nodes that a plan step has added to the cluster temporarily. */
   readonly temporaryMembers: readonly NodeId[];
+  /** For a triggered step, the nodes that `event:node` and `event:peer` refer to. */
+  readonly event?: Pick<ProtocolEvent, 'node' | 'peer'> | undefined;
   /** Returns the target nodes of a plan step, or undefined if the step has not started. */
   targetsOfStep(step: string): readonly NodeId[] | undefined;
   /** Returns the latest status of a running node. */
@@ -136,6 +138,7 @@ export type Resolution =
 export interface ResolvedFault<F extends Fault = Fault> {
   readonly step: string;
   readonly fault: F;
+  readonly trigger?: ProtocolEvent | undefined;
   readonly nodes: readonly NodeId[];
   readonly rules: readonly LinkRule[];
 }

@@ -20,6 +20,14 @@ export function resolveTarget(target: Target, view: View, random: Random): reado
       return leader === null ? noLeader : [leader];
     case 'all':
       return atLeastOne(running, 'node');
+    case 'event:node':
+    case 'event:peer': {
+      const wanted = target === 'event:node' ? view.event?.node : view.event?.peer;
+      return atLeastOne(
+        running.filter((node) => node === wanted),
+        'node of the event',
+      );
+    }
     case 'spare': {
       const [spare] = view.spares;
       return spare === undefined ? noSpare : [spare];

@@ -168,11 +168,12 @@ export class CourseCluster implements Cluster {
     });
   }
 
-  /** Some kills are delayed until just after one of the node's next flushes or messages. */
+  /** Some kills are delayed until just after one of the node's next flushes or messages, unless an event triggered them. */
   kill(id: NodeId): Promise<void> {
     const node = this.#node(id);
     const { isFaulty, conditions } = this.#context;
-    if (node.state !== 'up' || !isFaulty || !this.#random.chance(conditions.killDuringWrite))
+    const isTriggered = this.#network.triggeredAtNs === this.clock.nowNs();
+    if (node.state !== 'up' || isTriggered || !isFaulty || !this.#random.chance(conditions.killDuringWrite))
       return this.stop(id);
     return new Promise((resolve) => {
       const end = (): void => {

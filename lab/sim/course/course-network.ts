@@ -5,10 +5,11 @@
 import { crc32 } from 'node:zlib';
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 import type { NodeId } from '../../formats/history/history.ts';
-import { compactRequest, compactResponse } from '../../formats/history/messages.ts';
+import { compactRequest, compactResponse, type MessageLine } from '../../formats/history/messages.ts';
 import { rpcRequestSchema, rpcResponseSchema } from '../../formats/history/rpc.ts';
 import { parseJson } from '../../support/parse-json.ts';
 import { randomDelayMs, randomFraction } from '../world/conditions.ts';
+import type { Packet } from '../world/sim-flow.ts';
 import type { SimLinks } from '../world/sim-links.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
 import type { CourseContext } from './course-context.ts';
@@ -29,6 +30,8 @@ interface BridgeFields {
 
 export class CourseNetwork {
   readonly bytesSent = new Map<NodeId, number>();
+  /** When a message last triggered a step. */
+  triggeredAtNs: number | undefined;
   readonly #context: CourseContext;
   readonly #links: SimLinks;
   /** One stream for each sender and receiver, so that a message does not change the delays on other links. */
@@ -47,13 +50,7 @@ export class CourseNetwork {
     const request = this.#read(from, line);
     const call = rpcRequestSchema.safeParse(request).data;
     if (call !== undefined)
-      observed.messages.push({
-        time: time.nowNs(),
-        from: from.id,
-        to: to.id,
-        id,
-        call: compactRequest(call),
-      });
+      this.#capture({ time: time.nowNs(), from: from.id, to: to.id, id, call: compactRequest(call) });
     if (stack !== undefined)
       observed.sent.push({
         node: from.id,
@@ -85,10 +82,17 @@ export class CourseNetwork {
       const parsed =
         call && fields.unmapped === undefined ? rpcResponseSchema.safeParse(fields).data : undefined;
       if (parsed !== undefined)
-        observed.messages.push({ time: time.nowNs(), re: id, answer: compactResponse(parsed) });
-      this.#transmit(to, from, response, lose, complete);
+        this.#capture({ time: time.nowNs(), re: id, answer: compactResponse(parsed) });
+      this.#transmit(to, from, response, call && { request: call, isResponse: true }, lose, complete);
     };
-    this.#transmit(from, to, line, lose, (copy) => (to.isUp ? to.handle(copy, respond) : lose()));
+    this.#transmit(from, to, line, call && { request: call, isResponse: false }, lose, (copy) =>
+      to.isUp ? to.handle(copy, respond) : lose(),
+    );
+  }
+
+  #capture(line: MessageLine): void {
+    this.#context.observed.messages.push(line);
+    if (this.#links.announce(line)) this.triggeredAtNs = line.time;
   }
 
   /** Parses a line, and adds it to the digest. A line that the lab cannot interpret leaves a gap in the capture. */
@@ -107,6 +111,7 @@ export class CourseNetwork {
     from: CourseNode,
     to: CourseNode,
     line: Buffer,
+    rpc: Packet['rpc'],
     lose: () => void,
     deliver: (line: Uint8Array) => void,
   ): void {
@@ -118,7 +123,7 @@ export class CourseNetwork {
     const delayMs =
       randomDelayMs(random, usualMs) + (overtakes ? randomFraction(random) * extraDelayMsMax : 0);
     const copy = Buffer.from(line);
-    const packet = { bytes: copy.length, delayMs, overtakes, lose, deliver: () => deliver(copy) };
+    const packet = { bytes: copy.length, delayMs, overtakes, rpc, lose, deliver: () => deliver(copy) };
     if ((isFaulty && random.chance(lost)) || this.#links.flow(from.id, to.id).send(packet) !== 'sent') lose();
   }
 

@@ -4,6 +4,7 @@
  */
 import type { Random } from '@raft-lab/workloads';
 import type { LinkEffect } from '../../cluster/network/links.ts';
+import type { MessageFault, RequestKind } from '../../cluster/proxy/messages/message-fault.ts';
 import { nsPerMs, type VirtualTime } from './virtual-time.ts';
 
 /**
@@ -18,6 +19,8 @@ export interface Packet {
   readonly delayMs: number;
   /** Whether the packet may arrive before earlier ones. */
   readonly overtakes: boolean;
+  /** Set if `message` faults can select the packet. They do so when it arrives, and may deliver it twice. */
+  readonly rpc?: { readonly request: RequestKind; readonly isResponse: boolean } | undefined;
   readonly deliver: () => void;
   /** Called if the packet is lost after it was sent. */
   readonly lose?: () => void;
@@ -25,12 +28,15 @@ export interface Packet {
   readonly due?: (atNs: number) => void;
 }
 
+type FaultOn = (rpc: NonNullable<Packet['rpc']>) => MessageFault | undefined;
+
 /** Minimum interval between two resets of a connection, since the sender has to reconnect first. */
 const redialMs = 20;
 
 export class SimFlow {
   readonly #time: VirtualTime;
   readonly #random: Random;
+  readonly #faultOn: FaultOn;
   readonly #effects = new Map<string, LinkEffect[]>();
   /** The values of `#effects` as a flat list, in insertion order. */
   #active: readonly LinkEffect[] = [];
@@ -41,7 +47,8 @@ export class SimFlow {
   /** With limited bandwidth, the time at which all packets sent so far will have been transmitted. */
   #busyUntilNs = 0;
 
-  constructor(time: VirtualTime, random: Random) {
+  constructor(time: VirtualTime, random: Random, faultOn: FaultOn) {
+    this.#faultOn = faultOn;
     this.#time = time;
     this.#random = random;
   }
@@ -94,7 +101,18 @@ export class SimFlow {
   #arrive(packet: Packet, connection: number): void {
     if (connection !== this.#connection || this.#any('black-hole')) packet.lose?.();
     else if (this.#any('hold')) this.#held.push(packet);
-    else packet.deliver();
+    else this.#deliver(packet);
+  }
+
+  #deliver(packet: Packet): void {
+    const fault = packet.rpc && this.#faultOn(packet.rpc);
+    if (fault?.how === 'lose') {
+      packet.lose?.();
+      return;
+    }
+    // The late message has already crossed the link, so no other fault affects it.
+    fault?.onLifted(() => this.#time.after(0, packet.deliver));
+    if (fault?.how !== 'hold') packet.deliver();
   }
 
   #leavesAt(bytes: number, nowNs: number): number {

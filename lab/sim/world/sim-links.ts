@@ -4,7 +4,9 @@
  */
 import { forkSeed, seededRandom } from '@raft-lab/workloads';
 import { LabError } from '../../support/lab-error.ts';
-import type { LinkEnd, LinkRule, Links } from '../../cluster/network/links.ts';
+import type { LinkEnd, LinkRule, Links, MessageListener } from '../../cluster/network/links.ts';
+import { faultOn, MessageFault } from '../../cluster/proxy/messages/message-fault.ts';
+import type { MessageLine } from '../../formats/history/messages.ts';
 import { SimFlow } from './sim-flow.ts';
 import type { SimContext } from './sim-context.ts';
 
@@ -14,6 +16,8 @@ export class SimLinks implements Links {
   readonly #imposed = new Map<string, readonly SimFlow[]>();
   readonly #onReset: () => void;
   readonly #world: SimContext;
+  readonly #messageFaults = new Map<string, MessageFault>();
+  #listener: MessageListener | undefined;
 
   /**
    * @param ends the endpoints. Every pair of them gets a link.
@@ -25,7 +29,9 @@ export class SimLinks implements Links {
     for (const from of ends) {
       const others = ends.filter((to) => to !== from);
       const flowTo = (to: LinkEnd): SimFlow =>
-        new SimFlow(time, seededRandom(forkSeed(seed, `flow-${from}-${to}`)));
+        new SimFlow(time, seededRandom(forkSeed(seed, `flow-${from}-${to}`)), ({ request, isResponse }) =>
+          faultOn(this.#messageFaults, { from, to }, request, isResponse),
+        );
       this.#flows.set(from, new Map(others.map((to) => [to, flowTo(to)])));
     }
     this.#onReset = onReset;
@@ -38,14 +44,29 @@ export class SimLinks implements Links {
     return flow;
   }
 
+  onMessage(listener: MessageListener): Promise<void> {
+    this.#listener = listener;
+    return Promise.resolve();
+  }
+
+  /** The network calls this when a node sends a message. Returns whether the message triggers a step. */
+  announce(line: MessageLine): boolean {
+    const triggers = this.#listener?.(line) === true;
+    if (triggers) this.#world.time.settled();
+    return triggers;
+  }
+
+  hasMet(name: string): Promise<boolean> {
+    return Promise.resolve(this.#messageFaults.get(name)?.hasMet === true);
+  }
+
   impose(name: string, rules: readonly LinkRule[]): Promise<void> {
-    if (rules.some(({ effect }) => effect.kind === 'message'))
-      return refusal(
-        'A simulated cluster cannot inject faults into individual messages. Use --cluster process.',
-      );
     if (this.#imposed.has(name)) {
       return refusal(`A link fault named "${name}" is already active. Lift it first.`);
     }
+    const effect = rules[0]?.effect;
+    if (effect?.kind === 'message')
+      this.#messageFaults.set(name, new MessageFault({ flows: rules.map(({ flow }) => flow), effect }));
     const flows = rules.map(({ flow, effect }) => {
       const found = this.flow(flow.from, flow.to);
       found.impose(name, effect);
@@ -74,6 +95,8 @@ export class SimLinks implements Links {
     const flows = this.#imposed.get(name);
     if (flows === undefined) return refusal(`No link fault named "${name}" is active.`);
     this.#imposed.delete(name);
+    this.#messageFaults.get(name)?.end();
+    this.#messageFaults.delete(name);
     this.#release(name, new Set(flows));
     return Promise.resolve();
   }

@@ -9,6 +9,12 @@ export const messageFaultSchema = z.object({
   effect: messageEffectSchema,
 });
 
+/** The fields of a request by which a fault selects it, or its response. */
+export type RequestKind =
+  | { readonly type: 'RequestVote'; readonly preVote?: boolean | undefined }
+  | { readonly type: 'AppendEntries'; readonly entries: readonly unknown[] }
+  | { readonly type: Exclude<Call['type'], 'RequestVote' | 'AppendEntries'> };
+
 /**
  * Returns the first fault that targets this message. A fault targets the nth message of some kind, so it must
  * count every message. Therefore all faults are tested, even after one has matched.
@@ -16,7 +22,7 @@ export const messageFaultSchema = z.object({
 export function faultOn(
   faults: ReadonlyMap<string, MessageFault>,
   flow: Flow,
-  call: Call,
+  call: RequestKind,
   isResponse: boolean,
 ): MessageFault | undefined {
   const [fault] = [...faults.values()].filter((candidate) => candidate.matches(flow, call, isResponse));
@@ -31,7 +37,7 @@ export class MessageFault {
   readonly #flows: ReadonlySet<string>;
   readonly #effect: z.infer<typeof messageEffectSchema>;
   readonly #onLifted: (() => void)[] = [];
-  /** The number of matching messages still to come, including the one that the fault targets. */
+  /** The number of matching messages still to come, including the first that the fault targets. */
   #left: number;
 
   constructor({ flows, effect }: Omit<z.infer<typeof messageFaultSchema>, 'name'>) {
@@ -45,14 +51,14 @@ export class MessageFault {
   }
 
   get hasMet(): boolean {
-    return this.#left === 0;
+    return this.#left <= 0;
   }
 
   /** Whether this message is the target. Call it exactly once per message, because it counts the matches. */
-  matches({ from, to }: Flow, call: Call, isResponse: boolean): boolean {
-    const { of, answer: targetsResponse = false, entries } = this.#effect;
+  matches({ from, to }: Flow, call: RequestKind, isResponse: boolean): boolean {
+    const { of, answer: targetsResponse = false, entries, upTo = 1 } = this.#effect;
     if (
-      this.hasMet ||
+      this.#left + upTo <= 1 ||
       call.type !== of ||
       isResponse !== targetsResponse ||
       !this.#flows.has(`${from} ${to}`)
