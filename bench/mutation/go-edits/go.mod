@@ -1,0 +1,3 @@
+module go-edits
+
+go 1.22
