@@ -25,17 +25,26 @@ interface Clone {
 
 export const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
+/** Clones a commit, and installs what it needs to run. */
+export function cloneCommit(revision: string, folder: string): Clone {
+  const commit = run('git', ['rev-parse', '--short', `${revision}^{commit}`]).trim();
+  run('git', ['clone', '--quiet', '--no-checkout', home, folder]);
+  run('git', ['-C', folder, 'checkout', '--quiet', commit]);
+  // Each clone keeps its own cache of compiled code.
+  run('env', ['-u', 'NODE_COMPILE_CACHE', join(folder, 'raft-lab'), '--help']);
+  return { commit, folder };
+}
+
 export class Comparison {
   readonly #directory = temporaryDirectory('raft-lab-bench');
   readonly #base: Clone;
   readonly #head: Clone;
   #pairs = 0;
 
-  /** Clones both commits, and installs what they need to run. */
   constructor(base: string) {
     mkdirSync(logs, { recursive: true });
-    this.#base = this.#clone(base, 'base');
-    this.#head = this.#clone('HEAD', 'head');
+    this.#base = cloneCommit(base, join(this.#directory, 'base'));
+    this.#head = cloneCommit('HEAD', join(this.#directory, 'head'));
     print(`${this.#base.commit} → ${this.#head.commit}; the commands' output is in ${logs}`);
   }
 
@@ -50,16 +59,6 @@ export class Comparison {
     const shown = ({ seconds, exitCode }: Sample): string => `${seconds.toFixed(1)} s (exit ${exitCode})`;
     print(`  ${name}: ${shown(pair.base)} → ${shown(pair.head)}`);
     return pair;
-  }
-
-  #clone(revision: string, name: string): Clone {
-    const commit = run('git', ['rev-parse', '--short', `${revision}^{commit}`]).trim();
-    const folder = join(this.#directory, name);
-    run('git', ['clone', '--quiet', '--no-checkout', home, folder]);
-    run('git', ['-C', folder, 'checkout', '--quiet', commit]);
-    // Each clone keeps its own cache of compiled code.
-    run('env', ['-u', 'NODE_COMPILE_CACHE', join(folder, 'raft-lab'), '--help']);
-    return { commit, folder };
   }
 
   #timeIn({ commit, folder }: Clone, command: string, name: string): Sample {

@@ -21,14 +21,20 @@ export interface Mutant extends Edit {
 export const readSource = (file: string): string => readFileSync(join(home, file), 'utf8');
 
 function filesIn(folder: string, pattern: RegExp): string[] {
-  return readdirSync(join(home, folder)).filter((name) => pattern.test(name)).map((name) => `${folder}/${name}`);
+  return readdirSync(join(home, folder))
+    .filter((name) => pattern.test(name))
+    .map((name) => `${folder}/${name}`);
 }
 
 export function mutantsOf(subject: Subject): Mutant[] {
   const edits =
     subject === 'course'
-      ? (JSON.parse(run('go', ['run', 'bench/mutation/go-edits/main.go', '--', ...filesIn('examples/mit', /\.go$/)])) as Edit[])
-      : filesIn('node/core', /^(?!assert|describe)[\w-]+\.ts$/).flatMap((file) => typescriptEdits(file, readSource(file)));
+      ? (JSON.parse(
+          run('go', ['run', 'bench/mutation/go-edits/main.go', '--', ...filesIn('examples/mit', /\.go$/)]),
+        ) as Edit[])
+      : filesIn('node/core', /^(?!assert|describe)[\w-]+\.ts$/).flatMap((file) =>
+          typescriptEdits(file, readSource(file)),
+        );
   return identify(edits, readSource);
 }
 

@@ -3,7 +3,12 @@ import ts from 'typescript';
 import type { Edit } from './edit.ts';
 
 const flipped: Readonly<Record<string, string>> = {
-  '<': '<=', '<=': '<', '>': '>=', '>=': '>', '===': '!==', '!==': '===',
+  '<': '<=',
+  '<=': '<',
+  '>': '>=',
+  '>=': '>',
+  '===': '!==',
+  '!==': '===',
 };
 
 type Change = readonly [Edit['operator'], ts.Node, string];
@@ -27,13 +32,16 @@ function changesOf(node: ts.Node): Change[] {
   if (ts.isBinaryExpression(node)) return binaryChanges(node);
   if (!ts.isIfStatement(node)) return [];
   const isEarlyExit = node.elseStatement === undefined && endsInJump(node.thenStatement);
-  return [['drop-guard', node.expression, `(${node.expression.getText()}) ${isEarlyExit ? '&& false' : '|| true'}`]];
+  return [
+    ['drop-guard', node.expression, `(${node.expression.getText()}) ${isEarlyExit ? '&& false' : '|| true'}`],
+  ];
 }
 
 function binaryChanges(node: ts.BinaryExpression): Change[] {
   const { left, right } = node;
   const sign = node.operatorToken.getText();
-  if (sign in flipped) return [['flip-comparison', node, `${left.getText()} ${flipped[sign]} ${right.getText()}`]];
+  if (sign in flipped)
+    return [['flip-comparison', node, `${left.getText()} ${flipped[sign]} ${right.getText()}`]];
   if ((sign === '+' || sign === '-') && right.getText() === '1') return [['drop-one', right, '0']];
   if (sign !== '&&' && sign !== '||') return [];
   return [left, right]

@@ -1,0 +1,25 @@
+/** Imports modules from the lab that is measured, which may be a clone of another commit. */
+import { join } from 'node:path';
+import type * as allCases from '../../lab/conformance/cases/all-cases.ts';
+import type * as buildWasm from '../../lab/course/build-wasm.ts';
+import type * as searchSeeds from '../../lab/sim/campaign/search-seeds.ts';
+import type * as conformance from '../../lab/sim/conformance.ts';
+import type * as courseCases from '../../lab/sim/course/course-cases.ts';
+import type * as coursePlan from '../../lab/sim/course/course-plan.ts';
+import type * as courseProgram from '../../lab/sim/course/course-program.ts';
+import type * as simRun from '../../lab/sim/sim-run.ts';
+
+interface Modules {
+  'conformance/cases/all-cases': typeof allCases;
+  'course/build-wasm': typeof buildWasm;
+  'sim/campaign/search-seeds': typeof searchSeeds;
+  'sim/conformance': typeof conformance;
+  'sim/course/course-cases': typeof courseCases;
+  'sim/course/course-plan': typeof coursePlan;
+  'sim/course/course-program': typeof courseProgram;
+  'sim/sim-run': typeof simRun;
+}
+
+export function importFrom<Name extends keyof Modules>(lab: string, name: Name): Promise<Modules[Name]> {
+  return import(join(lab, 'lab', `${name}.ts`)) as Promise<Modules[Name]>;
+}

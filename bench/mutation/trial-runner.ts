@@ -1,0 +1,118 @@
+/** Prepares a mutant, and runs one stage of a lab on it in a child process. */
+import { spawnSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { writeSolution } from '../../examples/mit/write-solution.ts';
+import { shellWord } from '../../lab/support/shell-word.ts';
+import { temporaryDirectory } from '../session.ts';
+import { selectMutant, writeJoinedSolution } from './course-module.ts';
+import { applyEdit } from './edit.ts';
+import { importFrom } from './lab-modules.ts';
+import { mutantsOf, readSource, type Mutant, type Subject } from './mutants.ts';
+import { control, virtualStages, type Measured, type Stage, type VirtualTask } from './trial.ts';
+
+/** The CPU time that a trial may use beyond its search. It ends a mutant that loops for ever. */
+const extraSecondsMax = 40;
+const trialMsMax = 3_600_000;
+
+export class TrialRunner {
+  readonly #work = temporaryDirectory('raft-lab-mutation');
+  readonly #lab: string;
+  readonly #subject: Subject;
+  readonly #searchSeconds: number;
+  #joined: Uint8Array | undefined;
+
+  constructor(lab: string, subject: Subject, searchSeconds: number) {
+    this.#lab = lab;
+    this.#subject = subject;
+    this.#searchSeconds = searchSeconds;
+  }
+
+  /** @param mutant undefined for the control */
+  run(stage: Stage, mutant: Mutant | undefined): Promise<Measured> {
+    const virtual = virtualStages.find((name) => name === stage);
+    return virtual === undefined ? this.#inRealTime(stage, mutant) : this.#inVirtualTime(virtual, mutant);
+  }
+
+  async #inVirtualTime(stage: VirtualTask['stage'], mutant: Mutant | undefined): Promise<Measured> {
+    const wasm = this.#subject === 'course' ? await this.#writeWasm(mutant) : undefined;
+    const task: VirtualTask = { lab: this.#lab, stage, wasm, searchSeconds: this.#searchSeconds };
+    const seconds = extraSecondsMax + (stage === 'simulation' ? this.#searchSeconds : 0);
+    const argv = [
+      ...this.#nodeCommand(mutant),
+      join(import.meta.dirname, 'virtual-trial.ts'),
+      JSON.stringify(task),
+    ];
+    const { status, signal, stdout, stderr } = this.#spawn('bash', [
+      '-c',
+      `ulimit -c 0 -t ${seconds}; exec "$@"`,
+      '-',
+      ...argv,
+    ]);
+    if (status === 0) return JSON.parse(stdout) as Measured;
+    const cause = /^.*error:.*$/im.exec(stderr)?.[0] ?? signal ?? `exit code ${status}`;
+    return { outcome: 'inconclusive', detail: `no verdict: ${cause}`, seconds };
+  }
+
+  async #inRealTime(stage: Stage, mutant: Mutant | undefined): Promise<Measured> {
+    const folder = join(this.#work, `${mutant?.id ?? control}-${stage}`);
+    let node = [
+      '--cmd',
+      [...this.#nodeCommand(mutant), join(this.#lab, 'node/main.ts')].map(shellWord).join(' '),
+    ];
+    if (this.#subject === 'course') {
+      const raft = await writeSolution(folder);
+      if (mutant !== undefined) writeMutated(raft, mutant);
+      node = ['--course', raft];
+    }
+    const beganMs = performance.now();
+    const argv = ['verify', ...node, '--stage', stage, '--out', join(folder, 'store')];
+    const { status, stdout, stderr } = this.#spawn(join(this.#lab, 'raft-lab'), argv);
+    return {
+      outcome: (['passed', 'killed'] as const)[status ?? -1] ?? 'inconclusive',
+      detail: /^(?:FAIL|UNDECIDED).*/m.exec(stdout + stderr)?.[0] ?? `exit code ${status}`,
+      seconds: (performance.now() - beganMs) / 1_000,
+    };
+  }
+
+  #spawn(command: string, argv: readonly string[]) {
+    const env = { ...process.env, NODE_COMPILE_CACHE: join(this.#lab, '.cache/node') };
+    const result = spawnSync(command, argv, { env, encoding: 'utf8', timeout: trialMsMax });
+    // An interrupted trial must not be recorded.
+    if (result.signal === 'SIGINT' || result.signal === 'SIGTERM') process.exit(130);
+    return result;
+  }
+
+  async #writeWasm(mutant: Mutant | undefined): Promise<string> {
+    const { buildCourseWasm } = await importFrom(this.#lab, 'course/build-wasm');
+    this.#joined ??= await buildCourseWasm(
+      await writeJoinedSolution(join(this.#work, 'joined'), mutantsOf('course')),
+    );
+    const file = join(this.#work, 'mutant.wasm');
+    writeFileSync(file, selectMutant(this.#joined, mutant?.id ?? control));
+    return file;
+  }
+
+  /** Returns the start of a command that runs Node with a mutated core. */
+  #nodeCommand(mutant: Mutant | undefined): string[] {
+    const command = [process.execPath, '--conditions=raft-lab:source', '--max-old-space-size=1024'];
+    if (mutant === undefined || this.#subject === 'course') return command;
+    const original = join(this.#lab, mutant.file);
+    if (readFileSync(original, 'utf8') !== readSource(mutant.file))
+      throw new Error(
+        `${mutant.file} differs in the measured commit. Check out a commit in which it is the same.`,
+      );
+    const query = new URLSearchParams({
+      original: pathToFileURL(original).href,
+      mutated: writeMutated(this.#work, mutant),
+    });
+    return [...command, `--import=${import.meta.resolve('./replace-module.ts')}?${query.toString()}`];
+  }
+}
+
+function writeMutated(folder: string, mutant: Mutant): string {
+  const file = join(folder, basename(mutant.file));
+  writeFileSync(file, applyEdit(readSource(mutant.file), mutant));
+  return file;
+}
