@@ -7,7 +7,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readMessages } from '../../../formats/history/messages.ts';
-import { writeMessage } from '../../protocols/etcd/raftpb.ts';
+import { writeMessage, type Message } from '../../protocols/etcd/raftpb.ts';
 import { EtcdInterceptor } from './etcd-interceptor.ts';
 import { MessageCapture } from './message-capture.ts';
 
@@ -26,8 +26,8 @@ beforeEach(() => {
 afterEach(() => rmSync(directory, { recursive: true }));
 
 /** Returns a heartbeat from n1, encoded for the stream that n2 requested. */
-function heartbeat(commit: number): Buffer {
-  const message = writeMessage({ type: 8, from: '7', to: '8', term: 2, commit });
+function heartbeat(commit: number, fields?: Partial<Message>): Buffer {
+  const message = writeMessage({ type: 8, from: '7', to: '8', term: 2, commit, ...fields });
   const length = Buffer.alloc(8, 0);
   length.writeBigUInt64BE(BigInt(message.length));
   const size = (length.length + message.length).toString(16);
@@ -44,7 +44,7 @@ function stream() {
   interceptor('request').write(Buffer.from('GET /raft/stream/message/8 HTTP/1.1\r\n\r\n'));
   const responses = interceptor('response');
   responses.write(Buffer.from('HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n'));
-  return { out, send: (commit: number) => responses.write(heartbeat(commit)) };
+  return { out, send: (...args: Parameters<typeof heartbeat>) => responses.write(heartbeat(...args)) };
 }
 
 function impose(how: 'lose' | 'hold'): void {
@@ -75,4 +75,17 @@ test('holds a message and everything after it until the fault is lifted', () => 
   expect(out.chunks).toBe(4);
   messageCapture.lift('f');
   expect(out).toEqual({ chunks: 6, hasEnded: false });
+});
+
+const snapshot = { data: Buffer.of(), metadata: { confState: Buffer.of(), index: 5, term: 2 } };
+
+test.each([
+  ['AppendEntries', { type: 3 }, true],
+  ['AppendEntries', { type: 3, term: 0 }, false],
+  ['InstallSnapshot', { type: 7, snapshot }, false],
+] as const)('repeats %s only if the whole message is known (%#)', (of, fields, isRepeated) => {
+  const effect = { kind: 'message', of, how: 'repeat' } as const;
+  messageCapture.impose({ name: 'f', flows: [{ from: 'n1', to: 'n2' }], effect });
+  stream().send(1, fields);
+  expect(messageCapture.fault('f')?.hasMet).toBe(isRepeated);
 });

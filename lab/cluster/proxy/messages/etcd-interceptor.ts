@@ -1,5 +1,5 @@
 import { MemberConnection } from '../../protocols/etcd/member-connection.ts';
-import { callInferredFrom, readCall } from '../../protocols/etcd/messages.ts';
+import { callInferredFrom, readCall, types } from '../../protocols/etcd/messages.ts';
 import { writeMessage, type Message } from '../../protocols/etcd/raftpb.ts';
 import { faultOn } from './message-fault.ts';
 import { Interceptor } from './interceptor.ts';
@@ -9,6 +9,14 @@ import { Interceptor } from './interceptor.ts';
  * and gets these instead.
  */
 const streamHead = Buffer.from('HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n');
+
+/**
+ * Whether a faithful copy of the message can be sent on its own. A snapshot would lack its database. An append
+ * without entries lacks its term and index if parsing began in the middle of its stream.
+ */
+function canPost({ type, term }: Message): boolean {
+  return type !== types.snap && (type !== types.app || term > 0);
+}
 
 /**
  * Intercepts a connection between etcd members. It parses the traffic only while a message fault is active.
@@ -25,7 +33,10 @@ export class EtcdInterceptor extends Interceptor {
       const call = readCall(message);
       const about = call ?? callInferredFrom(message);
       if (about === undefined) continue;
-      const fault = faultOn(faults, this.flow, about, call === undefined);
+      const applicable = canPost(message)
+        ? faults
+        : new Map([...faults].filter(([, { how }]) => how !== 'repeat'));
+      const fault = faultOn(applicable, this.flow, about, call === undefined);
       if (fault?.how === 'repeat') fault.onLifted(() => this.#post(message));
       else if (fault !== undefined) this.inject(fault);
     }
@@ -56,7 +67,7 @@ export class EtcdInterceptor extends Interceptor {
     return [];
   }
 
-  /** Sends a duplicate of a message as a separate POST request. etcd accepts any message in this way. */
+  /** Sends a duplicate of a message as a separate POST request. */
   #post(message: Message): void {
     const { connection, side } = this.options;
     const address = connection.addresses.get(this.flow.to);
