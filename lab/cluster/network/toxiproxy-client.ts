@@ -2,10 +2,12 @@
  * Wraps toxiproxy-node-client. Every call gets a timeout, so that a stuck proxy cannot hang a run. Errors
  * include the server's error text and the numeric HTTP status.
  */
+import { createInterface } from 'node:readline';
 import { Toxiproxy } from 'toxiproxy-node-client';
 import type { HttpClient, HttpResponse } from 'toxiproxy-node-client/dist/HttpClient.js';
-import { Agent, fetch, type Response } from 'undici';
+import { Agent, fetch, request, type Response } from 'undici';
 import { LabError } from '../../support/lab-error.ts';
+import { parseJson } from '../../support/parse-json.ts';
 
 /**
  * The timeout for one API call. A call normally takes milliseconds, but can take seconds on a busy machine.
@@ -48,6 +50,26 @@ export function connectToxiproxy(baseUrl: string, timeoutMs = callTimeoutMs): To
     getText: (url) => call(timeoutMs, 'GET', url),
   } satisfies Pick<HttpClient, keyof HttpClient>);
   return toxiproxy;
+}
+
+/** Resolves when an endless response has begun, and passes its lines of JSON to `listener` until the proxy exits. */
+export async function streamJson(url: string, listener: (value: unknown) => void): Promise<void> {
+  const label = `GET ${url} on the network proxy`;
+  const limits = { headersTimeout: callTimeoutMs, bodyTimeout: 0 };
+  const { statusCode: status, body } = await request(url, { dispatcher, ...limits }).catch(
+    (cause: unknown) => {
+      throw new ProxyCallError(`${label} failed: ${describe(cause)}`, { cause });
+    },
+  );
+  if (status !== 200)
+    throw new ProxyCallError(`${label} was refused with ${status}: ${await body.text()}`, { status });
+  createInterface({ input: body })
+    .on('error', () => undefined)
+    .on('line', (line) => {
+      // The last line may be cut off.
+      const value = parseJson(line);
+      if (value !== undefined) listener(value);
+    });
 }
 
 function parse<Data>(url: string, text: string): HttpResponse<Data> {

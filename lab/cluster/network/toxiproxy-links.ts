@@ -1,12 +1,14 @@
 import { Proxy, type ICreateProxyBody, type Toxiproxy } from 'toxiproxy-node-client';
 import { LabError } from '../../support/lab-error.ts';
 import { inParallel } from './in-parallel.ts';
-import type { Flow, LinkRule, Links } from './links.ts';
+import type { Flow, LinkRule, Links, MessageListener } from './links.ts';
 import type { NodeId } from '../../formats/history/history.ts';
+import type { MessageLine } from '../../formats/history/messages.ts';
 import { MessageFaults } from './message-faults.ts';
 import { ProxiedLink, type DropListener, type NamedToxic } from './proxied-link.ts';
 import { ServerRecovery } from './server-recovery.ts';
 import { takesToxics, toxicsOf, type DirectedProxy, type ToxicPlacement } from './toxics-of.ts';
+import { streamJson } from './toxiproxy-client.ts';
 
 /** The maximum number of links that are updated concurrently through the proxy's API. */
 const linksMax = 16;
@@ -88,6 +90,11 @@ export class ToxiproxyLinks implements Links {
 
   hasMet(name: string): Promise<boolean> {
     return this.#messageFaults.hasMet(name);
+  }
+
+  async onMessage(listener: MessageListener): Promise<void> {
+    if (this.#capture !== undefined)
+      await streamJson(`${this.#capture.host}/messages`, (line) => listener(line as MessageLine));
   }
 
   async move(name: string, rules: readonly LinkRule[]): Promise<void> {

@@ -1,6 +1,6 @@
 /**
  * The HTTP API of the built-in proxy: the subset of Toxiproxy's API that the lab uses, plus `/traffic`,
- * `/listening`, `/dropped` and `/message-faults`.
+ * `/listening`, `/messages`, `/dropped` and `/message-faults`.
  */
 import express, { type ErrorRequestHandler, type Express, type Request } from 'express';
 import * as z from 'zod';
@@ -10,6 +10,9 @@ import { droppedSchema, captureSchema, MessageCapture } from './messages/message
 import { messageFaultSchema } from './messages/message-fault.ts';
 import { proxySchema, type Proxy } from './proxy.ts';
 import { toxicSchema, type Toxic } from './toxic.ts';
+
+/** A reader of `/messages` that falls this far behind misses messages. */
+const unreadBytesMax = 1024 * 1024;
 
 const changeSchema = z.object({ enabled: z.boolean() });
 const attributesSchema = z.object({ attributes: z.record(z.string(), z.unknown()) });
@@ -70,6 +73,12 @@ export function createApi(collection: ProxyCollection): Express {
   app.post('/listening', (request, response) => {
     collection.messageCapture = new MessageCapture(captureSchema.parse(request.body));
     response.status(204).end();
+  });
+  app.get('/messages', (_request, response) => {
+    captureOf(collection).follow((line) => {
+      if (response.writableLength < unreadBytesMax) response.write(`${JSON.stringify(line)}\n`);
+    });
+    response.type('application/jsonl').flushHeaders();
   });
   app.post('/dropped', (request, response) => {
     captureOf(collection).setDropped(droppedSchema.parse(request.body));

@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import { mkdtemp, mkdtempDisposable, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { messagesFile, readMessages } from '../../formats/history/messages.ts';
+import { messagesFile, readMessages, type MessageLine } from '../../formats/history/messages.ts';
 import type { MessageEffect } from '../network/links.ts';
 import type { CreateCluster, NodeSource } from '../cluster.ts';
 import { eventually } from '../testdata/eventually.ts';
@@ -16,6 +16,7 @@ const flows = nodes.flatMap((from) => nodes.filter((to) => to !== from).map((to)
 export function testMessages(create: CreateCluster, source: () => Promise<NodeSource>): void {
   test('drops one message between nodes, and captures it together with the others', async () => {
     const logDirectory = await mkdtemp(join(tmpdir(), 'raft-lab-logs-'));
+    const live: MessageLine[] = [];
     try {
       {
         await using cluster = await create({
@@ -37,16 +38,25 @@ export function testMessages(create: CreateCluster, source: () => Promise<NodeSo
         await inject('a vote', 'RequestVote', 'lose');
         await Promise.all(nodes.map((node) => cluster.start(node)));
         await isMet('a vote');
+        await cluster.links.onMessage?.((line) => live.push(line) === 0);
         // AppendEntries responses occur only if a leader is elected despite the lost vote.
         await inject('an acknowledgement', 'AppendEntries', 'hold');
         await isMet('an acknowledgement');
         await cluster.links.reset();
+        // A quiet cluster sends only heartbeats, which are not passed on, so let it hold an election.
+        await cluster.links.impose(
+          'cut',
+          flows.map((flow) => ({ flow, effect: { kind: 'hold' } })),
+        );
+        await eventually(() => expect(live.filter((line) => 'call' in line)).not.toEqual([]));
       }
       const { passed: captured } = readMessages(await readFile(join(logDirectory, messagesFile), 'utf8'));
       const lost = captured.filter((passed) => 'lost' in passed);
       expect(lost).toHaveLength(1);
       expect(lost[0]).toHaveProperty('answer.voteGranted');
       expect(captured.filter((passed) => 'unheard' in passed)).toEqual([]);
+      expect(captured).toEqual(expect.arrayContaining(live));
+      expect(live).not.toContainEqual(lost[0]);
       // The captured messages are in time order.
       expect(captured.map(({ time }) => time)).toEqual(
         captured.map(({ time }) => time).toSorted((a, b) => a - b),

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeId } from '../../../formats/history/history.ts';
 import { LabError, messageOf } from '../../../support/lab-error.ts';
 import type { Adapter } from '../../adapters/adapter.ts';
-import type { LinkRule, Links } from '../links.ts';
+import type { LinkRule, Links, MessageListener } from '../links.ts';
 import { isLoopback, type Listener } from '../socket-table.ts';
 import type { DirectedProxy } from '../toxics-of.ts';
 import { ToxiproxyLinks, type ProxyServer } from '../toxiproxy-links.ts';
@@ -89,6 +89,10 @@ export class TransparentLinks implements Links, AsyncDisposable {
 
   hasMet(name: string): Promise<boolean> {
     return this.#links.hasMet(name);
+  }
+
+  onMessage(listener: MessageListener): Promise<void> {
+    return this.#links.onMessage(listener);
   }
 
   suspend(node: NodeId): Promise<void> {

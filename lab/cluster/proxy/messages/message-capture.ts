@@ -1,13 +1,14 @@
 import * as z from 'zod';
 import type { NodeId } from '../../../formats/history/history.ts';
+import type { MessageLine } from '../../../formats/history/messages.ts';
 import type { Call } from '../../../formats/history/rpc.ts';
 import { messageOf } from '../../../support/lab-error.ts';
 import { protocolFor } from '../../protocols/known-protocols.ts';
 import type { PeerProtocol } from '../../protocols/peer-protocol.ts';
-import { requestResponseReaders, etcdReaders } from './message-readers.ts';
+import { requestResponseReaders, etcdReaders, type Reader } from './message-readers.ts';
 import type { NodeLink } from './call-recorder.ts';
 import { MessageFault, type messageFaultSchema } from './message-fault.ts';
-import { MessageRecord } from './message-record.ts';
+import { MessageFile, MessageRecord } from './message-record.ts';
 import { Spool, type Side } from './spool.ts';
 
 /** Limits the captured traffic, so that nodes that send endlessly cannot fill the disk. */
@@ -86,13 +87,15 @@ export class MessageCapture implements Disposable {
   readonly #addresses = new Map<NodeId, string>();
   /** The link of each connection, indexed by connection number. */
   readonly #connections: NodeLink[] = [];
+  /** Parses the traffic as it passes, once `follow` has been called. */
+  #liveReader: Reader | undefined;
 
   constructor(settings: z.input<typeof captureSchema>, bytesMax = captureBytesMax) {
     const { path, beganNs, links, voters = [], wire } = settings;
     this.#voters = voters;
     this.#path = path;
     this.#beganNs = BigInt(beganNs);
-    this.#nodeLinks = structuredClone(links);
+    this.#nodeLinks = links;
     this.#protocol = wire === 'etcd' ? undefined : protocolFor(wire, new Map());
     this.#spool = new Spool(`${path}.spool`, bytesMax);
   }
@@ -105,7 +108,9 @@ export class MessageCapture implements Disposable {
     const addresses = this.#addresses.set(nodeLink.to, upstream);
     const capture = (side: Side, bytes: Buffer, isLostHere: boolean): void => {
       const lost = isLostHere || (this.#dropped.size > 0 && this.#dropped.has(`${name} ${side}`));
-      this.#spool.add({ time: this.#timeNs(), connection, side, lost, bytes });
+      const chunk = { time: this.#timeNs(), connection, side, lost, bytes };
+      this.#spool.add(chunk);
+      this.#liveReader?.(chunk);
     };
     const [protocol, faults] = [this.#protocol, this.#faults];
     return { ...nodeLink, upstream, protocol, faults, openCalls: new Map(), addresses, capture };
@@ -131,27 +136,46 @@ export class MessageCapture implements Disposable {
     fault?.end();
   }
 
+  /** Passes each further message to `listener` before it is forwarded. Repeated heartbeats are only counted. */
+  follow(listener: (line: MessageLine) => void): void {
+    const read: Reader = this.#readerInto(
+      new MessageRecord((line) => this.#liveReader === read && listener(line)),
+    );
+    // A connection can be parsed only from its beginning.
+    for (const chunk of this.#spool.read()) read(chunk);
+    this.#liveReader = read;
+  }
+
   [Symbol.dispose](): void {
     using spool = this.#spool;
-    using record = new MessageRecord(this.#path);
+    using file = new MessageFile(this.#path);
+    const record = new MessageRecord((line) => file.append(line));
+    const read = this.#readerInto(record);
+    for (const chunk of spool.read()) read(chunk);
+    if (spool.end !== undefined) record.gap(this.#timeNs(), spool.end);
+  }
+
+  /** Returns a parser for the chunks of all connections. */
+  #readerInto(record: MessageRecord): Reader {
+    // Each parser needs its own copies, in which it notes the last heartbeat.
+    const links = new Map(Object.values(this.#nodeLinks).map((link) => [link, { ...link }]));
     const readerOn =
       this.#protocol === undefined
-        ? etcdReaders(this.#voters, record, Object.values(this.#nodeLinks))
+        ? etcdReaders(this.#voters, record, [...links.values()])
         : requestResponseReaders(this.#protocol, record);
-    const readers = new Map(
-      this.#connections.map((nodeLink, connection) => [connection, readerOn(nodeLink)]),
-    );
-    for (const chunk of spool.read()) {
+    const readers: Reader[] = [];
+    return (chunk) => {
+      const ends = this.#connections[chunk.connection];
+      const link = ends && links.get(ends);
+      if (link === undefined) return;
       try {
-        readers.get(chunk.connection)?.(chunk);
+        (readers[chunk.connection] ??= readerOn(link))(chunk);
       } catch (error) {
         // After invalid bytes, the rest of the connection cannot be parsed.
-        readers.delete(chunk.connection);
-        const nodeLink = this.#connections[chunk.connection];
-        record.gap(chunk.time, `between ${nodeLink?.from} and ${nodeLink?.to}: ${messageOf(error)}`);
+        readers[chunk.connection] = () => undefined;
+        record.gap(chunk.time, `between ${link.from} and ${link.to}: ${messageOf(error)}`);
       }
-    }
-    if (spool.end !== undefined) record.gap(this.#timeNs(), spool.end);
+    };
   }
 
   #timeNs(): number {

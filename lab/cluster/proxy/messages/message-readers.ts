@@ -7,7 +7,7 @@ import type { MessageRecord } from './message-record.ts';
 import type { Chunk } from './spool.ts';
 
 /** Parses the chunks of one connection, in both directions. Throws a descriptive error on invalid data. */
-type Reader = (chunk: Chunk) => void;
+export type Reader = (chunk: Chunk) => void;
 
 /** Returns readers for protocols in which the dialling node sends RPCs and the other node responds. */
 export function requestResponseReaders(

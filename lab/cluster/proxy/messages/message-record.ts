@@ -1,4 +1,4 @@
-/** Writes the captured messages to `messages.jsonl`. `lab/formats/history/messages.ts` defines the format. */
+/** Turns captured messages into the lines of `messages.jsonl`. `lab/formats/history/messages.ts` defines the format. */
 import { closeSync, openSync, writeFileSync } from 'node:fs';
 import type { NodeId } from '../../../formats/history/history.ts';
 import { compactResponse, compactRequest, type MessageLine } from '../../../formats/history/messages.ts';
@@ -10,9 +10,8 @@ const waitingMax = 256 * 1024;
 
 type When = Pick<Chunk, 'time' | 'lost'>;
 
-export class MessageRecord implements Disposable {
-  readonly #file: number;
-  #waiting = '';
+export class MessageRecord {
+  readonly #emit: (line: MessageLine) => void;
   #calls = 0;
   #beats = 0;
   /**
@@ -22,8 +21,8 @@ export class MessageRecord implements Disposable {
   #missed: MessageLine | undefined;
   #hasGap = false;
 
-  constructor(path: string) {
-    this.#file = openSync(path, 'w');
+  constructor(emit: (line: MessageLine) => void) {
+    this.#emit = emit;
   }
 
   /** Records an RPC and returns its `id`. */
@@ -55,17 +54,29 @@ export class MessageRecord implements Disposable {
     else this.#missed = { time, unheard: reason };
   }
 
+  #append(line: MessageLine): void {
+    if (this.#beats > 0) this.#emit({ time: line.time, beats: this.#beats });
+    this.#beats = 0;
+    this.#emit(line);
+  }
+}
+
+export class MessageFile implements Disposable {
+  readonly #file: number;
+  #waiting = '';
+
+  constructor(path: string) {
+    this.#file = openSync(path, 'w');
+  }
+
+  append(line: MessageLine): void {
+    this.#waiting += `${JSON.stringify(line)}\n`;
+    if (this.#waiting.length > waitingMax) this.#write();
+  }
+
   [Symbol.dispose](): void {
     this.#write();
     closeSync(this.#file);
-  }
-
-  #append(passed: MessageLine): void {
-    const { time } = passed;
-    if (this.#beats > 0) this.#waiting += `${JSON.stringify({ time, beats: this.#beats })}\n`;
-    this.#beats = 0;
-    this.#waiting += `${JSON.stringify(passed)}\n`;
-    if (this.#waiting.length > waitingMax) this.#write();
   }
 
   #write(): void {
