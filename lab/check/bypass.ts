@@ -24,6 +24,7 @@ export const bypassed = {
 const needingLinks = [
   'quorum',
   'messages',
+  'converges',
   'available',
   'membership',
   'every-voter-counts',

@@ -8,6 +8,7 @@ import { causeOfSimViolation, withSimViolation } from './sim-violation.ts';
 import { simViolationOf, type Cause } from './violation-formats.ts';
 import { causeOf } from './diagnosis/cause.ts';
 import { compaction } from './properties/compaction.ts';
+import { converges, hasQuietSteps } from './properties/converges/converges.ts';
 import { coverage, coverageCounts, skippedRequirements, type CoverageCount } from './properties/coverage.ts';
 import { everyVoterCounts } from './properties/every-voter-counts.ts';
 import { labFailure } from './properties/lab-failure.ts';
@@ -72,6 +73,10 @@ const properties: Readonly<Record<string, readonly [property: Property, descript
     statusInvariantsIfReported,
     'Status responses are consistent: each term has one leader, terms and indexes never decrease, state hashes match at the same applied index, and every committed entry is applied.',
   ],
+  converges: [
+    converges,
+    'Without faults or load, a connected majority agrees on a leader, applies a write on all its voters, and keeps that leader.',
+  ],
   recovers: [recovers, 'Soon after the last fault is healed, there is a leader and a write succeeds.'],
   available: [
     available,
@@ -103,7 +108,9 @@ export function judge(run: Run): Judgement {
   const simViolation = simViolationOf(run);
   const checked = withoutUnfairTiming(
     facts,
-    Object.values(properties).map(([property]) => property(facts)),
+    Object.values(properties)
+      .filter(([property]) => property !== converges || hasQuietSteps(facts))
+      .map(([property]) => property(facts)),
   );
   const bypass = findBypass(facts);
   const linked = bypass === undefined ? checked : withBypass(bypass, checked);

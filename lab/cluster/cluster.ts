@@ -223,6 +223,8 @@ export interface Cluster extends AsyncDisposable {
    * clusters have this method, because only they make unplanned membership changes.
    */
   atRest?(): Promise<void>;
+  /** Suspends or resumes a simulator's own random faults, such as lost messages and stalls. */
+  freezeFaults?(isFrozen: boolean): void;
   /**
    * Returns the total time during which at least one process on the nodes' machine was waiting for a CPU.
    * Simulated clusters do not have this method.

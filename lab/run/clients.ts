@@ -129,6 +129,10 @@ export class Clients implements ClientControl {
     }
   }
 
+  async write(node: NodeId, value: string): Promise<void> {
+    await this.visitor()({ f: 'write', key: this.keys[0] ?? '', value }, node);
+  }
+
   avoid(node: NodeId): void {
     this.#avoided.push(node);
   }

@@ -15,6 +15,7 @@ import {
   type Step,
 } from '../formats/plan/plan.ts';
 import { viewOf } from './nemesis-view.ts';
+import { QuietRunner, type QuietStep } from './quiet-phase.ts';
 import type { RunContext } from './run-context.ts';
 import { StepClock } from './step-clock.ts';
 import { Triggers, type Trigger } from './triggers.ts';
@@ -64,6 +65,7 @@ export class NemesisRunner {
   /** The steps that add a spare node, from when they are due until they have finished. */
   readonly #additions = new Set<Step>();
   readonly #clock: StepClock;
+  readonly #quiet: QuietRunner;
   readonly #triggers: Triggers;
 
   /** @param pins for a replay, the nodes that each plan step targeted in the original run */
@@ -72,6 +74,7 @@ export class NemesisRunner {
     this.#actors = actors;
     this.#pins = pins;
     this.#clock = new StepClock(context);
+    this.#quiet = new QuietRunner(context, actors.clients, pins, (...stage) => this.#record(...stage));
     this.#triggers = new Triggers(context);
   }
 
@@ -81,15 +84,37 @@ export class NemesisRunner {
    * rejects with a `LabError`.
    */
   run(signal: AbortSignal): Promise<void> {
-    const { clock, plan } = this.context;
-    const beganNs = clock.nowNs();
-    this.#clock.startSchedule(beganNs);
-    const running = plan.schedule
-      .filter((step) => !isTriggered(step))
-      .map((step) => this.runStep(step, beganNs, signal));
-    if (plan.schedule.some(isTriggered))
+    const running = [this.#runTimed(signal)];
+    if (this.context.plan.schedule.some(isTriggered))
       running.push(this.#triggers.run(this.#runTriggered.bind(this), signal));
     return this.#awaitSteps(running);
+  }
+
+  async #runTimed(signal: AbortSignal): Promise<void> {
+    const { clock, plan } = this.context;
+    let beganNs = clock.nowNs();
+    this.#clock.startSchedule(beganNs);
+    const running: Promise<void>[] = [];
+    for (const step of plan.schedule.filter((each): boolean => !isTriggered(each))) {
+      if (step.fault.kind !== 'quiet') {
+        running.push(this.runStep(step, beganNs, signal));
+        continue;
+      }
+      // A quiet phase waits for all earlier steps, and the schedule is paused until it is over.
+      await this.#awaitSteps(running.splice(0));
+      await this.runStep(step, beganNs, signal);
+      beganNs = clock.nowNs() - step.afterMs * 1e6;
+      this.#clock.startSchedule(beganNs);
+    }
+    await this.#awaitSteps(running);
+  }
+
+  /**
+   * Runs a quiet phase now. Resolves with false if this or an earlier one did not converge.
+   * @param heal ends the caller's faults. It is called once the majority is cut off from the other nodes.
+   */
+  quiet(step: QuietStep, signal: AbortSignal, heal?: () => Promise<void>): Promise<boolean> {
+    return this.#quiet.run(step, signal, heal);
   }
 
   /** Runs plan steps once more after the schedule has ended, with the same intervals between them. */
@@ -152,12 +177,17 @@ export class NemesisRunner {
     // Plans request a change shortly after a partition begins. The checks need that partition to be in effect.
     if (step.fault.kind === 'membership' && !this.context.isSimulated) await this.#clock.untilLinksChanged();
     if (signal.aborted) return;
+    if (step.fault.kind === 'quiet') {
+      await this.quiet(step, signal);
+      return;
+    }
     const resolution = await this.#resolve(step, beganNs, random, signal, hasWorkload);
     await this.#carryOut(step, resolution, random, signal);
   }
 
   /** A triggered step does not wait for its target. In a replay, it follows its event and not the recorded nodes. */
   #runTriggered(step: Step, { event, view }: Trigger, signal: AbortSignal): Promise<void> {
+    if (step.fault.kind === 'quiet') return this.quiet(step, signal).then(() => undefined);
     const random = this.#randomOf(step);
     const resolution = nemesisFor(step.fault).resolve(step.fault, { ...this.#view(), ...view }, random);
     return this.#carryOut(step, resolution, random, signal, event);

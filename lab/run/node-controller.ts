@@ -154,6 +154,16 @@ export class NodeController implements NodeControl {
     entry.state = 'up';
   }
 
+  /** Resumes those of the nodes that are paused, and starts those that are down. */
+  revive(nodes: readonly NodeId[]): Promise<unknown> {
+    return Promise.all(
+      nodes.map(async (node) => {
+        if (this.state(node) === 'paused') await this.resume(node);
+        if (this.state(node) === 'down') await this.start(node);
+      }),
+    );
+  }
+
   /** Records a limit of the lab instead of a crash, and returns true, if the node's last output names one. */
   #recordIfUnsupported(node: NodeId, output: string): boolean {
     const design = unsupportedDesignIn(output);

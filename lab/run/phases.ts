@@ -129,7 +129,7 @@ export async function runPhases(
       await working;
     }
     if (!isOver(context)) {
-      await awaitQuiet(context);
+      await awaitApplied(context);
       recorder.enter('final-reads');
       await finalReads(context, operator, clients);
     }
@@ -192,12 +192,7 @@ function isOver({ signal }: RunContext): boolean {
 async function heal({ cluster, keeper, signal }: RunContext): Promise<void> {
   await cluster.links.reset();
   if (signal.aborted) return;
-  await Promise.all(
-    keeper.started.map(async (node) => {
-      if (keeper.state(node) === 'paused') await keeper.resume(node);
-      if (keeper.state(node) === 'down') await keeper.start(node);
-    }),
-  );
+  await keeper.revive(keeper.started);
   await cluster.atRest?.();
 }
 
@@ -256,7 +251,7 @@ async function stopWhenStuck(
  * time limit for recovery has passed. The voters' final statuses are later used to compare their state
  * machines.
  */
-async function awaitQuiet(context: RunContext): Promise<void> {
+async function awaitApplied(context: RunContext): Promise<void> {
   const { recoveryLimitMs, configurations, keeper, observer } = context;
   const restNs = context.recorder.timeNs();
   await context.until(() => {

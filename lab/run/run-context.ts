@@ -135,16 +135,16 @@ export class RunContext implements Parts {
    * the lab's process restarts the timer. The timer always expires after `atMostMs`.
    */
   fairTime(limitMs: number, atMostMs: number): () => boolean {
-    const { recorder, cluster } = this;
-    const fromNs = recorder.timeNs();
+    const fromNs = this.recorder.timeNs();
+    return () => this.recorder.timeNs() - fromNs < atMostMs * 1e6 && !this.isOverdue(fromNs, limitMs);
+  }
+
+  /** Returns whether `limitMs` has passed since `fromNs`, even after allowing for a busy machine. */
+  isOverdue(fromNs: number, limitMs: number): boolean {
     // CPU waits are recorded only once a second. Leave out the last second, since its waits are not known
     // yet.
-    const unrecordedNs = cluster.processorWaitMs === undefined ? 0 : waitReportIntervalMs * 1e6;
-    return () => {
-      const nowNs = recorder.timeNs();
-      if (nowNs - fromNs >= atMostMs * 1e6) return false;
-      return !exceededLimit(this.#delays, { fromNs, toNs: nowNs - unrecordedNs }, limitMs);
-    };
+    const unrecordedNs = this.cluster.processorWaitMs === undefined ? 0 : waitReportIntervalMs * 1e6;
+    return exceededLimit(this.#delays, { fromNs, toNs: this.recorder.timeNs() - unrecordedNs }, limitMs);
   }
 
   /**

@@ -15,7 +15,7 @@ import { interrupted, type StageContext } from './stage.ts';
 /** The simulator's network carries whole messages, and its disks are not real. The other faults need both. */
 const simulatedFaults: ReadonlySet<FaultKind> = new Set([
   ...(['partition', 'latency', 'lost-requests', 'lost-answers'] as const),
-  ...(['kill', 'pause', 'fall-behind', 'burst', 'rest'] as const),
+  ...(['kill', 'pause', 'fall-behind', 'burst', 'rest', 'quiet'] as const),
 ]);
 
 export interface PlanOptions extends RunOptions {

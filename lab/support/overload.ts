@@ -27,6 +27,12 @@ export const stallMsMin = 100;
 export const cpuWaitMsMin = 100;
 
 /**
+ * The lab polls each node 100 ms after its last response. A longer gap than this between two responses shows a stall
+ * of the node or the lab, which may have caused an election.
+ */
+export const promptPollGapMs = 150;
+
+/**
  * The machine counts as overloaded if CPU waits and event loop stalls together exceed this fraction of an
  * interval. Beyond that, even correct nodes respond late.
  */

@@ -28,8 +28,11 @@ export function causeOf(facts: Facts, properties: readonly PropertyResult[]): Ca
 
 /** Infers the cause from the evidence of the failed properties alone, without the nodes' traces. */
 export function hintFrom(properties: readonly PropertyResult[]): Cause | undefined {
-  const all = properties
-    .filter(({ verdict }) => verdict === 'fail')
+  const failed = properties.filter(({ verdict }) => verdict === 'fail');
+  // A stall explains neither a crash nor a safety violation.
+  const hasWorse = failed.some(({ name, concern }) => name === 'alive' || concern === 'safety');
+  const all = failed
+    .filter(({ name }) => name !== 'converges' || !hasWorse)
     .flatMap(({ evidence }) => evidence)
     .filter(({ rule }) => rule !== undefined);
   // A node that lowers its term while it runs also persists the lower term, which looks like a loss in a restart.

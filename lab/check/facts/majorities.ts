@@ -26,13 +26,15 @@ export function servingIntervals({ periods }: Facts): ServingInterval[] {
   const working = periods.filter(({ phase }) => phase === 'faults');
   const isSame = (one: Majority, other: Majority): boolean =>
     one.nodes.join() === other.nodes.join() && one.voters.join() === other.voters.join();
-  return mergePeriods(working, servingMajority, isSame).filter(({ fromNs, toNs }) => toNs > fromNs);
+  const underLoad = (period: Period): Majority | undefined =>
+    period.faults.values().some(({ fault }) => fault.kind === 'quiet') ? undefined : servingMajority(period);
+  return mergePeriods(working, underLoad, isSame).filter(({ fromNs, toNs }) => toNs > fromNs);
 }
 
 /** The state of one direction of a link. `degraded` is any fault short of a full cut, such as latency. */
 type FlowState = 'clean' | 'cut' | 'degraded';
 
-function servingMajority(period: Period): Majority | undefined {
+export function servingMajority(period: Period): Majority | undefined {
   const faults = activeFaultsOf(period);
   if (faults === undefined) return undefined;
   const flows = new Map<string, FlowState>();

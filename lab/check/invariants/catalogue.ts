@@ -69,6 +69,10 @@ export const raftRules = {
     'Raft §5.2',
     'A voter starts an election when it has had no contact with a leader for an election timeout.',
   ),
+  'election-timer-reset': rule(
+    'Raft §5.2',
+    'A follower starts no election while it receives AppendEntries from the current leader.',
+  ),
   'time-outs-drawn': rule('Raft §5.2', 'A node chooses a new randomized election timeout for each election.'),
   'no-campaign-while-installing': rule(
     'etcd/raft, promotable',
@@ -123,6 +127,10 @@ export const raftRules = {
   'goes-back-to-agreement': rule(
     'Raft §5.3',
     'When a follower rejects AppendEntries, the leader retries with earlier entries until the two logs match.',
+  ),
+  'followers-catch-up': rule(
+    'Raft §5.3',
+    'A leader keeps sending entries to a follower until that follower has its whole log.',
   ),
   'commits-own-term': rule(
     'Raft §5.4.2',

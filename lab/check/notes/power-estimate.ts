@@ -107,5 +107,6 @@ function isDefaultPlan(plan: Plan): boolean {
     kinds: faultKinds,
     rate: workload.rate,
   });
-  return isDeepStrictEqual(generated, plan);
+  const schedule = plan.schedule.filter(({ fault }) => fault.kind !== 'quiet');
+  return isDeepStrictEqual(generated, { ...plan, schedule });
 }

@@ -105,6 +105,7 @@ const violationsOfProperty: Readonly<Record<string, readonly CheckName[]>> = {
   alive: ['runs-on'],
   quorum: ['answered-when-committed'],
   'status-promises': ['committed-never-changes'],
+  converges: progress,
   recovers: progress,
   available: progress,
   'every-voter-counts': progress,

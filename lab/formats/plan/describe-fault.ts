@@ -55,6 +55,8 @@ export function describeFault(fault: Fault, nodes: readonly string[]): string {
       return describeChange(fault, nodes);
     case 'transfer':
       return `transfer to ${targets}`;
+    case 'quiet':
+      return `quiet phase with ${targets}`;
     case 'rest':
       return `no client requests to ${targets}`;
     case 'burst':

@@ -32,6 +32,7 @@ export function whyUnfit(fault: Fault, size: number): string | undefined {
     case 'pause':
     case 'snapshot':
     case 'burst':
+    case 'quiet':
     case 'rest':
       return undefined;
   }

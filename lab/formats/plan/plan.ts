@@ -151,6 +151,15 @@ export const faultSchema = z.discriminatedUnion(
      * the target restarts with a working disk. As after a power cut, that disk has only the flushed data.
      */
     fault('failing-disk', { how: diskFailure }),
+    /**
+     * A quiet phase: the faults and the clients stop, and a smallest majority or all members must converge and keep
+     * one leader for `stableMs`. The default is twice the longest election timeout.
+     */
+    z.strictObject({
+      kind: z.literal('quiet'),
+      target: z.string().regex(/^(majority|all)$/, 'the target of a quiet phase is majority or all'),
+      stableMs: positiveMs.optional(),
+    }),
     /** A fault on one message that the target sends to one of `others`. */
     messageEffectSchema.extend({ target: targetSchema, others }),
   ],
@@ -169,7 +178,7 @@ export type Fault = z.infer<typeof faultSchema>;
 export type FaultKind = Fault['kind'];
 export const faultKinds: readonly FaultKind[] = faultSchema.options.map(({ shape }) => shape.kind.value);
 /** The kinds in generated plans with fixed times. Only a triggered step can choose a meaningful message. */
-export const generatedKinds = faultKinds.filter((kind) => kind !== 'message');
+export const generatedKinds = faultKinds.filter((kind) => kind !== 'message' && kind !== 'quiet');
 
 export type Target = z.infer<typeof targetSchema>;
 

@@ -105,6 +105,7 @@ export const mechanisms: Readonly<Record<string, Mechanism>> = {
   catchingUp: {
     rules: [
       'goes-back-to-agreement',
+      'followers-catch-up',
       'snapshot-sent',
       'retries-calls',
       'commits-what-quorum-holds',

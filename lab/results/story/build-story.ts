@@ -44,7 +44,7 @@ export function failureToExplain(properties: readonly PropertyResult[]): Propert
   const failures = properties.filter(({ verdict }) => verdict === 'fail');
   const [first] = failures;
   const isLag = first?.name === 'status-promises' && first.concern === 'liveness';
-  return failures.find(({ name }) => isLag && name === 'recovers') ?? first;
+  return failures.find(({ name }) => isLag && (name === 'converges' || name === 'recovers')) ?? first;
 }
 
 /** Returns the step-by-step explanation of a failed run, or undefined if the run did not fail. */
@@ -117,8 +117,12 @@ function requiredEvents(
   const last = events.at(-1);
   const endNs = last === undefined ? facts.endNs : (facts.history[last]?.time ?? facts.endNs);
   const own = violationEvents(violation);
+  const first = facts.history[events[0] ?? -1];
   if (concern === 'liveness')
     return [
+      ...(first?.f === 'quiet'
+        ? [{ atNs: first.time, describe: () => wording.quietPhase(first.value.nodes) }]
+        : []),
       ...own,
       ...stallsIn(facts)
         .slice(0, stallsMax)
@@ -262,7 +266,8 @@ function withContext(
     if (reason !== undefined) causes.add(reason);
   }
   // For a liveness failure, include the last time that a fault was healed.
-  const healed = events.some(({ isLast }) => isLast) ? disruptions.findLast(isRepair) : undefined;
+  const endNs = events.find(({ isLast }) => isLast)?.atNs ?? -Infinity;
+  const healed = disruptions.findLast((event) => isRepair(event) && event.atNs < endNs);
   const faults = causingFaults(events, violation, disruptions, facts);
   const room = stepsMax - events.length - (own ? 1 : 0);
   const context = [...new Set([...faults, healed, ...leaders, ...causes])]

@@ -119,5 +119,6 @@ function witnessOf(
   const events = (evidence?.events ?? []).flatMap((line) => history[line] ?? []);
   const statuses = events.flatMap((event) => (event.f === 'status' ? [event] : []));
   const last = statuses.at(-1);
-  return last !== undefined && singleNodeRules.has(rule) ? { node: last.node, atNs: last.time } : undefined;
+  const namesNode = singleNodeRules.has(rule) || property?.name === 'converges';
+  return last !== undefined && namesNode ? { node: last.node, atNs: last.time } : undefined;
 }

@@ -317,6 +317,15 @@ export function stall(node: NodeId): StepText {
   );
 }
 
+export function quietPhase(nodes: readonly NodeId[]): StepText {
+  return bilingualStep(
+    'A quiet phase begins',
+    `The faults and the clients stop. The majority ${nodes.join(', ')} is connected.`,
+    '静默阶段开始',
+    `故障和客户端都已停止，多数派 ${nodes.join('、')} 相互连通。`,
+  );
+}
+
 export function symptom(sentence: Text): StepText {
   return { title: { en: 'Failure detected', zh: '发现失败' }, sentence };
 }
@@ -333,6 +342,10 @@ const headlines: Readonly<Record<string, Text>> = {
   recovers: {
     en: 'The cluster did not serve requests in time, although no fault was active.',
     zh: '没有任何故障，集群却没有及时提供服务。',
+  },
+  converges: {
+    en: 'A connected majority did not converge under one leader.',
+    zh: '相互连通的多数派没有在同一个领导者下达成一致。',
   },
   available: { en: 'A connected majority served no requests.', zh: '相互连通的多数派没有提供服务。' },
   alive: { en: 'A node exited unexpectedly or failed to start.', zh: '有节点意外退出或启动失败。' },

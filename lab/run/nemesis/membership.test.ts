@@ -128,7 +128,7 @@ function granting(leaders: readonly string[] = ['n1'], refusals = 0) {
       takeSnapshot: unused,
       transferLeadership: unused,
     },
-    clients: { sendBurst: unusedSync, avoid: unusedSync, stopAvoiding: unusedSync },
+    clients: { sendBurst: unusedSync, write: unusedSync, avoid: unusedSync, stopAvoiding: unusedSync },
     view: () => view(everything),
     snapshotEntries: 100,
     random: seededRandom(1),

@@ -12,7 +12,7 @@ import { burst, pause, rest } from './node-fault.ts';
 import { slowLinks } from './slow-links.ts';
 
 /** The nemesis for each fault kind. */
-const nemeses: { readonly [Kind in FaultKind]: Nemesis<Extract<Fault, { kind: Kind }>> } = {
+const nemeses: { readonly [Kind in Exclude<FaultKind, 'quiet'>]: Nemesis<Extract<Fault, { kind: Kind }>> } = {
   partition,
   latency: slowLinks,
   bandwidth: slowLinks,
@@ -35,6 +35,7 @@ const nemeses: { readonly [Kind in FaultKind]: Nemesis<Extract<Fault, { kind: Ki
 };
 
 export function nemesisFor(fault: Fault): Nemesis {
+  if (fault.kind === 'quiet') throw new RangeError('a quiet phase has no nemesis; see quiet-phase.ts');
   // The type of `nemeses` guarantees that this nemesis handles the fault's kind, although the return type
   // here does not show it.
   return nemeses[fault.kind];

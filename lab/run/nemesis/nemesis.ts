@@ -84,6 +84,8 @@ export interface ClientControl {
    * @param name the prefix of the values that these clients write
    */
   sendBurst(node: NodeId, f: 'read' | 'write', count: number, name: string): void;
+  /** Sends one write to `node`, and resolves when it has completed or timed out. */
+  write(node: NodeId, value: string): Promise<void>;
   /** Stops the workload from sending requests to `node`, until `stopAvoiding` is called. */
   avoid(node: NodeId): void;
   stopAvoiding(node: NodeId): void;

@@ -128,6 +128,11 @@ export class CourseCluster implements Cluster {
     this.#calmSinceNs = Infinity;
   }
 
+  freezeFaults(isFrozen: boolean): void {
+    if (isFrozen) this.#stopFaults();
+    else this.startFaults();
+  }
+
   outputOf(node: NodeId): CourseNode['output'] {
     return this.#node(node).output;
   }

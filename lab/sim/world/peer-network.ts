@@ -41,6 +41,8 @@ export class PeerNetwork {
   #fakePeers: FakePeers | undefined;
   #ids = 0;
   #faultsStopped = false;
+  /** Whether the series of clogs ended while the faults were stopped. */
+  #isClogDue = false;
 
   constructor(world: SimContext, links: SimLinks, receivers: ReadonlyMap<NodeId, Receiver>) {
     this.#world = world;
@@ -60,8 +62,11 @@ export class PeerNetwork {
   }
 
   /** Stops dropping, duplicating and reordering messages. Link faults that the plan injects still apply. */
-  stopFaults(): void {
-    this.#faultsStopped = true;
+  stopFaults(isStopped = true): void {
+    this.#faultsStopped = isStopped;
+    if (isStopped || !this.#isClogDue) return;
+    this.#isClogDue = false;
+    this.#clogLater();
   }
 
   /** Returns false if the send fails immediately, as on a refused connection. */
@@ -167,6 +172,7 @@ export class PeerNetwork {
     const { time, conditions, counts } = this.#world;
     const everyMs = 60_000 / conditions.network.clogsPerMinute;
     time.after(randomDelayMs(this.#random, [1, everyMs]) * nsPerMs, () => {
+      this.#isClogDue = this.#faultsStopped;
       if (this.#faultsStopped) return;
       const [from, to] = this.#random.sample([...this.#receivers.keys()], 2);
       if (from === undefined || to === undefined) return;

@@ -220,6 +220,11 @@ export class SimCluster implements Cluster {
     return this.output(node);
   }
 
+  freezeFaults(isFrozen: boolean): void {
+    this.#network.stopFaults(isFrozen);
+    for (const { disk } of this.#nodes.values()) disk.stopFaults(isFrozen);
+  }
+
   async atRest(): Promise<void> {
     const untilNs = this.clock.nowNs() + restoreTimeoutMs * nsPerMs;
     while (
@@ -331,8 +336,7 @@ export class SimCluster implements Cluster {
    * the run tests recovery.
    */
   #stopFaults(): void {
-    this.#network.stopFaults();
-    for (const { disk } of this.#nodes.values()) disk.stopFaults();
+    this.freezeFaults(true);
     this.#churn?.stopFaults();
   }
 

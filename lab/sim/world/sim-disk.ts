@@ -65,8 +65,8 @@ export class SimDisk {
     return this.#root.bytes;
   }
 
-  stopFaults(): void {
-    this.#faultsStopped = true;
+  stopFaults(isStopped = true): void {
+    this.#faultsStopped = isStopped;
   }
 
   /** Calls `run` once, when the next write starts. */

@@ -6,6 +6,7 @@ import { usage } from '../../../support/lab-error.ts';
 import { votersMax } from './fault-template.ts';
 import { generatePlan, possibleKinds, type PlanOptions } from './generate-plan.ts';
 import type { Plan } from '../plan.ts';
+import { withQuietSteps } from './quiet-steps.ts';
 import { defaultDurationMs, shortPlanRemark } from './short-plan.ts';
 
 interface Request {
@@ -38,7 +39,7 @@ export function requestedPlan(
   const remark = shortPlanRemark(options);
   if (remark !== undefined)
     notes.push(isRequired ? `${remark} This run can only fail or be inconclusive.` : remark);
-  return { plan, notes };
+  return { plan: withQuietSteps(plan), notes };
 }
 
 function rejectImpossible(options: PlanOptions): void {

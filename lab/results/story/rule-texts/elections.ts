@@ -95,6 +95,12 @@ export const electionTexts = {
     '{} 收不到领导者的消息，却没有发起选举。',
     '投票节点在一个选举超时内收不到领导者的消息，就成为候选人。',
   ],
+  'election-timer-reset': [
+    '{} campaigned, although it was in contact with its leader.',
+    'A follower resets its election timer at every AppendEntries from the current leader, and its timeout spans several heartbeats.',
+    '{} 能收到领导者的消息，却发起了选举。',
+    '跟随者每次收到当前领导者的 AppendEntries 都重置选举计时器，且选举超时应为心跳间隔的数倍。',
+  ],
   'time-outs-drawn': [
     '{} used the same timeout for every election.',
     'A voter chooses a new random timeout for each election, so that split votes do not repeat.',

@@ -57,6 +57,12 @@ export const replicationTexts = {
     '{} 没有回退到跟随者日志与自己一致的位置。',
     '领导者被拒绝后，用更早的条目重试，直到跟随者有前一个条目。',
   ],
+  'followers-catch-up': [
+    '{} never brought a connected follower up to date.',
+    'A leader sends each follower the entries after the last one that it acknowledged, so nextIndex must stay above matchIndex.',
+    '{} 始终没有让一个连通的跟随者追上日志。',
+    '领导者向每个跟随者发送其已确认位置之后的条目，因此 nextIndex 必须大于 matchIndex。',
+  ],
   'commits-own-term': [
     '{} committed an entry from an earlier term by counting replicas.',
     'A leader counts replicas only for entries of its own term. Earlier entries are committed along with them.',

@@ -1,0 +1,142 @@
+/** Checks and explains the elections of a quiet phase. */
+import { loadDuring } from '../../../formats/history/delays.ts';
+import type { NodeId } from '../../../formats/history/history.ts';
+import { promptPollGapMs, wasOverloaded } from '../../../support/overload.ts';
+import { lostElections } from '../../diagnosis/lost-elections.ts';
+import { listed, nsPerMs, seconds } from '../../format.ts';
+import { late, overloaded, type Evidence, type Finding } from '../../property.ts';
+import { evidenceOf, type Diagnosis, type Explanation, type PhaseView } from './phase-view.ts';
+
+/** Fewer campaigns than this can be the result of delays that the lab did not notice. */
+const campaignsMin = 3;
+
+interface Campaign {
+  readonly node: NodeId;
+  readonly atNs: number;
+  /** The term of the leader that it challenges. */
+  readonly term: number;
+}
+
+export function explainNoLeader(view: PhaseView): Explanation {
+  const { facts, phase, span } = view;
+  const isIdle = view.exchanges().length > 0 && voteRequests(view, phase.sinceNs).length === 0;
+  const isLeaderless = phase.statuses.values().every(({ value }) => value.status.role !== 'leader');
+  return {
+    expected: 'agree on a leader',
+    actual: `${phase.leader === undefined ? 'none was elected' : 'their terms differed'} for ${seconds(span.toNs - phase.sinceNs)}`,
+    details: lostElections(facts, span),
+    ...(isIdle && isLeaderless && { rule: 'voters-campaign' }),
+  };
+}
+
+export function unstableLeader(view: PhaseView, limitNs: number): Finding {
+  const { facts, phase, span } = view;
+  const polls = facts.polls.filter(
+    ({ node, askedNs }) => phase.voters.includes(node) && askedNs >= span.fromNs && askedNs < span.toNs,
+  );
+  const [, ...terms] = Map.groupBy(polls, ({ status }) => status.term).values();
+  const campaigns = [...Map.groupBy(voteRequests(view, span.fromNs), ({ term }) => term).values()].flatMap(
+    ([first]) => (first !== undefined && phase.leaders.has(first.term) ? [first] : []),
+  );
+  const evidence = evidenceOf(view, {
+    expected: `keep one leader for ${seconds(phase.stableMs * nsPerMs)}`,
+    actual: `their term changed ${terms.length} times, and ${phase.leaders.size} terms had a leader`,
+    details: lostElections(facts, span),
+    ...diagnose(view, campaigns),
+  });
+  const prompt = terms.filter(([first]) => wasPrompt(view, first?.answeredNs ?? 0));
+  return wasOverloaded(loadDuring(facts, span)) && 2 * prompt.length < terms.length
+    ? excused(evidence)
+    : late(facts, span, limitNs, evidence);
+}
+
+/**
+ * With PreVote, followers that keep timing out do not change the term, so only their messages show it. All nodes run
+ * the same code, so every follower must have done so repeatedly, and have followed the leader in between.
+ */
+export function needlessPreVotes(view: PhaseView): Finding | undefined {
+  const { facts, phase, span } = view;
+  const { leader, writtenNs = span.toNs } = phase;
+  const requests = voteRequests(view, writtenNs);
+  const followers = phase.voters.filter((node) => node !== leader);
+  if (leader === undefined || followers.length === 0 || requests.length === 0) return undefined;
+  const series = followers.map((node) => {
+    const following = facts.pollsByNode.get(node)?.filter(({ status }) => status.leader === leader) ?? [];
+    const own = requests.filter((request) => request.node === node);
+    return own.filter(({ atNs }, at) =>
+      following.some(({ askedNs, answeredNs }) => askedNs > (own[at - 1]?.atNs ?? 0) && answeredNs < atNs),
+    );
+  });
+  if (series.some(({ length }) => length < campaignsMin)) return undefined;
+  const campaigns = series.flat().map((campaign) => ({ ...campaign, term: phase.term }));
+  const evidence = evidenceOf(view, {
+    expected: 'keep following one leader',
+    actual: `${listed(followers)} campaigned ${campaigns.length} times while ${leader} led term ${phase.term}`,
+    ...diagnose(view, campaigns),
+  });
+  return series.every((own) => own.filter(({ atNs }) => wasPrompt(view, atNs)).length >= campaignsMin)
+    ? { verdict: 'fail', concern: 'liveness', evidence }
+    : excused(evidence);
+}
+
+function voteRequests({ facts: { messages = [] }, phase, span }: PhaseView, fromNs: number): Campaign[] {
+  return messages
+    .filter(({ time }) => time >= fromNs && time <= span.toNs)
+    .flatMap((line) =>
+      'call' in line && line.call.type === 'RequestVote' && phase.voters.includes(line.from)
+        ? [{ node: line.from, atNs: line.time, term: line.call.term - 1 }]
+        : [],
+    );
+}
+
+/** Names a rule only if it explains most of the campaigns. */
+function diagnose(view: PhaseView, campaigns: readonly Campaign[]): Diagnosis {
+  const { facts, phase } = view;
+  if (campaigns.length < campaignsMin || view.exchanges().length === 0) return {};
+  const byFollowers = campaigns
+    .filter(({ node, term }) => node !== phase.leaders.get(term))
+    .map((campaign) => ({ ...campaign, silenceMs: silenceBefore(view, campaign) / nsPerMs }));
+  const early = byFollowers.filter(({ silenceMs }) => silenceMs < facts.plan.electionMs[0]);
+  const last = early.at(-1) ?? byFollowers.at(-1);
+  if (last === undefined) return { details: ['Each leader started the next election itself.'] };
+  const leader = phase.leaders.get(last.term) ?? '';
+  const campaigned = `At ${seconds(last.atNs)}, ${last.node} campaigned against ${leader}`;
+  if (2 * early.length > campaigns.length) {
+    const details = [`${campaigned}, whose heartbeats it was receiving.`];
+    return { rule: 'election-timer-reset', node: last.node, details };
+  }
+  return early.length === 0 && 2 * byFollowers.length > campaigns.length
+    ? { rule: 'leader-serves', node: leader, details: [`${campaigned}, whose heartbeats had stopped.`] }
+    : {};
+}
+
+/** Returns for how long the node had not responded to its leader. The capture only counts repeated heartbeats. */
+function silenceBefore(
+  { facts: { messages = [] }, exchanges }: PhaseView,
+  { node, term, atNs }: Campaign,
+): number {
+  const response = exchanges()
+    .filter(({ to, request }) => to === node && request.term === term && request.type === 'AppendEntries')
+    .flatMap(({ responses }) => responses)
+    .findLast(({ timeNs }) => timeNs <= atNs);
+  const repeated = messages.findLast((line) => 'beats' in line && line.time <= atNs);
+  return response === undefined ? Infinity : atNs - Math.max(response.timeNs, repeated?.time ?? 0);
+}
+
+/** Returns whether the lab and every voter kept up with the status polls in the election timeout before `atNs`. */
+function wasPrompt({ facts, phase }: PhaseView, atNs: number): boolean {
+  const fromNs = atNs - facts.plan.electionMs[1] * nsPerMs;
+  return phase.voters.every((node) => {
+    const times = [0, ...(facts.pollsByNode.get(node) ?? []).map(({ answeredNs }) => answeredNs)];
+    return times.every((timeNs, at) => {
+      const nextNs = times[at + 1] ?? atNs;
+      return nextNs < fromNs || timeNs > atNs || nextNs - timeNs <= promptPollGapMs * nsPerMs;
+    });
+  });
+}
+
+function excused({ summary, events }: Evidence): Finding {
+  const why =
+    'However, the nodes or the lab were stalled at those times, which can cause elections. Run again on a machine with less load.';
+  return overloaded('liveness', `${summary} ${why}`, events);
+}

@@ -1,0 +1,122 @@
+/** Explains why a majority with a leader did not converge, from the leader's messages to each follower. */
+import type { NodeId } from '../../../formats/history/history.ts';
+import type { Call } from '../../../formats/history/rpc.ts';
+import { describeResult } from '../../describe-operation.ts';
+import { counted, listed, seconds } from '../../format.ts';
+import type { Exchange } from '../../invariants/messages/message-index.ts';
+import type { Diagnosis, Explanation, PhaseView } from './phase-view.ts';
+
+export function explainStall(view: PhaseView): Explanation {
+  const { facts, phase, span } = view;
+  const waited = seconds(span.toNs - phase.sinceNs);
+  if (phase.goal === 'stability') return { expected: 'keep its leader', actual: 'a node stopped responding' };
+  const diagnosis = diagnose(view);
+  if (phase.goal === 'catch-up') {
+    const actual = `${listed(phase.lagging)} stayed behind index ${phase.targetIndex} of the leader ${phase.leader} for ${waited}`;
+    return { expected: 'apply the same entries', actual, ...diagnosis };
+  }
+  const writes = facts.operations.filter(({ startNs }) => startNs >= span.fromNs && startNs < span.toNs);
+  return {
+    expected: 'commit a write',
+    actual: `none succeeded for ${waited}`,
+    details: counted(writes.map(describeResult)),
+    ...diagnosis,
+  };
+}
+
+/** Returns whether the leader was still repairing a log in the second half of the wait. No status shows that. */
+export function isRepairing(view: PhaseView): boolean {
+  const { phase, span } = view;
+  const middleNs = (phase.sinceNs + span.toNs) / 2;
+  const sent = sentByLeader(view);
+  const backlogEnd = highest(
+    sent.filter(({ timeNs }) => timeNs <= phase.sinceNs),
+    ({ request }) => endOf(request),
+  );
+  const measures: readonly ((exchange: Exchange) => number)[] = [
+    (exchange) => Math.min(acknowledged(exchange), backlogEnd),
+    (exchange) => -(rejectedAt(exchange) ?? Infinity),
+    ({ request }) => (request.type === 'InstallSnapshot' ? request.offset : -Infinity),
+  ];
+  return phase.voters.some((node) => {
+    const all = sent.filter(({ to, timeNs }) => to === node && timeNs >= span.fromNs);
+    const earlier = all.filter(({ timeNs }) => timeNs < middleNs);
+    return measures.some((measure) => highest(all, measure) > highest(earlier, measure));
+  });
+}
+
+function diagnose(view: PhaseView): Diagnosis {
+  const { leader, goal, lagging, voters, targetIndex = 0 } = view.phase;
+  const sent = sentByLeader(view);
+  if (leader === undefined || sent.length === 0) return {};
+  const sentEnd = highest(sent, ({ request }) => endOf(request));
+  const needed =
+    goal === 'write' ? Math.max(sentEnd, view.phase.status(leader)?.lastLogIndex ?? 0) : targetIndex;
+  const followers = (goal === 'write' ? voters : lagging).filter((node) => node !== leader);
+  const toFollowers = sent.filter(({ to }) => followers.includes(to));
+  const [stuck] = followers.flatMap((node) => diagnoseFollower(leader, node, toFollowers, needed) ?? []);
+  if (stuck !== undefined) return stuck;
+  const commit = highest(toFollowers, ({ request }) =>
+    request.type === 'AppendEntries' ? request.leaderCommit : 0,
+  );
+  if (followers.length === 0 || commit >= needed) return {};
+  const details = [
+    `${listed(followers)} acknowledged index ${needed}, but leaderCommit stayed at ${commit}.`,
+  ];
+  return { rule: goal === 'write' ? 'commits-what-quorum-holds' : 'tells-commits', node: leader, details };
+}
+
+/** Returns undefined if the follower has the entries up to `needed`. */
+function diagnoseFollower(
+  leader: NodeId,
+  follower: NodeId,
+  sent: readonly Exchange[],
+  needed: number,
+): Diagnosis | undefined {
+  const own = sent.filter(({ to }) => to === follower);
+  const match = Math.max(0, highest(own, acknowledged));
+  const last = own.findLast(({ responses }) => responses.length > 0);
+  const rejected = last && rejectedAt(last);
+  const isSnapshot = last?.request.type === 'InstallSnapshot';
+  if (match >= needed && !isSnapshot && rejected === undefined) return undefined;
+  if (rejected !== undefined) {
+    const details = [`${follower} rejected prevLogIndex ${rejected}, and ${leader} went back no further.`];
+    // A follower that rejects what it has acknowledged is at fault itself.
+    return rejected > match ? { rule: 'goes-back-to-agreement', node: leader, details } : { details };
+  }
+  if (last === undefined || endOf((own.at(-1) ?? last).request) > match)
+    return { details: [`${follower} acknowledged nothing after index ${match}.`] };
+  const what = isSnapshot
+    ? `kept sending its snapshot of index ${endOf(last.request)}`
+    : 'sent it no further entry';
+  const details = [`${follower} had acknowledged index ${match}, but ${leader} ${what}.`];
+  return { rule: 'followers-catch-up', node: leader, details };
+}
+
+function sentByLeader({ phase: { leader, term }, exchanges }: PhaseView): Exchange[] {
+  return exchanges().filter(
+    ({ from, request }) => from === leader && request.term === term && endOf(request) >= 0,
+  );
+}
+
+/** Returns the last log index that a request covers, or -1. */
+function endOf(request: Call): number {
+  if (request.type === 'AppendEntries') return request.prevLogIndex + request.entries.length;
+  return request.type === 'InstallSnapshot' ? request.lastIncludedIndex : -1;
+}
+
+function acknowledged({ request, responses }: Exchange): number {
+  const response = responses.at(-1)?.response;
+  const isAccepted =
+    request.type === 'InstallSnapshot' ? request.done && response?.success !== false : response?.success;
+  return isAccepted === true && response?.term === request.term ? (response.matchIndex ?? endOf(request)) : 0;
+}
+
+function rejectedAt({ request, responses }: Exchange): number | undefined {
+  const isRejected = responses.at(-1)?.response.success === false;
+  return request.type === 'AppendEntries' && isRejected ? request.prevLogIndex : undefined;
+}
+
+function highest(exchanges: readonly Exchange[], measure: (exchange: Exchange) => number): number {
+  return exchanges.reduce((most, exchange) => Math.max(most, measure(exchange)), -Infinity);
+}

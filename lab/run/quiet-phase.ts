@@ -1,0 +1,150 @@
+/**
+ * Runs quiet phases: the faults and the clients stop, and a connected majority gets time to converge. Load,
+ * elections and spare followers all hide a stall, so a phase avoids them.
+ */
+import { forkSeed, seededRandom } from '@raft-lab/workloads';
+import { isQuorum, isSameMembership, possibleVoters } from '../formats/history/configurations.ts';
+import { QuietPhases, type Convergence } from '../formats/history/convergence.ts';
+import type { NemesisEvent, NodeId } from '../formats/history/history.ts';
+import type { Step } from '../formats/plan/plan.ts';
+import { waitFactorMax } from '../support/overload.ts';
+import { isolating } from './final-reads.ts';
+import type { ClientControl, ResolvedFault } from './nemesis/nemesis.ts';
+import type { Pins } from './nemesis/pins.ts';
+import type { RunContext } from './run-context.ts';
+
+export type QuietStep = Pick<Step, 'id' | 'fault'>;
+type RecordStage = (stage: NemesisEvent['value']['stage'], fault: ResolvedFault, reason?: string) => void;
+
+const retryWriteMs = 250;
+
+export class QuietRunner {
+  readonly #context: RunContext;
+  readonly #clients: ClientControl;
+  readonly #pins: Pins;
+  readonly #record: RecordStage;
+  readonly #phases: QuietPhases;
+  #hasChangedMembers = false;
+  #hasTimedOut = false;
+
+  constructor(context: RunContext, clients: ClientControl, pins: Pins, record: RecordStage) {
+    this.#context = context;
+    this.#clients = clients;
+    this.#pins = pins;
+    this.#record = record;
+    this.#phases = new QuietPhases(context.plan);
+    context.recorder.onEvent((event) => {
+      this.#phases.take(event);
+      this.#hasChangedMembers ||= event.f === 'change-membership';
+    });
+  }
+
+  /** See `NemesisRunner.quiet`. */
+  async run(step: QuietStep, signal: AbortSignal, heal?: () => Promise<void>): Promise<boolean> {
+    const context = this.#context;
+    const { cluster, keeper } = context;
+    const nodes = this.#majority(step);
+    const rules = keeper.started.flatMap((node) => (nodes.includes(node) ? [] : isolating(node, nodes)));
+    const resolved = { step: step.id, fault: step.fault, nodes, rules };
+    const reason = signal.aborted ? 'the run is stopping' : this.#whySkipped(nodes);
+    if (reason !== undefined) {
+      this.#record('skipped', resolved, reason);
+      await heal?.();
+      return !this.#hasTimedOut;
+    }
+    this.#record('begins', resolved);
+    for (const node of keeper.nodes) this.#clients.avoid(node);
+    cluster.freezeFaults?.(true);
+    if (rules.length > 0) await context.unlessFailed(cluster.links.impose(step.id, rules));
+    await heal?.();
+    await context.unlessFailed(keeper.revive(nodes));
+    this.#record('in-force', resolved);
+    const phase = this.#phases.latest;
+    if (phase !== undefined) await this.#converge(phase, signal);
+    this.#record('ends', resolved);
+    if (rules.length > 0) await context.unlessFailed(cluster.links.lift(step.id));
+    cluster.freezeFaults?.(false);
+    for (const node of keeper.nodes) this.#clients.stopAvoiding(node);
+    this.#record('over', resolved);
+    return !this.#hasTimedOut;
+  }
+
+  #whySkipped(nodes: readonly NodeId[]): string | undefined {
+    const { plan, configurations } = this.#context;
+    if (this.#hasTimedOut) return 'an earlier quiet phase did not converge';
+    if (plan.othersChangeVoters === true) return 'the simulator changes the voters, so no majority is known';
+    return isQuorum(configurations.possible, (node) => nodes.includes(node))
+      ? undefined
+      : 'no majority is left';
+  }
+
+  /** Returns the nodes to connect. Removed nodes are never among them, because they may disrupt a correct leader. */
+  #majority({ id, fault }: QuietStep): NodeId[] {
+    const { plan, cluster, keeper, observer, configurations } = this.#context;
+    const { possible } = configurations;
+    const members = keeper.started.filter(
+      (node) =>
+        keeper.state(node) !== 'lost' &&
+        possible.some(({ voters, learners }) => voters.includes(node) || learners.includes(node)),
+    );
+    if (fault.target === 'all') return members;
+    const { leader } = observer;
+    const pin = this.#pins.get(id);
+    const termOf = (node: NodeId | null): number => (node === null ? 0 : (observer.status(node)?.term ?? 0));
+    const rank = (node: NodeId): number => {
+      if (node === leader) return 0;
+      // A node with a higher term would force an election.
+      if (leader !== null && termOf(node) > termOf(leader)) return 3;
+      return pin?.kind === 'resolved' && pin.nodes.includes(node) ? 1 : 2;
+    };
+    const voters = possibleVoters(possible);
+    const candidates = members.filter((node) => voters.includes(node));
+    // A store may keep its data on only some of its nodes, so it loses just one.
+    const size = Math.max(
+      Math.floor(voters.length / 2) + 1,
+      cluster.hasAdapter === true ? voters.length - 1 : 0,
+    );
+    const chosen = seededRandom(forkSeed(plan.seed, `step-${id}`))
+      .sample(candidates, candidates.length)
+      .toSorted((a, b) => rank(a) - rank(b))
+      .slice(0, size);
+    return chosen.every((node) => this.#knowsConfiguration(node)) ? chosen.toSorted() : members;
+  }
+
+  /** A node with an outdated configuration may need votes from outside a majority of the current one. */
+  #knowsConfiguration(node: NodeId): boolean {
+    if (!this.#hasChangedMembers) return true;
+    const { observer, configurations } = this.#context;
+    const { certain } = configurations;
+    const {
+      voters = [],
+      learners = [],
+      configIndex = Infinity,
+      commitIndex = 0,
+    } = observer.status(node) ?? {};
+    return (
+      certain !== undefined && configIndex <= commitIndex && isSameMembership({ voters, learners }, certain)
+    );
+  }
+
+  async #converge(phase: Convergence, signal: AbortSignal): Promise<void> {
+    const context = this.#context;
+    const { recorder, recoveryLimitMs, keeper } = context;
+    const { step, nodes } = phase.start.value;
+    const untilNs = phase.start.time + (waitFactorMax * recoveryLimitMs + phase.stableMs) * 1e6;
+    const isOver = (): boolean =>
+      phase.goal === 'done' ||
+      signal.aborted ||
+      recorder.timeNs() >= untilNs ||
+      nodes.some((node) => keeper.state(node) === 'lost') ||
+      context.isOverdue(phase.sinceNs, phase.limitMs(recoveryLimitMs));
+    for (let n = 0; ; n += 1) {
+      await context.until(() => phase.goal === 'write' || isOver(), Infinity, signal);
+      const node = phase.leader ?? nodes[n % nodes.length];
+      if (isOver() || node === undefined) break;
+      await this.#clients.write(node, `${step}-${node}-${n}`);
+      await context.until(() => phase.goal !== 'write', retryWriteMs, signal);
+    }
+    this.#hasTimedOut = phase.goal !== 'done';
+  }
+}
