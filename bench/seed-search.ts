@@ -15,9 +15,9 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { leadsToLine, rareBugs, type RareBugName } from '../examples/mit/bugs.ts';
 import { writeSolution } from '../examples/mit/write-solution.ts';
-import { buildForSim } from '../lab/cli/sim-course-run.ts';
+import { buildForSim } from '../lab/cli/sim-search-run.ts';
 import type { BuiltCourse } from '../lab/sim/course/build-for-simulator.ts';
-import { courseDefaults, courseKinds, generateCoursePlan } from '../lab/sim/course/course-plan.ts';
+import { generateCoursePlan } from '../lab/sim/course/course-plan.ts';
 import { simulateCourse } from '../lab/sim/course/simulate-course.ts';
 import { explainFailure } from '../lab/sim/course-search/explain-failure.ts';
 import { searchSeeds } from '../lab/sim/campaign/search-seeds.ts';
@@ -57,9 +57,6 @@ async function measure({ program }: BuiltCourse, bug: RareBugName, search: numbe
     return Math.round((user + system) / 1e5) / 10;
   };
   const { worst, info } = await searchSeeds(program, {
-    ...courseDefaults,
-    kinds: courseKinds,
-    stalls: 'all',
     workers: 1,
     signal,
     firstSeed: firstSeed + search * seedsPerSearch,

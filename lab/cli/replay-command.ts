@@ -16,9 +16,9 @@ import { openStore } from '../prepare/own-folders.ts';
 import { clusterKinds } from './option-values.ts';
 import { addRunOptions, type RunOptions } from './run-options.ts';
 import { usage } from '../support/lab-error.ts';
-import { addExpectedFailuresOptions } from './expected-failures.ts';
+import { addExpectedFailuresOptions, openExpectedFailures, type ExpectedFailuresOptions } from './expected-failures.ts';
 
-interface ReplayOptions extends RunOptions {
+interface ReplayOptions extends RunOptions, ExpectedFailuresOptions {
   readonly times: number;
   readonly junit?: string;
   readonly verbose: boolean;
@@ -88,14 +88,15 @@ async function replayRun(path: string, options: ReplayOptions): Promise<number> 
   const record = await readNodeRecord(run);
   if (record?.simulated !== undefined && options.cluster === undefined) {
     const { program, env } = await recordedNode(run, record, options);
-    if (program.kind === 'course') {
+    if (program.kind === 'course' || program.kind === 'reference') {
       // Loaded lazily, because the simulator is slow to load.
-      const { replayCourseRun } = await import('./sim-course-run.ts');
-      const choice = { course: program.folder, hint: program.hint, env };
-      return replayCourseRun(run, {
+      const { replaySimulatedRun } = await import('./sim-search-run.ts');
+      const choice =
+        program.kind === 'reference' ? program : { course: program.folder, hint: program.hint, env };
+      return replaySimulatedRun(run, choice, {
         ...options,
         ...record.simulated,
-        ...choice,
+        expected: await openExpectedFailures(options),
         out: await openStore(options.out),
       });
     }

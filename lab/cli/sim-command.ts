@@ -20,6 +20,11 @@ export function defineSim(command: Command, finish: (exitCode: number) => void):
     .option('--reference', "test the lab's reference node, even if this folder has a node")
     .option('--mutant <name>', 'test the reference node with this deliberate bug (docs/mutants.md)')
     .option('--variant <names>', 'test the reference node with these legal behaviours (docs/variants.md)')
+    .option(
+      '--black-box',
+      'search as verify does, without checking the internal state of the reference node; takes --for, --nemesis, --plan and --no-shrink',
+      false,
+    )
     .option('--mutants', 'run every mutant until it is caught, with at most --seeds seeds', false)
     .option(
       '--resume',
@@ -88,7 +93,7 @@ export function defineSim(command: Command, finish: (exitCode: number) => void):
     )
     .option('--go-test <pattern>', "run the course's own tests that match, such as 3C, with each seed")
     .option('--no-stalls', 'never hold a goroutine')
-    .option('--no-shrink', 'do not search for the stalls that a failure needs')
+    .option('--no-shrink', 'do not search for the steps and stalls that a failure needs')
     .action(async (folder: string | undefined, options: SimCommandOptions) =>
       finish(await sim(folder, options, command)),
     );
@@ -107,7 +112,7 @@ const maintainerFlags = [
   '--figures',
 ];
 
-const courseGroup = 'Options for your raft.go (defaults: 3 nodes, 20 s, 10 operations per second):';
+const courseGroup = 'Options for your raft.go (by default, the seed chooses --nodes, --time and --rate):';
 /** The flags that apply to both the reference core and a student's code. */
 const sharedFlags = [
   '--seeds',
@@ -124,6 +129,11 @@ const sharedFlags = [
   '--only',
 ];
 
+const blackBoxFlags = [
+  ...sharedFlags.filter((flag) => flag !== '--rules' && flag !== '--only'),
+  ...['--black-box', '--reference', '--mutant', '--variant', '--for', '--nemesis', '--plan', '--no-shrink'],
+];
+
 async function sim(
   folder: string | undefined,
   options: SimCommandOptions,
@@ -134,6 +144,11 @@ async function sim(
   );
   const flags = new Set(given.map(({ long }) => long));
   const course = await findCourse(folder, options, flags);
+  if (options.blackBox && course === undefined) {
+    const other = [...flags].find((flag) => !blackBoxFlags.includes(flag ?? ''));
+    if (other !== undefined) throw usage(`${other} has no effect with --black-box. Omit one of them.`);
+    return (await import('./sim-search.ts')).simSearch(options, flags);
+  }
   const misplaced = given.find(
     ({ long = '', helpGroupHeading }) =>
       !sharedFlags.includes(long) && (helpGroupHeading === courseGroup) !== (course !== undefined),
@@ -196,7 +211,7 @@ async function simOfCourse(
     return (await import('./sim-course-rules.ts')).simCourseRules(options);
   }
   if (only !== undefined) throw usage('--only needs --rules.');
-  return (await import('./sim-course.ts')).simCourse(options, given);
+  return (await import('./sim-search.ts')).simSearch(options, given);
 }
 
 /** Rejects flags that the chosen mode would silently ignore. */

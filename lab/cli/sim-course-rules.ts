@@ -7,7 +7,7 @@ import { openStore } from '../prepare/own-folders.ts';
 import { interruptSignal } from './interrupt.ts';
 import { logLine } from './log-line.ts';
 import { showCases } from './show-cases.ts';
-import { buildForSim } from './sim-course-run.ts';
+import { buildForSim } from './sim-search-run.ts';
 import type { SimCommandOptions } from './sim-options.ts';
 
 export async function simCourseRules(

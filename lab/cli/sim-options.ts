@@ -11,6 +11,7 @@ export interface SimCommandOptions {
   readonly reference?: boolean;
   readonly mutant?: string;
   readonly variant?: string;
+  readonly blackBox: boolean;
   readonly mutants: boolean;
   readonly resume: boolean;
   readonly table?: string;

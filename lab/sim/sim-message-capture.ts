@@ -1,11 +1,14 @@
-/** Captures the messages of simulated nodes, translated into the RPCs of `docs/rpc.md`. */
+/**
+ * Translates the messages of simulated nodes that use their own protocol into the RPCs of `docs/rpc.md`. The result is
+ * exact only on a network that keeps their order. `world/rpc-connections.ts` has no such limit.
+ */
 import type { Message } from '@raft-lab/node/core/messages.ts';
 import { RpcCodec } from '@raft-lab/node/transport/rpc/codec.ts';
-import { MalformedLine } from '@raft-lab/node/transport/rpc/fields.ts';
 import type { RpcLine } from '@raft-lab/node/transport/rpc/lines.ts';
 import type { NodeId } from '../formats/history/history.ts';
 import { compactResponse, compactRequest, type MessageLine } from '../formats/history/messages.ts';
 import { isCall, type Call } from '../formats/history/rpc.ts';
+import { decodeLine } from './world/rpc-connections.ts';
 import type { WorldEvent } from './world/world-event.ts';
 
 interface InFlight {
@@ -78,25 +81,12 @@ export class SimMessageCapture {
     const pair = `${to} ${from}`;
     const heartbeats = this.#heartbeats.get(pair) ?? [];
     this.#heartbeats.set(pair, heartbeats);
-    for (const decoded of this.#decode(from, to, line))
+    for (const decoded of decodeLine(this.#codecOf(to, from), line))
       if (decoded.kind === 'heartbeat')
         heartbeats.push({
           round: message.kind === 'heartbeat' ? message.round : null,
           codecRound: decoded.round,
         });
-  }
-
-  /**
-   * Decodes one line of the RPC protocol. A malformed line is ignored here, whereas a real node would close
-   * the connection.
-   */
-  #decode(from: NodeId, to: NodeId, line: RpcLine): readonly Message[] {
-    try {
-      return this.#codecOf(to, from).incoming(line);
-    } catch (error) {
-      if (!(error instanceof MalformedLine)) throw error;
-      return [];
-    }
   }
 
   #linesOf(from: NodeId, to: NodeId, message: Message): readonly RpcLine[] {

@@ -12,6 +12,7 @@ import { judge, type ExitCode, type Judgement, type OverallVerdict } from '../ch
 import type { PropertyResult } from '../check/property.ts';
 import type { Counts } from './counters.ts';
 import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
+import { simClusterOptions } from './world/cluster-options.ts';
 import { SimCluster } from './world/sim-cluster.ts';
 import type { WorldListener } from './world/world-event.ts';
 import { SimMessageCapture } from './sim-message-capture.ts';
@@ -86,13 +87,7 @@ export async function simulate(
   const { history, failure } = await run({
     plan,
     createCluster: () => Promise.resolve(cluster),
-    clusterOptions: {
-      runId: `sim-${seed}`,
-      source: { kind: 'command', argv: ['reference-core'] },
-      logDirectory: '',
-      env: {},
-      readyTimeoutMs: 10_000,
-    },
+    clusterOptions: simClusterOptions,
     openHistory: () => ({ append: (line) => digest.text(line), close: () => Promise.resolve() }),
     signal: stopping.signal,
     onEvent: (event) => count(event, counts),

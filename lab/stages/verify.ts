@@ -10,6 +10,7 @@ import { resultWithoutRun } from '../conformance/runner/test-result.ts';
 import { buildNode, type BuildOptions } from '../prepare/build-node.ts';
 import type { Row } from '../results/report/failure-screen.ts';
 import type { BuiltCourse } from '../sim/course/build-for-simulator.ts';
+import type { SearchSubject } from '../sim/search/subject.ts';
 import type { Skip } from '../support/check-outcome.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
@@ -80,6 +81,17 @@ export async function buildForBothClocks(spec: NodeSpec, options: BuildOptions):
   if ('reason' in course.value)
     options.logLine?.(`The tests take minutes of real time, because ${course.value.reason}.`);
   return { node: node.value, course: course.value };
+}
+
+/** Returns the node as the stage `simulation` runs it, or the reason why it cannot. */
+export function searchSubjectOf({ node, course }: Subject): SearchSubject | Skip {
+  const { program, env, adapter } = node.spec;
+  if (program.kind !== 'reference') return course;
+  if (adapter === undefined && Object.keys(env).length === 0) return program;
+  return {
+    reason: 'the simulated reference node has no environment variables and no adapter',
+    remedy: 'Omit --env and --adapter.',
+  };
 }
 
 /** Whether the node may be a student's unfinished work. */
@@ -154,10 +166,11 @@ function groupOf({ node, course }: BothClocks, names: readonly StageName[]): Sta
     },
     conformance: (context) => caseStage('conformance', context),
     'crash-points': (context) => caseStage('crash-points', context),
-    simulation: async (context, seed) =>
-      'program' in course
-        ? (await import('./simulation-stage.ts')).simulationStage(course, context, seed)
-        : skippedStage('simulation', 'machine', course),
+    simulation: async (context, firstSeed) => {
+      const subject = searchSubjectOf({ node, course });
+      if ('reason' in subject) return skippedStage('simulation', 'machine', subject);
+      return (await import('./simulation-stage.ts')).simulationStage(subject, context, { firstSeed });
+    },
     'course-tests': async (context, firstSeed) => {
       const { program, env } = node.spec;
       if (program.kind !== 'course') return skippedStage('course-tests', 'feature', noCourse);

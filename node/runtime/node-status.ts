@@ -2,7 +2,15 @@
 import type { RaftStatus } from '../core/status.ts';
 import type { Core, StateMachine } from './driver.ts';
 
-const features = ['idempotency', 'membership', 'joint', 'snapshot', 'transfer', 'trace', 'rpc'] as const;
+export const features = [
+  'idempotency',
+  'membership',
+  'joint',
+  'snapshot',
+  'transfer',
+  'trace',
+  'rpc',
+] as const;
 
 export type Feature = (typeof features)[number];
 

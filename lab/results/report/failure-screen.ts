@@ -43,6 +43,8 @@ export interface FailureScreen {
   /** An exception or a panic that a node printed, and its position in the source. */
   readonly exception?: readonly Row[];
   readonly location?: SourceLocation | undefined;
+  /** The steps of a shrunk plan, one line each. */
+  readonly faults?: readonly string[];
   readonly steps?: readonly ScreenStep[];
   /** Lines of evidence that are quoted as they are, such as a panic or a build error. */
   readonly output?: readonly string[];

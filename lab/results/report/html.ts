@@ -15,7 +15,7 @@ import type { Results } from './results.ts';
 import { describeProxy } from './skips.ts';
 import { describeUnreached } from './search-info.ts';
 import { sourceSection } from './source-section.ts';
-import { storySection } from './story-section.ts';
+import { faultsSection, storySection } from './story-section.ts';
 import { coverageTable, faultTable, latencyTable, planDetails } from './tables.ts';
 import { timelineData } from './timeline-data.ts';
 import { joinedScript } from './page-script.ts';
@@ -39,7 +39,7 @@ export function renderHtml(whole: Judgement, results: Results, info: RunInfo): s
     markup`<main>`,
     ...(story === undefined
       ? [markup`<div class="column">${compared}${cards.first}</div>`]
-      : [...sourceSection(info.source), storySection(story, facts, info)]),
+      : [...sourceSection(info.source), storySection(story, facts, info), ...faultsSection(judgement)]),
     timelineSection,
     markup`<div class="column">`,
     ...(story === undefined ? [] : [cards.first, compared]),

@@ -22,7 +22,7 @@ const paragraphs: readonly (readonly Part[])[] = [
   ['headline'],
   ['exception', 'location'],
   ['steps', 'output'],
-  ['facts'],
+  ['faults', 'facts'],
   ['bugs', 'others', 'counts', 'notes'],
 ];
 
@@ -36,13 +36,25 @@ const claims: readonly Partial<Record<Part, number>>[] = [
     exception: 4,
     facts: 6,
     steps: 10,
+    faults: 4,
     output: 4,
     notes: 1,
     others: 3,
     counts: 5,
   },
-  { headline: 5, bugs: 12, location: 7, exception: 6, facts: 9, steps: 14, notes: 3, output: 8, counts: 7 },
-  { steps: 20, bugs: 24, facts: 14, others: 6, notes: 8, counts: 10 },
+  {
+    headline: 5,
+    bugs: 12,
+    location: 7,
+    exception: 6,
+    facts: 9,
+    steps: 14,
+    faults: 6,
+    notes: 3,
+    output: 8,
+    counts: 7,
+  },
+  { steps: 20, faults: 10, bugs: 24, facts: 14, others: 6, notes: 8, counts: 10 },
 ];
 
 const labelWidth = 12;
@@ -101,7 +113,8 @@ function fitters(screen: FailureScreen, layout: Layout): Record<Part, (room: num
     steps: (room) => fitSteps(steps, room, layout),
     output: (room) => fitOutput(output, room, layout),
     facts: (room) => fitRows(screen.facts ?? [], room, layout),
-    others: (room) => fitOthers(others, room, layout),
+    others: (room) => fitList(['also failed', 'failure'], others, room, layout),
+    faults: (room) => fitList(['plan', 'step'], screen.faults ?? [], room, layout),
     counts: (room) => fitRows(screen.counts ?? [], room, layout),
     notes: (room) => fitRows(screen.notes ?? [], room, layout),
   };
@@ -167,12 +180,16 @@ function quoted(line: string, indent: string, { columns, paint }: Pick<Layout, '
   return line.startsWith('>') ? paint('bold', shown) : shown;
 }
 
-function fitOthers(others: readonly string[], room: number, layout: Layout): string[] {
-  const listed = others.length <= room ? others : others.slice(0, room - 1);
-  const rest = others.length - listed.length;
-  return [...listed, ...(rest === 0 ? [] : [layout.omitted(rest, 'failure')])].map(
-    (text, at) =>
-      rowHead(at === 0 ? 'also failed' : '', layout) + truncated(text, layout.columns - rowIndent),
+function fitList(
+  [label, noun]: readonly [string, string],
+  items: readonly string[],
+  room: number,
+  layout: Layout,
+): string[] {
+  const listed = items.length <= room ? items : items.slice(0, room - 1);
+  const rest = items.length - listed.length;
+  return [...listed, ...(rest === 0 ? [] : [layout.omitted(rest, noun)])].map(
+    (text, at) => rowHead(at === 0 ? label : '', layout) + truncated(text, layout.columns - rowIndent),
   );
 }
 

@@ -8,6 +8,7 @@ import type { Story, StoryStep } from '../story/story.ts';
 import { timeOf, type Language } from '../story/text.ts';
 import { comparisonRows } from './comparison.ts';
 import { exitIn, linesWithoutException } from './crash-lines.ts';
+import { describeFailureFaults } from './failure-faults.ts';
 import type { FailureScreen, Row, ScreenStep } from './failure-screen.ts';
 import { runOutput, withNodeOutput } from './node-output.ts';
 import { checkCommand, nextCommand, testedOf, type RunInfo } from './run-info.ts';
@@ -43,6 +44,7 @@ export function runFailure(
   const screen: FailureScreen = {
     headline: (language === 'en' ? source?.headline : undefined) ?? story.headline[language],
     steps,
+    faults: describeFailureFaults(judgement),
     output: atExit === undefined ? details : linesWithoutException(atExit.output),
     facts: [
       ['shows at', source?.location === undefined ? '' : describeLocation(source.location)],

@@ -12,6 +12,8 @@ import { sidesOf } from '../story/story-lines.ts';
 import { timeOf, type Text } from '../story/text.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import { bilingual } from './html-page.ts';
+import type { Judgement } from '../../check/verdict.ts';
+import { describeFailureFaults } from './failure-faults.ts';
 import { nextCommand, type RunInfo } from './run-info.ts';
 import { renderIndexes, renderLog } from '../diagram/log-strip.ts';
 import type { NodeMoment } from '../diagram/moment.ts';
@@ -33,6 +35,7 @@ const texts = {
   play: { en: 'To watch this run:', zh: '观看这次运行：' },
   correct: { en: 'See the correct behaviour in the playground:', zh: '在演示页中观看正确的做法：' },
   reproducer: { en: 'Minimal reproducer (single node)', zh: '最小复现用例（单节点）' },
+  faults: { en: 'Steps of the plan before the failure', zh: '失败之前的计划步骤' },
   replay: { en: 'To replay it:', zh: '重放：' },
   known: { en: 'The same bug in other projects:', zh: '其他项目中的同类缺陷：' },
   afterFix: { en: 'After fixing the bug, run:', zh: '修复之后，运行：' },
@@ -88,6 +91,12 @@ function messages({ steps }: Story, facts: Facts): Markup[] {
     (timeWindow, at) =>
       markup`<figure data-messages="${at}"${at === steps.length - 1 ? '' : ' hidden'}><div class="space-time" tabindex="0">${renderSpaceTime(timeWindow, timesNs[at])}</div>${bilingual('small', texts.messages)}</figure>`,
   );
+}
+
+export function faultsSection(judgement: Judgement): Markup[] {
+  const items = describeFailureFaults(judgement).map((line) => markup`<li>${line}</li>`);
+  if (items.length === 0) return [];
+  return [markup`<section class="column">${bilingual('h2', texts.faults)}<ol>${items}</ol></section>`];
 }
 
 /** Renders the reproducer's steps and its replay command. */

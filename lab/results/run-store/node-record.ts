@@ -7,6 +7,7 @@ import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import * as z from 'zod';
 import { messageOf, usage } from '../../support/lab-error.ts';
+import { raftRuleNames } from '../../check/invariants/catalogue.ts';
 import { adapterNames } from '../../cluster/adapters/load-adapter.ts';
 import type { BuiltNode } from '../../cluster/choose-cluster.ts';
 import { isSecret, type NodeSpec, type Program } from '../../cluster/node-spec.ts';
@@ -57,10 +58,17 @@ export const nodeRecordSchema = z.strictObject({
    */
   speaks: z.string().optional(),
   /**
-   * Set if a student's code ran in the simulator. `cluster` then applies only to commands that start real
+   * Set if the node ran in the simulator. `cluster` then applies only to commands that start real
    * nodes, such as `shrink`.
    */
-  simulated: z.strictObject({ stalls: z.boolean(), reliable: z.boolean().exactOptional() }).optional(),
+  simulated: z
+    .strictObject({
+      stalls: z.boolean(),
+      reliable: z.boolean().exactOptional(),
+      /** The rules of harmless bugs that `verify` searched past. */
+      ignoredRules: z.array(z.enum(raftRuleNames)).readonly().exactOptional(),
+    })
+    .optional(),
   env: z.record(z.string(), z.string()),
   /** The names of the environment variables whose values are not stored, because they look like secrets. */
   withheld: z.array(z.string()),

@@ -1,18 +1,24 @@
 /**
- * Runs conformance test cases and generated steps against one combination of variants, in virtual time. The
+ * Runs conformance test cases and one seed of the search against one combination of variants, in virtual time. The
  * node is correct, so every failure is a false accusation. Each is reduced to the variants that cause it.
  */
 import { allCases } from '../../conformance/cases/all-cases.ts';
-import { generateScenario, supply } from '../../conformance/fuzz/generate-scenario.ts';
 import type { CheckName } from '../../conformance/harness/outcome.ts';
 import { NodeNotTestable } from '../../conformance/runner/node-not-testable.ts';
 import { runSuite } from '../../conformance/runner/run-suite.ts';
 import type { TestResult } from '../../conformance/runner/test-result.ts';
 import { TestRunner } from '../../conformance/runner/test-runner.ts';
-import { stepsCase, stepsCaseName } from '../../conformance/steps/steps-case.ts';
+import { violationOf } from '../../conformance/shrink/shrink-plan.ts';
+import { failureToExplain } from '../../results/story/build-story.ts';
+import { removeChunks } from '../../support/remove-chunks.ts';
+import { searchPlan } from '../search/search-seed.ts';
+import { simulateReference } from '../search/simulate-reference.ts';
 import type { ChangedNode } from '../world/world.ts';
 import { withVariants } from '../changed-node.ts';
 import { simulatedSingleNode } from '../conformance.ts';
+
+/** The name under which a seed of the search is listed among the test cases. */
+export const searchCaseName = 'simulation';
 
 export interface CombinationTask {
   readonly seed: number;
@@ -85,17 +91,7 @@ async function reduce(
     );
   const failsAlone = await fails({ ...trial, cases: [testCase] });
   const cases = failsAlone ? [testCase] : trial.cases;
-  let { variants } = trial;
-  for (let size = Math.ceil(variants.length / 2); size >= 1;) {
-    const before = variants.length;
-    for (let at = 0; at < variants.length;) {
-      const others = variants.toSpliced(at, size);
-      if (await fails({ ...trial, cases, variants: others })) variants = others;
-      else at += size;
-    }
-    // A removal changes the timing, so the last pass is repeated until it removes nothing.
-    if (size > 1 || variants.length === before) size = Math.floor(size / 2);
-  }
+  const variants = await removeChunks(trial.variants, (rest) => fails({ ...trial, cases, variants: rest }));
   return { testCase, rule, seen, seed: trial.seed, variants, failsAlone };
 }
 
@@ -108,22 +104,36 @@ async function runCases({ seed, cases }: Trial, mutant: ChangedNode): Promise<re
       await using runner = new TestRunner(target);
       for await (const result of runSuite(runner, handwritten)) results.push(result);
     }
-    if (cases.includes(stepsCaseName)) {
-      await using runner = new TestRunner(target);
-      const scenario = await generateScenario(runner, seed, true);
-      results.push(await runner.run(stepsCase(scenario, supply), { acceptsInconclusive: true }));
-    }
   } catch (error) {
     if (!(error instanceof NodeNotTestable)) throw error;
     // To refuse to test a correct node is an accusation too.
     const testCase =
-      cases.find((name) => results.every((result) => result.testCase.name !== name)) ?? stepsCaseName;
+      cases.find((name) => results.every((result) => result.testCase.name !== name)) ?? searchCaseName;
     return [
       ...results.map(summarize),
       { testCase, outcome: 'failed', rule: 'not-testable', seen: error.message },
     ];
   }
-  return results.map(summarize);
+  return [
+    ...results.map(summarize),
+    ...(cases.includes(searchCaseName) ? [await runSearch(seed, mutant)] : []),
+  ];
+}
+
+async function runSearch(seed: number, node: ChangedNode): Promise<CaseResult> {
+  const { judgement } = await simulateReference(node, { plan: searchPlan({ kind: 'reference' }, { seed }) });
+  const outcomes = {
+    pass: 'passed',
+    fail: 'failed',
+    undecided: 'inconclusive',
+    error: 'inconclusive',
+  } as const;
+  return {
+    testCase: searchCaseName,
+    outcome: outcomes[judgement.verdict],
+    rule: violationOf(judgement) ?? '',
+    seen: failureToExplain(judgement.properties)?.evidence[0]?.summary ?? '',
+  };
 }
 
 function summarize(result: TestResult<CheckName>): CaseResult {

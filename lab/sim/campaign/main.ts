@@ -3,20 +3,20 @@
  * summary of the run to the main thread.
  */
 import { parentPort } from 'node:worker_threads';
-import { runCourseSeed, type CourseTask } from '../course-search/course-seed.ts';
+import { runSearchSeed, type SearchTask } from '../search/search-seed.ts';
 import { checkCombination, type CombinationTask } from './check-combination.ts';
 import { runSeed, type SeedTask } from './seed-summary.ts';
 
 const port = parentPort;
 if (port === null)
   throw new Error('This file is a worker thread of `raft-lab sim`. Run that command instead.');
-port.on('message', (task: SeedTask | CombinationTask | CourseTask) => {
+port.on('message', (task: SeedTask | CombinationTask | SearchTask) => {
   // If a run throws, the lab has a bug. The unhandled rejection terminates this thread, and the main thread
   // reports the error.
   void run(task).then((summary) => port.postMessage(summary));
 });
 
-function run(task: SeedTask | CombinationTask | CourseTask): Promise<unknown> {
-  if ('program' in task) return runCourseSeed(task);
+function run(task: SeedTask | CombinationTask | SearchTask): Promise<unknown> {
+  if ('program' in task) return runSearchSeed(task);
   return 'variants' in task ? checkCombination(task) : runSeed(task);
 }

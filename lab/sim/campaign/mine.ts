@@ -7,9 +7,11 @@
  * 4. Shrink the fault schedule to the steps that are needed to expose the bug.
  */
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
+import { isSelfContained } from '../../conformance/shrink/shrink-plan.ts';
 import { faultTemplates } from '../../formats/plan/generate/fault-templates.ts';
 import { generatePlan, shiftedBy, scheduleOf } from '../../formats/plan/generate/generate-plan.ts';
-import { faultKinds, stepNamed, targetsOf, type Plan, type Step } from '../../formats/plan/plan.ts';
+import { faultKinds, type Plan, type Step } from '../../formats/plan/plan.ts';
+import { removeChunks } from '../../support/remove-chunks.ts';
 import { generateSimRun } from '../sim-plan.ts';
 import type { FirstFinding } from '../sim-run.ts';
 import {
@@ -68,7 +70,7 @@ export async function minePlans(runs: CampaignOptions): Promise<readonly MinedPl
       durationMs: endOf(schedule) + afterwardsMs,
     });
     const stillFails = async (schedule: readonly Step[]): Promise<boolean> =>
-      (await workers.run([taskOf(schedule)])).some(hasFailed);
+      isSelfContained(schedule) && (await workers.run([taskOf(schedule)])).some(hasFailed);
     const tries = moments.flatMap((atMs) =>
       Array.from({ length: triesPerMoment }, (_, i) =>
         taskOf(followedBy(original.schedule ?? [], atMs, seededRandom(forkSeed(seed, `${atMs} ${i}`)))),
@@ -76,7 +78,7 @@ export async function minePlans(runs: CampaignOptions): Promise<readonly MinedPl
     );
     const noticed = (await workers.run(tries, hasFailed)).find(hasFailed);
     if (noticed === undefined) continue;
-    const task = taskOf(await shrinkSchedule(noticed.task.schedule ?? [], stillFails));
+    const task = taskOf(await removeChunks(noticed.task.schedule ?? [], stillFails));
     const [shown] = await workers.run([task]);
     const again = await workers.run(withConsecutiveSeeds({ ...task, seed: seed + 1 }, rerunSeeds));
     if (shown?.finding === undefined) continue;
@@ -117,30 +119,4 @@ function followedBy(schedule: readonly Step[], atMs: number, random: Random): St
     shiftedBy(Math.ceil(atMs) + random.int(0, followsWithinMs), template.generate(random)),
   );
   return [...schedule.filter(({ afterMs }) => afterMs < atMs), ...scheduleOf(moves, 'f')];
-}
-
-/** Shrinks a schedule: removes chunks of steps, then single steps, as long as the run still fails. */
-async function shrinkSchedule(
-  schedule: readonly Step[],
-  stillFails: (schedule: readonly Step[]) => Promise<boolean>,
-): Promise<readonly Step[]> {
-  let kept = schedule;
-  for (let size = Math.ceil(kept.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
-    for (let from = 0; from < kept.length;) {
-      const rest = kept.filter((_, i) => i < from || i >= from + size);
-      if (isComplete(rest) && (await stillFails(rest))) kept = rest;
-      else from += size;
-    }
-  }
-  return kept;
-}
-
-/**
- * Returns whether the schedule has no dangling references. A fault's target can refer to another step, and
- * shrinking may have removed that step.
- */
-function isComplete(schedule: readonly Step[]): boolean {
-  const ids = new Set(schedule.map(({ id }) => id));
-  const named = schedule.flatMap(({ fault }) => targetsOf(fault)).map(([, target]) => stepNamed(target));
-  return named.every((id) => id === undefined || ids.has(id));
 }

@@ -1,19 +1,21 @@
-/** Simulates a student's code with consecutive seeds on all worker threads, until a run fails. */
-import type { FaultKind } from '../../formats/plan/plan.ts';
+/** Simulates consecutive seeds on all worker threads, until a run fails. The defaults are those of `verify`. */
+import { seedMax } from '../../formats/plan/generate/generate-plan.ts';
 import type { SearchInfo } from '../../results/report/search-info.ts';
-import { Workers, type CampaignOptions } from '../campaign/workers.ts';
-import { generateCoursePlan } from '../course/course-plan.ts';
-import type { CourseProgram } from '../course/course-program.ts';
-import type { CourseSeedResult, CourseTask } from '../course-search/course-seed.ts';
+import type { CoursePlanOptions } from '../course/course-plan.ts';
+import { searchPlan, type SeedResult, type SearchTask } from '../search/search-seed.ts';
+import { isReference, type SearchProgram } from '../search/subject.ts';
+import { Workers, type CampaignOptions } from './workers.ts';
 
-export interface SearchOptions extends Omit<CampaignOptions, 'mutant' | 'variant' | 'logLine'> {
-  /** The kinds of fault that the plans may contain. */
-  readonly kinds: readonly FaultKind[];
-  readonly stalls: 'all' | 'none';
-  readonly ignoredRules?: CourseTask['ignoredRules'];
+export interface SearchOptions
+  extends
+    Pick<CampaignOptions, 'firstSeed' | 'workers' | 'signal'>,
+    Omit<CoursePlanOptions, 'seed'>,
+    Pick<SearchTask, 'stalls' | 'ignoredRules' | 'expected'> {
+  /** The most seeds to run. */
+  readonly seeds?: number | undefined;
   /** Called before each run except the first. Once it returns true, no further run starts. */
   readonly isTimeUp: () => boolean;
-  readonly onRun?: (result: CourseSeedResult) => void;
+  readonly onRun?: (result: SeedResult) => void;
 }
 
 export interface SearchResult {
@@ -21,27 +23,30 @@ export interface SearchResult {
    * The run to report: the lowest seed among those with the most severe verdict. Undefined if the search was
    * interrupted before any run ended.
    */
-  readonly worst: CourseSeedResult | undefined;
+  readonly worst: SeedResult | undefined;
   readonly info: SearchInfo;
 }
 
 const bySeverity = ['fail', 'error', 'undecided', 'pass'] as const;
 
-export async function searchSeeds(program: CourseProgram, options: SearchOptions): Promise<SearchResult> {
-  const { firstSeed, seeds, nodes, durationMs, rate, kinds, stalls, ignoredRules, isTimeUp, onRun } = options;
-  function* tasks(): Generator<CourseTask> {
+export async function searchSeeds(program: SearchProgram, options: SearchOptions): Promise<SearchResult> {
+  const { firstSeed, nodes, durationMs, rate, kinds, stalls, ignoredRules, expected, isTimeUp, onRun } =
+    options;
+  const seeds = Math.min(options.seeds ?? Infinity, seedMax + 1 - firstSeed);
+  function* tasks(): Generator<SearchTask> {
     for (let seed = firstSeed; seed < firstSeed + seeds && (seed === firstSeed || !isTimeUp()); seed += 1)
       yield {
         seed,
         program,
-        plan: generateCoursePlan({ seed, nodes, durationMs, rate, kinds }),
+        plan: searchPlan(program, { seed, nodes, durationMs, rate, kinds }),
         stalls,
         ignoredRules,
+        expected,
       };
   }
-  const results: CourseSeedResult[] = [];
-  await using workers = new Workers(options, seeds);
-  await workers.simulateCourse(tasks(), (result) => {
+  const results: SeedResult[] = [];
+  await using workers = new Workers({ workers: options.workers, signal: options.signal }, seeds);
+  await workers.search(tasks(), (result) => {
     results.push(result);
     onRun?.(result);
     return result.verdict === 'fail' || result.verdict === 'error';
@@ -50,15 +55,16 @@ export async function searchSeeds(program: CourseProgram, options: SearchOptions
 }
 
 function summarizeSearch(
-  { blocks }: Pick<CourseProgram, 'blocks'>,
+  program: SearchProgram,
   firstSeed: number,
-  results: readonly CourseSeedResult[],
+  results: readonly SeedResult[],
 ): SearchResult {
   const [worst] = results.toSorted(
     (a, b) => bySeverity.indexOf(a.verdict) - bySeverity.indexOf(b.verdict) || a.seed - b.seed,
   );
+  const blocks = isReference(program) ? [] : program.blocks;
   const unreached = blocks
-    .filter((_, at) => results.every(({ blockCounts }) => blockCounts[at] === 0))
+    .filter((_, at) => results.every(({ blockCounts }) => blockCounts?.[at] === 0))
     .map(({ file, line, endLine }) => ({ file, from: line, to: endLine }))
     .toSorted((a, b) => a.file.localeCompare(b.file) || a.from - b.from);
   return {
@@ -68,7 +74,7 @@ function summarizeSearch(
       runs: results.length,
       inconclusive: results.filter(({ verdict }) => verdict === 'undecided').length,
       blocks: blocks.length,
-      ...(worst?.verdict !== 'fail' && { unreached }),
+      ...(worst?.verdict !== 'fail' && blocks.length > 0 && { unreached }),
     },
   };
 }

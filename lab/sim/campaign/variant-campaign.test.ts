@@ -1,9 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { casesWithoutCrashPoints } from '../../conformance/cases/all-cases.ts';
-import { stepsCaseName } from '../../conformance/steps/steps-case.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 import { withVariants } from '../changed-node.ts';
-import { checkCombination } from './check-combination.ts';
+import { checkCombination, searchCaseName } from './check-combination.ts';
 import { casesOf, runVariantCampaign } from './variant-campaign.ts';
 import { addResult, describeAccusation, emptyTally, exitCodeOfTally } from './variant-tally.ts';
 
@@ -55,13 +54,13 @@ test('a campaign is inconclusive if it was interrupted, or checked nothing on a 
   expect(exitCodeOfTally(tally, { firstSeed: 1, seeds: 2 })).toBe(3);
 });
 
-test('consecutive samples cover every test case, and each includes the generated steps', () => {
+test('consecutive samples cover every test case, and each includes the search', () => {
   const sample = 50;
   const samples = Array.from({ length: Math.ceil(casesWithoutCrashPoints.length / sample) }, (_, at) =>
     casesOf(7 + at, { sample }),
   );
   expect(new Set(samples.flat())).toEqual(new Set(casesOf(7, {})));
-  for (const cases of samples) expect([cases.length, cases.at(-1)]).toEqual([sample + 1, stepsCaseName]);
+  for (const cases of samples) expect([cases.length, cases.at(-1)]).toEqual([sample + 1, searchCaseName]);
 });
 
 test('an unknown test case, or earlier results of other flags, is a usage error', async () => {
@@ -91,24 +90,6 @@ test.each([
     seed: 400171,
     variants: ['no-op-after-commit', 'resends-unacknowledged', 'replicates-on-heartbeat'],
     testCase: 'read-index-covers-later-commits',
-  },
-  {
-    behaviour: 'grants a deciding vote with its previous term',
-    seed: 401979,
-    variants: ['votes-in-previous-term'],
-    testCase: stepsCaseName,
-  },
-  {
-    behaviour: 'has started an election, and ignores the leader of an older term',
-    seed: 521791,
-    variants: ['no-pre-vote', 'no-leader-stickiness', 'ignores-older-terms'],
-    testCase: stepsCaseName,
-  },
-  {
-    behaviour: 'campaigns in term 1 just before a step asks for a vote in the term before',
-    seed: 541832,
-    variants: ['no-no-op', 'truncates-when-refusing', 'keeps-trailing-entries'],
-    testCase: stepsCaseName,
   },
 ])('a node that $behaviour passes', async ({ seed, variants, testCase }) => {
   const { outcomes } = await checkCombination({ seed, variants, cases: [testCase], known: [] });

@@ -1,10 +1,10 @@
-/** Runs the conformance tests against many random combinations of variants (`docs/variants.md`). */
+/** Runs the conformance tests and the search against many random combinations of variants (`docs/variants.md`). */
 import { casesWithoutCrashPoints } from '../../conformance/cases/all-cases.ts';
 import { stepsCaseName } from '../../conformance/steps/steps-case.ts';
 import { usage } from '../../support/lab-error.ts';
 import { similarNames } from '../../support/similar-names.ts';
 import { randomVariants, variantsNamed } from '../../support/variants.ts';
-import type { CombinationTask } from './check-combination.ts';
+import { searchCaseName, type CombinationTask } from './check-combination.ts';
 import {
   addResult,
   describeAccusation,
@@ -28,6 +28,7 @@ export async function runVariantCampaign(
   if (
     only !== undefined &&
     only !== stepsCaseName &&
+    only !== searchCaseName &&
     !casesWithoutCrashPoints.some(({ name }) => name === only)
   )
     throw usage(
@@ -65,9 +66,10 @@ export function casesOf(
   seed: number,
   { sample = Infinity, only }: Omit<Selection, 'variant'>,
 ): readonly string[] {
-  if (only !== undefined) return [only];
+  // The search has replaced the generated steps, whose name is released.
+  if (only !== undefined) return [only === stepsCaseName ? searchCaseName : only];
   const { length } = casesWithoutCrashPoints;
   const first = sample >= length ? 0 : (seed * sample) % length;
   const sampled = casesWithoutCrashPoints.filter((_, at) => (at - first + length) % length < sample);
-  return [...sampled.map(({ name }) => name), stepsCaseName];
+  return [...sampled.map(({ name }) => name), searchCaseName];
 }

@@ -4,8 +4,8 @@ import { Worker } from 'node:worker_threads';
 import { LabError } from '../../support/lab-error.ts';
 import { siblingModule } from '../../support/sibling-module.ts';
 import { mutantNamed, mutants, type NamedMutant } from '../../support/mutants.ts';
-import type { CourseSeedResult, CourseTask } from '../course-search/course-seed.ts';
-import type { SimRunOptions } from '../sim-plan.ts';
+import type { SeedResult, SearchTask } from '../search/search-seed.ts';
+import { simDefaults, type SimRunOptions } from '../sim-plan.ts';
 import type { CombinationResult, CombinationTask } from './check-combination.ts';
 import type { SeedSummary, SeedTask } from './seed-summary.ts';
 
@@ -54,7 +54,7 @@ interface FinishedRun extends SeedSummary {
   readonly task: SeedTask;
 }
 
-type PoolOptions = Pick<CampaignOptions, 'workers' | 'signal' | 'nodes' | 'durationMs' | 'rate'>;
+type PoolOptions = Pick<CampaignOptions, 'workers' | 'signal'> & Partial<CampaignOptions>;
 
 export class Workers implements AsyncDisposable {
   readonly #runs: PoolOptions;
@@ -83,7 +83,7 @@ export class Workers implements AsyncDisposable {
     tasks: Iterable<RunRequest>,
     onRun?: (run: FinishedRun) => unknown,
   ): Promise<readonly FinishedRun[]> {
-    const { nodes, durationMs, rate } = this.#runs;
+    const { nodes, durationMs, rate } = { ...simDefaults, ...this.#runs };
     const finished: FinishedRun[] = [];
     await this.#distribute(tasks, async (worker, request) => {
       const task = { nodes, durationMs, rate, ...request };
@@ -102,11 +102,8 @@ export class Workers implements AsyncDisposable {
     return this.#distribute(tasks, async (worker, task) => onResult(await oneRun(worker, task)));
   }
 
-  /** Like `run`, for tasks that simulate a student's code. */
-  simulateCourse(
-    tasks: Iterable<CourseTask>,
-    onResult: (result: CourseSeedResult) => boolean,
-  ): Promise<void> {
+  /** Like `run`, for the seeds of a search. */
+  search(tasks: Iterable<SearchTask>, onResult: (result: SeedResult) => boolean): Promise<void> {
     return this.#distribute(tasks, async (worker, task) => onResult(await oneRun(worker, task)));
   }
 
@@ -141,7 +138,7 @@ export const hasFailed = ({ verdict }: SeedSummary): boolean => verdict === 'fai
 
 async function oneRun<Result>(
   worker: Worker,
-  task: SeedTask | CombinationTask | CourseTask,
+  task: SeedTask | CombinationTask | SearchTask,
 ): Promise<Result> {
   worker.postMessage(task);
   try {

@@ -7,6 +7,7 @@ import { entryBytes, type Entry } from '@raft-lab/node/core/entry.ts';
 import type { Message, Outgoing } from '@raft-lab/node/core/messages.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { randomDelayMs, randomFraction } from './conditions.ts';
+import type { Payload, RpcConnections } from './rpc-connections.ts';
 import type { Packet, SendResult } from './sim-flow.ts';
 import type { SimLinks } from './sim-links.ts';
 import type { SimContext } from './sim-context.ts';
@@ -38,13 +39,21 @@ export class PeerNetwork {
   readonly #links: SimLinks;
   readonly #receivers: ReadonlyMap<NodeId, Receiver>;
   readonly #bytesSent = new Map<NodeId, number>();
+  readonly #rpc: RpcConnections | undefined;
   #fakePeers: FakePeers | undefined;
   #ids = 0;
   #faultsStopped = false;
   /** Whether the series of clogs ended while the faults were stopped. */
   #isClogDue = false;
 
-  constructor(world: SimContext, links: SimLinks, receivers: ReadonlyMap<NodeId, Receiver>) {
+  /** @param rpc without it, the nodes exchange the core's own messages */
+  constructor(
+    world: SimContext,
+    links: SimLinks,
+    receivers: ReadonlyMap<NodeId, Receiver>,
+    rpc?: RpcConnections,
+  ) {
+    this.#rpc = rpc;
     this.#world = world;
     this.#random = seededRandom(forkSeed(world.seed, 'network'));
     this.#links = links;
@@ -72,9 +81,14 @@ export class PeerNetwork {
   /** Returns false if the send fails immediately, as on a refused connection. */
   send(from: NodeId, { to, message }: Outgoing): boolean {
     const receiver = this.#receivers.get(to);
-    if (receiver?.isUp !== true) return this.#fakePeers?.take(to, message) ?? false;
     const cut = this.#limitEntries(message);
-    const bytes = bytesOf(cut);
+    const payloads = this.#rpc?.encode(from, to, cut) ?? [{ decode: () => [cut] }];
+    if (receiver?.isUp !== true) return this.#fakePeers?.take(to, message) ?? false;
+    return payloads.every((payload) => this.#sendPayload(from, to, receiver, cut, payload));
+  }
+
+  #sendPayload(from: NodeId, to: NodeId, receiver: Receiver, message: Message, payload: Payload): boolean {
+    const bytes = bytesOf(message);
     const { conditions, counts, emit } = this.#world;
     const { lost, duplicated, reordered, extraDelayMsMax } = conditions.network;
     const faulty = !this.#faultsStopped;
@@ -83,11 +97,11 @@ export class PeerNetwork {
     this.#bytesSent.set(from, (this.#bytesSent.get(from) ?? 0) + bytes);
     if (faulty && this.#random.chance(lost)) {
       counts.messagesLost += 1;
-      emit({ kind: 'lost', id: this.#emitSent(from, to, cut), reason: 'network' });
+      emit({ kind: 'lost', id: this.#emitSent(from, to, message), reason: 'network' });
       return true;
     }
     const transmit = (delayMs: number, overtakes: boolean): SendResult =>
-      this.#transmit(from, to, receiver, cut, { bytes, delayMs, overtakes });
+      this.#transmit(from, to, receiver, message, payload, { bytes, delayMs, overtakes });
     const sent = transmit(
       overtakes ? delayMs + randomFraction(this.#random) * extraDelayMsMax : delayMs,
       overtakes,
@@ -103,6 +117,8 @@ export class PeerNetwork {
   /** Notifies the other nodes that `node` has restarted. Real peers notice this when it reconnects. */
   restarted(node: NodeId): void {
     this.#fakePeers?.hangUpAll();
+    // The RPC transport does not notice a restart.
+    if (this.#rpc !== undefined) return;
     for (const [peer, receiver] of this.#receivers) {
       if (peer === node) continue;
       const { starts } = receiver;
@@ -123,6 +139,7 @@ export class PeerNetwork {
     to: NodeId,
     receiver: Receiver,
     message: Message,
+    { rpc, decode }: Payload,
     { bytes, delayMs, overtakes }: Pick<Packet, 'bytes' | 'delayMs' | 'overtakes'>,
   ): SendResult {
     const { conditions, counts, emit } = this.#world;
@@ -133,6 +150,7 @@ export class PeerNetwork {
       bytes,
       delayMs,
       overtakes,
+      rpc,
       due: (atNs) => emit({ kind: 'due', id, atNs }),
       lose: () => lose('link'),
       deliver: () => {
@@ -143,7 +161,7 @@ export class PeerNetwork {
         }
         if (isLate) counts.messagesToNextLife += 1;
         emit({ kind: 'arrived', id, from, to, message });
-        receiver.receive(from, message);
+        for (const decoded of decode()) receiver.receive(from, decoded);
       },
     });
     if (sent !== 'sent') lose('link');

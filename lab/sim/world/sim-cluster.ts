@@ -9,6 +9,7 @@ import type { Endpoint } from '../../cluster/adapters/endpoint.ts';
 import type { PeerEvents, PeerSimulator } from '../../cluster/peers/peer-simulator.ts';
 import { LabError } from '../../support/lab-error.ts';
 import type { NodeId } from '../../formats/history/history.ts';
+import type { MessageLine } from '../../formats/history/messages.ts';
 import type { DiskFailure } from '../../formats/plan/plan.ts';
 import { raftRuleNames } from '../../check/invariants/catalogue.ts';
 import type { Leader, ReportViolation } from '../../check/invariants/full-view/cluster-checker.ts';
@@ -19,6 +20,7 @@ import { zeroCounts, type Counts } from '../counters.ts';
 import { SimInvariants } from '../invariants/sim-invariants.ts';
 import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
 import { PeerNetwork } from './peer-network.ts';
+import { RpcConnections } from './rpc-connections.ts';
 import { SimEndpoint } from './sim-endpoint.ts';
 import { SimLinks } from './sim-links.ts';
 import { SimNode } from './sim-node.ts';
@@ -49,6 +51,8 @@ export interface SimOptions extends Pick<
   readonly checksInvariants?: boolean;
   /** Whether the nodes print their traces (`docs/trace.md`). */
   readonly isTraced?: boolean;
+  /** Whether the nodes use the RPCs of `docs/rpc.md`. Triggered steps and `message` faults need that. */
+  readonly usesRpc?: boolean;
 }
 
 /**
@@ -87,6 +91,7 @@ export class SimCluster implements Cluster {
   readonly #mutant: Mutant | undefined;
   readonly #random: Random;
   readonly #network: PeerNetwork;
+  readonly #rpc: RpcConnections | undefined;
   readonly #nodes = new Map<NodeId, SimNode>();
   readonly #endpoints = new Map<string, SimEndpoint>();
   readonly #exitListeners: ((exit: NodeExit) => void)[] = [];
@@ -107,7 +112,8 @@ export class SimCluster implements Cluster {
     this.token = forkSeed(seed, 'token').toString(16).padStart(32, '0');
     const context = { seed, time: this.clock, conditions, counts: this.counts, emit: this.#emit };
     this.links = new SimLinks(context, [...names, 'clients'], () => this.#stopFaults());
-    this.#network = new PeerNetwork(context, this.links, this.#nodes);
+    this.#rpc = options.usesRpc === true ? new RpcConnections(this.clock, this.links) : undefined;
+    this.#network = new PeerNetwork(context, this.links, this.#nodes, this.#rpc);
     const world = this.#world(context, names);
     const simulated = (some: readonly NodeId[]): SimNode[] =>
       some.map((name) => {
@@ -124,6 +130,11 @@ export class SimCluster implements Cluster {
   /** The first invariant violation or node failure, if any. */
   get violation(): SimViolation | undefined {
     return this.#violation;
+  }
+
+  /** The captured messages. Empty without `usesRpc`. */
+  get messages(): readonly MessageLine[] {
+    return this.#rpc?.captured ?? [];
   }
 
   start(node: NodeId): Promise<void> {
@@ -258,11 +269,12 @@ export class SimCluster implements Cluster {
 
   /**
    * Kills a node. With probability `killDuringWrite`, the kill is delayed until the node's next disk write,
-   * so that it happens during or just after that write.
+   * so that it happens during or just after that write. A kill that an event triggered is never delayed.
    */
   #end(node: NodeId, isPowerCut: boolean): Promise<void> {
     const found = this.#node(node);
-    if (!found.isUp || this.#random.chance(1 - this.#options.conditions.killDuringWrite)) {
+    const isTriggered = this.#rpc?.triggeredAtNs === this.clock.nowNs();
+    if (!found.isUp || isTriggered || this.#random.chance(1 - this.#options.conditions.killDuringWrite)) {
       found.end(undefined, isPowerCut);
       return Promise.resolve();
     }
@@ -315,6 +327,7 @@ export class SimCluster implements Cluster {
 
   readonly #emit = (event: WorldEvent): void => {
     const atNs = this.clock.nowNs();
+    if (event.kind === 'state' && event.state === 'down') this.#rpc?.close(event.node);
     for (const listener of this.#listeners) listener(event, atNs);
   };
 

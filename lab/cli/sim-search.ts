@@ -1,43 +1,52 @@
-/** `raft-lab sim --course`: searches for a seed that makes a student's code fail, or runs one seed or plan. */
+/** `raft-lab sim --course` and `--black-box`: searches for a seed that makes the node fail, or runs one seed or plan. */
 import { readPlanFile } from '../formats/plan/read-plan-file.ts';
-import { generatedKinds, type FaultKind } from '../formats/plan/plan.ts';
+import { generatedKinds } from '../formats/plan/plan.ts';
 import { openStore } from '../prepare/own-folders.ts';
-import type { BuiltCourse } from '../sim/course/build-for-simulator.ts';
-import { courseDefaults, courseKinds, generateCoursePlan } from '../sim/course/course-plan.ts';
+import { courseKinds } from '../sim/course/course-plan.ts';
+import { searchPlan } from '../sim/search/search-seed.ts';
+import { programOf, searchCommand, type SearchProgram } from '../sim/search/subject.ts';
 import { searchSeeds, type SearchResult } from '../sim/campaign/search-seeds.ts';
 import { flag } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
 import { inconclusiveExitCode } from './exit-codes.ts';
 import { interruptSignal } from './interrupt.ts';
 import { logLine } from './log-line.ts';
-import { seedMax } from '../formats/plan/generate/generate-plan.ts';
 import { progressLine } from './progress-line.ts';
-import { buildForSim, reportCourseRun, scheduleFlags, simCommand } from './sim-course-run.ts';
+import { reportSimulatedRun, subjectOf } from './sim-search-run.ts';
 import { msPerSecond, type SimCommandOptions } from './sim-options.ts';
 
-type CourseOptions = SimCommandOptions & { readonly course: string };
 /** The flags that the user typed. */
 type GivenFlags = ReadonlySet<string | undefined>;
 
 const searchMsDefault = 60_000;
 
-export async function simCourse(options: CourseOptions, given: GivenFlags): Promise<number> {
+export async function simSearch(options: SimCommandOptions, given: GivenFlags): Promise<number> {
   rejectUnusedFlags(given);
   const shape = planShape(options, given);
-  const generated = (seed: number) => generateCoursePlan({ ...shape, seed });
-  const { seed, plan: file } = options;
-  const plan =
-    file === undefined ? undefined : await readPlanFile(file, generated(seed ?? options.firstSeed));
+  const { seed, plan: file, course, mutant, variant } = options;
   const out = await openStore(given.has('--out') ? options.out : undefined);
   using interrupt = interruptSignal('stopping');
   const { signal } = interrupt;
-  const built = await buildForSim(options, signal);
-  const command = sameRunCommand(options, given);
+  const subject = await subjectOf(
+    course === undefined ? { kind: 'reference', mutant, variant } : { ...options, course },
+    signal,
+  );
+  const program = programOf(subject);
+  const generated = (seed: number) => searchPlan(program, { ...shape, seed });
+  const plan =
+    file === undefined ? undefined : await readPlanFile(file, generated(seed ?? options.firstSeed));
+  const command = [searchCommand(subject), ...runFlags(options, given)].join(' ');
   if (plan !== undefined || seed !== undefined) {
     const replay = [command, ...flag('--plan', file), ...flag('--seed', seed?.toString())].join(' ');
-    return await reportCourseRun(built, plan ?? generated(seed ?? 0), { ...options, out, replay, signal });
+    return await reportSimulatedRun(subject, plan ?? generated(seed ?? 0), {
+      ...options,
+      keepsPlan: plan !== undefined,
+      out,
+      replay,
+      signal,
+    });
   }
-  const { worst, info } = await search(built, options, given, signal);
+  const { worst, info } = await search(program, options, given, signal);
   const next = `--first-seed ${info.firstSeed + info.runs}`;
   if (worst === undefined || (signal.aborted && worst.verdict !== 'fail')) {
     logLine(
@@ -51,7 +60,7 @@ export async function simCourse(options: CourseOptions, given: GivenFlags): Prom
       ? []
       : [`${totals}. This report shows seed ${worst.seed}. To try more seeds, add ${next}.`];
   const replay = `${command} --seed ${worst.seed}`;
-  return await reportCourseRun(built, generated(worst.seed), {
+  return await reportSimulatedRun(subject, generated(worst.seed), {
     ...options,
     out,
     replay,
@@ -75,45 +84,44 @@ function rejectUnusedFlags(given: GivenFlags): void {
   }
 }
 
-/** Returns the options of the plans. Their defaults differ from those for the reference node. */
-function planShape({ nodes, time, rate, nemesis }: CourseOptions, given: GivenFlags) {
-  const kinds: readonly FaultKind[] = nemesis?.filter((kind) => courseKinds.includes(kind)) ?? courseKinds;
-  const unsupported = nemesis === generatedKinds ? undefined : nemesis?.find((kind) => !kinds.includes(kind));
+/** Returns the options of the plans. The seed chooses those that the user has omitted. */
+function planShape({ nodes, time, rate, nemesis, course }: SimCommandOptions, given: GivenFlags) {
+  const kinds = nemesis === generatedKinds ? undefined : nemesis;
+  const unsupported = kinds?.find((kind) => course !== undefined && !courseKinds.includes(kind));
   if (unsupported !== undefined)
     throw usage(
       `The simulator has no fault "${unsupported}" for a raft.go. --nemesis takes all, none, or a list of: ${courseKinds.join(', ')}.`,
     );
   return {
-    nodes: given.has('--nodes') ? nodes : courseDefaults.nodes,
-    durationMs: given.has('--time') ? time * msPerSecond : courseDefaults.durationMs,
-    rate: given.has('--rate') ? rate : courseDefaults.rate,
+    nodes: given.has('--nodes') ? nodes : undefined,
+    durationMs: given.has('--time') ? time * msPerSecond : undefined,
+    rate: given.has('--rate') ? rate : undefined,
     kinds,
   };
 }
 
-/** Returns the command with all flags that determine a run, except for its seed and its plan. */
-function sameRunCommand(options: CourseOptions, given: GivenFlags): string {
-  const { nemesis } = options;
+/** Returns the flags that determine a run, except for its seed and its plan. */
+function runFlags(options: SimCommandOptions, given: GivenFlags): string[] {
+  const { nemesis, stalls, reliable } = options;
   const numbers = (['nodes', 'time', 'rate'] as const).filter((name) => given.has(`--${name}`));
   return [
-    simCommand(options),
     ...numbers.map((name) => `--${name} ${options[name]}`),
     ...(nemesis === undefined || nemesis === generatedKinds
       ? []
       : [`--nemesis ${nemesis.join(',') || 'none'}`]),
-    ...scheduleFlags(options),
-  ].join(' ');
+    ...(stalls ? [] : [reliable === true ? '--reliable' : '--no-stalls']),
+  ];
 }
 
 async function search(
-  { program }: BuiltCourse,
-  options: CourseOptions,
+  program: SearchProgram,
+  options: SimCommandOptions,
   given: GivenFlags,
   signal: AbortSignal,
 ): Promise<SearchResult> {
   const { firstSeed, workers } = options;
   const limitMs = options.for ?? (given.has('--seeds') ? Infinity : searchMsDefault);
-  const seeds = Math.min(given.has('--seeds') ? options.seeds : Infinity, seedMax + 1 - firstSeed);
+  const seeds = given.has('--seeds') ? options.seeds : undefined;
   const beganMs = performance.now();
   const elapsedMs = (): number => performance.now() - beganMs;
   const done = { runs: 0, virtualSeconds: 0 };

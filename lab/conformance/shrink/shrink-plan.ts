@@ -1,0 +1,72 @@
+/** Shrinks the plan of a failed run to the steps that its violation needs, in virtual or in real time. */
+import { reportedJudgement } from '../../check/expected/compare-run.ts';
+import type { Judgement } from '../../check/verdict.ts';
+import { stepNamed, targetsOf, type Plan, type Step } from '../../formats/plan/plan.ts';
+import { stepsBeforeFailure } from '../../results/report/failure-faults.ts';
+import { failureToExplain } from '../../results/story/build-story.ts';
+import { removeChunks } from '../../support/remove-chunks.ts';
+
+interface Judged {
+  readonly judgement: Judgement;
+}
+
+interface ShrinkLimits {
+  readonly signal?: AbortSignal | undefined;
+  /** A limit on runs gives the same result on every machine. */
+  readonly runsMax?: number | undefined;
+}
+
+/** Names the failed property and its rule, such as `messages/one-vote-a-term`. Undefined if the run did not fail. */
+export function violationOf(judgement: Judgement): string | undefined {
+  const { verdict, properties } = reportedJudgement(judgement);
+  const failed = failureToExplain(properties);
+  if (verdict !== 'fail' || failed === undefined) return undefined;
+  const rule = failed.evidence[0]?.rule;
+  return rule === undefined ? failed.name : `${failed.name}/${rule}`;
+}
+
+/**
+ * Returns the run with the fewest steps that has the same violation as `first`, among those tried within the limits.
+ * @param runPlan resolves with undefined to reject the plan
+ */
+export async function shrinkPlan<Run extends Judged>(
+  first: Run,
+  runPlan: (plan: Plan) => Promise<Run | undefined>,
+  { signal, runsMax = 100 }: ShrinkLimits = {},
+): Promise<Run> {
+  const { plan } = first.judgement.facts;
+  const violation = violationOf(first.judgement);
+  if (violation === undefined) return first;
+  const isAborted = (): boolean => signal?.aborted === true;
+  const tried = new Set<string>();
+  let smallest = first;
+  const stillFails = async (steps: readonly Step[]): Promise<boolean> => {
+    const key = JSON.stringify(steps.map(({ id }) => id));
+    if (isAborted() || tried.size >= runsMax || tried.has(key) || !isSelfContained(steps)) return false;
+    tried.add(key);
+    const run = await runPlan({ ...plan, schedule: [...steps] });
+    // A run that was cut short would not replay in the same way.
+    if (run === undefined || isAborted() || violationOf(run.judgement) !== violation) return false;
+    smallest = run;
+    return true;
+  };
+  const begun = new Set(stepsBeforeFailure(first.judgement).map(({ step }) => step));
+  const needed = plan.schedule.findLastIndex(({ id }) => begun.has(id)) + 1;
+  if (needed < plan.schedule.length) await stillFails(plan.schedule.slice(0, needed));
+  await removeChunks(smallest.judgement.facts.plan.schedule, stillFails);
+  return smallest;
+}
+
+/** Returns a note for the report, unless no step was removed. */
+export function shrinkNotes(first: Judged, smallest: Judged): string[] {
+  const [before, after] = [first, smallest].map(({ judgement }) => judgement.facts.plan.schedule.length);
+  const { seed } = first.judgement.facts.plan;
+  return before === after ? [] : [`The plan of seed ${seed} was shrunk from ${before} steps to ${after}.`];
+}
+
+/** Returns whether the schedule contains every step that one of its targets refers to. */
+export function isSelfContained(schedule: readonly Step[]): boolean {
+  const ids = new Set(schedule.map(({ id }) => id));
+  const named = schedule.flatMap(({ fault }) => targetsOf(fault)).map(([, target]) => stepNamed(target));
+  return named.every((id) => id === undefined || ids.has(id));
+}

@@ -1,0 +1,30 @@
+/** Lists the steps of a plan that led to its failure. After shrinking, these are few. */
+import { reportedJudgement } from '../../check/expected/compare-run.ts';
+import type { StepTimes } from '../../check/facts/steps.ts';
+import type { Judgement } from '../../check/verdict.ts';
+import { detailsOf } from '../../check/violation-formats.ts';
+import { describeFault } from '../../formats/plan/describe-fault.ts';
+import { isTriggered } from '../../formats/plan/plan.ts';
+import { failureToExplain } from '../story/build-story.ts';
+import { timeOf } from '../story/text.ts';
+
+/** Returns the steps that had begun when the evidence of the failure was complete. */
+export function stepsBeforeFailure(judgement: Judgement): StepTimes[] {
+  const { properties, facts } = reportedJudgement(judgement);
+  const evidence = failureToExplain(properties)?.evidence[0];
+  const lastEvent = facts.history[Math.max(-1, ...(evidence?.events ?? []))];
+  const atNs = detailsOf(evidence)?.atNs ?? lastEvent?.time ?? facts.endNs;
+  return facts.steps.filter(
+    ({ times: [beginsNs], last }) => beginsNs <= atNs && last.value.stage !== 'skipped',
+  );
+}
+
+/** Returns one line for each such step. Plans with fixed times are not shrunk, so they get no list. */
+export function describeFailureFaults(judgement: Judgement): string[] {
+  if (!judgement.facts.plan.schedule.some(isTriggered)) return [];
+  return stepsBeforeFailure(judgement).map(({ fault, nodes, times: [beginsNs], last }) => {
+    const { trigger } = last.value;
+    const when = trigger === undefined ? '' : `, when ${trigger.node} ${trigger.name.replace('-', ' ')}`;
+    return `${timeOf(beginsNs)}${when}: ${describeFault(fault, nodes)}`;
+  });
+}

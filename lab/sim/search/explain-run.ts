@@ -1,0 +1,169 @@
+/** Shrinks and explains the failure of one simulated run, and stores the run like that of a real cluster. */
+import { join } from 'node:path';
+import { describeNode, unrecordedArguments } from '../../cluster/node-spec.ts';
+import { shrinkNotes, shrinkPlan } from '../../conformance/shrink/shrink-plan.ts';
+import { withoutComments } from '../../course/go-source.ts';
+import type { Plan } from '../../formats/plan/plan.ts';
+import type { SearchInfo } from '../../results/report/search-info.ts';
+import { nodeRecord, testedNode } from '../../results/run-store/node-record.ts';
+import { createRunDirectory } from '../../results/run-store/run-directory.ts';
+import type { UnjudgedInfo } from '../../results/run-store/stored-run.ts';
+import type { SourceStory } from '../../results/story/source-story.ts';
+import { flag, labCommand, replayCommand } from '../../support/lab-command.ts';
+import { LabError } from '../../support/lab-error.ts';
+import { explainFailure } from '../course-search/explain-failure.ts';
+import type { BuiltCourse } from '../course/build-for-simulator.ts';
+import { reliableConditions } from '../course/reliable-conditions.ts';
+import { simulateCourse } from '../course/simulate-course.ts';
+import { storeCourseRun } from '../course/store-course-run.ts';
+import { simulatePlan, type SeedResult, type SimulateOptions } from './search-seed.ts';
+import type { SimulatedRun } from './simulate-reference.ts';
+import { isReference, programOf, specOf, type SearchSubject } from './subject.ts';
+
+export interface ExplainRunOptions extends Pick<SimulateOptions, 'ignoredRules' | 'expected'> {
+  readonly stalls: boolean;
+  /** Whether the run has the conditions of grading, instead of those of its seed. It then has no stalls. */
+  readonly reliable?: boolean;
+  /** Whether to search for the steps and the stalls that a failure needs. */
+  readonly shrink: boolean;
+  /** Set for a plan that the user gave, whose steps all stay. */
+  readonly keepsPlan?: boolean;
+  /** The folder in which the run's directory is created. */
+  readonly out: string;
+  /** The command that repeats the run, unless its plan is shrunk. Default: a replay of the stored run. */
+  readonly replay?: string | undefined;
+  readonly signal: AbortSignal;
+  readonly onProgress?: ((text: string) => void) | undefined;
+  readonly notes?: readonly string[];
+  readonly search?: SearchInfo;
+  /** The result that the search got for the same plan. */
+  readonly first?: SeedResult;
+}
+
+/** A run of course code takes several times longer than one of the reference node. */
+const shrinkRunsMax = { course: 30, reference: 100 };
+
+export async function explainRun(
+  subject: SearchSubject,
+  plan: Plan,
+  options: ExplainRunOptions,
+): Promise<{ readonly run: SimulatedRun; readonly info: UnjudgedInfo }> {
+  const { stalls, reliable, out, search, expected, ignoredRules = [], notes = [] } = options;
+  const whole = await runWhole(subject, plan, options);
+  const run = await shrunk(subject, whole, options);
+  const spec = specOf(subject);
+  const record = {
+    ...nodeRecord({ spec, program: spec.program, kind: 'process' }),
+    simulated: {
+      stalls,
+      ...(reliable === true && { reliable }),
+      ...(ignoredRules.length > 0 && { ignoredRules }),
+    },
+  };
+  const { runId, path } = await createRunDirectory(out, `sim-${spec.program.kind}`, run.plan, record);
+  await storeCourseRun(path, run);
+  const directory = join(out, runId);
+  const flags = [...unrecordedArguments(spec), ...flag('--expected-failures', expected?.file)];
+  return {
+    run,
+    info: {
+      runId,
+      cluster: 'sim',
+      node: testedNode(record),
+      tested: describeNode(spec),
+      replay: (run === whole ? options.replay : undefined) ?? [replayCommand(directory), ...flags].join(' '),
+      source: isReference(subject) ? undefined : await sourceOf(subject, run, options),
+      search,
+      directory,
+      durationsMs: { start: 0, run: Math.round(run.virtualSeconds * 1_000) },
+      command: labCommand,
+      notes: [...notes, ...(isReference(subject) ? [] : notesOn(subject, run)), ...shrinkNotes(whole, run)],
+    },
+  };
+}
+
+function settingsOf(
+  plan: Plan,
+  { stalls, reliable, ignoredRules, expected }: ExplainRunOptions,
+): SimulateOptions {
+  const conditions = reliable === true ? reliableConditions : undefined;
+  return { plan, conditions, stalls: stalls ? 'all' : 'none', ignoredRules, expected };
+}
+
+async function runWhole(
+  subject: SearchSubject,
+  plan: Plan,
+  options: ExplainRunOptions,
+): Promise<SimulatedRun> {
+  const { first } = options;
+  // A failure that the search has found is reported even after Ctrl-C.
+  const signal = first?.verdict === 'fail' ? undefined : options.signal;
+  const run = await simulatePlan(programOf(subject), { ...settingsOf(plan, options), signal });
+  if (signal?.aborted === true)
+    throw new LabError('interrupted', `interrupted while simulating seed ${plan.seed}`);
+  if (first?.verdict === 'fail') requireSameRun(run, first.digest);
+  return run;
+}
+
+async function shrunk(
+  subject: SearchSubject,
+  run: SimulatedRun,
+  options: ExplainRunOptions,
+): Promise<SimulatedRun> {
+  const { shrink, keepsPlan, signal, onProgress } = options;
+  if (!shrink || keepsPlan === true || run.judgement.verdict !== 'fail') return run;
+  onProgress?.(`Seed ${run.plan.seed} failed. Searching for the steps that it needs; Ctrl-C skips this.`);
+  const runsMax = shrinkRunsMax[isReference(subject) ? 'reference' : 'course'];
+  const runPlan = (plan: Plan): Promise<SimulatedRun> =>
+    simulatePlan(programOf(subject), { ...settingsOf(plan, options), signal });
+  return shrinkPlan(run, runPlan, { signal, runsMax });
+}
+
+/** Finds the source lines of a failure. Stacks are slow to record, so only a failed run is repeated with them. */
+async function sourceOf(
+  { program }: BuiltCourse,
+  { plan, judgement, digest }: SimulatedRun,
+  options: ExplainRunOptions,
+): Promise<SourceStory | undefined> {
+  if (judgement.verdict !== 'fail') return undefined;
+  const { ignoredRules, signal, onProgress } = options;
+  const run = await simulateCourse(program, { ...settingsOf(plan, options), recordsStacks: true });
+  requireSameRun(run, digest);
+  const shrinks = options.shrink && run.stalls.length > 0;
+  if (shrinks)
+    onProgress?.(`Seed ${plan.seed} failed. Searching for the stalls that it needs; Ctrl-C skips this.`);
+  return explainFailure(program, run, { ignoredRules, shrinks, signal });
+}
+
+function requireSameRun({ plan, digest }: SimulatedRun, expected: string): void {
+  if (digest === expected) return;
+  throw new LabError(
+    'environment',
+    `Seed ${plan.seed} failed, but its replay took another course (digest ${digest} instead of ${expected}). This is a bug in the lab; please report it.`,
+  );
+}
+
+/** The faults that never restart a node. */
+const faultsWithoutRestart = 'partition,pause';
+
+/** Matches a call that saves, also of a method that the student has added to the Persister. */
+const saveCall = /\.\w*Save\w*\(|\bpersister\.(?!Read|Copy|\w*Size)\w+\(/;
+
+function notesOn({ program, folder }: BuiltCourse, { judgement }: SimulatedRun): string[] {
+  const neverSaves =
+    folder.skeleton === 'mit' &&
+    !folder.files.some(
+      ({ path, text }) => !/(?:config|_test)\.go$/.test(path) && saveCall.test(withoutComments(text)),
+    );
+  const hasRestart = [...judgement.facts.lives.values()].some(({ length }) => length > 1);
+  return [
+    ...(neverSaves && hasRestart && judgement.verdict === 'fail'
+      ? [
+          `Your code never saves its state (part 3C), so a restarted node forgets it. To test without restarts, add --nemesis ${faultsWithoutRestart}.`,
+        ]
+      : []),
+    ...(program.isPrintSafe
+      ? []
+      : ['With this version of Go, adding a print statement can change the run of a seed.']),
+  ];
+}

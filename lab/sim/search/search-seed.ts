@@ -1,0 +1,51 @@
+/** Generates and simulates the plan of one seed of the search. */
+import { features } from '@raft-lab/node/runtime/node-status.ts';
+import { reportedJudgement, withExpectedFailures } from '../../check/expected/compare-run.ts';
+import type { ExpectedFailures } from '../../check/expected/expected-failures.ts';
+import type { OverallVerdict } from '../../check/verdict.ts';
+import { violationOf } from '../../conformance/shrink/shrink-plan.ts';
+import { generateTriggeredPlan } from '../../formats/plan/generate/triggered-plan.ts';
+import type { Plan } from '../../formats/plan/plan.ts';
+import { changedNode } from '../changed-node.ts';
+import { generateCoursePlan, type CoursePlanOptions } from '../course/course-plan.ts';
+import type { CourseRun, CourseRunOptions } from '../course/course-run.ts';
+import { simulateCourse } from '../course/simulate-course.ts';
+import { simulateReference, type SimulatedRun } from './simulate-reference.ts';
+import { isReference, type SearchProgram } from './subject.ts';
+
+export interface SimulateOptions extends CourseRunOptions {
+  readonly expected?: ExpectedFailures | undefined;
+}
+
+export interface SearchTask extends Pick<SimulateOptions, 'plan' | 'stalls' | 'ignoredRules' | 'expected'> {
+  readonly seed: number;
+  readonly program: SearchProgram;
+}
+
+/** The part of a run that a worker thread sends back. */
+export interface SeedResult extends Pick<SimulatedRun, 'digest' | 'virtualSeconds'> {
+  readonly seed: number;
+  readonly verdict: OverallVerdict;
+  readonly violation: string | undefined;
+  readonly blockCounts: CourseRun['blockCounts'] | undefined;
+}
+
+export function searchPlan(program: SearchProgram, options: CoursePlanOptions): Plan {
+  return isReference(program) ? generateTriggeredPlan({ ...options, features }) : generateCoursePlan(options);
+}
+
+export async function simulatePlan(
+  program: SearchProgram,
+  options: SimulateOptions,
+): Promise<SimulatedRun & Partial<CourseRun>> {
+  const run = isReference(program)
+    ? await simulateReference(changedNode(program), options)
+    : await simulateCourse(program, options);
+  return { ...run, judgement: withExpectedFailures(run.judgement, options.expected) };
+}
+
+export async function runSearchSeed({ seed, program, ...options }: SearchTask): Promise<SeedResult> {
+  const { judgement, digest, virtualSeconds, blockCounts } = await simulatePlan(program, options);
+  const { verdict } = reportedJudgement(judgement);
+  return { seed, verdict, violation: violationOf(judgement), digest, virtualSeconds, blockCounts };
+}

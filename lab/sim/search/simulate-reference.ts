@@ -1,0 +1,67 @@
+/**
+ * Runs a plan on the reference node in virtual time, as a black box. Only what any node shows is checked: the history,
+ * the statuses, the messages and the exits.
+ */
+import { judge } from '../../check/verdict.ts';
+import { run } from '../../run/run.ts';
+import type { JudgedRun } from '../course-search/identify-failure.ts';
+import type { CourseRunOptions } from '../course/course-run.ts';
+import { RunDigest } from '../run-digest.ts';
+import { generateConditions, type Conditions } from '../world/conditions.ts';
+import { simClusterOptions } from '../world/cluster-options.ts';
+import { SimCluster } from '../world/sim-cluster.ts';
+import type { ChangedNode } from '../world/world.ts';
+
+/** What a simulated run of any node has. */
+export type SimulatedRun = Pick<
+  JudgedRun,
+  'plan' | 'history' | 'messages' | 'logs' | 'digest' | 'virtualSeconds' | 'judgement'
+>;
+
+export async function simulateReference(
+  mutant: ChangedNode | undefined,
+  {
+    plan,
+    conditions = conditionsOf(plan.seed),
+    signal,
+  }: Pick<CourseRunOptions, 'plan' | 'conditions' | 'signal'>,
+): Promise<SimulatedRun> {
+  await using cluster = new SimCluster({
+    ...plan,
+    conditions,
+    mutant,
+    checksInvariants: false,
+    usesRpc: true,
+  });
+  const digest = new RunDigest();
+  cluster.onEvent((event, atNs) => digest.event(event, atNs));
+  const stopping = new AbortController();
+  const { history, failure } = await run({
+    plan,
+    createCluster: () => Promise.resolve(cluster),
+    clusterOptions: simClusterOptions,
+    openHistory: () => ({ append: (line) => digest.text(line), close: () => Promise.resolve() }),
+    signal: signal === undefined ? stopping.signal : AbortSignal.any([signal, stopping.signal]),
+    virtualClock: cluster.clock,
+    onEvent({ f }) {
+      // An exit has already failed the run.
+      if (f === 'exit') stopping.abort();
+    },
+  });
+  if (failure !== undefined) throw failure;
+  const { messages } = cluster;
+  return {
+    plan,
+    history,
+    messages,
+    logs: new Map(),
+    digest: digest.hash,
+    virtualSeconds: cluster.clock.nowNs() / 1e9,
+    judgement: judge({ plan, history, messages }),
+  };
+}
+
+/** Only the plan changes the membership, so that the checks know which nodes form a majority. */
+function conditionsOf(seed: number): Conditions {
+  return { ...generateConditions(seed), churnEveryMs: null, wipeEveryMs: null };
+}

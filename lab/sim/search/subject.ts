@@ -1,0 +1,28 @@
+/** The nodes that the search can test: course code, and the reference node with its mutants and variants. */
+import { commandFor, type NodeSpec, type Program } from '../../cluster/node-spec.ts';
+import type { BuiltCourse } from '../course/build-for-simulator.ts';
+import type { CourseProgram } from '../course/course-program.ts';
+
+export type Reference = Extract<Program, { kind: 'reference' }>;
+export type SearchSubject = BuiltCourse | Reference;
+/** The part of a subject that a worker thread needs. */
+export type SearchProgram = CourseProgram | Reference;
+
+export function isReference(node: SearchSubject | SearchProgram): node is Reference {
+  return 'kind' in node;
+}
+
+export function programOf(subject: SearchSubject): SearchProgram {
+  return isReference(subject) ? subject : subject.program;
+}
+
+export function specOf(subject: SearchSubject): NodeSpec & { readonly program: Program } {
+  if (isReference(subject)) return { program: subject, cluster: 'auto', env: {} };
+  const { course: folder, hint, env = {} } = subject.choice;
+  return { program: { kind: 'course', folder, hint }, cluster: 'auto', env };
+}
+
+/** Returns the command that searches seeds for this node. */
+export function searchCommand(subject: SearchSubject): string {
+  return commandFor('sim', specOf(subject), ...(isReference(subject) ? ['--black-box'] : []));
+}
