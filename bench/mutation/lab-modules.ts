@@ -5,7 +5,6 @@ import type * as buildWasm from '../../lab/course/build-wasm.ts';
 import type * as searchSeeds from '../../lab/sim/campaign/search-seeds.ts';
 import type * as conformance from '../../lab/sim/conformance.ts';
 import type * as courseCases from '../../lab/sim/course/course-cases.ts';
-import type * as coursePlan from '../../lab/sim/course/course-plan.ts';
 import type * as courseProgram from '../../lab/sim/course/course-program.ts';
 import type * as simRun from '../../lab/sim/sim-run.ts';
 
@@ -15,7 +14,8 @@ interface Modules {
   'sim/campaign/search-seeds': typeof searchSeeds;
   'sim/conformance': typeof conformance;
   'sim/course/course-cases': typeof courseCases;
-  'sim/course/course-plan': typeof coursePlan;
+  /** As it was before the search had its own defaults. */
+  'sim/course/course-plan': { courseDefaults: object; courseKinds: searchSeeds.SearchOptions['kinds'] };
   'sim/course/course-program': typeof courseProgram;
   'sim/sim-run': typeof simRun;
 }

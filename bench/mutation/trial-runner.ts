@@ -77,7 +77,11 @@ export class TrialRunner {
   }
 
   #spawn(command: string, argv: readonly string[]) {
-    const env = { ...process.env, NODE_COMPILE_CACHE: join(this.#lab, '.cache/node') };
+    const env = {
+      ...process.env,
+      NODE_COMPILE_CACHE: join(this.#lab, '.cache/node'),
+      NODE_OPTIONS: '--max-old-space-size=1024',
+    };
     const result = spawnSync(command, argv, { env, encoding: 'utf8', timeout: trialMsMax });
     // An interrupted trial must not be recorded.
     if (result.signal === 'SIGINT' || result.signal === 'SIGTERM') process.exit(130);
@@ -96,7 +100,7 @@ export class TrialRunner {
 
   /** Returns the start of a command that runs Node with a mutated core. */
   #nodeCommand(mutant: Mutant | undefined): string[] {
-    const command = [process.execPath, '--conditions=raft-lab:source', '--max-old-space-size=1024'];
+    const command = [process.execPath, '--conditions=raft-lab:source'];
     if (mutant === undefined || this.#subject === 'course') return command;
     const original = join(this.#lab, mutant.file);
     if (readFileSync(original, 'utf8') !== readSource(mutant.file))

@@ -1,6 +1,8 @@
 /** Runs the `VirtualTask` in its argument, and prints the result. It is a process because a mutant may never return. */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { TestResult } from '../../lab/conformance/runner/test-result.ts';
+import type { SearchOptions } from '../../lab/sim/campaign/search-seeds.ts';
 import { importFrom } from './lab-modules.ts';
 import type { Outcome, VirtualTask } from './trial.ts';
 
@@ -45,22 +47,29 @@ async function conformance(): Promise<Outcome> {
   };
 }
 
-async function simulation(): Promise<Outcome> {
-  if (program === undefined) return { outcome: 'skipped', detail: 'this commit simulates only course code' };
-  const { searchSeeds } = await importFrom(lab, 'sim/campaign/search-seeds');
+/** Older commits search only course code, and their stage passes these options. */
+async function formerSearchOptions(): Promise<Partial<SearchOptions> | undefined> {
+  if (existsSync(join(lab, 'lab/sim/search'))) return undefined;
   const { courseDefaults, courseKinds } = await importFrom(lab, 'sim/course/course-plan');
+  return { ...courseDefaults, kinds: courseKinds, stalls: 'all', seeds: 1e6 };
+}
+
+async function simulation(): Promise<Outcome> {
+  const former = await formerSearchOptions();
+  if (former !== undefined && program === undefined)
+    return { outcome: 'skipped', detail: 'this commit simulates only course code' };
+  const { searchSeeds } = await importFrom(lab, 'sim/campaign/search-seeds');
   const end = cpuSeconds() + searchSeconds;
-  const { worst, info } = await searchSeeds(program, {
-    ...courseDefaults,
-    kinds: courseKinds,
-    stalls: 'all',
+  const { worst, info } = await searchSeeds(program ?? { kind: 'reference' }, {
+    ...former,
     signal,
     firstSeed: 1,
-    seeds: 1e6,
     workers: 1,
     isTimeUp: () => cpuSeconds() >= end,
   });
-  return { outcome: outcomeOf(worst?.verdict), detail: `${info.runs} seeds` };
+  const detail =
+    worst?.violation === undefined ? `${info.runs} seeds` : `seed ${worst.seed}: ${worst.violation}`;
+  return { outcome: outcomeOf(worst?.verdict), detail };
 }
 
 /** The default run of the stage `cluster`, with only the checks that a real node gets. */
