@@ -114,7 +114,7 @@ module.exports = {
         path: [
           '^lab/results/(run-store/run-into|report/write-reports)\\.ts$',
           '^lab/run/run\\.ts$',
-          '^lab/conformance/(api/examine|runner/test-node|reproducer/replay|fuzz/fuzz)\\.ts$',
+          '^lab/conformance/(api/examine|runner/test-node|reproducer/replay)\\.ts$',
           '^lab/sim/course/(course-cases|simulate-course)\\.ts$',
           '^lab/cluster/choose-cluster\\.ts$',
         ],

@@ -93,7 +93,6 @@ export default {
         'examples/own-api.long.test.ts',
         'examples/ci.long.test.ts',
         'lab/cli/ordinary-user.long.test.ts',
-        'lab/conformance/fuzz/fuzz.long.test.ts',
         'lab/conformance/other-design.long.test.ts',
         'lab/conformance/crash/crash.long.test.ts',
         'lab/sim/playground/playground.browser.long.test.ts',

@@ -1,6 +1,7 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { Option, type Command } from 'commander';
+import { referencedRun } from '../conformance/reproducer/run-reference.ts';
 import { isScripted } from '../formats/history/operations.ts';
 import { readHistory } from '../formats/history/read-history.ts';
 import { setupOf } from '../formats/history/setup.ts';
@@ -48,8 +49,8 @@ export function defineReplay(command: Command, finish: (exitCode: number) => voi
 
 type Paths = readonly [string, ...string[]];
 
-function replay(command: Command, paths: Paths, options: ReplayOptions): Promise<number> {
-  const run = paths.find((path) => !isReproducer(path));
+async function replay(command: Command, paths: Paths, options: ReplayOptions): Promise<number> {
+  const run = paths.find((path) => !isReproducer(path)) ?? (await referencedRun(paths[0]));
   if (run === undefined) {
     rejectFlags(command, runFlags, `applies only to a run, but ${paths[0]} is a reproducer file`);
     return replayReproducers(paths, options);

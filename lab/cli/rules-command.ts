@@ -9,7 +9,7 @@ import { randomSeed, seedMax } from '../formats/plan/generate/generate-plan.ts';
 import { buildNode } from '../prepare/build-node.ts';
 import { findNode } from '../prepare/find-node.ts';
 import { openStore } from '../prepare/own-folders.ts';
-import { fuzzReproducer } from '../stages/conformance-stage.ts';
+import { runReproducer } from '../stages/cluster-stage.ts';
 import { usage } from '../support/lab-error.ts';
 import { openOutput } from '../support/make-folder.ts';
 import { openOutputFile } from '../support/open-output-file.ts';
@@ -80,7 +80,7 @@ async function rules(options: RulesOptions): Promise<number> {
   const out = await openStore(options.out);
   const folder = options.out ?? join(out, 'rules');
   await openOutput(folder);
-  for (const name of [...suiteFiles, ...(options.fuzz === undefined ? [] : [fuzzReproducer])])
+  for (const name of [...suiteFiles, ...(options.fuzz === undefined ? [] : [runReproducer])])
     await openOutputFile(join(folder, name), '--out');
   using interrupt = interruptSignal();
   const context = { out, expected, logLine, isThorough: options.thorough, signal: interrupt.signal };

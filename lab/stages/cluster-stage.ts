@@ -27,7 +27,7 @@ export interface RunOptions {
   /** The end of the name of the run's new folder. By default, the name of the node. */
   readonly name?: string | undefined;
   /** A fixed folder instead of a new one, relative to `out`, and the command that replays the run there. */
-  readonly fixed?: { readonly runId: string; readonly replay: string } | undefined;
+  readonly fixed?: { readonly runId: string; readonly replay?: string } | undefined;
   /** Whether the run continues after a linearizability violation. */
   readonly keepGoing?: boolean | undefined;
   /** Whether the run can pass without its disk faults, because the user did not ask for them. */

@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import type { Comparison } from '../check/expected/expected-failures.ts';
 import type { BuiltNode } from '../cluster/choose-cluster.ts';
 import { commandFor } from '../cluster/node-spec.ts';
-import { fuzz, summaryOf, type FuzzResult } from '../conformance/fuzz/fuzz.ts';
 import { describeInconclusive } from '../conformance/harness/outcome.ts';
 import type { TestCase } from '../conformance/harness/test-case.ts';
 import { mostInformative, outputFile, withCaseOutput } from '../conformance/report/case-output.ts';
@@ -12,16 +11,13 @@ import { findingScreen, suiteFailure, type SuiteOutcome } from '../conformance/r
 import { writeSuiteReports } from '../conformance/report/write-suite-reports.ts';
 import { writeReproducer } from '../conformance/reproducer/reproducer.ts';
 import { compareSuite, newFindings } from '../conformance/runner/expected-results.ts';
-import { NodeLauncher } from '../conformance/runner/node-launcher.ts';
 import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
 import { failedCases, type FuzzSummary } from '../conformance/runner/suite-result.ts';
-import { nodesAtATime } from '../conformance/runner/test-node.ts';
 import type { FailedResult, TestResult } from '../conformance/runner/test-result.ts';
 import { reproducerOfCase } from '../conformance/shrink/shrink-run.ts';
 import { untestedRow, type FailureScreen } from '../results/report/failure-screen.ts';
 import { nodeRecord } from '../results/run-store/node-record.ts';
 import { replayCommand } from '../support/lab-command.ts';
-import { withTimeLimit } from '../support/with-time-limit.ts';
 import {
   checkOfCase,
   explainNotTestable,
@@ -29,6 +25,7 @@ import {
   findingOfCases,
   resultNotRun,
 } from './case-checks.ts';
+import { fuzzStage, type FuzzRequest } from './fuzz/fuzz-stage.ts';
 import {
   countOf,
   failedName,
@@ -39,7 +36,7 @@ import {
   type StageResult,
 } from './result.ts';
 import { runCases, type CaseRun } from './run-cases.ts';
-import { expectedFlag, interrupted, toleratingCleanup, withNode, type StageContext } from './stage.ts';
+import { expectedFlag, interrupted, withNode, type StageContext } from './stage.ts';
 
 export interface ConformanceOptions {
   /** The name under which the whole stage is listed if it is skipped. */
@@ -50,15 +47,13 @@ export interface ConformanceOptions {
   /** Where to save the worst failure as a reproducer. Failed crash points are always saved, next to the reports. */
   readonly reproducerFile?: string;
   /** Fuzzes the node after the test cases, unless one has failed: fuzzing would only find the same bug again. */
-  readonly fuzz?: { readonly ms: number; readonly firstSeed: number } | undefined;
+  readonly fuzz?: FuzzRequest | undefined;
   readonly onResult?: (result: TestResult) => void;
 }
 
 export interface ConformanceEvidence extends SuiteOutcome {
   readonly run: CaseRun;
 }
-
-export const fuzzReproducer = 'small-test.json';
 
 export async function conformanceStage(
   node: BuiltNode,
@@ -101,27 +96,24 @@ export async function concludeCases(
       ? left.map((testCase, at) => resultNotRun(testCase, notTestable, isDown && at === 0))
       : []),
   ];
-  const fuzzed =
-    (failure ?? notTestable)
-      ? undefined
-      : await fuzzIfRequested(toleratingCleanup(node, context), context, options);
+  const fuzz = (failure ?? notTestable) ? undefined : options.fuzz && (await fuzzStage(node, context, folder, options.fuzz));
   // No file of expected failures accepts a node that does not start.
   const expected = isDown ? undefined : context.expected;
-  const comparison = compareSuite(expected, results, fuzzed?.summary);
-  const outcome = { results, command, comparison, fuzz: fuzzed?.summary };
+  const comparison = compareSuite(expected, results, fuzz);
+  const outcome = { results, command, comparison, fuzz };
   const report = await writeSuiteReports(folder, {
     ...outcome,
     selected: cases.length,
     record: nodeRecord(node),
     ms: run.ms,
   });
-  const replays = await saveReproducers(node, options, { ran, failure, fuzzed, run });
+  const replays = await saveReproducers(node, options, { ran, failure, run });
   const evidence = { ...outcome, run, report, replays };
   const checks = [
     ...results.map((result) => checkOfCase(node, { expected }, result)),
     ...(obstacle && 'error' in obstacle ? skippedStage(stageName, 'feature', obstacle).checks : []),
     ...(results.some(leftOutCrashPoints) ? [someCrashPoints] : []),
-    ...fuzzChecks(fuzzed?.summary, comparison),
+    ...fuzzChecks(fuzz, comparison),
   ];
   const screen =
     notTestable !== undefined && failure === undefined
@@ -156,25 +148,6 @@ function rerunCommand(
   );
 }
 
-/** Fuzzes the node until it fails, the time is up, or the user interrupts. */
-async function fuzzIfRequested(
-  node: BuiltNode,
-  { signal: stop, expected, logLine }: StageContext,
-  { fuzz: request }: ConformanceOptions,
-): Promise<FuzzResult | undefined> {
-  if (request === undefined) return undefined;
-  const { ms, firstSeed } = request;
-  logLine?.(`Fuzzing for ${ms / 1_000} s, starting at seed ${firstSeed}. Press Ctrl-C to stop.`);
-  const options = { firstSeed, expected, record: nodeRecord(node), interrupted: stop };
-  try {
-    await using nodes = await NodeLauncher.prepare(node);
-    return await fuzz(nodes, { ...options, atATime: nodesAtATime(node), signal: withTimeLimit(stop, ms) });
-  } catch (error) {
-    if (!(error instanceof NodeNotTestable)) throw error;
-    return { summary: summaryOf({ passed: [], inconclusive: [error.message] }), reproducer: undefined };
-  }
-}
-
 function fuzzChecks(summary: FuzzSummary | undefined, comparison: Comparison | undefined): CheckResult[] {
   if (summary === undefined) return [];
   const name = fuzzCaseName;
@@ -194,14 +167,13 @@ interface Found {
   readonly run: CaseRun;
   readonly ran: readonly TestResult[];
   readonly failure: FailedResult | undefined;
-  readonly fuzzed: FuzzResult | undefined;
 }
 
 /** Returns the commands that replay the saved reproducers, by test case. */
 async function saveReproducers(
   node: BuiltNode,
   { folder, reproducerFile }: ConformanceOptions,
-  { run, ran, failure, fuzzed }: Found,
+  { run, ran, failure }: Found,
 ): Promise<Map<string, string>> {
   const commands = new Map<string, string>();
   for (const result of failedCases(ran)) {
@@ -211,10 +183,6 @@ async function saveReproducers(
     if (file === undefined) continue;
     await writeReproducer(file, reproducerOfCase(testCase.name, seen, nodeRecord(node), crash?.point));
     if (!run.simulated.has(testCase.name)) commands.set(testCase.name, replayCommand(file));
-  }
-  if (fuzzed?.reproducer !== undefined) {
-    await writeReproducer(join(folder, fuzzReproducer), fuzzed.reproducer);
-    commands.set(fuzzCaseName, replayCommand(join(folder, fuzzReproducer)));
   }
   return commands;
 }

@@ -55,7 +55,7 @@ export function needsWholeRun(list: ExpectedFailures | undefined): boolean {
   return list !== undefined && (list.isUpdating === true || list.entries.some((entry) => !entry.case));
 }
 
-function failuresOf({ properties }: Judgement): Failure[] {
+export function failuresOf({ properties }: Judgement): Failure[] {
   return properties
     .filter(({ name, verdict }) => verdict === 'fail' && !labProperties.includes(name))
     .flatMap(({ name, evidence }) => evidence.slice(0, evidenceMax).map((item) => failureOf(name, item)));

@@ -9,7 +9,6 @@ import type { NodeRecord } from '../../results/run-store/node-record.ts';
 import { caseNamed } from '../reproducer/replay-case.ts';
 import { scenarioOfCase } from '../reproducer/reproducer.ts';
 import { NodeNotTestable } from '../runner/node-not-testable.ts';
-import type { FuzzSummary } from '../runner/suite-result.ts';
 import type { TestResult } from '../runner/test-result.ts';
 import { examinedOf } from '../testdata/examined.ts';
 import { saveOutput } from './case-output.ts';
@@ -48,22 +47,14 @@ const record: NodeRecord = {
 async function suiteScreen(
   folder: string,
   results: TestResult[],
-  fuzz?: FuzzSummary,
 ): Promise<FailureScreen | undefined> {
-  const report = await writeSuiteReports(folder, { results, fuzz, record, command, ms: 1 });
+  const report = await writeSuiteReports(folder, { results, record, command, ms: 1 });
   expect(await readFile(join(folder, 'rules.json'), 'utf8')).not.toContain('a debug print');
-  return suiteFailure({ results, fuzz, command, report });
+  return suiteFailure({ results, command, report });
 }
 
 const screens: Record<string, (folder: string) => Promise<FailureScreen | undefined>> = {
   'a test case': (folder) => suiteScreen(folder, [failed]),
-  fuzzing: (folder) =>
-    suiteScreen(folder, [], {
-      passed: 1,
-      inconclusive: [],
-      examined,
-      failure: { ...evidence, seed: 1, steps: ['a restart'] },
-    }),
   'a replay': async (folder) =>
     replayFailure(scenarioOfCase(testCase), failed, 'x.json', await saveOutput(folder, 'replay', failed)),
   'a start': async (folder) => {

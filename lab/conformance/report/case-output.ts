@@ -6,7 +6,7 @@ import type { SourceLocation } from '../../results/story/source-story.ts';
 import { replaceFile } from '../../support/replace-file.ts';
 import { realNode } from '../harness/settings.ts';
 
-/** A test result, a failure of fuzzing, or a `NodeNotTestable`. */
+/** A test result or a `NodeNotTestable`. */
 interface HasOutput {
   readonly output?: string | undefined;
   /** Set if the node exited. Its last exception is then the one that matters. */

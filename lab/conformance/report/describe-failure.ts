@@ -1,9 +1,10 @@
 /** The text of a failure, shared by the terminal output and the reports. */
 import { describeRule, type RaftRuleName } from '../../check/invariants/catalogue.ts';
+import type { SkippedCheck } from '../../check/property.ts';
 import { describeLocation } from '../../results/story/source-story.ts';
 import { raftRuleOf, type CheckName } from '../harness/outcome.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
-import type { FuzzFailure } from '../runner/suite-result.ts';
+import { fuzzRunsFolder, type FuzzFailure, type FuzzSummary } from '../runner/suite-result.ts';
 import type { SuiteFinding } from '../runner/findings.ts';
 import { ruleImpacts, severityLabels, type Impact } from '../runner/severity.ts';
 import type { CrashReport, FailedResult } from '../runner/test-result.ts';
@@ -14,7 +15,15 @@ import { describeReports, reportsOf } from './bug-reports.ts';
  * systems track JUnit results by name.
  */
 export const fuzzCaseName = 'drawn-steps';
-export const diskFuzzCaseName = 'drawn-steps-with-disk-faults';
+const diskFuzzCaseName = 'drawn-steps-with-disk-faults';
+
+/** Returns the faults that fuzzing left out, under their names in the reports. */
+export function fuzzSkips({ skippedDiskSteps, skippedFaults = [] }: FuzzSummary): readonly SkippedCheck[] {
+  return [
+    ...(skippedDiskSteps === undefined ? [] : [{ ...skippedDiskSteps, name: diskFuzzCaseName }]),
+    ...skippedFaults.map((skip) => ({ ...skip, name: `${fuzzCaseName}/${skip.name}` })),
+  ];
+}
 
 export interface FailureDescription {
   /** The name of the test case. */
@@ -28,6 +37,8 @@ export interface FailureDescription {
   readonly location?: FailedResult['location'];
   /** The steps of a generated scenario. */
   readonly steps?: readonly string[] | undefined;
+  /** The relative path of a run's own report, which shows its messages. */
+  readonly runReport?: string;
   /** The file operations before a crash. */
   readonly crash?: CrashReport | undefined;
   readonly transcript: readonly TranscriptEntry[];
@@ -122,20 +133,10 @@ export function describeFinding(
 }
 
 export function describeFuzzFailure(failure: FuzzFailure): FailureDescription {
-  const { rule, steps, expected, seen, transcript, output, isUnconfirmed } = failure;
+  const { steps, expected, seen, run, screen, isUnconfirmed } = failure;
+  const { headline } = screen;
   const rows = Object.entries({ expected, seen });
-  if (isUnconfirmed)
-    rows.push([
-      'warning',
-      'These steps did not fail in every replay, so a replay that passes does not prove a fix.',
-    ]);
-  return {
-    name: fuzzCaseName,
-    title: failureTitle(rule),
-    headline: failureHeadline(failure),
-    rows,
-    steps,
-    transcript,
-    output,
-  };
+  if (isUnconfirmed) rows.push(['warning', 'The run depends on timing, so a replay that passes does not prove a fix.']);
+  const runReport = `${fuzzRunsFolder}/${run}/report.html`;
+  return { name: fuzzCaseName, title: headline, headline, rows, steps, runReport, transcript: [] };
 }

@@ -52,7 +52,7 @@ export function resultsPage(
     ...countCrashPoints(results).map((line) => markup`<p class="soft">${line}</p>`),
     ...(fuzz !== undefined && 'examined' in fuzz
       ? [
-          markup`<p class="soft">Fuzzing: ${fuzz.passed} generated scenarios passed (${describeExamined(fuzz.examined)}).</p>`,
+          markup`<p class="soft">Fuzzing: ${fuzz.passed} runs passed (${describeExamined(fuzz.examined)}).</p>`,
         ]
       : []),
     ...(failures.length === 0 ? [] : [renderKey('en', ['messages'])]),
@@ -168,6 +168,7 @@ function failureSection({
   transcript,
   output,
   isCrash,
+  runReport,
 }: FailureDescription): Markup {
   const file = outputFile('.', name);
   const messages = renderTranscript(transcript, Infinity);
@@ -178,8 +179,9 @@ function failureSection({
     output === undefined ? nothing : markup`<p>The node's output: <a href="${file}">${file}</a></p>`,
     steps === undefined ? nothing : markup`<ol>${steps.map((step) => markup`<li>${step}</li>`)}</ol>`,
     callList(crash),
-    renderSequenceDiagram(transcript, 'failed'),
+    ...(runReport !== undefined ? [markup`<p>The run's report: <a href="${runReport}">${runReport}</a></p>`] : [renderSequenceDiagram(transcript, 'failed'),
     markup`<details${messages.length <= unfoldedMessagesMax ? ' open' : ''}><summary>All messages as text</summary>`,
-    markup`<pre>${messages.join('\n')}</pre></details></section>`,
+    markup`<pre>${messages.join('\n')}</pre></details>`]),
+markup`</section>`,
   ]);
 }

@@ -48,7 +48,7 @@ export function suiteToMarkdown(
       ? []
       : failureBlocks(
           describeFuzzFailure(fuzz.failure),
-          `${command} --fuzz 30s --seed ${fuzz.failure.seed}`,
+          new Map(fuzz.failure.screen.links).get('replay') ?? `${command} --fuzz 1m --seed ${fuzz.failure.seed}`,
         )),
     ...comparisonMarkdown(comparison),
     ...(remarks.length === 0
@@ -66,7 +66,7 @@ function failureBlocks(
     [...rows, ...locationRows({ location })]
       .map(([label, text]) => `- **${label}**: ${markdownText(text)}`)
       .join('\n'),
-    ...(steps === undefined ? [] : ['Steps:', numberedList(steps), 'Messages:']),
+    ...(steps === undefined ? [] : ['Steps:', numberedList(steps)]),
     ...(crash === undefined ? [] : ['File operations:', codeBlock(crash.calls.join('\n'))]),
     numberedList(renderTranscript(transcript)),
     'To run it again:',

@@ -127,8 +127,10 @@ test('the headline includes what was expected only if the failure needs that', (
   expect(failureHeadline({ ...failure, needsExpected: true })).toMatch(/<expected>.*<seen>/);
 });
 
+const failedRun = { rule: undefined, seed: 1, steps: ['<step>'], transcript: [], run: 'seed-1', screen: { headline: '<headline>', links: [['replay', '<command>']] } } as const;
+
 test('the page shows the steps of a fuzzing failure', () => {
-  const failure = { rule: undefined, expected: '', seen: '', seed: 1, steps: ['<step>'], transcript: [] };
+  const failure = { ...failedRun, expected: '', seen: '' };
   expect(resultsPage([], 'a node', { ...fuzz, failure })).toContain('<li>&lt;step&gt;</li>');
 });
 
@@ -174,7 +176,7 @@ test('the wording of the terminal output', () => {
     { ...common, testCase: testCase('d'), outcome: 'skipped', skipped, skipCause: 'node' },
     { ...failure, testCase: testCase('e', { isAdvice: true }) },
   ];
-  const fuzzFailure = { ...violation, rule: undefined, seed: 1, steps: ['<step>'], transcript: [] };
+  const fuzzFailure = { ...violation, ...failedRun };
   const withMore = [...results, ...['f', 'g'].map((name) => ({ ...failure, testCase: testCase(name) }))];
   const entries = [{ case: 'g', rule: violation.rule, reason: '<reason>' }];
   const comparison = compareSuite({ file: 'known.yaml', entries }, withMore);

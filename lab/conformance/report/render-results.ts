@@ -9,15 +9,15 @@ import { toStoredCaseResult, toStoredFinding, toStoredFuzzSummary } from '../run
 import { describeInconclusive } from '../harness/outcome.ts';
 import {
   describeFuzzFailure,
-  diskFuzzCaseName,
   fuzzCaseName,
+  fuzzSkips,
   listNames,
   locationRows,
   titleOf,
 } from './describe-failure.ts';
 import type { TestResult } from '../runner/test-result.ts';
 import { renderTranscript } from './transcript-lines.ts';
-import { countPassed, countScenarios, suiteFailure } from './suite-failure.ts';
+import { countPassed, countRuns, suiteFailure } from './suite-failure.ts';
 import { renderFailure } from '../../results/report/render-failure.ts';
 import type { NodeNotTestable } from '../runner/node-not-testable.ts';
 import type { TestCase } from '../harness/test-case.ts';
@@ -159,12 +159,12 @@ const inconclusiveShown = 3;
 
 /** Summarizes fuzzing that found no violation. */
 export function renderFuzzResult(fuzz: FuzzSummary): string {
-  const { inconclusive, skippedDiskSteps } = fuzz;
+  const { inconclusive } = fuzz;
   const inconclusiveLines = inconclusive.slice(0, inconclusiveShown).map((why) => `?     ${why}`);
-  const count = `fuzzing: ${countScenarios(fuzz)}`;
+  const count = `fuzzing: ${countRuns(fuzz)}`;
   return [
     ...inconclusiveLines,
-    ...(skippedDiskSteps === undefined ? [] : [renderSkip(diskFuzzCaseName, skippedDiskSteps)]),
+    ...fuzzSkips(fuzz).map((skip) => renderSkip(skip.name, skip)),
     ...('skipped' in fuzz
       ? [renderSkip(fuzzCaseName, fuzz.skipped), count]
       : [`${count} (${describeExamined(fuzz.examined)})`]),
@@ -233,10 +233,10 @@ export function suiteToJunit(
   });
   if (fuzz !== undefined) cases.push(fuzzToJunit(fuzz));
   for (const failure of comparison?.expected ?? [])
-    if (failure.case === stepsCaseName)
-      cases.push(expectedJunitCase(`${fuzzCaseName}/${failure.rule}`, failure));
-  if (fuzz?.skippedDiskSteps !== undefined)
-    cases.push({ name: diskFuzzCaseName, outcome: 'skipped', message: describeSkip(fuzz.skippedDiskSteps) });
+    if (failure.case === stepsCaseName || failure.property !== undefined)
+      cases.push(expectedJunitCase(`${fuzzCaseName}/${failure.rule ?? failure.property}`, failure));
+  for (const skip of fuzz === undefined ? [] : fuzzSkips(fuzz))
+    cases.push({ name: skip.name, outcome: 'skipped', message: describeSkip(skip) });
   return junitXml('raft-lab rules', ms, [
     { name: 'raft-lab rules', ms, cases, output: comparisonLines(comparison) },
   ]);
@@ -246,9 +246,9 @@ function fuzzToJunit(fuzz: FuzzSummary): JunitCase {
   const name = fuzzCaseName;
   const { failure } = fuzz;
   if (failure !== undefined) {
-    const { rule, expected, seen, transcript } = failure;
+    const { rule, expected, seen, steps } = failure;
     const message = `${describeFuzzFailure(failure).title} Expected: ${expected} Seen: ${seen}`;
-    const text = renderTranscript(transcript).join('\n');
+    const text = steps.join('\n');
     return { name, outcome: 'failure', type: rule ?? name, message, text };
   }
   if ('examined' in fuzz) return { name, outcome: 'passed' };

@@ -23,7 +23,6 @@ import { outputFile, withCaseOutput } from './case-output.ts';
 import {
   describeFinding,
   describeFuzzFailure,
-  fuzzCaseName,
   ruleRow,
   type FailureDescription,
 } from './describe-failure.ts';
@@ -38,16 +37,15 @@ export interface SuiteOutcome {
   readonly report?: string | undefined;
   readonly fuzz?: FuzzSummary | undefined;
   readonly comparison?: Comparison | undefined;
-  /** The commands that replay saved reproducers, by the name of the test case or `fuzzCaseName`. */
+  /** The commands that replay saved reproducers, by the name of the test case. */
   readonly replays?: ReadonlyMap<string, string> | undefined;
 }
 
 /** Explains the worst finding, and lists the others. Returns undefined if there is no new failure. */
 export function suiteFailure(outcome: SuiteOutcome): FailureScreen | undefined {
-  const { results, comparison, fuzz } = outcome;
+  const { results, comparison } = outcome;
   const [worst, ...rest] = newFindings(results, comparison);
-  const fuzzed = fuzz?.failure && describeFuzzFailure(fuzz.failure);
-  if (worst === undefined) return fuzzed && screenOf(fuzzed, outcome);
+  if (worst === undefined) return fuzzScreen(outcome);
   const bugs = rest.map((finding): ListedBug => {
     const { name, headline, location } = describeFinding(finding);
     const { severity, consequence } = finding;
@@ -60,21 +58,31 @@ export function suiteFailure(outcome: SuiteOutcome): FailureScreen | undefined {
       replay: replayOf(name, outcome),
     };
   });
-  const others = fuzzed === undefined ? [] : [`${fuzzed.name}: ${fuzzed.headline}`];
-  return { ...findingScreen(worst, outcome), bugs, others };
+  return { ...findingScreen(worst, outcome), bugs };
+}
+
+/** Fuzzing runs only if no test case has failed. */
+function fuzzScreen({ fuzz, results }: SuiteOutcome): FailureScreen | undefined {
+  if (fuzz?.failure === undefined) return undefined;
+  const { screen, seed } = fuzz.failure;
+  const warnings = describeFuzzFailure(fuzz.failure).rows.filter(([label]) => label === 'warning');
+  return {
+    ...screen,
+    facts: [...(screen.facts ?? []), ...warnings],
+    counts: [...countRows(results), ['fuzzing', `${countRuns(fuzz)}; seed ${seed} failed`]],
+  };
 }
 
 export function findingScreen(finding: SuiteFinding, outcome: SuiteOutcome): FailureScreen {
   return screenOf(describeFinding(finding, 2), outcome);
 }
 
-function replayOf(name: string, { command, fuzz, replays }: SuiteOutcome): string {
-  const selection = name === fuzzCaseName ? `--fuzz 30s --seed ${fuzz?.failure?.seed}` : `--only ${name}`;
-  return replays?.get(name) ?? `${command} ${selection}`;
+function replayOf(name: string, { command, replays }: SuiteOutcome): string {
+  return replays?.get(name) ?? `${command} --only ${name}`;
 }
 
 function screenOf(failure: FailureDescription, outcome: SuiteOutcome): FailureScreen {
-  const { results, report, fuzz, comparison } = outcome;
+  const { results, report, comparison } = outcome;
   const { name, title, headline, rows } = failure;
   const labelled = (...labels: string[]): Row[] =>
     labels.flatMap((wanted) => rows.filter(([label]) => label === wanted));
@@ -82,8 +90,8 @@ function screenOf(failure: FailureDescription, outcome: SuiteOutcome): FailureSc
   const screen: FailureScreen = {
     headline,
     ...evidenceOf(failure),
-    facts: [...labelled('expected'), ruleRow(title), ...labelled('severity', 'test', 'warning')],
-    counts: [...countRows(results), ['fuzzing', fuzz === undefined ? '' : countScenarios(fuzz)]],
+    facts: [...labelled('expected'), ruleRow(title), ...labelled('severity', 'test')],
+    counts: countRows(results),
     notes: [
       ...labelled('also'),
       ...comparisonRows(comparison),
@@ -113,8 +121,8 @@ function countRows(results: readonly TestResult[]): Row[] {
   ];
 }
 
-export function countScenarios({ passed, inconclusive }: FuzzSummary): string {
-  return `${passed} ${passed === 1 ? 'scenario' : 'scenarios'} passed, ${inconclusive.length} inconclusive`;
+export function countRuns({ passed, inconclusive }: FuzzSummary): string {
+  return `${passed} ${passed === 1 ? 'run' : 'runs'} passed, ${inconclusive.length} inconclusive`;
 }
 
 export function countPassed(results: readonly TestResult[]): string {

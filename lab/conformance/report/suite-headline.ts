@@ -4,7 +4,7 @@ import { newFindings } from '../runner/expected-results.ts';
 import { skippedCases, type SkippedCases } from '../runner/skipped-cases.ts';
 import { exitCodeIgnoringFailures, type FuzzSummary } from '../runner/suite-result.ts';
 import type { TestResult } from '../runner/test-result.ts';
-import { countFindings, diskFuzzCaseName, fuzzCaseName } from './describe-failure.ts';
+import { countFindings, fuzzCaseName, fuzzSkips } from './describe-failure.ts';
 
 export function suiteHeadline(
   results: readonly TestResult[],
@@ -31,8 +31,6 @@ export function suiteSkips(
   return [
     ...skippedCases(results),
     ...('skipped' in fuzz ? [{ names: [fuzzCaseName], skipped: fuzz.skipped }] : []),
-    ...(fuzz.skippedDiskSteps === undefined
-      ? []
-      : [{ names: [diskFuzzCaseName], skipped: fuzz.skippedDiskSteps }]),
+    ...fuzzSkips(fuzz).map(({ name, ...skipped }) => ({ names: [name], skipped })),
   ];
 }

@@ -7,7 +7,6 @@ import { replaceFile } from '../../support/replace-file.ts';
 import type { FuzzSummary } from '../runner/suite-result.ts';
 import type { TestResult } from '../runner/test-result.ts';
 import { outputFile, saveOutput } from './case-output.ts';
-import { fuzzCaseName } from './describe-failure.ts';
 import { resultsPage } from './html.ts';
 import { suiteToMarkdown } from './markdown-summary.ts';
 import { suiteToJson, suiteToJunit } from './render-results.ts';
@@ -46,7 +45,6 @@ export async function writeSuiteReports(
   };
   for (const name of suiteFiles) await replaceFile(join(folder, name), files[name]);
   for (const result of results) await replaceOutput(folder, result.testCase.name, result);
-  if (fuzz !== undefined) await replaceOutput(folder, fuzzCaseName, fuzz.failure ?? {});
   return join(folder, 'rules.html');
 }
 

@@ -11,7 +11,7 @@ import {
 import { allCases } from '../cases/all-cases.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import { stepsCaseName } from '../steps/steps-case.ts';
-import { exitCodeIgnoringFailures, failedCases, type FuzzSummary } from './suite-result.ts';
+import { exitCodeIgnoringFailures, failedCases, type FuzzFailure, type FuzzSummary } from './suite-result.ts';
 import type { FailedResult, TestResult } from './test-result.ts';
 import { regroupedByLine } from './findings-by-line.ts';
 import { findingsOf, type SuiteFinding } from './findings.ts';
@@ -82,6 +82,10 @@ export async function runPastExpected<Rule extends CheckName>(
   return first;
 }
 
+function failureOfFuzzing({ property, check, seen }: FuzzFailure): Failure {
+  return property === undefined ? { case: stepsCaseName, rule: check, seen } : { property, seen };
+}
+
 /** Compares the results of the conformance suite, and of the fuzzing after it, with the expected failures. */
 export function compareSuite(
   list: ExpectedFailures | undefined,
@@ -93,7 +97,7 @@ export function compareSuite(
   const failures = [
     ...failedCases(results).map(failureOf),
     ...expected,
-    ...(failure ? [{ case: stepsCaseName, rule: failure.check ?? failure.rule, seen: failure.seen }] : []),
+    ...(failure ? [failureOfFuzzing(failure)] : []),
   ];
   const hasFuzzPassed = fuzz !== undefined && 'examined' in fuzz && failure === undefined;
   const comparison = compareFailures(list, failures, (entry) =>

@@ -115,7 +115,7 @@ export function toStoredFuzzSummary({ passed, inconclusive, failure, ...rest }: 
   return {
     held: passed,
     undecided: inconclusive,
-    failure: failure && { ...details, needsExpected: undefined, output: undefined, conversation: transcript },
+    failure: failure && { ...details, screen: undefined, conversation: transcript },
     ...rest,
   };
 }

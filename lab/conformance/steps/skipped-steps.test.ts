@@ -7,7 +7,6 @@ import { mutantNamed } from '../../support/mutants.ts';
 import { simulatedSingleNode } from '../../sim/conformance.ts';
 import { withoutRoot } from '../../sim/testdata/without-root.ts';
 import { withoutDiskFaults } from '../../support/check-outcome.ts';
-import { fuzz } from '../fuzz/fuzz.ts';
 import { replaysToJunit, renderReplay } from '../report/render-reproducer.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import type { TestResult } from '../runner/test-result.ts';
@@ -55,38 +54,9 @@ test('a kill replaces the power cut if the lab flushes for the node', async () =
   });
 });
 
-function runFuzz(target: TestTarget, signal: AbortSignal): ReturnType<typeof fuzz> {
-  return fuzz(target, { firstSeed: 1, atATime: 1, signal, interrupted: signal, record: undefined });
-}
-
-test('fuzzing omits disk faults and reports that', async () => {
-  const enough = new AbortController();
-  const { open } = targetWithoutRoot();
-  let opened = 0;
-  // Stop fuzzing after a few seeds, by counting the clusters that it opens. It opens one to check the disks,
-  // and one to probe the node. The first few seeds open more, because they use different numbers of voters.
-  const counting: TestTarget['open'] = (settings) => {
-    opened += 1;
-    if (opened > 5) enough.abort();
-    return open(settings);
-  };
-  const { summary } = await runFuzz({ open: counting }, enough.signal);
-  expect(summary).toMatchObject({
-    inconclusive: [],
-    examined: { peerMessages: expect.any(Number) },
-    skippedDiskSteps: { remedy: expect.stringContaining('root') },
-  });
-});
-
-test('fuzzing that finishes no sequence is skipped', async () => {
-  const { summary } = await runFuzz(targetWithoutRoot(), AbortSignal.abort());
-  expect(summary).toMatchObject({ passed: 0, skipped: { remedy: expect.stringContaining('--fuzz') } });
-});
-
 test('a failure to start the fake peers is an error of the lab', async () => {
   const error = new LabError('environment', 'the peers cannot listen');
   const open: TestTarget['open'] = async (settings) =>
     Object.assign(await targetWithoutRoot().open(settings), { playPeers: () => Promise.reject(error) });
   await expect(run([append], { open })).rejects.toBe(error);
-  await expect(runFuzz({ open }, new AbortController().signal)).rejects.toBe(error);
 });

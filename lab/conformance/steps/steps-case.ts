@@ -6,7 +6,7 @@ import { checkLiveness } from './check-liveness.ts';
 import { StepExecutor } from './step-executor.ts';
 import { missingFeature, needsPowerCuts, type Scenario, type Step } from './steps.ts';
 
-/** The name of every test case that consists of steps, from the fuzzer or from a reproducer. */
+/** The name of every test case that consists of steps, from a failed run or from a reproducer. */
 export const stepsCaseName = 'steps';
 
 /** The number of client requests that `checkLiveness` adds. */

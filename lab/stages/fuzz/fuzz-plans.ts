@@ -1,0 +1,50 @@
+/** Fits the generated plans of fuzzing to a real node. */
+import type { Facts } from '../../check/facts/facts.ts';
+import { fixedSizeOf } from '../../cluster/cluster-size.ts';
+import type { NodeSpec } from '../../cluster/node-spec.ts';
+import type { SkippedCheck } from '../../check/property.ts';
+import { generateTriggeredPlan } from '../../formats/plan/generate/triggered-plan.ts';
+import { faultKinds, type FaultKind, type Plan } from '../../formats/plan/plan.ts';
+import { planRequest } from '../random-runs.ts';
+
+const neededFeatures = { message: 'rpc', membership: 'membership', snapshot: 'snapshot', transfer: 'transfer' } as const;
+
+export interface FuzzPlans {
+  readonly planOf: (seed: number) => Plan;
+  /** The kinds of faults that the plans leave out. */
+  readonly skippedFaults: readonly SkippedCheck[];
+}
+
+/** Returns a plan without faults, whose run shows what the node and the machine support. */
+export async function probePlan(spec: NodeSpec, seed: number): Promise<Plan> {
+  const { times } = (await planRequest(spec, { seed, durationMs: 1 })).options;
+  const plan = generateTriggeredPlan({ seed, times, features: [], nodes: (await fixedSizeOf(spec)) ?? 3 });
+  // A triggered step turns message capture on.
+  const fault = { kind: 'burst', target: 'leader', of: 'write', count: 1 } as const;
+  return { ...plan, schedule: [{ id: 'probe', afterMs: 0, on: { withinMs: 0 }, fault, forMs: 1 }] };
+}
+
+/** @param probe the run of `probePlan` */
+export async function fuzzPlans(spec: NodeSpec, probe: Pick<Facts, 'features' | 'captureSkipped'>): Promise<FuzzPlans> {
+  const { options, leftOut } = await planRequest(spec, { seed: 0, durationMs: 1 });
+  const skips = new Map<string, Omit<SkippedCheck, 'name'>>();
+  for (const [kind, feature] of Object.entries(neededFeatures))
+    if (!probe.features.has(feature))
+      skips.set(kind, {
+        reason: `the node does not list the feature ${feature}`,
+        remedy: `The feature is optional (docs/${spec.adapter === undefined ? 'contract' : 'adapter'}.md).`,
+      });
+  if (probe.captureSkipped !== undefined) skips.set('message', probe.captureSkipped);
+  for (const { kinds, ...skip } of leftOut) for (const kind of kinds) skips.set(kind, skip);
+  const common = {
+    times: options.times,
+    nodes: await fixedSizeOf(spec),
+    kinds: faultKinds.filter((kind: FaultKind) => !skips.has(kind)),
+    // A library sends snapshots even if its adapter cannot request one.
+    features: [...probe.features, ...(spec.adapter === undefined ? [] : ['snapshot'])],
+  };
+  return {
+    planOf: (seed) => generateTriggeredPlan({ ...common, seed }),
+    skippedFaults: [...skips].map(([name, skip]) => ({ name, ...skip })),
+  };
+}
