@@ -18,6 +18,8 @@ export class Messages {
   readonly #addresses: ReadonlyMap<NodeId, string>;
   /** The highest term that each node is known to have reached. */
   readonly #terms = new Map<NodeId, number>();
+  /** The last term in which each node has led. It may be deposed before its TimeoutNow is sent. */
+  readonly #termsLed = new Map<NodeId, number>();
 
   /** @param addresses each node's advertised address */
   constructor(addresses: ReadonlyMap<NodeId, string>) {
@@ -42,6 +44,7 @@ export class Messages {
         this.#noteTerm(node, term - 1);
         return { type: 'RequestVote', term: term - 1, ...last, preVote: true };
       case 'AppendEntries': {
+        this.#termsLed.set(node, Math.max(this.#termsLed.get(node) ?? 0, term));
         const entries = ((fields.Entries ?? []) as readonly Fields[]).map(readEntry);
         const position = {
           prevLogIndex: number(fields.PrevLogEntry),
@@ -66,7 +69,7 @@ export class Messages {
         };
       }
       case 'TimeoutNow':
-        return { type, term: this.#termOf(node) };
+        return { type, term: this.#termsLed.get(node) ?? this.#termOf(node) };
     }
   }
 

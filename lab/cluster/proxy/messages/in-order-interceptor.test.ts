@@ -134,3 +134,15 @@ test('another protocol on the port passes a fault, and leaves no gap in the capt
   raft.send(raft.written(1));
   expect(recorded()).toEqual(['delivered']);
 });
+
+test('TimeoutNow gets the term in which its sender led, also if later messages were read during the run', () => {
+  const captured = messageCapture.connection('n1~n2', '127.0.0.1:9');
+  const caller = captured?.protocol?.open(captured);
+  messageCapture.follow(() => undefined);
+  const vote: Call = { type: 'RequestVote', term: 3, lastLogIndex: 0, lastLogTerm: 0 };
+  for (const call of [append(1), vote, { type: 'TimeoutNow', term: 0 } as const, { ...append(2), term: 3 }])
+    captured?.capture('request', caller?.writeCall(0, call, false) ?? Buffer.of(), false);
+  messageCapture[Symbol.dispose]();
+  const { passed } = readMessages(readFileSync(join(directory, 'messages.jsonl'), 'utf8'));
+  expect(passed.map((line) => 'call' in line && line.call.term)).toEqual([2, 3, 2, 3]);
+});

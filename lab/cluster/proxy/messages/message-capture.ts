@@ -80,7 +80,8 @@ export class MessageCapture implements Disposable {
   /** The voters of the initial configuration. */
   readonly #voters: readonly NodeId[];
   readonly #spool: Spool;
-  readonly #protocol: PeerProtocol | undefined;
+  /** A codec remembers the terms that it has read, so no two passes over the traffic may share one. */
+  readonly #newProtocol: () => PeerProtocol | undefined;
   readonly #faults = new Map<string, MessageFault>();
   /** The link directions that Toxiproxy is currently dropping, as keys such as `n1~n2 request`. */
   readonly #dropped = new Set<string>();
@@ -96,7 +97,7 @@ export class MessageCapture implements Disposable {
     this.#path = path;
     this.#beganNs = BigInt(beganNs);
     this.#nodeLinks = links;
-    this.#protocol = wire === 'etcd' ? undefined : protocolFor(wire, new Map());
+    this.#newProtocol = () => (wire === 'etcd' ? undefined : protocolFor(wire, new Map()));
     this.#spool = new Spool(`${path}.spool`, bytesMax);
   }
 
@@ -112,7 +113,7 @@ export class MessageCapture implements Disposable {
       this.#spool.add(chunk);
       this.#liveReader?.(chunk);
     };
-    const [protocol, faults] = [this.#protocol, this.#faults];
+    const [protocol, faults] = [this.#newProtocol(), this.#faults];
     return { ...nodeLink, upstream, protocol, faults, openCalls: new Map(), addresses, capture };
   }
 
@@ -159,10 +160,11 @@ export class MessageCapture implements Disposable {
   #readerInto(record: MessageRecord): Reader {
     // Each parser needs its own copies, in which it notes the last heartbeat.
     const links = new Map(Object.values(this.#nodeLinks).map((link) => [link, { ...link }]));
+    const protocol = this.#newProtocol();
     const readerOn =
-      this.#protocol === undefined
+      protocol === undefined
         ? etcdReaders(this.#voters, record, [...links.values()])
-        : requestResponseReaders(this.#protocol, record);
+        : requestResponseReaders(protocol, record);
     const readers: Reader[] = [];
     return (chunk) => {
       const ends = this.#connections[chunk.connection];
