@@ -50,6 +50,13 @@ export const rulesJson = JSON.parse(
     examined: passed.examined,
     skipped: skip,
     skippedDiskSteps: skip,
-    failure: { seed: 1, rule: 'one-vote-a-term', steps: [], run: '', screen: { headline: '', links: [] }, ...evidence },
+    failure: {
+      seed: 1,
+      rule: 'one-vote-a-term',
+      steps: [],
+      run: '',
+      screen: { headline: '', links: [] },
+      ...evidence,
+    },
   }),
 ) as { readonly answers: readonly { readonly outcome: string }[] };

@@ -17,7 +17,11 @@ import { openStore } from '../prepare/own-folders.ts';
 import { clusterKinds } from './option-values.ts';
 import { addRunOptions, type RunOptions } from './run-options.ts';
 import { usage } from '../support/lab-error.ts';
-import { addExpectedFailuresOptions, openExpectedFailures, type ExpectedFailuresOptions } from './expected-failures.ts';
+import {
+  addExpectedFailuresOptions,
+  openExpectedFailures,
+  type ExpectedFailuresOptions,
+} from './expected-failures.ts';
 
 interface ReplayOptions extends RunOptions, ExpectedFailuresOptions {
   readonly times: number;

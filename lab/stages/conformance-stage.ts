@@ -96,7 +96,10 @@ export async function concludeCases(
       ? left.map((testCase, at) => resultNotRun(testCase, notTestable, isDown && at === 0))
       : []),
   ];
-  const fuzz = (failure ?? notTestable) ? undefined : options.fuzz && (await fuzzStage(node, context, folder, options.fuzz));
+  const fuzz =
+    (failure ?? notTestable)
+      ? undefined
+      : options.fuzz && (await fuzzStage(node, context, folder, options.fuzz));
   // No file of expected failures accepts a node that does not start.
   const expected = isDown ? undefined : context.expected;
   const comparison = compareSuite(expected, results, fuzz);

@@ -44,10 +44,7 @@ const record: NodeRecord = {
   withheld: [],
 };
 
-async function suiteScreen(
-  folder: string,
-  results: TestResult[],
-): Promise<FailureScreen | undefined> {
+async function suiteScreen(folder: string, results: TestResult[]): Promise<FailureScreen | undefined> {
   const report = await writeSuiteReports(folder, { results, record, command, ms: 1 });
   expect(await readFile(join(folder, 'rules.json'), 'utf8')).not.toContain('a debug print');
   return suiteFailure({ results, command, report });

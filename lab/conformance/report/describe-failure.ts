@@ -136,7 +136,8 @@ export function describeFuzzFailure(failure: FuzzFailure): FailureDescription {
   const { steps, expected, seen, run, screen, isUnconfirmed } = failure;
   const { headline } = screen;
   const rows = Object.entries({ expected, seen });
-  if (isUnconfirmed) rows.push(['warning', 'The run depends on timing, so a replay that passes does not prove a fix.']);
+  if (isUnconfirmed)
+    rows.push(['warning', 'The run depends on timing, so a replay that passes does not prove a fix.']);
   const runReport = `${fuzzRunsFolder}/${run}/report.html`;
   return { name: fuzzCaseName, title: headline, headline, rows, steps, runReport, transcript: [] };
 }

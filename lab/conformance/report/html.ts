@@ -179,9 +179,13 @@ function failureSection({
     output === undefined ? nothing : markup`<p>The node's output: <a href="${file}">${file}</a></p>`,
     steps === undefined ? nothing : markup`<ol>${steps.map((step) => markup`<li>${step}</li>`)}</ol>`,
     callList(crash),
-    ...(runReport !== undefined ? [markup`<p>The run's report: <a href="${runReport}">${runReport}</a></p>`] : [renderSequenceDiagram(transcript, 'failed'),
-    markup`<details${messages.length <= unfoldedMessagesMax ? ' open' : ''}><summary>All messages as text</summary>`,
-    markup`<pre>${messages.join('\n')}</pre></details>`]),
-markup`</section>`,
+    ...(runReport !== undefined
+      ? [markup`<p>The run's report: <a href="${runReport}">${runReport}</a></p>`]
+      : [
+          renderSequenceDiagram(transcript, 'failed'),
+          markup`<details${messages.length <= unfoldedMessagesMax ? ' open' : ''}><summary>All messages as text</summary>`,
+          markup`<pre>${messages.join('\n')}</pre></details>`,
+        ]),
+    markup`</section>`,
   ]);
 }

@@ -48,7 +48,8 @@ export function suiteToMarkdown(
       ? []
       : failureBlocks(
           describeFuzzFailure(fuzz.failure),
-          new Map(fuzz.failure.screen.links).get('replay') ?? `${command} --fuzz 1m --seed ${fuzz.failure.seed}`,
+          new Map(fuzz.failure.screen.links).get('replay') ??
+            `${command} --fuzz 1m --seed ${fuzz.failure.seed}`,
         )),
     ...comparisonMarkdown(comparison),
     ...(remarks.length === 0

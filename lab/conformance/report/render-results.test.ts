@@ -127,7 +127,14 @@ test('the headline includes what was expected only if the failure needs that', (
   expect(failureHeadline({ ...failure, needsExpected: true })).toMatch(/<expected>.*<seen>/);
 });
 
-const failedRun = { rule: undefined, seed: 1, steps: ['<step>'], transcript: [], run: 'seed-1', screen: { headline: '<headline>', links: [['replay', '<command>']] } } as const;
+const failedRun = {
+  rule: undefined,
+  seed: 1,
+  steps: ['<step>'],
+  transcript: [],
+  run: 'seed-1',
+  screen: { headline: '<headline>', links: [['replay', '<command>']] },
+} as const;
 
 test('the page shows the steps of a fuzzing failure', () => {
   const failure = { ...failedRun, expected: '', seen: '' };

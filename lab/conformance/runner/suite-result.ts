@@ -29,10 +29,7 @@ export type FuzzSummary = CheckOutcome & {
 /** The folder next to the reports in which fuzzing keeps runs. */
 export const fuzzRunsFolder = 'fuzz';
 
-export interface FuzzFailure extends Pick<
-  FailedResult,
-  'expected' | 'seen' | 'transcript'
-> {
+export interface FuzzFailure extends Pick<FailedResult, 'expected' | 'seen' | 'transcript'> {
   /** The seed from which the plan can be generated again. */
   readonly seed: number;
   /** The violated Raft rule, if the failure names one. */

@@ -147,7 +147,7 @@ export function observedViolations({
 }
 
 /** Returns the failed check, followed by its possible root causes. */
-export function withCauses(violation: CheckName): readonly CheckName[] {
+function withCauses(violation: CheckName): readonly CheckName[] {
   return [...new Set([violation, ...(causes[violation] ?? [])])];
 }
 

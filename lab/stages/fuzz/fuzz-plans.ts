@@ -1,13 +1,19 @@
 /** Fits the generated plans of fuzzing to a real node. */
 import type { Facts } from '../../check/facts/facts.ts';
+import { planOptionsForAdapter } from '../../cluster/adapters/load-adapter.ts';
 import { fixedSizeOf } from '../../cluster/cluster-size.ts';
 import type { NodeSpec } from '../../cluster/node-spec.ts';
 import type { SkippedCheck } from '../../check/property.ts';
 import { generateTriggeredPlan } from '../../formats/plan/generate/triggered-plan.ts';
-import { faultKinds, type FaultKind, type Plan } from '../../formats/plan/plan.ts';
-import { planRequest } from '../random-runs.ts';
+import { faultKinds, type Plan } from '../../formats/plan/plan.ts';
+import { defaultRun, planRequest } from '../random-runs.ts';
 
-const neededFeatures = { message: 'rpc', membership: 'membership', snapshot: 'snapshot', transfer: 'transfer' } as const;
+const neededFeatures = {
+  message: 'rpc',
+  membership: 'membership',
+  snapshot: 'snapshot',
+  transfer: 'transfer',
+} as const;
 
 export interface FuzzPlans {
   readonly planOf: (seed: number) => Plan;
@@ -17,7 +23,7 @@ export interface FuzzPlans {
 
 /** Returns a plan without faults, whose run shows what the node and the machine support. */
 export async function probePlan(spec: NodeSpec, seed: number): Promise<Plan> {
-  const { times } = (await planRequest(spec, { seed, durationMs: 1 })).options;
+  const { times } = await planOptionsForAdapter(spec.adapter);
   const plan = generateTriggeredPlan({ seed, times, features: [], nodes: (await fixedSizeOf(spec)) ?? 3 });
   // A triggered step turns message capture on.
   const fault = { kind: 'burst', target: 'leader', of: 'write', count: 1 } as const;
@@ -25,8 +31,11 @@ export async function probePlan(spec: NodeSpec, seed: number): Promise<Plan> {
 }
 
 /** @param probe the run of `probePlan` */
-export async function fuzzPlans(spec: NodeSpec, probe: Pick<Facts, 'features' | 'captureSkipped'>): Promise<FuzzPlans> {
-  const { options, leftOut } = await planRequest(spec, { seed: 0, durationMs: 1 });
+export async function fuzzPlans(
+  spec: NodeSpec,
+  probe: Pick<Facts, 'features' | 'captureSkipped'>,
+): Promise<FuzzPlans> {
+  const { options, leftOut } = await planRequest(spec, { ...defaultRun, seed: 0 });
   const skips = new Map<string, Omit<SkippedCheck, 'name'>>();
   for (const [kind, feature] of Object.entries(neededFeatures))
     if (!probe.features.has(feature))
@@ -39,7 +48,7 @@ export async function fuzzPlans(spec: NodeSpec, probe: Pick<Facts, 'features' | 
   const common = {
     times: options.times,
     nodes: await fixedSizeOf(spec),
-    kinds: faultKinds.filter((kind: FaultKind) => !skips.has(kind)),
+    kinds: faultKinds.filter((kind) => !skips.has(kind)),
     // A library sends snapshots even if its adapter cannot request one.
     features: [...probe.features, ...(spec.adapter === undefined ? [] : ['snapshot'])],
   };

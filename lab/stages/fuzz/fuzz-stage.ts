@@ -7,6 +7,7 @@ import { fuzzRunsFolder, type FuzzFailure, type FuzzSummary } from '../../confor
 import { shrinkNotes, shrinkPlan } from '../../conformance/shrink/shrink-plan.ts';
 import { seedMax } from '../../formats/plan/generate/generate-plan.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
+import { headline } from '../../results/report/headline.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { withTimeLimit } from '../../support/with-time-limit.ts';
 import { reportRun, type CheckedRun } from '../check-run.ts';
@@ -37,8 +38,15 @@ const runTimeoutsMin = 5;
  * After Ctrl-C, the result covers the runs so far.
  * @param folder the folder of the reports of `rules`
  */
-export async function fuzzStage(node: BuiltNode, context: StageContext, folder: string, request: FuzzRequest): Promise<FuzzSummary> {
-  context.logLine?.(`Fuzzing for ${request.ms / 1_000} s, starting at seed ${request.firstSeed}. Press Ctrl-C to stop.`);
+export async function fuzzStage(
+  node: BuiltNode,
+  context: StageContext,
+  folder: string,
+  request: FuzzRequest,
+): Promise<FuzzSummary> {
+  context.logLine?.(
+    `Fuzzing for ${request.ms / 1_000} s, starting at seed ${request.firstSeed}. Press Ctrl-C to stop.`,
+  );
   const search = {
     ...request,
     node,
@@ -54,9 +62,15 @@ export async function fuzzStage(node: BuiltNode, context: StageContext, folder: 
 }
 
 /** Resolves with undefined unless the node is course code that can be simulated. */
-async function inVirtualTime({ node, context, ms, firstSeed, reproducerFile }: Search): Promise<FuzzSummary | undefined> {
+async function inVirtualTime({
+  node,
+  context,
+  ms,
+  firstSeed,
+  reproducerFile,
+}: Search): Promise<FuzzSummary | undefined> {
   const { program, env } = node.spec;
-  // A simulated run ends at its first violation, so an expected one would hide the others.
+  // The simulator's search does not report which expected failures it has seen.
   if (program.kind !== 'course' || context.expected !== undefined) return undefined;
   // Loaded lazily, because the simulator is slow to load.
   const { buildForSimulator } = await import('../../sim/course/build-for-simulator.ts');
@@ -66,8 +80,20 @@ async function inVirtualTime({ node, context, ms, firstSeed, reproducerFile }: S
     context.logLine?.(`Fuzzing runs in real time, because ${course.reason}.`);
     return undefined;
   }
-  //VIRTUAL
-  return undefined;
+  const { evidence } = await simulationStage(course, context, { firstSeed, searchMs: ms });
+  const { search, judgement, info } = evidence;
+  const hasFailed = judgement?.verdict === 'fail' && info !== undefined;
+  const passed = search.runs - search.inconclusive - Number(hasFailed);
+  const doubt =
+    judgement === undefined || hasFailed ? 'a simulated run proved nothing' : headline(judgement).en;
+  const summary = summaryOf(
+    passed,
+    { simulatedRuns: passed },
+    Array<string>(search.inconclusive).fill(doubt),
+  );
+  if (!hasFailed) return summary;
+  await writeRunReference(reproducerFile, info.directory);
+  return { ...summary, failure: failureOfRun({ judgement, info }) };
 }
 
 async function inRealTime(search: Search): Promise<FuzzSummary> {
@@ -87,13 +113,19 @@ async function inRealTime(search: Search): Promise<FuzzSummary> {
     if (runs > 0 && leftMs < leastMs) break;
     const durationMs = Math.min(plan.durationMs, Math.max(leftMs, leastMs));
     const run = await runPlan(search, { ...plan, durationMs }, `seed-${plan.seed}`);
-    if (run.judgement.verdict === 'fail') return { ...tally.summary, skippedFaults, failure: await explain(search, run) };
+    if (run.judgement.verdict === 'fail')
+      return { ...tally.summary, skippedFaults, failure: await explain(search, run) };
     if (run.outcome.interrupted || !tally.add(run.judgement)) await discard(run);
   }
   return { ...tally.summary, skippedFaults };
 }
 
-async function runPlan({ node, context }: Search, plan: Plan, runId: string, signal = context.signal): Promise<ClusterEvidence> {
+async function runPlan(
+  { node, context }: Search,
+  plan: Plan,
+  runId: string,
+  signal = context.signal,
+): Promise<ClusterEvidence> {
   const expected = context.expected && expectedInRuns(context.expected);
   const options = { plan, fixed: { runId }, diskFaultsOptional: true };
   return (await clusterStage(node, { ...context, expected, signal }, options)).evidence;
@@ -106,7 +138,10 @@ function discard({ info }: CheckedRun): Promise<void> {
 /** Shrinks the plan of a failed run, and then searches for a reproducer that needs only one node. */
 async function explain(search: Search, first: CheckedRun): Promise<FuzzFailure> {
   const { node, context, reproducerFile: file } = search;
-  context.logLine?.(`Seed ${first.judgement.facts.plan.seed} failed. Shrinking its plan for up to ${shrinkMs / 1_000} s; Ctrl-C ends that early.`, 'progress');
+  context.logLine?.(
+    `Seed ${first.judgement.facts.plan.seed} failed. Shrinking its plan for up to ${shrinkMs / 1_000} s; Ctrl-C ends that early.`,
+    'progress',
+  );
   const signal = withTimeLimit(context.signal, shrinkMs);
   const attempts: CheckedRun[] = [];
   const attempt = async (plan: Plan): Promise<CheckedRun | undefined> => {
@@ -123,7 +158,9 @@ async function explain(search: Search, first: CheckedRun): Promise<FuzzFailure> 
   const smallest = await shrinkPlan(first, attempt, { signal });
   await Promise.all(attempts.filter((run) => run !== smallest).map(discard));
   const info = { ...smallest.info, notes: [...shrinkNotes(first, smallest), ...(smallest.info.notes ?? [])] };
-  const { evidence } = await withReproducer(node, context, await reportRun(smallest.whole, info, context), { file });
+  const { evidence } = await withReproducer(node, context, await reportRun(smallest.whole, info, context), {
+    file,
+  });
   if (evidence.info.reproducer !== undefined) return failureOfRun(evidence);
   await writeRunReference(file, info.directory);
   return { ...failureOfRun(evidence), isUnconfirmed: true };

@@ -58,7 +58,9 @@ export class FuzzTally {
   }
 }
 
-function countsOf({ facts }: Judgement): Record<'steps' | 'stepsAtEvents' | 'operations' | 'peerMessages', number> {
+function countsOf({
+  facts,
+}: Judgement): Record<'steps' | 'stepsAtEvents' | 'operations' | 'peerMessages', number> {
   const planned = new Set(facts.plan.schedule.filter(isTriggered).map(({ id }) => id));
   const steps = facts.steps.filter(({ step, last }) => planned.has(step) && last.value.stage === 'over');
   return {
@@ -70,7 +72,11 @@ function countsOf({ facts }: Judgement): Record<'steps' | 'stepsAtEvents' | 'ope
 }
 
 /** @param examined what the runs that passed have examined */
-export function summaryOf(passed: number, examined: Readonly<Record<string, number>>, inconclusive: readonly string[]): FuzzSummary {
+export function summaryOf(
+  passed: number,
+  examined: Readonly<Record<string, number>>,
+  inconclusive: readonly string[],
+): FuzzSummary {
   const [first] = inconclusive;
   const outcome = conclude(examined, {
     reason: `no run passed${first === undefined ? '' : ` (${first})`}`,
@@ -79,10 +85,11 @@ export function summaryOf(passed: number, examined: Readonly<Record<string, numb
   return { passed, inconclusive, failure: undefined, ...outcome };
 }
 
-export function failureOfRun({ judgement, info }: CheckedRun): FuzzFailure {
+export function failureOfRun({ judgement, info }: Pick<CheckedRun, 'judgement' | 'info'>): FuzzFailure {
   const screen = runScreen(judgement, info);
   const failures = failuresOf(judgement);
-  const first = failures.find(({ rule }) => rule !== undefined) ?? failures[0] ?? { seen: headline(judgement).en };
+  const first = failures.find(({ rule }) => rule !== undefined) ??
+    failures[0] ?? { seen: headline(judgement).en };
   const { rule: check, property, seen } = asStepsFailure(first, undefined);
   const rule = raftRuleOf(check) ?? judgement.cause?.rule;
   return {
