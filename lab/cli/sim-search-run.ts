@@ -58,5 +58,5 @@ export async function reportSimulatedRun(
   const { expected, json } = options;
   const { run, info } = await explainRun(subject, plan, { ...options, onProgress });
   logLine(`seed ${plan.seed}, digest ${run.digest}: ${run.judgement.verdict}`);
-  return await printRun(await checkRun(run, info, { expected, logLine }, run.judgement), { json });
+  return await printRun(await checkRun(run, info, { expected, logLine }, run.judgement), { json, expected });
 }

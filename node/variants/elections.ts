@@ -77,9 +77,10 @@ export const elections: Variants = {
       return {
         step(input, next) {
           const isVote = input.kind === 'message' && input.message.kind === 'vote' && !input.message.pre;
-          if (isVote && state.role.kind === 'candidate' && input.message.term === state.term)
-            held.set(input.from, input);
-          else next(input);
+          if (isVote && state.role.kind === 'candidate' && input.message.term === state.term) {
+            // A voter may refuse the repetition of a request that it has granted.
+            if (!held.has(input.from)) held.set(input.from, input);
+          } else next(input);
           if (held.size === 0) return;
           const { role, configuration, electionElapsed, timing } = state;
           const isComplete = members(configuration).every(

@@ -2,14 +2,15 @@
  * Runs a plan on the reference node in virtual time, as a black box. Only what any node shows is checked: the history,
  * the statuses, the messages and the exits.
  */
+import { forkSeed, seededRandom } from '@raft-lab/workloads';
 import { judge } from '../../check/verdict.ts';
 import { run } from '../../run/run.ts';
 import type { JudgedRun } from '../course-search/identify-failure.ts';
 import type { CourseRunOptions } from '../course/course-run.ts';
 import { RunDigest } from '../run-digest.ts';
-import { generateConditions, type Conditions } from '../world/conditions.ts';
+import { generateConditions, realConditions } from '../world/conditions.ts';
 import { simClusterOptions } from '../world/cluster-options.ts';
-import { SimCluster } from '../world/sim-cluster.ts';
+import { SimCluster, type SimOptions } from '../world/sim-cluster.ts';
 import type { ChangedNode } from '../world/world.ts';
 
 /** What a simulated run of any node has. */
@@ -20,15 +21,11 @@ export type SimulatedRun = Pick<
 
 export async function simulateReference(
   mutant: ChangedNode | undefined,
-  {
-    plan,
-    conditions = conditionsOf(plan.seed),
-    signal,
-  }: Pick<CourseRunOptions, 'plan' | 'conditions' | 'signal'>,
+  { plan, signal }: Pick<CourseRunOptions, 'plan' | 'signal'>,
 ): Promise<SimulatedRun> {
   await using cluster = new SimCluster({
     ...plan,
-    conditions,
+    ...environmentOf(plan.seed),
     mutant,
     checksInvariants: false,
     usesRpc: true,
@@ -61,7 +58,17 @@ export async function simulateReference(
   };
 }
 
-/** Only the plan changes the membership, so that the checks know which nodes form a majority. */
-function conditionsOf(seed: number): Conditions {
-  return { ...generateConditions(seed), churnEveryMs: null, wipeEveryMs: null };
+/** Some seeds have no faults but those of their plan, so that speed and traffic are checked too. */
+function environmentOf(seed: number): Pick<SimOptions, 'conditions' | 'timingSkipped'> {
+  const generated = generateConditions(seed);
+  if (seededRandom(forkSeed(seed, 'reliable')).chance(1 / 4))
+    return { conditions: { ...realConditions, startMs: generated.startMs } };
+  return {
+    // Only the plan changes the membership, so that the checks know which nodes form a majority.
+    conditions: { ...generated, churnEveryMs: null, wipeEveryMs: null },
+    timingSkipped: {
+      reason: 'the simulator slowed disks or lost messages, so a correct node can be slow or resend data',
+      remedy: 'Other seeds check this.',
+    },
+  };
 }

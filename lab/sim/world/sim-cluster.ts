@@ -53,6 +53,7 @@ export interface SimOptions extends Pick<
   readonly isTraced?: boolean;
   /** Whether the nodes use the RPCs of `docs/rpc.md`. Triggered steps and `message` faults need that. */
   readonly usesRpc?: boolean;
+  readonly timingSkipped?: Cluster['timingSkipped'];
 }
 
 /**
@@ -81,6 +82,7 @@ export class SimCluster implements Cluster {
   readonly links: SimLinks;
   readonly token: string;
   readonly diskFaultsSkipped = undefined;
+  readonly timingSkipped: Cluster['timingSkipped'];
   readonly counts: Counts = zeroCounts();
   /**
    * The Raft rules (decision functions, such as `mayVote`) that all nodes share. Replacing a rule changes the
@@ -106,6 +108,7 @@ export class SimCluster implements Cluster {
     this.rules = { ...raftRules, ...this.#mutant?.rules };
     this.#random = seededRandom(forkSeed(seed, 'cluster'));
     this.nodes = nodes;
+    this.timingSkipped = options.timingSkipped;
     const { churnEveryMs, wipeEveryMs } = conditions;
     const spares = wipeEveryMs === null ? [] : spareNames;
     const names = [...nodes, ...spares];

@@ -1,0 +1,25 @@
+/** The stage `simulation` on the reference node, end to end. */
+import { expect, test } from '@jest/globals';
+import type { Plan } from '../formats/plan/plan.ts';
+import type { FailureScreen } from '../results/report/failure-screen.ts';
+import { searchPlan } from '../sim/search/search-seed.ts';
+import { folder, latest, raftLab } from './testdata/command-line.ts';
+
+test('verify shrinks the plan of a failed seed, and its replay command repeats the run exactly', async () => {
+  const cwd = await folder();
+  const verified = await raftLab(
+    ['verify', '--mutant', 'votes-for-any-log', '--stage', 'simulation', '--json'],
+    cwd,
+  );
+  expect(verified.exitCode).toBe(1);
+  const { failure } = JSON.parse(verified.stdout) as { failure: FailureScreen };
+  const { seed, schedule } = JSON.parse(await latest(cwd, 'plan.json')) as Plan;
+  expect(schedule.length).toBeLessThan(searchPlan({ kind: 'reference' }, { seed }).schedule.length / 2);
+  expect(failure.faults?.length).toBeGreaterThan(0);
+
+  const files = () => Promise.all(['history.jsonl', 'nodes/messages.jsonl'].map((file) => latest(cwd, file)));
+  const recorded = await files();
+  const replay = new Map(failure.links).get('replay') ?? '';
+  expect(await raftLab(replay.split(' ').slice(-2), cwd)).toMatchObject({ exitCode: 1 });
+  expect(await files()).toEqual(recorded);
+});
