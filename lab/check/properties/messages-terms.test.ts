@@ -22,7 +22,9 @@ function violatedRules(exchanges: readonly (readonly [Call, Fields])[], events: 
       ...responses.map(({ response }) => ({ time: 10 * id + 1, re: id, answer: compactResponse(response) })),
     ];
   });
-  return checkCapture(lines, { voters: ['n1', 'n2', 'n3'], outgoing: [] }, events).map(({ rule }) => rule);
+  return checkCapture(lines, { voters: ['n1', 'n2', 'n3'], outgoing: [] }, events).violations.map(
+    ({ rule }) => rule,
+  );
 }
 
 test('a node may refuse a pre-vote in its own term, and grant the next one', () => {
@@ -35,7 +37,7 @@ test('a node may refuse a pre-vote in its own term, and grant the next one', () 
 });
 
 test('a node whose disk was wiped is not held to the term that it had before', () => {
-  const wipe = { node: 'n1', timeNs: 5, isDiskWiped: true };
+  const wipe = { node: 'n1', timeNs: 5, kind: 'wiped' as const };
   const exchanges = [
     [vote(5), { Term: 5, Granted: false }],
     [preVote(3), { Term: 4, Granted: true }],

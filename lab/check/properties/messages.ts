@@ -12,10 +12,10 @@ import { successivePolls } from '../facts/polls.ts';
 import { checkCapture, type NodeEvent } from '../invariants/messages/check-capture.ts';
 import {
   checkResponses,
+  estimatedClockErrorNs,
   type OperatorResponse,
   type WriteResponse,
 } from '../invariants/messages/check-responses.ts';
-import { MessageIndex } from '../invariants/messages/message-index.ts';
 import { allOf, notApplicable, property, violation, type Finding } from '../property.ts';
 import type { Violation } from '../invariants/violation.ts';
 import { isPlain } from '../invariants/traces/applied-writes.ts';
@@ -30,16 +30,18 @@ export const messages = property('messages', 'safety', (facts) => {
   const first = { voters: plan.voters.toSorted(), outgoing: [] };
   // Events and responses are only compared with messages, so a run without messages does not need them.
   const hasMessages = captured.length > 0;
-  const events = (hasMessages ? [...shutdownsOf(facts), ...reportedConfigurations(facts)] : []).toSorted(
-    (a, b) => a.timeNs - b.timeNs,
-  );
+  const events = (
+    hasMessages
+      ? [...exemptions(facts), ...restartsOf(facts), ...reportedConfigurations(facts), ...statusesOf(facts)]
+      : []
+  ).toSorted((a, b) => a.timeNs - b.timeNs);
   const responses = (hasMessages ? [...writeResponses(facts), ...operatorResponses(facts)] : []).filter(
     ({ node }) => !fakePeers.includes(node),
   );
   // If the history records which proxy was used, then messages and history events were timed by the same
   // clock. No allowance for clock error is needed in that case.
   const clockErrorNs = facts.proxy === undefined ? undefined : 0;
-  const index = MessageIndex.of(captured);
+  const { index, violations: ofRules } = checkCapture(captured, first, events);
   const { violations, compared } = checkResponses(
     index,
     responses,
@@ -60,7 +62,7 @@ export const messages = property('messages', 'safety', (facts) => {
   const checks = allOf(
     {
       rules: {
-        findings: findingsOf(checkCapture(captured, first, events, index)),
+        findings: findingsOf(ofRules),
         ...conclude({ calls }, uncaptured),
       },
       responses: { findings: findingsOf(violations), ...conclude({ responses: compared }, unmatched) },
@@ -137,14 +139,46 @@ function operatorResponses({ history }: Facts): readonly OperatorResponse[] {
   });
 }
 
-/** Returns the times at which nodes went down or had their disks wiped. */
-function shutdownsOf({ lives, history }: Facts): readonly NodeEvent[] {
+/** Returns the times at which nodes went down, came up or had their disks wiped. */
+function restartsOf({ lives, history }: Facts): readonly NodeEvent[] {
   return [
-    ...[...lives].flatMap(([node, spans]) => spans.map(({ toNs }) => ({ node, timeNs: toNs }))),
-    ...history.flatMap((event) =>
-      event.f === 'emptied' ? { node: event.node, timeNs: event.time, isDiskWiped: true } : [],
+    ...[...lives].flatMap(([node, spans]) =>
+      spans.flatMap(({ fromNs, toNs }): NodeEvent[] => [
+        { kind: 'up', node, timeNs: fromNs },
+        { kind: 'down', node, timeNs: toNs },
+      ]),
     ),
+    ...history
+      .filter((event) => event.f === 'emptied')
+      .map(({ node, time }): NodeEvent => ({ kind: 'wiped', node, timeNs: time })),
   ];
+}
+
+/** Finds the reasons, other than the captured messages, for which a correct node's log can change. */
+function exemptions({ plan, history, polls, messages: lines = [] }: Facts): readonly NodeEvent[] {
+  const hasFailingDisk = history.some(
+    (event) => event.process === 'nemesis' && event.value.fault.kind === 'failing-disk',
+  );
+  const hasUnseenSnapshots =
+    polls.some(({ status }) => (status.snapshotsInstalled ?? status.snapshotIndex ?? 0) > 0) &&
+    !lines.some((line) => 'call' in line && line.call.type === 'InstallSnapshot');
+  const forAll = (kind: 'failing-disk' | 'unseen-snapshots'): NodeEvent[] =>
+    plan.nodes.map((node) => ({ kind, node, timeNs: 0 }));
+  return [
+    ...(hasFailingDisk ? forAll('failing-disk') : []),
+    ...(hasUnseenSnapshots ? forAll('unseen-snapshots') : []),
+  ];
+}
+
+/** An adapter's status may count otherwise than the messages: etcd reports the term of its last applied entry. */
+function statusesOf({ polls, hasAdapter, played: fakePeers = [] }: Facts): readonly NodeEvent[] {
+  if (hasAdapter === true || fakePeers.length > 0) return [];
+  return polls
+    .filter(({ life, status }) => life !== undefined && status.commitIndex !== undefined)
+    .flatMap(({ node, status, askedNs, answeredNs }): NodeEvent[] => [
+      { kind: 'status-requested', node, status, timeNs: askedNs },
+      { kind: 'status-received', node, status, timeNs: answeredNs + estimatedClockErrorNs },
+    ]);
 }
 
 /**
@@ -157,6 +191,6 @@ function reportedConfigurations({ pollsByNode }: Facts): readonly NodeEvent[] {
     const { configIndex = 0, commitIndex = 0 } = status;
     if (configIndex > commitIndex) return [];
     const configuration = Math.min(configIndex, next.status.configIndex ?? 0);
-    return { node, timeNs: next.answeredNs, configIndex: configuration };
+    return { kind: 'configuration', node, timeNs: next.answeredNs, configIndex: configuration } as const;
   });
 }

@@ -1,4 +1,4 @@
-/** How a follower handles AppendEntries (Raft §5.3, figure 2). */
+/** How a follower handles AppendEntries (Raft §5.3, figure 2). The monitor checks every acknowledgement. */
 import type { AppendEntries } from '../../formats/history/rpc.ts';
 import { isAppend } from '../harness/calls.ts';
 import { sendsCommitBeyondEntries } from '../harness/habits.ts';
@@ -32,13 +32,9 @@ export const appends: CaseDefinitions = {
     reports: ['akiradeveloper/sorock#485, 2025'],
     async run(harness) {
       const old = await followLeader(harness, 'one');
-      const next = await harness.lead('n3').replicate();
+      await harness.lead('n3').replicate();
       old.write('x', 'two');
-      must.notAccept(
-        await old.send(old.lastIndex - 1),
-        old.lastIndex,
-        `entries from the leader of term ${old.term}, although it is in term ${next.term}`,
-      );
+      await old.send(old.lastIndex - 1);
     },
   },
   'gap-refused': {
@@ -50,11 +46,7 @@ export const appends: CaseDefinitions = {
     async run(harness) {
       const leader = await followLeader(harness, 'one');
       leader.write('x', 'two', 'three');
-      must.notAccept(
-        await leader.send(leader.lastIndex - 1),
-        leader.lastIndex,
-        `entry ${leader.lastIndex}, although it is missing entry ${leader.lastIndex - 1}`,
-      );
+      await leader.send(leader.lastIndex - 1);
       await leader.replicate();
     },
   },
@@ -70,8 +62,7 @@ export const appends: CaseDefinitions = {
       const pipelined = [lost, lost + 1, lost + 2].map((previous) =>
         prematureResponse(harness, leader.send(previous, previous + 1)),
       );
-      for (const response of await Promise.all(pipelined))
-        must.notAccept(response, lost, `an entry after entry ${lost}, which it is missing`);
+      await Promise.all(pipelined);
       await leader.replicate();
     },
   },
@@ -85,12 +76,7 @@ export const appends: CaseDefinitions = {
       const old = await followLeader(harness, 'one', 'two');
       const next = harness.lead('n3').write('x', 'three', 'four', 'one');
       // Test a mismatch both at the last entry of the node's log and at an earlier entry.
-      for (const before of [old.lastIndex, old.lastIndex - 1])
-        must.notAccept(
-          await next.send(before),
-          before,
-          `entries with prevLogIndex ${before} and prevLogTerm ${next.term}, although its entry ${before} has term ${old.term}`,
-        );
+      for (const before of [old.lastIndex, old.lastIndex - 1]) await next.send(before);
       await next.replicate();
     },
   },
@@ -252,17 +238,8 @@ export const appends: CaseDefinitions = {
       const old = await followLeader(harness, 'one', 'two', 'three');
       const next = harness.lead('n3', old.log.copy(sharedPrefixEnd(harness) + 1));
       // Send a request with and without an entry, because some nodes accept only one of the two.
-      const responses = [await next.send(next.lastIndex), await next.send(next.lastIndex - 1)].filter(
-        isGrant,
-      );
-      if (responses.length === 0) throw noEvidence('n1 accepted neither request of n3');
-      for (const granted of responses)
-        if ((granted.matchIndex ?? 0) > next.lastIndex)
-          throw violation(
-            { granted },
-            `an acknowledgement up to index ${next.lastIndex}, the end of the log of n3`,
-            `n1 acknowledged up to index ${granted.matchIndex}, including entries from the previous leader n2`,
-          );
+      const responses = [await next.send(next.lastIndex), await next.send(next.lastIndex - 1)];
+      if (!responses.some(isGrant)) throw noEvidence('n1 accepted neither request of n3');
     },
   },
   'follower-appends-nothing-itself': {

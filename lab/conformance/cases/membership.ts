@@ -45,6 +45,12 @@ function sentConfigurations({ peers }: Harness, term: number): readonly SentConf
   return [...new Map(all.map((configuration) => [configuration.index, configuration])).values()];
 }
 
+/** The monitor checks each configuration, but only if the node sends one. */
+function requireChange(harness: Harness, term: number): void {
+  if (sentConfigurations(harness, term).length === 0)
+    throw new Inconclusive('n1 starts a membership change', 'it sent no configuration');
+}
+
 /** Makes n3 overwrite the entry that removed n5, and checks that the node reverts to five voters. */
 async function mustReturnToFive(harness: Harness): Promise<void> {
   await harness.lead('n3').write('x', 'one').commit();
@@ -63,16 +69,8 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
       // applied its whole log may change the membership at once.
       await followLeader(harness, 'one');
       harness.peers.deliveryFilter = onlyAppendsTo();
-      const term = await harness.electNode();
+      await harness.electNode();
       await changeMembers(harness, 2 * harness.settings.electionMs[0], fourVoters);
-      // Only single-server changes need this rule. Joint consensus is safe without it.
-      const early = sentConfigurations(harness, term).find((sent) => (sent.joint ?? null) === null);
-      if (early !== undefined)
-        throw violation(
-          { sent: early.sent },
-          'no membership change yet',
-          `n1 appended a configuration at index ${early.index} before any entry from term ${term} was committed`,
-        );
       await harness.retryUntilServed(() => harness.client.write('y', 'one'));
       await changesMembership(harness);
     },
@@ -88,15 +86,7 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
       const waitMs = harness.settings.electionMs[0];
       await changeMembers(harness, waitMs, fourVoters);
       await changeMembers(harness, waitMs, [...fiveVoters, newNode]);
-      const [first, second] = sentConfigurations(harness, term);
-      if (first === undefined)
-        throw new Inconclusive('n1 starts a membership change', 'it sent no configuration');
-      if (second !== undefined)
-        throw violation(
-          { sent: second.sent },
-          'at most one uncommitted configuration',
-          `n1 appended configurations at indexes ${first.index} and ${second.index}, and none of them was committed`,
-        );
+      requireChange(harness, term);
     },
   },
   'replaced-configuration-not-in-force': {
@@ -329,17 +319,7 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
     async run(harness) {
       const term = await harness.electNodeAndCommit();
       await changeMembers(harness, harness.settings.electionMs[1], fiveVoters.slice(0, 3), ['n4', 'n5']);
-      const [first] = sentConfigurations(harness, term);
-      if (first === undefined)
-        throw new Inconclusive('n1 starts a membership change', 'it sent no configuration');
-      const { voters, joint: old } = first;
-      const outgoing = old?.outgoing ?? [];
-      if (outgoing.length === 0 && voters.length < fiveVoters.length - 1)
-        throw violation(
-          { sent: first.sent },
-          'a joint configuration, or a change of one voter at a time',
-          `n1 went from five voters to ${voters.join(', ')} in one step`,
-        );
+      requireChange(harness, term);
     },
   },
 });

@@ -1,7 +1,7 @@
 /**
  * Which candidates a node votes for (Raft §5.1, §5.2, §5.4.1). Many of these test cases have no assertion of
- * their own, because the harness checks every vote. The harness reports a second vote in the same term, and a
- * vote for a candidate with an outdated log.
+ * their own, because the monitor checks every vote. It reports a second vote in the same term, and a vote for a
+ * candidate with an earlier term or an outdated log.
  */
 import type { RpcResponse } from '../../formats/history/rpc.ts';
 import type { Position } from '../../check/invariants/term-log.ts';
@@ -45,10 +45,7 @@ export const votes: CaseDefinitions = {
     withoutWrites: true,
     async run(harness) {
       const term = await getVote(harness, 'n2');
-      must.notVote(
-        await requestVote(harness, 'n3', term - 1),
-        `from term ${term - 1}, although it is in term ${term}`,
-      );
+      await requestVote(harness, 'n3', term - 1);
     },
   },
   'one-vote': {

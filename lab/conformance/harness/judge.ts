@@ -1,13 +1,10 @@
 /**
- * Records every message of a test case as evidence, and checks each message against the invariants that apply
- * to all test cases.
+ * Records every message of a test case as evidence, and passes it to the monitor
+ * (`check/invariants/messages`).
  */
 import { describeRule, type RaftRuleName } from '../../check/invariants/catalogue.ts';
-import {
-  checkCandidateLog,
-  checkResentCommands,
-  checkSender,
-} from '../../check/invariants/messages/check-message.ts';
+import { checkMessage } from '../../check/invariants/messages/check-message.ts';
+import { checkCandidateLog } from '../../check/invariants/messages/check-request.ts';
 import { MessageIndex, type IndexedMessage } from '../../check/invariants/messages/message-index.ts';
 import type { NodeState } from '../../check/invariants/messages/node-state.ts';
 import { hasSameVoters, type VoterConfig } from '../../check/invariants/quorums.ts';
@@ -21,13 +18,6 @@ import { HarnessResponses } from './responses.ts';
 import { realNode } from './settings.ts';
 import type { HarnessTime } from './time.ts';
 import { Transcript, transcriptEntryOf, type TranscriptEntry } from './transcript.ts';
-
-/** The rules that a node violates by losing or replacing an entry. */
-const lostEntryRules: readonly RaftRuleName[] = [
-  'log-remembered',
-  'truncates-conflicts-only',
-  'log-matching',
-];
 
 /**
  * The text of the "expected" line in a failure report, by rule. A rule that is not listed here uses its
@@ -43,6 +33,12 @@ const expectations: Readonly<Partial<Record<RaftRuleName, string>>> = {
   'commits-own-term': 'entries of earlier terms committed only along with an entry of the leader’s own term',
   'committed-on-quorum': 'an entry committed only after a majority has acknowledged it',
   'one-change-at-a-time': 'one configuration change at a time',
+  'changes-need-own-term': 'no membership change yet',
+  'quorums-intersect': 'a joint configuration, or a change of one voter at a time',
+  'earlier-terms-ignored': 'a rejection',
+  'agrees-before-appending': 'a rejection',
+  'acknowledges-the-leaders': 'an acknowledgement of only the entries that the leader has sent',
+  'leader-completeness': 'the entries that were committed before',
 };
 
 function toError(found: Violation | undefined): ViolationError | undefined {
@@ -64,6 +60,8 @@ export class HarnessJudge {
   unmapped: Error | undefined;
   /** True while the harness only probes the node or sets it up. The node's messages are not checked then. */
   isLearning = false;
+  /** Whether the fake peers keep all committed entries. Handwritten test cases may reset their logs. */
+  hasDurablePeers = false;
   /** Whether the node had to rebuild its state, from its disk or from a snapshot. */
   hasRestored = false;
   /** How many AppendEntries of the fake peers have carried a command that was replayed from a recording. */
@@ -82,6 +80,8 @@ export class HarnessJudge {
    * ends, because a test case that examines the same vote request knows better what caused the loss.
    */
   #lostEntry: ViolationError | undefined;
+  /** The first entry of unknown origin. It is reported only if the test case itself finds nothing. */
+  #unknownEntry: ViolationError | undefined;
   /** How many of `index.configurations.sent` have been added to the node's possible configurations. */
   #configsAdded = 0;
 
@@ -93,7 +93,6 @@ export class HarnessJudge {
     this.index = new MessageIndex({ isTracked, voterConfigs: this.#initialConfigs, initialEntries });
     this.responses = new HarnessResponses(this.index, time);
     this.messages = this.index.node(realNode);
-    this.messages.keepsOwnEntries = true;
   }
 
   /**
@@ -115,7 +114,7 @@ export class HarnessJudge {
    */
   throwIfEntryLost(latest: RequestVote | undefined): void {
     const found = latest && checkCandidateLog(this.messages, { ...latest, term: Infinity });
-    this.violation ??= this.#lostEntry ?? toError(found);
+    this.violation ??= this.#lostEntry ?? toError(found) ?? this.#unknownEntry;
     this.throwIfViolated();
   }
 
@@ -151,7 +150,6 @@ export class HarnessJudge {
     const message = this.index.addRequest({ from: realNode, to, request, timeNs: this.#time.nowNs, isLost });
     this.#addConfigurations();
     this.#check(message);
-    if (!this.isLearning) this.violation ??= toError(checkResentCommands(this.index, message.exchange)[0]);
     return (response) => {
       this.index.addResponse(message.exchange, { response, timeNs: this.#time.nowNs });
       this.#add(transcriptEntryOf(to, realNode, request, response));
@@ -172,7 +170,7 @@ export class HarnessJudge {
    * a client without a response. Also throws if one of the node's responses contradicts the node's RPCs.
    */
   async checkResponses(voters: readonly NodeId[], pauseMs: number): Promise<void> {
-    this.violation ??= this.#lostEntry;
+    this.violation ??= this.#lostEntry ?? this.#unknownEntry;
     if (this.isLearning) return;
     this.violation ??= toError(this.responses.firstViolation({ voters, outgoing: [] }));
     this.throwIfViolated();
@@ -203,9 +201,11 @@ export class HarnessJudge {
   #check(message: IndexedMessage): void {
     this.onMessage?.(message);
     if (this.isLearning) return;
-    for (const found of checkSender(this.index, message)) {
-      if (lostEntryRules.includes(found.rule)) this.#lostEntry ??= toError(found);
-      else this.violation ??= toError(found);
+    for (const { symptom, ...found } of checkMessage(this.index, message)) {
+      if (symptom === undefined) this.violation ??= toError(found);
+      else if (symptom === 'lost-entry') this.#lostEntry ??= toError(found);
+      else if (symptom === 'unknown-entry') this.#unknownEntry ??= toError(found);
+      else if (this.hasDurablePeers) this.violation ??= toError({ ...found, isTimingIndependent: true });
     }
   }
 

@@ -2,13 +2,10 @@
  * Executes the scenario step `members`: either a fake leader or the node changes the membership. Also checks
  * which configuration the node uses afterwards.
  */
-import {
-  checkJointConfigurationEnds,
-  checkQuorumsIntersect,
-} from '../../check/invariants/rules/membership.ts';
+import { checkJointConfigurationEnds } from '../../check/invariants/rules/membership.ts';
 import { checkLogMatching } from '../../check/invariants/rules/replication.ts';
-import type { Call, Configuration } from '../../formats/history/rpc.ts';
-import { isAppend, ownConfigurationsIn } from '../harness/calls.ts';
+import type { Configuration } from '../../formats/history/rpc.ts';
+import { isAppend } from '../harness/calls.ts';
 import * as must from '../harness/must.ts';
 import { heartbeatMs, realNode } from '../harness/settings.ts';
 import type { Harness } from '../harness/harness.ts';
@@ -74,8 +71,6 @@ export async function changeByNode(
   hasMajority: boolean,
 ): Promise<boolean> {
   const { harness } = peers;
-  const [before, ...others] = harness.judge.messages.voterConfigs;
-  const since = harness.peers.received.length;
   const withinMs = hasMajority ? changedMs : harness.paceMs;
   const endMs = harness.time.nowMs + withinMs;
   let status: number | undefined = leaderNotReady;
@@ -83,7 +78,7 @@ export async function changeByNode(
     status = await harness.client.requestMembers(withinMs, to.voters, to.learners);
     if (status === leaderNotReady) await harness.time.wait(heartbeatMs);
   }
-  checkConsecutiveConfigurations(harness.peers.rpcsSince(since), others.length === 0 ? before : undefined);
+  harness.judge.throwIfViolated();
   if (status !== 200) return true;
   const config = { voters: to.voters, outgoing: [] };
   peers.voterConfigs.push(config);
@@ -94,25 +89,6 @@ export async function changeByNode(
   const why = `because it acknowledged its own removal ${leavingMs} ms ago`;
   await must.notLead(harness, term, why, 'removed-leader-leaves');
   return false;
-}
-
-/**
- * Checks the configuration entries that the node has appended as leader. Throws `ViolationError` if a quorum
- * of one configuration can be disjoint from a quorum of the next.
- */
-function checkConsecutiveConfigurations(calls: readonly Call[], first: VoterConfig | undefined): void {
-  let before = first;
-  let last = 0;
-  for (const [index, configuration] of calls.flatMap(ownConfigurationsIn)) {
-    if (index <= last) continue;
-    last = index;
-    const next = voterConfigOf(configuration);
-    throwIfFound(before && checkQuorumsIntersect(realNode, before, next), {
-      expected: 'intersecting quorums',
-      isTimingIndependent: true,
-    });
-    before = next;
-  }
 }
 
 /**

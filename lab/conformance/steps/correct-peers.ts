@@ -9,15 +9,12 @@ import { urgentVoteRequest } from '../harness/actions.ts';
 import type { FakePeers } from '../harness/peers.ts';
 import { realNode } from '../harness/settings.ts';
 import type { Harness } from '../harness/harness.ts';
-import { checkAgainstCommits } from '../../check/invariants/messages/check-message.ts';
-import { Commits } from '../../check/invariants/messages/commits.ts';
 import { isQuorum, type VoterConfig } from '../../check/invariants/quorums.ts';
 import { isUpToDate } from '../../check/invariants/term-log.ts';
 import { ClientHistory } from './client-history.ts';
 import { isVoterIn, voterConfigOf } from './configurations.ts';
 import type { FakeLeader } from '../harness/fake-leader.ts';
 import { findLostEntry } from '../harness/log-end.ts';
-import { errorFor } from '../harness/outcome.ts';
 import { Replicator, withSafeCommitIndex } from './replicator.ts';
 import { StalledDisk } from './stalled-disk.ts';
 import type { Receivers, StepOf } from './steps.ts';
@@ -67,7 +64,6 @@ export class CorrectPeers {
   rejectedCatchUps = 0;
   readonly disk: StalledDisk;
   readonly #fakes: FakePeers;
-  readonly #commits = new Commits(0);
   #openWrites: OpenWrite[] = [];
   /** The index in `commands.writes` of the next unused write. */
   #nextWrite = 0;
@@ -95,6 +91,7 @@ export class CorrectPeers {
     this.voterConfigs = [...harness.judge.messages.voterConfigs];
     this.disk = new StalledDisk(harness);
     this.#fakes = harness.peers;
+    harness.judge.hasDurablePeers = true;
   }
 
   get leader(): FakeLeader | undefined {
@@ -112,7 +109,6 @@ export class CorrectPeers {
 
   async call(...args: Parameters<FakePeers['call']>): Promise<RpcResponse | undefined> {
     const [from, call, ...options] = args;
-    this.#commits.add(from, call);
     const matchIndex = this.leader?.term === call.term ? this.leader.matchIndex : 0;
     const request = withSafeCommitIndex(this.harness, call, matchIndex);
     const response = await this.#fakes.call(from, request, ...options);
@@ -127,14 +123,6 @@ export class CorrectPeers {
     if (type === 'RequestVote') this.#electionTerm = Math.max(this.#electionTerm, term);
     else if (type === 'TimeoutNow') this.successor = peer;
     else this.#nodeLeadership = { term, lastContactMs: this.harness.time.nowMs };
-  }
-
-  /** Records a violation if the node's RPC contradicts entries that earlier leaders have committed. */
-  compareWithCommits(call: Call): void {
-    this.#commits.add(realNode, call);
-    const [found] = checkAgainstCommits(this.#commits, realNode, call);
-    const expected = 'the entries that were committed before';
-    this.harness.judge.violation ??= errorFor(found, { expected, isTimingIndependent: true });
   }
 
   /** Adds voter configurations that the node may use from now on. */

@@ -65,7 +65,6 @@ export class NodeElections {
   }
 
   deliveryOf(to: NodeId, call: Call): Delivery {
-    this.#peers.compareWithCommits(call);
     const delivery = this.#chooseDelivery(to, call);
     if (delivery !== 'lost' && !isPreVote(call)) this.#peers.onReceived(to, call);
     return delivery;

@@ -30,6 +30,8 @@ const responseLine = z.object({ time, re: z.int(), answer: rpcResponseSchema, lo
 const messageLine = z.union([
   requestLine,
   responseLine,
+  /** The request with this `id` reached a running node. Only simulators know that, and they record it every time. */
+  z.object({ time, delivered: z.int() }),
   /**
    * The number of redundant heartbeats and responses since the previous line. They are counted but not
    * stored.

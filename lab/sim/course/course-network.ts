@@ -85,9 +85,12 @@ export class CourseNetwork {
         this.#capture({ time: time.nowNs(), re: id, answer: compactResponse(parsed) });
       this.#transmit(to, from, response, call && { request: call, isResponse: true }, lose, complete);
     };
-    this.#transmit(from, to, line, call && { request: call, isResponse: false }, lose, (copy) =>
-      to.isUp ? to.handle(copy, respond) : lose(),
-    );
+    this.#transmit(from, to, line, call && { request: call, isResponse: false }, lose, (copy) => {
+      if (to.isUp) {
+        observed.messages.push({ time: time.nowNs(), delivered: id });
+        to.handle(copy, respond);
+      } else lose();
+    });
   }
 
   #capture(line: MessageLine): void {

@@ -58,7 +58,10 @@ export class RpcConnections {
 
   #request(from: NodeId, to: NodeId, line: RpcRequest): Payload {
     const id = this.#requests.length;
-    const decode = (): readonly Message[] => decodeLine(this.#codecOf(to, from), { ...line, id });
+    const decode = (): readonly Message[] => {
+      if (isCall(line.type)) this.captured.push({ time: this.#time.nowNs(), delivered: id });
+      return decodeLine(this.#codecOf(to, from), { ...line, id });
+    };
     if (!isCall(line.type)) return { decode };
     const call = compactRequest(line as unknown as Call);
     this.#requests.push({ codec: this.#codecOf(from, to), id: line.id, call });

@@ -3,7 +3,7 @@
  * entries that the node acknowledged as a follower or replicated as the leader. Only a later leader may
  * overwrite them. The node's votes and vote requests are checked against the last of these entries.
  */
-import type { AppendEntries, Call } from '../../../formats/history/rpc.ts';
+import type { AppendEntries, Call, InstallSnapshot } from '../../../formats/history/rpc.ts';
 import { isUpToDate, type Position } from '../term-log.ts';
 import { positionsIn } from './rpc-facts.ts';
 
@@ -21,6 +21,8 @@ export class AcknowledgedLog {
   /** The term of the latest leader that sent a request to the node. */
   #leaderTerm = 0;
   #last: StoredEntry | undefined;
+  /** The last entry that must survive a restart. A leader may send entries before it persists them. */
+  #persisted: StoredEntry | undefined;
   /** The known terms of the entries, by index. */
   readonly #terms = new Map<number, number>();
 
@@ -34,10 +36,19 @@ export class AcknowledgedLog {
    */
   receives(request: Call): void {
     const { type, term } = request;
-    if ((type !== 'AppendEntries' && type !== 'InstallSnapshot') || term < this.#leaderTerm) return;
-    this.#leaderTerm = term;
-    if (this.#last === undefined || this.#last.leaderTerm === term) return;
-    if (type === 'InstallSnapshot' || this.#mayConflict(request, this.#last.index)) this.#last = undefined;
+    if (type !== 'AppendEntries' && type !== 'InstallSnapshot') return;
+    this.#leaderTerm = Math.max(this.#leaderTerm, term);
+    // Even a leader before `#leaderTerm` counts, because the later leader's requests may not have arrived.
+    if (this.#mayOverwrite(request, this.#persisted)) this.#persisted = undefined;
+    if (!this.#mayOverwrite(request, this.#last)) return;
+    this.#last = this.#persisted;
+    this.#terms.clear();
+  }
+
+  restarted(): void {
+    for (let index = this.#last?.index ?? 0; index > (this.#persisted?.index ?? 0); index -= 1)
+      if (!this.#terms.delete(index)) break;
+    this.#last = this.#persisted;
   }
 
   /** Records that the node acknowledged a request up to `matchIndex`. */
@@ -45,29 +56,48 @@ export class AcknowledgedLog {
     // Some followers report success for any request without entries, and their leaders conclude nothing from it.
     if (request.entries.length === 0) return;
     const lastIndex = request.prevLogIndex + request.entries.length;
-    // Ignore a response that covers only some of the entries. Also ignore it if a later leader has already
-    // contacted the node, because that leader may have overwritten the entries.
-    if (request.term >= this.#leaderTerm && matchIndex >= lastIndex)
-      this.#store(request, lastIndex, incarnation, false);
+    if (matchIndex < lastIndex) return;
+    const entry = this.#store(request, lastIndex, incarnation, false);
+    if (entry !== undefined) this.persisted(entry);
   }
 
   /** Records that this node, as leader, replicated its entries up to `matchIndex` to a follower. */
   replicates(request: AppendEntries, matchIndex: number, incarnation: number): void {
-    if (request.term >= this.#leaderTerm) this.#store(request, matchIndex, incarnation, true);
+    if (request.entries.length > 0) this.#store(request, matchIndex, incarnation, true);
   }
 
-  #store(request: AppendEntries, lastIndex: number, incarnation: number, wasLeader: boolean): void {
+  persisted(entry: StoredEntry): void {
+    this.#last = later(this.#last, entry);
+    this.#persisted = later(this.#persisted, entry);
+  }
+
+  #store(
+    request: AppendEntries,
+    lastIndex: number,
+    incarnation: number,
+    wasLeader: boolean,
+  ): StoredEntry | undefined {
+    // A later leader that has already contacted the node may have overwritten the entries.
+    if (request.term < this.#leaderTerm) return undefined;
     const positions = positionsIn(request);
     for (const { index, term } of positions) this.#terms.set(index, term);
-    const entry = positions.find(({ index }) => index === lastIndex);
-    if (entry !== undefined && (this.#last === undefined || !isUpToDate(this.#last, entry)))
-      this.#last = { ...entry, leaderTerm: request.term, incarnation, wasLeader };
+    const position = positions[lastIndex - request.prevLogIndex];
+    if (position === undefined) return undefined;
+    const entry = { ...position, leaderTerm: request.term, incarnation, wasLeader };
+    this.#last = later(this.#last, entry);
+    return entry;
   }
 
-  /** Returns whether the leader's log may differ from the node's at or before `lastIndex`. */
-  #mayConflict(request: AppendEntries, lastIndex: number): boolean {
+  /** Returns whether the request is from a later leader whose log may differ at or before the entry. */
+  #mayOverwrite(request: AppendEntries | InstallSnapshot, entry: StoredEntry | undefined): boolean {
+    if (entry === undefined || request.term <= entry.leaderTerm) return false;
+    if (request.type === 'InstallSnapshot') return true;
     return positionsIn(request).some(
-      ({ index, term }) => index <= lastIndex && this.#terms.get(index) !== term,
+      ({ index, term }) => index > 0 && index <= entry.index && this.#terms.get(index) !== term,
     );
   }
+}
+
+function later(known: StoredEntry | undefined, entry: StoredEntry): StoredEntry {
+  return known !== undefined && isUpToDate(known, entry) ? known : entry;
 }

@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import type { Status } from '../../../formats/history/history.ts';
 import type { MessageLine } from '../../../formats/history/messages.ts';
 import type { RpcResponse, Call, LogEntry } from '../../../formats/history/rpc.ts';
 import { checkCapture, type NodeEvent } from './check-capture.ts';
@@ -56,7 +57,7 @@ const rulesIn = (
   messages: readonly MessageLine[],
   events: readonly NodeEvent[] = [],
   initialConfig = first,
-) => checkCapture(messages, initialConfig, events).map(({ rule }) => rule);
+) => checkCapture(messages, initialConfig, events).violations.map(({ rule }) => rule);
 
 test('accepts an election followed by a commit on a majority', () => {
   const messages = captureOf(
@@ -74,8 +75,8 @@ test('forgets the term and votes of a node whose disk was wiped, and checks its 
     append('n1', 'n2', 5, [0, 0], [5], 0, { term: 5, success: true }),
   ];
   const after = [vote('n3', 'n2', 3, true), vote('n3', 'n2', 5, true)];
-  const stopped = { node: 'n2', timeNs: 3.5 };
-  const wiped = [{ ...stopped, isDiskWiped: true }];
+  const stopped = { node: 'n2', timeNs: 3.5, kind: 'down' as const };
+  const wiped = [{ ...stopped, kind: 'wiped' as const }];
   expect(rulesIn(captureOf(...before, ...after), [stopped])).toContain('term-remembered');
   expect(rulesIn(captureOf(...before, ...after), wiped)).toEqual([]);
   expect(rulesIn(captureOf(...before, ...after, vote('n1', 'n2', 5, true)), wiped)).toEqual([
@@ -85,7 +86,7 @@ test('forgets the term and votes of a node whose disk was wiped, and checks its 
   // before and after the wipe.
   const beats = captureOf(...before, append('n1', 'n2', 5, [0, 0], [], 0));
   const responded = [...beats, { time: 6, re: 2, answer: { term: 3, success: false } }];
-  expect(rulesIn(responded, [{ ...stopped, timeNs: 5, isDiskWiped: true }])).toEqual([]);
+  expect(rulesIn(responded, [{ ...stopped, timeNs: 5, kind: 'wiped' as const }])).toEqual([]);
 });
 
 test('treats the entries that candidates have before the first election as committed', () => {
@@ -118,7 +119,7 @@ test('counts an acknowledgement of a repeated heartbeat', () => {
 test('reports a second vote in a term, under a different rule after a restart', () => {
   const messages = captureOf(vote('n1', 'n2', 1, true), vote('n3', 'n2', 1, true));
   expect(rulesIn(messages)).toEqual(['one-vote-a-term']);
-  expect(rulesIn(messages, [{ node: 'n2', timeNs: 2 }])).toEqual(['votes-remembered']);
+  expect(rulesIn(messages, [{ node: 'n2', timeNs: 2, kind: 'down' as const }])).toEqual(['votes-remembered']);
 });
 
 test('does not count a pre-vote as a vote', () => {
@@ -160,7 +161,7 @@ test('success for a request without entries does not show that the follower has 
 test('a candidate may lose its own vote in a restart, unless it has led or responded in that term', () => {
   const campaign = vote('n1', 'n2', 1, true);
   const rulesAfter = (...before: readonly Rpc[]) => {
-    const restart = { node: 'n1', timeNs: captureOf(...before).length };
+    const restart = { node: 'n1', timeNs: captureOf(...before).length, kind: 'down' as const };
     return rulesIn(captureOf(...before, vote('n3', 'n1', 1, true)), [restart]);
   };
   expect(rulesAfter(campaign)).toEqual([]);
@@ -271,7 +272,7 @@ test('reports a later leader that is missing a committed entry', () => {
     vote('n3', 'n1', 2, true),
     append('n3', 'n1', 2, [0, 0], [2], 0),
   );
-  expect(rulesIn(messages)).toEqual(['leader-completeness']);
+  expect(rulesIn(messages)).toEqual(['votes-for-newer-logs', 'leader-completeness']);
 });
 
 test('ignores a late acknowledgement to an earlier leader', () => {
@@ -279,7 +280,7 @@ test('ignores a late acknowledgement to an earlier leader', () => {
   const messages: readonly MessageLine[] = [
     ...captureOf(vote('n1', 'n2', 1, true), vote('n3', 'n1', 2, true)),
     { time: 10, id: 10, from: 'n1', to: 'n2', call: late },
-    { time: 11, id: 11, from: 'n3', to: 'n2', call: { ...late, term: 2 } },
+    { time: 11, id: 11, from: 'n3', to: 'n2', call: append('n3', 'n2', 2, [0, 0], [2], 0).call },
     { time: 12, re: 10, answer: { term: 1, success: true } },
     ...captureOf(vote('n3', 'n2', 3, true)).map((line) => ({ ...line, time: 13 })),
   ];
@@ -299,7 +300,7 @@ describe('a candidate in a joint configuration', () => {
       ...voters.map(request),
       append('n3', 'n1', 2, [2, 1], [], 0),
     );
-  const reported = { node: 'n3', timeNs: 2, configIndex: 2 };
+  const reported = { node: 'n3', timeNs: 2, kind: 'configuration' as const, configIndex: 2 };
 
   test('needs a majority of both the old and the new voters', () => {
     expect(rulesIn(rpcs('n2'), [reported])).toEqual(['elected-by-quorum']);
@@ -308,7 +309,7 @@ describe('a candidate in a joint configuration', () => {
 
   test('may use the previous configuration if it never reported the joint one, or has restarted since', () => {
     expect(rulesIn(rpcs('n2'))).toEqual([]);
-    expect(rulesIn(rpcs('n2'), [reported, { node: 'n3', timeNs: 2 }])).toEqual([]);
+    expect(rulesIn(rpcs('n2'), [reported, { node: 'n3', timeNs: 2, kind: 'down' as const }])).toEqual([]);
   });
 });
 
@@ -318,12 +319,14 @@ test('keeps a configuration usable when an older snapshot repeats it with a lowe
   const older = { ...call, offset: 0, data: '', done: true, configuration: { ...configuration, index: 0 } };
   const messages = captureOf(
     vote('n1', 'n2', 1, true),
-    append('n1', 'n2', 1, [0, 0], [1, { term: 1, configuration }], 0),
+    append('n1', 'n3', 1, [0, 0], [1, { term: 1, configuration }], 0),
     vote('n3', 'n1', 2, true),
     { from: 'n3', to: 'n2', call: older },
     append('n3', 'n2', 2, [2, 1], [], 0),
   );
-  expect(rulesIn(messages, [{ node: 'n3', timeNs: 2, configIndex: 2 }])).toEqual([]);
+  expect(
+    rulesIn(messages, [{ node: 'n3', timeNs: 2, kind: 'configuration' as const, configIndex: 2 }]),
+  ).toEqual([]);
 });
 
 test('lets a single voter commit each change by itself, before any other node has it', () => {
@@ -341,7 +344,7 @@ describe('an entry that a node has acknowledged', () => {
     to: 'n3',
     call: { type: 'RequestVote', term, lastLogIndex, lastLogTerm: 1 },
   });
-  const restart = { node: 'n2', timeNs: 6 };
+  const restart = { node: 'n2', timeNs: 6, kind: 'down' as const };
 
   test('must be in its log when it requests votes', () => {
     expect(rulesIn(captureOf(...elected, requestsVote(2)))).toEqual([]);
@@ -366,4 +369,138 @@ describe('an entry that a node has acknowledged', () => {
 test('reports a leader that sends an entry of a later term than its own', () => {
   const won = [vote('n1', 'n2', 1, true), vote('n1', 'n3', 1, true)];
   expect(rulesIn(captureOf(...won, append('n1', 'n2', 1, [0, 0], [1, 2], 0)))).toEqual(['entries-keep-term']);
+});
+
+const ok = (term: number, matchIndex?: number): RpcResponse => ({ term, success: true, matchIndex });
+const campaign = (from: string, term: number, lastLogIndex: number, lastLogTerm: number): Rpc => ({
+  from,
+  to: 'n3',
+  call: { type: 'RequestVote', term, lastLogIndex, lastLogTerm },
+});
+/** n1 leads term 1, and n2 has acknowledged its first entry. */
+const replicated = [vote('n1', 'n2', 1, true), append('n1', 'n2', 1, [0, 0], [1], 0, ok(1))];
+
+describe('after n1 has replicated an entry to n2', () => {
+  const n2Leads = vote('n2', 'n3', 2, true, 1);
+  const config = (term: number, ...voters: string[]): LogEntry => ({
+    term,
+    configuration: { voters, learners: [] },
+  });
+  const [four, five] = [
+    [...first.voters, 'n4'],
+    [...first.voters, 'n4', 'n5'],
+  ];
+  const withCommand = (command: string) => append('n1', 'n2', 1, [1, 1], [{ term: 1, command }], 0);
+
+  test.each<[string, string[], Rpc[]]>([
+    [
+      'a candidate accepts entries of its former leader',
+      ['earlier-terms-ignored'],
+      [campaign('n2', 2, 1, 1), append('n1', 'n2', 1, [1, 1], [1], 0, ok(2))],
+    ],
+    [
+      'a candidate’s earlier acknowledgement is paired with a repeated request',
+      [],
+      [campaign('n2', 2, 1, 1), append('n1', 'n2', 1, [0, 0], [1], 0, ok(1))],
+    ],
+    ['a candidate votes in an earlier term', ['earlier-terms-ignored'], [campaign('n3', 5, 0, 0), n2Leads]],
+    [
+      'a follower accepts entries after a gap',
+      ['agrees-before-appending'],
+      [append('n1', 'n3', 1, [1, 1], [1], 0, ok(1))],
+    ],
+    [
+      'a follower rejects a gap with a lower match index',
+      [],
+      [append('n1', 'n3', 1, [1, 1], [1], 0, ok(1, 0))],
+    ],
+    [
+      'a follower acknowledges more than was sent',
+      ['acknowledges-the-leaders'],
+      [append('n1', 'n3', 1, [0, 0], [1], 0, ok(1, 2))],
+    ],
+    ['a candidate claims an entry that it never received', ['tells-its-log'], [campaign('n2', 2, 2, 1)]],
+    ['a former leader claims entries that it never sent', [], [campaign('n1', 2, 9, 1)]],
+    [
+      'a leader sends an entry that it never received',
+      ['log-matching'],
+      [n2Leads, append('n2', 'n3', 2, [1, 1], [1], 0)],
+    ],
+    [
+      'a leader gives an entry its own term',
+      ['entries-keep-term'],
+      [n2Leads, append('n2', 'n3', 2, [0, 0], [2], 0)],
+    ],
+    ['a leader changes a command', ['log-matching'], ['{"a":1}', '{"a":2}'].map(withCommand)],
+    [
+      'a command’s fields change their order',
+      [],
+      ['{"a":1,"b":2}', '{"b":2,"a":1}', '{"b":2,'].map(withCommand),
+    ],
+    [
+      'a leader adds two voters at once',
+      ['quorums-intersect'],
+      [append('n1', 'n2', 1, [1, 1], [config(1, ...five)], 0)],
+    ],
+    [
+      'a leader starts two changes',
+      ['one-change-at-a-time'],
+      [append('n1', 'n2', 1, [1, 1], [config(1, ...four), config(1, ...five)], 0)],
+    ],
+    [
+      'a new leader changes the voters on top of a committed log',
+      [],
+      [n2Leads, append('n2', 'n3', 2, [1, 1], [config(2, ...four)], 0)],
+    ],
+  ])('%s: %j', (_, rules, rpcs) => {
+    expect(rulesIn(captureOf(...replicated, ...rpcs))).toEqual(rules);
+  });
+
+  test('n1 must keep the entry in a restart only if its commit relied on that copy', () => {
+    const rulesAfter = (...rpcs: readonly Rpc[]) => {
+      const messages = captureOf(...replicated, ...rpcs, campaign('n1', 2, 0, 0));
+      return rulesIn(messages, [{ kind: 'down', node: 'n1', timeNs: messages.length - 1 }]);
+    };
+    const commit = append('n1', 'n2', 1, [1, 1], [], 1);
+    expect(rulesAfter()).toEqual([]);
+    expect(rulesAfter(commit)).toEqual(['log-remembered']);
+    expect(rulesAfter(append('n1', 'n3', 1, [0, 0], [1], 0, ok(1)), commit)).toEqual([]);
+  });
+
+  test.each<[string, Partial<Status>, string[]]>([
+    ['n2', { commitIndex: 1, appliedIndex: 1 }, []],
+    ['n2', { commitIndex: 2 }, ['follower-commit']],
+    ['n1', { role: 'leader', commitIndex: 2 }, ['committed-on-quorum']],
+    ['n3', { commitIndex: 1 }, []],
+    ['n3', { commitIndex: 1, appliedIndex: 1 }, ['follower-commit']],
+    ['n2', { term: 0 }, ['term-remembered']],
+    ['n3', { term: 0 }, []],
+  ])('%s restarts and reports %j: %j', (node, fields, rules) => {
+    const status: Status = { id: node, role: 'follower', term: 1, leader: null, features: [], ...fields };
+    const commit = append('n1', 'n2', 1, [1, 1], [], 1);
+    const kinds = ['down', 'status-requested', 'status-received'] as const;
+    const events = kinds.map((kind) => ({ kind, node, status, timeNs: 5 }));
+    expect(rulesIn(captureOf(...replicated, commit, commit), events)).toEqual(rules);
+  });
+
+  test('a held request is stale only if it is known to have arrived after the new term began', () => {
+    const sent = captureOf(...replicated, append('n1', 'n2', 1, [1, 1], [1], 0), campaign('n2', 2, 1, 1));
+    const accepted = { time: 9, re: 2, answer: ok(2) };
+    const held = sent.flatMap((line) =>
+      'call' in line && line.id !== 2 ? [line, { time: line.time, delivered: line.id }] : line,
+    );
+    const delivery = { time: 8, delivered: 2 };
+    expect(rulesIn([...sent, accepted])).toEqual([]);
+    expect(rulesIn([...held, delivery, accepted])).toEqual(['earlier-terms-ignored']);
+    expect(rulesIn([...held.toSpliced(-2, 0, delivery), delivery, accepted])).toEqual([]);
+  });
+
+  test('a leader may overwrite the entry although a later leader’s heartbeat is on its way', () => {
+    const rpcs = [
+      append('n1', 'n2', 3, [0, 0], [], 0),
+      append('n3', 'n2', 2, [1, 2], [], 0),
+      campaign('n2', 4, 0, 0),
+    ];
+    expect(rulesIn(captureOf(...replicated, ...rpcs))).not.toContain('truncates-conflicts-only');
+  });
 });

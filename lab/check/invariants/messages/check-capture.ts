@@ -1,29 +1,21 @@
-/** Checks all captured messages of a run against the invariants. */
-import type { NodeId } from '../../../formats/history/history.ts';
+/** Checks all captured messages and statuses of a run against the invariants. */
+import type { NodeId, Status } from '../../../formats/history/history.ts';
 import type { MessageLine } from '../../../formats/history/messages.ts';
 import type { RaftRuleName } from '../catalogue.ts';
 import type { VoterConfig } from '../quorums.ts';
-import { checkOneLeaderPerTerm } from '../rules/elections.ts';
 import type { Violation } from '../violation.ts';
-import { checkAgainstCommits, checkSender } from './check-message.ts';
-import { UsableConfigurations } from './configurations.ts';
-import { MessageIndex, type IndexedMessage } from './message-index.ts';
+import { checkMessage } from './check-message.ts';
+import { checkReportedCommit, checkReportedTerm } from './check-status.ts';
+import { Configurations, UsableConfigurations } from './configurations.ts';
+import { MessageIndex } from './message-index.ts';
 
-/**
- * An observation of a node that does not come from its messages: the node either reported a configuration or
- * stopped.
- */
-export interface NodeEvent {
-  readonly node: NodeId;
-  readonly timeNs: number;
-  /**
-   * The log index of the committed configuration that the node reported, or undefined if the node stopped.
-   * The node cannot go back to an earlier configuration until it restarts.
-   */
-  readonly configIndex?: number;
-  /** Whether the lab wiped the disk of the stopped node. */
-  readonly isDiskWiped?: boolean;
-}
+/** An observation of a node that does not come from its messages. */
+export type NodeEvent = { readonly node: NodeId; readonly timeNs: number } & (
+  | { readonly kind: 'down' | 'up' | 'wiped' | 'failing-disk' | 'unseen-snapshots' }
+  /** The node reported a committed configuration. It cannot go back to an earlier one until it restarts. */
+  | { readonly kind: 'configuration'; readonly configIndex: number }
+  | { readonly kind: 'status-requested' | 'status-received'; readonly status: Status }
+);
 
 /**
  * The rules that can still be checked after a gap in the capture, because the captured messages themselves
@@ -42,74 +34,73 @@ const soundAfterGap: ReadonlySet<RaftRuleName> = new Set([
  * Replays the captured messages, and returns the first violation of each rule by each node, in order of time.
  *
  * @param events what the lab observed about the nodes, sorted by time
- * @param complete an index of all of `lines`. The replay needs it to look ahead, because a leader can use a
- * configuration before sending it.
  */
 export function checkCapture(
   lines: readonly MessageLine[],
   initialConfig: VoterConfig,
   events: readonly NodeEvent[],
-  complete = MessageIndex.of(lines),
-): readonly Violation[] {
-  const usable = new UsableConfigurations(initialConfig, complete.configurations);
+): { readonly violations: readonly Violation[]; readonly index: MessageIndex } {
+  // Look ahead, because a leader can use a configuration before it sends it.
+  const configurations = new Configurations();
+  for (const [at, line] of lines.entries()) if ('call' in line) configurations.add(line.call, at);
+  const usable = new UsableConfigurations(initialConfig, configurations);
   const index = new MessageIndex({
     isTracked: () => true,
     voterConfigs: usable.configs,
-    initialEntries: countInitialEntries(complete),
+    initialEntries: countInitialEntries(lines),
+    hasDeliveries: lines.some((line) => 'delivered' in line),
+    isCompact: true,
   });
-  const violations = new Map<string, Violation>();
+  const [inMessages, inStatuses] = [new Map<string, Violation>(), new Map<string, Violation>()];
+  const keep = (found: Map<string, Violation>, violation: Violation | undefined, atNs: number): void => {
+    if (violation === undefined || (index.hasGap && !soundAfterGap.has(violation.rule))) return;
+    const key = `${violation.node} ${violation.rule}`;
+    if (!found.has(key)) found.set(key, { ...violation, atNs });
+  };
   const pendingEvents = events.values();
   let event = pendingEvents.next().value;
-  for (const line of lines) {
-    for (; event !== undefined && event.timeNs <= line.time; event = pendingEvents.next().value)
-      applyEvent(index, usable, event);
-    if ('call' in line) usable.advanceTo(index.messages.length);
+  for (const [at, line] of lines.entries()) {
+    usable.advanceTo(at);
+    // A gap may have begun at any time since the previous line, so it comes before the events of that time.
+    if (!('unheard' in line))
+      for (; event !== undefined && event.timeNs <= line.time; event = pendingEvents.next().value)
+        keep(inStatuses, applyEvent(index, usable, event), event.timeNs);
     const message = index.addLine(line);
     if (message === undefined) continue;
-    for (const violation of checkMessage(index, message)) {
-      const key = `${violation.node} ${violation.rule}`;
-      if (violations.has(key) || (index.hasGap && !soundAfterGap.has(violation.rule))) continue;
-      violations.set(key, { ...violation, atNs: line.time });
-    }
+    for (const violation of checkMessage(index, message)) keep(inMessages, violation, line.time);
   }
-  return [...violations.values()];
-}
-
-function checkMessage(index: MessageIndex, message: IndexedMessage): readonly Violation[] {
-  const { exchange, response } = message;
-  if (response !== undefined) return checkSender(index, message);
-  const { from, request } = exchange;
-  const { type, term } = request;
-  const violations = [...checkSender(index, message), ...checkAgainstCommits(index.commits, from, request)];
-  // Check for two leaders in one term only if the capture has a gap. Otherwise the vote count has already
-  // shown that one of them was not elected.
-  if (type !== 'AppendEntries' || !index.hasGap) return violations;
-  const secondLeader = checkOneLeaderPerTerm(from, term, index.commits.firstLeaderOf(term) ?? from);
-  return secondLeader === undefined ? violations : [...violations, secondLeader];
+  // A message is the better evidence: reports can show it, and find the line that sent it.
+  return { violations: [...(inMessages.size > 0 ? inMessages : inStatuses).values()], index };
 }
 
 function applyEvent(
   index: MessageIndex,
   usable: UsableConfigurations,
-  { node, configIndex, isDiskWiped = false }: NodeEvent,
-): void {
-  const state = index.node(node);
-  if (isDiskWiped) state.diskWiped();
-  if (configIndex === undefined) state.restarted();
-  else if (usable.hasIndex(configIndex)) state.usesConfig(configIndex);
+  event: NodeEvent,
+): Violation | undefined {
+  const { kind } = event;
+  const state = index.node(event.node);
+  if (kind === 'status-requested') return checkReportedTerm(state, event.status.term);
+  if (kind === 'status-received') return checkReportedCommit(index, state, event.status);
+  if (kind === 'wiped') state.diskWiped();
+  if (kind === 'wiped' || kind === 'down') state.restarted();
+  if (kind === 'up') state.forgetUnpersisted();
+  if (kind === 'failing-disk') state.keepsOwnEntries = false;
+  if (kind === 'unseen-snapshots') state.hasUnseenSource = true;
+  if (kind === 'configuration' && usable.hasIndex(event.configIndex)) state.usesConfig(event.configIndex);
+  return undefined;
 }
 
 /**
  * Returns the number of entries that every log starts with. No node can append entries before the first
  * leader is elected, so this is the `lastLogIndex` in the earliest vote requests.
  */
-function countInitialEntries({ messages }: MessageIndex): number {
+function countInitialEntries(lines: readonly MessageLine[]): number {
   let count = 0;
-  for (const {
-    exchange: { request },
-  } of messages) {
-    if (request.type !== 'RequestVote') break;
-    count = Math.max(count, request.lastLogIndex);
+  for (const line of lines) {
+    if (!('call' in line)) continue;
+    if (line.call.type !== 'RequestVote') break;
+    count = Math.max(count, line.call.lastLogIndex);
   }
   return count;
 }

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { RpcResponse, AppendEntries, Call, RequestVote } from '../../../formats/history/rpc.ts';
-import { checkResentCommands, checkSender } from './check-message.ts';
+import { checkMessage } from './check-message.ts';
 import { MessageIndex, type IndexedMessage } from './message-index.ts';
 
 const appendOf = (command?: unknown): AppendEntries => ({
@@ -22,10 +22,9 @@ const voteRequest = (term: number, lastLogIndex: number): RequestVote => ({
 function leader() {
   const index = new MessageIndex({ isTracked: (node) => node === 'n1', voterConfigs: [], initialEntries: 0 });
   const node = index.node('n1');
-  node.keepsOwnEntries = true;
   const rules: string[] = [];
   const check = (message: IndexedMessage): void => {
-    rules.push(...checkSender(index, message).map(({ rule }) => rule));
+    rules.push(...checkMessage(index, message).map(({ rule }) => rule));
   };
   /** Adds a request to the index and checks it. Returns a function that adds and checks its response. */
   const send = (from: string, to: string, request: Call) => {
@@ -94,13 +93,9 @@ test.each([
   [{ id: 7, put: { value: [1, 2], key: 'x' } }, []],
   [{ id: 7, put: { value: [2, 1], key: 'x' } }, ['log-matching']],
 ])('ignores the order of fields when a command is sent again: %j violates %j', (command, expected) => {
-  const index = new MessageIndex();
-  index.addRequest({
-    from: 'n2',
-    to: 'n1',
-    request: appendOf({ put: { key: 'x', value: [1, 2] }, id: 7 }),
-    timeNs: 0,
-  });
-  const { exchange } = index.addRequest({ from: 'n1', to: 'n3', request: appendOf(command), timeNs: 1 });
-  expect(checkResentCommands(index, exchange).map(({ rule }) => rule)).toEqual(expected);
+  const { rules, send } = leader();
+  const second = { prevLogIndex: 1, prevLogTerm: 1 };
+  send('n1', 'n2', { ...appendOf({ put: { key: 'x', value: [1, 2] }, id: 7 }), ...second });
+  send('n1', 'n3', { ...appendOf(command), ...second });
+  expect(rules).toEqual(expected);
 });

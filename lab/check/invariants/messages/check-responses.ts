@@ -57,7 +57,7 @@ export type OperatorResponse = TransferResponse | ChangeResponse;
  * The maximum difference between message timestamps and history timestamps, if the offset between their
  * clocks had to be estimated.
  */
-const estimatedClockErrorNs = 1e6;
+export const estimatedClockErrorNs = 1e6;
 
 interface Capture {
   readonly timeline: Timeline;

@@ -2,7 +2,8 @@
 import type { NodeId } from '../../../formats/history/history.ts';
 import type { Call } from '../../../formats/history/rpc.ts';
 import type { CommittedEntry } from '../rules/commits.ts';
-import { positionsIn } from './rpc-facts.ts';
+import type { Position } from '../term-log.ts';
+import { lastPositionIn, positionsIn } from './rpc-facts.ts';
 
 /** What the leader of one term has sent. */
 interface SentLog {
@@ -13,12 +14,26 @@ interface SentLog {
 }
 
 export class Commits {
+  readonly initialIndex: number;
   #highestIndex: number;
+  #firstLeaderTerm = Infinity;
+  readonly #lastIndexes = new Map<string, number>();
   readonly #entries = new Map<number, CommittedEntry>();
   readonly #logsByTerm = new Map<number, SentLog>();
 
   constructor(initialIndex: number) {
+    this.initialIndex = initialIndex;
     this.#highestIndex = initialIndex;
+  }
+
+  /** Returns whether a log can start with this entry, so that no leader needs to send it. */
+  isInitial({ index, term }: Position): boolean {
+    return index <= this.initialIndex || term < this.#firstLeaderTerm;
+  }
+
+  /** Returns the highest log index that a node has mentioned in its requests of a term. */
+  lastIndexSentBy(node: NodeId, term: number): number {
+    return this.#lastIndexes.get(`${node} ${term}`) ?? 0;
   }
 
   /**
@@ -49,8 +64,12 @@ export class Commits {
   }
 
   add(from: NodeId, request: Call): void {
+    const { term } = request;
+    const lastIndex = Math.max(this.lastIndexSentBy(from, term), lastPositionIn(request).index);
+    this.#lastIndexes.set(`${from} ${term}`, lastIndex);
     if (request.type !== 'AppendEntries') return;
-    const { term, leaderCommit } = request;
+    const leaderCommit = Math.min(request.leaderCommit, lastIndex);
+    this.#firstLeaderTerm = Math.min(this.#firstLeaderTerm, term);
     const log = this.#logsByTerm.get(term) ?? {
       firstLeader: from,
       terms: new Map<number, number>(),

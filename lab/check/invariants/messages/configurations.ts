@@ -10,7 +10,7 @@ interface LoggedVoterConfig extends VoterConfig {
 interface SentConfiguration {
   readonly config: LoggedVoterConfig;
   /**
-   * The earliest position in `MessageIndex.messages` at which a leader may be using this configuration. A
+   * The earliest position among the messages at which a leader may be using this configuration. A
    * leader can use a configuration before sending it, so the position is that of the first message with the
    * previous configuration.
    */
@@ -23,7 +23,7 @@ export class Configurations {
   readonly #seen = new Set<string>();
   #lastMessageNumber = 0;
 
-  /** @param messageNumber the position of the request in `MessageIndex.messages` */
+  /** @param messageNumber the position of the request among the messages */
   add(request: Call, messageNumber: number): void {
     for (const config of configsIn(request)) {
       const key = JSON.stringify(config);
@@ -87,6 +87,9 @@ function configsIn(request: Call): readonly LoggedVoterConfig[] {
 
 function configAt(index: number, configuration: Configuration | undefined): readonly LoggedVoterConfig[] {
   if (configuration === undefined) return [];
-  const { voters, joint } = configuration;
-  return [{ voters: voters.toSorted(), outgoing: (joint?.outgoing ?? []).toSorted(), index }];
+  return [{ ...sortedVoters(configuration), index }];
+}
+
+export function sortedVoters({ voters, joint }: Configuration): VoterConfig {
+  return { voters: voters.toSorted(), outgoing: (joint?.outgoing ?? []).toSorted() };
 }

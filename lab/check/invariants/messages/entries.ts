@@ -20,19 +20,20 @@ export interface SentEntry extends Position {
 export class Entries {
   /** All entries, in the order in which they were first sent. */
   readonly #all: SentEntry[] = [];
-  /**
-   * The entries by log index and term. Faulty nodes may send different contents for the same index and term.
-   */
-  readonly #versions = new Map<string, SentEntry[]>();
+  /** The entries by log index. Faulty nodes may send different contents for the same index and term. */
+  readonly #versions = new Map<number, SentEntry[]>();
 
-  add(sender: NodeId, request: Call, timeNs: number): void {
-    if (request.type !== 'AppendEntries') return;
+  /** Returns the entries of the request that no node has sent before. */
+  add(sender: NodeId, request: Call, timeNs: number): readonly SentEntry[] {
+    if (request.type !== 'AppendEntries') return [];
+    const known = this.#all.length;
     let previous: Position = { index: request.prevLogIndex, term: request.prevLogTerm };
     for (const entry of request.entries) {
       const position = { index: previous.index + 1, term: entry.term };
-      const versions = this.#versions.get(keyOf(position)) ?? [];
-      this.#versions.set(keyOf(position), versions);
-      const existing = versions.find((version) => hasSameContent(version.entry, entry));
+      const versions = this.#versions.get(position.index) ?? [];
+      const existing = versions.find(
+        (version) => version.term === entry.term && hasSameContent(version.entry, entry),
+      );
       if (existing === undefined) {
         const isSendersOwn = entry.term === request.term;
         const sent = {
@@ -44,16 +45,17 @@ export class Entries {
           timeNs,
           leaderTerms: new Set([request.term]),
         };
-        versions.push(sent);
+        this.#versions.set(position.index, [...versions, sent]);
         this.#all.push(sent);
       } else existing.leaderTerms.add(request.term);
       previous = position;
     }
+    return this.#all.slice(known);
   }
 
   /** Returns the first entry that was sent with this log index and term. */
   at(position: Position): SentEntry | undefined {
-    return this.#versions.get(keyOf(position))?.[0];
+    return this.#versions.get(position.index)?.find(({ term }) => term === position.term);
   }
 
   /** Returns the log from `afterIndex + 1` to `last`, or undefined if one of these entries was never sent. */
@@ -107,12 +109,18 @@ export const votersKey = (voters: readonly NodeId[]): string => voters.toSorted(
 
 const keyOf = ({ index, term }: Position): string => `${index}/${term}`;
 
-export function hasSameCommand({ command: a = null }: LogEntry, { command: b = null }: LogEntry): boolean {
-  return isSameJson(a, b);
+/**
+ * @param isCompact whether the commands are JSON text, as in `messages.jsonl`. Truncated text proves nothing,
+ * because the order of its fields may differ.
+ */
+export function mayHaveSameCommand(a: LogEntry, b: LogEntry, isCompact: boolean): boolean {
+  if (!isCompact) return isSameJson(a.command, b.command);
+  const [one, other] = [a, b].map(({ command }) => (typeof command === 'string' ? parseJson(command) : null));
+  return one === undefined || other === undefined || isSameJson(one, other);
 }
 
 function hasSameContent(a: LogEntry, b: LogEntry): boolean {
-  return hasSameCommand(a, b) && isSameJson(a.configuration, b.configuration);
+  return isSameJson(a.command, b.command) && isSameJson(a.configuration, b.configuration);
 }
 
 /**

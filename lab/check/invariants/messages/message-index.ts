@@ -9,8 +9,9 @@ import type { RpcResponse, Call } from '../../../formats/history/rpc.ts';
 import type { VoterConfig } from '../quorums.ts';
 import { Commits } from './commits.ts';
 import { Configurations } from './configurations.ts';
-import { Entries } from './entries.ts';
-import { NodeState, type NodeSnapshot, type RequestNews } from './node-state.ts';
+import { Entries, type SentEntry } from './entries.ts';
+import { NodeState, type Arrival, type RequestNews } from './node-state.ts';
+import { commitIndexIn } from './rpc-facts.ts';
 import { Timeline } from './timeline.ts';
 
 interface CapturedRequest {
@@ -37,8 +38,11 @@ export interface Exchange extends CapturedRequest {
   readonly responses: CapturedResponse[];
   /** What the request revealed about its sender. Undefined if the index does not track the sender's state. */
   readonly news?: RequestNews | undefined;
-  /** The known state of the receiver when the request was sent. Undefined if the index does not track it. */
-  readonly receiverBefore?: NodeSnapshot | undefined;
+  /** The entries of the request that no node had sent before. */
+  readonly newEntries: readonly SentEntry[];
+  /** The known state of the receiver before it could handle the request. Undefined if it is not tracked. */
+  receiverBefore: Arrival | undefined;
+  deliveries: number;
 }
 
 /** The request of `exchange` or, if `response` is set, one of its responses. */
@@ -57,6 +61,10 @@ interface Tracking {
   readonly voterConfigs: readonly VoterConfig[];
   /** The number of entries that every log starts with. They count as committed. */
   readonly initialEntries: number;
+  /** Whether deliveries are recorded. If not, a request may arrive at any time after it was sent. */
+  readonly hasDeliveries?: boolean;
+  /** Whether the requests are in the form of `compactRequest`. */
+  readonly isCompact?: boolean;
 }
 
 const noTracking: Tracking = { isTracked: () => false, voterConfigs: [], initialEntries: 0 };
@@ -71,13 +79,13 @@ export class MessageIndex {
   readonly exchanges: Exchange[] = [];
   readonly entries = new Entries();
   readonly timeline = new Timeline();
-  readonly #tracking: Tracking;
+  readonly tracking: Tracking;
   readonly #nodes = new Map<NodeId, NodeState>();
   readonly #exchangesById = new Map<number, Exchange>();
   #gapNs = Infinity;
 
   constructor(tracking = noTracking) {
-    this.#tracking = tracking;
+    this.tracking = tracking;
     this.commits = new Commits(tracking.initialEntries);
   }
 
@@ -98,7 +106,7 @@ export class MessageIndex {
 
   /** Returns the state of a tracked node. */
   node(name: NodeId): NodeState {
-    const state = this.#nodes.get(name) ?? new NodeState(name, this.#tracking.voterConfigs, this.commits);
+    const state = this.#nodes.get(name) ?? new NodeState(name, this.tracking.voterConfigs, this.commits);
     this.#nodes.set(name, state);
     return state;
   }
@@ -113,6 +121,7 @@ export class MessageIndex {
       this.#exchangesById.set(id, message.exchange);
       return message;
     }
+    if ('delivered' in line) this.#deliver(this.#exchangesById.get(line.delivered));
     if (!('answer' in line)) return undefined;
     const exchange = this.#exchangesById.get(line.re);
     return (
@@ -121,15 +130,27 @@ export class MessageIndex {
   }
 
   addRequest(captured: CapturedRequest): IndexedMessage {
-    const { from, to, request, timeNs } = captured;
+    const { from, to, request, timeNs, isLost = false } = captured;
     const news = this.#tracked(from)?.sendsRequest(request);
-    const receiverBefore = this.#tracked(to)?.receivesRequest(from, request);
-    const exchange = { ...captured, responses: [], news, receiverBefore };
+    const newEntries = this.hasGap ? [] : this.entries.add(from, request, timeNs);
+    const exchange: Exchange = {
+      from,
+      to,
+      request,
+      timeNs,
+      isLost,
+      responses: [],
+      news,
+      newEntries,
+      receiverBefore: undefined,
+      deliveries: 0,
+    };
     this.commits.add(from, request);
+    this.commits.advanceTo(commitIndexIn(request));
+    if (this.tracking.hasDeliveries !== true) this.#deliver(exchange);
     this.configurations.add(request, this.messages.length);
     if (!this.hasGap) {
       this.exchanges.push(exchange);
-      this.entries.add(from, request, timeNs);
       this.timeline.addRequest(from, request, timeNs);
     }
     return this.#record({ exchange, timeNs });
@@ -147,8 +168,16 @@ export class MessageIndex {
     return this.#record({ exchange, response, timeNs });
   }
 
+  #deliver(exchange: Exchange | undefined): void {
+    if (exchange === undefined) return;
+    const arrival = this.#tracked(exchange.to)?.receivesRequest(exchange.from, exchange.request);
+    // The next response may still belong to an earlier delivery.
+    if (exchange.responses.length >= exchange.deliveries) exchange.receiverBefore = arrival;
+    exchange.deliveries += 1;
+  }
+
   #tracked(name: NodeId): NodeState | undefined {
-    return this.#tracking.isTracked(name) ? this.node(name) : undefined;
+    return this.tracking.isTracked(name) ? this.node(name) : undefined;
   }
 
   #record(message: IndexedMessage): IndexedMessage {

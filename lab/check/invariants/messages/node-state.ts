@@ -1,10 +1,16 @@
-/** Tracks the state of one node, inferred from the messages that it sends and receives. */
+/**
+ * Tracks what one node has promised in its messages: its term, its votes and the entries that it acknowledged.
+ * A node may create a request long before it sends it. It creates a response after the request has arrived, so
+ * only a response can be compared with everything that the node sent earlier.
+ */
 import type { NodeId } from '../../../formats/history/history.ts';
 import type { RpcResponse, AppendEntries, Call } from '../../../formats/history/rpc.ts';
 import { isQuorum, type VoterConfig } from '../quorums.ts';
+import type { Position } from '../term-log.ts';
 import { AcknowledgedLog, type StoredEntry } from './acknowledged-log.ts';
 import type { Commits } from './commits.ts';
-import { commitIndexIn, isBindingVoteRequest, matchIndexIn, positionsIn } from './rpc-facts.ts';
+import { ReceivedLog } from './received-log.ts';
+import { actsOn, isBindingVoteRequest, lastPositionIn, matchIndexIn, positionsIn } from './rpc-facts.ts';
 
 /** The node's candidacy and leadership in one term. */
 interface OwnTerm {
@@ -15,10 +21,9 @@ interface OwnTerm {
    * this term.
    */
   configIndexAsCandidate?: number;
-  /** The incarnation that last sent a request as the leader. */
-  leaderIncarnation?: number;
-  /** The index of the latest configuration that the node has appended as the leader. */
-  lastConfigIndex: number;
+  hasLed: boolean;
+  /** The end of the node's log in its latest vote request. */
+  lastAsCandidate?: Position;
   readonly matchIndexes: Map<NodeId, number>;
   /** The index of the first entry of this term that the node has sent. All later entries are from this term too. */
   firstOwnIndex: number;
@@ -28,8 +33,21 @@ interface OwnTerm {
 export interface NodeSnapshot {
   /** The highest term that the node has sent in a response, and the incarnation that sent it. */
   readonly term: { readonly value: number; readonly incarnation: number };
+  /** The highest term that the node is known to have reached, also from its requests. */
+  readonly reachedTerm: number;
   readonly lastEntry: StoredEntry | undefined;
+  /** How often the node may have lost what it had not persisted. */
+  readonly stateLosses: number;
   readonly diskWipes: number;
+}
+
+/** The known state of a node when a request arrived. */
+export interface Arrival extends NodeSnapshot {
+  /**
+   * Whether an earlier request had the same content. Where responses have no request ID, as in etcd, the
+   * response may then belong to that earlier request.
+   */
+  readonly isRepeat: boolean;
 }
 
 /** The new information that a request reveals about its sender, compared with all earlier messages. */
@@ -38,12 +56,8 @@ export interface RequestNews {
   readonly isFirstAsLeader?: boolean;
   /** Whether the request's `leaderCommit` is higher than every commit index known from earlier messages. */
   readonly advancesCommit?: boolean;
-  /**
-   * The configuration entries that the sender created as leader of this term, and is sending for the first
-   * time. `previousIndex` is the log index of the sender's preceding configuration entry in this term, or 0
-   * if there is none.
-   */
-  readonly newConfigs?: readonly { readonly index: number; readonly previousIndex: number }[];
+  /** An entry of the request that the sender can neither have received nor created. */
+  readonly unknownEntry?: Position | undefined;
 }
 
 export class NodeState {
@@ -61,7 +75,10 @@ export class NodeState {
    * Whether the entries that the node replicates as the leader must stay in its own log. False if a failing
    * disk may lose them.
    */
-  keepsOwnEntries = false;
+  keepsOwnEntries = true;
+  /** Whether the node also gets entries or snapshots in messages that the lab cannot read. */
+  hasUnseenSource = false;
+  readonly received = new ReceivedLog();
   readonly name: NodeId;
   readonly #commits: Commits;
   /** The node's first vote in each term. */
@@ -75,8 +92,18 @@ export class NodeState {
   /** The sender of the first AppendEntries or InstallSnapshot that the node received in each term. */
   readonly #leaders = new Map<number, NodeId>();
   readonly #ownTerms = new Map<number, OwnTerm>();
+  /** The term of the latest vote request from each candidate. */
+  readonly #requestedTerms = new Map<NodeId, number>();
+  /** The highest term in which the node has led, granted a vote or accepted entries. */
+  #actedTerm = 0;
+  #termAtRestart = 0;
+  /** The highest term in which this incarnation has requested votes. */
+  #candidateTerm = 0;
+  /** The term that this incarnation last began to lead. */
+  #ledTerm = 0;
   #log = new AcknowledgedLog();
   #incarnation = 1;
+  #stateLosses = 0;
   #diskWipes = 0;
   /** The index of the latest configuration that this incarnation is known to have used. */
   #configIndex = 0;
@@ -93,7 +120,41 @@ export class NodeState {
   }
 
   get snapshot(): NodeSnapshot {
-    return { term: this.#term, lastEntry: this.#log.last, diskWipes: this.#diskWipes };
+    const reachedTerm = Math.max(this.#term.value, this.#actedTerm, this.#candidateTerm);
+    return {
+      term: this.#term,
+      reachedTerm,
+      lastEntry: this.#log.last,
+      stateLosses: this.#stateLosses,
+      diskWipes: this.#diskWipes,
+    };
+  }
+
+  /** The term that this incarnation must have found on its disk. */
+  get termAtRestart(): number {
+    return this.#termAtRestart;
+  }
+
+  /** Returns whether the entry can be in the node's log, or be the last one of its snapshot. */
+  mayHave(entry: Position): boolean {
+    const { index, term } = entry;
+    if (this.received.termsAt(index).includes(term)) return true;
+    if (this.hasUnseenSource || this.#commits.isInitial(entry)) return true;
+    const own = this.#ownTerms.get(term);
+    // A leader can append entries and crash before it sends anything.
+    const mayHaveLed = own?.hasLed === true || this.#mayBeQuorum((voter) => this.hasVoteOf(voter, term));
+    return mayHaveLed && index > (own?.lastAsCandidate?.index ?? 0);
+  }
+
+  /** Returns whether the node's snapshot and log can match another log up to this entry. */
+  mayMatch(entry: Position): boolean {
+    if (this.hasUnseenSource || entry.index <= this.received.snapshotIndex) return true;
+    return this.mayHave(entry) && (entry.index <= this.received.lastIndex || this.#commits.isInitial(entry));
+  }
+
+  /** Returns the last index of the log with which the node was elected in `term`, or 0 if it is unknown. */
+  inheritedIndex(term: number): number {
+    return this.#ownTerm(term).lastAsCandidate?.index ?? 0;
   }
 
   /** Whether the node may be a quorum by itself, in which case it commits without sending a message. */
@@ -127,6 +188,16 @@ export class NodeState {
   restarted(): void {
     this.#incarnation += 1;
     this.#configIndex = 0;
+    this.#termAtRestart = this.#actedTerm;
+    this.forgetUnpersisted();
+  }
+
+  /** Call this again when the node is up, because the lab can capture a message after its sender has died. */
+  forgetUnpersisted(): void {
+    this.#stateLosses += 1;
+    this.#candidateTerm = 0;
+    this.#ledTerm = 0;
+    this.#log.restarted();
     for (const term of this.#unpersistedVotes) this.#votes.delete(term);
     this.#unpersistedVotes.clear();
   }
@@ -143,6 +214,7 @@ export class NodeState {
   diskWiped(): void {
     this.#diskWipes += 1;
     this.#term = { value: 0, incarnation: this.#incarnation };
+    this.#actedTerm = 0;
     this.#votes.clear();
     this.#leaders.clear();
     this.#log = new AcknowledgedLog();
@@ -157,32 +229,52 @@ export class NodeState {
     const { type, term } = request;
     if (type === 'ReadIndex') return {};
     const own = this.#ownTerm(term);
+    const last = lastPositionIn(request);
     if (type === 'RequestVote') {
+      const news = { unknownEntry: this.mayHave(last) ? undefined : last };
       // Entries of term 0 are in every log from the start, so no leader needs to commit them.
       if (request.lastLogTerm === 0) this.#commits.advanceTo(request.lastLogIndex);
-      if (!isBindingVoteRequest(request)) return {};
+      if (!isBindingVoteRequest(request)) return news;
+      this.#candidateTerm = Math.max(this.#candidateTerm, term);
+      // Some nodes read their log for each peer, and so possibly after they have won.
+      if (last.term < term && !own.hasLed) own.lastAsCandidate = last;
       if (!this.#votes.has(term)) this.#unpersistedVotes.add(term);
       this.#voteFor(this.name, term);
       own.configIndexAsCandidate ??= this.#configIndex;
-      return {};
+      return news;
     }
     this.persistedOwnVote(term);
-    const isFirstAsLeader = own.leaderIncarnation === undefined;
-    own.leaderIncarnation = this.#incarnation;
-    return { isFirstAsLeader, ...(type === 'AppendEntries' && this.#sendsEntries(request, own)) };
+    const isFirstAsLeader = !own.hasLed;
+    if (isFirstAsLeader) {
+      own.hasLed = true;
+      this.#ledTerm = term;
+      this.#actedTerm = Math.max(this.#actedTerm, term);
+    }
+    // Some leaders put no real position into a request without entries.
+    const shown = type !== 'AppendEntries' ? [last] : request.entries.length > 0 ? positionsIn(request) : [];
+    const unknownEntry = shown.find((entry) => !this.mayHave(entry));
+    this.received.add(request);
+    this.received.extendTo(last.index);
+    const advancesCommit = type === 'AppendEntries' && this.#sendsEntries(request, own);
+    return { isFirstAsLeader, unknownEntry, advancesCommit };
   }
 
   /**
    * Records an incoming request, and returns the node's state at this moment. The response is checked against
    * that state rather than a later one, because responses can be reordered.
    */
-  receivesRequest(peer: NodeId, request: Call): NodeSnapshot {
+  receivesRequest(peer: NodeId, request: Call): Arrival {
     const { type, term } = request;
     const isFromLeader = type === 'AppendEntries' || type === 'InstallSnapshot';
     if (isFromLeader && !this.#leaders.has(term)) this.#leaders.set(term, peer);
     this.#log.receives(request);
-    this.#commits.advanceTo(commitIndexIn(request));
-    return this.snapshot;
+    if (type === 'AppendEntries') {
+      const previous = { index: request.prevLogIndex, term: request.prevLogTerm };
+      if (this.#commits.isInitial(previous)) this.received.extendTo(previous.index);
+    }
+    const isNewCandidacy = isBindingVoteRequest(request) && term > (this.#requestedTerms.get(peer) ?? 0);
+    if (isNewCandidacy) this.#requestedTerms.set(peer, term);
+    return { ...this.snapshot, isRepeat: !this.received.add(request) && !isNewCandidacy };
   }
 
   /** @param before the node's state when it received the request, as returned by `receivesRequest` */
@@ -192,6 +284,7 @@ export class NodeState {
     if (before.diskWipes !== this.#diskWipes) return;
     if (response.isTermInferred !== true && response.term > this.#term.value)
       this.#term = { value: response.term, incarnation: this.#incarnation };
+    if (actsOn(request, response)) this.#actedTerm = Math.max(this.#actedTerm, request.term);
     if (isBindingVoteRequest(request)) this.persistedOwnVote(response.term);
     if (isBindingVoteRequest(request) && response.voteGranted === true) this.#voteFor(peer, request.term);
     const matchIndex = matchIndexIn(request, response);
@@ -206,40 +299,42 @@ export class NodeState {
       own.votes.add(peer);
     const matchIndex = matchIndexIn(request, response);
     if (matchIndex === undefined) return;
-    own.matchIndexes.set(peer, Math.max(own.matchIndexes.get(peer) ?? 0, matchIndex));
-    // The node may have restarted since it sent the request. So record the entry under the incarnation that
-    // was the leader, not under the current incarnation.
-    if (request.type === 'AppendEntries' && this.keepsOwnEntries)
-      this.#log.replicates(request, matchIndex, own.leaderIncarnation ?? 0);
+    const sentIndex = this.#commits.lastIndexSentBy(this.name, request.term);
+    own.matchIndexes.set(peer, Math.max(own.matchIndexes.get(peer) ?? 0, Math.min(matchIndex, sentIndex)));
+    if (request.type === 'AppendEntries' && this.keepsOwnEntries && request.term === this.#ledTerm)
+      this.#log.replicates(request, matchIndex, this.#incarnation);
     this.#commitReplicated(request.term);
   }
 
-  #sendsEntries(request: AppendEntries, own: OwnTerm): RequestNews {
-    const { term, prevLogIndex, entries, leaderCommit } = request;
+  /** Returns whether the request's commit index is beyond what the earlier messages justify. */
+  #sendsEntries(request: AppendEntries, own: OwnTerm): boolean {
+    const { term, leaderCommit: index } = request;
     const firstOwn = positionsIn(request).find((entry) => entry.term === term);
     if (firstOwn !== undefined) own.firstOwnIndex = Math.min(own.firstOwnIndex, firstOwn.index);
     this.#commitReplicated(term);
-    const advancesCommit = leaderCommit > this.#commits.highestIndex;
-    this.#commits.advanceTo(leaderCommit);
-    const newConfigs = [];
-    for (const [offset, entry] of entries.entries()) {
-      const index = prevLogIndex + 1 + offset;
-      if (entry.configuration === undefined || entry.term !== term || index <= own.lastConfigIndex) continue;
-      newConfigs.push({ index, previousIndex: own.lastConfigIndex });
-      own.lastConfigIndex = index;
-    }
-    return { advancesCommit, newConfigs };
+    if (index > this.#commits.highestIndex) return true;
+    // A leader that needed its own copy for the quorum has acknowledged the entry like any follower.
+    const isOtherReplica = (voter: NodeId): boolean =>
+      voter !== this.name && this.isReplica(voter, term, index);
+    if (term === this.#ledTerm && index >= own.firstOwnIndex && !this.#mayBeQuorum(isOtherReplica))
+      this.#log.persisted({ index, term, leaderTerm: term, wasLeader: true, incarnation: this.#incarnation });
+    return false;
   }
 
   /**
    * Marks an entry of the leader's own term as committed once a quorum has stored it, even before the leader
-   * announces the commit.
+   * announces the commit. An entry that every voter has can never be overwritten, whatever its term (Raft §5.4.2).
    */
   #commitReplicated(term: number): void {
     const { matchIndexes, firstOwnIndex } = this.#ownTerm(term);
     for (const index of matchIndexes.values()) {
-      if (index < firstOwnIndex || index <= this.#commits.highestIndex) continue;
-      if (this.#mayBeQuorum((voter) => this.isReplica(voter, term, index))) this.#commits.advanceTo(index);
+      if (index <= this.#commits.highestIndex) continue;
+      const hasEntry = (voter: NodeId): boolean => this.isReplica(voter, term, index);
+      const isCommitted =
+        index >= firstOwnIndex
+          ? this.#mayBeQuorum(hasEntry)
+          : this.voterConfigs.some(({ voters, outgoing }) => [...voters, ...outgoing].every(hasEntry));
+      if (isCommitted) this.#commits.advanceTo(index);
     }
   }
 
@@ -249,7 +344,7 @@ export class NodeState {
 
   #ownTerm(term: number): OwnTerm {
     let own = this.#ownTerms.get(term);
-    own ??= { votes: new Set(), lastConfigIndex: 0, matchIndexes: new Map(), firstOwnIndex: Infinity };
+    own ??= { votes: new Set(), hasLed: false, matchIndexes: new Map(), firstOwnIndex: Infinity };
     this.#ownTerms.set(term, own);
     return own;
   }

@@ -14,6 +14,22 @@ export function positionsIn({ prevLogIndex, prevLogTerm, entries }: AppendEntrie
   }));
 }
 
+/** Returns the last entry of the sender's log that a request mentions. */
+export function lastPositionIn(request: Call): Position {
+  switch (request.type) {
+    case 'RequestVote':
+      return { index: request.lastLogIndex, term: request.lastLogTerm };
+    case 'InstallSnapshot':
+      return { index: request.lastIncludedIndex, term: request.lastIncludedTerm };
+    case 'AppendEntries': {
+      const { prevLogIndex, prevLogTerm, entries } = request;
+      return { index: prevLogIndex + entries.length, term: entries.at(-1)?.term ?? prevLogTerm };
+    }
+    default:
+      return { index: 0, term: 0 };
+  }
+}
+
 /** Returns the index up to which a request reports the log as committed. */
 export function commitIndexIn(request: Call): number {
   if (request.type === 'InstallSnapshot') return request.lastIncludedIndex;
@@ -43,9 +59,13 @@ export function matchIndexIn(
  * the request, by granting its vote or accepting entries.
  */
 export function showsOwnTerm(request: Call, response: RpcResponse): boolean {
-  if (response.term !== request.term) return response.term > 0;
-  if (request.type !== 'AppendEntries') return isBindingVoteRequest(request) && response.voteGranted === true;
-  return request.entries.length > 0 && (matchIndexIn(request, response) ?? 0) > request.prevLogIndex;
+  return response.term === request.term ? actsOn(request, response) : response.term > 0;
+}
+
+/** Returns whether the response grants a vote or accepts entries. */
+export function actsOn(request: Call, { voteGranted, success, matchIndex = Infinity }: RpcResponse): boolean {
+  if (request.type !== 'AppendEntries') return isBindingVoteRequest(request) && voteGranted === true;
+  return request.entries.length > 0 && success === true && matchIndex > request.prevLogIndex;
 }
 
 /** Returns whether a request is for a real vote rather than a pre-vote, which does not bind the voter. */

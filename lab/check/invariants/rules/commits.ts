@@ -4,7 +4,13 @@ import { isQuorum, missingQuorum, type VoterConfig } from '../quorums.ts';
 import type { Position, TermLog } from '../term-log.ts';
 import type { Violation } from '../violation.ts';
 import type { FollowerEntry } from './replication.ts';
-import { describeEntry, violated, type PartialPosition } from './violated.ts';
+import {
+  describeEntry,
+  describeUnknown,
+  violated,
+  type PartialPosition,
+  type UnknownEntry,
+} from './violated.ts';
 
 /** An entry that `node` reported as committed while it was in `term`. */
 export interface CommittedEntry {
@@ -140,6 +146,7 @@ type FollowerCommit =
       readonly leadersCommitIndex: number;
     }
   | (FollowerEntry & { readonly kind: 'committed-entry' })
+  | (UnknownEntry & { readonly kind: 'applied' })
   /** The follower's log is known to match the leader's up to `matchIndex`. */
   | {
       readonly kind: 'matched-prefix';
@@ -164,6 +171,8 @@ export function checkFollowerCommit(node: NodeId, facts: FollowerCommit): Violat
         `committed ${describeEntry(entry)} in term ${term}, but the leader ${leader} has an entry of term ${leaderEntryTerm} at that index`,
       );
     }
+    case 'applied':
+      return fail(`applied its log up to the committed ${describeUnknown(facts)}`);
     case 'matched-prefix':
       if (facts.commitIndex <= facts.matchIndex) return undefined;
       return fail(

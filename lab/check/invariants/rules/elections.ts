@@ -3,7 +3,7 @@ import type { NodeId } from '../../../formats/history/history.ts';
 import { missingQuorum, type VoterConfig } from '../quorums.ts';
 import { isUpToDate, type Position } from '../term-log.ts';
 import type { Violation } from '../violation.ts';
-import { describeEntry, describeLog, violated } from './violated.ts';
+import { describeEntry, describeLog, describeUnknown, violated, type UnknownEntry } from './violated.ts';
 
 interface TermChange {
   readonly term: number;
@@ -69,6 +69,14 @@ export function checkElectionRestriction(
     'votes-for-newer-logs',
     node,
     `${decision} for ${candidate} in term ${term}, although ${candidate} had ${describeLog(candidateLast)} and ${node} had ${voterLog}`,
+  );
+}
+
+/** @param last the last entry according to a vote request, if the candidate cannot have that entry */
+export function checkReportedLogEnd(node: NodeId, last: UnknownEntry | undefined): Violation | undefined {
+  return (
+    last &&
+    violated('tells-its-log', node, `requested votes with a log that ends with ${describeUnknown(last)}`)
   );
 }
 

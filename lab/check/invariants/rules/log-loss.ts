@@ -28,6 +28,8 @@ export function hasLostEntry({ claimedLast, storedEntry }: CandidateLog): boolea
 export function describeLoss(facts: CandidateLog): string {
   const when = facts.hasRestarted ? 'after a restart' : 'later';
   const entry = describeEntry(facts.storedEntry);
-  const action = facts.wasLeader ? `sent ${entry} as` : `acknowledged ${entry} to`;
+  const action = facts.wasLeader
+    ? `${facts.hasRestarted ? 'committed' : 'sent'} ${entry} as`
+    : `acknowledged ${entry} to`;
   return `${action} the leader of term ${facts.leaderTerm}, but ${when} requested votes with ${describeLog(facts.claimedLast)}`;
 }

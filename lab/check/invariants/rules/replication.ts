@@ -3,7 +3,7 @@ import type { NodeId } from '../../../formats/history/history.ts';
 import type { Position } from '../term-log.ts';
 import type { Violation } from '../violation.ts';
 import { describeLoss, hasLostEntry, type CandidateLog } from './log-loss.ts';
-import { describeEntry, describeLog, violated } from './violated.ts';
+import { describeEntry, describeLog, describeUnknown, violated, type UnknownEntry } from './violated.ts';
 
 /**
  * An entry in a follower's log, to be compared with the leader's entry at the same index. `term` is the
@@ -32,7 +32,19 @@ function describePredecessors({ entry, previousTerm, other, otherPreviousTerm }:
   return `appended ${describeEntry(entry)} after an entry of term ${previousTerm}, but ${other} has it after an entry of term ${otherPreviousTerm}`;
 }
 
+/** A leader sent an entry that it can neither have received nor created. */
+interface SentUnknown extends UnknownEntry {
+  readonly kind: 'unknown';
+  readonly leaderTerm: number;
+  readonly isSnapshot: boolean;
+}
+
+function describeSent(facts: SentUnknown): string {
+  return `sent ${facts.isSnapshot ? 'a snapshot that ends with ' : ''}${describeUnknown(facts)}`;
+}
+
 type MatchingLogs =
+  | SentUnknown
   | CandidateLog
   /** Two logs, or two messages, have an entry with the same index and term. */
   | (Predecessors & { readonly kind: 'shared-entry'; readonly isSameCommand: boolean })
@@ -58,6 +70,8 @@ export function checkLogMatching(node: NodeId, facts: MatchingLogs): Violation |
       const isReplaced = facts.claimedLast.index >= facts.storedEntry.index && hasLostEntry(facts);
       return isReplaced && !facts.hasRestarted ? fail(describeLoss(facts)) : undefined;
     }
+    case 'unknown':
+      return fail(describeSent(facts));
     case 'configuration':
       return facts.isActive ? undefined : fail('did not use the latest configuration in its log');
   }
@@ -66,6 +80,8 @@ export function checkLogMatching(node: NodeId, facts: MatchingLogs): Violation |
 type AppendedEntries =
   | { readonly kind: 'appended-index'; readonly index: number; readonly last: Position }
   | (Predecessors & { readonly kind: 'predecessors' })
+  /** The follower accepted entries after `entry`. It had received entries without a gap up to `lastIndex`. */
+  | (UnknownEntry & { readonly kind: 'accepted'; readonly leader: NodeId; readonly lastIndex: number })
   /** The follower received an AppendEntries request whose preceding entry, `previous`, is not in its log. */
   | {
       readonly kind: 'mismatch';
@@ -82,6 +98,13 @@ export function checkAppendConsistency(node: NodeId, facts: AppendedEntries): Vi
       return fail(`appended entry ${facts.index} to ${describeLog(facts.last)}`);
     case 'predecessors':
       return havePredecessorsDiverged(facts) ? fail(describePredecessors(facts)) : undefined;
+    case 'accepted': {
+      const { leader, entry, lastIndex } = facts;
+      const afterGap = `${describeEntry(entry)}, although it had never received entry ${lastIndex + 1}`;
+      return fail(
+        `accepted entries from ${leader} that follow ${entry.index > lastIndex ? afterGap : describeUnknown(facts)}`,
+      );
+    }
     case 'mismatch':
       if (facts.isRejected) return undefined;
       return fail(
@@ -124,6 +147,7 @@ export function checkOnlyConflictsTruncated(
 }
 
 type EntryTerm =
+  | SentUnknown
   | { readonly kind: 'sent'; readonly leaderTerm: number; readonly entry: Position }
   | (FollowerEntry & { readonly kind: 'received' })
   | {
@@ -139,6 +163,8 @@ export function checkEntryKeepsTerm(node: NodeId, facts: EntryTerm): Violation |
     case 'sent':
       if (facts.entry.term <= facts.leaderTerm) return undefined;
       return fail(`sent ${describeEntry(facts.entry)} as the leader of the earlier term ${facts.leaderTerm}`);
+    case 'unknown':
+      return facts.entry.term === facts.leaderTerm ? fail(describeSent(facts)) : undefined;
     case 'received': {
       const { term, entry, leader, leaderEntryTerm } = facts;
       if (entry.term !== term || leaderEntryTerm === term) return undefined;
@@ -157,6 +183,14 @@ export function checkEntryKeepsTerm(node: NodeId, facts: EntryTerm): Violation |
 type StaleMessage =
   /** The follower overwrote a part of its log with `entry`. */
   | (FollowerEntry & { readonly kind: 'overwrite' })
+  /** The node granted a vote or accepted entries when it had already reached `term`. */
+  | {
+      readonly kind: 'request';
+      readonly term: number;
+      readonly sender: NodeId;
+      readonly requestTerm: number;
+      readonly isVote: boolean;
+    }
   | {
       readonly kind: 'message';
       readonly term: number;
@@ -169,6 +203,14 @@ type StaleMessage =
 
 export function checkStaleTermIgnored(node: NodeId, facts: StaleMessage): Violation | undefined {
   const fail = (action: string): Violation => violated('earlier-terms-ignored', node, action);
+  if (facts.kind === 'request') {
+    const { term, sender, requestTerm, isVote } = facts;
+    if (requestTerm >= term) return undefined;
+    const action = isVote
+      ? `voted for ${sender}, a candidate`
+      : `accepted entries from ${sender}, the leader`;
+    return fail(`${action} of term ${requestTerm}, although it had already reached term ${term}`);
+  }
   if (facts.kind === 'overwrite') {
     const { term, entry, leader, leaderEntryTerm } = facts;
     if (entry.term === term || entry.term === leaderEntryTerm) return undefined;
@@ -188,15 +230,32 @@ export function checkStaleTermIgnored(node: NodeId, facts: StaleMessage): Violat
   );
 }
 
+interface AcknowledgedIndex extends Pick<FollowerEntry, 'term' | 'leader'> {
+  readonly matchIndex: number;
+  /** The highest index that the leader has mentioned in this term. */
+  readonly sentIndex: number;
+}
+
 /** Checks the last entry that a follower acknowledged. */
 export function checkAcknowledgedEntry(
   node: NodeId,
-  { term, entry, leader, leaderEntryTerm }: FollowerEntry,
+  facts: FollowerEntry | AcknowledgedIndex,
 ): Violation | undefined {
+  const { term, leader } = facts;
+  const fail = (index: number, problem: string): Violation =>
+    violated(
+      'acknowledges-the-leaders',
+      node,
+      `acknowledged index ${index} to the leader ${leader} in term ${term}, but ${problem}`,
+    );
+  if ('matchIndex' in facts) {
+    if (facts.matchIndex <= facts.sentIndex) return undefined;
+    return fail(facts.matchIndex, `${leader} had sent its log only up to index ${facts.sentIndex}`);
+  }
+  const { entry, leaderEntryTerm } = facts;
   if (entry.term === leaderEntryTerm) return undefined;
-  return violated(
-    'acknowledges-the-leaders',
-    node,
-    `acknowledged index ${entry.index} to the leader ${leader} in term ${term}, but had an entry of term ${entry.term} at that index, where ${leader} has one of term ${leaderEntryTerm}`,
+  return fail(
+    entry.index,
+    `had an entry of term ${entry.term} at that index, where ${leader} has one of term ${leaderEntryTerm}`,
   );
 }

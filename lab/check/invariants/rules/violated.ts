@@ -6,6 +6,7 @@
  */
 import type { NodeId } from '../../../formats/history/history.ts';
 import type { RaftRuleName } from '../catalogue.ts';
+import type { Position } from '../term-log.ts';
 import type { Violation } from '../violation.ts';
 
 /** @param action continues a sentence that starts with the node's name: "led term 3 without entry 2 of term 1" */
@@ -27,4 +28,16 @@ export function describeEntry({ index, term }: PartialPosition): string {
 /** Returns "an empty log" or "a log that ends with entry 2 of term 1". */
 export function describeLog(last: PartialPosition): string {
   return last.index === 0 ? 'an empty log' : `a log that ends with ${describeEntry(last)}`;
+}
+
+/** An entry that never reached a node, and the terms of the entries that did reach it at that index. */
+export interface UnknownEntry {
+  readonly entry: Position;
+  readonly receivedTerms: readonly number[];
+}
+
+export function describeUnknown({ entry, receivedTerms }: UnknownEntry): string {
+  const received =
+    receivedTerms.length === 0 ? 'no entry' : `only an entry of term ${receivedTerms.join(' or ')}`;
+  return `${describeEntry(entry)}, although it had received ${received} at that index`;
 }

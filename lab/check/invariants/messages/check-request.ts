@@ -1,0 +1,213 @@
+/** Checks a request against the earlier messages of its sender, and against the logs of earlier leaders. */
+import type { NodeId } from '../../../formats/history/history.ts';
+import type { AppendEntries, Call, RequestVote } from '../../../formats/history/rpc.ts';
+import { hasSameVoters, isQuorum, type VoterConfig } from '../quorums.ts';
+import { checkCommitInOwnTerm, checkCommitQuorum, checkLeaderCompleteness } from '../rules/commits.ts';
+import { checkLogSurvivesRestart } from '../rules/durability.ts';
+import { checkElectionQuorum, checkOneLeaderPerTerm, checkReportedLogEnd } from '../rules/elections.ts';
+import type { CandidateLog } from '../rules/log-loss.ts';
+import {
+  checkChangeAfterOwnCommit,
+  checkOneChangeAtATime,
+  checkQuorumsIntersect,
+} from '../rules/membership.ts';
+import {
+  checkEntryKeepsTerm,
+  checkLeaderAppendOnly,
+  checkLogMatching,
+  checkOnlyConflictsTruncated,
+} from '../rules/replication.ts';
+import type { Violation } from '../violation.ts';
+import type { Commits } from './commits.ts';
+import { sortedVoters } from './configurations.ts';
+import { mayHaveSameCommand, type SentEntry } from './entries.ts';
+import type { Exchange, MessageIndex } from './message-index.ts';
+import type { NodeState, RequestNews } from './node-state.ts';
+import { positionsIn } from './rpc-facts.ts';
+
+export interface MessageViolation extends Violation {
+  /** Set if the message shows that the sender's log is wrong, but not what made it wrong. */
+  readonly symptom?: 'lost-entry' | 'unknown-entry' | 'contradicted-commit';
+}
+
+export type Results = readonly (MessageViolation | undefined)[];
+
+function asSymptom(
+  symptom: Required<MessageViolation>['symptom'],
+  found: Violation | undefined,
+): MessageViolation | undefined {
+  return found && { ...found, symptom };
+}
+
+export function checkRequest(
+  index: MessageIndex,
+  { from, request, newEntries }: Exchange,
+  news: RequestNews,
+): Results {
+  const sender = index.node(from);
+  const { type, term } = request;
+  const { unknownEntry: entry } = news;
+  const unknown = entry && { entry, receivedTerms: sender.received.termsAt(entry.index) };
+  if (type === 'RequestVote')
+    return [
+      checkCandidateLog(sender, request) ?? asSymptom('unknown-entry', checkReportedLogEnd(from, unknown)),
+    ];
+  const hasVoted = (voter: NodeId): boolean => sender.hasVoteOf(voter, term);
+  const results = [
+    // Check the election quorum only at the leader's first request, because the voters may change later.
+    news.isFirstAsLeader === true
+      ? checkElectionQuorum(from, { term, voterConfigs: sender.electionConfigs(term), hasVoted })
+      : undefined,
+    ...(type === 'AppendEntries' ? checkAppendEntries(index, sender, request, news) : []),
+    ...newEntries.map((sent) => checkCommand(index, sent) ?? checkConfiguration(index, sent)),
+    asSymptom('contradicted-commit', checkAgainstCommits(index.commits, from, request)[0]),
+  ];
+  if (unknown === undefined || index.hasGap || results.some((found) => found !== undefined)) return results;
+  const facts = {
+    kind: 'unknown',
+    leaderTerm: term,
+    isSnapshot: type === 'InstallSnapshot',
+    ...unknown,
+  } as const;
+  return [asSymptom('unknown-entry', checkEntryKeepsTerm(from, facts) ?? checkLogMatching(from, facts))];
+}
+
+function checkAppendEntries(
+  { commits, hasGap }: MessageIndex,
+  leader: NodeState,
+  request: AppendEntries,
+  news: RequestNews,
+): Results {
+  const { name } = leader;
+  const { term, leaderCommit } = request;
+  const entry = positionsIn(request).find((position) => position.term > term);
+  return [
+    entry && checkEntryKeepsTerm(name, { kind: 'sent', leaderTerm: term, entry }),
+    news.advancesCommit === true && !leader.mayBeSoleVoter
+      ? checkNewCommit(leader, term, leaderCommit)
+      : undefined,
+    // Without a gap, the vote count has already shown that one of two leaders was not elected.
+    hasGap ? checkOneLeaderPerTerm(name, term, commits.firstLeaderOf(term) ?? name) : undefined,
+  ];
+}
+
+/** Checks a request against the entries that earlier leaders reported as committed (Raft §5.4). */
+function checkAgainstCommits(commits: Commits, from: NodeId, request: Call): readonly Violation[] {
+  if (request.type === 'InstallSnapshot') {
+    const last = { index: request.lastIncludedIndex, term: request.lastIncludedTerm };
+    const committed = commits.entryAt(last.index);
+    const violation =
+      committed &&
+      checkEntryKeepsTerm(from, {
+        kind: 'snapshot',
+        last,
+        committedBy: committed.node,
+        committedTerm: committed.entryTerm,
+      });
+    return violation === undefined ? [] : [violation];
+  }
+  if (request.type !== 'AppendEntries') return [];
+  return positionsIn(request).flatMap(({ index, term }) => {
+    const committed = commits.entryAt(index);
+    // Some nodes send term 0 for an entry that they have compacted.
+    if (committed === undefined || term === 0 || term === committed.entryTerm) return [];
+    const log = { base: { index: 0, term: 0 }, termAt: () => term };
+    return checkLeaderCompleteness({ node: from, term: request.term, log }, committed) ?? [];
+  });
+}
+
+/** Checks that a command equals the command of any earlier entry with the same index and term. */
+function checkCommand({ entries, tracking }: MessageIndex, sent: SentEntry): Violation | undefined {
+  const first = entries.at(sent) ?? sent;
+  if (first === sent) return undefined;
+  const isSameCommand = mayHaveSameCommand(first.entry, sent.entry, tracking.isCompact === true);
+  return checkLogMatching(sent.sender, {
+    kind: 'shared-entry',
+    entry: first,
+    other: first.sender,
+    isSameCommand,
+  });
+}
+
+/** Checks a configuration that a leader has appended against the previous one in its log. */
+function checkConfiguration(messages: MessageIndex, sent: SentEntry): Violation | undefined {
+  const { sender, index, term, entry, isSendersOwn } = sent;
+  if (entry.configuration === undefined || !isSendersOwn) return undefined;
+  const previous = configurationBefore(messages, sent);
+  const known = [
+    ...messages.tracking.voterConfigs,
+    ...messages.configurations.sent.map(({ config }) => config),
+  ];
+  // A sole voter commits without any message.
+  if (previous === undefined || known.some((config) => isQuorum(config, (voter) => voter === sender)))
+    return undefined;
+  const next = sortedVoters(entry.configuration);
+  const commitIndex = messages.commits.highestIndex;
+  // Joint consensus is safe without a commit in the leader's term. So is a change on top of a log that is all
+  // committed, in designs where a configuration takes effect when it is applied.
+  const isSingleChange =
+    previous.outgoing.length + next.outgoing.length === 0 && !hasSameVoters(previous, next);
+  const hasCommittedInTerm = commitIndex >= messages.node(sender).inheritedIndex(term);
+  return (
+    checkOneChangeAtATime(sender, { index, previousIndex: previous.ownIndex, commitIndex }) ??
+    checkQuorumsIntersect(sender, previous, next) ??
+    (isSingleChange ? checkChangeAfterOwnCommit(sender, { term, index, hasCommittedInTerm }) : undefined)
+  );
+}
+
+/**
+ * Returns undefined if an entry in between was never sent. `ownIndex` is the configuration's log index, if the
+ * same leader appended it.
+ */
+function configurationBefore(
+  { entries, commits, tracking }: MessageIndex,
+  sent: SentEntry,
+): (VoterConfig & { readonly ownIndex?: number }) | undefined {
+  for (let position = sent.previous; ;) {
+    const found = entries.at(position);
+    if (found === undefined)
+      return position.index <= commits.initialIndex ? tracking.voterConfigs[0] : undefined;
+    const { configuration } = found.entry;
+    if (configuration !== undefined)
+      return { ...sortedVoters(configuration), ...(found.term === sent.term && { ownIndex: found.index }) };
+    position = found.previous;
+  }
+}
+
+/**
+ * Checks a leader's commit index when the earlier messages do not justify it. Either no quorum has the entry,
+ * or the leader committed an entry of an earlier term by counting replicas.
+ */
+export function checkNewCommit(leader: NodeState, term: number, index: number): Violation | undefined {
+  const hasEntry = (voter: NodeId): boolean => leader.isReplica(voter, term, index);
+  const voterConfigs = leader.voterConfigs.toReversed();
+  return (
+    checkCommitQuorum(leader.name, { entry: { index }, voterConfigs, hasEntry, observed: 'acknowledged' }) ??
+    checkCommitInOwnTerm(leader.name, term, { index })
+  );
+}
+
+/** Checks that a vote request reports a log with every entry that the candidate is known to have stored. */
+export function checkCandidateLog(candidate: NodeState, request: RequestVote): MessageViolation | undefined {
+  const {
+    name,
+    incarnation,
+    snapshot: { lastEntry },
+  } = candidate;
+  // Skip the check if the entry came from a leader whose term is at least the vote request's term. The
+  // candidate may have received that entry after it sent the request.
+  if (lastEntry === undefined || lastEntry.leaderTerm >= request.term) return undefined;
+  const facts: CandidateLog = {
+    kind: 'candidate-log',
+    claimedLast: { index: request.lastLogIndex, term: request.lastLogTerm },
+    storedEntry: lastEntry,
+    leaderTerm: lastEntry.leaderTerm,
+    wasLeader: lastEntry.wasLeader,
+    hasRestarted: lastEntry.incarnation !== incarnation,
+  };
+  return (
+    asSymptom('lost-entry', checkLogSurvivesRestart(name, facts) ?? checkLogMatching(name, facts)) ??
+    checkLeaderAppendOnly(name, facts) ??
+    asSymptom('lost-entry', checkOnlyConflictsTruncated(name, facts))
+  );
+}

@@ -1,0 +1,48 @@
+/**
+ * Checks a node's status against the messages. A status may lag behind the node, so it is held only to what an
+ * earlier incarnation promised, and to upper bounds.
+ */
+import type { Status } from '../../../formats/history/history.ts';
+import { checkFollowerCommit } from '../rules/commits.ts';
+import { checkTermNeverDecreases } from '../rules/elections.ts';
+import type { Violation } from '../violation.ts';
+import { checkNewCommit } from './check-request.ts';
+import { votersKey } from './entries.ts';
+import type { MessageIndex } from './message-index.ts';
+import type { NodeState } from './node-state.ts';
+
+/** Call this with the messages up to the request for the status. */
+export function checkReportedTerm(node: NodeState, term: number): Violation | undefined {
+  return checkTermNeverDecreases(node.name, { term, previousTerm: node.termAtRestart, hasRestarted: true });
+}
+
+/** Call this with the messages up to the arrival of the status. */
+export function checkReportedCommit(
+  { commits }: MessageIndex,
+  node: NodeState,
+  status: Status,
+): Violation | undefined {
+  const { role, term, commitIndex = 0, appliedIndex = 0, voters } = status;
+  const { name, voterConfigs } = node;
+  if (commitIndex <= commits.highestIndex) {
+    const entry = { index: appliedIndex, term: commits.entryAt(appliedIndex)?.entryTerm ?? 0 };
+    if (entry.index <= node.received.snapshotIndex || node.mayHave(entry)) return undefined;
+    return checkFollowerCommit(name, {
+      kind: 'applied',
+      entry,
+      receivedTerms: node.received.termsAt(entry.index),
+    });
+  }
+  // The messages do not show the commits of a sole voter, or those in a configuration that was never sent.
+  if (voterConfigs.some((config) => config.voters.length === 1)) return undefined;
+  if (voters !== undefined && !voterConfigs.some((config) => votersKey(config.voters) === votersKey(voters)))
+    return undefined;
+  return role === 'leader'
+    ? checkNewCommit(node, term, commitIndex)
+    : checkFollowerCommit(name, {
+        kind: 'commit-index',
+        term,
+        commitIndex,
+        leadersCommitIndex: commits.highestIndex,
+      });
+}

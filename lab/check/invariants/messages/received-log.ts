@@ -1,0 +1,55 @@
+/**
+ * Tracks the entries that a node can have in its log: those that reached it, and those that it sent as the
+ * leader. It is the upper bound to the lower bound of `acknowledged-log.ts`. Nothing is ever removed, so the
+ * bound holds in whichever order the node handles its requests, and whatever a crash leaves on its disk.
+ */
+import type { Call } from '../../../formats/history/rpc.ts';
+import type { Position } from '../term-log.ts';
+
+export class ReceivedLog {
+  /** The terms of the entries at each index. */
+  readonly #terms = new Map<number, number[]>();
+  #snapshotIndex = 0;
+  #lastIndex = 0;
+
+  /** The index before the first gap. */
+  get lastIndex(): number {
+    return this.#lastIndex;
+  }
+
+  /** The last index that a snapshot covers. */
+  get snapshotIndex(): number {
+    return this.#snapshotIndex;
+  }
+
+  termsAt(index: number): readonly number[] {
+    return this.#terms.get(index) ?? [];
+  }
+
+  /** Returns whether the request has an entry that no earlier request had. */
+  add(request: Call): boolean {
+    let isNew = false;
+    if (request.type === 'InstallSnapshot') {
+      this.#snapshotIndex = Math.max(this.#snapshotIndex, request.lastIncludedIndex);
+      isNew = this.#put({ index: request.lastIncludedIndex, term: request.lastIncludedTerm });
+    } else if (request.type === 'AppendEntries') {
+      let index = request.prevLogIndex;
+      for (const { term } of request.entries) isNew = this.#put({ index: ++index, term }) || isNew;
+    }
+    this.extendTo(this.#snapshotIndex);
+    return isNew;
+  }
+
+  /** Records that the log can have entries at all indexes up to this one. */
+  extendTo(index: number): void {
+    this.#lastIndex = Math.max(this.#lastIndex, index);
+    while (this.#terms.has(this.#lastIndex + 1)) this.#lastIndex += 1;
+  }
+
+  #put({ index, term }: Position): boolean {
+    const terms = this.termsAt(index);
+    if (terms.includes(term)) return false;
+    this.#terms.set(index, [...terms, term]);
+    return true;
+  }
+}
