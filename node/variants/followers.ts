@@ -1,9 +1,10 @@
 /** Variants that differ in how a follower handles appends. Each includes what its leader must do to cope. */
 import type { Input } from '../core/effects.ts';
 import type { LogIndex, NodeId } from '../core/ids.ts';
-import type { Append } from '../core/messages.ts';
+import type { Append, Heartbeat } from '../core/messages.ts';
 import type { State } from '../core/state.ts';
 import type { PartialAck } from '../transport/rpc/incoming-calls.ts';
+import { previousOf } from '../transport/rpc/parts.ts';
 import { progressOf } from './state-queries.ts';
 import type { Step, Variant, Variants } from './variant.ts';
 
@@ -20,6 +21,12 @@ function currentAppend(state: State, input: Input): ReceivedAppend | undefined {
   if (input.kind !== 'message' || input.message.kind !== 'append' || input.message.term < state.term)
     return undefined;
   return { from: input.from, message: input.message };
+}
+
+/** The consistency check. The RPC codec turns even an empty append that fails it into a heartbeat. */
+function agreesWith({ commit, log }: State, heartbeat: Heartbeat): boolean {
+  const { index, term } = previousOf(heartbeat);
+  return index <= commit || log.termAt(index) === term;
 }
 
 /** Lets the core follow the sender and reset its election timer, without touching the log. */
@@ -140,7 +147,13 @@ export const followers: Variants = {
     hooks: (state) => ({
       step(input, next) {
         const append = currentAppend(state, input);
-        if (append === undefined || append.message.entries.length === 0) next(input);
+        if (
+          input.kind === 'message' &&
+          input.message.kind === 'heartbeat' &&
+          !agreesWith(state, input.message)
+        )
+          next({ ...input, message: { ...input.message, commit: 0 } });
+        else if (append === undefined || append.message.entries.length === 0) next(input);
         else {
           // An append with entries is handled as usual, because the simulator's network may cut off its end.
           const { previous, entries, commit } = append.message;

@@ -16,6 +16,7 @@ import {
   type OperatorResponse,
   type WriteResponse,
 } from '../invariants/messages/check-responses.ts';
+import { isSameMembership } from '../../formats/history/configurations.ts';
 import { allOf, notApplicable, property, violation, type Finding } from '../property.ts';
 import type { Violation } from '../invariants/violation.ts';
 import { isPlain } from '../invariants/traces/applied-writes.ts';
@@ -130,6 +131,8 @@ function operatorResponses({ history }: Facts): readonly OperatorResponse[] {
     const { f, node, time: timeNs, type, value } = event;
     if (type === 'invoke') sentNs.set(value.request, timeNs);
     if (type !== 'ok') return [];
+    // A request for the present configuration needs no entry, and other voters may have committed that one.
+    if (f === 'change-membership' && isSameMembership(value.from, value.to)) return [];
     const response = { node, sentNs: sentNs.get(value.request) ?? timeNs, timeNs };
     return [
       f === 'change-membership'

@@ -15,7 +15,7 @@ import { seconds } from '../../format.ts';
 export function votersNeverReached(facts: Facts): Check {
   const { history, lives, committed, steps, tries } = facts;
   const cuts = injectedSteps(steps).filter(
-    ({ fault }) => fault.kind === 'partition' && fault.shape === 'isolate',
+    ({ fault }) => fault.kind === 'partition' && fault.shape === 'isolate' && fault.others === undefined,
   );
   const findings = committed.flatMap(({ come: newVoters, toNs }) =>
     newVoters.flatMap((node) => {

@@ -167,6 +167,14 @@ describe('an isolated new node', () => {
     });
   });
 
+  test('may become a voter if only some of its links are cut', () => {
+    const partly = run()
+      .step(150, 2_000, 's', { ...outOfReach, others: 'n2' }, { nodes: ['n6'] })
+      .life(170, 'n6', 'up', 1)
+      .change(200, 300, { from: five, to: nodes });
+    expect(membership(partly.build())).toMatchObject({ verdict: 'pass' });
+  });
+
   test('may become a voter if it was reachable before or after the partition', () => {
     expect(membership(granted(2_100).build())).toMatchObject({ verdict: 'pass' });
     const before = run().change(120, 140, { from: five, to: five, learners: ['n6'] });
