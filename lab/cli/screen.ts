@@ -91,7 +91,7 @@ function timeLeft(plan: Plan, progress: Progress, nowNs: number): string {
   if (progress.phase !== 'faults') return '';
   if (progress.isOpenEnded) return ', until Ctrl-C';
   // The schedule waits for slow restarts, so count from the latest step that has begun.
-  const latest = plan.schedule.findLast(({ id }) => progress.beganNs.has(id));
+  const latest = plan.schedule.findLast(({ id, on }) => on === undefined && progress.beganNs.has(id));
   const sinceNs = (latest && progress.beganNs.get(latest.id)) ?? progress.phaseBeganNs;
   const leftMs = plan.durationMs - (latest?.afterMs ?? 0) - (nowNs - sinceNs) / 1e6;
   if (leftMs > 0) return `, ${Math.ceil(leftMs / 1_000)} s left`;
@@ -103,7 +103,8 @@ function timeLeft(plan: Plan, progress: Progress, nowNs: number): string {
  * Describes what an unfinished plan step is waiting for. A step can outlast the plan's duration, for example
  * if there is no leader to target yet, or a membership change is still pending.
  */
-function awaitedOf({ id, fault }: Step, progress: Progress): string[] {
+function awaitedOf({ id, on, fault }: Step, progress: Progress): string[] {
+  if (on !== undefined && !progress.steps.has(id)) return [];
   const { stage, what } = progress.steps.get(id) ?? { stage: 'waits', what: describeFault(fault, []) };
   const rest = awaited[stage];
   return rest === undefined ? [] : [`${what} ${rest}`];

@@ -18,7 +18,7 @@ import { viewOf } from './nemesis-view.ts';
 import { QuietRunner, type QuietStep } from './quiet-phase.ts';
 import type { RunContext } from './run-context.ts';
 import { StepClock } from './step-clock.ts';
-import { Triggers, type Trigger } from './triggers.ts';
+import { Triggers, withNamedOthers, type Trigger } from './triggers.ts';
 
 const pollIntervalMs = 20;
 /**
@@ -85,8 +85,7 @@ export class NemesisRunner {
    */
   run(signal: AbortSignal): Promise<void> {
     const running = [this.#runTimed(signal)];
-    if (this.context.plan.schedule.some(isTriggered))
-      running.push(this.#triggers.run(this.#runTriggered.bind(this), signal));
+    if (this.context.plan.schedule.some(isTriggered)) running.push(this.#triggers.run(this, signal));
     return this.#awaitSteps(running);
   }
 
@@ -186,11 +185,16 @@ export class NemesisRunner {
   }
 
   /** A triggered step does not wait for its target. In a replay, it follows its event and not the recorded nodes. */
-  #runTriggered(step: Step, { event, view }: Trigger, signal: AbortSignal): Promise<void> {
-    if (step.fault.kind === 'quiet') return this.quiet(step, signal).then(() => undefined);
+  runTriggered(step: Step, { event, view }: Trigger, signal: AbortSignal): Promise<void> {
     const random = this.#randomOf(step);
     const resolution = nemesisFor(step.fault).resolve(step.fault, { ...this.#view(), ...view }, random);
-    return this.#carryOut(step, resolution, random, signal, event);
+    return this.#carryOut(
+      { ...step, fault: withNamedOthers(step.fault, view) },
+      resolution,
+      random,
+      signal,
+      event,
+    );
   }
 
   #randomOf({ id }: Step): Random {

@@ -1,7 +1,7 @@
 /** Decides when triggered steps begin and end, and at which nodes. `NemesisRunner` injects their faults. */
 import { forkSeed, seededRandom } from '@raft-lab/workloads';
 import type { NodeId, ProtocolEvent } from '../formats/history/history.ts';
-import { isTriggered, type EventName, type Step } from '../formats/plan/plan.ts';
+import { isTriggered, restartsNodes, type EventName, type Fault, type Step } from '../formats/plan/plan.ts';
 import type { ResolvedFault, View } from './nemesis/nemesis.ts';
 import { ProtocolEvents } from './protocol-events.ts';
 import type { RunContext } from './run-context.ts';
@@ -14,8 +14,19 @@ export interface Trigger {
   readonly view: Pick<View, 'event' | 'leader'>;
 }
 
-/** Injects a step's fault, and resolves when it is healed. The signal heals it at once. */
-type RunStep = (step: Step, trigger: Trigger, signal: AbortSignal) => Promise<void>;
+/** The methods of `NemesisRunner` that carry out a step. */
+interface Injector {
+  runTriggered(step: Step, trigger: Trigger, signal: AbortSignal): Promise<void>;
+  quiet(step: Step, signal: AbortSignal, heal: () => Promise<void>): Promise<boolean>;
+}
+
+interface ActiveStep {
+  readonly fault: Fault;
+  readonly healing: AbortController;
+  readonly over: Promise<void>;
+}
+
+const restartWaitMsMax = 3_000;
 
 interface Waiter {
   readonly names: readonly EventName[];
@@ -23,44 +34,67 @@ interface Waiter {
   readonly wake: (event: ProtocolEvent) => void;
 }
 
+/** Returns the fault as the history records it. The history names the target's nodes, but not those of `others`. */
+export function withNamedOthers(fault: Fault, { event }: Trigger['view']): Fault {
+  if (!('others' in fault) || event === undefined || fault.others?.startsWith('event:') !== true)
+    return fault;
+  return { ...fault, others: fault.others === 'event:node' ? event.node : event.peer };
+}
+
 export class Triggers {
   readonly #context: RunContext;
   readonly #events = new ProtocolEvents();
   readonly #waiters = new Set<Waiter>();
+  readonly #active = new Set<ActiveStep>();
 
   constructor(context: RunContext) {
     this.#context = context;
   }
 
   /** Runs the plan's triggered steps, each after the previous one has begun. Resolves when all are healed. */
-  async run(runStep: RunStep, signal: AbortSignal): Promise<void> {
-    const { plan, clock, cluster } = this.#context;
+  async run(injector: Injector, signal: AbortSignal): Promise<void> {
+    const { plan, clock, cluster, isSimulated } = this.#context;
     const steps = plan.schedule.filter(isTriggered);
     const endNs = clock.nowNs() + plan.durationMs * 1e6;
     await cluster.links.onMessage?.((line) => this.#wake(this.#events.see(line)));
-    const active: Promise<void>[] = [];
-    let healing = new AbortController();
     let ends: View['event'];
     for (const step of steps) {
       const { events = [], withinMs, heals } = step.on;
-      const isQuiet = (step.fault.kind as string) === 'quiet';
+      const isQuiet = step.fault.kind === 'quiet';
       if (clock.nowNs() >= endNs && !(isQuiet && step === steps.at(-1))) continue;
       const event = await this.#next(events, undefined, withinMs, signal);
-      if (heals === true || isQuiet) {
-        healing.abort('healed');
-        healing = new AbortController();
-      }
-      if (isQuiet) await Promise.all(active.splice(0));
       if (signal.aborted) break;
+      // A quiet phase must know the voters, and a store may refuse overlapping changes. Reverting a change can
+      // need every link.
+      const needsVoters = isQuiet || (step.fault.kind === 'membership' && cluster.hasAdapter === true);
+      if (needsVoters && [...this.#active].some(({ fault }) => fault.kind === 'membership'))
+        await this.#heal();
+      if (isQuiet) {
+        if (await injector.quiet(step, signal, () => this.#heal())) continue;
+        break;
+      }
+      if (heals === true) void this.#heal((fault) => fault.kind !== 'message');
       ends = event ?? (events.length === 0 ? ends : undefined) ?? this.#defaultEnds(step);
       const trigger = { event, view: { event: ends, leader: this.#leader() } };
-      const running = runStep(step, trigger, AbortSignal.any([signal, healing.signal])).catch(
-        (error: unknown) => this.#context.fail(error),
-      );
-      if (isQuiet) await running;
-      else active.push(running);
+      const healing = new AbortController();
+      const over = injector
+        .runTriggered(step, trigger, AbortSignal.any([signal, healing.signal]))
+        .catch((error: unknown) => this.#context.fail(error))
+        .finally(() => this.#active.delete(active));
+      const active: ActiveStep = { fault: step.fault, healing, over };
+      this.#active.add(active);
+      // A process starts so slowly that the next steps would find no target.
+      if (!isSimulated && restartsNodes(step.fault) && step.forMs < plan.heartbeatMs)
+        await this.#context.until(() => !this.#active.has(active), restartWaitMsMax, signal);
     }
-    await Promise.all(active);
+    await Promise.all([...this.#active].map(({ over }) => over));
+  }
+
+  /** Ends the selected steps now, and resolves when their faults are healed. */
+  async #heal(selects: (fault: Fault) => boolean = () => true): Promise<void> {
+    const steps = [...this.#active].filter(({ fault }) => selects(fault));
+    for (const { healing } of steps) healing.abort('healed');
+    await Promise.all(steps.map(({ over }) => over));
   }
 
   /** Waits until an active fault is due to end. A `message` fault ends only at an event of a receiver. */

@@ -1,4 +1,5 @@
-import type { Fault } from './plan.ts';
+import type { ProtocolEvent } from '../history/history.ts';
+import type { EventName, Fault } from './plan.ts';
 
 type Partition = Extract<Fault, { kind: 'partition' }>;
 
@@ -19,12 +20,16 @@ export const shapeDescriptions: Readonly<Record<Partition['shape'], string>> = {
   'no-quorum': 'the leader one voter short of a quorum',
 };
 
+const arrows = { outbound: '→', inbound: '←', both: '↔' };
+
 /** Returns a short description for a progress line or a chart label, such as `isolate n3 (bytes lost)`. */
 export function describeFault(fault: Fault, nodes: readonly string[]): string {
   const targets = nodes.length > 0 ? nodes.join('+') : fault.target;
   const how = 'cut' in fault ? ` (${cutDescriptions[fault.cut]})` : '';
+  const others = 'others' in fault ? fault.others : undefined;
   switch (fault.kind) {
     case 'partition':
+      if (others !== undefined) return `cut ${targets} ${arrows[fault.direction ?? 'both']} ${others}${how}`;
       if (fault.shape === 'isolate') return `isolate ${targets}${how}`;
       if (fault.shape === 'one-way') return `cut ${fault.direction ?? ''} ${targets}${how}`;
       return `${shapeDescriptions[fault.shape]}${how}`;
@@ -63,9 +68,30 @@ export function describeFault(fault: Fault, nodes: readonly string[]): string {
       return `${fault.count} ${fault.of}s at ${targets}`;
     case 'message': {
       const which = fault.answer === true ? `response to ${fault.of}` : fault.of;
-      return `${fault.how} ${which} from ${targets}${(fault.nth ?? 1) > 1 ? `, number ${fault.nth}` : ''}`;
+      const { nth = 1, upTo = 1 } = fault;
+      const count = `${nth > 1 ? `, number ${nth}` : ''}${upTo > 1 ? `, up to ${upTo} times` : ''}`;
+      return `${fault.how} ${which} from ${targets}${others === undefined ? '' : ` to ${others}`}${count}`;
     }
   }
+}
+
+const eventDescriptions: Readonly<Record<EventName, string>> = {
+  campaigns: 'requests the vote of PEER',
+  votes: 'votes for PEER',
+  'is-elected': 'is elected',
+  'steps-down': 'steps down',
+  appends: 'sends new entries to PEER',
+  'appends-configuration': 'sends a new configuration to PEER',
+  acknowledges: 'acknowledges entries from PEER',
+  rejects: 'rejects AppendEntries from PEER',
+  commits: 'announces a commit to PEER',
+  'sends-snapshot': 'sends a snapshot to PEER',
+  'installs-snapshot': 'accepts a snapshot from PEER',
+};
+
+/** Returns a clause such as `n2 votes for n1`. */
+export function describeEvent({ name, node, peer }: ProtocolEvent): string {
+  return `${node} ${eventDescriptions[name].replace('PEER', peer)}`;
 }
 
 /** Returns the fault's name in one or two words, for narrow labels. */

@@ -223,7 +223,8 @@ const stepSchema = z.strictObject({
     .optional(),
   /**
    * Makes this a triggered step. It waits until the previous triggered step has begun, and then for the next of
-   * `events`, but for at most `withinMs`. If `heals` is set, all earlier triggered steps end when it begins.
+   * `events`, but for at most `withinMs`. If `heals` is set, the earlier triggered steps end when it begins,
+   * except those with a `message` fault.
    */
   on: z
     .strictObject({ events, withinMs: z.int().min(0).max(durationMsMax), heals: z.literal(true).optional() })

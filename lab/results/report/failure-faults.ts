@@ -3,7 +3,7 @@ import { reportedJudgement } from '../../check/expected/compare-run.ts';
 import type { StepTimes } from '../../check/facts/steps.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { detailsOf } from '../../check/violation-formats.ts';
-import { describeFault } from '../../formats/plan/describe-fault.ts';
+import { describeEvent, describeFault } from '../../formats/plan/describe-fault.ts';
 import { isTriggered } from '../../formats/plan/plan.ts';
 import { failureToExplain } from '../story/build-story.ts';
 import { timeOf } from '../story/text.ts';
@@ -24,7 +24,7 @@ export function describeFailureFaults(judgement: Judgement): string[] {
   if (!judgement.facts.plan.schedule.some(isTriggered)) return [];
   return stepsBeforeFailure(judgement).map(({ fault, nodes, times: [beginsNs], last }) => {
     const { trigger } = last.value;
-    const when = trigger === undefined ? '' : `, when ${trigger.node} ${trigger.name.replace('-', ' ')}`;
+    const when = trigger === undefined ? '' : `, when ${describeEvent(trigger)}`;
     return `${timeOf(beginsNs)}${when}: ${describeFault(fault, nodes)}`;
   });
 }

@@ -4,7 +4,7 @@
  */
 import { termHue } from '../diagram/colours.ts';
 import type { Operation } from '../../formats/history/operations.ts';
-import { describeFault, nameFault } from '../../formats/plan/describe-fault.ts';
+import { describeEvent, describeFault, nameFault } from '../../formats/plan/describe-fault.ts';
 import { attemptsOf, callOf, nodeOf } from '../../check/describe-operation.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import type { Poll } from '../../check/facts/polls.ts';
@@ -149,7 +149,7 @@ function faultBars({ steps }: Facts) {
     step,
     /** The short label, used if the bar is too narrow for `label`. */
     name: nameFault(fault),
-    label: `${describeFault(fault, nodes)}${last.value.stage === 'failed' ? ' (failed)' : ''}`,
+    label: `${describeFault(fault, nodes)}${last.value.trigger ? `, when ${describeEvent(last.value.trigger)}` : ''}${last.value.stage === 'failed' ? ' (failed)' : ''}`,
     /**
      * Four times: the start of the fault's injection, the end of injection, the start of healing, and the end
      * of healing.

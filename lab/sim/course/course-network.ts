@@ -83,9 +83,18 @@ export class CourseNetwork {
         call && fields.unmapped === undefined ? rpcResponseSchema.safeParse(fields).data : undefined;
       if (parsed !== undefined)
         this.#capture({ time: time.nowNs(), re: id, answer: compactResponse(parsed) });
-      this.#transmit(to, from, response, call && { request: call, isResponse: true }, lose, complete);
+      // The course's `Call` has no timeout of its own, so it returns a response however late that is.
+      const held = (): void => void (timeout.run = null);
+      this.#transmit(
+        to,
+        from,
+        response,
+        { rpc: call && { request: call, isResponse: true }, held },
+        lose,
+        complete,
+      );
     };
-    this.#transmit(from, to, line, call && { request: call, isResponse: false }, lose, (copy) => {
+    this.#transmit(from, to, line, { rpc: call && { request: call, isResponse: false } }, lose, (copy) => {
       if (to.isUp) {
         observed.messages.push({ time: time.nowNs(), delivered: id });
         to.handle(copy, respond);
@@ -114,7 +123,7 @@ export class CourseNetwork {
     from: CourseNode,
     to: CourseNode,
     line: Buffer,
-    rpc: Packet['rpc'],
+    forFaults: Pick<Packet, 'rpc' | 'held'>,
     lose: () => void,
     deliver: (line: Uint8Array) => void,
   ): void {
@@ -126,7 +135,14 @@ export class CourseNetwork {
     const delayMs =
       randomDelayMs(random, usualMs) + (overtakes ? randomFraction(random) * extraDelayMsMax : 0);
     const copy = Buffer.from(line);
-    const packet = { bytes: copy.length, delayMs, overtakes, rpc, lose, deliver: () => deliver(copy) };
+    const packet = {
+      bytes: copy.length,
+      delayMs,
+      overtakes,
+      ...forFaults,
+      lose,
+      deliver: () => deliver(copy),
+    };
     if ((isFaulty && random.chance(lost)) || this.#links.flow(from.id, to.id).send(packet) !== 'sent') lose();
   }
 

@@ -4,13 +4,14 @@
  * calls the import `lab.refuel` at zero. Each call and each backward jump of a Go function passes the
  * start of a loop (see `shorten-jumps.ts`).
  */
+import { memoryMebibytesMax } from './limits.ts';
 import { shortenJumps } from './shorten-jumps.ts';
 import { encode, op, Reader } from './wasm-binary.ts';
 
 /** The number of iterations between two calls of `lab.refuel`, which must return this number. */
 export const fuelPerCall = 100_000;
 
-const section = { imports: 2, memories: 5, globals: 6, code: 10 } as const;
+const section = { imports: 2, memories: 5, globals: 6, code: 10, data: 11 } as const;
 const [noResult, int32, isMutable] = [0x40, 0x7f, 1];
 /** Two names with their lengths, the kind "memory", no maximum, and a minimum of 0 pages. */
 const memoryImport = Buffer.from('\x03lab\x06memory\x02\x00\x00');
@@ -43,7 +44,7 @@ export function limitModule(bytes: Uint8Array): { readonly bytes: Uint8Array; re
     } else if (id === section.code) {
       if (refuel < 0 || fuel < 0) throw new Error('it does not import lab.refuel');
       content = withFuelChecks(reader, fuel, refuel);
-    }
+    } else if (id === section.data) content = asOneSegment(reader);
     parts.push(Uint8Array.of(id), encode(content.length), content);
   }
   return { bytes: Buffer.concat(parts), dataPages };
@@ -57,6 +58,21 @@ function indexOfRefuel(imports: Reader): number {
     imports.skipNumbers(2);
   }
   return -1;
+}
+
+/** Go omits runs of zeros, which leaves tens of thousands of segments. An instance starts much faster from one. */
+function asOneSegment(data: Reader): Uint8Array {
+  const segments = Array.from({ length: data.number() }, () => {
+    if (!data.takes(0, op.constant)) throw new Error('a data segment has no constant address');
+    const at = data.number();
+    data.byte(); // the end of the address
+    return { at, bytes: data.bytes(data.number()) };
+  });
+  const length = segments.reduce((end, { at, bytes }) => Math.max(end, at + bytes.length), 0);
+  if (length > memoryMebibytesMax * 2 ** 20) throw new Error(`its data exceeds ${memoryMebibytesMax} MiB`);
+  const image = new Uint8Array(length);
+  for (const { at, bytes } of segments) image.set(bytes, at);
+  return Buffer.concat([Uint8Array.of(1, 0, op.constant, 0, op.end), encode(length), image]);
 }
 
 function withFuelChecks(code: Reader, fuel: number, refuel: number): Uint8Array {

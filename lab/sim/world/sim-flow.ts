@@ -21,6 +21,8 @@ export interface Packet {
   readonly overtakes: boolean;
   /** Set if `message` faults can select the packet. They do so when it arrives, and may deliver it twice. */
   readonly rpc?: { readonly request: RequestKind; readonly isResponse: boolean } | undefined;
+  /** Called if a `message` fault holds the packet. */
+  readonly held?: () => void;
   readonly deliver: () => void;
   /** Called if the packet is lost after it was sent. */
   readonly lose?: () => void;
@@ -112,7 +114,8 @@ export class SimFlow {
     }
     // The late message has already crossed the link, so no other fault affects it.
     fault?.onLifted(() => this.#time.after(0, packet.deliver));
-    if (fault?.how !== 'hold') packet.deliver();
+    if (fault?.how === 'hold') packet.held?.();
+    else packet.deliver();
   }
 
   #leavesAt(bytes: number, nowNs: number): number {

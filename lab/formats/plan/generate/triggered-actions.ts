@@ -1,115 +1,171 @@
 /** What a generated step can do at a protocol event. */
 import type { Random } from '@raft-lab/workloads';
-import type { Fault, FaultKind, Step } from '../plan.ts';
+import type { EventName, Fault, Step, Target } from '../plan.ts';
+import { changeOf, isolate } from './fault-template.ts';
+import { faultTemplates } from './fault-templates.ts';
 
-/** What the nodes and their network support. */
-export interface Abilities {
-  /** The features that the nodes list in their status. */
-  readonly features: readonly string[];
-  /** Whether the network may deliver a request twice. Default true. */
-  readonly duplicates?: boolean | undefined;
+type MessageFault = Extract<Fault, { kind: 'message' }>;
+
+/** The RPC in which an event shows. Its caller is a candidate or a leader. */
+export interface Exchange {
+  readonly of: MessageFault['of'];
+  readonly caller: Target;
+  readonly callee: Target;
 }
 
-interface Action {
-  readonly kind: FaultKind;
-  readonly needs?: (abilities: Abilities) => boolean;
-  /** `timeouts` is the longest duration of the fault, in election timeouts. */
-  generate(
-    random: Random,
-    abilities: Abilities,
-  ): Pick<Step, 'fault' | 'until'> & { readonly timeouts: number };
+export interface Move extends Pick<Step, 'fault' | 'until'> {
+  /** The longest duration of the fault, in election timeouts. Default: an instant. */
+  readonly timeouts?: number;
+  /** Whether an election is likely to follow. */
+  readonly deposes?: boolean;
 }
 
-const [node, peer] = ['event:node', 'event:peer'];
-const has =
-  (feature: string) =>
-  ({ features }: Abilities): boolean =>
-    features.includes(feature);
-const anyEnd = (random: Random): string => random.pick([node, node, peer, 'leader']);
+export type Action = (random: Random, exchange: Exchange) => Move;
 
-const restart = (kind: 'kill' | 'power-cut'): Action => ({
-  kind,
-  generate: (random) => ({
-    fault: { kind, target: random.chance(0.1) ? 'all' : anyEnd(random) },
+const roleChanges: EventName[] = ['campaigns', 'is-elected', 'steps-down'];
+/** Long enough for several elections. A later step usually ends the fault earlier. */
+const long = 8;
+
+const restart: Action = (random, { caller, callee }) => {
+  const target = random.chance(0.1) ? 'all' : random.pick([caller, callee, callee]);
+  return {
+    fault: { kind: random.pick(['kill', 'power-cut'] as const), target },
     timeouts: random.pick([0, 0, 0, 2]),
-  }),
+    deposes: target !== callee,
+  };
+};
+
+const isolateCaller: Action = (_, { caller }) => ({
+  fault: isolate(caller, 'black-hole'),
+  timeouts: long,
+  deposes: true,
 });
 
-const cut = (
-  ends: (random: Random) => Omit<Extract<Fault, { kind: 'partition' }>, 'kind' | 'cut'>,
-): Action => ({
-  kind: 'partition',
-  generate: (random) => ({
-    fault: { kind: 'partition', ...ends(random), cut: 'black-hole' },
-    timeouts: random.pick([1, 2, 4]),
-  }),
+const isolateCallee: Action = (_, { callee }) => ({ fault: isolate(callee, 'black-hole'), timeouts: long });
+
+const cutLinks: Action = (random, { caller, callee }) => {
+  const direction = random.pick(['inbound', 'outbound'] as const);
+  const ends = random.pick([
+    { shape: 'isolate', target: caller, others: callee },
+    { shape: 'one-way', target: caller, others: callee, direction },
+    { shape: 'one-way', target: random.pick([caller, callee]), direction },
+    { shape: 'no-quorum', target: 'all' },
+  ] as const);
+  return {
+    fault: { kind: 'partition', ...ends, cut: 'black-hole' },
+    timeouts: 3,
+    deposes: random.chance(0.5),
+  };
+};
+
+const block: Action = (random, { of, caller, callee }) => ({
+  fault: {
+    kind: 'message',
+    ...random.pick([
+      { of, target: caller, others: callee },
+      { of, answer: true, target: callee },
+      { of: 'AppendEntries', entries: true, target: caller },
+      { of: 'RequestVote', target: callee },
+    ] as const),
+    how: 'lose',
+    upTo: 1_000,
+  },
+  timeouts: 3,
 });
 
-const onMessages = (how: 'lose' | 'hold' | 'repeat'): Action => ({
-  kind: 'message',
-  needs: ({ features, duplicates = true }) => features.includes('rpc') && (duplicates || how !== 'repeat'),
-  generate: (random) => ({
+/** Delivers messages of the event's RPC when their receiver has moved on. */
+const deliverLate =
+  (how: 'hold' | 'repeat', isResponse: boolean): Action =>
+  (random, { of, caller, callee }) => ({
     fault: {
       kind: 'message',
-      of: random.pick(['RequestVote', 'AppendEntries', 'AppendEntries', 'InstallSnapshot'] as const),
-      ...(how !== 'repeat' && random.chance(0.5) && { answer: true }),
+      of,
+      ...(isResponse
+        ? { answer: true, target: random.pick([callee, 'all']), others: caller }
+        : { target: caller, others: callee }),
       how,
-      upTo: how === 'lose' ? 1_000 : random.pick([1, 3, 20]),
-      target: 'all',
-      others: random.pick([node, peer]),
+      upTo: random.pick([1, 1, 2, 4]),
     },
-    ...(how !== 'lose' && { until: ['campaigns', 'is-elected', 'steps-down'] }),
-    timeouts: random.pick([1, 3]),
-  }),
+    until: random.chance(0.2)
+      ? undefined
+      : random.pick<EventName[]>(
+          isResponse
+            ? [roleChanges, [of === 'RequestVote' ? 'campaigns' : 'is-elected'], ['is-elected'], ['commits']]
+            : [roleChanges, ['acknowledges'], ['votes'], ['installs-snapshot']],
+        ),
+    timeouts: random.pick([1, long, long]),
+  });
+
+/** Snapshots and votes are rare, so this fault waits for the next ones while the plan goes on. */
+const interceptNext: Action = (random) => ({
+  fault: {
+    kind: 'message',
+    of: random.pick(['InstallSnapshot', 'InstallSnapshot', 'RequestVote'] as const),
+    ...(random.chance(0.5) && { answer: true }),
+    target: 'all',
+    how: random.pick(['hold', 'hold', 'lose'] as const),
+    upTo: random.pick([1, 2, 4]),
+  },
+  timeouts: random.pick([2, 4, long]),
 });
 
-export const actions: readonly Action[] = [
-  restart('kill'),
-  restart('power-cut'),
-  cut((random) => ({ shape: 'isolate', target: anyEnd(random) })),
-  cut(() => ({ shape: 'isolate', target: node, others: peer })),
-  cut((random) => ({
-    shape: 'one-way',
-    target: anyEnd(random),
-    direction: random.pick(['inbound', 'outbound'] as const),
-  })),
-  onMessages('lose'),
-  onMessages('hold'),
-  onMessages('repeat'),
-  {
+const request: Action = (random, { caller, callee }) => ({
+  fault: {
     kind: 'burst',
-    generate: (random) => ({
-      fault: {
-        kind: 'burst',
-        target: anyEnd(random),
-        of: random.chance(0.8) ? 'write' : 'read',
-        count: random.int(1, 4),
-      },
-      timeouts: 0,
-    }),
+    target: random.pick([caller, caller, callee, 'all']),
+    of: random.pick(['read', 'write'] as const),
+    count: random.int(1, 4),
   },
-  {
-    kind: 'snapshot',
-    needs: has('snapshot'),
-    generate: (random) => ({ fault: { kind: 'snapshot', target: anyEnd(random) }, timeouts: 0 }),
-  },
-  {
-    kind: 'transfer',
-    needs: has('transfer'),
-    generate: () => ({ fault: { kind: 'transfer', target: 'followers:1' }, timeouts: 0 }),
-  },
-  {
-    kind: 'membership',
-    needs: has('membership'),
-    generate(random, { features }) {
-      const change = random.pick([
-        'add',
-        'remove',
-        'demote',
-        features.includes('joint') ? 'replace' : 'add',
-      ] as const);
-      const target = change === 'add' ? 'spare' : random.pick(['leader', 'followers:1']);
-      return { fault: { kind: 'membership', change, target }, timeouts: random.pick([1, 4]) };
-    },
-  },
+});
+
+const snapshot: Action = (random, { caller, callee }) => ({
+  fault: { kind: 'snapshot', target: random.pick([caller, callee, 'all']) },
+});
+
+const transfer: Action = (_, { callee }) => ({ fault: { kind: 'transfer', target: callee }, deposes: true });
+
+const changeMembership: Action = (random) => {
+  const change = random.pick(['add', 'remove', 'demote', 'replace'] as const);
+  return {
+    fault: changeOf(change, change === 'add' ? 'spare' : random.pick(['leader', 'followers:1'])),
+    timeouts: random.pick([1, 4]),
+  };
+};
+
+/** Borrows a single fault from the plans with fixed times, such as a pause, a slow link or a disk fault. */
+const anyFault: Action = (random) => {
+  const template = random.pick(singleFaults);
+  return { fault: random.pick(template.generate(random)).fault, timeouts: 2, deposes: template.deposes };
+};
+
+const singleFaults = faultTemplates.filter(
+  ({ combination, kinds }) =>
+    combination === undefined && !kinds.includes('membership') && !kinds.includes('kill'),
+);
+
+/** An action that is listed twice is chosen twice as often. */
+export const actions: readonly Action[] = [
+  restart,
+  restart,
+  isolateCaller,
+  isolateCaller,
+  isolateCaller,
+  isolateCallee,
+  isolateCallee,
+  cutLinks,
+  block,
+  deliverLate('hold', true),
+  deliverLate('hold', true),
+  deliverLate('hold', true),
+  deliverLate('hold', false),
+  deliverLate('hold', false),
+  deliverLate('repeat', false),
+  interceptNext,
+  interceptNext,
+  request,
+  snapshot,
+  transfer,
+  changeMembership,
+  changeMembership,
+  anyFault,
 ];

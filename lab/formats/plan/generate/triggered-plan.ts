@@ -1,13 +1,17 @@
 /** Generates plans whose faults are triggered by protocol events. */
-import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
+import { forkSeed, seededRandom } from '@raft-lab/workloads';
 import { whyUnfit } from '../fits-cluster.ts';
-import { eventNames, type EventName, type FaultKind, type Plan, type Step } from '../plan.ts';
+import type { Fault, FaultKind, Plan, Step } from '../plan.ts';
 import { generatePlan, type Times } from './generate-plan.ts';
-import { actions, type Abilities } from './triggered-actions.ts';
+import { generateRound, roundTimeoutsMin } from './triggered-round.ts';
 
 /** The seed chooses whatever is omitted. */
-export interface TriggeredPlanOptions extends Abilities {
+export interface TriggeredPlanOptions {
   readonly seed: number;
+  /** The features that the nodes list in their status. */
+  readonly features: readonly string[];
+  /** Whether the network may deliver a request twice. Default true. */
+  readonly duplicates?: boolean | undefined;
   /** The initial number of voters. Default: 3 to 5. Plans with membership changes also have one spare node. */
   readonly nodes?: number | undefined;
   /** The number of rounds of about 16 steps. */
@@ -21,15 +25,16 @@ export interface TriggeredPlanOptions extends Abilities {
   readonly kinds?: readonly FaultKind[] | undefined;
 }
 
-const stepsPerRound = 16;
-const roundsByDefault = 2;
-/** Hardly any round is shorter than this many election timeouts. */
-const roundTimeoutsMin = 5;
+const roundsByDefault = 4;
+/** This keeps the plan within the format's limit on steps. */
+const roundsMax = 5_000;
+/** Only the last quiet phase watches the leader, for this many election timeouts. The nodes may use longer ones. */
+const stableTimeouts = 3;
 
 export function generateTriggeredPlan(options: TriggeredPlanOptions): Plan {
-  const { seed, times, features, durationMs } = options;
+  const { seed, times, kinds, durationMs } = options;
   const random = seededRandom(forkSeed(seed, 'triggered'));
-  const chosen = { nodes: random.pick([3, 3, 3, 4, 5]), rate: random.pick([2, 5, 10]) };
+  const chosen = { nodes: random.pick([3, 3, 3, 4, 5]), rate: random.pick([2, 2, 5]) };
   const { nodes = chosen.nodes, rate = chosen.rate } = options;
   const base = generatePlan({
     seed,
@@ -46,16 +51,20 @@ export function generateTriggeredPlan(options: TriggeredPlanOptions): Plan {
   const {
     rounds = durationMs === undefined
       ? roundsByDefault
-      : Math.ceil(durationMs / (roundTimeoutsMin * timeoutMs)),
+      : Math.min(roundsMax, Math.ceil(durationMs / (roundTimeoutsMin * timeoutMs))),
   } = options;
-  const events = eventNames.filter((name) =>
-    name === 'appends-configuration'
-      ? features.includes('membership')
-      : !name.endsWith('snapshot') || features.includes('snapshot'),
-  );
-  const schedule = Array.from({ length: rounds }, () => generateRound(random, options, events, timeoutMs))
+  const isAllowed = (fault: Fault): boolean =>
+    kinds?.includes(fault.kind) !== false &&
+    isSupported(fault, options) &&
+    whyUnfit(fault, nodes) === undefined;
+  const schedule = Array.from({ length: rounds }, (_, i) =>
+    generateRound(random, {
+      electionTimeoutMs: timeoutMs,
+      stableMs: i === rounds - 1 ? stableTimeouts * timeoutMs : 1,
+      isAllowed,
+    }),
+  )
     .flat()
-    .filter(({ fault }) => whyUnfit(fault, nodes) === undefined)
     .map((step, i): Step => ({ id: `s${i + 1}`, afterMs: 0, ...step }));
   const hasSpare = schedule.some(({ fault }) => fault.kind === 'membership');
   return {
@@ -70,25 +79,18 @@ export function generateTriggeredPlan(options: TriggeredPlanOptions): Plan {
   };
 }
 
-/** Each round uses a random subset of the actions (swarm testing), because some actions undo the work of others. */
-function generateRound(
-  random: Random,
-  options: TriggeredPlanOptions,
-  events: readonly EventName[],
-  timeoutMs: number,
-): Omit<Step, 'id' | 'afterMs'>[] {
-  const allowed = actions.filter(
-    ({ kind, needs }) => options.kinds?.includes(kind) !== false && needs?.(options) !== false,
-  );
-  const enabled = random.sample(allowed, random.int(3, 8));
-  const ms = (timeouts: number): number => Math.max(1, Math.round(timeouts * timeoutMs));
-  return Array.from({ length: enabled.length === 0 ? 0 : stepsPerRound }, () => {
-    const { timeouts, ...step } = random.pick(enabled).generate(random, options);
-    const on = {
-      events: random.sample(events, random.int(1, 3)),
-      withinMs: ms(random.pick([0.25, 1, 1.5])),
-      ...(random.chance(0.1) && { heals: true as const }),
-    };
-    return { on, ...step, forMs: ms(timeouts) };
-  });
+function isSupported(fault: Fault, { features, duplicates = true }: TriggeredPlanOptions): boolean {
+  switch (fault.kind) {
+    case 'message':
+      return features.includes('rpc') && (duplicates || fault.how !== 'repeat');
+    case 'membership':
+      return features.includes('membership') && (features.includes('joint') || fault.change !== 'replace');
+    case 'snapshot':
+    case 'fall-behind':
+      return features.includes('snapshot');
+    case 'transfer':
+      return features.includes('transfer');
+    default:
+      return true;
+  }
 }
