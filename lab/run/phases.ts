@@ -28,6 +28,9 @@ const pollIntervalMs = 500;
  */
 const watchMs = 2_500;
 
+/** At this many operations per second, the workload may send the leader no write within the limit for recovery. */
+const sparseRateMax = 10;
+
 /** A run with a plan of at least this length gives every check something to examine, even if that takes longer. */
 const completeFromMs = 40_000;
 
@@ -118,7 +121,7 @@ export async function runPhases(
       if (context.failure === undefined) await context.unlessFailed(heal(context));
       if (!isOver(context)) {
         recorder.enter('recover');
-        await awaitRecovery(context);
+        await awaitRecovery(context, workload.rate <= sparseRateMax ? clients : undefined);
       }
       if (!isOver(context)) {
         await operator.settle();
@@ -200,8 +203,9 @@ async function heal({ cluster, keeper, signal }: RunContext): Promise<void> {
  * Waits until the cluster has recovered: there is a leader, and a write that started after healing has
  * succeeded. The clients keep running meanwhile. If no operation at all succeeds within the time limit for
  * recovery, the run is stopped, since later phases would reveal nothing more.
+ * @param writer sends extra writes to the leader
  */
-async function awaitRecovery(context: RunContext): Promise<void> {
+async function awaitRecovery(context: RunContext, writer: Clients | undefined): Promise<void> {
   const { recoveryLimitMs, recorder, observer } = context;
   const invoked = new Set<number>();
   const service = { accepted: false, served: false };
@@ -212,7 +216,12 @@ async function awaitRecovery(context: RunContext): Promise<void> {
     service.accepted ||= invoked.has(event.process) && hasWritten(event);
   });
   const hasTime = context.fairTime(recoveryLimitMs, waitFactorMax * recoveryLimitMs);
-  await context.until(() => (service.accepted && observer.leader !== null) || !hasTime(), Infinity);
+  const isDone = (): boolean => (service.accepted && observer.leader !== null) || !hasTime();
+  for (let n = 0; writer !== undefined && !isDone() && !isOver(context); n += 1) {
+    if (observer.leader !== null) await writer.write(observer.leader, `recovery-${n}`);
+    await context.until(isDone, pollIntervalMs);
+  }
+  await context.until(isDone, Infinity);
   if (!service.served && !isOver(context))
     context.stopWith('the cluster served no requests after all faults were healed');
 }

@@ -67,3 +67,17 @@ test('inbound latency applies only to the links from the nodes in `others`', asy
   const rules = history.flatMap((event) => (event.process === 'nemesis' ? event.value.rules : []));
   expect(new Set(rules.map(({ flow }) => `${flow.from}>${flow.to}`))).toEqual(new Set(['n2>n1']));
 });
+
+test('a `quiet` step runs alone, keeps the leader in a smallest majority, and sends one write', async () => {
+  const { history, targets, judgement } = await runWith(
+    { kind: 'rest', target: 'leader' },
+    { kind: 'quiet', target: 'majority' },
+    { kind: 'kill', target: 'leader' },
+  );
+  const own = history.filter(({ f }) => f === 'quiet');
+  const phase = history.slice(own[0]?.index, own.at(-1)?.index);
+  expect(phase.filter(({ f }) => f === 'rest' || f === 'kill')).toEqual([]);
+  expect(invocations(phase)).toMatchObject([{ f: 'write', node: targets[0]?.[0] }]);
+  expect(targets[1]).toHaveLength(2);
+  expect(judgement.properties).toContainEqual(expect.objectContaining({ name: 'converges', verdict: 'pass' }));
+});

@@ -87,6 +87,7 @@ const causes: Readonly<Partial<Record<CheckName, Rules>>> = {
   'elected-by-quorum': ['latest-configuration'],
   'committed-on-quorum': ['latest-configuration'],
   'latest-configuration': ['snapshots-are-whole', ...durableLog],
+  'followers-catch-up': ['goes-back-to-agreement', 'snapshot-sent', 'retries-calls'],
   'answered-when-committed': commits,
   'one-leader-a-term': electionSafety,
   'log-matching': logMatching,
@@ -122,7 +123,8 @@ const violationsOfProperty: Readonly<Record<string, readonly CheckName[]>> = {
  * The list is empty if a single node cannot reproduce the run's failure.
  */
 export function sameViolations(judgement: Pick<Judgement, 'cause' | 'properties'>): readonly CheckName[] {
-  const observed = observedViolations(judgement);
+  // No sequence of steps checks the election timer.
+  const observed = observedViolations(judgement).filter((name) => name !== 'election-timer-reset');
   const [main] = observed;
   return main === undefined ? [] : [...new Set([...observed, ...withCauses(main)])];
 }

@@ -90,7 +90,7 @@ export class Convergence {
   targetIndex: number | undefined;
   readonly #plan: Plan;
   readonly #known: Known;
-  /** The highest applied index before the phase. */
+  /** The highest known log index before the phase. */
   readonly #backlogEnd: number;
   #terms = 0;
   #progressNs: number;
@@ -104,7 +104,7 @@ export class Convergence {
     this.goal = this.hasTerms ? 'leader' : 'write';
     this.#plan = plan;
     this.#known = known;
-    this.#backlogEnd = Math.max(0, ...known.statuses.values().map((event) => appliedIn(event) ?? 0));
+    this.#backlogEnd = Math.max(0, ...known.statuses.values().map((event) => event.value.status.lastLogIndex ?? appliedIn(event) ?? 0));
     this.#progressNs = start.time;
   }
 

@@ -74,7 +74,9 @@ function checkPhase(view: PhaseView): Finding | Skip | undefined {
       remedy: 'Run again with another seed.',
     };
   const waited = { fromNs: phase.sinceNs, toNs: span.toNs };
-  const limitNs = phase.limitMs(recoveryLimitMs(facts)) * nsPerMs;
+  // The extra time for a backlog is unnecessary if the messages show whether the leader is working on it.
+  const showsRepair = phase.leader !== undefined && phase.goal !== 'stability' && view.exchanges().length > 0;
+  const limitNs = (showsRepair ? recoveryLimitMs(facts) : phase.limitMs(recoveryLimitMs(facts))) * nsPerMs;
   if (waited.toNs - waited.fromNs < limitNs || (!phase.isUnstable && isRepairing(view)))
     return unfinished(view);
   if (phase.isUnstable) return unstableLeader(view, limitNs);
