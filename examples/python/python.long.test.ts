@@ -30,19 +30,29 @@ describe('the Python node', () => {
     expect(Number(tests)).toBeGreaterThan(40);
   });
 
-  (hasPython ? test : test.skip)('fails a quiet phase if heartbeats do not reset its election timer', async () => {
-    cpSync(import.meta.dirname, directory, { recursive: true });
-    const file = join(directory, 'raft/replication.py');
-    writeFileSync(file, readFileSync(file, 'utf8').replace('self.election_elapsed = ', ''));
-    const fault = { kind: 'quiet', target: 'majority', stableMs: 1_500 };
-    const plan = { durationMs: 500, coverage: [], schedule: [{ id: 'q', afterMs: 400, forMs: 1, fault }] };
-    writeFileSync(join(directory, 'plan.json'), JSON.stringify(plan));
-    const args = ['test', '--cluster', 'process', ...(isNightly ? [] : ['--nodes', '3', '--plan', 'plan.json'])];
-    await retryTest(3, () => {
-      const { status } = spawnSync(join(import.meta.dirname, '../../raft-lab'), args, { cwd: directory });
-      retryIf(status === 3, 'the run was inconclusive');
-      const results = JSON.parse(readFileSync(join(directory, 'store/latest/results.json'), 'utf8')) as Results;
-      expect(results).toMatchObject({ exitCode: 2, cause: { rule: 'election-timer-reset' } });
-    });
-  });
+  (hasPython ? test : test.skip)(
+    'fails a quiet phase if heartbeats do not reset its election timer',
+    async () => {
+      cpSync(import.meta.dirname, directory, { recursive: true });
+      const file = join(directory, 'raft/replication.py');
+      writeFileSync(file, readFileSync(file, 'utf8').replace('self.election_elapsed = ', ''));
+      const fault = { kind: 'quiet', target: 'majority', stableMs: 1_500 };
+      const plan = { durationMs: 500, coverage: [], schedule: [{ id: 'q', afterMs: 400, forMs: 1, fault }] };
+      writeFileSync(join(directory, 'plan.json'), JSON.stringify(plan));
+      const args = [
+        'test',
+        '--cluster',
+        'process',
+        ...(isNightly ? [] : ['--nodes', '3', '--plan', 'plan.json']),
+      ];
+      await retryTest(3, () => {
+        const { status } = spawnSync(join(import.meta.dirname, '../../raft-lab'), args, { cwd: directory });
+        retryIf(status === 3, 'the run was inconclusive');
+        const results = JSON.parse(
+          readFileSync(join(directory, 'store/latest/results.json'), 'utf8'),
+        ) as Results;
+        expect(results).toMatchObject({ exitCode: 2, cause: { rule: 'election-timer-reset' } });
+      });
+    },
+  );
 });

@@ -28,8 +28,8 @@ const pollIntervalMs = 500;
  */
 const watchMs = 2_500;
 
-/** At this many operations per second, the workload may send the leader no write within the limit for recovery. */
-const sparseRateMax = 10;
+/** Below this many operations per second, the workload may send the leader no write within the limit for recovery. */
+const denseRateMin = 10;
 
 /** A run with a plan of at least this length gives every check something to examine, even if that takes longer. */
 const completeFromMs = 40_000;
@@ -121,7 +121,8 @@ export async function runPhases(
       if (context.failure === undefined) await context.unlessFailed(heal(context));
       if (!isOver(context)) {
         recorder.enter('recover');
-        await awaitRecovery(context, workload.rate <= sparseRateMax ? clients : undefined);
+        const isSparse = workload.rate < denseRateMin || plan.schedule.some(isTriggered);
+        await awaitRecovery(context, isSparse ? clients : undefined);
       }
       if (!isOver(context)) {
         await operator.settle();

@@ -79,5 +79,7 @@ test('a `quiet` step runs alone, keeps the leader in a smallest majority, and se
   expect(phase.filter(({ f }) => f === 'rest' || f === 'kill')).toEqual([]);
   expect(invocations(phase)).toMatchObject([{ f: 'write', node: targets[0]?.[0] }]);
   expect(targets[1]).toHaveLength(2);
-  expect(judgement.properties).toContainEqual(expect.objectContaining({ name: 'converges', verdict: 'pass' }));
+  expect(judgement.properties).toContainEqual(
+    expect.objectContaining({ name: 'converges', verdict: 'pass' }),
+  );
 });

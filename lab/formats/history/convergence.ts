@@ -104,7 +104,10 @@ export class Convergence {
     this.goal = this.hasTerms ? 'leader' : 'write';
     this.#plan = plan;
     this.#known = known;
-    this.#backlogEnd = Math.max(0, ...known.statuses.values().map((event) => event.value.status.lastLogIndex ?? appliedIn(event) ?? 0));
+    this.#backlogEnd = Math.max(
+      0,
+      ...known.statuses.values().map((event) => event.value.status.lastLogIndex ?? appliedIn(event) ?? 0),
+    );
     this.#progressNs = start.time;
   }
 

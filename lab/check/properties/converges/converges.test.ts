@@ -53,7 +53,12 @@ test('a phase passes only with a write', () => {
 test('a follower may lag until the first write of its leader, but not after it', () => {
   expect(check(written(lagging(1_300)))).toMatchObject({ verdict: 'pass' });
   expect(check(written(lagging()))).toMatchObject({ verdict: 'fail' });
-  expect(check(written(lagging(), 600), rpcs(() => append(5, 3), { success: true }))).toMatchObject({
+  expect(
+    check(
+      written(lagging(), 600),
+      rpcs(() => append(5, 3), { success: true }),
+    ),
+  ).toMatchObject({
     evidence: [{ rule: 'tells-commits' }],
   });
 });
@@ -90,7 +95,9 @@ test('repeated pre-votes under one leader fail, unless the nodes were stalled', 
   const preVote: Call = { type: 'RequestVote', term: 2, lastLogIndex: 5, lastLogTerm: 1, preVote: true };
   const every = (ms: number) => [...rpcs(() => append(5), { success: true }), ...rpcs(() => preVote, {}, ms)];
   expect(check(written(quietRun()), every(4_000))).toMatchObject({ verdict: 'pass' });
-  expect(check(written(quietRun()), every(400))).toMatchObject({ evidence: [{ rule: 'election-timer-reset' }] });
+  expect(check(written(quietRun()), every(400))).toMatchObject({
+    evidence: [{ rule: 'election-timer-reset' }],
+  });
   expect(check(written(quietRun(undefined, 200)), every(400))).toMatchObject({ verdict: 'undecided' });
 });
 

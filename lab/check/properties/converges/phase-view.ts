@@ -38,7 +38,10 @@ export function viewOf(facts: Facts, phase: Convergence): PhaseView {
     span,
     hasOtherVoters: phase.voters.some((node) => !voters.includes(node)),
     silent: phase.voters.filter(
-      (node) => phase.hasTerms && (phase.statuses.get(node)?.time ?? span.fromNs) < span.toNs - silentNs,
+      (node) =>
+        phase.hasTerms &&
+        phase.goal !== 'done' &&
+        (phase.statuses.get(node)?.time ?? span.fromNs) < span.toNs - silentNs,
     ),
     exchanges: () => (exchanges ??= capture()),
   };

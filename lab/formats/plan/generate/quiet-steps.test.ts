@@ -10,7 +10,9 @@ test.each([
   { durationMs: 60_000, counts: [2, 3] },
 ])('a plan of $durationMs ms gets $counts quiet steps, and stays valid', ({ durationMs, counts }) => {
   for (let seed = 1; seed <= 30; seed += 1) {
-    const plan = withQuietSteps(generatePlan({ seed, nodes: 5, durationMs, kinds: generatedKinds, rate: 400 }));
+    const plan = withQuietSteps(
+      generatePlan({ seed, nodes: 5, durationMs, kinds: generatedKinds, rate: 400 }),
+    );
     expect(contradictions(plan)).toEqual([]);
     expect(counts).toContain(plan.schedule.filter(({ fault }) => fault.kind === 'quiet').length);
   }

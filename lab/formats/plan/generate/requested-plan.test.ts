@@ -24,7 +24,10 @@ test.each([
     const seconds = Number(/--time (\d+)/.exec(notes.join())?.[1]);
     for (const seed of [77, 78, 79]) {
       const longer = requestedPlan({ ...wanted, seed, durationMs: seconds * 1_000 }, named);
-      expect([kindsIn(longer.plan), longer.notes]).toEqual([new Set(wanted.kinds), []]);
+      expect([kindsIn(longer.plan), longer.notes]).toEqual([
+        new Set([...wanted.kinds, ...(seconds >= 15 ? ['quiet'] : [])]),
+        [],
+      ]);
     }
   },
 );
@@ -44,7 +47,7 @@ test('the default duration is extended only for a slow system, and gives the sam
     notes: [],
   });
   const { plan, notes } = requestedPlan({ ...base, times: slow }, { ...all, hasTimeOption: false });
-  expect(kindsIn(plan)).toEqual(new Set(generatedKinds));
+  expect(kindsIn(plan)).toEqual(new Set([...generatedKinds, 'quiet']));
   expect(notes).toEqual([expect.stringContaining(`${plan.durationMs / 1_000} s`)]);
   expect(requestedPlan({ ...base, times: slow, durationMs: plan.durationMs }, all).plan).toEqual(plan);
 });
