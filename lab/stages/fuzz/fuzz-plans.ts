@@ -47,6 +47,8 @@ export async function fuzzPlans(
   for (const { kinds, ...skip } of leftOut) for (const kind of kinds) skips.set(kind, skip);
   const common = {
     times: options.times,
+    // A short run is quicker to shrink and to replay.
+    rounds: 2,
     nodes: await fixedSizeOf(spec),
     kinds: faultKinds.filter((kind) => !skips.has(kind)),
     // A library sends snapshots even if its adapter cannot request one.

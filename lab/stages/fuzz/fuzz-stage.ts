@@ -83,7 +83,9 @@ async function inVirtualTime({
   const { evidence } = await simulationStage(course, context, { firstSeed, searchMs: ms });
   const { search, judgement, info } = evidence;
   const hasFailed = judgement?.verdict === 'fail' && info !== undefined;
-  const passed = search.runs - search.inconclusive - Number(hasFailed);
+  // Later seeds, which ran in parallel, may have failed too.
+  const runs = hasFailed ? judgement.facts.plan.seed - firstSeed : search.runs;
+  const passed = Math.max(0, runs - search.inconclusive);
   const doubt =
     judgement === undefined || hasFailed ? 'a simulated run proved nothing' : headline(judgement).en;
   const summary = summaryOf(
