@@ -73,28 +73,44 @@ const block: Action = (random, { of, caller, callee }) => ({
   timeouts: 3,
 });
 
-/** Delivers messages of the event's RPC when their receiver has moved on. */
-const deliverLate =
-  (how: 'hold' | 'repeat', isResponse: boolean): Action =>
+/** Delivers a request of the event's RPC, or a copy of it, when its receiver has moved on. */
+const lateRequest =
+  (how: 'hold' | 'repeat'): Action =>
   (random, { of, caller, callee }) => ({
-    fault: {
-      kind: 'message',
-      of,
-      ...(isResponse
-        ? { answer: true, target: random.pick([callee, 'all']), others: caller }
-        : { target: caller, others: callee }),
-      how,
-      upTo: random.pick([1, 1, 2, 4]),
-    },
-    until: random.chance(0.2)
-      ? undefined
-      : random.pick<EventName[]>(
-          isResponse
-            ? [roleChanges, [of === 'RequestVote' ? 'campaigns' : 'is-elected'], ['is-elected'], ['commits']]
-            : [roleChanges, ['acknowledges'], ['votes'], ['installs-snapshot']],
-        ),
+    fault: { kind: 'message', of, target: caller, others: callee, how, upTo: random.pick([1, 1, 2, 4]) },
+    ...(random.chance(0.7) && {
+      until: random.pick<EventName[]>([roleChanges, ['acknowledges'], ['votes'], ['installs-snapshot']]),
+    }),
     timeouts: random.pick([1, long, long]),
   });
+
+/** Delivers a response later in the same term, or when the caller has its role again. */
+const lateResponse: Action = (random, { of, caller, callee }) => {
+  const hold = { kind: 'message', of, answer: true, others: caller, how: 'hold' } as const;
+  if (of === 'RequestVote')
+    return {
+      fault: { ...hold, target: 'all', upTo: random.pick([1, 4, 4]) },
+      until: random.pick([roleChanges, ['campaigns']]),
+      timeouts: long,
+      deposes: true,
+    };
+  const fault = { ...hold, target: callee, upTo: random.pick([1, 1, 2]) };
+  if (random.chance(0.4)) return { fault, timeouts: random.pick([0.3, 1, long]) };
+  return { fault, until: random.pick([roleChanges, ['is-elected'], ['is-elected']]), timeouts: long };
+};
+
+/** The actions that test the event's own RPC: whether it may arrive late, and whether its effect is durable. */
+export const rpcActions = [
+  restart,
+  restart,
+  lateResponse,
+  lateResponse,
+  lateResponse,
+  lateResponse,
+  lateRequest('hold'),
+  lateRequest('hold'),
+  lateRequest('repeat'),
+];
 
 /** Snapshots and votes are rare, so this fault waits for the next ones while the plan goes on. */
 const interceptNext: Action = (random) => ({
@@ -145,8 +161,6 @@ const singleFaults = faultTemplates.filter(
 
 /** An action that is listed twice is chosen twice as often. */
 export const actions: readonly Action[] = [
-  restart,
-  restart,
   isolateCaller,
   isolateCaller,
   isolateCaller,
@@ -154,12 +168,7 @@ export const actions: readonly Action[] = [
   isolateCallee,
   cutLinks,
   block,
-  deliverLate('hold', true),
-  deliverLate('hold', true),
-  deliverLate('hold', true),
-  deliverLate('hold', false),
-  deliverLate('hold', false),
-  deliverLate('repeat', false),
+  ...rpcActions,
   interceptNext,
   interceptNext,
   request,

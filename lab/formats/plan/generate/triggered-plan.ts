@@ -25,7 +25,7 @@ export interface TriggeredPlanOptions {
   readonly kinds?: readonly FaultKind[] | undefined;
 }
 
-const roundsByDefault = 4;
+const roundsByDefault = 5;
 /** This keeps the plan within the format's limit on steps. */
 const roundsMax = 5_000;
 /** Only the last quiet phase watches the leader, for this many election timeouts. The nodes may use longer ones. */
@@ -47,7 +47,7 @@ export function generateTriggeredPlan(options: TriggeredPlanOptions): Plan {
     keys: 2,
   });
   const [, timeoutMs] = base.electionMs;
-  const snapshotEntries = random.pick([2, 3, 5, 10, 1_000]);
+  const snapshotEntries = random.pick([2, 3, 5, 10, 30, 1_000]);
   const {
     rounds = durationMs === undefined
       ? roundsByDefault
