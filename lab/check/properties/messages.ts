@@ -8,7 +8,7 @@ import { messagesFile } from '../../formats/history/messages.ts';
 import { hasWritten, valueToWrite } from '../../formats/history/operations.ts';
 import { nodeOf } from '../describe-operation.ts';
 import { configurationsBetween, type Facts } from '../facts/facts.ts';
-import { successivePolls } from '../facts/polls.ts';
+import { successivePolls, type Poll } from '../facts/polls.ts';
 import { checkCapture, type NodeEvent } from '../invariants/messages/check-capture.ts';
 import {
   checkResponses,
@@ -174,10 +174,13 @@ function exemptions({ plan, history, polls, messages: lines = [] }: Facts): read
 }
 
 /** An adapter's status may count otherwise than the messages: etcd reports the term of its last applied entry. */
-function statusesOf({ polls, hasAdapter, played: fakePeers = [] }: Facts): readonly NodeEvent[] {
+function statusesOf({ polls, lives, hasAdapter, played: fakePeers = [] }: Facts): readonly NodeEvent[] {
   if (hasAdapter === true || fakePeers.length > 0) return [];
+  const isWithinUptime = ({ node, life, answeredNs }: Poll): boolean =>
+    lives.get(node)?.some((span) => span.life === life && answeredNs + estimatedClockErrorNs < span.toNs) ===
+    true;
   return polls
-    .filter(({ life, status }) => life !== undefined && status.commitIndex !== undefined)
+    .filter((poll) => poll.status.commitIndex !== undefined && isWithinUptime(poll))
     .flatMap(({ node, status, askedNs, answeredNs }): NodeEvent[] => [
       { kind: 'status-requested', node, status, timeNs: askedNs },
       { kind: 'status-received', node, status, timeNs: answeredNs + estimatedClockErrorNs },

@@ -474,7 +474,8 @@ describe('after n1 has replicated an entry to n2', () => {
     ['n3', { commitIndex: 1 }, []],
     ['n3', { commitIndex: 1, appliedIndex: 1 }, ['follower-commit']],
     ['n2', { term: 0 }, ['term-remembered']],
-    ['n3', { term: 0 }, []],
+    ['n3', { term: 0, lastLogIndex: 0 }, []],
+    ['n2', { lastLogIndex: 0 }, ['log-remembered']],
   ])('%s restarts and reports %j: %j', (node, fields, rules) => {
     const status: Status = { id: node, role: 'follower', term: 1, leader: null, features: [], ...fields };
     const commit = append('n1', 'n2', 1, [1, 1], [], 1);

@@ -5,7 +5,7 @@ import type { RaftRuleName } from '../catalogue.ts';
 import type { VoterConfig } from '../quorums.ts';
 import type { Violation } from '../violation.ts';
 import { checkMessage } from './check-message.ts';
-import { checkReportedCommit, checkReportedTerm } from './check-status.ts';
+import { checkReportedCommit, checkReportedLog, checkReportedTerm } from './check-status.ts';
 import { Configurations, UsableConfigurations } from './configurations.ts';
 import { MessageIndex } from './message-index.ts';
 
@@ -81,7 +81,8 @@ function applyEvent(
   const { kind } = event;
   const state = index.node(event.node);
   if (kind === 'status-requested') return checkReportedTerm(state, event.status.term);
-  if (kind === 'status-received') return checkReportedCommit(index, state, event.status);
+  if (kind === 'status-received')
+    return checkReportedLog(state, event.status) ?? checkReportedCommit(index, state, event.status);
   if (kind === 'wiped') state.diskWiped();
   if (kind === 'wiped' || kind === 'down') state.restarted();
   if (kind === 'up') state.forgetUnpersisted();

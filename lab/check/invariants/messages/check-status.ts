@@ -4,6 +4,7 @@
  */
 import type { Status } from '../../../formats/history/history.ts';
 import { checkFollowerCommit } from '../rules/commits.ts';
+import { checkLogSurvivesRestart } from '../rules/durability.ts';
 import { checkTermNeverDecreases } from '../rules/elections.ts';
 import type { Violation } from '../violation.ts';
 import { checkNewCommit } from './check-request.ts';
@@ -14,6 +15,14 @@ import type { NodeState } from './node-state.ts';
 /** Call this with the messages up to the request for the status. */
 export function checkReportedTerm(node: NodeState, term: number): Violation | undefined {
   return checkTermNeverDecreases(node.name, { term, previousTerm: node.termAtRestart, hasRestarted: true });
+}
+
+/** Call this with the messages up to the arrival of the status, because a leader may have truncated the log. */
+export function checkReportedLog(node: NodeState, { lastLogIndex }: Status): Violation | undefined {
+  const { lastEntry: entry } = node.snapshot;
+  if (lastLogIndex === undefined || entry === undefined || entry.incarnation === node.incarnation)
+    return undefined;
+  return checkLogSurvivesRestart(node.name, { kind: 'status', entry, lastLogIndex });
 }
 
 /** Call this with the messages up to the arrival of the status. */

@@ -11,6 +11,7 @@ import { describeEntry, describeLog, violated, type PartialPosition } from './vi
 
 type LogAfterRestart =
   | CandidateLog
+  | { readonly kind: 'status'; readonly entry: Position; readonly lastLogIndex: number }
   | { readonly kind: 'recovered-length'; readonly lastOnDisk: Position; readonly recoveredLastIndex: number }
   | {
       readonly kind: 'recovered-entry';
@@ -23,6 +24,11 @@ export function checkLogSurvivesRestart(node: NodeId, facts: LogAfterRestart): V
   switch (facts.kind) {
     case 'candidate-log':
       return facts.hasRestarted && hasLostEntry(facts) ? fail(describeLoss(facts)) : undefined;
+    case 'status':
+      if (facts.lastLogIndex >= facts.entry.index) return undefined;
+      return fail(
+        `acknowledged ${describeEntry(facts.entry)}, but reported lastLogIndex ${facts.lastLogIndex} after a restart`,
+      );
     case 'recovered-length': {
       const { lastOnDisk, recoveredLastIndex: index } = facts;
       if (index >= lastOnDisk.index) return undefined;
