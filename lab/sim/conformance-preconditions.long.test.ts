@@ -81,3 +81,9 @@ test('a node that never becomes leader is still tested on votes', async () => {
   ]);
   expect(exitCodeOf(results)).toBe(1);
 });
+
+test('a candidate that ignores its votes fails a liveness rule, not the rule about majorities', async () => {
+  const parts = rewriteIncoming((message) => (message.kind === 'vote' && !message.pre ? null : message));
+  const name = 'own-vote-elects-nobody';
+  expect((await run({ parts }, [name])).map(summarize)).toEqual([[name, 'leader-serves']]);
+});

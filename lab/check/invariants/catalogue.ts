@@ -185,7 +185,10 @@ export const raftRules = {
     'Once a node knows the outcome of a request, it responds to the client, even if the node is no longer the leader.',
     ['allengeorge/libraft#5, 2013', 'etcd-io/etcd#5214, 2016', 'camunda/camunda#42720, 2025'],
   ),
-  'leader-serves': rule('Raft §8', 'A leader sends heartbeats, and accepts commands from clients.'),
+  'leader-serves': rule(
+    'Raft §8',
+    'A node that wins an election sends heartbeats, and accepts commands from clients.',
+  ),
   'reads-need-round': rule(
     'thesis §6.4',
     'Before it serves a read, a leader confirms with a majority that it is still the leader.',

@@ -157,6 +157,7 @@ export async function requestVote(
   last: Position = harness.peers.follower(candidate).log.last,
   withinMs?: number,
 ): Promise<RpcResponse | undefined> {
+  if (term < 1) throw new Inconclusive('n1 increments its term for an election', 'it stayed in term 0');
   const call = urgentVoteRequest(harness, term, last);
   const response = await harness.peers.whileIsolated(() => harness.peers.call(candidate, call, withinMs));
   harness.judge.throwIfViolated();

@@ -286,7 +286,7 @@ export class Harness implements AsyncDisposable {
     if (last === undefined) return 'voters-campaign';
     const electors = peers.voters.filter((peer) => isUpToDate(logEndIn(last), peers.follower(peer).log.last));
     if (this.judge.hasChangedVoters || 2 * (electors.length + 1) <= this.settings.voters) return undefined;
-    return requests.every(isPreVote) ? 'voters-campaign' : 'elected-by-quorum';
+    return requests.every(isPreVote) ? 'voters-campaign' : 'leader-serves';
   }
 
   /**

@@ -95,6 +95,8 @@ const explanations: readonly Explanation[] = [
   },
   { causes: snapshots, effects: [...wrongLog, 'applied-in-order'] },
   { causes: ['log-matching'], effects: wrongLog },
+  // The test case `heartbeats-keep-quiet` reports a missing timer reset under its own rule.
+  { causes: ['leader-defended'], effects: ['election-timer-reset'] },
 ];
 
 export function mayCause(cause: Symptom, effect: Symptom): boolean {
