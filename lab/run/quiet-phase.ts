@@ -25,6 +25,8 @@ export class QuietRunner {
   readonly #record: RecordStage;
   readonly #phases: QuietPhases;
   #hasChangedMembers = false;
+  /** The log index of the latest confirmed configuration. A joint one before it is reported with the same voters. */
+  #configIndex = 0;
   #hasTimedOut = false;
 
   constructor(context: RunContext, clients: ClientControl, pins: Pins, record: RecordStage) {
@@ -35,7 +37,9 @@ export class QuietRunner {
     this.#phases = new QuietPhases(context.plan);
     context.recorder.onEvent((event) => {
       this.#phases.take(event);
-      this.#hasChangedMembers ||= event.f === 'change-membership';
+      if (event.f !== 'change-membership') return;
+      this.#hasChangedMembers = true;
+      this.#configIndex = event.value.answer?.index ?? this.#configIndex;
     });
   }
 
@@ -43,6 +47,8 @@ export class QuietRunner {
   async run(step: QuietStep, signal: AbortSignal, heal?: () => Promise<void>): Promise<boolean> {
     const context = this.#context;
     const { cluster, keeper } = context;
+    if (this.#needsRemovedNode())
+      await context.until(() => !this.#needsRemovedNode(), 2 * context.plan.electionMs[1], signal);
     const nodes = this.#majority(step);
     const rules = keeper.started.flatMap((node) => (nodes.includes(node) ? [] : isolating(node, nodes)));
     const resolved = { step: step.id, fault: step.fault, nodes, rules };
@@ -73,6 +79,7 @@ export class QuietRunner {
     const { plan, configurations } = this.#context;
     if (this.#hasTimedOut) return 'an earlier quiet phase did not converge';
     if (plan.othersChangeVoters === true) return 'the simulator changes the voters, so no majority is known';
+    if (this.#needsRemovedNode()) return 'too few voters know that a node was removed';
     return isQuorum(configurations.possible, (node) => nodes.includes(node))
       ? undefined
       : 'no majority is left';
@@ -111,6 +118,16 @@ export class QuietRunner {
     return chosen.every((node) => this.#knowsConfiguration(node)) ? chosen.toSorted() : members;
   }
 
+  /** Until a majority knows that a removal is committed, an election may need the vote of the removed node. */
+  #needsRemovedNode(): boolean {
+    const { keeper, observer, configurations, cluster } = this.#context;
+    const voters = possibleVoters(configurations.possible);
+    if (!this.#hasChangedMembers || keeper.started.every((node) => voters.includes(node))) return false;
+    const isUnreported = (node: NodeId): boolean =>
+      cluster.hasAdapter === true && observer.status(node)?.configIndex === undefined;
+    return !isQuorum(configurations.possible, (node) => isUnreported(node) || this.#knowsConfiguration(node));
+  }
+
   /** A node with an outdated configuration may need votes from outside a majority of the current one. */
   #knowsConfiguration(node: NodeId): boolean {
     if (!this.#hasChangedMembers) return true;
@@ -123,7 +140,10 @@ export class QuietRunner {
       commitIndex = 0,
     } = observer.status(node) ?? {};
     return (
-      certain !== undefined && configIndex <= commitIndex && isSameMembership({ voters, learners }, certain)
+      certain !== undefined &&
+      configIndex >= this.#configIndex &&
+      configIndex <= commitIndex &&
+      isSameMembership({ voters, learners }, certain)
     );
   }
 
