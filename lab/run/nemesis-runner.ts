@@ -259,6 +259,7 @@ export class NemesisRunner {
       ...this.#actors,
       view: () => this.#view(),
       snapshotEntries: plan.snapshotEntries,
+      isTriggered: isTriggered(step),
       random,
       sleep: (ms) => this.context.sleep(ms, signal),
       delaySchedule: (work) => this.#clock.waitForNodes(work),

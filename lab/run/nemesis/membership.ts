@@ -121,10 +121,13 @@ function editFor({ change }: Change, leaving: readonly NodeId[], joining: readon
 }
 
 /**
- * Starts a spare node, unless that node has run before. First waits a while for the leader to compact the
- * log, so that the spare node needs a snapshot.
+ * Starts a spare node, unless that node has run before. A step with a fixed time first waits a while for the
+ * leader to compact the log, so that the spare node needs a snapshot.
  */
-async function bringUp(node: NodeId, { control, view, snapshotEntries, sleep }: Context): Promise<void> {
+async function bringUp(
+  node: NodeId,
+  { control, view, snapshotEntries, sleep, isTriggered }: Context,
+): Promise<void> {
   if (view().nodes.includes(node)) return;
   const hasDropped = (): boolean => {
     const now = view();
@@ -132,7 +135,8 @@ async function bringUp(node: NodeId, { control, view, snapshotEntries, sleep }: 
     if (status === undefined) return false;
     return status.snapshotIndex === undefined || status.snapshotIndex > snapshotEntries;
   };
-  for (let waitedMs = 0; waitedMs < compactedWithinMs && !hasDropped(); waitedMs += pollIntervalMs)
+  const waitMs = isTriggered === true ? 0 : compactedWithinMs;
+  for (let waitedMs = 0; waitedMs < waitMs && !hasDropped(); waitedMs += pollIntervalMs)
     await sleep(pollIntervalMs);
   await control.start(node);
 }

@@ -99,6 +99,8 @@ export interface Context {
   readonly view: () => View;
   /** The approximate number of entries after which nodes compact their logs. */
   readonly snapshotEntries: number;
+  /** Whether the step must act at once, because the next steps wait for its effect. */
+  readonly isTriggered?: boolean;
   readonly random: Random;
   /** Resolves after `ms`, or earlier if the run is stopping. */
   readonly sleep: (ms: number) => Promise<void>;

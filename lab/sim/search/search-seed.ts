@@ -1,5 +1,6 @@
 /** Generates and simulates the plan of one seed of the search. */
 import { features } from '@raft-lab/node/runtime/node-status.ts';
+import { forkSeed, seededRandom } from '@raft-lab/workloads';
 import { reportedJudgement, withExpectedFailures } from '../../check/expected/compare-run.ts';
 import type { ExpectedFailures } from '../../check/expected/expected-failures.ts';
 import type { OverallVerdict } from '../../check/verdict.ts';
@@ -30,8 +31,17 @@ export interface SeedResult extends Pick<SimulatedRun, 'digest' | 'virtualSecond
   readonly blockCounts: CourseRun['blockCounts'] | undefined;
 }
 
+/** The reference node serves clients itself, so some seeds have enough load to leave requests open at each fault. */
+const busyRate = 40;
+
 export function searchPlan(program: SearchProgram, options: CoursePlanOptions): Plan {
-  return isReference(program) ? generateTriggeredPlan({ ...options, features }) : generateCoursePlan(options);
+  if (!isReference(program)) return generateCoursePlan(options);
+  const isBusy = seededRandom(forkSeed(options.seed, 'load')).chance(1 / 4);
+  return generateTriggeredPlan({
+    ...options,
+    features,
+    rate: options.rate ?? (isBusy ? busyRate : undefined),
+  });
 }
 
 export async function simulatePlan(

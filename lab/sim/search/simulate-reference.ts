@@ -61,11 +61,18 @@ export async function simulateReference(
 /** Some seeds have no faults but those of their plan, so that speed and traffic are checked too. */
 function environmentOf(seed: number): Pick<SimOptions, 'conditions' | 'timingSkipped'> {
   const generated = generateConditions(seed);
-  if (seededRandom(forkSeed(seed, 'reliable')).chance(1 / 4))
-    return { conditions: { ...realConditions, startMs: generated.startMs } };
+  const random = seededRandom(forkSeed(seed, 'environment'));
+  if (random.chance(1 / 4)) return { conditions: { ...realConditions, startMs: generated.startMs } };
   return {
-    // Only the plan changes the membership, so that the checks know which nodes form a majority.
-    conditions: { ...generated, churnEveryMs: null, wipeEveryMs: null },
+    conditions: {
+      ...generated,
+      // Slow links make candidates compete, and quick starts let old messages reach the next incarnation.
+      ...(random.chance(1 / 3) && { network: { ...generated.network, delayMs: [5, 5] } }),
+      ...(random.chance(1 / 2) && { startMs: [1, 10] }),
+      // Only the plan changes the membership, so that the checks know which nodes form a majority.
+      churnEveryMs: null,
+      wipeEveryMs: null,
+    },
     timingSkipped: {
       reason: 'the simulator slowed disks or lost messages, so a correct node can be slow or resend data',
       remedy: 'Other seeds check this.',

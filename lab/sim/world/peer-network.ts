@@ -41,6 +41,8 @@ export class PeerNetwork {
   readonly #bytesSent = new Map<NodeId, number>();
   readonly #rpc: RpcConnections | undefined;
   #fakePeers: FakePeers | undefined;
+  /** For each receiver, functions that repeat the last RPC of each sender and kind. */
+  readonly #lastRequests = new Map<NodeId, Map<string, () => void>>();
   #ids = 0;
   #faultsStopped = false;
   /** Whether the series of clogs ended while the faults were stopped. */
@@ -106,6 +108,13 @@ export class PeerNetwork {
       overtakes ? delayMs + randomFraction(this.#random) * extraDelayMsMax : delayMs,
       overtakes,
     );
+    if (payload.rpc?.isResponse === false && !('pre' in message && message.pre)) {
+      const last = this.#lastRequests.get(to) ?? new Map<string, () => void>();
+      this.#lastRequests.set(
+        to,
+        last.set(`${from} ${message.kind}`, () => void transmit(delayMs, true)),
+      );
+    }
     if (overtakes && sent === 'sent') counts.messagesOvertaken += 1;
     if (faulty && sent === 'sent' && this.#random.chance(duplicated) && mayDuplicate(message)) {
       counts.messagesRepeated += 1;
@@ -117,8 +126,10 @@ export class PeerNetwork {
   /** Notifies the other nodes that `node` has restarted. Real peers notice this when it reconnects. */
   restarted(node: NodeId): void {
     this.#fakePeers?.hangUpAll();
-    // The RPC transport does not notice a restart.
-    if (this.#rpc !== undefined) return;
+    // A transport may resend requests when it reconnects. They test what the node remembers, before a leader tells it.
+    if (!this.#faultsStopped && this.#world.conditions.network.reachesNextIncarnation)
+      for (const repeat of this.#lastRequests.get(node)?.values() ?? [])
+        if (this.#random.chance(1 / 2)) repeat();
     for (const [peer, receiver] of this.#receivers) {
       if (peer === node) continue;
       const { starts } = receiver;

@@ -143,7 +143,7 @@ const transfer: Action = (_, { callee }) => ({ fault: { kind: 'transfer', target
 const changeMembership: Action = (random) => {
   const change = random.pick(['add', 'remove', 'demote', 'replace'] as const);
   return {
-    fault: changeOf(change, change === 'add' ? 'spare' : random.pick(['leader', 'followers:1'])),
+    fault: changeOf(change, change === 'add' ? 'spare' : random.pick(['leader', 'followers:1', 'voters:2'])),
     timeouts: random.pick([1, 4]),
   };
 };

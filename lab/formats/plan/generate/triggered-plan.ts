@@ -84,7 +84,10 @@ function isSupported(fault: Fault, { features, duplicates = true }: TriggeredPla
     case 'message':
       return features.includes('rpc') && (duplicates || fault.how !== 'repeat');
     case 'membership':
-      return features.includes('membership') && (features.includes('joint') || fault.change !== 'replace');
+      return (
+        features.includes('membership') &&
+        (features.includes('joint') || (fault.change !== 'replace' && fault.target !== 'voters:2'))
+      );
     case 'snapshot':
     case 'fall-behind':
       return features.includes('snapshot');

@@ -45,7 +45,7 @@ const events: Readonly<Record<EventName, readonly [Exchange, readonly EventName[
   'is-elected': [request('AppendEntries'), [...replication, 'rejects']],
   'steps-down': [response('AppendEntries'), replication],
   appends: [request('AppendEntries'), replication],
-  'appends-configuration': [request('AppendEntries'), replication],
+  'appends-configuration': [request('AppendEntries'), [...replication, 'appends-configuration']],
   acknowledges: [response('AppendEntries'), replication],
   rejects: [response('AppendEntries'), [...replication, 'sends-snapshot']],
   commits: [request('AppendEntries'), replication],
