@@ -22,18 +22,7 @@ const layers = [
 /** The parts of some layers, lowest first. Each part may import only the ones before it. */
 const sublayers = {
   formats: ['plan', 'history'],
-  conformance: [
-    'api',
-    'harness',
-    'crash',
-    'cases',
-    'steps',
-    'runner',
-    'reproducer',
-    'report',
-    'shrink',
-    'fuzz',
-  ],
+  conformance: ['api', 'harness', 'crash', 'cases', 'steps', 'runner', 'reproducer', 'report', 'shrink'],
   results: ['diagram', 'story', 'report', 'run-store', 'serve'],
   sim: ['world', 'course', 'course-search', 'campaign', 'playground'],
 };

@@ -52,7 +52,7 @@ const otherFiles: Record<string, string> = {
   'lab/conformance/runner/test-node.ts': '',
   'lab/formats/history/main.ts': '',
   'lab/results/serve/main.ts': '',
-  'lab/conformance/fuzz/main.ts': '',
+  'lab/conformance/shrink/main.ts': '',
   'lab/sim/playground/main.ts': '',
   'node/index.ts': '',
   'node/registers/map.ts': '',

@@ -18,7 +18,7 @@ import { findingsOf, type SuiteFinding } from './findings.ts';
 
 type SuiteComparison = Comparison & { readonly exitCode: 0 | 1 | 3 };
 
-export function failureOf({ testCase, rule, seen, isCrash, ownResult }: FailedResult<CheckName>): Failure {
+function failureOf({ testCase, rule, seen, isCrash, ownResult }: FailedResult<CheckName>): Failure {
   // A crash has a name of its own, so that an entry for the test case's rule does not accept it.
   const violated = isCrash === true ? 'runs-on' : rule;
   const isCutShort = testCase.name !== stepsCaseName && violated !== testCase.rule && ownResult === undefined;

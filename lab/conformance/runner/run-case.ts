@@ -24,11 +24,6 @@ export interface RepeatOptions {
    * to `failIfRequired`.
    */
   readonly isProvisional?: boolean;
-  /**
-   * If true, an inconclusive attempt is final and never counts against the node. The fuzzer sets this, because
-   * trying the next sequence of steps is a better use of its time than repeating this one.
-   */
-  readonly acceptsInconclusive?: boolean;
   /** Called after each attempt that failed, before the failure is confirmed. */
   readonly onSuspicion?: (failure: TestResult<CheckName>) => void;
 }
@@ -43,7 +38,7 @@ const agreeingAttempts = 2;
 export async function runCase<Rule extends CheckName>(
   testCase: TestCase<Rule>,
   options: HarnessOptions,
-  { confirms = true, isProvisional = false, acceptsInconclusive = false, onSuspicion }: RepeatOptions,
+  { confirms = true, isProvisional = false, onSuspicion }: RepeatOptions,
 ): Promise<TestResult<Rule>> {
   const attempt = async (): Promise<TestResult<Rule>> => {
     const repeat = isProvisional ? 'never' : 'same-limits';
@@ -66,7 +61,7 @@ export async function runCase<Rule extends CheckName>(
       wasSpoiledByStall: true,
     };
   };
-  const result = await (confirms ? repeatUntilConfirmed(attempt, acceptsInconclusive) : attempt());
+  const result = await (confirms ? repeatUntilConfirmed(attempt) : attempt());
   const mayFail =
     result.outcome === 'failed' || (result.outcome === 'inconclusive' && result.requiredBy !== undefined);
   if (mayFail && !(await doesHarm(testCase, options)))
@@ -81,23 +76,18 @@ export function wasSpoiledByStall(result: TestResult<CheckName>): boolean {
 
 async function repeatUntilConfirmed<Rule extends CheckName>(
   attempt: () => Promise<TestResult<Rule>>,
-  acceptsInconclusive: boolean,
 ): Promise<TestResult<Rule>> {
   const unconfirmed: TestResult<Rule>[] = [];
   let attemptsWithoutEvidence = 0;
   for (;;) {
     const result = await attempt();
-    if (result.outcome === 'passed') {
-      const failed = unconfirmed.find((earlier) => earlier.outcome === 'failed');
-      return failed === undefined ? result : { ...result, unconfirmed: failed.seen };
-    }
+    if (result.outcome === 'passed') return result;
     if (result.outcome === 'skipped') {
       attemptsWithoutEvidence += 1;
       if (result.skipCause === 'no-evidence' && attemptsWithoutEvidence < attemptsMax) continue;
       return result;
     }
     if (result.outcome === 'failed' ? result.isTimingIndependent : wasSpoiledByStall(result)) return result;
-    if (result.outcome === 'inconclusive' && acceptsInconclusive) return { ...result, requiredBy: undefined };
     unconfirmed.push(result);
     const agreeing = unconfirmed.filter(({ outcome }) => outcome === result.outcome);
     if (agreeing.length < agreeingAttempts && unconfirmed.length < attemptsMax) continue;

@@ -11,10 +11,6 @@ import type { TranscriptEntry } from '../harness/transcript.ts';
 interface Passed {
   readonly outcome: 'passed';
   readonly examined: Examined;
-  /**
-   * Set if an earlier attempt at this test case failed, although this attempt passed. Describes that failure.
-   */
-  readonly unconfirmed?: string;
 }
 
 interface NotRun {

@@ -35,11 +35,7 @@ function scripted(attempts: Attempt[], stalls = { stalledMs: 0 }): TestCase {
 
 test.each<[string, Attempt[], object]>([
   ['a violation counts when it recurs', ['violation', 'violation'], { outcome: 'failed', rule: about.rule }],
-  [
-    'a violation that does not recur is noted',
-    ['violation', 'pass'],
-    { outcome: 'passed', unconfirmed: seen },
-  ],
+  ['a violation that does not recur does not count', ['violation', 'pass'], { outcome: 'passed' }],
   ['a timing-independent violation counts at once', ['proven'], { outcome: 'failed', rule: 'log-matching' }],
   [
     'a crash must recur to count against the rule',
@@ -98,13 +94,6 @@ test('without confirmation, one attempt is final', async () => {
   const run = (attempt: Attempt) => runner.run(scripted([attempt]), { confirms: false });
   expect(await run('violation')).toMatchObject({ outcome: 'failed' });
   expect(await run('unmet')).toMatchObject({ outcome: 'inconclusive' });
-});
-
-test('with acceptsInconclusive, an unmet precondition is neither repeated nor a failure', async () => {
-  await using runner = new TestRunner({ open: simulatedSingleNode({ seed: 1 }) });
-  const run = (...attempts: Attempt[]) => runner.run(scripted(attempts), { acceptsInconclusive: true });
-  expect(await run('unmet')).toMatchObject({ outcome: 'inconclusive' });
-  expect(await run('violation', 'violation')).toMatchObject({ outcome: 'failed' });
 });
 
 test('an interrupt ends the running test case, which is neither repeated nor reported', async () => {

@@ -3,13 +3,12 @@
  * pass every sequence of steps.
  */
 import { expect, test } from '@jest/globals';
+import { readFileSync } from 'node:fs';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { features } from '../../formats/history/features.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 import { simulatedSingleNode } from '../../sim/conformance.ts';
 import { bugReports } from '../../sim/testdata/bug-reports/bug-reports.ts';
 import { rejectsConflicts } from '../../sim/testdata/course-bugs.ts';
-import { generateSteps } from '../fuzz/generate-steps.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import { replayOn } from '../reproducer/replay.ts';
 import type { TestResult } from '../runner/test-result.ts';
@@ -198,24 +197,11 @@ test('the transcript ends with the stale read', async () => {
   expect(requests).toEqual(['GET x']);
 });
 
-test.each(Array.from({ length: 12 }, (_, index) => index + 1))(
-  'a correct node passes the generated steps of seed %i',
-  async (seed) => {
-    expect(await run(generateSteps(seed, features))).toMatchObject({ outcome: 'passed' });
-  },
-);
+/** Sequences such as those in the reproducers that earlier releases found by fuzzing. */
+const randomSteps = readFileSync(new URL('testdata/random-steps.jsonl', import.meta.url), 'utf8');
 
-const seedsMax = 100;
-
-test('generated steps catch a leader that serves stale reads', async () => {
-  const open = simulatedSingleNode({ seed: 1, mutant: mutantNamed('stale-reads') });
-  await using runner = new TestRunner({ open });
-  let result: TestResult<CheckName> | undefined;
-  for (let seed = 1; seed <= seedsMax && result?.outcome !== 'failed'; seed += 1)
-    result = await runner.run(
-      stepsCase(scenarioOf(generateSteps(seed, features)), { pairs: 40, requests: 40 }),
-    );
-  expect(result).toMatchObject({ outcome: 'failed', rule: 'answers' });
+test.each(randomSteps.trim().split('\n'))('a correct node passes the random sequence %#', async (line) => {
+  expect(await run(JSON.parse(line) as Step[])).toMatchObject({ outcome: 'passed' });
 });
 
 test('a step that needs a missing feature is skipped by the runner, and is a usage error in a replay', async () => {

@@ -12,6 +12,7 @@ const neededFeatures = {
   message: 'rpc',
   membership: 'membership',
   snapshot: 'snapshot',
+  'fall-behind': 'snapshot',
   transfer: 'transfer',
 } as const;
 
@@ -51,8 +52,7 @@ export async function fuzzPlans(
     rounds: 2,
     nodes: await fixedSizeOf(spec),
     kinds: faultKinds.filter((kind) => !skips.has(kind)),
-    // A library sends snapshots even if its adapter cannot request one.
-    features: [...probe.features, ...(spec.adapter === undefined ? [] : ['snapshot'])],
+    features: [...probe.features],
   };
   return {
     planOf: (seed) => generateTriggeredPlan({ ...common, seed }),
