@@ -25,6 +25,7 @@ func main() {
 	peers := flag.String("peers", "", "every node with its address: n1=host:port,n2=...")
 	election := flag.Duration("election", time.Second, "election timeout")
 	entries := flag.Uint64("snapshot-entries", 8192, "entries between snapshots, and trailing entries to keep after one")
+	interval := flag.Duration("snapshot-interval", 2*time.Minute, "how often to check whether a snapshot is due")
 	joins := flag.Bool("join", false, "wait until the others add this node")
 	flag.Parse()
 
@@ -35,6 +36,7 @@ func main() {
 	config.ElectionTimeout = *election
 	config.LeaderLeaseTimeout = *election / 2
 	config.SnapshotThreshold, config.TrailingLogs = *entries, *entries
+	config.SnapshotInterval = *interval
 	library, err := startRaft(config, *data, *peerListen, *peers, *joins, store)
 	if err != nil {
 		log.Fatalf("raft: %v", err)

@@ -16,6 +16,9 @@ const neededFeatures = {
   transfer: 'transfer',
 } as const;
 
+const adapterRemedy =
+  'Add it to the adapter. Snapshots also need snapshotIndex in its status (docs/adapter.md).';
+
 export interface FuzzPlans {
   readonly planOf: (seed: number) => Plan;
   /** The kinds of faults that the plans leave out. */
@@ -42,7 +45,7 @@ export async function fuzzPlans(
     if (!probe.features.has(feature))
       skips.set(kind, {
         reason: `the node does not list the feature ${feature}`,
-        remedy: `The feature is optional (docs/${spec.adapter === undefined ? 'contract' : 'adapter'}.md).`,
+        remedy: spec.adapter === undefined ? 'The feature is optional (docs/contract.md).' : adapterRemedy,
       });
   if (probe.captureSkipped !== undefined) skips.set('message', probe.captureSkipped);
   for (const { kinds, ...skip } of leftOut) for (const kind of kinds) skips.set(kind, skip);
