@@ -1,7 +1,8 @@
 /** Prepares a mutant, and runs one stage of a lab on it in a child process. */
-import { spawnSync } from 'node:child_process';
+import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { writeSolution } from '../../examples/mit/write-solution.ts';
 import { shellWord } from '../../lab/support/shell-word.ts';
@@ -14,6 +15,7 @@ import { control, virtualStages, type Measured, type Stage, type VirtualTask } f
 
 /** The CPU time that a trial may use beyond its search. It ends a mutant that loops for ever. */
 const extraSecondsMax = 40;
+const signalMs = 50;
 const trialMsMax = 3_600_000;
 
 export class TrialRunner {
@@ -44,7 +46,7 @@ export class TrialRunner {
       join(import.meta.dirname, 'virtual-trial.ts'),
       JSON.stringify(task),
     ];
-    const { status, signal, stdout, stderr } = this.#spawn('bash', [
+    const { status, signal, stdout, stderr } = await this.#spawn('bash', [
       '-c',
       `ulimit -c 0 -t ${seconds}; exec "$@"`,
       '-',
@@ -68,7 +70,7 @@ export class TrialRunner {
     }
     const beganMs = performance.now();
     const argv = ['verify', ...node, '--stage', stage, '--out', join(folder, 'store')];
-    const { status, stdout, stderr } = this.#spawn(join(this.#lab, 'raft-lab'), argv);
+    const { status, stdout, stderr } = await this.#spawn(join(this.#lab, 'raft-lab'), argv);
     return {
       outcome: (['passed', 'killed'] as const)[status ?? -1] ?? 'inconclusive',
       detail: /^(?:FAIL|UNDECIDED).*/m.exec(stdout + stderr)?.[0] ?? `exit code ${status}`,
@@ -76,15 +78,15 @@ export class TrialRunner {
     };
   }
 
-  #spawn(command: string, argv: readonly string[]) {
+  async #spawn(command: string, argv: readonly string[]): Promise<SpawnSyncReturns<string>> {
     const env = {
       ...process.env,
       NODE_COMPILE_CACHE: join(this.#lab, '.cache/node'),
       NODE_OPTIONS: '--max-old-space-size=1024',
     };
     const result = spawnSync(command, argv, { env, encoding: 'utf8', timeout: trialMsMax });
-    // An interrupted trial must not be recorded.
-    if (result.signal === 'SIGINT' || result.signal === 'SIGTERM') process.exit(130);
+    // Lets a pending signal end this process, so that an interrupted trial is not recorded.
+    await sleep(signalMs);
     return result;
   }
 
