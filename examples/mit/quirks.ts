@@ -169,6 +169,8 @@ func init() {
 		go rf.sendSnapshot(peer, InstallSnapshotArgs{term, rf.me, rf.snapshotIndex, rf.log[0].Term, rf.snapshot})
 	} else if rf.nextIndex[peer] == next`,
         ],
+        // A follower that ignores the snapshot as already committed must not repeat its hint for ever.
+        ['reply.ConflictIndex > rf.snapshotIndex+1', 'reply.ConflictIndex > rf.commitIndex+1'],
         [
           'rf.nextIndex[peer] = index, index+1\n',
           'rf.nextIndex[peer] = index, max(index+1, rf.nextIndex[peer])\n',
