@@ -187,6 +187,18 @@ describe('sim cluster', () => {
     expect(exits).toEqual([]);
   });
 
+  test('a short pause does not speed up the clock of a node', async () => {
+    const leader = await leaderOf('n1', 'n2', 'n3');
+    await cluster.pause(leader);
+    await cluster.resume(leader);
+    const rounds = new Set<number>();
+    cluster.onEvent((event) => {
+      if (event.kind === 'sent' && event.message.kind === 'heartbeat') rounds.add(event.message.round);
+    });
+    await cluster.clock.sleep(1_000);
+    expect(Math.abs(rounds.size - 20)).toBeLessThanOrEqual(1);
+  });
+
   test.each(cutKinds)('isolates the leader in both directions and heals the partition: %s', async (kind) => {
     const leader = await leaderOf('n1', 'n2', 'n3');
     const { term } = await status(leader);

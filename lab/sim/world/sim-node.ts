@@ -13,6 +13,7 @@ import { traced } from '@raft-lab/node/runtime/trace.ts';
 import type { EndpointRequest } from '../../cluster/adapters/endpoint.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { randomFraction } from './conditions.ts';
+import type { ScheduledEvent } from './event-queue.ts';
 import { NodeMonitor } from './node-monitor.ts';
 import type { Receiver } from './peer-network.ts';
 import { withClockStops } from './clock-stops.ts';
@@ -50,6 +51,7 @@ export class SimNode implements Receiver {
   readonly #open = new Set<(reply: HttpReply) => void>();
   readonly #output: string[] = [];
   #lastTickNs = 0;
+  #nextTick: ScheduledEvent | undefined;
   /** The clock drift: the node's ticks last this many times their nominal length. */
   #drift = 1;
 
@@ -236,7 +238,9 @@ export class SimNode implements Receiver {
 
   #tickLater(start: number): void {
     const { time, tickMs } = this.#world;
-    time.after(tickMs * this.#drift * nsPerMs, () => {
+    // After a pause shorter than a tick, the earlier timer is still pending, and would double the clock's speed.
+    if (this.#nextTick !== undefined) this.#nextTick.run = null;
+    this.#nextTick = time.after(tickMs * this.#drift * nsPerMs, () => {
       // A paused node gets no ticks. `resume` starts the ticks again.
       if (this.#state !== 'paused') this.#tick(start, 0);
     });
