@@ -16,6 +16,7 @@ import {
   type OperatorResponse,
   type WriteResponse,
 } from '../invariants/messages/check-responses.ts';
+import type { VoterSets } from '../invariants/messages/timeline.ts';
 import { isSameMembership } from '../../formats/history/configurations.ts';
 import { allOf, notApplicable, property, violation, type Finding } from '../property.ts';
 import type { Violation } from '../invariants/violation.ts';
@@ -43,10 +44,11 @@ export const messages = property('messages', 'safety', (facts) => {
   // clock. No allowance for clock error is needed in that case.
   const clockErrorNs = facts.proxy === undefined ? undefined : 0;
   const { index, violations: ofRules } = checkCapture(captured, first, events);
+  const outdated = outdatedVoters(facts);
   const { violations, compared } = checkResponses(
     index,
     responses,
-    (fromNs, toNs) => configurationsBetween(facts, fromNs, toNs),
+    (fromNs, toNs) => [...configurationsBetween(facts, fromNs, toNs), ...outdated],
     clockErrorNs,
   );
   const findingsOf = (all: readonly Violation[]): Finding[] =>
@@ -74,6 +76,18 @@ export const messages = property('messages', 'safety', (facts) => {
   if (gap !== undefined) return { findings: checks.findings, skipped: gap };
   return { ...checks, skipKind: plan.nodes.length === 1 ? 'not-applicable' : 'not-checked' };
 });
+
+/** If a configuration takes effect when it is committed, a new leader can still be in the previous one. */
+function outdatedVoters({ history }: Facts): VoterSets {
+  const byIndex = new Map<number, readonly string[]>();
+  for (const { f, value } of history) {
+    if (f !== 'change-membership') continue;
+    byIndex.set(value.onTopOf, value.from.voters);
+    if (value.answer !== undefined) byIndex.set(value.answer.index, value.answer.voters);
+  }
+  const known = [...byIndex].toSorted(([a], [b]) => a - b);
+  return known.slice(1).map(([untilIndex], at) => ({ voters: known[at]?.[1] ?? [], untilIndex }));
+}
 
 const useRpc = 'Use the RPCs of docs/rpc.md between the nodes, or an adapter that names their peer protocol.';
 

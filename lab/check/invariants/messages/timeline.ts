@@ -44,7 +44,11 @@ interface Leadership {
   readonly matchIndexes: MarksByNode;
 }
 
-export type VoterSets = readonly { readonly voters: readonly NodeId[] }[];
+export type VoterSets = readonly {
+  readonly voters: readonly NodeId[];
+  /** For an outdated set, the index of its successor. A leader may use the set until it has committed that index. */
+  readonly untilIndex?: number;
+}[];
 
 export class Timeline {
   /** The leadership of each term, keyed by the term. */
@@ -82,13 +86,17 @@ export class Timeline {
   }
 
   /** Returns whether, by `byNs`, a leader had reported the entry as committed or a majority had acknowledged it. */
-  mayBeCommitted({ index, term }: SentEntry, byNs: number, voterSets: VoterSets): boolean {
+  mayBeCommitted({ index, term, timeNs }: SentEntry, byNs: number, voterSets: VoterSets): boolean {
     return [...this.#leaderships].some(([leaderTerm, { leader, commitIndex, matchIndexes }]) => {
       if (leaderTerm < term) return false;
       if (commitIndex.reachedNs(index) <= byNs) return true;
       const hasEntry = (node: NodeId): boolean =>
         node === leader || reachedNs(matchIndexes.get(node), index) <= byNs;
-      return voterSets.some(({ voters }) => voters.filter(hasEntry).length * 2 > voters.length);
+      return voterSets.some(
+        ({ voters, untilIndex }) =>
+          voters.filter(hasEntry).length * 2 > voters.length &&
+          (untilIndex === undefined || (untilIndex < index && commitIndex.reachedNs(untilIndex) > timeNs)),
+      );
     });
   }
 

@@ -212,6 +212,24 @@ describe('a removed node', () => {
     });
   });
 
+  test.each([
+    ['the voters started the elections', climbing, climbing],
+    ['the voters ignore its terms', () => 0, (ms: number) => 10 + climbing(ms)],
+  ])('passes if %s', (_, elections, term) => {
+    const built = removed();
+    reporting(built, four, 400, 3_500, (ms) => ({
+      ...withFeature,
+      term: climbing(ms),
+      electionsStarted: elections(ms),
+    }));
+    reporting(built, ['n5'], 400, 3_500, (ms) => ({
+      ...withFeature,
+      term: term(ms),
+      electionsStarted: climbing(ms),
+    }));
+    expect(membership(built.phase(3_500, 'stop').build())).toMatchObject({ verdict: 'pass' });
+  });
+
   test('fails on an overloaded machine too, unless the overload explains the elections', () => {
     const busy = (times: number) => {
       const run = removed();

@@ -61,7 +61,10 @@ function disruption(node: NodeId, interval: StableInterval, facts: Facts): Findi
   const [first, last, firstOwn, lastOwn] = [members[0], members.at(-1), ownPolls[0], ownPolls.at(-1)];
   if (first === undefined || last === undefined || firstOwn === undefined || lastOwn === undefined)
     return undefined;
-  const climbed = last.status.term - first.status.term;
+  // The voters cannot have adopted the terms of a node that is far ahead of them.
+  if (lastOwn.status.term - last.status.term >= electionsMin) return undefined;
+  // A voter without PreVote that has fallen behind raises the term by itself.
+  const climbed = last.status.term - first.status.term - reportedElections(members);
   const campaigns = campaignsBetween(firstOwn, lastOwn);
   if (climbed < electionsMin || campaigns < electionsMin) return undefined;
   const evidence: Evidence = {
@@ -78,6 +81,12 @@ function disruption(node: NodeId, interval: StableInterval, facts: Facts): Findi
     return { verdict: 'fail', concern: 'liveness', evidence };
   const why = `However, the lab stalled or processes waited for a CPU ${delays} times, which may have caused these elections. Run again on a machine with less load.`;
   return overloaded('liveness', `${evidence.summary} ${why}`, evidence.events);
+}
+
+function reportedElections(polls: readonly Poll[]): number {
+  const countIn = (poll: Poll | undefined): number => poll?.status.electionsStarted ?? 0;
+  const byNode = [...Map.groupBy(polls, ({ node }) => node).values()];
+  return byNode.reduce((sum, own) => sum + countIn(own.at(-1)) - countIn(own[0]), 0);
 }
 
 function campaignsBetween(firstOwn: Poll, lastOwn: Poll): number {
