@@ -164,7 +164,7 @@ rules-power: $(RUNTIME) ## run the conformance tests against every mutant, and w
 	@$(RAFT_LAB) sim --rules --table docs/rules-power.md
 
 .PHONY: variants
-variants: $(RUNTIME) ## check in virtual time that the conformance tests fail no combination of variants; COMBINATIONS= SAMPLE= FIRST_SEED= RESUME=1
+variants: $(RUNTIME) ## check in virtual time that the conformance tests and the search fail no combination of variants; COMBINATIONS= SAMPLE= FIRST_SEED= RESUME=1
 	@$(RAFT_LAB) sim --variants --seeds $(or $(COMBINATIONS),2000) $(if $(SAMPLE),--sample $(SAMPLE)) $(if $(FIRST_SEED),--first-seed $(FIRST_SEED)) $(if $(RESUME),--resume)
 
 .PHONY: correct-nodes right-nodes

@@ -67,7 +67,7 @@ function environmentOf(seed: number): Pick<SimOptions, 'conditions' | 'timingSki
     conditions: {
       ...generated,
       // Slow links make candidates compete, and quick starts let old messages reach the next incarnation.
-      ...(random.chance(1 / 3) && { network: { ...generated.network, delayMs: [5, 5] } }),
+      ...(random.chance(1 / 3) && { network: { ...generated.network, reordered: 0.8, extraDelayMsMax: 20 } }),
       ...(random.chance(1 / 2) && { startMs: [1, 10] }),
       // Only the plan changes the membership, so that the checks know which nodes form a majority.
       churnEveryMs: null,
