@@ -112,7 +112,7 @@ const maintainerFlags = [
   '--figures',
 ];
 
-const courseGroup = 'Options for your raft.go (by default, the seed chooses --nodes, --time and --rate):';
+const courseGroup = 'Options for your raft.go (the seed chooses --nodes, --time and --rate):';
 /** The flags that apply to both the reference core and a student's code. */
 const sharedFlags = [
   '--seeds',

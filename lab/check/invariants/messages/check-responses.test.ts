@@ -178,3 +178,13 @@ test('a node knows the outcome of a write once it learns that its index is commi
   const acknowledgement = { time: 75 * ms, re: 10, answer: { term: 3, success: true } };
   expect(resolved([...replaced, acknowledgement])).toEqual([open]);
 });
+
+test('an outdated set of voters counts only for a leader that has not committed its successor', () => {
+  const sets = (): VoterSets => [{ voters }, { voters: ['n1', 'n2', 'n3'], untilIndex: 3 }];
+  const knowing = replicated('c1-1', { n2: 20 });
+  const unaware = knowing.map((line) =>
+    'call' in line ? { ...line, call: { ...line.call, leaderCommit: 2 } } : line,
+  );
+  expect(rulesOf(knowing, write, sets)).toEqual(['answered-when-committed']);
+  expect(rulesOf(unaware, write, sets)).toEqual([]);
+});
