@@ -47,8 +47,10 @@ export class QuietRunner {
   async run(step: QuietStep, signal: AbortSignal, heal?: () => Promise<void>): Promise<boolean> {
     const context = this.#context;
     const { cluster, keeper } = context;
-    if (this.#needsRemovedNode())
-      await context.until(() => !this.#needsRemovedNode(), 2 * context.plan.electionMs[1], signal);
+    const { electionMs, recoverWithinMs } = context.plan;
+    // While the caller's faults are active, a long wait may be in vain.
+    const waitMs = heal === undefined ? recoverWithinMs : 2 * electionMs[1];
+    if (this.#needsRemovedNode()) await context.until(() => !this.#needsRemovedNode(), waitMs, signal);
     const nodes = this.#majority(step);
     const rules = keeper.started.flatMap((node) => (nodes.includes(node) ? [] : isolating(node, nodes)));
     const resolved = { step: step.id, fault: step.fault, nodes, rules };
@@ -100,10 +102,13 @@ export class QuietRunner {
     const termOf = (node: NodeId | null): number => (node === null ? 0 : (observer.status(node)?.term ?? 0));
     const rank = (node: NodeId): number => {
       if (node === leader) return 0;
+      if (!this.#knowsConfiguration(node)) return 4;
       // A node with a higher term would force an election.
       if (leader !== null && termOf(node) > termOf(leader)) return 3;
       return pin?.kind === 'resolved' && pin.nodes.includes(node) ? 1 : 2;
     };
+    // A follower that is behind may be stuck. A node without a status has probably just crashed.
+    const appliedBy = (node: NodeId): number => observer.status(node)?.appliedIndex ?? 0;
     const voters = possibleVoters(possible);
     const candidates = members.filter((node) => voters.includes(node));
     // A store may keep its data on only some of its nodes, so it loses just one.
@@ -113,7 +118,7 @@ export class QuietRunner {
     );
     const chosen = seededRandom(forkSeed(plan.seed, `step-${id}`))
       .sample(candidates, candidates.length)
-      .toSorted((a, b) => rank(a) - rank(b))
+      .toSorted((a, b) => rank(a) - rank(b) || appliedBy(a) - appliedBy(b))
       .slice(0, size);
     return chosen.every((node) => this.#knowsConfiguration(node)) ? chosen.toSorted() : members;
   }
