@@ -30,7 +30,7 @@ interface OwnTerm {
 }
 
 /** The known state of a node at one moment. */
-export interface NodeSnapshot {
+interface NodeSnapshot {
   /** The highest term that the node has sent in a response, and the incarnation that sent it. */
   readonly term: { readonly value: number; readonly incarnation: number };
   /** The highest term that the node is known to have reached, also from its requests. */
