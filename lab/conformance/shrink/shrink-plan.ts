@@ -50,10 +50,19 @@ export async function shrinkPlan<Run extends Judged>(
     smallest = run;
     return true;
   };
-  const begun = new Set(stepsBeforeFailure(first.judgement).map(({ step }) => step));
-  const needed = plan.schedule.findLastIndex(({ id }) => begun.has(id)) + 1;
-  if (needed < plan.schedule.length) await stillFails(plan.schedule.slice(0, needed));
-  await removeChunks(smallest.judgement.facts.plan.schedule, stillFails);
+  const kept = (): readonly Step[] => smallest.judgement.facts.plan.schedule;
+  const removeLaterSteps = async (): Promise<void> => {
+    const begun = new Set(stepsBeforeFailure(smallest.judgement).map(({ step }) => step));
+    const needed = kept().findLastIndex(({ id }) => begun.has(id)) + 1;
+    if (needed < kept().length) await stillFails(kept().slice(0, needed));
+  };
+  await removeLaterSteps();
+  // A bug needs few kinds of faults, but their steps are spread over the plan.
+  const byKind = [...Map.groupBy(kept(), ({ fault }) => fault.kind)];
+  for (const [kind] of byKind.toSorted(([, a], [, b]) => b.length - a.length))
+    await stillFails(kept().filter(({ fault }) => fault.kind !== kind));
+  await removeLaterSteps();
+  await removeChunks(kept(), stillFails);
   return smallest;
 }
 

@@ -96,7 +96,7 @@ function messages({ steps }: Story, facts: Facts): Markup[] {
 export function faultsSection(judgement: Judgement): Markup[] {
   const items = describeFailureFaults(judgement).map((line) => markup`<li>${line}</li>`);
   if (items.length === 0) return [];
-  return [markup`<section class="column">${bilingual('h2', texts.faults)}<ol>${items}</ol></section>`];
+  return [markup`<section class="column">${bilingual('h2', texts.faults)}<ul>${items}</ul></section>`];
 }
 
 /** Renders the reproducer's steps and its replay command. */

@@ -41,7 +41,7 @@ export interface ExplainRunOptions extends Pick<SimulateOptions, 'ignoredRules' 
 }
 
 /** A run of course code takes several times longer than one of the reference node. */
-const shrinkRunsMax = { course: 30, reference: 100 };
+const shrinkRunsMax = { course: 50, reference: 100 };
 
 export async function explainRun(
   subject: SearchSubject,

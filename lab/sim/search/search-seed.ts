@@ -6,7 +6,7 @@ import type { ExpectedFailures } from '../../check/expected/expected-failures.ts
 import type { OverallVerdict } from '../../check/verdict.ts';
 import { violationOf } from '../../conformance/shrink/shrink-plan.ts';
 import { generateTriggeredPlan } from '../../formats/plan/generate/triggered-plan.ts';
-import type { Plan } from '../../formats/plan/plan.ts';
+import { planSchema, type Plan } from '../../formats/plan/plan.ts';
 import { changedNode } from '../changed-node.ts';
 import { generateCoursePlan, type CoursePlanOptions } from '../course/course-plan.ts';
 import type { CourseRun, CourseRunOptions } from '../course/course-run.ts';
@@ -34,7 +34,12 @@ export interface SeedResult extends Pick<SimulatedRun, 'digest' | 'virtualSecond
 /** The reference node serves clients itself, so some seeds have enough load to leave requests open at each fault. */
 const busyRate = 40;
 
+/** The fields are in the order of a plan that was read from a file, so that a replay has the same digest. */
 export function searchPlan(program: SearchProgram, options: CoursePlanOptions): Plan {
+  return planSchema.parse(generateFor(program, options));
+}
+
+function generateFor(program: SearchProgram, options: CoursePlanOptions): Plan {
   if (!isReference(program)) return generateCoursePlan(options);
   const isBusy = seededRandom(forkSeed(options.seed, 'load')).chance(1 / 4);
   return generateTriggeredPlan({
