@@ -46,15 +46,15 @@ const latest = () =>
 
 /** A seed that exposes each bug with the Go version of CI. */
 const knownSeeds: Readonly<Record<RareBugName, number>> = {
-  'goroutine-uses-current-term': 4,
+  'goroutine-uses-current-term': 2,
   'heartbeat-uses-current-term': 1,
-  'counts-stale-entries': 1,
-  'entries-overtake-snapshot': 4,
-  'truncates-at-absolute-index': 2,
+  'counts-stale-entries': 18,
+  'entries-overtake-snapshot': 6,
+  'truncates-at-absolute-index': 1,
   'forgets-vote-in-term': 7,
-  'returns-with-lock': 3,
-  'blocks-with-lock': 4,
-  'shares-entries': 9,
+  'returns-with-lock': 2,
+  'blocks-with-lock': 1,
+  'shares-entries': 2,
 };
 /** Another version of Go, or a change of the simulator, gives each seed another run. The test then tries this many. */
 const seedsMax = 150;
@@ -127,7 +127,7 @@ describeWithGo('a gap in applyCh after a restart', () => {
     expect(await outcomeOf(program, 'state-survives-restart')).toBe('skipped');
     expect(await outcomeOf(program, 'vote-survives-restart')).toBe('passed');
 
-    const plan = generateCoursePlan({ seed: 1 });
+    const plan = { ...generateCoursePlan({ seed: 1, durationMs: 6_000, rate: 10 }), snapshotEntries: 1_000 };
     const schedule = [
       { id: 'all', afterMs: 3_000, fault: { kind: 'kill', target: 'all' }, forMs: 400 },
     ] as const;
