@@ -70,6 +70,9 @@ export class Triggers {
       if (needsVoters && [...this.#active].some(({ fault }) => fault.kind === 'membership'))
         await this.#heal();
       if (isQuiet) {
+        // A store's node may need its peers to start, so it must be up before the phase cuts it off.
+        if (cluster.hasAdapter === true && [...this.#active].some(({ fault }) => restartsNodes(fault)))
+          await this.#heal();
         if (await injector.quiet(step, signal, () => this.#heal())) continue;
         break;
       }

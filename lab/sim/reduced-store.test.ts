@@ -6,7 +6,7 @@ import { judge, type Judgement } from '../check/verdict.ts';
 import { checksOfSystems } from '../conformance/api/catalogue.ts';
 import { examine, examinedCluster } from '../conformance/api/examine.ts';
 import { generatePlan, type Times } from '../formats/plan/generate/generate-plan.ts';
-import { generatedKinds } from '../formats/plan/plan.ts';
+import { generatedKinds, type Plan } from '../formats/plan/plan.ts';
 import { run } from '../run/run.ts';
 import type { CheckFinding } from '../conformance/api/finding.ts';
 import { exitCodeOfFindings } from '../stages/testdata/exit-codes.ts';
@@ -33,9 +33,9 @@ const stores: Readonly<Record<string, Store>> = {
   'ten operations per second': { follower: 'error', serviceMs: 100, rate: 200 },
 };
 
-async function judged(store: Store, mutant?: string, seed = 1): Promise<Judgement> {
+async function judged(store: Store, mutant?: string, seed = 1, fields?: Partial<Plan>): Promise<Judgement> {
   const { rate = 40 } = store;
-  const plan = generatePlan({
+  const generated = generatePlan({
     seed,
     nodes: 3,
     durationMs: 10_000,
@@ -44,6 +44,7 @@ async function judged(store: Store, mutant?: string, seed = 1): Promise<Judgemen
     concurrency: Math.max(8, rate / 5),
     keys: 2,
   });
+  const plan = { ...generated, ...fields };
   await using cluster = new ReducedStore(
     { ...plan, ...world, ...store.times, mutant: mutant === undefined ? undefined : mutantNamed(mutant) },
     store,
@@ -114,4 +115,19 @@ test('a store that never accepts a write fails', async () => {
   expect(unpassed(judgement).filter(({ verdict }) => verdict === 'fail')).toMatchObject([
     { name: 'recovers' },
   ]);
+});
+
+test('a quiet phase cuts off no node that has yet to restart', async () => {
+  const timing = { afterMs: 0, on: { withinMs: 100 }, forMs: 5_000 };
+  const { facts } = await judged({ reports: ['role', 'term'] }, undefined, 1, {
+    coverage: [],
+    schedule: [
+      { id: 'kill', ...timing, fault: { kind: 'kill', target: 'followers:1' } },
+      { id: 'quiet', ...timing, fault: { kind: 'quiet', target: 'majority' } },
+    ],
+  });
+  const stages = facts.history.flatMap((event) =>
+    event.process === 'nemesis' ? `${event.value.step} ${event.value.stage}` : [],
+  );
+  expect(stages.slice(3, 5)).toEqual(['kill over', 'quiet begins']);
 });
