@@ -58,7 +58,7 @@ export class RunContext implements Parts {
     this.configurations = new Configurations(plan.voters);
     this.keeper = new NodeController(cluster, recorder, plan.nodes, (node) => this.#onNodeLost(node), signal);
     this.observer = new Observer(cluster, this.keeper, recorder);
-    signal.addEventListener('abort', () => this.failure && this.#failed.abort(), { once: true });
+    signal.addEventListener('abort', this.#onAbort, { once: true });
     recorder.onEvent((event) => {
       this.configurations.take(event);
       if (event.f === 'limit') stopWith(`${event.node} reached a limit of the lab`);
@@ -67,6 +67,15 @@ export class RunContext implements Parts {
       this.#delays.lags.push(...lags);
       this.#delays.processorWaits.push(...processorWaits);
     });
+  }
+
+  readonly #onAbort = (): void => {
+    if (this.failure !== undefined) this.#failed.abort();
+  };
+
+  /** Node never frees a combined signal that has a listener, so the listener would keep the whole run in memory. */
+  release(): void {
+    this.signal.removeEventListener('abort', this.#onAbort);
   }
 
   get isSimulated(): boolean {

@@ -157,6 +157,7 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
     stopWith(error);
   } finally {
     stalls?.[Symbol.dispose]();
+    context?.release();
     // Do not await the teardown, so that the caller can check the history in the meantime. The caller awaits
     // `removed` later and handles its errors.
     if (context !== undefined) removed = Promise.resolve(context.cluster[Symbol.asyncDispose]());
