@@ -3,7 +3,7 @@ import { createServer, type AddressInfo } from 'node:net';
 import { expect, test } from '@jest/globals';
 import type { Adapter, AdapterStatus } from './adapter.ts';
 import { EndpointError } from './endpoint.ts';
-import type { JoinCoordinator } from './join-coordinator.ts';
+import { JoinCoordinator, type ProcessControl } from './join-coordinator.ts';
 import { AdapterEndpoint } from './adapter-endpoint.ts';
 
 const ok = { status: 200, headers: {}, body: '{"from":"the node"}' };
@@ -72,6 +72,7 @@ test('translates the requests of the contract into adapter calls', async () => {
 test('reports the old term of a node that rejoins with an empty disk until it has caught up', async () => {
   const membership = { isOutside: false, timesJoined: 0, term: 7 };
   const joins = {
+    mayRemain: () => false,
     isOutside: () => membership.isOutside,
     timesJoined: () => membership.timesJoined,
     membership: () => Promise.resolve({}),
@@ -196,4 +197,17 @@ test('a status whose indexes were read at different times does not show a trunca
   const own = { role: 'follower', leader: null, lastLogIndex: 7, commitIndex: 8 } as const;
   const node = endpoint({ status: () => Promise.resolve(own) });
   expect(await call(node, 'GET', '/status')).toMatchObject({ lastLogIndex: 8, commitIndex: 8 });
+});
+
+test.each([
+  ['lost', () => Promise.reject(new Error('timeout')), { role: 'leader', voters: ['n1', 'n2'] }],
+  ['confirmed', () => Promise.resolve(), { role: 'idle', voters: [] }],
+])('the status of a leader whose removal was %s', async (_, remove, status) => {
+  const done = (): Promise<void> => Promise.resolve();
+  const all = { voters: ['n1', 'n2'], learners: [] };
+  const members = { list: () => Promise.resolve(all), add: done, promote: done, remove };
+  const control = { expectExit: () => undefined, kill: done } as unknown as ProcessControl;
+  const node = endpoint({}, undefined, new JoinCoordinator(members, all.voters, control));
+  await call(node, 'PUT', '/membership', { voters: ['n2'], learners: [] });
+  expect(await call(node, 'GET', '/status')).toMatchObject(status);
 });

@@ -140,7 +140,8 @@ export class AdapterEndpoint implements Endpoint {
       ...can('transfer', 'transfer'),
       ...(hasFakePeers === true || isReadable(this.#adapter.wire) ? can('rpc', 'wire') : []),
     ];
-    const isOutside = joins?.isOutside(id) === true;
+    // A node whose removal was lost can be elected. If it were shown as idle, the cluster would seem to have no leader.
+    const isOutside = joins?.isOutside(id) === true && !(joins.mayRemain(id) && (await this.#leads(node)));
     // Read the join count before requesting the status. Otherwise a status from before the node's disk was
     // wiped could be attributed to the rejoined node.
     const timesJoined = joins?.timesJoined(id) ?? 0;
@@ -167,6 +168,10 @@ export class AdapterEndpoint implements Endpoint {
     };
     const absence = this.#adapter.status === undefined && ({ hasStatus: false } as const);
     return { id, features, ...fields, ...log, leader, ...terms, ...configuration, ...absence };
+  }
+
+  async #leads(node: NodeHandle): Promise<boolean> {
+    return (await this.#ownStatus(node).catch(() => undefined))?.role === 'leader';
   }
 
   async #ownStatus(node: NodeHandle): Promise<AdapterStatus> {

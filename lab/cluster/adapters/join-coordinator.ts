@@ -61,6 +61,8 @@ export class JoinCoordinator {
   readonly #firstStarts = new Map<NodeId, Promise<void>>();
   /** The nodes that were not started because they seemed to be outside. Their removal may have been lost. */
   readonly #deferred = new Set<NodeId>();
+  /** The nodes whose removal was requested, but not confirmed. */
+  readonly #leaving = new Set<NodeId>();
   #isChanging = false;
 
   constructor(members: Members, first: readonly NodeId[], control: ProcessControl) {
@@ -89,6 +91,7 @@ export class JoinCoordinator {
       this.#joinCounts,
       this.#unstarted,
       this.#deferred,
+      this.#leaving,
     ])
       record.clear();
   }
@@ -105,6 +108,11 @@ export class JoinCoordinator {
    */
   isOutside(node: NodeId): boolean {
     return this.#unstarted.has(node) || !isIn(this.#latest, node);
+  }
+
+  /** Whether a node that counts as outside may still be a member, because its removal may have been lost. */
+  mayRemain(node: NodeId): boolean {
+    return !this.#isChanging && this.#leaving.has(node) && !this.#unstarted.has(node);
   }
 
   timesJoined(node: NodeId): number {
@@ -130,7 +138,8 @@ export class JoinCoordinator {
    * last known configuration.
    */
   async membership(node: NodeHandle, own: Promise<AdapterStatus>): Promise<Partial<Status>> {
-    if (this.isOutside(node.id)) return { voters: [], learners: [], configIndex: 0 };
+    if (this.isOutside(node.id) && (await own).role !== 'leader')
+      return { voters: [], learners: [], configIndex: 0 };
     const { index, voters, learners } = await this.configuration(node, own).catch(() =>
       this.#lastOf(node.id),
     );
@@ -165,7 +174,9 @@ export class JoinCoordinator {
       const { voters, learners } = this.#latest;
       const next = { voters: without(voters, id), learners: without(learners, id) };
       this.#control.expectExit(id);
+      this.#leaving.add(id);
       await this.#step(next, () => this.#members.remove(node, id));
+      this.#leaving.delete(id);
       this.#unstarted.delete(id);
       await this.#control.kill(id);
     }
