@@ -16,7 +16,7 @@ const numbersIn = (text = ''): string[] => (text.match(/\d+/g) ?? []).toSorted()
 
 test.each([
   ['rules-power.md', /\d+ of \d+/],
-  ['rules.md', /\d+ of the \d+/],
+  ['mutation.md', /\d+ of \d+/],
 ])('both READMEs quote the detection figure of %s', (page, figure) => {
   const measured = numbersIn(figure.exec(read(page))?.[0]);
   expect(measured).toHaveLength(2);

@@ -52,7 +52,7 @@ const groups: readonly (Readonly<Record<Language, string>> & { readonly pages: r
   {
     en: 'What the lab finds',
     zh: '检测能力',
-    pages: ['docs/{found,mutants,power,rules-power,variants}.md'],
+    pages: ['docs/{found,mutants,mutation,power,rules-power,variants}.md'],
   },
   {
     en: 'Examples',
