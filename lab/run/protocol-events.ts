@@ -2,10 +2,10 @@
  * Derives protocol events, such as "n2 votes for n1", from the messages between nodes while they are sent. The
  * events only time faults. They are no evidence, so a missed or spurious event cannot fail a node.
  */
-import type { NodeId, ProtocolEvent } from '../formats/history/history.ts';
+import type { NodeId } from '../formats/history/history.ts';
 import type { MessageLine } from '../formats/history/messages.ts';
 import type { AppendEntries, RpcResponse } from '../formats/history/rpc.ts';
-import type { EventName } from '../formats/plan/plan.ts';
+import type { EventName, ProtocolEvent } from '../formats/plan/plan.ts';
 
 type Request = Extract<MessageLine, { call: unknown }>;
 

@@ -1,7 +1,14 @@
 /** Decides when triggered steps begin and end, and at which nodes. `NemesisRunner` injects their faults. */
 import { forkSeed, seededRandom } from '@raft-lab/workloads';
-import type { NodeId, ProtocolEvent } from '../formats/history/history.ts';
-import { isTriggered, restartsNodes, type EventName, type Fault, type Step } from '../formats/plan/plan.ts';
+import type { NodeId } from '../formats/history/history.ts';
+import {
+  isTriggered,
+  restartsNodes,
+  type EventName,
+  type Fault,
+  type Step,
+  type ProtocolEvent,
+} from '../formats/plan/plan.ts';
 import type { ResolvedFault, View } from './nemesis/nemesis.ts';
 import { ProtocolEvents } from './protocol-events.ts';
 import type { RunContext } from './run-context.ts';

@@ -4,7 +4,7 @@
  * history and the plan.
  */
 import * as z from 'zod';
-import { eventNames, faultKinds, faultSchema, messageEffectSchema } from '../plan/plan.ts';
+import { faultKinds, faultSchema, messageEffectSchema, protocolEventSchema } from '../plan/plan.ts';
 
 const index = z.int().min(0);
 /** Nanoseconds since the start of the run, on one monotonic clock. */
@@ -78,10 +78,6 @@ const linkRule = z.strictObject({
 });
 export type LinkRule = z.infer<typeof linkRule>;
 
-/** Something that `node` did, as shown by its message to `peer`. */
-const protocolEvent = z.strictObject({ name: z.enum(eventNames), node, peer: node });
-export type ProtocolEvent = z.infer<typeof protocolEvent>;
-
 /**
  * An event of the nemesis, which injects faults. Each plan step goes through the stages `begins` (injection
  * starts), `in-force` (the fault is active), `ends` (healing starts) and `over` (healed). The stage is
@@ -101,7 +97,7 @@ export const nemesisEventSchema = z.strictObject({
     nodes: z.array(node),
     rules: z.array(linkRule),
     /** The event at which a triggered step began. It is absent if none came in time. */
-    trigger: protocolEvent.optional(),
+    trigger: protocolEventSchema.optional(),
     reason: z.string().optional(),
   }),
 });

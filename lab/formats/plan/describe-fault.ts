@@ -1,5 +1,4 @@
-import type { ProtocolEvent } from '../history/history.ts';
-import type { EventName, Fault } from './plan.ts';
+import type { EventName, Fault, ProtocolEvent } from './plan.ts';
 
 type Partition = Extract<Fault, { kind: 'partition' }>;
 

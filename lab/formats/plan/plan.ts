@@ -205,6 +205,14 @@ export const eventNames = [
 export type EventName = (typeof eventNames)[number];
 const events = z.array(z.enum(eventNames)).optional();
 
+/** Something that `node` did, as shown by its message to `peer`. */
+export const protocolEventSchema = z.strictObject({
+  name: z.enum(eventNames),
+  node: z.string(),
+  peer: z.string(),
+});
+export type ProtocolEvent = z.infer<typeof protocolEventSchema>;
+
 const stepSchema = z.strictObject({
   /** Identifies the step in the history. Unique within the plan. */
   id: z.string().min(1).max(64),

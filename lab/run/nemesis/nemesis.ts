@@ -3,9 +3,9 @@
  * fault, and heals it. A nemesis uses only the interfaces in this file, so it works with any kind of cluster.
  */
 import type { Random } from '@raft-lab/workloads';
-import type { Membership, Status, NodeId, ProtocolEvent } from '../../formats/history/history.ts';
+import type { Membership, Status, NodeId } from '../../formats/history/history.ts';
 import type { LinkRule, Links } from '../../cluster/network/links.ts';
-import type { DiskFailure, Fault } from '../../formats/plan/plan.ts';
+import type { DiskFailure, Fault, ProtocolEvent } from '../../formats/plan/plan.ts';
 import type { Edit } from './edit.ts';
 
 /** The state of the cluster, from which a nemesis chooses its target nodes. */
