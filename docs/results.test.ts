@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { generatePlan } from '../lab/formats/plan/generate/generate-plan.ts';
+import { withQuietSteps } from '../lab/formats/plan/generate/quiet-steps.ts';
 import { renderResults } from '../lab/results/report/results.ts';
 import { judge } from '../lab/check/verdict.ts';
 
@@ -9,12 +10,12 @@ const page = readFileSync(new URL('results.md', import.meta.url), 'utf8');
 
 /** Returns the names in the first column of the table below a heading, without the header rows. */
 function firstColumnUnder(heading: string): string[] {
-  const section = page.slice(page.indexOf(`## ${heading}\n`)).split(/\n## /)[0] ?? '';
+  const section = page.slice(page.indexOf(`## ${heading}\n`)).split(/\n#+ /)[0] ?? '';
   return [...section.matchAll(/^\| `?([\w-]+)`? +\|/gm)].map(([, name = '']) => name).slice(2);
 }
 
 const run = {
-  plan: generatePlan({ seed: 1, nodes: 3, durationMs: 1_000, kinds: [], rate: 10 }),
+  plan: withQuietSteps(generatePlan({ seed: 1, nodes: 3, durationMs: 30_000, kinds: [], rate: 10 })),
   history: [],
 };
 const judgement = judge(run);

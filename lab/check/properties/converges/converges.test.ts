@@ -91,6 +91,15 @@ test.each([
   expect(check(run)).toMatchObject({ verdict: 'undecided', evidence: [{ overloaded: true }] });
 });
 
+test('a stall on an overloaded machine is inconclusive, however long it lasts', () => {
+  const run = quietRun();
+  const checkWithShortLimit = () =>
+    converges({ ...run.build(), plan: { ...run.plan, recoverWithinMs: 2_000 } });
+  expect(checkWithShortLimit()).toMatchObject({ verdict: 'fail' });
+  for (const ms of times(1_000)) run.observe(ms + 1_000, { f: 'processor-wait', value: { ms: 900 } });
+  expect(checkWithShortLimit()).toMatchObject({ verdict: 'undecided', evidence: [{ overloaded: true }] });
+});
+
 test('repeated pre-votes under one leader fail, unless the nodes were stalled', () => {
   const preVote: Call = { type: 'RequestVote', term: 2, lastLogIndex: 5, lastLogTerm: 1, preVote: true };
   const every = (ms: number) => [...rpcs(() => append(5), { success: true }), ...rpcs(() => preVote, {}, ms)];

@@ -81,7 +81,10 @@ function checkPhase(view: PhaseView): Finding | Skip | undefined {
     return unfinished(view);
   if (phase.isUnstable) return unstableLeader(view, limitNs);
   const explanation = phase.goal === 'leader' ? explainNoLeader(view) : explainStall(view);
-  return late(facts, waited, limitNs, evidenceOf(view, explanation));
+  const evidence = evidenceOf(view, explanation);
+  if (!wasOverloaded(loadDuring(facts, waited))) return late(facts, waited, limitNs, evidence);
+  const why = 'However, the machine was overloaded. Run again with less load on it.';
+  return overloaded('liveness', `${evidence.summary} ${why}`, evidence.events);
 }
 
 /** Raft sets no limit for slow progress. */
