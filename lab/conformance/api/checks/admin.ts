@@ -158,7 +158,7 @@ export const adminChecks: readonly Check[] = [
         if (done) continue;
         const snapshotIndex = String(jsonObjectOf(latest)?.snapshotIndex);
         const expected = `snapshotIndex ≥ ${applied} on ${node} within ${nodes.limits.effectMs} ms`;
-        throw new Mismatch(expected, snapshotIndex, [before, latest]);
+        throw new Mismatch(expected, `snapshotIndex stayed at ${snapshotIndex}`, [before, latest]);
       }
     },
   },
