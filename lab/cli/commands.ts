@@ -141,7 +141,7 @@ export const commands: readonly CommandEntry[] = [
     summary: 'replay reproducer files',
     description: 'replay reproducer files, as replay does',
     hidden: true,
-    load: async () => (await import('./replay-reproducers.ts')).defineAgain,
+    load: async () => (await import('./replay-command.ts')).defineReplay,
   },
 ];
 

@@ -31,25 +31,14 @@ import {
 } from './expected-failures.ts';
 import { interruptSignal } from './interrupt.ts';
 import { logLine, printLine } from './log-line.ts';
-import { clusterOption, numberOption } from './option-values.ts';
+import { numberOption } from './option-values.ts';
 import { printCase, printFailure, verboseOption } from './print-failure.ts';
-import { addAdapterOption, addNodeOptions, addOutOption } from './run-options.ts';
 
 interface ReproducerOptions extends NodeOptions, ExpectedFailuresOptions {
   readonly out?: string;
   readonly times: number;
   readonly junit?: string;
   readonly verbose: boolean;
-}
-
-/** Defines the hidden command `raft-lab again`, which is the former name of `raft-lab replay FILES`. */
-export function defineAgain(command: Command, finish: (exitCode: number) => void): void {
-  command.argument('<files...>', 'reproducer files, such as my-bug.json');
-  addReproducerOptions(addOutOption(addAdapterOption(addNodeOptions(command, 'replay them against'))))
-    .addOption(clusterOption())
-    .action(async (files: readonly string[], options: ReproducerOptions) =>
-      finish(await replayReproducers(files, options)),
-    );
 }
 
 /** Adds the flags that apply only to reproducer files. */

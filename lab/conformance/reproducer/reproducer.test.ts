@@ -35,6 +35,7 @@ test('reads a reproducer back as it was written, with one line per step', async 
 
 test.each<[string, object, string]>([
   ['another format', { ...lostLog, format: 'jepsen' }, lostLog.format],
+  ['a reference to a run', { format: 'raft-lab run', run: 'fuzz/seed-7' }, 'fuzz/seed-7'],
   ['a newer version', { ...lostLog, version: 27 }, 'version 27'],
   ['an unknown step', { ...lostLog, steps: [{ do: 'explode' }] }, 'steps[0].do: '],
   ['an unknown field', { ...lostLog, steps: [{ do: 'restart', after: 3 }] }, 'steps[0].after: '],

@@ -3,6 +3,7 @@
  * triggers a bug in a single node.
  */
 import * as z from 'zod';
+import { labCommand } from '../../support/lab-command.ts';
 import { usage } from '../../support/lab-error.ts';
 import { parseJson } from '../../support/parse-json.ts';
 import { FileError, LocatedDocument } from '../../formats/plan/located-document.ts';
@@ -16,6 +17,7 @@ import { defaultHarnessSettings } from '../harness/settings.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import { absentPeers } from '../steps/absent-peers.ts';
 import { jsonProblem } from './json-problem.ts';
+import { referencedRun } from './run-reference.ts';
 import { stepSchema, type Scenario, type Step } from '../steps/steps.ts';
 
 const format = 'raft-lab small test';
@@ -60,6 +62,11 @@ export async function readReproducer(path: string): Promise<Reproducer> {
   const text = await readText(path, 'the reproducer', mebibytesMax);
   const syntaxError = jsonProblem(text);
   if (syntaxError !== undefined) throw new FileError(path, [syntaxError], advice);
+  const run = await referencedRun(path);
+  if (run !== undefined)
+    throw usage(
+      `${path} names the run ${run}, because its failure needs a whole cluster. Replay it alone: ${labCommand} replay ${run}`,
+    );
   requireFormat(path, parseJson(text));
   const document = new LocatedDocument(text, 'reproducer');
   const read = document.parse(reproducerSchema);
