@@ -15,6 +15,8 @@ export default class WaitingBesideComputing extends EmittingTestRunner {
   #computing;
   #waiting;
   #options;
+  /** If a listener throws, Jest's runner silently drops the remaining files of its pool. */
+  #listenerErrors = [];
 
   /**
    * @param options `computing` lists the path prefixes of the CPU-bound test files. `longest` lists the
@@ -36,7 +38,15 @@ export default class WaitingBesideComputing extends EmittingTestRunner {
   }
 
   on(event, listener) {
-    const unsubscribes = [this.#waiting, this.#computing].map((runner) => runner.on(event, listener));
+    const guarded = async (data) => {
+      try {
+        await listener(data);
+      } catch (error) {
+        this.#listenerErrors.push(error);
+        throw error;
+      }
+    };
+    const unsubscribes = [this.#waiting, this.#computing].map((runner) => runner.on(event, guarded));
     return () => unsubscribes.forEach((unsubscribe) => unsubscribe());
   }
 
@@ -60,5 +70,6 @@ export default class WaitingBesideComputing extends EmittingTestRunner {
     setPriority(Math.min(getPriority() + nicer, nicest));
     await Promise.all([waiting, this.#computing.runTests(ordered.filter(computes), watcher, options)]);
     for (const test of tests.filter(isExclusive)) await this.#waiting.runTests([test], watcher, options);
+    if (this.#listenerErrors.length > 0) throw this.#listenerErrors[0];
   }
 }
