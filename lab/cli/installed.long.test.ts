@@ -226,6 +226,8 @@ describe.each(sample(sources, 1))('installed from $source', ({ source, lab, chec
       const folder = `node-${name.replaceAll(' ', '-')}`;
       succeed(`npx raft-lab new python ${folder}`, user);
       const drill = run("npx raft-lab drill --cmd 'python3 node.py'", { cwd: join(project, folder), node });
+      // Otherwise, the next `raft-lab test` in the project would find this node.
+      rmSync(join(project, folder), { recursive: true });
       expect(drill.output).toContain('one-leader');
       expect(drill.status).toBe(1);
     });
