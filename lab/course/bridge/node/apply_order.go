@@ -66,10 +66,13 @@ func exitOutOfOrder(problem string) {
 	exitWith("apply out of order: " + problem + "; deliver each entry once, in the order of the log")
 }
 
+// Some students change this in their copy of persister.go, which the lab replaces.
+const nilErasesSnapshot = "with the course's own persister.go, Save(state, nil) erases it"
+
 // exitWithoutSnapshot names the usual cause of a gap before the first entry after a restart.
 func exitWithoutSnapshot(index int) {
 	exitWith(fmt.Sprintf("apply out of order: after a restart, applyCh began with entry %d, but the Persister had "+
-		"no snapshot; with the course's own persister.go, Save(state, nil) erases it", index))
+		"no snapshot; %s", index, nilErasesSnapshot))
 }
 
 // exitWith exits with a message in the format of Go's fatal errors, which the lab quotes in its verdict.

@@ -30,7 +30,7 @@ func (m message) snapshotProblem(applied int, isStrict bool) string {
 	const unchecked = -1
 	stated, actual := intOf(m.field("SnapshotIndex")), indexIn(m.snapshot())
 	if len(m.snapshot()) == 0 && stated > applied {
-		return fmt.Sprintf("applyCh delivered SnapshotValid for entry %d, but an empty Snapshot", stated)
+		return fmt.Sprintf("applyCh delivered SnapshotValid for entry %d, but an empty Snapshot; %s", stated, nilErasesSnapshot)
 	}
 	if actual > applied && stated != actual && stated != unchecked {
 		return fmt.Sprintf("applyCh delivered the snapshot up to entry %d with SnapshotIndex %d", actual, stated)
