@@ -113,6 +113,9 @@ const violationsOfProperty: Readonly<Record<string, readonly CheckName[]>> = {
   membership: [...configurations, 'joint-ends', 'promotes-caught-up', 'waits-to-be-added', 'leader-serves'],
 };
 
+/** No sequence of steps checks the election timer. */
+const needsCluster: CheckName = 'election-timer-reset';
+
 /**
  * Returns the rules that count as the same bug as a failed run. A scenario reproduces the run if the node
  * violates any one of them. The best match comes first:
@@ -123,8 +126,7 @@ const violationsOfProperty: Readonly<Record<string, readonly CheckName[]>> = {
  * The list is empty if a single node cannot reproduce the run's failure.
  */
 export function sameViolations(judgement: Pick<Judgement, 'cause' | 'properties'>): readonly CheckName[] {
-  // No sequence of steps checks the election timer.
-  const observed = observedViolations(judgement).filter((name) => name !== 'election-timer-reset');
+  const observed = observedViolations(judgement).filter((name) => name !== needsCluster);
   const [main] = observed;
   return main === undefined ? [] : [...new Set([...observed, ...withCauses(main)])];
 }
