@@ -60,7 +60,11 @@ export async function simulationStage(
     const summary = `${countOf(search.runs, 'seed')} ${ignoredRules.length === 0 ? 'passed' : 'showed no other bug'}`;
     return { checks: [{ name: 'seeds', outcome: 'passed' }, ...unreached], summary, evidence: { search } };
   }
-  onProgress?.(`explaining seed ${seed}`);
+  onProgress?.(
+    verdict === 'fail' && !hasBug
+      ? `shrinking the failure of seed ${seed}; Ctrl-C shows it now`
+      : `explaining seed ${seed}`,
+  );
   const { run, info } = await explainRun(subject, searchPlan(program, { seed }), {
     stalls: true,
     ignoredRules,

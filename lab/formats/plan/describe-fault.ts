@@ -64,7 +64,7 @@ export function describeFault(fault: Fault, nodes: readonly string[]): string {
     case 'rest':
       return `no client requests to ${targets}`;
     case 'burst':
-      return `${fault.count} ${fault.of}s at ${targets}`;
+      return `${fault.count} ${fault.of}${fault.count === 1 ? '' : 's'} at ${targets}`;
     case 'message': {
       const which = fault.answer === true ? `response to ${fault.of}` : fault.of;
       const { nth = 1, upTo = 1 } = fault;

@@ -35,9 +35,9 @@ export const replicationTexts = {
   ],
   'truncates-conflicts-only': [
     '{} deleted entries that did not conflict with the leader’s log.',
-    'A follower truncates its log only at the first entry whose term differs from the leader’s entry at that index.',
+    'A follower stores every entry that it acknowledges, and truncates its log only at the first entry whose term differs from the leader’s.',
     '{} 删除了与领导者日志并不冲突的条目。',
-    '跟随者只从第一个与领导者任期不同的条目起删除。',
+    '跟随者保存它确认过的每个条目，且只从第一个与领导者任期不同的条目起删除。',
   ],
   'log-matching': [
     '{} has a different command than other nodes in an entry with the same index and term.',
