@@ -1,0 +1,242 @@
+# The steps of the course in docs/course, and their checkpoints. A checkpoint needs nothing from a later step.
+# Its first check is one that the previous step's solution fails, and the pages quote that failure.
+labs:
+  - title: Elections
+    page: 1-election.md
+    steps:
+      - title: Elect a leader
+        api: [one-leader]
+        cases:
+          - two-of-five-elect-nobody
+          - own-vote-elects-nobody
+          - refusals-elect-nobody
+          - elections-are-repeated
+          - votes-of-lost-elections-forgotten
+          - time-outs-drawn-anew
+      - title: Vote once per term
+        cases:
+          - one-vote
+          - candidate-votes-for-itself-only
+          - leader-keeps-its-vote
+          - own-vote-remembered-under-a-leader
+          - vote-given-again
+      - title: Reject old terms
+        cases:
+          - no-vote-for-older-term
+          - refusals-tell-the-term
+      - title: Ignore late responses
+        cases:
+          - old-votes-elect-nobody
+
+  - title: Replication
+    page: 2-replication.md
+    steps:
+      - title: Commit a write
+        api: [reads-what-was-written, cas-swaps]
+        cases:
+          - leads-and-commits
+          - write-waits-for-majority
+          - two-of-five-commit-nothing
+          - two-of-four-commit-nothing
+          - heartbeat-acknowledges-no-entries
+          - acknowledgement-covers-its-append
+          - refusals-acknowledge-nothing
+          - followers-told-of-commits
+          - minority-does-not-matter
+          - lost-entries-sent-again
+          - lost-acknowledgements-made-up-for
+          - higher-term-ends-leadership
+          - earlier-leader-does-not-depose
+      - title: Store entries on the followers
+        cases:
+          - gap-refused
+          - other-term-before-refused
+          - late-append-deletes-nothing
+          - commits-known-entries-only
+          - conflict-replaced
+          - entries-before-conflict-stay
+          - repeated-entries-appended-once
+          - old-leader-refused
+          - candidate-follows-leader
+          - candidate-ignores-earlier-leader
+          - heartbeats-keep-quiet
+          - old-leader-does-not-keep-quiet
+          - vote-remembered-under-its-leader
+      - title: Repair a follower's log
+        cases:
+          - follower-led-back
+          - conflicting-follower-led-back
+          - row-of-refusals-led-back
+          - applied-in-order
+      - title: Elect only complete logs
+        cases:
+          - shorter-log-loses
+          - newer-last-term-wins
+          - newer-log-gets-vote
+          - equal-log-gets-vote
+          - refusal-leaves-vote-free
+          - candidate-tells-its-log
+          - hopeless-candidate-keeps-nobody-quiet
+      - title: Count replicas only for your own term
+        cases:
+          - earlier-terms-not-counted
+          - own-term-commits-earlier
+      - title: Respond to a deposed leader's clients
+        cases:
+          - replaced-write-not-acknowledged
+          - no-is-never
+          - old-acknowledgements-not-counted
+          - followers-learned-anew
+          - works-after-lost-leadership
+        plan: lonely-leader.yaml
+        judgedBy: &writes [alive, answers, quorum, status-promises, recovers, linearizable-writes]
+
+  - title: Persistence
+    page: 3-persistence.md
+    steps:
+      - title: Survive a restart
+        api: [restart-keeps-data, kill-keeps-data]
+      - title: Survive a power cut
+        cases:
+          - log-survives-restart
+          - term-survives-restart
+          - own-entries-survive-restart
+          - state-survives-restart
+          - acknowledgement-waits-for-disk
+          - own-copy-waits-for-disk
+          - begins-as-follower
+      - title: Remember your vote
+        cases:
+          - vote-survives-restart
+          - own-vote-survives-restart
+          - vote-waits-for-disk
+      - title: Recover an overwritten log
+        cases:
+          - replaced-entries-stay-away
+          - crash-in-vote
+          - crash-in-append
+          - crash-in-truncation
+          - kill-before-flush
+        plan: power-cut.yaml
+        judgedBy: *writes
+
+  - title: Reads
+    page: 4-reads.md
+    steps:
+      - title: Confirm your leadership
+        cases:
+          - read-confirms-leadership
+          - follower-does-not-read-alone
+      - title: Ignore old confirmations
+        cases:
+          - old-answers-confirm-nothing
+          - sleeper-reads-nothing-old
+          - later-reads-wait-for-themselves
+      - title: Start each term with a no-op
+        cases:
+          - no-read-before-own-entry
+      - title: Step down without a quorum
+        cases:
+          - leader-without-majority-steps-down
+        plan: deposed-leader.yaml
+        judgedBy: &all [alive, answers, quorum, status-promises, recovers, linearizable]
+
+  - title: Retries and snapshots
+    page: 5-retries-and-snapshots.md
+    steps:
+      - title: Apply each request once
+        cases:
+          - repeated-request-once
+          - repeated-request-same-answer
+          - late-request-without-effect
+          - sessions-are-replicated
+          - repeated-entry-applied-once
+          - repeated-request-answered-by-next-leader
+        needs: [idempotency]
+      - title: Compact the log
+        api: [snapshot-compacts, restart-keeps-data]
+        needs: [snapshot]
+      - title: Send a snapshot
+        cases:
+          - lagging-follower-brought-back
+          - lost-snapshot-sent-again
+          - snapshot-names-term-of-its-end
+          - followers-at-snapshot-end-go-on
+          - own-snapshot-keeps-sessions
+          - own-snapshot-and-log-make-state
+          - entries-behind-own-snapshot-stay
+        needs: [snapshot]
+      - title: Install a snapshot
+        cases:
+          - log-goes-on-after-snapshot
+          - snapshot-brings-state
+          - snapshot-brings-sessions
+          - snapshot-of-old-leader-refused
+          - snapshot-counts-for-votes
+          - snapshot-told-in-elections
+          - half-a-snapshot-is-none
+          - unfinished-snapshot-gives-way
+          - snapshot-survives-restart
+          - snapshot-begins-anew-after-restart
+        needs: [snapshot]
+      - title: Handle late snapshots
+        cases:
+          - entries-behind-snapshot-stay
+          - old-snapshot-changes-nothing
+          - late-snapshot-changes-nothing
+          - other-history-discarded
+          - crash-in-compaction
+          - crash-in-snapshot-install
+        needs: [snapshot]
+        plan: left-behind.yaml
+        judgedBy: *all
+
+  - title: Membership changes
+    page: 6-membership.md
+    steps:
+      - title: Read the configuration from the log
+        api: [membership-is-reported]
+        cases:
+          - replaced-configuration-not-in-force
+          - configuration-survives-restart
+          - learners-do-not-commit
+          - learners-confirm-nothing
+          - absent-peers-brought-back
+          - waits-to-be-added
+          - snapshot-brings-configuration
+          - snapshot-replaces-configuration
+          - works-alone
+        needs: [membership]
+      - title: Change one server at a time
+        api: [membership-in-force, membership-needs-if-match]
+        cases:
+          - one-change-at-a-time
+          - change-needs-own-entry
+          - works-after-broken-off-change
+        needs: [membership]
+      - title: Let a new server catch up
+        cases:
+          - newcomer-catches-up-first
+        needs: [membership]
+      - title: Remove a server
+        cases:
+          - removed-leader-leaves
+          - leader-defended
+        needs: [membership]
+        plan: joiner-and-leaver.yaml
+        judgedBy: &members [alive, answers, quorum, status-promises, recovers, membership, linearizable]
+      - title: Use joint consensus
+        cases:
+          - several-voters-change-jointly
+          - joint-election-needs-old-voters
+          - joint-election-needs-new-voters
+          - joint-commit-needs-new-voters
+          - leaving-leader-does-not-count
+          - own-vote-counts-for-old-voters
+          - outgoing-voter-campaigns
+          - joint-configuration-left
+          - snapshot-keeps-configuration
+        needs: [membership, joint]
+        optional: true
+        plan: swap.yaml
+        judgedBy: *members
