@@ -1,7 +1,8 @@
-/** Checks the README's figures and its transcript against the lab, and the Chinese README against the English. */
+/** Checks the README's figures, transcript and adapter against the lab, and the Chinese README against the English. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
+import { parse } from 'yaml';
 import { suiteFailure } from '../lab/conformance/report/suite-failure.ts';
 import { caseNamed } from '../lab/conformance/reproducer/replay-case.ts';
 import { savedReproducerFile } from '../lab/stages/saved-failures.ts';
@@ -43,6 +44,13 @@ test("the failure in the README's transcript is the one that its mutant has in v
   const shown = withoutTimes(output.slice(output.indexOf('\n\n')).trim());
   // A line with only an ellipsis stands for the lines that the README leaves out.
   for (const part of shown.split('  …\n')) expect(printed).toContain(part);
+});
+
+test("the README's adapter is the one that examples/consul.long.test.ts runs", () => {
+  const shown = fencesIn('../README.md').filter(({ language }) => language === 'yaml');
+  expect(shown.map(({ text }): unknown => parse(text))).toEqual([
+    parse(read('../examples/consul/consul.yaml')),
+  ]);
 });
 
 test('the Chinese README shows the same commands and output', () => {

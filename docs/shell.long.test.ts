@@ -33,10 +33,11 @@ const interruptedExitCode = 124;
 const verdicts = [0, 1, 2, 3];
 
 /**
- * Patterns of the commands that this test skips, keyed by the test file that runs them instead. Some of these
+ * Patterns of the commands that this test skips, keyed by the file that runs them instead. Some of these
  * commands need extra infrastructure, such as Slurm or a container engine.
  */
 const runElsewhere: Readonly<Record<string, RegExp>> = {
+  '.ci/run': /^make test$/,
   'examples/released.long.test.ts': /^make released /,
   'examples/own-api.long.test.ts': / --adapter |^go build /,
   'lab/cli/installed.long.test.ts': /^npm install --save-dev "\$LAB" |^npx raft-lab-exec /,

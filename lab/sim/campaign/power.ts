@@ -115,7 +115,7 @@ export function powerTable(
       'This page shows how many known bugs a run with default settings finds, and therefore how much confidence a passing run gives. Each mutant runs in the simulator for one minute under the default plans of `raft-lab test`.',
       'The mutant is tested as a black box, like a real node. The simulated network and disks are as reliable as real ones. The invariant checks of the simulator and the assertions of the reference node are turned off.',
       'Only the mutant’s responses to clients, its status and its messages to other nodes can reveal the bug.',
-      `\`make power\` runs the mutants and writes this page. It used seeds ${firstSeed} to ${firstSeed + seeds - 1}, which were not used to tune the plans.`,
+      `\`make power FIRST_SEED=${firstSeed} POWER_SEEDS=${seeds}\` runs the mutants and writes this page. It used seeds ${firstSeed} to ${firstSeed + seeds - 1}, which were not used to tune the plans.`,
     ],
     markdownTable(
       ['', 'mutants', 'caught by one run', `caught within ${Math.min(repeatedRuns, seeds)} runs`],
