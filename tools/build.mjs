@@ -24,6 +24,7 @@ const dataFiles = [
   'cluster/docker/init',
   'cli/new-adapter.yaml',
   'course/bridge',
+  'grade/labs/steps.yaml',
   'grade/outputs/page',
   'grade/outputs/page.css',
   'grade/rubric/course',

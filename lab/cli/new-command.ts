@@ -72,12 +72,12 @@ async function createProject(language: string, folder: string | undefined): Prom
   const readme = join(folder, 'README.md');
   await writeFile(readme, adaptPage(await readFile(readme, 'utf8'), starter, folder));
   return [
-    `Created ${folder}: a node that serves clients, but has no consensus yet. Next:`,
+    `Created ${folder}: a node with everything but Raft. Next:`,
     '',
     `  cd ${shellWord(folder)}`,
     `  ${labFrom(folder)} verify`,
     '',
-    `That shows what to implement first. ${readme} links to the six labs that lead to a complete Raft.`,
+    `That shows the first step of the course. Add --watch to run it on every save. ${readme} describes the files.`,
   ].join('\n');
 }
 

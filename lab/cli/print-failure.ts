@@ -22,7 +22,7 @@ export function printFailure(screen: FailureScreen): void {
 }
 
 /** The labels of the links to the lab's documentation. */
-const docsLabels = ['contract', 'read'];
+const docsLabels = ['contract', 'read', 'taught in'];
 
 /** Makes a link to the documentation valid in the current folder, which is usually that of the node. */
 function withDocsPath([label, text]: Row): Row {

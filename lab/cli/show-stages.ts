@@ -1,8 +1,8 @@
 /** Shows the stages of `verify` and `drill` while they run, and then their verdict. */
 import { describeNode } from '../cluster/node-spec.ts';
 import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
-import type { StageGroups, Verdict } from '../stages/run-stages.ts';
-import { formatLine, stageLine, verdictLines } from '../stages/stage-lines.ts';
+import type { StageSource, Verdict } from '../stages/run-stages.ts';
+import { formatLine, notTestedLines, stageLine, verdictLines } from '../stages/stage-lines.ts';
 import { verdictToJson } from '../stages/stage-reports.ts';
 import type { Stage, StageContext } from '../stages/stage.ts';
 import { verifyStages, type Subject } from '../stages/verify.ts';
@@ -18,15 +18,17 @@ interface Presentation {
   readonly rerun: string;
   /** Further commands that are shown below a failure. */
   readonly afterFailure?: readonly Row[];
+  /** Whether skipped checks are listed above a failure too, because a call rarely ends without one. */
+  readonly listsSkipsAtFailure?: boolean;
   /** Lines that are shown if no stage failed. */
   readonly afterPass: readonly string[];
 }
 
 export async function showStages(
   built: Subject,
-  groups: StageGroups,
+  groups: StageSource,
   context: StageContext,
-  { title, json, rerun, afterFailure = [], afterPass }: Presentation,
+  { title, json, rerun, afterFailure = [], afterPass, listsSkipsAtFailure = false }: Presentation,
 ): Promise<Verdict> {
   const print = printerFor(json);
   print(title);
@@ -41,6 +43,8 @@ export async function showStages(
     ],
   };
   const node = built.description ?? describeNode(built.node.spec);
+  if (listsSkipsAtFailure && screen !== undefined)
+    for (const line of notTestedLines(verdict.stages)) print(line);
   if (json) printLine(verdictToJson(node, { ...verdict, screen }));
   else if (screen !== undefined) printFailure(screen);
   else print(['', ...verdictLines(node, verdict, terminalOptions()), ...afterPass].join('\n'));
@@ -49,7 +53,7 @@ export async function showStages(
 
 async function withProgress(
   built: Subject,
-  groups: StageGroups,
+  groups: StageSource,
   context: StageContext,
   print: (line: string) => void,
 ): Promise<Verdict> {

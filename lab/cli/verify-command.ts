@@ -12,6 +12,7 @@ import type { StageContext } from '../stages/stage.ts';
 import {
   buildForBothClocks,
   isCoursework,
+  isStarter,
   stageNamed,
   stageNames,
   standardStages,
@@ -26,10 +27,14 @@ import { logLine } from './log-line.ts';
 import { clusterOption } from './option-values.ts';
 import { addAdapterOption, addFolderArgument, addNodeOptions, addOutOption } from './run-options.ts';
 import { showStages } from './show-stages.ts';
+import { rerunOnChange } from './watch.ts';
 
 interface VerifyOptions extends NodeOptions {
   readonly stage?: readonly StageName[];
   readonly part?: string;
+  readonly step?: string;
+  readonly allStages: boolean;
+  readonly watch: boolean;
   readonly thorough: boolean;
   readonly expectedFailures?: string;
   readonly out?: string;
@@ -45,6 +50,12 @@ export function defineVerify(command: Command, finish: (exitCode: number) => voi
       '--part <names>',
       'for an unfinished node: test only these parts of the course, such as election, or 3a for a raft.go',
     )
+    .option(
+      '--step <ids>',
+      'run only the checkpoints of these steps of the course, such as 2.3, or 2 for a lab',
+    )
+    .option('--all-stages', 'in a starter: run all stages instead of the next steps of the course', false)
+    .option('--watch', 'run again whenever a source file changes', false)
     .option('--thorough', 'try every crash point, simulate for longer, and run several clusters', false);
   addAdapterOption(addNodeOptions(command, 'test'))
     .addOption(clusterOption())
@@ -65,11 +76,17 @@ async function verify(options: VerifyOptions): Promise<number> {
   const expected = await openExpectedFailures(options);
   const spec = await findNode(options, { isRequired: true, acceptsLaterLab: true });
   const out = await openStore(options.out);
+  using interrupt = interruptSignal('stopping');
+  if (options.watch) {
+    await rerunOnChange(sourceFolder(spec), out, interrupt.signal);
+    return 0;
+  }
+  const context = { out, expected, isThorough, logLine, signal: interrupt.signal };
+  if (options.step !== undefined || (isStarter(spec) && selectingFlags(options).length === 0))
+    return await (await import('./verify-steps.ts')).verifySteps(spec, context, options);
   const lab = await laterLabStages(spec, out, options);
   const hasParts = lab === undefined && (options.part !== undefined || isCoursework(spec));
   const course = hasParts ? await courseParts(spec, options.part) : undefined;
-  using interrupt = interruptSignal('stopping');
-  const context = { out, expected, isThorough, logLine, signal: interrupt.signal };
   const { subject, groups } = lab ?? (await nodeStages(spec, context, course, stage));
   const flags = [...flag('--expected-failures', options.expectedFailures), ...flag('--out', options.out)];
   const command = commandFor('verify', spec, ...flags);
@@ -79,17 +96,37 @@ async function verify(options: VerifyOptions): Promise<number> {
   ];
   const isWhole = selection.length === 0;
   const unfinished: Row[] =
-    isWhole && course !== undefined ? [['unfinished?', `${command} --part ${course.first}`]] : [];
+    isWhole && course !== undefined && !isStarter(spec)
+      ? [['unfinished?', `${command} --part ${course.first}`]]
+      : [];
+  const whole = isStarter(spec) ? `${command} --all-stages` : command;
+  const explain = isStarter(spec) ? await linkToSteps() : undefined;
   const later = lab === undefined ? await laterLabAdvice(spec) : [];
   const deeper = isThorough ? [] : ['', `A pass is no proof. To search for longer: ${command} --thorough`];
-  const { exitCode } = await showStages(subject, groups, context, {
+  const { exitCode } = await showStages({ ...subject, explain }, groups, context, {
     title: `Verifying ${subject.description ?? describeNode(spec)}`,
-    rerun: [command, ...selection, ...(isThorough ? ['--thorough'] : [])].join(' '),
+    rerun: [options.allStages ? whole : command, ...selection, ...(isThorough ? ['--thorough'] : [])].join(
+      ' ',
+    ),
     afterFailure: unfinished,
-    afterPass: [...later, ...(isWhole ? deeper : ['', `To run all stages: ${command}`])],
+    afterPass: [...later, ...(isWhole ? deeper : ['', `To run all stages: ${whole}`])],
     json,
   });
   return exitCode;
+}
+
+function sourceFolder({ program }: NodeSpec): string {
+  if (program.kind === 'project' || program.kind === 'course') return program.folder;
+  throw usage(
+    '--watch needs a node that the lab builds from its source. Name a folder with a raft-lab.json or a raft.go.',
+  );
+}
+
+async function linkToSteps(): Promise<Subject['explain']> {
+  const { readSteps } = await import('../grade/labs/steps.ts');
+  const { withTeachingStep } = await import('../grade/labs/teaching-step.ts');
+  const steps = await readSteps();
+  return (verdict) => withTeachingStep(steps, verdict);
 }
 
 async function nodeStages(
@@ -123,16 +160,29 @@ async function courseParts(spec: NodeSpec, list: string | undefined): Promise<Co
   };
 }
 
-function rejectUnusedFlags({ part, stage, thorough, adapter, expectedFailures }: VerifyOptions): void {
-  const others = {
-    '--stage': stage,
-    '--thorough': thorough || undefined,
-    '--adapter': adapter,
-    '--expected-failures': expectedFailures,
+/** Returns the given flags that decide which tests run, or that only the stages support. */
+function selectingFlags(options: VerifyOptions): string[] {
+  const flags = {
+    '--part': options.part,
+    '--step': options.step,
+    '--all-stages': options.allStages,
+    '--stage': options.stage,
+    '--thorough': options.thorough,
+    '--adapter': options.adapter,
+    '--expected-failures': options.expectedFailures,
   };
-  const [other] = Object.entries(others).find(([, value]) => value !== undefined) ?? [];
-  if (part !== undefined && other !== undefined)
-    throw usage(
-      `--part runs the tests that grade a part of the course, so ${other} does not apply. Omit one of them.`,
-    );
+  return Object.entries(flags).flatMap(([name, value]) =>
+    value === undefined || value === false ? [] : name,
+  );
+}
+
+function rejectUnusedFlags(options: VerifyOptions): void {
+  const [first, other] = selectingFlags(options);
+  const reject = (tests: string): never => {
+    throw usage(`${first} runs ${tests}, so ${other} does not apply. Omit one of them.`);
+  };
+  if (other === undefined) return;
+  if (first === '--part') reject('the tests that grade a part of the course');
+  if (first === '--step') reject('checkpoints of the course');
+  if (other === '--stage') reject('every stage');
 }

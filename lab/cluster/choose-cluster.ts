@@ -10,6 +10,7 @@ import type { CreateCluster, NodeSource } from './cluster.ts';
 import { imageFor } from './docker/images/image-for.ts';
 import type { NodeSpec, Program } from './node-spec.ts';
 import { createProcessCluster } from './process/process-cluster.ts';
+import { withTypeScriptNode } from './process/typescript-command.ts';
 import { referenceCommand, referenceNodeDirectory } from './reference-node.ts';
 
 /** A node that is ready to start, as `buildNode` returns it. */
@@ -124,7 +125,10 @@ async function inProcesses(
     );
   const base = { kind: 'process', create: createProcessCluster, whyProcesses } as const;
   if (program.kind === 'command')
-    return { ...base, source: { kind: 'command', argv: program.argv, directory: program.directory } };
+    return {
+      ...base,
+      source: { kind: 'command', argv: await withTypeScriptNode(program.argv), directory: program.directory },
+    };
   const { mutant, variant } = program;
   const argv = referenceCommand(process.execPath, await referenceNodeDirectory(), mutant, variant);
   return { ...base, source: { kind: 'command', argv } };

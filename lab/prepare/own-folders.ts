@@ -42,7 +42,7 @@ export async function openStore(out: string | undefined): Promise<string> {
   return store;
 }
 
-const sourceFile =
+export const sourceFile =
   /\.(?:go|py|rs|java|kt|scala|clj|[cm]?[jt]s|c|cc|cpp|h|hpp|cs|rb|exs?|erl|zig|swift|hs|ml)$/;
 
 /** Whether a folder holds the user's source code, and no runs or failures that earlier calls stored. */
@@ -54,7 +54,7 @@ export async function isPackage(folder: string): Promise<boolean> {
   return [...names, ...below.flat()].some((name) => sourceFile.test(name));
 }
 
-const labEntry = /^(?:\d{8}T\d{6}-.*|latest|drill-mistakes|drill\.json|junit\.xml|summary\.md)$/;
+const labEntry = /^(?:\d{8}T\d{6}-.*|latest|drill-mistakes|drill\.json|steps\.json|junit\.xml|summary\.md)$/;
 /** A folder of reports has one of these files. */
 const labReports = ['rules.json', 'api.json', 'reproducer.json', 'journal.jsonl'];
 

@@ -15,6 +15,7 @@ import { exchange, featuresIn, jsonObjectOf } from '../conformance/api/exchange.
 import type { CheckFinding, FailedCheck } from '../conformance/api/finding.ts';
 import { defaultLimits } from '../conformance/api/limits.ts';
 import { findingsToJson } from '../conformance/api/render-findings.ts';
+import type { Feature } from '../formats/history/features.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 import { withNodeOutput, type NodeOutput } from '../results/report/node-output.ts';
 import { LabError } from '../support/lab-error.ts';
@@ -44,7 +45,7 @@ export interface ApiEvidence {
   /** Empty if the machine was overloaded in every attempt. */
   readonly findings: readonly CheckFinding[];
   /** The features that all nodes list in their status. */
-  readonly features: readonly string[];
+  readonly features: readonly Feature[];
 }
 
 /** The rubrics' plans have the same limit. */

@@ -70,6 +70,8 @@ export interface StageResult<Evidence = unknown> {
   readonly notes?: readonly string[] | undefined;
   /** What failed, if that is more specific than the name of the failed check. */
   readonly failed?: string | undefined;
+  /** The violated rule, if the stage has no `findings` that name it. */
+  readonly rule?: string | undefined;
   /** The seed of the run, if the stage was one. */
   readonly seed?: number;
   /** Set if the later stages must not run, although this stage has not failed. */

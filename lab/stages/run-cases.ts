@@ -58,6 +58,7 @@ export async function runCases(
       for await (const result of testNode(toleratingCleanup(node, context), {
         ...options,
         cases: rest,
+        starter: context.starter,
         readyTimeoutMs: limit,
       }))
         add(result);

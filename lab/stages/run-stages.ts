@@ -9,6 +9,9 @@ import type { Stage, StageContext } from './stage.ts';
 /** The stages of a group share the cores, and the first failure stops the others. Groups run one after another. */
 export type StageGroups = readonly (readonly Stage[])[];
 
+/** A generator can choose each group when the one before it has ended. */
+export type StageSource = Iterable<readonly Stage[]> | AsyncIterable<readonly Stage[]>;
+
 export interface EndedStage extends StageResult {
   readonly name: string;
   readonly ms: number;
@@ -32,13 +35,13 @@ export interface Verdict {
 }
 
 export async function runStages(
-  groups: StageGroups,
+  groups: StageSource,
   context: StageContext,
   observer: StageObserver = {},
 ): Promise<Verdict> {
   const stages: EndedStage[] = [];
   let isComplete = true;
-  for (const group of groups) {
+  for await (const group of groups) {
     if (stages.some(endsAll) && !group.every(({ isVirtual }) => isVirtual)) continue;
     const ended = await runGroup(group, { ...context, findings: distinctFindings(stages) }, observer);
     stages.push(...ended);

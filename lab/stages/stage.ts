@@ -2,6 +2,7 @@
 import type { ExpectedFailures } from '../check/expected/expected-failures.ts';
 import type { BuiltNode } from '../cluster/choose-cluster.ts';
 import { describeNode } from '../cluster/node-spec.ts';
+import type { Starter } from '../conformance/runner/test-node.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 import type { CourseProgram } from '../sim/course/course-program.ts';
 import type { Skip } from '../support/check-outcome.ts';
@@ -19,6 +20,8 @@ export interface StageContext {
   readonly isThorough?: boolean | undefined;
   /** Whether the stage starts nothing more in real time after its first failure. */
   readonly stopsAtFailure?: boolean | undefined;
+  /** Set in a checkpoint of a starter. */
+  readonly starter?: Starter | undefined;
   /** What the earlier stages have found. */
   readonly findings?: readonly Finding[] | undefined;
   /** The factor by which time limits are extended on a slow machine. */

@@ -8,7 +8,7 @@ import { allCases, casesWithoutCrashPoints } from '../conformance/cases/all-case
 import type { TestCase } from '../conformance/harness/test-case.ts';
 import { resultWithoutRun } from '../conformance/runner/test-result.ts';
 import { buildNode, type BuildOptions } from '../prepare/build-node.ts';
-import type { Row } from '../results/report/failure-screen.ts';
+import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
 import type { BuiltCourse } from '../sim/course/build-for-simulator.ts';
 import type { SearchSubject } from '../sim/search/subject.ts';
 import type { Skip } from '../support/check-outcome.ts';
@@ -20,7 +20,13 @@ import { withReruns } from './last-failure.ts';
 import { randomRunsStage } from './random-runs.ts';
 import { asRequired, skippedStage } from './result.ts';
 import { runCases, type CaseRun } from './run-cases.ts';
-import { runStages, type StageGroups, type StageObserver, type Verdict } from './run-stages.ts';
+import {
+  runStages,
+  type StageGroups,
+  type StageObserver,
+  type StageSource,
+  type Verdict,
+} from './run-stages.ts';
 import { savedReproducerFile } from './saved-failures.ts';
 import { findingsFile, removeStageReports, writeStageReports } from './stage-reports.ts';
 import type { Stage, StageContext } from './stage.ts';
@@ -54,6 +60,8 @@ export interface Subject extends Pick<BothClocks, 'course'> {
   readonly node: Pick<BuiltNode, 'spec'>;
   /** Replaces the description of the node. */
   readonly description?: string;
+  /** Replaces the verdict's screen. */
+  readonly explain?: ((verdict: Verdict) => FailureScreen | undefined) | undefined;
 }
 
 const noCourse: Skip = {
@@ -97,6 +105,11 @@ export function searchSubjectOf({ node, course }: Subject): SearchSubject | Skip
 /** Whether the node may be a student's unfinished work. */
 export function isCoursework({ program, adapter }: NodeSpec): boolean {
   return (program.kind === 'course' || program.kind === 'project') && adapter === undefined;
+}
+
+/** Whether the node follows the steps of the course. */
+export function isStarter({ program, adapter }: NodeSpec): boolean {
+  return program.kind === 'project' && program.manifest.steps === true && adapter === undefined;
 }
 
 /**
@@ -213,8 +226,8 @@ async function runPromisedCases(
 
 /** Runs the stages, and writes the overall reports into the context's folder. */
 export async function verifyStages(
-  { node, course, description = describeNode(node.spec) }: Subject,
-  groups: StageGroups,
+  { node, course, explain, description = describeNode(node.spec) }: Subject,
+  groups: StageSource,
   context: StageContext,
   observer?: StageObserver,
 ): Promise<Verdict> {
@@ -222,11 +235,8 @@ export async function verifyStages(
   const virtual = 'program' in course ? course.program : undefined;
   const ended = await runStages(groups, { ...context, virtual, stopsAtFailure: true }, observer);
   const all: Row[] = ended.findings.length > 1 ? [['all bugs', join(context.out, findingsFile)]] : [];
-  const screen = ended.screen && {
-    ...ended.screen,
-    node: description,
-    links: [...ended.screen.links, ...all],
-  };
+  const shown = explain?.(ended) ?? ended.screen;
+  const screen = shown && { ...shown, node: description, links: [...shown.links, ...all] };
   const verdict = { ...ended, screen };
   await writeStageReports(context.out, description, verdict.stages, verdict);
   return verdict;

@@ -46,7 +46,7 @@ export const noSnapshotEntries = 10_000;
  */
 const smallSupply: Supply = { pairs: 3, requests: 10 };
 
-const emptyProfile: NodeProfile = { features: [], commands: noCommands, paceMs: paceMsMin };
+export const emptyProfile: NodeProfile = { features: [], commands: noCommands, paceMs: paceMsMin };
 const standardRequest = (wantsSnapshot: boolean): ProfileRequest => ({
   voters: defaultHarnessSettings.voters,
   wantsSnapshot,
@@ -57,10 +57,16 @@ const keyOf = ({ voters, wantsSnapshot, supply }: ProfileRequest): string =>
 export class NodeProfiles {
   readonly #clusters: ClusterPool;
   readonly #options: Pick<HarnessOptions, 'stalls' | 'signal'>;
+  readonly #isUnfinished: boolean;
   readonly #byRequest = new Map<string, Promise<ProbedProfile>>();
   readonly #byCluster = new WeakMap<Cluster, Promise<NodeProfile | NodeNotTestable>>();
 
-  constructor(clusters: ClusterPool, options: Pick<HarnessOptions, 'stalls' | 'signal'>) {
+  constructor(
+    clusters: ClusterPool,
+    options: Pick<HarnessOptions, 'stalls' | 'signal'>,
+    isUnfinished = false,
+  ) {
+    this.#isUnfinished = isUnfinished;
     this.#clusters = clusters;
     this.#options = options;
   }
@@ -174,7 +180,8 @@ export class NodeProfiles {
         features,
         await harness.output(),
       );
-      return { result, timingFailures: [failure] };
+      const isFinal = this.#isUnfinished && cause instanceof Inconclusive && cause.timeout !== undefined;
+      return { result, timingFailures: isFinal ? [] : [failure] };
     }
   }
 }

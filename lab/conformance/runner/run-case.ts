@@ -24,6 +24,11 @@ export interface RepeatOptions {
    * to `failIfRequired`.
    */
   readonly isProvisional?: boolean;
+  /**
+   * True if the node may not implement yet what the test case waits for. A liveness timeout is then not repeated,
+   * and so stays inconclusive.
+   */
+  readonly isUnfinished?: boolean;
   /** Called after each attempt that failed, before the failure is confirmed. */
   readonly onSuspicion?: (failure: TestResult<CheckName>) => void;
 }
@@ -38,7 +43,7 @@ const agreeingAttempts = 2;
 export async function runCase<Rule extends CheckName>(
   testCase: TestCase<Rule>,
   options: HarnessOptions,
-  { confirms = true, isProvisional = false, onSuspicion }: RepeatOptions,
+  { confirms = true, isProvisional = false, isUnfinished = false, onSuspicion }: RepeatOptions,
 ): Promise<TestResult<Rule>> {
   const attempt = async (): Promise<TestResult<Rule>> => {
     const repeat = isProvisional ? 'never' : 'same-limits';
@@ -61,7 +66,8 @@ export async function runCase<Rule extends CheckName>(
       wasSpoiledByStall: true,
     };
   };
-  const result = await (confirms ? repeatUntilConfirmed(attempt) : attempt());
+  const result = await (confirms ? repeatUntilConfirmed(attempt, isUnfinished) : attempt());
+  if (isUnfinished && hasTimedOut(result)) return result;
   const mayFail =
     result.outcome === 'failed' || (result.outcome === 'inconclusive' && result.requiredBy !== undefined);
   if (mayFail && !(await doesHarm(testCase, options)))
@@ -74,14 +80,19 @@ export function wasSpoiledByStall(result: TestResult<CheckName>): boolean {
   return result.outcome === 'inconclusive' && result.wasSpoiledByStall === true;
 }
 
+export function hasTimedOut(result: TestResult<CheckName>): boolean {
+  return result.outcome === 'inconclusive' && result.hasTimedOut === true;
+}
+
 async function repeatUntilConfirmed<Rule extends CheckName>(
   attempt: () => Promise<TestResult<Rule>>,
+  isUnfinished: boolean,
 ): Promise<TestResult<Rule>> {
   const unconfirmed: TestResult<Rule>[] = [];
   let attemptsWithoutEvidence = 0;
   for (;;) {
     const result = await attempt();
-    if (result.outcome === 'passed') return result;
+    if (result.outcome === 'passed' || (isUnfinished && hasTimedOut(result))) return result;
     if (result.outcome === 'skipped') {
       attemptsWithoutEvidence += 1;
       if (result.skipCause === 'no-evidence' && attemptsWithoutEvidence < attemptsMax) continue;

@@ -155,10 +155,17 @@ function failure<Rule extends CheckName>(
 
 function inconclusive(
   { time }: Harness,
-  { precondition, seen, requiredBy }: Inconclusive,
+  { precondition, seen, requiredBy, timeout }: Inconclusive,
 ): TestOutcome<never> {
   const wasOverloaded = loadCouldExplain({ kind: 'no-progress', load: time.load() });
-  return { outcome: 'inconclusive', precondition, seen, requiredBy, wasOverloaded };
+  return {
+    outcome: 'inconclusive',
+    precondition,
+    seen,
+    requiredBy,
+    wasOverloaded,
+    ...(timeout && { hasTimedOut: true }),
+  };
 }
 
 /**

@@ -4,7 +4,7 @@ import type { CheckName } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import { CaseQueue } from './case-queue.ts';
 import { failsAsExpected, runPastExpected } from './expected-results.ts';
-import { failIfRequired, wasSpoiledByStall } from './run-case.ts';
+import { failIfRequired, hasTimedOut, wasSpoiledByStall } from './run-case.ts';
 import type { CrashOptions } from './run-crash-case.ts';
 import type { TestResult } from './test-result.ts';
 import { needsSnapshot, resultIfNotRunnable, unlessAborted, type TestRunner } from './test-runner.ts';
@@ -85,7 +85,8 @@ async function* finalResults(
   const reruns: TestCase[] = [];
   const inconclusive: TestResult[] = [];
   for await (const result of runInLanes(runner, runnable, atATime, options))
-    if (result.outcome !== 'inconclusive' || atATime === 1) yield result;
+    if (result.outcome !== 'inconclusive' || atATime === 1 || (runner.isUnfinished && hasTimedOut(result)))
+      yield result;
     else if (wasSpoiledByStall(result)) reruns.push(result.testCase);
     else inconclusive.push(result);
   const wasOverloaded = inconclusive.every(
@@ -115,6 +116,7 @@ function runInLanes(
     if (testCase === undefined) return undefined;
     const cleared = Promise.withResolvers<undefined>();
     const onSuspicion = (failure: TestResult<CheckName>): void => {
+      if (runner.isUnfinished) runner.prepareToExplain(failure);
       if (!endsSuite(failure, options)) return;
       suspicions.add(cleared.promise);
       runner.prepareToExplain(failure);

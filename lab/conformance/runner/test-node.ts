@@ -3,17 +3,25 @@ import { availableParallelism } from 'node:os';
 import type { BuiltNode } from '../../cluster/choose-cluster.ts';
 import { RecorderSkip } from '../../cluster/disks/recording.ts';
 import { isRoot } from '../../cluster/process/sandbox-user.ts';
+import type { Feature } from '../../formats/history/features.ts';
 import { allCases } from '../cases/all-cases.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import { NodeLauncher } from './node-launcher.ts';
+import { emptyProfile } from './node-profiles.ts';
 import { endsSuite, runSuite, type SuiteOptions } from './run-suite.ts';
 import type { TestResult } from './test-result.ts';
 import { TestRunner } from './test-runner.ts';
+
+/** A starter of the course, which may not implement yet what a test case waits for. Its log starts empty. */
+export interface Starter {
+  readonly features: readonly Feature[];
+}
 
 interface TestNodeOptions extends Pick<SuiteOptions, 'expected' | 'isThorough' | 'stopsAtFailure'> {
   /** All test cases by default. */
   readonly cases?: readonly TestCase[] | undefined;
   readonly signal?: AbortSignal | undefined;
+  readonly starter?: Starter | undefined;
   readonly readyTimeoutMs?: number;
 }
 
@@ -53,9 +61,12 @@ function needsLoopDisk(result: TestResult): boolean {
 
 async function* runCases(
   node: BuiltNode,
-  { cases = allCases, readyTimeoutMs, ...options }: TestNodeOptions,
+  { cases = allCases, readyTimeoutMs, starter, ...options }: TestNodeOptions,
 ): AsyncGenerator<TestResult> {
   await using launcher = await NodeLauncher.prepare(node, readyTimeoutMs);
-  await using runner = new TestRunner(launcher);
+  await using runner = new TestRunner(launcher, { isUnfinished: starter !== undefined });
+  // The probe would wait in vain for a node that cannot commit writes yet.
+  if (starter !== undefined && cases.every(({ withoutWrites }) => withoutWrites))
+    runner.profiles.adoptStandard({ ...emptyProfile, features: starter.features });
   yield* runSuite(runner, cases, { ...options, atATime: nodesAtATime(node) });
 }

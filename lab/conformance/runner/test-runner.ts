@@ -10,7 +10,7 @@ import type { TestCase } from '../harness/test-case.ts';
 import { ClusterPool, type OpenCluster } from './cluster-pool.ts';
 import { HabitProbes, needsRerun, withOwnTimeouts } from './habit-probes.ts';
 import { earlySnapshotEntries, NodeProfiles, type ProbedProfile } from './node-profiles.ts';
-import { runCase, type RepeatOptions } from './run-case.ts';
+import { hasTimedOut, runCase, type RepeatOptions } from './run-case.ts';
 import { CrashCaseRun, type CrashOptions } from './run-crash-case.ts';
 import { interruptedResult, resultWithoutRun, type TestResult } from './test-result.ts';
 
@@ -29,15 +29,18 @@ export interface RunOptions extends RepeatOptions, CrashOptions {
  */
 export class TestRunner implements AsyncDisposable {
   readonly profiles: NodeProfiles;
+  /** See `RepeatOptions`. */
+  readonly isUnfinished: boolean;
   readonly #target: TestTarget;
   readonly #clusters: ClusterPool;
   readonly #habits: HabitProbes;
 
-  constructor(target: TestTarget) {
+  constructor(target: TestTarget, { isUnfinished = false } = {}) {
+    this.isUnfinished = isUnfinished;
     this.#target = target;
     this.#clusters = new ClusterPool((settings) => target.open(settings));
     const options = { stalls: target.stalls, signal: this.#clusters.signal };
-    this.profiles = new NodeProfiles(this.#clusters, options);
+    this.profiles = new NodeProfiles(this.#clusters, options, isUnfinished);
     this.#habits = new HabitProbes(this.#clusters, { ...options, labSyncsWrites: target.labSyncsWrites });
   }
 
@@ -55,12 +58,14 @@ export class TestRunner implements AsyncDisposable {
     const result = resultIfNotRunnable(testCase, profile);
     if (result !== undefined) return result;
     const run = (habits: NodeHabits): Promise<TestResult<Rule>> =>
-      this.#runWith(testCase, { profile, habits, signal }, repeat).then((done) =>
-        withOwnTimeouts(done, habits),
-      );
+      this.#runWith(
+        testCase,
+        { profile, habits, signal },
+        { ...repeat, isUnfinished: this.isUnfinished },
+      ).then((done) => withOwnTimeouts(done, habits));
     const assumed = this.#habits.known;
     const first = await run(assumed);
-    if (first.outcome === 'passed') return first;
+    if (first.outcome === 'passed' || (this.isUnfinished && hasTimedOut(first))) return first;
     const habits = await unlessAborted(() => this.#habits.toExplain(first, profile), signal);
     if (habits === undefined) return interruptedResult(testCase);
     return needsRerun(first, assumed, habits) ? run(habits) : first;

@@ -40,7 +40,7 @@ export async function itemFailure(
   node: BuiltNode,
   context: StageContext,
   item: FailedItem,
-): Promise<Pick<StageResult, 'failed' | 'screen'>> {
+): Promise<Pick<StageResult, 'failed' | 'rule' | 'screen'>> {
   const { status } = item.result;
   const shown = 'shown' in status ? status.shown.at(-1) : undefined;
   const screen = await (item.result.run === undefined
@@ -50,6 +50,7 @@ export async function itemFailure(
   const read: Row[] = chapter === undefined ? [] : [['read', `docs/course/${chapter}.md`]];
   return {
     failed: shown?.findings[0]?.property ?? (item.result.api && failedName(item.result.api)),
+    rule: shown?.findings[0]?.rule,
     screen: { ...screen, links: [...screen.links, ...read] },
   };
 }
@@ -82,9 +83,11 @@ async function ofRun(
   shown: ItemEvidence | undefined,
 ): Promise<FailureScreen> {
   const isSimulated = run.evidence.info.cluster === 'sim';
-  const { screen, evidence } = isSimulated
-    ? run
-    : await withReproducer(node, context, run, { file: item.file });
+  // The search for a reproducer would use test cases of later steps.
+  const { screen, evidence } =
+    isSimulated || context.starter !== undefined
+      ? run
+      : await withReproducer(node, context, run, { file: item.file });
   const { judgement, info } = evidence;
   // The explanation of a whole run may be about something that a later part covers, such as a stale read.
   const isAboutItem =

@@ -56,14 +56,14 @@ export function partStages(
 
 interface PartRun {
   readonly node: BuiltNode;
-  readonly rubric: Rubric;
+  readonly rubric: Pick<Rubric, 'parts'>;
   readonly drill: Drill;
   readonly isSelected: boolean;
-  readonly onResult: PartOptions['onResult'];
+  readonly onResult?: PartOptions['onResult'];
 }
 
 /** Runs the items of a part until one fails or is inconclusive. */
-async function runPart(
+export async function runPart(
   context: StageContext,
   part: Part,
   { node, rubric, drill, isSelected, onResult }: PartRun,

@@ -31,6 +31,10 @@ const advice = 'The fields of a rubric are described in docs/grading.md.';
 /** The defaults for a rubric's plans. Three nodes are the cheapest cluster that still exposes most bugs. */
 const planBase: Plan = generatePlan({ seed: 0, nodes: 3, durationMs: 10_000, kinds: [], rate: 300 });
 
+export function readRubricPlan(file: string): Promise<Plan> {
+  return readPlanFile(file, planBase);
+}
+
 /** @throws LabError `usage` that lists every invalid line of the rubric or of one of its plans */
 export async function readRubric(file: string): Promise<Rubric> {
   const text = await readText(file, 'the rubric', documentMebibytesMax);
@@ -75,7 +79,7 @@ async function readItem(
   const planItem: PlanItem | undefined =
     plan === undefined
       ? undefined
-      : { kind: 'plan', ...about, plan: await readPlanFile(resolve(directory, plan), planBase), seeds };
+      : { kind: 'plan', ...about, plan: await readRubricPlan(resolve(directory, plan)), seeds };
   if (planItem !== undefined && rules === undefined) return planItem;
   return {
     kind: 'rules',

@@ -24,7 +24,7 @@ const needs = z.array(z.enum(features)).default([]);
 const seedMax = 2 ** 32 - 1;
 const seed = z.int().min(0).max(seedMax);
 const judgedNames = [...propertyNames, linearizableWrites];
-const property = z.string().refine((text) => judgedNames.includes(text), {
+export const propertySchema = z.string().refine((text) => judgedNames.includes(text), {
   error: `must be one of the properties ${judgedNames.join(', ')}`,
 });
 const section = z
@@ -144,7 +144,7 @@ const filePartSchema = z
      * Violations of other properties are reported, but cost no points.
      */
     judgedBy: z
-      .array(property)
+      .array(propertySchema)
       .min(1)
       .default([...propertyNames]),
     /** The parts of the course whose test cases the items select from, unless an earlier part covers them. */

@@ -34,8 +34,8 @@ export interface ListedBug {
 }
 
 export interface FailureScreen {
-  /** Default: `fail`. */
-  readonly verdict?: 'fail' | 'undecided' | 'error';
+  /** Default: `fail`. `unfinished` is a step of the course that is not done, although no rule is violated. */
+  readonly verdict?: 'fail' | 'undecided' | 'unfinished' | 'error';
   /** What went wrong, in one sentence. */
   readonly headline: string;
   /** The node that was tested. */

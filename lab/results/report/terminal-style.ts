@@ -8,22 +8,24 @@ export interface TerminalOptions {
   readonly columns?: number;
 }
 
+type Badge = Judgement['verdict'] | 'unfinished';
 type Style = Parameters<typeof styleText>[0];
 
 export interface TerminalStyle {
   readonly columns: number;
   readonly paint: (style: Style, text: string) => string;
   /** Returns the word for a verdict, and the number of columns that it takes. */
-  readonly badge: (verdict: Judgement['verdict']) => { readonly text: string; readonly width: number };
+  readonly badge: (verdict: Badge) => { readonly text: string; readonly width: number };
 }
 
 const columnsDefault = 100;
 const columnsMin = 40;
 
-const badgeStyles: Readonly<Record<Judgement['verdict'], Style>> = {
+const badgeStyles: Readonly<Record<Badge, Style>> = {
   pass: ['bgGreen', 'black', 'bold'],
   fail: ['bgRed', 'whiteBright', 'bold'],
   undecided: ['bgYellow', 'black', 'bold'],
+  unfinished: ['bgYellow', 'black', 'bold'],
   error: ['bgMagenta', 'whiteBright', 'bold'],
 };
 

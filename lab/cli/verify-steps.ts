@@ -1,0 +1,48 @@
+/** `raft-lab verify` in a starter, and `verify --step`: runs checkpoints of the course, and shows the progress. */
+import { commandFor, describeNode, type NodeSpec } from '../cluster/node-spec.ts';
+import { checkpointRunner } from '../grade/labs/checkpoint.ts';
+import { readProgress } from '../grade/labs/progress.ts';
+import { describeSteps, StepStages } from '../grade/labs/step-stages.ts';
+import { readSteps, stepsNamed } from '../grade/labs/steps.ts';
+import type { Verdict } from '../stages/run-stages.ts';
+import type { StageContext } from '../stages/stage.ts';
+import { buildForBothClocks } from '../stages/verify.ts';
+import { flag } from '../support/lab-command.ts';
+import { printerFor } from './log-line.ts';
+import { showStages } from './show-stages.ts';
+
+interface StepOptions {
+  readonly step?: string;
+  readonly out?: string;
+  readonly json: boolean;
+}
+
+export async function verifySteps(
+  spec: NodeSpec,
+  context: StageContext,
+  { step, out, json }: StepOptions,
+): Promise<number> {
+  const steps = await readSteps();
+  const selected = step === undefined ? undefined : stepsNamed(step, steps);
+  const progress = await readProgress(context.out, 'folder' in spec.program ? spec.program.folder : '.');
+  const earlier =
+    selected === undefined ? steps.filter(({ id }) => progress.outcomes.get(id) === 'passed') : [];
+  const built = await buildForBothClocks(spec, context);
+  const stages = new StepStages(steps, checkpointRunner(built.node));
+  const groups = selected === undefined ? stages.resume(progress) : stages.only(selected);
+  const subject = { ...built, explain: (verdict: Verdict) => stages.explain(verdict) };
+  const command = commandFor('verify', spec, ...flag('--out', out));
+  const resumed = earlier.length === 0 ? '' : `\nPassed earlier: ${describeSteps(earlier, steps)}`;
+  const { exitCode, screen } = await showStages(subject, groups, context, {
+    title: `Verifying ${describeNode(spec)}${resumed}`,
+    rerun: [command, ...flag('--step', step)].join(' '),
+    listsSkipsAtFailure: true,
+    afterPass: [],
+    json,
+  });
+  if (selected === undefined && screen === undefined) {
+    const end = exitCode === 0 ? 'You have completed the course.' : 'Only the skipped steps are left.';
+    printerFor(json)(`\n${end} Now test the whole node: ${command} --all-stages`);
+  }
+  return exitCode;
+}

@@ -1,0 +1,93 @@
+/** Reads the steps of the course and their checkpoints from `steps.yaml`. */
+import { join } from 'node:path';
+import * as z from 'zod';
+import { raftRuleNames } from '../../check/invariants/catalogue.ts';
+import { propertyNames } from '../../check/verdict.ts';
+import { catalogue } from '../../conformance/api/catalogue.ts';
+import { allCases } from '../../conformance/cases/all-cases.ts';
+import { features } from '../../formats/history/features.ts';
+import { documentMebibytesMax, FileError, LocatedDocument } from '../../formats/plan/located-document.ts';
+import { usage } from '../../support/lab-error.ts';
+import { readText } from '../../support/read-text.ts';
+import { propertySchema } from '../rubric/rubric.ts';
+
+function namesOf<T extends { readonly name: string }>(known: readonly T[], noun: string) {
+  const element = z.string().transform((text, context): T => {
+    const found = known.find(({ name }) => name === text);
+    if (found === undefined) context.addIssue({ code: 'custom', message: `there is no ${noun} "${text}"` });
+    return found ?? z.NEVER;
+  });
+  return z.array(element).default([]);
+}
+
+const stepSchema = z.strictObject({
+  title: z.string().min(1),
+  api: namesOf(catalogue, 'API check'),
+  cases: namesOf(allCases, 'test case'),
+  /** A plan of the default rubric. */
+  plan: z.string().optional(),
+  judgedBy: z.array(propertySchema).default([...propertyNames]),
+  /** A node that does not list these features has not started the step. */
+  needs: z.array(z.enum(features)).default([]),
+  /** Whether the course is complete without the step, if the node has not started it. */
+  optional: z.boolean().default(false),
+  /** Rules beyond those of the test cases. */
+  teaches: z.array(z.enum(raftRuleNames)).default([]),
+});
+
+const courseSchema = z.strictObject({
+  labs: z.array(z.strictObject({ title: z.string(), page: z.string(), steps: z.array(stepSchema).min(1) })),
+});
+
+export interface Step extends Readonly<z.infer<typeof stepSchema>> {
+  /** Such as `2.3`. */
+  readonly id: string;
+  readonly lab: number;
+  /** The step's section, relative to the lab's folder. */
+  readonly link: string;
+  /** Whether the lab has no required step after this one. */
+  readonly endsLab: boolean;
+}
+
+export async function readSteps(file = join(import.meta.dirname, 'steps.yaml')): Promise<Step[]> {
+  const text = await readText(file, 'the steps of the course', documentMebibytesMax);
+  const parsed = new LocatedDocument(text).parse(courseSchema);
+  if ('problems' in parsed)
+    throw new FileError(file, parsed.problems, 'The fields are described in lab/grade/labs/steps.ts.');
+  return parsed.data.labs.flatMap(({ page, steps }, labAt) =>
+    steps.map((step, at) => {
+      const id = `${labAt + 1}.${at + 1}`;
+      const link = `docs/course/${page}#${anchorOf(`Step ${id}: ${step.title}`)}`;
+      return {
+        ...step,
+        id,
+        lab: labAt + 1,
+        link,
+        endsLab: steps.slice(at + 1).every(({ optional }) => optional),
+      };
+    }),
+  );
+}
+
+/** Follows GitHub's rules. */
+function anchorOf(heading: string): string {
+  return heading
+    .toLowerCase()
+    .replaceAll(/[^\w -]/g, '')
+    .replaceAll(' ', '-');
+}
+
+/** Returns the steps that a list such as `1,2.3` names, in the order of the course. */
+export function stepsNamed(list: string, steps: readonly Step[]): Step[] {
+  const names = list.split(',').map((name) => name.trim());
+  const unknown = names.find((name) => !steps.some(({ id, lab }) => name === id || name === `${lab}`));
+  if (unknown !== undefined) {
+    const ranges = [...Map.groupBy(steps, ({ lab }) => lab)].map(
+      ([lab, { length }]) => `${lab}.1 to ${lab}.${length}`,
+    );
+    throw usage(
+      `Unknown step "${unknown}". --step takes the number of a lab, or a step: ${ranges.join(', ')}.`,
+    );
+  }
+  return steps.filter(({ id, lab }) => names.includes(id) || names.includes(`${lab}`));
+}

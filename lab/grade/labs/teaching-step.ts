@@ -1,0 +1,88 @@
+/** Finds the step of the course that teaches what a node got wrong. */
+import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
+import { catalogue } from '../../conformance/api/catalogue.ts';
+import { allCases } from '../../conformance/cases/all-cases.ts';
+import type { FailureScreen } from '../../results/report/failure-screen.ts';
+import { exitCodeOf, failedName, type StageResult } from '../../stages/result.ts';
+import type { Verdict } from '../../stages/run-stages.ts';
+import type { Step } from './steps.ts';
+
+interface Failure {
+  /** An API check, a test case or a property. */
+  readonly name: string | undefined;
+  readonly rule?: string | undefined;
+}
+
+/** The rule that most often explains a property or a section of the contract, if the failure names none. */
+const usualRules: Readonly<Partial<Record<string, RaftRuleName>>> = {
+  linearizable: 'reads-need-round',
+  'linearizable-writes': 'committed-on-quorum',
+  quorum: 'committed-on-quorum',
+  converges: 'applied-in-order',
+  recovers: 'leader-serves',
+  available: 'leader-serves',
+  'every-voter-counts': 'goes-back-to-agreement',
+  compaction: 'snapshot-remembered',
+  membership: 'latest-configuration',
+  reading: 'reads-need-round',
+  outcomes: 'no-means-never',
+  ends: 'log-remembered',
+  promises: 'terms-grow',
+  'calls-that-change-the-cluster': 'latest-configuration',
+  'calls-between-nodes': 'one-vote-a-term',
+  'leadership-transfer': 'transfer-starts-election',
+};
+
+export function failureOf(stage: StageResult): Failure {
+  const symptom = stage.rule ?? stage.findings?.[0]?.symptom;
+  return {
+    name: failedName(stage) ?? stage.checks.find(({ outcome }) => outcome === 'inconclusive')?.name,
+    rule: symptom === 'crash' ? undefined : symptom,
+  };
+}
+
+export function stepListing(steps: readonly Step[], name: string | undefined): Step | undefined {
+  return steps.find(({ api, cases }) => [...api, ...cases].some((check) => check.name === name));
+}
+
+/** Returns the steps that teach a rule. Those that name it come before those that have a test case for it. */
+export function stepsTeaching(steps: readonly Step[], rule: string | undefined): Step[] {
+  return [
+    ...steps.filter(({ teaches }) => teaches.some((taught) => taught === rule)),
+    ...steps.filter(({ cases }) => cases.some((testCase) => testCase.rule === rule)),
+  ];
+}
+
+export function teachingStep(steps: readonly Step[], { name, rule }: Failure): Step | undefined {
+  const testCase = allCases.find((known) => known.name === name);
+  const section = catalogue.find((check) => check.name === name)?.section;
+  const listing = stepListing(steps, name);
+  const teaching = stepsTeaching(steps, rule ?? testCase?.rule);
+  // A later lab extends many rules, for example to snapshots.
+  const isInPart = ({ cases }: Step): boolean => cases.some(({ part }) => part === testCase?.part);
+  return (
+    teaching.find((step) => step === listing) ??
+    teaching.find(isInPart) ??
+    teaching[0] ??
+    listing ??
+    steps.find(isInPart) ??
+    steps.find(({ api }) => api.some((check) => check.section === section)) ??
+    (section === 'readiness'
+      ? steps[0]
+      : stepsTeaching(steps, usualRules[section ?? name ?? ''] ?? 'leader-serves')[0])
+  );
+}
+
+/** Returns the screen of the ordinary stages or of a part, with a link to the step instead of a whole lab. */
+export function withTeachingStep(
+  steps: readonly Step[],
+  { exitCode, stages, screen }: Verdict,
+): FailureScreen | undefined {
+  const failed = stages.find((stage) => (exitCode === 1 || exitCode === 2) && exitCodeOf(stage) === exitCode);
+  const step = failed && teachingStep(steps, failureOf(failed));
+  if (screen === undefined || step === undefined) return screen;
+  return {
+    ...screen,
+    links: [...screen.links.filter(([label]) => label !== 'read'), ['taught in', step.link]],
+  };
+}
