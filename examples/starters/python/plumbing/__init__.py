@@ -4,7 +4,7 @@ from .client import Client
 from .events import Json, now, trace
 from .journal import Journal
 from .registers import Registers
-from .rpc import send
+from .rpc import batch, send
 from .settings import ELECTION_MAX_MS, ELECTION_MIN_MS, HEARTBEAT_MS, ME, SNAPSHOT_ENTRIES, VOTERS
 
 __all__ = [
@@ -18,6 +18,7 @@ __all__ = [
     "Journal",
     "Json",
     "Registers",
+    "batch",
     "now",
     "send",
     "trace",

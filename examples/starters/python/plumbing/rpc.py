@@ -17,6 +17,7 @@ from .settings import ADDRESSES, LISTEN_PEER, ME, address_of
 DIAL_TIMEOUT_S = 0.5
 SILENCE_TIMEOUT_S = 5  # a connection without responses is replaced after this time
 QUEUE_LENGTH = 64  # further requests to a slow peer are dropped
+BATCH_BYTES = 16 * 1024
 
 # Takes the peer, the request, the response, and the time at which the request was sent.
 OnResponse = Callable[[str, Json, Json, float], None]
@@ -75,6 +76,16 @@ def send(peer: str, request: Json, on_response: OnResponse) -> None:
     call = Call(id_, line, lambda response: on_response(peer, json.loads(line), response, sent_at))
     with suppress(queue.Full):
         queues[peer].put_nowait(call)
+
+
+def batch(entries: list[Json]) -> list[Json]:
+    """Returns as many of the first entries as suit one request. A larger request would delay the heartbeats."""
+    size = 0
+    for count, entry in enumerate(entries, 1):
+        size += len(json.dumps(entry))
+        if size >= BATCH_BYTES:
+            return entries[:count]
+    return entries
 
 
 def serve_peers(handlers: dict[str, Callable[[Json], Json]]) -> None:
