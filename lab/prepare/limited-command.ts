@@ -11,6 +11,7 @@ import { killGroup, processGroupOf } from '../cluster/process/process-group.ts';
 import { killMarked } from '../cluster/process/kill-all.ts';
 import { whyNotRunnable } from '../cluster/process/why-not-runnable.ts';
 import { Watchdog } from '../cluster/watchdog/watchdog.ts';
+import { captureOutput } from './capture-output.ts';
 
 const kibibyte = 1_024;
 const fileBlockBytes = 512;
@@ -61,12 +62,13 @@ export async function limitedCommand(
     stdio: ['ignore', 'pipe', 'pipe'],
     ...user,
   });
-  for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => watch.write(chunk));
+  const drain = captureOutput(child, watch);
   const group = child.pid === undefined ? undefined : processGroupOf(child.pid);
   const problem = await watch.until(endOf(child));
   if (group !== undefined) await killGroup(group);
   await killMarked(mark);
   if (user !== undefined) await killUser(user);
+  await drain();
   return { problem, output: watch.output };
 }
 

@@ -1,13 +1,11 @@
 /** Runs the steps of a manifest's build, for the user's own project and for a graded submission. */
 import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { Socket } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { BuildWatch, type BuildEnd, type BuildLimits } from '../cluster/build-watch.ts';
 import type { BuiltNode } from '../cluster/choose-cluster.ts';
 import type { SubmissionImage } from '../cluster/docker/images/submission-image.ts';
 import { killGroup, processGroupOf } from '../cluster/process/process-group.ts';
 import { Watchdog } from '../cluster/watchdog/watchdog.ts';
+import { captureOutput } from './capture-output.ts';
 import { endOf, limitedCommand } from './limited-command.ts';
 
 interface BuildCommand {
@@ -23,8 +21,6 @@ interface BuildCommand {
 }
 
 const outputLinesMax = 25;
-/** How long to wait for the last output of a build whose pipes stay open, because it started a daemon. */
-const lastOutputMs = 200;
 
 // The modules for containers are imported lazily, because the engine's client is slow to load.
 export async function runBuild(build: BuildCommand): Promise<BuildEnd> {
@@ -50,16 +46,13 @@ async function shellCommand({ line, directory, signal }: BuildCommand): Promise<
     detached: true,
     stdio: ['ignore', 'pipe', 'pipe'],
   });
-  const pipes = [child.stdout, child.stderr];
-  for (const pipe of pipes) pipe.on('data', (chunk: Buffer) => watch.write(chunk));
-  const closed = once(child, 'close').catch(() => undefined);
+  const drain = captureOutput(child, watch);
   const group = child.pid === undefined ? undefined : processGroupOf(child.pid);
   const release = group && watchdog.guard({ kind: 'process-group', ...group });
   const problem = await watch.until(endOf(child));
   if (signal.aborted && group !== undefined) await killGroup(group);
   release?.();
-  await Promise.race([closed, sleep(lastOutputMs)]);
-  for (const pipe of pipes) if (pipe instanceof Socket) pipe.unref();
+  await drain();
   return { problem, output: watch.output };
 }
 
