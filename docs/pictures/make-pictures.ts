@@ -1,12 +1,19 @@
-/** Takes the README's screenshots of a failure report, in the light and the dark theme (`make pictures`). */
+/**
+ * Renders the course's diagrams, and takes the README's screenshots of a failure report in the light and the dark
+ * theme (`make pictures`).
+ */
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { launchBrowser } from '../../lab/results/report/testdata/chromium.ts';
+import { renderPictures } from '../../lab/sim/playground/pictures/pictures.ts';
 import { sampleReport } from '../.vitepress/sample-report.ts';
 
 const viewport = { width: 1_000, height: 1_000 };
 /** The picture shows the page from its top to a little below this element. */
 const lastElement = '#story .sides';
 const marginPx = 12;
+
+for (const [name, svg] of await renderPictures()) await writeFile(join(import.meta.dirname, name), svg);
 
 const { html } = await sampleReport('stale-reads');
 await using browser = await launchBrowser();

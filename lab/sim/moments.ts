@@ -107,6 +107,12 @@ export class Moments {
     };
   }
 
+  /** Returns the message of a transmission. */
+  messageOf({ id }: Transmission): Message | undefined {
+    for (const { event } of this.#events) if (event.kind === 'sent' && event.id === id) return event.message;
+    return undefined;
+  }
+
   between(fromNs: number, toNs: number): TimeWindow {
     const first = firstAfter(this.#transmissions, fromNs - flightNsMax, ({ sentNs }) => sentNs);
     const last = firstAfter(this.#transmissions, toNs, ({ sentNs }) => sentNs);

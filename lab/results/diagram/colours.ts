@@ -57,6 +57,8 @@ export const diagramCss = [
   // A second set of node names, at the right edge of the space-time diagram. It is shown only if the
   // left edge is scrolled out of view.
   '.diagram .end-label{display:none}',
+  '.diagram .caption{text-anchor:start;font-size:11px;paint-order:stroke;stroke:var(--background);stroke-width:3}',
+  '.diagram .badge{font-size:11px;font-weight:700;fill:var(--on-bar)}',
   '.diagram .lost{stroke-dasharray:2 3}',
   '.diagram .now{stroke:var(--text);stroke-width:1}',
   '.diagram .mark{fill:var(--mark)}',

@@ -89,6 +89,8 @@ export interface Transmission {
   readonly topic: Topic;
   /** A short description of the message. */
   readonly says: string;
+  /** The number on the arrow, by which a legend refers to it. */
+  readonly number?: number;
   readonly sentNs: number;
   /** When the message arrives or is lost. Undefined while a network fault holds it back. */
   readonly endNs: number | undefined;
@@ -117,6 +119,8 @@ export interface RoleSpan {
   readonly state: NodeState;
   readonly role: NodeRole;
   readonly term: number;
+  /** The text next to the start of the span. */
+  readonly caption?: string;
 }
 
 /**

@@ -8,6 +8,7 @@ import {
   type Transmission,
   type RoleSpan,
   type TimeWindow,
+  type Topic,
 } from './moment.ts';
 import { round } from './ring.ts';
 
@@ -38,6 +39,8 @@ export function renderSpaceTime(timeWindow: TimeWindow, nowNs?: number): Markup 
     ...transmissions
       .filter(({ from, to }) => hasLane(from) && hasLane(to))
       .flatMap((transmission) => arrow(transmission, toNs, x, y)),
+    ...roleSpans.flatMap((span) => renderCaption(span, span.node === nodes.at(-1), x, y)),
+    ...transmissions.flatMap((transmission) => renderNumber(transmission, x, y)),
     ...marks.filter(({ node }) => hasLane(node)).map((mark) => renderMark(mark, x, y)),
     nowNs === undefined
       ? ''
@@ -85,6 +88,29 @@ function arrow(transmission: Transmission, toNs: number, x: Across, y: Down): Ma
     ? markup`<text style="fill:var(--failed)" x="${end.x}" y="${round(end.y) + 4}">×</text>`
     : markup`<circle class="${topic}" cx="${end.x}" cy="${end.y}" r="2.6"/>`;
   return [line, tip];
+}
+
+function renderCaption({ node, fromNs, caption }: RoleSpan, isBelow: boolean, x: Across, y: Down): Markup[] {
+  if (caption === undefined) return [];
+  return [
+    markup`<text class="caption" x="${x(fromNs) + 2}" y="${y(node) + (isBelow ? 17 : -9)}">${caption}</text>`,
+  ];
+}
+
+/** Puts the number on the arrow, in the last gap between two lanes that the arrow spans. */
+function renderNumber(
+  { from, to, topic, sentNs, endNs, number }: Transmission,
+  x: Across,
+  y: Down,
+): Markup[] {
+  if (number === undefined || endNs === undefined) return [];
+  const down = Math.max(y(from), y(to)) - laneHeight * 0.58;
+  const part = (down - y(from)) / (y(to) - y(from));
+  return [renderBadge(number, topic, x(sentNs + part * (endNs - sentNs)), round(down))];
+}
+
+export function renderBadge(number: number, topic: Topic, x: number, y: number): Markup {
+  return markup`<circle class="${topic}" cx="${x}" cy="${y}" r="8"/><text class="badge" x="${x}" y="${y + 4}">${number}</text>`;
 }
 
 function renderMark({ node, atNs, kind }: Mark, x: Across, y: Down): Markup {

@@ -20,6 +20,7 @@ import { RunDigest } from '../run-digest.ts';
 import { realConditions, type Conditions } from '../world/conditions.ts';
 import { SimCluster } from '../world/sim-cluster.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
+import type { ChangedNode } from '../world/world.ts';
 import { factsOf } from '../../check/facts/facts.ts';
 import { linearizable } from '../../check/properties/linearizable.ts';
 import { raftRules } from '../../check/invariants/catalogue.ts';
@@ -75,7 +76,8 @@ export class Experiment {
   readonly #ended = new AbortController();
   readonly #rules: SimCluster['rules'];
 
-  constructor(setup: Setup, acts: readonly TimedAction[] = []) {
+  /** @param changed what the nodes run if the setup names no mutant; by default, the reference node */
+  constructor(setup: Setup, acts: readonly TimedAction[] = [], changed?: ChangedNode) {
     this.setup = setup;
     this.#scheduled = [...acts];
     const plan = planOf(setup);
@@ -89,7 +91,7 @@ export class Experiment {
         disk: { ...disk, flushMs: [flushMs, 1] },
       },
       keepGoing: true,
-      ...(mutant === undefined ? {} : { mutant: mutantNamed(mutant) }),
+      mutant: mutant === undefined ? changed : mutantNamed(mutant),
     });
     this.#rules = { ...this.#cluster.rules };
     this.#cluster.onEvent((event, atNs) => {

@@ -9,7 +9,7 @@ import { expectGolden } from '../../support/testing/golden.ts';
 import { barriersOn, describeInBrowser, launchBrowser } from '../../results/report/testdata/browser.ts';
 import { playgroundPage } from './build-page.ts';
 import { openScenario } from './open-scenario.ts';
-import { renderPictures } from './pictures.ts';
+import { renderPictures } from './pictures/pictures.ts';
 import { scenarios } from './scenarios/scenarios.ts';
 
 const limitMs = 600_000;
