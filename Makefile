@@ -61,7 +61,7 @@ grade: $(RUNTIME) ## grade the class in examples/class; CLASS= RUBRIC= OUT= JOBS
 	@$(RAFT_LAB) grade $(or $(CLASS),examples/class) --out $(or $(OUT),store/grades) $(if $(RUBRIC),--rubric $(RUBRIC)) $(if $(JOBS),-j $(JOBS)) $(if $(filter docker process,$(CLUSTER)),--cluster $(CLUSTER))
 
 .PHONY: playground
-playground: $(TOOLS) ## build docs/playground.html: the simulator as a standalone page, with guided scenarios
+playground: $(RUNTIME) ## build docs/playground.html: the simulator as a standalone page, with guided scenarios
 	@node --conditions=raft-lab:source lab/sim/playground/main.ts docs
 
 .PHONY: released
@@ -256,7 +256,7 @@ site: $(TOOLS) ## build the documentation as a static site in store/site; SITE= 
 	@vitepress build docs --outDir $(or $(SITE),store/site)
 
 .PHONY: pictures
-pictures: $(TOOLS) ## retake the README's screenshots of a failure report (needs Chromium)
+pictures: $(TOOLS) ## render the course's diagrams, and retake the README's screenshots of a failure report (needs Chromium)
 	@node --conditions=raft-lab:source docs/pictures/make-pictures.ts
 
 .PHONY: build

@@ -40,7 +40,8 @@ const runElsewhere: Readonly<Record<string, RegExp>> = {
   '.ci/run': /^make test$/,
   'examples/released.long.test.ts': /^make released /,
   'examples/own-api.long.test.ts': / --adapter |^go build /,
-  'lab/cli/installed.long.test.ts': /^npm install --save-dev "\$LAB" |^npx raft-lab-exec /,
+  'lab/cli/installed.long.test.ts':
+    /^npm install --save-dev "\$LAB" |^npx raft-lab-exec |raft-lab playground\b/,
   'lab/cli/go-test.long.test.ts': / --go-test /,
   'docs/course.long.test.ts': /^\.\.\/raft-lab verify/,
   'lab/cli/slurm.long.test.ts': / --slurm /,

@@ -31,6 +31,7 @@ const dataFiles = [
   'grade/rubric/default',
   'results/report/page',
   'results/serve/page',
+  'sim/playground/page/page.css',
   'support/polyfills.cjs',
 ];
 const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
@@ -70,5 +71,9 @@ for (const file of readdirSync(dist, { recursive: true, encoding: 'utf8' }))
     finishModule(join(dist, file));
 const { digestOfSources } = await import(new URL('../dist/support/lab-version.js', import.meta.url).href);
 writeFileSync(join(dist, 'digest.txt'), digestOfSources(root));
+const { packagedPage, playgroundPage } = await import(
+  new URL('../dist/sim/playground/build-page.js', import.meta.url).href
+);
+writeFileSync(packagedPage, await playgroundPage());
 await buildCommonJs(root, manifest);
 for (const program of Object.values(manifest.bin)) chmodSync(join(root, program), 0o755);

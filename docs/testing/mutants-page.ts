@@ -14,9 +14,9 @@ export interface Catch {
   readonly seed: number;
 }
 
-export const rows = [
-  ...caught.matchAll(/^\| `([\w-]+)` .*\| ([\w-]+) +\| \[(\d+)\]\(\S+\) +\| [\d.]+ +\|$/gm),
-].map(([, mutant = '', property = '', seed = '']): Catch => ({ mutant, property, seed: Number(seed) }));
+export const rows = [...caught.matchAll(/^\| `([\w-]+)` .*\| ([\w-]+) +\| (\d+) +\| [\d.]+ +\|$/gm)].map(
+  ([, mutant = '', property = '', seed = '']): Catch => ({ mutant, property, seed: Number(seed) }),
+);
 export const misses = [...missed.matchAll(/^\| `([\w-]+)` /gm)].map(([, mutant = '']) => mutant);
 
 /**

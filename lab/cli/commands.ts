@@ -128,6 +128,14 @@ export const commands: readonly CommandEntry[] = [
     load: async () => (await import('./play-command.ts')).definePlay,
   },
   {
+    name: 'playground',
+    usage: '[options] [scenario]',
+    group: groups.more,
+    summary: 'watch a simulated Raft cluster in a browser',
+    description: 'open the playground, a simulated cluster with guided scenarios, in a browser',
+    load: async () => (await import('./playground-command.ts')).definePlayground,
+  },
+  {
     name: 'worker',
     group: groups.more,
     summary: 'run grading jobs from a queue',

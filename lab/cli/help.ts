@@ -37,6 +37,11 @@ const examples: Readonly<Record<string, readonly Example[]>> = {
     ['Show the runs in ./store:', ''],
     ['Show the runs in another folder:', '/srv/runs --port 8080'],
   ],
+  playground: [
+    ['Start with the first election:', ''],
+    ['Watch figure 8 of the Raft paper:', 'figure-8'],
+    ['Watch a simulated run with a known bug:', '--mutant votes-twice --seed 1'],
+  ],
   play: [
     ['Control a cluster of reference nodes:', '--open'],
     ['Control three of your nodes:', "--cmd './my-node' --nodes 3"],

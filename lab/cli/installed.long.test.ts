@@ -22,7 +22,15 @@ import { retryIf, retryTest } from '../support/testing/retry-test.ts';
 import { inconclusiveExitCode } from './exit-codes.ts';
 import { nodes } from './testdata/nodes.ts';
 import { sharedPacks } from './testdata/packs.ts';
-import { failedPropertiesIn, run, runConclusively, runUntilFailure, succeed } from './testdata/user-shell.ts';
+import {
+  failedPropertiesIn,
+  run,
+  runConclusively,
+  runUntilFailure,
+  succeed,
+  userEnvironment,
+} from './testdata/user-shell.ts';
+import { expectPlayground } from './testdata/visit-playground.ts';
 import { isNightly, sample } from '../support/testing/nightly.ts';
 
 // Installing takes a minute, and several on a busy machine.
@@ -54,8 +62,10 @@ beforeAll(() => {
 });
 
 if (isNightly)
-  test('a checkout runs the lab without the tools for tests, checks and the site', () => {
+  test('a checkout runs the lab without the tools for tests, checks and the site', async () => {
     succeed('./raft-lab rules --only one-vote', { cwd: checkout, node: oldestNode });
+    await expectPlayground('./raft-lab', { cwd: checkout, env: userEnvironment(oldestNode) });
+    succeed('make playground', { cwd: checkout, node: oldestNode });
     const tools = ['jest', '@jest', 'eslint', 'vitepress'];
     expect(tools.filter((name) => existsSync(join(checkout, 'node_modules', name)))).toEqual([]);
   });
@@ -135,6 +145,16 @@ describe.each(sample(sources, 1))('installed from $source', ({ source, lab, chec
       expect.arrayContaining(['dockerode', 'express', 'jest', 'testcontainers', 'toxiproxy-node-client']),
     );
     expect(readdirSync(join(built, 'node_modules'))).toEqual(['@raft-lab', 'porcupine-ts']);
+  });
+
+  test('the package has the course, its diagrams and its solutions', () => {
+    const files = succeed("git ls-files docs/course docs/zh/course 'docs/pictures/*.svg' examples/solved", {
+      cwd: checkout,
+    })
+      .trim()
+      .split('\n');
+    expect(files).toContain('docs/pictures/lab-1.svg');
+    expect(files.filter((file) => !existsSync(join(built, '..', file)))).toEqual([]);
   });
 
   test('the package shares a grading queue with the checkout that it was built from', () => {
@@ -221,6 +241,9 @@ describe.each(sample(sources, 1))('installed from $source', ({ source, lab, chec
       expect(output).toMatch(/^PASS /m);
       expect(status).toBe(0);
     });
+
+    test('raft-lab playground serves its page', () =>
+      expectPlayground('node_modules/.bin/raft-lab', { cwd: project, env: userEnvironment(node) }));
 
     test('the drill of a new node prints the first task', () => {
       const folder = `node-${name.replaceAll(' ', '-')}`;

@@ -39,7 +39,12 @@ async function serve(store = 'store', { port, open }: ServeOptions): Promise<voi
   logLine(`Open ${server.url}  (Ctrl-C to stop)`);
   const problem = open ? await openBrowser(server.url) : undefined;
   if (problem !== undefined) logLine(`Could not open a browser because ${problem}.`);
-  await new Promise((resolve) => {
+  await untilStopped();
+}
+
+/** Resolves when the user stops the command. */
+export function untilStopped(): Promise<unknown> {
+  return new Promise((resolve) => {
     for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(name, resolve);
   });
 }

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { expectPlayground } from './testdata/visit-playground.ts';
 
 const main = join(import.meta.dirname, 'main.ts');
 const singleNodeScript = join(import.meta.dirname, 'testdata/single-node.mjs');
@@ -77,4 +78,16 @@ test('serve runs until Ctrl-C, and rejects a port that is in use', async () => {
   });
   expect(stderr).toContain('raft-lab test --out');
   expect(exitCode).toBe(0);
+});
+
+test('playground serves its page from a checkout', () =>
+  expectPlayground(join(import.meta.dirname, '../../raft-lab'), {
+    cwd: store,
+    env: { PATH: process.env.PATH },
+  }));
+
+test('playground lists the scenarios if the name is unknown', async () => {
+  const { exitCode, stderr } = await raftLab(['playground', 'figure-9'], () => Promise.resolve());
+  expect(stderr).toMatch(/figure-9[^]*first-election[^]*figure-8/);
+  expect(exitCode).toBe(64);
 });

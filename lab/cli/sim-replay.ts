@@ -53,7 +53,7 @@ export async function replay(
     command: labCommand,
     // The playground has no variants.
     ...(options.variant === undefined && {
-      playground: `docs/playground.html#${mutant === undefined ? '' : `mutant=${mutant.name}&`}seed=${seed}`,
+      playground: `${labCommand} playground ${mutant === undefined ? '' : `--mutant ${mutant.name} `}--seed ${seed}`,
     }),
     notes: [`Simulated in virtual time. The digest of all events is ${digest}.`],
   } as const;

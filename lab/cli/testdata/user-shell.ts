@@ -29,7 +29,7 @@ const quickInstall = {
   npm_config_update_notifier: 'false',
 };
 
-function userEnvironment(node = process.execPath): NodeJS.ProcessEnv {
+export function userEnvironment(node = process.execPath): NodeJS.ProcessEnv {
   const { PATH = '' } = process.env;
   const path = [dirname(node), ...PATH.split(delimiter).filter((folder) => !folder.includes('node_modules'))];
   const kept = Object.entries(process.env).filter(([name]) => registrySettings.test(name));

@@ -11,7 +11,7 @@ import { exitIn, linesWithoutException } from './crash-lines.ts';
 import { describeFailureFaults } from './failure-faults.ts';
 import type { FailureScreen, Row, ScreenStep } from './failure-screen.ts';
 import { runOutput, withNodeOutput } from './node-output.ts';
-import { checkCommand, nextCommand, testedOf, type RunInfo } from './run-info.ts';
+import { checkCommand, testedOf, type RunInfo } from './run-info.ts';
 
 const labels = {
   observed: { en: 'observed', zh: '现象' },
@@ -127,7 +127,7 @@ function links(info: RunInfo): Row[] {
     ['replay', reproducer?.again ?? replay ?? ''],
     ['rerun', reproducer === undefined ? '' : (replay ?? '')],
     ['recheck', replay === undefined ? checkCommand(info) : ''],
-    ['playground', playground === undefined ? '' : nextCommand(info)],
+    ['playground', playground ?? ''],
     ['report', `${directory}/report.html`],
   ];
   return rows.filter(([, text]) => text !== '');

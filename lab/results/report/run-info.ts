@@ -23,7 +23,7 @@ export interface RunInfo {
   readonly expectedFailures?: string | undefined;
   /** Notes for the user, for example that the run was interrupted or the last history line is incomplete. */
   readonly notes?: readonly string[];
-  /** For a simulated run, the link that opens the run in the playground, the simulator's web page. */
+  /** For a simulated run, the command that opens the run in the playground, the simulator's web page. */
   readonly playground?: string;
   /** The minimal steps that reproduce the failure on a single node. */
   readonly reproducer?: ReproducerInfo;
@@ -51,8 +51,7 @@ export type ReproducerInfo = Readonly<z.infer<typeof reproducerInfo>>;
  */
 export function nextCommand(info: RunInfo): string {
   const { replay, playground } = info;
-  if (playground !== undefined) return `make playground  # then open ${playground}`;
-  return replay ?? checkCommand(info);
+  return playground ?? replay ?? checkCommand(info);
 }
 
 /** Returns the command that checks the stored run again. */

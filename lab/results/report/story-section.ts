@@ -70,7 +70,7 @@ export function storySection(story: Story, facts: Facts, info: RunInfo): Markup 
         markup`<section class="${at === 0 ? 'fail' : 'pass'}">${bilingual('h2', heading)}${bilingual('p', sentence)}</section>`,
     )}</div>`,
     ...(known === undefined ? [] : [markup`<p>${bilingual('span', texts.known)} ${known}</p>`]),
-    ...playgroundLink(story),
+    ...playgroundCommand(story, info),
     markup`<p class="row">`,
     bilingual(
       'button',
@@ -126,13 +126,11 @@ function markLegend({ steps }: Story): Markup {
   return markup`<p class="signs row small">${[...explained, bilingual('span', texts.lastReported)]}</p>`;
 }
 
-/** Links to the playground scenario in which correct nodes face the same situation. */
-function playgroundLink({ rule }: Story): Markup[] {
+/** Gives the command for the playground scenario in which correct nodes face the same situation. */
+function playgroundCommand({ rule }: Story, { command }: RunInfo): Markup[] {
   const scenario = rule && scenarioFor[rule];
   if (scenario === undefined) return [];
-  return [
-    markup`<p>${bilingual('span', texts.correct)} <code>docs/playground.html#scenario=${scenario}</code></p>`,
-  ];
+  return [markup`<p>${bilingual('span', texts.correct)} <code>${command} playground ${scenario}</code></p>`];
 }
 
 function picture(story: Story, step: StoryStep, at: number, isCurrent: boolean): Markup {

@@ -18,8 +18,14 @@ export function mutantTable(
   for (const { name, does, source } of mutants) {
     const { caught: failure, runs = 0 } = bank.mutants.find(({ mutant }) => mutant === name) ?? {};
     if (failure) {
-      const link = `[${failure.seed}](playground.html#mutant=${name}&seed=${failure.seed})`;
-      caught.push([`\`${name}\``, does, source, failure.property, link, failure.atSeconds.toFixed(1)]);
+      caught.push([
+        `\`${name}\``,
+        does,
+        source,
+        failure.property,
+        failure.seed,
+        failure.atSeconds.toFixed(1),
+      ]);
     } else missed.push([`\`${name}\``, does, runs, runs === 0 ? 'not run' : (outOfReach[name] ?? 'unknown')]);
   }
   const { reference } = bank;
@@ -29,7 +35,7 @@ export function mutantTable(
     [
       'Each mutant is the reference node with one deliberate bug. The simulator runs it with consecutive seeds until a run fails.',
       '`make sim-mutants` runs all mutants and writes this page. `./raft-lab sim --mutant <name> --seed <seed>` replays a row and writes its report.',
-      'Each seed links to the same run in the [playground](playground.md), which `make playground` builds.',
+      '`./raft-lab playground --mutant <name> --seed <seed>` shows the same run in the [playground](playground.md).',
       '',
       'The last column is the virtual time at which an invariant was violated. If the bug was found only by checking the history afterwards, the column gives the length of the run.',
       'Any change to the random choices of the simulator changes the seeds and times. The tests therefore require only that each mutant is caught',

@@ -1,8 +1,27 @@
 /** Bundles the playground into one HTML file that works offline. */
-import { fileURLToPath } from 'node:url';
-import { build } from 'esbuild';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { keyCss } from '../../results/diagram/key.ts';
 import { htmlPage, moduleScript, styleSheets } from '../../results/report/html-page.ts';
+import { LabError, messageOf } from '../../support/lab-error.ts';
+import { labRoot } from '../../support/lab-root.ts';
+
+const sources = join(labRoot, 'lab/sim/playground/page');
+/** Written by `tools/build.mjs`. The package has neither the page's sources nor a bundler. */
+export const packagedPage = join(labRoot, 'dist/sim/playground/playground.html');
+
+/** Returns the page of the installed package, or builds it in a checkout. Writes no file. */
+export async function loadPlaygroundPage(): Promise<string> {
+  if (!import.meta.url.endsWith('.ts')) return readFile(packagedPage, 'utf8');
+  try {
+    return await playgroundPage();
+  } catch (cause) {
+    const advice = `To install its dependencies, run make playground in ${labRoot}.`;
+    throw new LabError('environment', `cannot build the playground: ${messageOf(cause)}\n${advice}`, {
+      cause,
+    });
+  }
+}
 
 /**
  * Returns the playground as a self-contained HTML page.
@@ -10,15 +29,16 @@ import { htmlPage, moduleScript, styleSheets } from '../../results/report/html-p
  * path
  */
 export async function playgroundPage(docs = '*.md'): Promise<string> {
+  const { build } = await import('esbuild');
   const { outputFiles } = await build({
-    entryPoints: [fileURLToPath(new URL('page/main.mjs', import.meta.url))],
+    entryPoints: [join(sources, 'main.mjs')],
     bundle: true,
     write: false,
     minify: true,
     charset: 'utf8',
-    legalComments: 'none',
+    legalComments: 'eof',
     platform: 'browser',
-    alias: { 'node:events': fileURLToPath(new URL('page/node-events.mjs', import.meta.url)) },
+    alias: { 'node:events': join(sources, 'node-events.mjs') },
     define: { 'import.meta.docs': JSON.stringify(docs) },
     conditions: ['raft-lab:source'],
     format: 'esm',

@@ -1,0 +1,63 @@
+import type { Command } from 'commander';
+import { openBrowser } from '../results/serve/open-browser.ts';
+import { servePlayground, usualPort } from '../results/serve/playground-server.ts';
+import { loadPlaygroundPage } from '../sim/playground/build-page.ts';
+import { linkTo } from '../sim/playground/link.ts';
+import { scenarios } from '../sim/playground/scenarios/scenarios.ts';
+import { usage } from '../support/lab-error.ts';
+import { mutantNamed } from '../support/mutants.ts';
+import { logLine } from './log-line.ts';
+import { numberOption } from './option-values.ts';
+import { untilStopped } from './serve-command.ts';
+
+interface PlaygroundOptions {
+  readonly port?: number;
+  readonly seed?: number;
+  readonly mutant?: string;
+}
+
+const scenarioList = scenarios.map(({ name, title }) => `  ${name.padEnd(22)}${title.en}`).join('\n');
+
+export function definePlayground(command: Command): void {
+  command
+    .argument('[scenario]', 'the scenario to open, such as figure-8')
+    .addOption(
+      numberOption('--seed <seed>', 'open the run of sim with this seed instead', [
+        0,
+        Number.MAX_SAFE_INTEGER,
+      ]),
+    )
+    .option('--mutant <name>', 'with --seed, the mutant that the nodes run')
+    .addOption(
+      numberOption(
+        '--port <port>',
+        `the port to listen on, on localhost only (default: ${usualPort}, or a free one)`,
+        [0, 65_535],
+      ),
+    )
+    .action(playground);
+}
+
+async function playground(scenario: string | undefined, options: PlaygroundOptions): Promise<void> {
+  const fragment = fragmentFor(scenario, options);
+  await using server = await servePlayground(await loadPlaygroundPage(), options.port);
+  const stopped = untilStopped();
+  const link = server.url + fragment;
+  logLine(`Open ${link}  (Ctrl-C to stop)`);
+  const problem = await openBrowser(link);
+  if (problem !== undefined) logLine(`Could not open a browser because ${problem}.`);
+  await stopped;
+}
+
+function fragmentFor(scenario: string | undefined, { seed, mutant }: PlaygroundOptions): string {
+  if (seed !== undefined) {
+    if (scenario !== undefined)
+      throw usage('A scenario and --seed both select what to open. Use only one of them.');
+    return linkTo({ seed, ...(mutant !== undefined && { mutant: mutantNamed(mutant).name }) });
+  }
+  if (mutant !== undefined)
+    throw usage('--mutant needs --seed. docs/mutants.md lists a seed for each mutant.');
+  if (scenario === undefined) return '';
+  if (scenarios.some(({ name }) => name === scenario)) return linkTo({ scenario });
+  throw usage(`Unknown scenario "${scenario}". The scenarios are:\n${scenarioList}`);
+}
