@@ -214,6 +214,10 @@ bench-containers: $(RUNTIME) ## run one plan in processes and in containers; fai
 bench-logs: $(RUNTIME) ## measure how the time to check a run grows with its nodes' logs; fails if 10 times the size takes over 12 times as long
 	node --conditions=raft-lab:source bench/logs.ts
 
+.PHONY: bench-student-bugs
+bench-student-bugs: $(RUNTIME) ## time ten typical bugs from the save to the failure under verify --watch; STEPS=
+	node --conditions=raft-lab:source bench/student-bugs/run.ts $(STEPS)
+
 .PHONY: bench-verify
 bench-verify: $(RUNTIME) ## time verify at an earlier commit and at HEAD; BASE= ROUNDS= PARTS=failure,pass,python,mutants OPTIONS=
 	node --conditions=raft-lab:source bench/verify.ts $(if $(BASE),--base $(BASE)) $(if $(ROUNDS),--rounds $(ROUNDS)) $(if $(PARTS),--parts $(PARTS)) -- $(OPTIONS)

@@ -30,7 +30,7 @@ export const commands: readonly CommandEntry[] = [
     group: groups.start,
     summary: 'find bugs in your Raft: build it, and run every test that applies',
     description:
-      'build a node and test it stage by stage: API, conformance, crash points, simulation, and a cluster under faults; stops at the first failure, and tries that first in the next call',
+      'build a node and test it stage by stage: API, conformance, crash points, simulation, the Go tests of a course, and a cluster under faults; the next call tries a failure first. In a starter, runs the next steps of the course instead',
     load: async () => (await import('./verify-command.ts')).defineVerify,
   },
   {

@@ -8,6 +8,8 @@ const examples: Readonly<Record<string, readonly Example[]>> = {
   verify: [
     ['Test the node in this folder, or in another one:', ''],
     ['', '~/6.5840'],
+    ['In a starter, test your current step on every save, or test one step:', '--watch'],
+    ['', '--step 2.3'],
     ['Test only the part of the course that you have finished:', '--part election'],
     ['Test a command, a container image, or a system with its own API:', "--cmd './my-node'"],
     ['', '--image my-node:latest'],

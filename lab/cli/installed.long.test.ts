@@ -245,14 +245,16 @@ describe.each(sample(sources, 1))('installed from $source', ({ source, lab, chec
     test('raft-lab playground serves its page', () =>
       expectPlayground('node_modules/.bin/raft-lab', { cwd: project, env: userEnvironment(node) }));
 
-    test('the drill of a new node prints the first task', () => {
+    test('a new node gets a link to its first step', () => {
       const folder = `node-${name.replaceAll(' ', '-')}`;
-      succeed(`npx raft-lab new python ${folder}`, user);
-      const drill = run("npx raft-lab drill --cmd 'python3 node.py'", { cwd: join(project, folder), node });
+      succeed(`npx raft-lab new typescript ${folder}`, user);
+      const verify = run('npx raft-lab verify', { cwd: join(project, folder), node });
       // Otherwise, the next `raft-lab test` in the project would find this node.
       rmSync(join(project, folder), { recursive: true });
-      expect(drill.output).toContain('one-leader');
-      expect(drill.status).toBe(1);
+      expect(verify.output).toContain('one-leader');
+      const page = /\S+(?=#step-11-)/.exec(verify.output)?.[0] ?? 'no link';
+      expect(existsSync(resolve(project, folder, page))).toBe(true);
+      expect(verify.status).toBe(1);
     });
 
     /** Runs the first example of docs/jest.md, with a program of the reference node as `./my-node`. */

@@ -40,7 +40,7 @@ test('the commands and the links of a starter work from its folder', () => {
 test.each([
   ['go', 'raft-node'],
   ['java', 'classes/Node.class'],
-  ['python', '__pycache__/calls.pyc'],
+  ['python', 'plumbing/__pycache__/client.pyc'],
   ['rust', 'target/release/my-node'],
   ['typescript', 'node_modules/typescript/package.json'],
 ])('in a %s project, git ignores the runs and %s, but no source', (language, built) => {
@@ -51,6 +51,14 @@ test.each([
   spawnSync('git', ['init'], { cwd });
   const check = ['-c', 'core.excludesFile=', 'check-ignore', ...sources, ...generated];
   expect(spawnSync('git', check, { cwd, encoding: 'utf8' }).stdout.trim().split('\n')).toEqual(generated);
+});
+
+test('every starter follows the steps of the course', () => {
+  const starters = join(import.meta.dirname, '../../examples/starters');
+  for (const language of readdirSync(starters))
+    expect(JSON.parse(readFileSync(join(starters, language, 'raft-lab.json'), 'utf8'))).toMatchObject({
+      steps: true,
+    });
 });
 
 test('rejects a non-empty folder and an unknown language', () => {

@@ -127,7 +127,11 @@ async function inProcesses(
   if (program.kind === 'command')
     return {
       ...base,
-      source: { kind: 'command', argv: await withTypeScriptNode(program.argv), directory: program.directory },
+      source: {
+        kind: 'command',
+        argv: await withTypeScriptNode(program.argv, program.directory),
+        directory: program.directory,
+      },
     };
   const { mutant, variant } = program;
   const argv = referenceCommand(process.execPath, await referenceNodeDirectory(), mutant, variant);

@@ -1,15 +1,37 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
+import { LabError } from '../../support/lab-error.ts';
+import { sandboxUserOf } from './sandbox-user.ts';
 
-const probeTimeoutMs = 10_000;
+const probe = ['--eval', 'process.exit(process.features.typescript ? 0 : 1)'];
+const probeTimeoutMs = 30_000;
 
-/** Makes a command such as `node main.ts` use the lab's own Node, if that on the PATH cannot run TypeScript. */
-export async function withTypeScriptNode(argv: readonly [string, ...string[]]): Promise<typeof argv> {
+/**
+ * Makes a command such as `node main.ts` use the lab's own Node, if that on the PATH cannot run TypeScript.
+ * @throws LabError `environment` if the node's user can use neither
+ */
+export async function withTypeScriptNode(
+  argv: readonly [string, ...string[]],
+  directory = '.',
+  env = process.env,
+): Promise<typeof argv> {
   const [program, ...args] = argv;
   if (program !== 'node' || !/\.[cm]?ts$/.test(args[0] ?? '')) return argv;
-  const probe = ['--eval', 'process.exit(process.features.typescript ? 0 : 1)'];
-  return promisify(execFile)(program, probe, { timeout: probeTimeoutMs }).then(
-    () => argv,
-    () => [process.execPath, ...args],
+  const user = await sandboxUserOf(directory);
+  for (const node of [program, process.execPath]) {
+    const running = promisify(execFile)(node, probe, { cwd: '/', env, timeout: probeTimeoutMs, ...user });
+    if (
+      await running.then(
+        () => true,
+        () => false,
+      )
+    )
+      return [node, ...args];
+  }
+  // The user's own node may still start, with a loader in NODE_OPTIONS.
+  if (user === undefined) return argv;
+  throw new LabError(
+    'environment',
+    `${args[0]} needs Node 22.18 or newer, and submissions cannot access ${process.execPath}. Install such a Node for all users, or move the lab to a folder that they can read.`,
   );
 }

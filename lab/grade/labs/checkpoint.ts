@@ -42,7 +42,8 @@ export function checkpointRunner(node: BuiltNode): RunCheckpoint {
     outer: StageContext,
     { api, cases, plan, judgedBy, needs }: Checkpoint,
   ): AsyncGenerator<CheckpointResult> {
-    if (features === undefined && (needs.length > 0 || api.length === 0)) yield checkApi(outer, []);
+    if (features === undefined && (needs.length > 0 || api.length === 0))
+      yield checkApi({ ...outer, onProgress: undefined }, []);
     const missing = needs.filter((feature) => features?.includes(feature) !== true);
     if (missing.length > 0) yield notStarted(missing);
     if (api.length > 0) yield checkApi(outer, api);

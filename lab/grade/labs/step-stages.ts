@@ -70,6 +70,7 @@ export class StepStages {
     return {
       name: `step ${step.id}`,
       run: async (context) => {
+        context.onProgress?.(step.title);
         const ran = await this.#run(context, step);
         const result = step.optional && ran.lacks === 'feature' ? leftOut(step) : asRequired(ran);
         this.#results.set(step, result);

@@ -27,10 +27,11 @@ const usualRules: Readonly<Partial<Record<string, RaftRuleName>>> = {
   reading: 'reads-need-round',
   outcomes: 'no-means-never',
   ends: 'log-remembered',
-  promises: 'terms-grow',
+  promises: 'earlier-terms-ignored',
   'calls-that-change-the-cluster': 'latest-configuration',
   'calls-between-nodes': 'one-vote-a-term',
-  'leadership-transfer': 'transfer-starts-election',
+  'leadership-transfer': 'removed-leader-leaves',
+  'exactly-once': 'retries-once',
 };
 
 export function failureOf(stage: StageResult): Failure {

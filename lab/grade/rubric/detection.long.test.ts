@@ -1,6 +1,6 @@
 /** The default rubric deducts points for every bug that the test cases find, and for nothing else. */
-import { execFileSync, spawnSync } from 'node:child_process';
-import { cp, mkdtempDisposable, readFile, writeFile } from 'node:fs/promises';
+import { spawnSync } from 'node:child_process';
+import { mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
@@ -15,6 +15,7 @@ import { mutantNamed } from '../../support/mutants.ts';
 import { sample } from '../../support/testing/nightly.ts';
 import { retryIf, retryTest } from '../../support/testing/retry-test.ts';
 import { variants } from '../../support/variants.ts';
+import { edited, writePythonSolution } from '../labs/testing/python-solution.ts';
 import { gradeWith, lossesOf } from '../testdata/built-in-grade.ts';
 import { runRulesJob, toCheckResult } from '../work/rules-job.ts';
 import { defaultRubric, readRubric } from './read-rubric.ts';
@@ -47,19 +48,18 @@ test.each(sample(variants, 1))('the variant $name earns all points', async ({ na
 
 const hasPython = spawnSync('python3', ['--version']).status === 0;
 if (!hasPython) process.stderr.write('SKIPPED: grading nodes with unsafe recovery needs python3.\n');
-const examples = join(import.meta.dirname, '../../../examples');
 
 const unsafeRecoveries = [
   {
     bug: 'replays its journal without truncating',
-    from: 'self.log[record["after"] :] = record["entries"]',
+    from: 'self.log[self.position(record["index"]) :] = record["entries"]',
     to: 'self.log += record["entries"]',
     foundBy: 'replaced-entries-stay-away',
   },
   {
     bug: 'commits its whole log at startup',
-    from: '\nraft = Raft()\n',
-    to: '\nraft = Raft()\nwith raft.changed:\n    raft.commit(len(raft.log))\n',
+    from: 'self.recover()',
+    to: 'self.recover(); self.commit(self.last_index())',
     foundBy: 'log-survives-restart',
   },
 ];
@@ -69,10 +69,8 @@ const unsafeRecoveries = [
   async ({ from, to, foundBy }) => {
     await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-recovery-'));
     const directory = folder.path;
-    await cp(join(examples, 'starters/python'), directory, { recursive: true });
-    execFileSync('git', ['apply', join(examples, 'solved/python.patch')], { cwd: directory });
-    const file = join(directory, 'node.py');
-    await writeFile(file, (await readFile(file, 'utf8')).replace(from, to));
+    const { file, source } = await writePythonSolution(directory, '4.4');
+    await writeFile(file, edited(source, from, to));
     const program = { kind: 'command', argv: ['python3', 'node.py'], directory } as const;
     const node = await buildNode({ program, cluster: 'process', env: {} }, { logLine: () => undefined });
     const persistence = allCases.filter(({ part }) => part === 'persistence').map(({ name }) => name);

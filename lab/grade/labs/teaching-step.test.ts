@@ -1,0 +1,24 @@
+import { expect, test } from '@jest/globals';
+import { propertyNames } from '../../check/verdict.ts';
+import { catalogue } from '../../conformance/api/catalogue.ts';
+import { allCases } from '../../conformance/cases/all-cases.ts';
+import { readSteps } from './steps.ts';
+import { teachingStep } from './teaching-step.ts';
+
+const steps = await readSteps();
+
+test('every API check, test case and property has a step', () => {
+  const names = [...[...catalogue, ...allCases].map(({ name }) => name), ...propertyNames];
+  expect(names.filter((name) => teachingStep(steps, { name }) === undefined)).toEqual([]);
+});
+
+test.each([
+  ['starts', undefined, '1.1'],
+  ['gap-refused', 'agrees-before-appending', '2.2'],
+  ['gap-refused', 'votes-remembered', '3.3'],
+  ['linearizable', undefined, '4.1'],
+  ['linearizable', 'commits-own-term', '2.5'],
+  ['repeated-write', undefined, '5.1'],
+])('a failure of %s under the rule %s links to step %s', (name, rule, id) => {
+  expect(teachingStep(steps, { name, rule })?.id).toBe(id);
+});
