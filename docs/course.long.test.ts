@@ -1,44 +1,54 @@
 /**
- * Follows the course as a student does, in every language: creates a starter, verifies it, applies the solution
- * from `examples/solved`, and runs the commands of the labs. The commands are read from the pages. Except in the
- * nightly run, Python runs some of the labs, and the other languages only the first command.
+ * Follows the course as a student does, on Node 20: creates a starter, applies each step's patch from
+ * `examples/solved`, runs `verify`, and compares its output with the page. Except in the nightly run, only a few
+ * steps run.
+ *
+ * The full output of each step is kept in `store/course/<language>/<step>.txt`. To run one step:
+ *
+ *     RAFT_LAB_NIGHTLY=1 make test TESTS="docs/course.long.test -t 'in python step 2.3'"
  */
 import { spawnSync } from 'node:child_process';
-import { cpSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { inconclusiveExitCode } from '../lab/cli/exit-codes.ts';
-import { defaultRubric, readRubric } from '../lab/grade/rubric/read-rubric.ts';
-import { retryIf, retryTest } from '../lab/support/testing/retry-test.ts';
-import { matches, stepsIn } from './testing/console.ts';
-import { commandsIn, fencesIn } from './testing/markdown.ts';
+import { delimiter, dirname, join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { nodeOf } from '../lab/cli/testdata/node-of.ts';
+import { readProgress } from '../lab/grade/labs/progress.ts';
+import { labRoot } from '../lab/support/lab-root.ts';
 import { isNightly, sample } from '../lab/support/testing/nightly.ts';
+import { retryIf, retryTest } from '../lab/support/testing/retry-test.ts';
+import {
+  applyPatch,
+  bareStarter,
+  examplesIn,
+  labPages,
+  languages,
+  patchesOf,
+  stepCommand,
+  steps,
+  stepwiseLanguages,
+} from './testing/course.ts';
+import { firstMismatch } from './testing/excerpt.ts';
+import { commandsIn, fencesIn } from './testing/markdown.ts';
 
-const home = join(import.meta.dirname, '..');
+/** One command may run the whole course. */
+const timeoutMs = 1_800_000;
+jest.setTimeout(timeoutMs);
 const attemptsMax = 3;
 
-const shellBlocksIn = (page: string): string[][] =>
-  fencesIn(page)
-    .filter(({ language }) => language === 'sh')
-    .map(commandsIn);
+/** The steps that run for every change. */
+const sampled: Readonly<Record<string, readonly string[]>> = {
+  python: [bareStarter, '1.4', '5.1'],
+  typescript: ['1.1', '4.1'],
+};
 
 /** The commands of the student guide that create a node and test it for the first time. */
-const firstSteps = shellBlocksIn('students.md').find(([first]) => first?.includes(' new ')) ?? [];
-const [create = '', changeFolder = '', firstRun = ''] = firstSteps;
-
-const labs = globSync('course/[0-9]*.md', { cwd: import.meta.dirname })
-  .toSorted()
-  .map((page) => ({
-    commands: shellBlocksIn(page).flat(),
-    examples: fencesIn(page)
-      .filter(({ marks }) => marks.includes('lab'))
-      .flatMap(({ text }) => stepsIn(text)),
-  }));
-/** The patches in `examples/solved` solve this many labs. */
-const solvedLabs = 4;
-const solvedCommands = labs.slice(0, solvedLabs).flatMap(({ commands }) => commands);
-const laterCommands = labs.slice(solvedLabs).flatMap(({ commands }) => commands);
+const [create = '', changeFolder = '', firstRun = ''] =
+  fencesIn('students.md')
+    .filter(({ language }) => language === 'sh')
+    .map(commandsIn)
+    .find(([first]) => first?.includes(' new ')) ?? [];
+const examples = labPages.flatMap(examplesIn);
 
 const compilers: Readonly<Record<string, string>> = {
   go: 'go',
@@ -46,167 +56,147 @@ const compilers: Readonly<Record<string, string>> = {
   python: 'python3',
   rust: 'cargo',
 };
-const languages = readdirSync(join(home, 'examples/starters')).toSorted();
 const installed = languages.filter(
   (language) => spawnSync('sh', ['-c', `command -v ${compilers[language] ?? 'true'}`]).status === 0,
 );
 for (const language of languages.filter((each) => !installed.includes(each)))
   process.stderr.write(`SKIPPED: the course in ${language} needs ${compilers[language]}.\n`);
 
-/** Lab 3 includes these test cases, but only this command stores all their results. */
-const crashTest = '../raft-lab verify --stage crash-points';
-
-/** Stands for the checkout. Each node gets a folder in it, as in the guide. */
+/** Stands for the checkout. The node gets a folder in it, as in the guide. */
 const checkout = mkdtempSync(join(tmpdir(), 'raft-lab-student-'));
-symlinkSync(join(home, 'raft-lab'), join(checkout, 'raft-lab'));
+const folder = join(checkout, changeFolder.replace(/^cd /, ''));
+symlinkSync(join(labRoot, 'raft-lab'), join(checkout, 'raft-lab'));
+// The folder of the system's Node may have other compilers too, so only a link to it goes on the PATH.
+symlinkSync(nodeOf(20).node, inNewFolder(join(checkout, 'bin/node')));
 afterAll(() => rmSync(checkout, { recursive: true, force: true }));
 
-function run(command: string, cwd: string) {
-  const env = { ...process.env, RAFT_LAB_COMMAND: undefined };
-  const { status, stdout, stderr } = spawnSync('sh', ['-ec', command], { cwd, encoding: 'utf8', env });
-  return { status, stdout, stderr };
+const env = {
+  ...process.env,
+  PATH: [join(checkout, 'bin'), process.env.PATH].join(delimiter),
+  NODE_OPTIONS: undefined,
+  RAFT_LAB_COMMAND: undefined,
+};
+
+function inNewFolder(file: string): string {
+  mkdirSync(dirname(file), { recursive: true });
+  return file;
 }
 
-interface Verification {
-  readonly exitCode: number;
-  readonly stages: readonly {
-    readonly outcome: string;
-    readonly failed?: string;
-    readonly notTested?: unknown;
-  }[];
-  readonly failure?: unknown;
+function run(command: string, cwd = folder): { readonly status: number | null; readonly output: string } {
+  const options = { cwd, env, encoding: 'utf8', timeout: timeoutMs } as const;
+  const { status, stdout } = spawnSync('bash', ['-c', `exec 2>&1; ${command}`], options);
+  return { status, output: stdout };
 }
 
-/** Runs a `verify` command with `--json`. Retries if there is no verdict, which can happen on a busy machine. */
-function verify(command: string, cwd: string): Promise<Verification> {
-  return retryTest(attemptsMax, () => {
-    const { status, stdout, stderr } = run(`${command} --json`, cwd);
-    if (stdout === '') throw new Error(`exit code ${status}\n${stderr}`);
-    const result = JSON.parse(stdout) as Verification;
-    const outcomes = result.stages.map(({ outcome }) => outcome);
-    retryIf(outcomes.includes('inconclusive') && !outcomes.includes('failed'), `inconclusive\n${stdout}`);
-    expect(status).toBe(result.exitCode);
-    return result;
+/** Returns the command's output, and throws it if the command fails. */
+function succeed(command: string, cwd = folder): string {
+  const { status, output } = run(command, cwd);
+  if (status !== 0) throw new Error(`${command} exited with ${status}:\n${output}`);
+  return output;
+}
+
+/**
+ * Runs `verify`, expects exactly the first `solved` steps to have passed afterwards, and returns the output. The
+ * stored progress is first set to `passed` steps, so that a step's test does not depend on the one before.
+ */
+function verify(name: string, passed: number, solved: number): Promise<string> {
+  const progress = () => readProgress(join(folder, 'store'), folder);
+  return retryTest(attemptsMax, async () => {
+    const before = await progress();
+    before.outcomes.clear();
+    for (const { id } of steps.slice(0, passed)) before.outcomes.set(id, 'passed');
+    await before.save();
+
+    const { status, output: printed } = run(stepCommand);
+    // A terminal erases the progress lines, and a student's folder is in the real checkout.
+    const output = printed.replaceAll(/^… .*\n/gm, '').replaceAll(`${labRoot}/`, '../');
+    writeFileSync(inNewFolder(join(labRoot, `store/course/${name}.txt`)), output);
+    retryIf(/^UNDECIDED /m.test(output), `inconclusive\n${output}`);
+
+    const { outcomes } = await progress();
+    const next = steps.slice(solved).find(({ optional }) => !optional);
+    const solvedIds = steps.slice(0, solved).map(({ id }) => id);
+    try {
+      expect([...outcomes.keys()].filter((id) => outcomes.get(id) === 'passed')).toEqual(solvedIds);
+      // A step also passes if some of its checks were skipped. It is then listed under "Not tested".
+      expect(solvedIds.filter((id) => output.includes(`\n  step ${id} `))).toEqual([]);
+      expect(/^ *next step +([\d.]+):/m.exec(output)?.[1]).toBe(next?.id);
+      expect(next === undefined ? [0] : [1, 2, 3]).toContain(status);
+    } catch (cause) {
+      throw new Error(`expected exactly ${solved} steps to pass:\n${output}`, { cause });
+    }
+    return output;
   });
 }
 
-/** The crash-point test cases that apply to a node without snapshots and membership changes. */
-const crashCases = [
-  ...['crash-in-first-start', 'crash-in-vote', 'crash-in-append', 'crash-in-truncation', 'kill-before-flush'],
-  ...['one-write-fails', 'one-write-fails-part-way', 'one-write-is-short', 'one-flush-fails'],
-];
-
-async function expectPass(command: string, cwd: string): Promise<void> {
-  const { exitCode, stages, failure } = await verify(command, cwd);
-  expect(failure).toBeUndefined();
-  expect(stages.filter(({ outcome }) => outcome !== 'passed')).toEqual([]);
-  expect(exitCode).toBe(0);
-  const notTested = JSON.stringify(stages.map((stage) => stage.notTested));
-  expect(crashCases.filter((name) => notTested.includes(name))).toEqual([]);
-  if (command !== crashTest) return;
-  // The stage also passes if some of its test cases were skipped.
-  const { answers } = JSON.parse(readFileSync(join(cwd, 'store/crash-points/rules.json'), 'utf8')) as {
-    readonly answers: readonly { readonly name: string; readonly outcome: string }[];
-  };
-  const passed = answers.filter(({ outcome }) => outcome === 'kept').map(({ name }) => name);
-  expect(passed).toEqual(expect.arrayContaining(crashCases));
+function expectAsOnPage(id: string, output: string): void {
+  const example = examples.find((each) => each.id === id);
+  if (example?.command !== stepCommand) throw new Error(`no page shows ${stepCommand} for ${id}`);
+  // The pages show the starter in Python.
+  const line = firstMismatch(example.output, output.replaceAll('starter in TypeScript', 'starter in Python'));
+  if (line !== undefined)
+    throw new Error(`the page has this line:\n${line}\n\nbut the output is:\n${output}`);
 }
 
-test('the guide has the first steps, and each of the six labs has a command and an example bug', () => {
-  expect(firstSteps).toHaveLength(3);
-  expect(labs.map(({ examples }) => examples.length)).toEqual([1, 1, 1, 1, 1, 1]);
-  expect(labs.filter(({ commands }) => commands.length === 0)).toEqual([]);
-});
+function typeCheck(): string {
+  const tsconfig = {
+    extends: join(labRoot, 'tsconfig.base.json'),
+    compilerOptions: { noEmit: true, typeRoots: [join(labRoot, 'node_modules/@types')] },
+    include: [folder],
+  };
+  writeFileSync(join(checkout, 'tsconfig.json'), JSON.stringify(tsconfig));
+  return succeed(`node '${join(labRoot, 'node_modules/typescript/bin/tsc')}'`, checkout);
+}
 
-for (const language of languages) {
+for (const language of languages)
   (installed.includes(language) ? describe : describe.skip)(`in ${language}`, () => {
-    const folder = join(checkout, changeFolder.replace(/^cd /, ''));
-    const isComplete = isNightly || language === 'python';
-    let created: ReturnType<typeof run>;
-    beforeAll(() => void (created = run(create.replace('python', language), checkout)));
+    let created: string;
+    beforeAll(() => void (created = succeed(create.replace('python', language), checkout)));
     afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
+    let applied = 0;
+    function applyUpTo(count: number): void {
+      for (const patch of patchesOf(language).slice(applied, count)) {
+        applyPatch(patch, folder);
+        applied += 1;
+      }
+    }
+
     test('the output of new and the README of the starter have the commands of the guide', () => {
-      expect(created).toMatchObject({ status: 0, stderr: '' });
-      expect(created.stdout.match(/(?<=^ {2}).*/gm)).toEqual([changeFolder, firstRun]);
-      expect(readFileSync(join(folder, 'README.md'), 'utf8')).toContain(`\n${firstRun} `);
+      expect(created.match(/(?<=^ {2}).*/gm)).toEqual([changeFolder, firstRun]);
+      expect(readFileSync(join(folder, 'README.md'), 'utf8')).toContain(firstRun);
     });
 
-    if (isComplete)
-      test.each(sample([firstRun, ...solvedCommands.slice(0, 1)], 1))(
-        'the starter has no leader for %s',
-        async (command) => {
-          const { exitCode, stages } = await verify(command, folder);
-          expect(stages).toMatchObject([{ failed: 'one-leader' }]);
-          expect(exitCode).toBe(1);
-        },
-      );
-
-    describe('the solution', () => {
-      beforeAll(() => {
-        const patch = join(home, `examples/solved/${language}.patch`);
-        expect(run(`git apply '${patch}'`, folder)).toMatchObject({ status: 0, stderr: '' });
+    if (stepwiseLanguages.includes(language)) {
+      const walk = [bareStarter, ...steps.map(({ id }) => id)];
+      for (const id of sample(walk, (each) => sampled[language]?.includes(each) === true))
+        test(`${id === bareStarter ? 'the starter' : `step ${id}`} gets exactly as far as its page shows`, async () => {
+          const solved = walk.indexOf(id);
+          applyUpTo(solved);
+          expectAsOnPage(id, await verify(`${language}/${id}`, Math.max(0, solved - 1), solved));
+        });
+    } else if (isNightly) {
+      test('the starter builds, and stops at the first step', async () => {
+        await verify(`${language}/${bareStarter}`, 0, 0);
       });
 
-      const parts = isComplete ? / (?:election|persistence)$/ : / contract$/;
-      for (const command of sample(solvedCommands, (each) => parts.test(each)))
-        test(`passes ${command}`, () => expectPass(command, folder));
+      test('the solution passes the course', async () => {
+        applyUpTo(Infinity);
+        await verify(`${language}/solution`, 0, steps.length);
+      });
+    } else
+      test('the starter and its solution build', () => {
+        const { build } = JSON.parse(readFileSync(join(folder, 'raft-lab.json'), 'utf8')) as {
+          build: string;
+        };
+        succeed(build);
+        applyUpTo(Infinity);
+        succeed(build);
+      });
 
-      if (isNightly) test('passes every crash point', () => expectPass(crashTest, folder));
-
-      for (const command of isComplete ? sample(laterCommands, 1) : [])
-        test(`lacks the feature for ${command}`, async () => {
-          const { exitCode, stages } = await verify(command, folder);
-          expect(stages.at(-1)).toMatchObject({ outcome: 'skipped' });
-          expect(exitCode).toBe(inconclusiveExitCode);
-        });
-    });
+    if (isNightly && language === 'typescript')
+      test('the solution type-checks', () => {
+        applyUpTo(Infinity);
+        expect(typeCheck()).toBe('');
+      });
   });
-}
-
-if (installed.includes('python'))
-  describe('the complete Python node', () => {
-    const folder = join(checkout, 'complete');
-    beforeAll(() => cpSync(join(home, 'examples/python'), folder, { recursive: true }));
-    test.each(sample(laterCommands, 1))('passes %s', (command) => expectPass(command, folder));
-  });
-
-const rubric = await readRubric(defaultRubric);
-const flagValue = (flag: string, command: string): string | undefined =>
-  new RegExp(` ${flag} (\\S+)`).exec(command)?.[1];
-
-/** Returns the names of the conformance test cases that a command with `--part` runs. */
-function casesOf(command: string): string[] {
-  const names = flagValue('--part', command)?.split(',') ?? [];
-  return rubric.parts
-    .filter(({ name }) => names.includes(name))
-    .flatMap(({ items }) => items.flatMap((item) => (item.kind === 'rules' ? item.questions : [])));
-}
-
-describe('the example bug', () => {
-  const newFolder = (): string => mkdtempSync(join(checkout, 'example-'));
-
-  for (const { commands, examples } of sample(labs, 2))
-    for (const { command, output } of examples) {
-      const mutant = flagValue('--mutant', command);
-
-      test(`${mutant} gives the output that its page shows`, () =>
-        retryTest(attemptsMax, () => {
-          const { status, stdout } = run(command, newFolder());
-          retryIf(status === 0 || status === inconclusiveExitCode, `the bug was missed\n${stdout}`);
-          for (const shown of output.split('\n'))
-            expect(stdout.split('\n')).toContainEqual(expect.stringMatching(matches(shown)));
-          expect(status).toBe(1);
-        }));
-
-      // The lab's own command must find the bug too. If it runs the example's test case, the test above shows that.
-      if (isNightly && !commands.flatMap(casesOf).includes(flagValue('--only', command) ?? ''))
-        test(`${mutant} fails the command of its lab`, () =>
-          retryTest(attemptsMax, () => {
-            const { status, stdout } = run(`${commands[0]} --mutant ${mutant} --json`, newFolder());
-            retryIf(status === 0 || status === inconclusiveExitCode, `the bug was missed\n${stdout}`);
-            const { stages } = JSON.parse(stdout) as Verification;
-            expect(stages).toMatchObject([{ outcome: 'passed' }, { outcome: 'failed' }]);
-          }));
-    }
-});

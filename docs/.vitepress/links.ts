@@ -45,10 +45,6 @@ function linkOnSite(href: string, page: string): Link {
   if (path === '' || /^[a-z]+:/.test(href)) return { href };
   const hash = anchor === undefined ? '' : `#${anchor}`;
   const target = join(dirname(page), path).replace(/\/$/, '');
-  // VitePress builds playground.md into playground.html, so that name is taken. The interactive playground is
-  // served from playground/index.html instead.
-  if (target === 'docs/playground.html')
-    return { href: `${path.replace(/\.html$/, '/index.html')}${hash}`, target: '_self' };
   if (existsSync(join(root, target, 'README.md')))
     return { href: `${path.replace(/\/$/, '')}/index.md${hash}` };
   if (path.endsWith('.md')) return { href: href.replace('README.md', 'index.md') };

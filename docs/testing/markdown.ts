@@ -14,7 +14,8 @@ export interface Fence {
   readonly text: string;
 }
 
-const readPage = (file: string): string => readFileSync(new URL(`../${file}`, import.meta.url), 'utf8');
+export const readPage = (file: string): string =>
+  readFileSync(new URL(`../${file}`, import.meta.url), 'utf8');
 
 /** @param file relative to `docs/`. */
 export function fencesIn(file: string): Fence[] {

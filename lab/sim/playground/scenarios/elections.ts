@@ -189,7 +189,7 @@ export const elections: readonly PlaygroundScenario[] = [
       zh: '它的心跳会一直阻止别的节点发起选举；链路坏多久，集群就多久不能服务。',
     },
     section: 'thesis §6.2',
-    lab: 1,
+    lab: 4,
     script: async (driver) => {
       const old = await driver.leader();
       for (const node of driver.followers(old)) driver.do({ do: 'cut', link: [node, old], oneWay: true });

@@ -49,7 +49,7 @@ export const faultyVotes: readonly PlaygroundScenario[] = [
       zh: '最后一条任期更大的；任期相同时才比较长度。',
     },
     section: 'Raft §5.4.1',
-    lab: 1,
+    lab: 2,
     script: async (driver) => {
       const old = await driver.leader();
       const [behind = '', ...others] = driver.followers(old);

@@ -1,0 +1,79 @@
+/** Checks that the course's pages, steps and solutions agree. `course.long.test.ts` runs them. */
+import { cpSync, globSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, test } from '@jest/globals';
+import { scenarios } from '../lab/sim/playground/scenarios/scenarios.ts';
+import { labRoot } from '../lab/support/lab-root.ts';
+import {
+  applyPatch,
+  bareStarter,
+  examplesIn,
+  labPages,
+  languages,
+  patchesOf,
+  stepCommand,
+  steps,
+} from './testing/course.ts';
+import { linksIn, readPage } from './testing/markdown.ts';
+
+describe.each(labPages.map((page, at) => ({ page, lab: at + 1 })))('lab $lab', ({ page, lab }) => {
+  const own = steps.filter((step) => step.lab === lab);
+
+  test('has four to six steps', () => {
+    expect([4, 5, 6]).toContain(own.length);
+  });
+
+  test('has a heading for each step', () => {
+    expect(readPage(page).match(/^## Step .*/gm)).toEqual(
+      own.map(({ id, title }) => `## Step ${id}: ${title}`),
+    );
+  });
+
+  test('shows the command and its output once in each step', () => {
+    const ids = [...(lab === 1 ? [bareStarter] : []), ...own.map(({ id }) => id)];
+    expect(examplesIn(page)).toEqual(
+      ids.map((id) => ({ id, command: stepCommand, output: expect.stringMatching(/\w/) })),
+    );
+  });
+
+  test('has its diagram', () => {
+    expect(linksIn(page)).toContain(`../pictures/lab-${lab}.svg`);
+  });
+});
+
+describe('the solutions', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'raft-lab-solved-'));
+  afterAll(() => rmSync(folder, { recursive: true }));
+
+  test('have no missing or extra patch', () => {
+    const found = globSync('**/*.patch', { cwd: join(labRoot, 'examples/solved') });
+    expect(found.toSorted()).toEqual(languages.flatMap(patchesOf).toSorted());
+  });
+
+  test.each(languages)('apply in order to the starter in %s', (language) => {
+    const node = join(folder, language);
+    cpSync(join(labRoot, 'examples/starters', language), node, { recursive: true });
+    for (const patch of patchesOf(language)) expect(() => applyPatch(patch, node)).not.toThrow();
+  });
+});
+
+describe('the scenarios of the playground', () => {
+  const names = scenarios.map(({ name }) => name);
+
+  test('exist if a page names them', () => {
+    const named = globSync('**/*.md', { cwd: import.meta.dirname }).flatMap(
+      (page) => readPage(page).match(/(?<=raft-lab playground )\w[\w-]*/g) ?? [],
+    );
+    expect(named).toContain('figure-8');
+    expect(named.filter((name) => !names.includes(name))).toEqual([]);
+  });
+
+  test('are all listed in playground.md', () => {
+    expect(
+      readPage('playground.md')
+        .match(/(?<=\| `)[\w-]+/g)
+        ?.toSorted(),
+    ).toEqual(names.toSorted());
+  });
+});

@@ -1,0 +1,17 @@
+import { expect, test } from '@jest/globals';
+import { firstMismatch } from './excerpt.ts';
+
+const output = '✓ step 1.1   12 s\n✗ step 1.2    1 s\n\nFAIL  one-vote\n  310 ms  n1 → n2  term 12\n';
+
+test.each([
+  ['other times', '✓ step 1.1    3 s\n✗ step 1.2    0 s', undefined],
+  ['marked omissions', '✓ step 1.1 3 s\n…\nFAIL one-vote\n1.2 s n1 → n… term 12\n…', undefined],
+  ['a wrapped line', 'FAIL\n  one-vote', undefined],
+  ['an unmarked omission', '✓ step 1.1 3 s\nFAIL one-vote', 'FAIL one-vote'],
+  ['another order', 'FAIL one-vote\n…\n✓ step 1.1', '✓ step 1.1'],
+  ['another outcome', '✓ step 1.2', '✓ step 1.2'],
+  ['another node', 'n1 → n3', 'n1 → n3'],
+  ['another term', 'n2 term 1', 'n2 term 1'],
+])('an excerpt with %s', (_, excerpt, mismatch) => {
+  expect(firstMismatch(excerpt, output)).toBe(mismatch);
+});
