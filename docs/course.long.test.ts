@@ -109,7 +109,7 @@ function verify(name: string, passed: number, solved: number): Promise<string> {
 
     const { status, output: printed } = run(stepCommand);
     // A terminal erases the progress lines, and a student's folder is in the real checkout.
-    const output = printed.replaceAll(/^… .*\n/gm, '').replaceAll(`${labRoot}/`, '../');
+    const output = printed.replaceAll(/^… .*\n/gm, '').replaceAll(/(?<= )[./]\S*\/docs\//g, '../docs/');
     writeFileSync(inNewFolder(join(labRoot, `store/course/${name}.txt`)), output);
     retryIf(/^UNDECIDED /m.test(output), `inconclusive\n${output}`);
 
@@ -192,6 +192,12 @@ for (const language of languages)
         succeed(build);
         applyUpTo(Infinity);
         succeed(build);
+      });
+
+    if (language === 'python')
+      test('the solution passes a part of the rubric', () => {
+        applyUpTo(Infinity);
+        expect(succeed(`${stepCommand} --part contract`)).toMatch(/^PASS /m);
       });
 
     if (isNightly && language === 'typescript')
