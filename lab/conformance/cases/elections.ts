@@ -269,6 +269,7 @@ export const elections: CaseDefinitions = {
     source: 'Raft §5.2',
     says: 'A follower does not start an election while it receives heartbeats.',
     reports: ['redpanda-data/redpanda#31547, 2026'],
+    withoutWrites: true,
     async run(harness) {
       const leader = await followLeader(harness);
       const since = harness.peers.received.length;
@@ -298,6 +299,7 @@ export const elections: CaseDefinitions = {
     rule: 'voters-campaign',
     says: 'A follower starts an election when its election timeout elapses without a heartbeat.',
     reports: ['async-raft/async-raft#41, 2020'],
+    withoutWrites: true,
     async run(harness) {
       await followLeader(harness);
       harness.stopLeader();
@@ -326,6 +328,7 @@ export const elections: CaseDefinitions = {
     source: 'Raft §5.2',
     says: 'Heartbeats from an earlier term do not reset the election timer.',
     reports: ['resetius/miniraft-cpp#28, 2026'],
+    withoutWrites: true,
     async run(harness) {
       const old = await followLeader(harness);
       await harness.lead('n3').replicate();

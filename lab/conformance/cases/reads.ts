@@ -79,7 +79,8 @@ export const reads: CaseDefinitions = {
     cluster: wideTimeouts,
     async run(harness) {
       await harness.electNodeAndCommit('x', 'one');
-      await depose(harness);
+      // One follower still responds, which is not a majority.
+      await depose(harness, ['n5']);
       await mustNotReadStale(harness, 'although a new leader had committed x = two');
       await servesReads(harness);
     },

@@ -46,6 +46,8 @@ export const votes: CaseDefinitions = {
     async run(harness) {
       const term = await getVote(harness, 'n2');
       await requestVote(harness, 'n3', term - 1);
+      // The vote for n2 is reason enough to deny n3. Only the term can be the reason to deny n2.
+      await requestVote(harness, 'n2', term - 1);
     },
   },
   'one-vote': {

@@ -13,6 +13,8 @@ labs:
           - elections-are-repeated
           - votes-of-lost-elections-forgotten
           - time-outs-drawn-anew
+          - heartbeats-keep-quiet
+          - silence-brings-election
       - title: Vote once per term
         cases:
           - one-vote
@@ -24,6 +26,7 @@ labs:
         cases:
           - no-vote-for-older-term
           - refusals-tell-the-term
+          - old-leader-does-not-keep-quiet
       - title: Ignore late responses
         cases:
           - old-votes-elect-nobody
@@ -32,7 +35,7 @@ labs:
     page: 2-replication.md
     steps:
       - title: Commit a write
-        api: [reads-what-was-written, cas-swaps]
+        api: [reads-what-was-written]
         cases:
           - leads-and-commits
           - write-waits-for-majority
@@ -40,7 +43,6 @@ labs:
           - two-of-four-commit-nothing
           - heartbeat-acknowledges-no-entries
           - acknowledgement-covers-its-append
-          - refusals-acknowledge-nothing
           - followers-told-of-commits
           - minority-does-not-matter
           - lost-entries-sent-again
@@ -59,10 +61,8 @@ labs:
           - old-leader-refused
           - candidate-follows-leader
           - candidate-ignores-earlier-leader
-          - heartbeats-keep-quiet
-          - old-leader-does-not-keep-quiet
           - vote-remembered-under-its-leader
-      - title: Repair a follower's log
+      - title: Repair a follower
         cases:
           - follower-led-back
           - conflicting-follower-led-back
@@ -77,15 +77,15 @@ labs:
           - refusal-leaves-vote-free
           - candidate-tells-its-log
           - hopeless-candidate-keeps-nobody-quiet
-      - title: Count replicas only for your own term
+      - title: Commit inherited entries
         cases:
+          - no-read-before-own-entry
           - earlier-terms-not-counted
           - own-term-commits-earlier
-      - title: Respond to a deposed leader's clients
+      - title: Report unknown outcomes
         cases:
           - replaced-write-not-acknowledged
           - no-is-never
-          - old-acknowledgements-not-counted
           - followers-learned-anew
           - works-after-lost-leadership
         plan: lonely-leader.yaml
@@ -123,21 +123,20 @@ labs:
   - title: Reads
     page: 4-reads.md
     steps:
+      - title: Read only at the leader
+        cases:
+          - follower-does-not-read-alone
+      - title: Step down without a quorum
+        cases:
+          - leader-without-majority-steps-down
       - title: Confirm your leadership
         cases:
           - read-confirms-leadership
-          - follower-does-not-read-alone
       - title: Ignore old confirmations
         cases:
           - old-answers-confirm-nothing
           - sleeper-reads-nothing-old
           - later-reads-wait-for-themselves
-      - title: Start each term with a no-op
-        cases:
-          - no-read-before-own-entry
-      - title: Step down without a quorum
-        cases:
-          - leader-without-majority-steps-down
         plan: deposed-leader.yaml
         judgedBy: &all [alive, answers, quorum, status-promises, recovers, linearizable]
 
