@@ -98,9 +98,9 @@ export default tseslint.config(
     rules: { '@typescript-eslint/no-deprecated': 'off' },
   },
   {
-    // The starter code for students declares things that only later chapters of the course use.
-    files: ['examples/starters/**/*.ts'],
-    rules: { '@typescript-eslint/no-unused-vars': 'off' },
+    // Students fill in the empty handlers.
+    files: ['examples/starters/typescript/raft.ts'],
+    rules: { '@typescript-eslint/no-unused-vars': 'off', '@typescript-eslint/no-empty-function': 'off' },
   },
   {
     files: ['*.mjs', '**/*.config.mjs', '**/*.mjs', '**/*.cjs'],

@@ -27,7 +27,7 @@ export default {
         'examples/hostile/**/*.mjs',
         'examples/{own-api,rqlite}/*.ts',
         'examples/released/{run,etcd/serializable}.ts',
-        'examples/starters/typescript/node.ts',
+        'examples/starters/typescript/{node,plumbing/index}.ts',
         'lab/cli/{start,start-command}.cjs',
         'lab/{results/report,sim/playground}/page/*.mjs',
         'lab/**/main.ts',

@@ -1,0 +1,39 @@
+/** The state machine that Raft replicates: a map from keys to strings. */
+import { hash } from 'node:crypto';
+import type { Command, Result } from './types.ts';
+
+export interface RegistersDump {
+  values: Record<string, string>;
+  hash: string;
+}
+
+export class Registers {
+  /** The hash of all applied commands, so that the lab can compare the nodes. */
+  hash = '';
+  #values = new Map<string, string>();
+
+  /** Returns the result for the client. */
+  read(key: string): Result {
+    return { value: this.#values.get(key) ?? null };
+  }
+
+  /** Executes a write or a compare-and-set, and returns the result for the client. */
+  apply(command: Command): Result {
+    const { key, value } = command;
+    this.hash = hash('sha256', JSON.stringify([this.hash, key, value])).slice(0, 16);
+    const current = this.read(key);
+    if (command.op === 'cas' && current.value !== command.from) return { swapped: false, ...current };
+    this.#values.set(key, value);
+    return command.op === 'cas' ? { swapped: true } : {};
+  }
+
+  /** Returns a copy of the whole state. */
+  dump(): RegistersDump {
+    return { values: Object.fromEntries(this.#values), hash: this.hash };
+  }
+
+  restore(dump: RegistersDump): void {
+    this.#values = new Map(Object.entries(dump.values));
+    this.hash = dump.hash;
+  }
+}

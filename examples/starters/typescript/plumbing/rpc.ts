@@ -1,0 +1,137 @@
+/** RPCs between nodes, as JSON lines over TCP (docs/rpc.md). */
+import { connect, createServer, type Socket } from 'node:net';
+import { now } from './events.ts';
+import { type Address, ADDRESSES, LISTEN_PEER, ME } from './settings.ts';
+import type {
+  AppendRequest,
+  AppendResponse,
+  Entry,
+  Received,
+  SnapshotRequest,
+  SnapshotResponse,
+  VoteRequest,
+  VoteResponse,
+} from './types.ts';
+
+const DIAL_TIMEOUT_MS = 500;
+const SILENCE_TIMEOUT_MS = 5000; // a connection without responses is replaced after this time
+const QUEUE_BYTES = 1024 * 1024; // further requests to a slow peer are dropped
+const BATCH_BYTES = 16 * 1024;
+
+type AnyRequest = VoteRequest | AppendRequest | SnapshotRequest;
+
+interface ResponseTo {
+  RequestVote: VoteResponse;
+  AppendEntries: AppendResponse;
+  InstallSnapshot: SnapshotResponse;
+}
+
+interface Handlers {
+  onRequestVote(request: Received<VoteRequest>): VoteResponse;
+  onAppendEntries(request: Received<AppendRequest>): AppendResponse;
+  onInstallSnapshot(request: Received<SnapshotRequest>): SnapshotResponse;
+}
+
+class Connection {
+  readonly socket: Socket;
+  readonly pending = new Map<number, (response: unknown) => void>();
+
+  constructor(address: Address) {
+    this.socket = connect({ ...address, noDelay: true });
+    const dialTimer = setTimeout(() => this.socket.destroy(), DIAL_TIMEOUT_MS);
+    const silenceTimer = setTimeout(() => this.socket.destroy(), SILENCE_TIMEOUT_MS);
+    this.socket.on('connect', () => clearTimeout(dialTimer));
+    readMessages(this.socket, (response) => {
+      silenceTimer.refresh();
+      const { re } = response as { re: number };
+      this.pending.get(re)?.(response);
+      this.pending.delete(re);
+    });
+  }
+}
+
+const connections = new Map<string, Connection>();
+let lastId = 0;
+
+function connectionTo(peer: string): Connection {
+  const address = ADDRESSES.get(peer);
+  if (peer === ME || !address) throw new Error(`${ME} cannot send to "${peer}": name one of the other nodes`);
+  let connection = connections.get(peer);
+  if (!connection?.socket.writable) {
+    connection = new Connection(address);
+    connections.set(peer, connection);
+  }
+  return connection;
+}
+
+/** Returns at once. `onResponse` is called as a later event, or never if a message is lost. */
+export function send<Request extends AnyRequest>(
+  peer: string,
+  request: Request,
+  onResponse: (peer: string, request: Request, response: ResponseTo[Request['type']], sentAt: number) => void,
+): void {
+  const { socket, pending } = connectionTo(peer);
+  if (socket.writableLength > QUEUE_BYTES) return;
+  const id = ++lastId;
+  const sentAt = now();
+  const line = lineOf({ ...request, id, from: ME });
+  pending.set(id, (response) => {
+    // Decode the request again, because the caller may have changed its own by now.
+    onResponse(peer, JSON.parse(line) as Request, response as ResponseTo[Request['type']], sentAt);
+  });
+  socket.write(line);
+}
+
+/** Returns as many of the first entries as suit one request. A larger request would delay the heartbeats. */
+export function batch(entries: Entry[]): Entry[] {
+  let size = 0;
+  for (const [position, entry] of entries.entries()) {
+    size += Buffer.byteLength(JSON.stringify(entry));
+    if (size >= BATCH_BYTES) return entries.slice(0, position + 1);
+  }
+  return entries;
+}
+
+export function servePeers(raft: Handlers): void {
+  createServer({ noDelay: true }, (socket) => {
+    readMessages(socket, (message) => {
+      const request = message as Received<AnyRequest> & { id: number };
+      const respond = (response: unknown): void => {
+        if (typeof response !== 'object' || response === null || response instanceof Promise)
+          throw new TypeError(
+            `the handler of ${request.type} must return its response, and must not be async`,
+          );
+        socket.write(lineOf({ ...response, re: request.id }));
+      };
+      if (request.type === 'RequestVote') respond(raft.onRequestVote(request));
+      if (request.type === 'AppendEntries') respond(raft.onAppendEntries(request));
+      if (request.type === 'InstallSnapshot') respond(raft.onInstallSnapshot(request));
+    });
+  }).listen(LISTEN_PEER);
+}
+
+function lineOf(message: object): string {
+  return `${JSON.stringify(message)}\n`;
+}
+
+/** Splits only at \n. `node:readline` would also split at U+2028, which JSON does not escape. */
+function readMessages(socket: Socket, onMessage: (message: unknown) => void): void {
+  let rest = '';
+  socket.on('error', () => undefined); // the lab breaks connections on purpose
+  socket.setEncoding('utf8').on('data', (chunk: string) => {
+    rest += chunk;
+    if (!chunk.includes('\n')) return;
+    const lines = rest.split('\n');
+    rest = lines.pop() ?? '';
+    for (const line of lines) {
+      let message: unknown;
+      try {
+        message = JSON.parse(line);
+      } catch {
+        socket.destroy();
+        return;
+      }
+      onMessage(message);
+    }
+  });
+}
