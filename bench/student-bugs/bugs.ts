@@ -41,7 +41,7 @@ export const studentBugs: readonly StudentBug[] = [
   },
   {
     name: 'lets one follower confirm a read',
-    madeIn: '4.1',
+    madeIn: '4.3',
     from: 'self.is_quorum({ME} | {peer for peer, at in',
     to: 'any({peer for peer, at in',
   },

@@ -14,8 +14,8 @@ interface Presentation {
   readonly title: string;
   /** Whether standard output is reserved for the results as JSON. */
   readonly json: boolean;
-  /** The command that runs the same stages again. */
-  readonly rerun: string;
+  /** The command that runs the stages again. A function is called after they have ended. */
+  readonly rerun: string | (() => string);
   /** Further commands that are shown below a failure. */
   readonly afterFailure?: readonly Row[];
   /** Whether skipped checks are listed above a failure too, because a call rarely ends without one. */
@@ -34,11 +34,12 @@ export async function showStages(
   print(title);
   const verdict = await withProgress(built, groups, context, print);
   const { exitCode } = verdict;
+  const needsFix = exitCode === 1 || exitCode === 2 || verdict.screen?.verdict === 'unfinished';
   const screen: FailureScreen | undefined = verdict.screen && {
     ...verdict.screen,
     links: [
       ...verdict.screen.links,
-      [exitCode === 1 || exitCode === 2 ? 'after a fix' : 'rerun', rerun],
+      [needsFix ? 'after a fix' : 'rerun', typeof rerun === 'string' ? rerun : rerun()],
       ...afterFailure,
     ],
   };

@@ -36,8 +36,8 @@ test('--watch survives a build error, and a save cancels the current run', async
 if (isNightly) {
   test('an advisory test case must hold, but is no violation', async () => {
     const cwd = await folder();
-    await writePythonSolution(cwd, '4.3');
-    const { stdout } = await raftLab(['verify', '--step', '4.4', '--json'], cwd);
+    await writePythonSolution(cwd, '4.1');
+    const { stdout } = await raftLab(['verify', '--step', '4.2', '--json'], cwd);
     expect(JSON.parse(stdout)).toMatchObject({
       exitCode: 3,
       findings: [],

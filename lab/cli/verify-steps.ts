@@ -35,7 +35,7 @@ export async function verifySteps(
   const resumed = earlier.length === 0 ? '' : `\nPassed earlier: ${describeSteps(earlier, steps)}`;
   const { exitCode, screen } = await showStages(subject, groups, context, {
     title: `Verifying ${describeNode(spec)}${resumed}`,
-    rerun: [command, ...flag('--step', step)].join(' '),
+    rerun: () => [command, ...flag('--step', step && (stages.next?.id ?? step))].join(' '),
     listsSkipsAtFailure: true,
     afterPass: [],
     json,

@@ -23,7 +23,8 @@ type StageLine = Pick<EndedStage, 'name' | 'summary' | 'ms'>;
 export function stageLine(stage: EndedStage, options: TerminalOptions = {}): string {
   const outcome = outcomeOf(stage);
   const expected = countExpected(stage);
-  const prefix = outcome === 'skipped' || outcome === 'inconclusive' ? `${outcome}: ` : '';
+  const word = stage.screen?.verdict === 'unfinished' ? 'unfinished' : outcome;
+  const prefix = outcome === 'skipped' || outcome === 'inconclusive' ? `${word}: ` : '';
   const suffix = expected === 0 ? '' : `, ${countOf(expected, 'expected failure')}`;
   const [first = ''] = stage.summary.split('\n');
   return formatLine({ ...stage, summary: prefix + first + suffix }, outcome, options);

@@ -3,7 +3,7 @@
  * machine, rather than the node, explains a result.
  */
 import { ViolationError } from '../../check/invariants/violation.ts';
-import { confirm } from '../../support/overload.ts';
+import { confirm, loadCouldExplain, type Attempt } from '../../support/overload.ts';
 import { Harness, type HarnessOptions } from '../harness/harness.ts';
 import { isNoResponse, Inconclusive, type CheckName } from '../harness/outcome.ts';
 import { realNode } from '../harness/settings.ts';
@@ -25,8 +25,8 @@ export interface RepeatOptions {
    */
   readonly isProvisional?: boolean;
   /**
-   * True if the node may not implement yet what the test case waits for. A liveness timeout is then not repeated,
-   * and so stays inconclusive.
+   * True if the node may not implement yet what the test case waits for. A liveness timeout is then not confirmed,
+   * and so gives at most a hint.
    */
   readonly isUnfinished?: boolean;
   /** Called after each attempt that failed, before the failure is confirmed. */
@@ -47,7 +47,10 @@ export async function runCase<Rule extends CheckName>(
 ): Promise<TestResult<Rule>> {
   const attempt = async (): Promise<TestResult<Rule>> => {
     const repeat = isProvisional ? 'never' : 'same-limits';
-    const { result, isInconclusive } = await confirm(() => runOnce(testCase, options), repeat);
+    const { result, isInconclusive } = await confirm(
+      () => (isUnfinished ? runUnfinished : runOnce)(testCase, options),
+      repeat,
+    );
     if (result.outcome === 'failed') onSuspicion?.(result);
     if (!isInconclusive || result.outcome !== 'failed') return result;
     const { ms, transcript, output } = result;
@@ -81,7 +84,22 @@ export function wasSpoiledByStall(result: TestResult<CheckName>): boolean {
 }
 
 export function hasTimedOut(result: TestResult<CheckName>): boolean {
-  return result.outcome === 'inconclusive' && result.hasTimedOut === true;
+  return 'isTimeout' in result;
+}
+
+/** Like `runOnce`, but makes a liveness timeout final. On an overloaded machine, that takes a second attempt. */
+async function runUnfinished<Rule extends CheckName>(
+  testCase: TestCase<Rule>,
+  options: HarnessOptions,
+): Promise<Attempt<TestResult<Rule>>> {
+  const first = await runOnce(testCase, options);
+  const wasOverloaded =
+    first.result.outcome === 'inconclusive'
+      ? first.result.wasOverloaded
+      : first.timingFailures.some(loadCouldExplain);
+  const last = hasTimedOut(first.result) && wasOverloaded ? await runOnce(testCase, options) : first;
+  if (!hasTimedOut(last.result)) return last;
+  return { result: { ...last.result, testCase: asAdvice(testCase) }, timingFailures: [] };
 }
 
 async function repeatUntilConfirmed<Rule extends CheckName>(

@@ -164,7 +164,7 @@ function inconclusive(
     seen,
     requiredBy,
     wasOverloaded,
-    ...(timeout && { hasTimedOut: true }),
+    ...(timeout && { isTimeout: true }),
   };
 }
 

@@ -64,7 +64,7 @@ interface PreconditionNotMet {
   /** Set if the attempt saw a violation, which was discarded because the lab stalled. */
   readonly wasSpoiledByStall?: true;
   /** Set if the test case waited for the whole liveness timeout. */
-  readonly hasTimedOut?: true;
+  readonly isTimeout?: true;
   /** The Raft rule, if any, that requires a correct node to make `precondition` happen. */
   readonly requiredBy?: RaftRuleName | undefined;
 }

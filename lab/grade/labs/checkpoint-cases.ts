@@ -15,7 +15,7 @@ import type { StageContext } from '../../stages/stage.ts';
 
 export interface CheckpointResult extends StageResult {
   /** Set if the result is inconclusive for a reason that no earlier step explains. */
-  readonly lacks?: 'feature' | 'recommendation' | undefined;
+  readonly lacks?: 'feature' | 'behaviour' | undefined;
 }
 
 type Unmet = Extract<TestResult, { readonly outcome: 'failed' | 'inconclusive' }>;
@@ -53,7 +53,7 @@ export async function checkpointCases(
   return {
     ...explained,
     checks: checks.map((check) => (check.name === name ? open : check)),
-    lacks: 'recommendation',
+    lacks: 'behaviour',
   };
 }
 

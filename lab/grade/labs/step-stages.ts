@@ -21,6 +21,11 @@ export class StepStages {
     this.#run = run;
   }
 
+  /** The step that did not pass. */
+  get next(): Step | undefined {
+    return this.#stop?.step;
+  }
+
   /** Runs the given steps until one does not pass. */
   *only(selected: readonly Step[]): Generator<Stage[]> {
     for (const step of selected) if (this.#stop === undefined) yield [this.#stageOf(step)];
@@ -101,7 +106,7 @@ export class StepStages {
           };
         const step = stepListing(earlier, failureOf(result).name);
         this.#stop = { step: step ?? current, result };
-        return step === undefined ? result : { ...result, summary: `step ${step.id} no longer passes` };
+        return step === undefined ? result : { ...result, summary: `step ${step.id} did not pass this time` };
       },
     };
   }
