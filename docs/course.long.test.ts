@@ -138,16 +138,6 @@ function expectAsOnPage(id: string, output: string): void {
     throw new Error(`the page has this line:\n${line}\n\nbut the output is:\n${output}`);
 }
 
-function typeCheck(): string {
-  const tsconfig = {
-    extends: join(labRoot, 'tsconfig.base.json'),
-    compilerOptions: { noEmit: true, typeRoots: [join(labRoot, 'node_modules/@types')] },
-    include: [folder],
-  };
-  writeFileSync(join(checkout, 'tsconfig.json'), JSON.stringify(tsconfig));
-  return succeed(`node '${join(labRoot, 'node_modules/typescript/bin/tsc')}'`, checkout);
-}
-
 for (const language of languages)
   (installed.includes(language) ? describe : describe.skip)(`in ${language}`, () => {
     let created: string;
@@ -203,6 +193,8 @@ for (const language of languages)
     if (isNightly && language === 'typescript')
       test('the solution type-checks', () => {
         applyUpTo(Infinity);
-        expect(typeCheck()).toBe('');
+        const modules = join(labRoot, 'node_modules');
+        const check = `node '${modules}/typescript/bin/tsc' --noEmit --typeRoots '${modules}/@types'`;
+        expect(run(check)).toEqual({ status: 0, output: '' });
       });
   });
