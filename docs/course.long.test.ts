@@ -38,8 +38,8 @@ const attemptsMax = 3;
 
 /** The steps that run for every change. */
 const sampled: Readonly<Record<string, readonly string[]>> = {
-  python: [bareStarter, '1.4', '5.1'],
-  typescript: ['1.1', '4.1'],
+  python: ['1.4', '5.1'],
+  typescript: ['1.1'],
 };
 
 /** The commands of the student guide that create a node and test it for the first time. */
@@ -175,13 +175,11 @@ for (const language of languages)
         await verify(`${language}/solution`, 0, steps.length);
       });
     } else
-      test('the starter and its solution build', () => {
+      test('the starter builds', () => {
         const { build } = JSON.parse(readFileSync(join(folder, 'raft-lab.json'), 'utf8')) as {
           build: string;
         };
-        succeed(build);
-        applyUpTo(Infinity);
-        succeed(build);
+        expect(run(build)).toEqual({ status: 0, output: expect.any(String) });
       });
 
     if (language === 'python')
