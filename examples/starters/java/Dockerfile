@@ -1,5 +1,5 @@
 FROM eclipse-temurin:17
 WORKDIR /app
 COPY . .
-RUN javac -encoding UTF-8 -d classes Node.java
+RUN javac -encoding UTF-8 -sourcepath . -d classes Node.java
 CMD ["java", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", "classes", "Node"]

@@ -1,0 +1,7 @@
+package plumbing;
+
+public enum Role {
+  FOLLOWER,
+  CANDIDATE,
+  LEADER
+}
