@@ -13,7 +13,7 @@ import {
   prematureWaitMs,
 } from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
-import { noEvidence, notApplicable } from '../harness/outcome.ts';
+import { Inconclusive, noEvidence, notApplicable } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 import type { Harness } from '../harness/harness.ts';
 
@@ -271,7 +271,13 @@ async function leadAgain(
   const writes = ['one', 'two', 'three', 'four'].map((value) => harness.client.write('x', value));
   const end = committed.last.index + writes.length;
   const receivers = harness.peers.voters.filter((peer) => deliveryTo(peer) !== 'lost');
-  await waitUntilStored(harness, 'n1 sends four writes', receivers, end);
+  await waitUntilStored(harness, 'n1 sends four writes', receivers, end).catch((error: unknown) => {
+    const awaitsResponse = (peer: NodeId): boolean =>
+      deliveryTo(peer) === 'held' && harness.peers.has(peer, committed.last.index + 1);
+    if (error instanceof Inconclusive && receivers.every(awaitsResponse))
+      throw notApplicable('n1 sends no further entries until it gets a response');
+    throw error;
+  });
   const next = harness.lead('n4', committed).write('y', 'three');
   await next.replicate();
   harness.peers.deliveryFilter = afterwards;

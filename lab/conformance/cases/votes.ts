@@ -46,8 +46,10 @@ export const votes: CaseDefinitions = {
     async run(harness) {
       const term = await getVote(harness, 'n2');
       await requestVote(harness, 'n3', term - 1);
-      // The vote for n2 is reason enough to deny n3. Only the term can be the reason to deny n2.
-      await requestVote(harness, 'n2', term - 1);
+      // The vote for n2 is reason enough to deny n3, so try again in a term in which the node has not voted.
+      const leader = harness.lead('n2');
+      await leader.sendHeartbeat();
+      await requestVote(harness, 'n4', leader.term - 1);
     },
   },
   'one-vote': {

@@ -55,9 +55,7 @@ labs:
           - other-term-before-refused
           - late-append-deletes-nothing
           - commits-known-entries-only
-          - conflict-replaced
           - entries-before-conflict-stay
-          - repeated-entries-appended-once
           - old-leader-refused
           - candidate-follows-leader
           - candidate-ignores-earlier-leader
@@ -67,6 +65,8 @@ labs:
           - follower-led-back
           - conflicting-follower-led-back
           - row-of-refusals-led-back
+          - conflict-replaced
+          - repeated-entries-appended-once
           - applied-in-order
       - title: Elect only complete logs
         cases:
