@@ -117,7 +117,7 @@ func (a api) status(*http.Request) any {
 				status.Role = followerRole(config)
 			}
 		}
-		body = json.RawMessage(merge(status, more))
+		body = json.RawMessage(merge(more, status))
 	})
 	return body
 }
