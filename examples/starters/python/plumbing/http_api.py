@@ -119,7 +119,11 @@ class Handler(BaseHTTPRequestHandler):
             raise Problem("unsupported", f"this node does not list the feature {feature}")
 
     def read_body(self) -> bytes:
-        length = int(self.headers.get("content-length") or 0)
+        header = self.headers.get("content-length", "0")
+        if not header.isdecimal():
+            self.close_connection = True
+            raise Problem("bad-request", "Content-Length must be a number")
+        length = int(header)
         if length > BODY_BYTES_MAX:
             self.close_connection = True
             raise Problem("too-large", f"the body must be at most {BODY_BYTES_MAX} bytes long")
