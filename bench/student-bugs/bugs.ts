@@ -60,7 +60,7 @@ export const studentBugs: readonly StudentBug[] = [
   {
     name: 'changes members before its first commit',
     madeIn: '6.2',
-    from: '<= self.commit_index and self.term_at(self.commit_index) == self.current_term',
+    from: '<= self.commit_index and self.has_committed_in_term()',
     to: '<= self.commit_index',
   },
 ];

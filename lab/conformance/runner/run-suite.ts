@@ -34,8 +34,8 @@ const rerunsMax = 5;
 /** The limit if the machine was overloaded during each of these test cases, which makes the node less suspect. */
 const overloadedRerunsMax = 12;
 /**
- * With `stopsAtFailure`, a test case whose violation a stall has spoiled is repeated at once, up to this many
- * times. After that, it waits to be rerun alone.
+ * With `stopsAtFailure` or an unfinished node, a test case whose violation a stall has spoiled is repeated at
+ * once, up to this many times. After that, it waits to be rerun alone.
  */
 const promptRerunsMax = 3;
 
@@ -126,7 +126,8 @@ function runInLanes(
         runner.run(testCase, { signal, isProvisional: lanes > 1, isThorough, onSuspicion }),
       );
     let result = await run();
-    const promptReruns = lanes > 1 && suspicions.has(cleared.promise) ? promptRerunsMax : 0;
+    const isUrgent = runner.isUnfinished || suspicions.has(cleared.promise);
+    const promptReruns = lanes > 1 && isUrgent ? promptRerunsMax : 0;
     for (let rerun = 0; rerun < promptReruns && wasSpoiledByStall(result); rerun += 1) result = await run();
     if (endsSuite(result, options)) suspicions.add(cleared.promise);
     else if (suspicions.delete(cleared.promise)) cleared.resolve(undefined);
