@@ -68,7 +68,8 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
       // some designs a configuration takes effect only when it is applied. There, a new leader that has
       // applied its whole log may change the membership at once.
       await followLeader(harness, 'one');
-      harness.peers.deliveryFilter = onlyAppendsTo();
+      // n4 acknowledges no heartbeat, because an entry that every voter has acknowledged counts as committed.
+      harness.peers.deliveryFilter = (to, call) => (to === 'n4' ? 'lost' : onlyAppendsTo()(to, call));
       await harness.electNode();
       await changeMembers(harness, 2 * harness.settings.electionMs[0], fourVoters);
       await harness.retryUntilServed(() => harness.client.write('y', 'one'));
