@@ -60,9 +60,12 @@ export async function apiStage(
   const folder = join(context.out, 'api');
   const logDirectory = join(folder, 'nodes');
   const beganMs = performance.now();
-  const examined = await despiteOverload((more) =>
-    examineOnce(node, { ...context, limitFactor: (context.limitFactor ?? 1) * more }, options, logDirectory),
-  );
+  const examined = await despiteOverload((more) => {
+    const limitFactor = (context.limitFactor ?? 1) * more;
+    const onProgress = (text: string): void =>
+      context.onProgress?.(more > 1 ? `again, with longer timeouts: ${text}` : text);
+    return examineOnce(node, { ...context, limitFactor, onProgress }, options, logDirectory);
+  });
   const evidence = examined === 'overloaded' ? { findings: [], features: [] } : examined;
   if (context.signal.aborted && evidence.findings.every(({ outcome }) => outcome !== 'failed'))
     throw interrupted('before all API checks had run');

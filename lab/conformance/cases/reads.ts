@@ -50,7 +50,7 @@ async function mustNotReadStale(
   if (isDefinite(outcome) && value !== undefined && earlier.includes(value))
     throw violation(
       { outcome },
-      'the value "two", or no value at all',
+      'the value "two", or an error',
       `n1 returned ${JSON.stringify(value)} ${why}`,
     );
   if (!wasSent(outcome))

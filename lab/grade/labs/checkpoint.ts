@@ -76,13 +76,18 @@ function notStarted(missing: readonly Feature[]): CheckpointResult {
   return { ...stage, screen: { ...stage.screen, verdict: 'unfinished' }, lacks: 'feature' };
 }
 
-/** Removes the counts, and the replay with `doctor` or `rules`, which expect a complete node. */
+/** Removes the counts, the general advice, and the replay with `doctor` or `rules`, which expect a complete node. */
 function withoutWholeStage(result: CheckpointResult): CheckpointResult {
   const { screen } = result;
   if (screen === undefined) return result;
   return {
     ...result,
-    screen: { ...screen, counts: [], links: screen.links.filter(([label]) => label !== 'replay') },
+    screen: {
+      ...screen,
+      counts: [],
+      facts: (screen.facts ?? []).filter(([label]) => label !== 'hint' && label !== 'next'),
+      links: screen.links.filter(([label]) => label !== 'replay'),
+    },
   };
 }
 
