@@ -52,6 +52,9 @@ const config = defineConfig({
     anchor: { slugify: anchorOf },
     config: rewriteRepositoryLinks,
   },
+  // The pseudocode and the output in the labs have 100 columns, which do not fit beside the outline.
+  transformPageData: ({ relativePath, frontmatter }) =>
+    /course\/\d/.test(relativePath) ? { frontmatter: { ...frontmatter, aside: false } } : undefined,
   transformHtml: (html, file, { siteConfig }) => withRuntimeBase(html, file, siteConfig),
   buildEnd: writeFilePages,
   locales: {

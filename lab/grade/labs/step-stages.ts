@@ -115,7 +115,7 @@ export class StepStages {
 function leftOut({ id, needs, link }: Step): StageResult {
   return skippedStage(`step ${id}`, 'feature', {
     reason: 'this step is optional',
-    remedy: `To start it, add ${needs.join(', ')} to your node's features (${link}).`,
+    remedy: `To start it, read ${link}. It needs the features ${needs.join(', ')}.`,
   });
 }
 
