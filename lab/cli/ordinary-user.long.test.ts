@@ -91,7 +91,7 @@ test('verify gives a starter in a read-only folder its first task, and writes no
     retryIf(exitCode === inconclusiveExitCode, `inconclusive\n${stdout}`);
     return { exitCode, ...(JSON.parse(stdout) as object) };
   }).finally(() => user.run('chmod u+w mine'));
-  expect(result).toMatchObject({ exitCode: 1, stages: [{ name: 'api', failed: 'one-leader' }] });
+  expect(result).toMatchObject({ exitCode: 1, stages: [{ name: 'step 1.1', failed: 'one-leader' }] });
   expect(readdirSync(join(user.checkout, 'mine'))).toEqual(before);
 });
 
