@@ -1,6 +1,6 @@
 /** The documentation site, which `make site` builds from the repository's Markdown files. */
 import { defineConfig, type DefaultTheme } from 'vitepress';
-import { anchorOf } from './anchor.ts';
+import { anchorOf } from '../../lab/support/anchor.ts';
 import { anyPrefix, base, withRuntimeBase } from './any-prefix.ts';
 import { rewriteRepositoryLinks, writeFilePages } from './links.ts';
 import { sidebar } from './navigation.ts';

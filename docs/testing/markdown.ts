@@ -1,6 +1,6 @@
 /** A minimal Markdown parser for the docs tests. It finds fenced code blocks, headings and links. */
 import { readFileSync } from 'node:fs';
-import { anchorOf } from '../.vitepress/anchor.ts';
+import { anchorOf } from '../../lab/support/anchor.ts';
 
 /**
  * A fenced code block. `marks` are the words that follow the language on its opening line, such as `run` or

@@ -7,6 +7,7 @@ import { catalogue } from '../../conformance/api/catalogue.ts';
 import { allCases } from '../../conformance/cases/all-cases.ts';
 import { features } from '../../formats/history/features.ts';
 import { documentMebibytesMax, FileError, LocatedDocument } from '../../formats/plan/located-document.ts';
+import { anchorOf } from '../../support/anchor.ts';
 import { usage } from '../../support/lab-error.ts';
 import { readText } from '../../support/read-text.ts';
 import { propertySchema } from '../rubric/rubric.ts';
@@ -67,14 +68,6 @@ export async function readSteps(file = join(import.meta.dirname, 'steps.yaml')):
       };
     }),
   );
-}
-
-/** Follows GitHub's rules. */
-function anchorOf(heading: string): string {
-  return heading
-    .toLowerCase()
-    .replaceAll(/[^\w -]/g, '')
-    .replaceAll(' ', '-');
 }
 
 /** Returns the steps that a list such as `1,2.3` names, in the order of the course. */
