@@ -2,7 +2,8 @@
  * Decides whether a reproducer shows the same bug as a failed run. docs/reproducers.md explains the criteria
  * for users.
  */
-import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
+import { configurations, stateMachineSafety } from '../../check/rules/causes.ts';
+import { causesOf, type RaftRuleName } from '../../check/rules/rules.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import type { CheckName } from '../harness/outcome.ts';
 
@@ -14,25 +15,6 @@ const clients: Rules = [
   'reads-wait-for-applying',
   'reads-need-own-term',
   'no-means-never',
-];
-const stateMachine: Rules = ['applied-in-order', 'snapshots-are-whole', 'installs-news', 'retries-once'];
-const commits: Rules = ['committed-on-quorum', 'commits-own-term', 'follower-commit'];
-const durableVotes: Rules = ['votes-remembered', 'term-remembered', 'durable-before-said'];
-const durableLog: Rules = ['log-remembered', 'snapshot-remembered', 'durable-before-said'];
-const appends: Rules = [
-  'agrees-before-appending',
-  'truncates-conflicts-only',
-  'log-matching',
-  'acknowledges-the-leaders',
-  'entries-keep-term',
-  'leader-appends-only',
-  'earlier-terms-ignored',
-];
-const configurations: Rules = [
-  'latest-configuration',
-  'quorums-intersect',
-  'one-change-at-a-time',
-  'changes-need-own-term',
 ];
 const progress: Rules = [
   'leader-serves',
@@ -51,51 +33,7 @@ const progress: Rules = [
   'joint-ends',
 ];
 
-// The guarantees in figure 3 of the Raft paper. Each list holds the rules that the guarantee's proof relies
-// on.
-const electionSafety: Rules = ['elected-by-quorum', 'one-vote-a-term', ...durableVotes, ...configurations];
-const logMatching: Rules = [...appends, ...electionSafety];
-const leaderCompleteness: Rules = [
-  'votes-for-newer-logs',
-  'tells-its-log',
-  ...commits,
-  ...durableLog,
-  ...logMatching,
-];
-const stateMachineSafety: Rules = [...stateMachine, ...appends, 'leader-completeness', ...leaderCompleteness];
-
-/**
- * Maps a violated rule to its possible root causes, which are other rules. The likeliest cause comes first.
- * Rules about votes and commits tend to come last: if the node had broken one, the captured messages would
- * usually have shown that directly.
- */
-const causes: Readonly<Partial<Record<CheckName, Rules>>> = {
-  // A cluster run can show that a node lost state in a restart. The run cannot show whether the node
-  // persisted that state too late or not at all, so both are possible causes.
-  'term-remembered': durableVotes,
-  'votes-remembered': durableVotes,
-  'log-remembered': durableLog,
-  'snapshot-remembered': durableLog,
-  'durable-before-said': [...durableVotes, ...durableLog],
-  'terms-grow': durableVotes,
-  'one-vote-a-term': durableVotes,
-  // In a cluster run, the lab checks a vote against the entries that the voter acknowledged earlier. If the
-  // voter has since lost or corrupted those entries, the vote looks wrong although the voting logic is
-  // correct.
-  'votes-for-newer-logs': [...durableLog, ...appends],
-  // A node with an outdated cluster configuration computes its quorum from the wrong set of voters.
-  'elected-by-quorum': ['latest-configuration'],
-  'committed-on-quorum': ['latest-configuration'],
-  'latest-configuration': ['snapshots-are-whole', ...durableLog],
-  'followers-catch-up': ['goes-back-to-agreement', 'snapshot-sent', 'retries-calls'],
-  'answered-when-committed': commits,
-  'one-leader-a-term': electionSafety,
-  'log-matching': logMatching,
-  'leader-completeness': leaderCompleteness,
-  'committed-never-changes': stateMachineSafety,
-  'equal-applied-hash': stateMachineSafety,
-  answers: [...clients, 'answered-when-committed', ...stateMachineSafety],
-};
+const causesOfWrongResponses: Rules = [...clients, 'answered-when-committed', ...stateMachineSafety];
 
 /**
  * For each property that a cluster run can fail, the equivalent checks on a single node. A reproducer of that
@@ -152,7 +90,9 @@ export function observedViolations({
 
 /** Returns the failed check, followed by its possible root causes. */
 function withCauses(violation: CheckName): readonly CheckName[] {
-  return [...new Set([violation, ...(causes[violation] ?? [])])];
+  return [
+    ...new Set([violation, ...(violation === 'answers' ? causesOfWrongResponses : causesOf(violation))]),
+  ];
 }
 
 /**

@@ -2,7 +2,7 @@
  * A generic one-sentence summary of each verdict. The report of a failed run describes the specific failure
  * instead.
  */
-import { describeViolationOf } from '../story/rule-texts/describe-rule.ts';
+import { describeViolationOf } from '../story/describe-rule.ts';
 import type { Text } from '../story/text.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { detailsOf } from '../../check/violation-formats.ts';

@@ -13,7 +13,7 @@ import { stallsIn } from '../../check/stalled-nodes.ts';
 import { lastWord } from '../../check/invariants/traces/applied-writes.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { causingFaults } from './causing-faults.ts';
-import { describeViolationOf, describeCorrectBehaviour } from './rule-texts/describe-rule.ts';
+import { describeViolationOf, describeCorrectBehaviour } from './describe-rule.ts';
 import {
   disruptionsIn,
   electionsIn,

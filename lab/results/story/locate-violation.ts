@@ -7,7 +7,7 @@ import { attemptsOf, nodeOf } from '../../check/describe-operation.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import type { PropertyResult } from '../../check/property.ts';
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
-import { describeViolationOf } from './rule-texts/describe-rule.ts';
+import { describeViolationOf } from './describe-rule.ts';
 import type { Text } from './text.ts';
 
 /**

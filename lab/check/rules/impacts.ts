@@ -1,0 +1,45 @@
+/** What a failure means for a cluster. */
+
+/** Worst first: the bug loses or corrupts data, stops progress, or does neither in the given setting. */
+export const severities = ['data', 'progress', 'harmless'] as const;
+export type Severity = (typeof severities)[number];
+
+export const severityLabels: Readonly<Record<Severity, string>> = {
+  data: 'loses or corrupts data',
+  progress: 'stops progress',
+  harmless: 'harmless in this setting',
+};
+
+export interface Impact {
+  readonly severity: Severity;
+  /** What can happen to a cluster, in one sentence. */
+  readonly consequence: string;
+}
+
+const data = (consequence: string): Impact => ({ severity: 'data', consequence });
+const progress = (consequence: string): Impact => ({ severity: 'progress', consequence });
+
+export const twoLeaders = data(
+  'Two nodes can lead in one term, and commit different entries at the same index.',
+);
+export const lostInCrash = data('A crash can lose acknowledged writes, or bring back overwritten entries.');
+export const staleLeader = data('A leader that lacks committed entries can overwrite them.');
+export const lostWrite = data('An acknowledged write can be lost when the leader changes.');
+export const divergence = data('Nodes can apply different commands, and end up with different data.');
+export const repeatedWrite = data('A write that a client retries can take effect twice.');
+export const staleRead = data('A read can miss a write that was already acknowledged.');
+export const splitBrain = data('A membership change can leave two majorities that commit different entries.');
+export const noLeader = progress('The cluster can be left without a stable leader.');
+export const stuckFollower = progress(
+  'A follower can stay behind, and writes stop once a majority needs it.',
+);
+export const stuckClients = progress('Clients can wait indefinitely, although a majority is up.');
+export const stuckChange = progress('A membership change or leadership transfer may never complete.');
+export const crashed = progress('The node exits, and the cluster stops if that happens to a majority.');
+export const stuck = progress(
+  'The node stops making progress, and so does a cluster that needs it for a majority.',
+);
+
+export function worstFirst(a: Pick<Impact, 'severity'>, b: Pick<Impact, 'severity'>): number {
+  return severities.indexOf(a.severity) - severities.indexOf(b.severity);
+}
