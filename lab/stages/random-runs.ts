@@ -1,5 +1,4 @@
 /** Generates the plans of `raft-lab test`, and runs the default one as the last stage of `verify`. */
-import { worthwhileRuns } from '../check/notes/power-estimate.ts';
 import {
   isYamlAdapter,
   planOptionsForAdapter,
@@ -20,7 +19,6 @@ import { countOf, outcomeOf, type CheckResult, type StageResult } from './result
 import { savedReproducerFile } from './saved-failures.ts';
 import { interrupted, type StageContext } from './stage.ts';
 
-/** The run for which docs/power.md gives the detection rate. */
 export const defaultRun = { nodes: 5, durationMs: 60_000, rate: 400 };
 
 /** Faults that a default plan leaves out. */
@@ -80,23 +78,8 @@ async function impossibleFaults(spec: NodeSpec): Promise<Omission[]> {
 export async function randomRunsStage(
   node: BuiltNode,
   context: StageContext,
-  firstSeed = randomSeed(),
+  seed = randomSeed(),
 ): Promise<StageResult> {
-  const runs = context.isThorough === true ? worthwhileRuns() : 1;
-  const accepted: CheckResult[] = [];
-  for (let run = 1; ; run += 1) {
-    const label = runs === 1 ? '' : `run ${run} of ${runs}: `;
-    const onProgress = (text: string): void => context.onProgress?.(`${label}${text}`);
-    const result = await runOnce(node, { ...context, onProgress }, run === 1 ? firstSeed : randomSeed());
-    if (outcomeOf(result) !== 'failed' && context.signal.aborted) throw interrupted('during a run');
-    if (outcomeOf(result) !== 'passed' || runs === 1) return result;
-    const summary = `${runs} runs passed; the last: ${result.summary}`;
-    if (run === runs) return { ...result, checks: [...result.checks, ...accepted], summary };
-    accepted.push(...result.checks.filter(({ outcome }) => outcome === 'failed'));
-  }
-}
-
-async function runOnce(node: BuiltNode, context: StageContext, seed: number): Promise<StageResult> {
   const { options, leftOut } = await planRequest(node.spec, { ...defaultRun, nodes: undefined, seed });
   const { plan } = requestedPlan(options, { hasNemesisOption: false, hasTimeOption: false });
   const progress = new Progress();
@@ -111,6 +94,7 @@ async function runOnce(node: BuiltNode, context: StageContext, seed: number): Pr
       );
     },
   });
+  if (outcomeOf(checked) !== 'failed' && context.signal.aborted) throw interrupted('during a run');
   const result = await withReproducer(node, context, checked, {
     file: savedReproducerFile(context.out, 'cluster'),
   });

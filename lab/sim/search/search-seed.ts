@@ -2,7 +2,7 @@
 import { features } from '@raft-lab/node/runtime/node-status.ts';
 import { forkSeed, seededRandom } from '@raft-lab/workloads';
 import { reportedJudgement, withExpectedFailures } from '../../check/expected/compare-run.ts';
-import type { ExpectedFailures } from '../../check/expected/expected-failures.ts';
+import type { ExpectedFailures, Failure } from '../../check/expected/expected-failures.ts';
 import type { OverallVerdict } from '../../check/verdict.ts';
 import { violationOf } from '../../conformance/shrink/shrink-plan.ts';
 import { generateTriggeredPlan } from '../../formats/plan/generate/triggered-plan.ts';
@@ -11,6 +11,7 @@ import { changedNode } from '../changed-node.ts';
 import { generateCoursePlan, type CoursePlanOptions } from '../course/course-plan.ts';
 import type { CourseRun, CourseRunOptions } from '../course/course-run.ts';
 import { simulateCourse } from '../course/simulate-course.ts';
+import { doubtOf } from './doubt.ts';
 import { simulateReference, type SimulatedRun } from './simulate-reference.ts';
 import { isReference, type SearchProgram } from './subject.ts';
 
@@ -28,6 +29,9 @@ export interface SeedResult extends Pick<SimulatedRun, 'digest' | 'virtualSecond
   readonly seed: number;
   readonly verdict: OverallVerdict;
   readonly violation: string | undefined;
+  readonly doubt: string | undefined;
+  /** The expected failures that occurred. */
+  readonly expected: readonly Failure[];
   readonly blockCounts: CourseRun['blockCounts'] | undefined;
 }
 
@@ -61,6 +65,15 @@ export async function simulatePlan(
 
 export async function runSearchSeed({ seed, program, ...options }: SearchTask): Promise<SeedResult> {
   const { judgement, digest, virtualSeconds, blockCounts } = await simulatePlan(program, options);
-  const { verdict } = reportedJudgement(judgement);
-  return { seed, verdict, violation: violationOf(judgement), digest, virtualSeconds, blockCounts };
+  const reported = reportedJudgement(judgement);
+  return {
+    seed,
+    verdict: reported.verdict,
+    violation: violationOf(judgement),
+    doubt: doubtOf(reported),
+    expected: reported.comparison?.expected ?? [],
+    digest,
+    virtualSeconds,
+    blockCounts,
+  };
 }

@@ -1,4 +1,4 @@
-/** Fits the generated plans of fuzzing to a real node. */
+/** Fits the generated plans of the search to a real node. */
 import type { Facts } from '../../check/facts/facts.ts';
 import { planOptionsForAdapter } from '../../cluster/adapters/load-adapter.ts';
 import { fixedSizeOf } from '../../cluster/cluster-size.ts';
@@ -19,7 +19,7 @@ const neededFeatures = {
 const adapterRemedy =
   'Add it to the adapter. Snapshots also need snapshotIndex in its status (docs/adapter.md).';
 
-export interface FuzzPlans {
+interface ClusterPlans {
   readonly planOf: (seed: number) => Plan;
   /** The kinds of faults that the plans leave out. */
   readonly skippedFaults: readonly SkippedCheck[];
@@ -35,10 +35,10 @@ export async function probePlan(spec: NodeSpec, seed: number): Promise<Plan> {
 }
 
 /** @param probe the run of `probePlan` */
-export async function fuzzPlans(
+export async function clusterPlans(
   spec: NodeSpec,
   probe: Pick<Facts, 'features' | 'captureSkipped'>,
-): Promise<FuzzPlans> {
+): Promise<ClusterPlans> {
   const { options, leftOut } = await planRequest(spec, { ...defaultRun, seed: 0 });
   const skips = new Map<string, Omit<SkippedCheck, 'name'>>();
   for (const [kind, feature] of Object.entries(neededFeatures))

@@ -1,0 +1,41 @@
+/** The stage `search`: runs one generated plan after another, until a run fails or the time is up. */
+import type { BuiltNode } from '../../cluster/choose-cluster.ts';
+import { readCourseFolder } from '../../course/course-folder.ts';
+import type { SearchSubject } from '../../sim/search/subject.ts';
+import type { StageContext } from '../stage.ts';
+import { searchClusters, type ClusterSearchOptions } from './cluster-search.ts';
+import type { SearchResult } from './tally.ts';
+
+interface SearchOptions extends ClusterSearchOptions {
+  /** Whether to use real clusters even for a node that can be simulated. */
+  readonly inRealTime?: boolean | undefined;
+}
+
+export async function searchStage(
+  node: BuiltNode,
+  context: StageContext,
+  options: SearchOptions = {},
+): Promise<SearchResult> {
+  const subject = options.inRealTime === true ? undefined : await subjectOf(node, context);
+  if (subject === undefined) return searchClusters(node, context, options);
+  // Loaded lazily, because the simulator is slow to load.
+  const { searchInVirtualTime } = await import('./virtual-search.ts');
+  return searchInVirtualTime(subject, { ...context, out: options.folder ?? context.out }, options);
+}
+
+/** The simulated reference node has no environment variables. */
+export function searchesInVirtualTime(
+  { spec: { program, env } }: Pick<BuiltNode, 'spec'>,
+  { virtual }: Pick<StageContext, 'virtual'>,
+): boolean {
+  if (program.kind === 'reference') return Object.keys(env).length === 0;
+  return program.kind === 'course' && virtual !== undefined;
+}
+
+async function subjectOf(node: BuiltNode, { virtual }: StageContext): Promise<SearchSubject | undefined> {
+  const { program, env } = node.spec;
+  if (program.kind === 'reference' && searchesInVirtualTime(node, {})) return program;
+  if (program.kind !== 'course' || virtual === undefined) return undefined;
+  const { folder: course, hint } = program;
+  return { choice: { course, hint, env }, folder: await readCourseFolder(course), program: virtual };
+}

@@ -1,0 +1,86 @@
+/** Counts the runs of a search, in virtual or in real time, and derives the result of the stage. */
+import { describeId, type Failure } from '../../check/expected/expected-failures.ts';
+import type { SkippedCheck } from '../../check/property.ts';
+import type { Skip } from '../../support/check-outcome.ts';
+import { sumCounts } from '../../support/sum-counts.ts';
+import type { CheckedRun } from '../check-run.ts';
+import { countOf, inconclusiveStage, type CheckResult, type StageResult } from '../result.ts';
+
+export interface SearchEvidence {
+  /** The number of runs that passed. */
+  readonly passed: number;
+  /** What those runs examined, by kind. */
+  readonly examined: Readonly<Record<string, number>>;
+  /** The seed and the reason of each run that proved nothing. */
+  readonly inconclusive: readonly string[];
+  /** The first occurrence of each expected failure. The search went on after them. */
+  readonly expected: readonly Failure[];
+  /** The kinds of faults that the node or its peer protocol does not support. */
+  readonly skippedFaults?: readonly SkippedCheck[];
+  readonly skippedDiskFaults?: Skip | undefined;
+  /** The stored run that the result explains. Always set after a failure. */
+  readonly run?: CheckedRun;
+}
+
+export type SearchResult = StageResult<SearchEvidence>;
+
+/** A run that found no new failure. */
+interface CountedRun extends Pick<SearchEvidence, 'examined' | 'expected'> {
+  readonly seed: number;
+  /** Why the run proved nothing. Undefined if it passed. */
+  readonly doubt: string | undefined;
+}
+
+export const emptyTally: SearchEvidence = { passed: 0, examined: {}, inconclusive: [], expected: [] };
+
+export function addRun(tally: SearchEvidence, run: CountedRun): SearchEvidence {
+  const label = `seed ${run.seed}`;
+  const expected = [...tally.expected];
+  for (const { property, rule, seen } of run.expected) {
+    const failure = { property, rule, seen: `${label}: ${seen}` };
+    if (expected.every((known) => describeId(known) !== describeId(failure))) expected.push(failure);
+  }
+  return run.doubt === undefined
+    ? { ...tally, expected, passed: tally.passed + 1, examined: sumCounts([tally.examined, run.examined]) }
+    : { ...tally, expected, inconclusive: [...tally.inconclusive, `${label}: ${run.doubt}`] };
+}
+
+/** Returns the result of a search that one run has decided. */
+export function decidedBy(run: StageResult<CheckedRun>, tally: SearchEvidence): SearchResult {
+  return { ...run, evidence: { ...tally, run: run.evidence } };
+}
+
+/** Returns the result of a search in which no run failed. Inconclusive runs are listed as not tested. */
+export function concludeSearch(tally: SearchEvidence): SearchResult {
+  const { passed, inconclusive, expected, skippedFaults = [], skippedDiskFaults } = tally;
+  const [doubt] = inconclusive;
+  const others: CheckResult[] = [
+    ...expected.map(({ property: name = '', seen }): CheckResult => {
+      return { name, outcome: 'failed', concern: 'safety', seen, isExpected: true };
+    }),
+    ...skippedFaults.map((skip): CheckResult => ({ ...skip, outcome: 'skipped', cause: 'feature' })),
+  ];
+  if (skippedDiskFaults !== undefined)
+    others.push({ name: 'disk faults', outcome: 'skipped', cause: 'machine', ...skippedDiskFaults });
+  if (passed === 0) {
+    const stage = inconclusiveStage(
+      'seeds',
+      'node',
+      `no run passed${doubt === undefined ? '' : ` (${doubt})`}`,
+    );
+    return { ...stage, checks: [...stage.checks, ...others], evidence: tally };
+  }
+  if (doubt !== undefined)
+    others.push({
+      name: 'inconclusive seeds',
+      outcome: 'skipped',
+      cause: 'no-evidence',
+      reason: `${inconclusive.length} of ${passed + inconclusive.length} runs proved nothing (${doubt})`,
+      remedy: 'Search again on an idle machine.',
+    });
+  return {
+    checks: [{ name: 'seeds', outcome: 'passed' }, ...others],
+    summary: `${countOf(passed, 'seed')} passed${doubt === undefined ? '' : `, ${inconclusive.length} inconclusive`}`,
+    evidence: tally,
+  };
+}
