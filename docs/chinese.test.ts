@@ -1,4 +1,4 @@
-/** Checks that each Chinese course page has the same structure, commands and links as the English page. */
+/** Checks that each Chinese page for students has the same structure, commands and links as the English page. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
@@ -37,7 +37,9 @@ describe.each(pages)('%s', (page) => {
   });
 
   test('links to the same pages', () => {
-    const translated = linksFrom(`zh/${page}`, 'zh').map((link) => link.replace(/^\.\.\//, ''));
+    const translated = linksFrom(`zh/${page}`, 'zh').map((link) =>
+      link === 'README.md' ? '../README.md' : link.replace(/^\.\.\//, ''),
+    );
     expect(translated.toSorted()).toEqual(linksFrom(page, '.'));
   });
 });

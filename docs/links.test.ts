@@ -1,18 +1,15 @@
 /** Checks that links point to existing files and headings, and that paths in inline code exist. */
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from '@jest/globals';
-import { anchorsIn, linksIn, pathsIn } from './testing/markdown.ts';
+import { anchorsIn, everyPage, linksIn, pathsIn } from './testing/markdown.ts';
 
 const docs = fileURLToPath(new URL('.', import.meta.url));
-const inDocs = readdirSync(docs, { recursive: true, encoding: 'utf8' });
-const atRoot = readdirSync(join(docs, '..')).map((file) => `../${file}`);
-const pages = [...inDocs, ...atRoot].filter((file) => file.endsWith('.md'));
 
 const isExternal = (target: string): boolean => /^[a-z]+:/.test(target);
 
-describe.each(pages)('%s', (page) => {
+describe.each(everyPage())('%s', (page) => {
   const links = linksIn(page).filter((target) => !isExternal(target));
 
   test('has no broken links', () => {

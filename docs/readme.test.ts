@@ -1,6 +1,6 @@
 /** Checks the README's figures, transcript and adapter against the lab, and the Chinese README against the English. */
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { parse } from 'yaml';
 import { suiteFailure } from '../lab/conformance/report/suite-failure.ts';
@@ -16,12 +16,12 @@ const read = (page: string): string => readFileSync(join(import.meta.dirname, pa
 const numbersIn = (text = ''): string[] => (text.match(/\d+/g) ?? []).toSorted();
 
 test.each([
-  ['rules-power.md', /\d+ of \d+/],
-  ['mutation.md', /\d+ of \d+/],
+  ['../bench/results/rules-power.md', /\d+ of \d+/],
+  ['evidence.md', /\*\*\d+ of \d+/],
 ])('both READMEs quote the detection figure of %s', (page, figure) => {
   const measured = numbersIn(figure.exec(read(page))?.[0]);
   expect(measured).toHaveLength(2);
-  const link = new RegExp(String.raw`\[([^\]]*\d[^\]]*)\]\([\w./]*/${page}\)`);
+  const link = new RegExp(String.raw`\[([^\]]*\d[^\]]*)\]\([\w./]*/${basename(page)}[#)]`);
   for (const readme of ['../README.md', 'zh/README.md'])
     expect(numbersIn(link.exec(read(readme))?.[1])).toEqual(measured);
 });

@@ -59,7 +59,7 @@ describeInBrowser('the site', () => {
         if (origin !== new URL(home).origin) return [];
         const target = pathname.replace(new URL(home).pathname, '').replace(/(^|\/)$/, '$1index.html');
         const exists = existsSync(join(folder, target));
-        // The playground's URL fragment names a scenario, not an anchor.
+        // The playground's URL fragment names a tour, not an anchor.
         const hasAnchor =
           hash === '' ||
           target === playground ||
@@ -99,8 +99,8 @@ describeInBrowser('the site', () => {
   test(
     'a report on a known bug opens',
     async () => {
-      await open(`${home}docs/reports.html`);
-      await page.locator('main li a').first().click();
+      await open(`${home}docs/results.html`);
+      await page.locator('main li a[href*="reports/"]').first().click();
       await page.getByText('What Raft does').waitFor();
       expect(await page.locator('.steps button').count()).toBeGreaterThan(1);
     },
@@ -110,7 +110,7 @@ describeInBrowser('the site', () => {
   test.each([
     ['', 1_280, 'light'],
     ['docs/course/1-election.html', 390, 'dark'],
-    ['docs/reports.html', 390, 'light'],
+    ['docs/results.html', 390, 'light'],
     ['docs/openapi.yaml.html', 1_280, 'dark'],
   ] as const)(
     'has no accessibility violations: /%s, %i px, %s',

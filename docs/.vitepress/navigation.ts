@@ -30,7 +30,6 @@ const groups: readonly (Readonly<Record<Language, string>> & { readonly pages: r
       'docs/stores.md',
       'docs/{client-program,compose}.md',
       'docs/adapter.md',
-      'docs/{adapter-check,links}.md',
     ],
   },
   {
@@ -47,12 +46,16 @@ const groups: readonly (Readonly<Record<Language, string>> & { readonly pages: r
   {
     en: 'Results',
     zh: '结果',
-    pages: ['docs/results.md', 'docs/{reports,reproducers}.md', 'docs/{expected-failures,history}.md'],
+    pages: ['docs/results.md', 'docs/reproducers.md', 'docs/{expected-failures,history}.md'],
   },
   {
     en: 'What the lab finds',
     zh: '检测能力',
-    pages: ['docs/{found,mutants,mutation,power,rules-power,variants}.md'],
+    pages: [
+      'docs/{evidence,found,variants}.md',
+      'bench/results/{mutants,power,rules-power}.md',
+      'bench/mutation/README.md',
+    ],
   },
   {
     en: 'Examples',

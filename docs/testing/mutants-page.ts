@@ -5,7 +5,7 @@ import { outOfReach } from '../../lab/sim/campaign/out-of-reach.ts';
 import { simDefaults } from '../../lab/sim/sim-plan.ts';
 import { simulate } from '../../lab/sim/sim-run.ts';
 
-const page = readFileSync(new URL('../mutants.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../bench/results/mutants.md', import.meta.url), 'utf8');
 const [caught = '', missed = ''] = page.split('\n## ');
 
 export interface Catch {
