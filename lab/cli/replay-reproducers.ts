@@ -16,7 +16,7 @@ import { absentPeers } from '../conformance/steps/absent-peers.ts';
 import { buildNode } from '../prepare/build-node.ts';
 import { openStore } from '../prepare/own-folders.ts';
 import { comparisonLines, comparisonRows } from '../results/report/comparison.ts';
-import { untestedRow, type FailureScreen } from '../results/report/failure-screen.ts';
+import { linkRows, untestedRow, type FailureScreen } from '../results/report/failure-screen.ts';
 import { recordedNode, recordedNotice } from '../stages/recorded-node.ts';
 import { replayStage } from '../stages/replay-stage.ts';
 import { asRequired, countExpected, exitCodeOf, outcomeOf, type StageResult } from '../stages/result.ts';
@@ -113,7 +113,7 @@ interface Replay extends ReplayedFile {
 
 function describeReplay({ file, reproducer, result, ms, spec, stage }: Replay): string {
   const outcome = renderReplay(result, ms, countExpected(stage) > 0);
-  const links = (stage.screen?.links ?? []).map(([label, text]) => `      ${label} ${text}`);
+  const links = (stage.screen ? linkRows(stage.screen) : []).map(([label, text]) => `      ${label} ${text}`);
   return [file, renderSteps(reproducer), outcome, `      tested ${describeNode(spec)}`, ...links].join('\n');
 }
 

@@ -9,7 +9,7 @@ import { describeSurvived } from '../check/survived.ts';
 import type { Judgement } from '../check/verdict.ts';
 import { describeReports, reportsOfRule } from '../conformance/report/bug-reports.ts';
 import { severityRow } from '../conformance/report/describe-failure.ts';
-import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
+import type { FailureScreen } from '../results/report/failure-screen.ts';
 import { headline } from '../results/report/headline.ts';
 import { runOutput, withNodeOutput } from '../results/report/node-output.ts';
 import { renderResults, type Results } from '../results/report/results.ts';
@@ -87,13 +87,14 @@ export async function reportRun(
     const screen = runScreen(judgement, info);
     const summary = verdict === 'fail' ? `the run with seed ${seed} failed` : screen.headline;
     const findings = verdict === 'fail' ? [{ ...findingOfRun(judgement, info), screen }] : [];
-    return { checks, summary, screen, findings, seed, evidence };
+    return { checks, summary, screen, findings, comparison, seed, evidence };
   }
   const faults = facts.steps.filter(({ last }) => last.value.stage === 'over').length;
   return {
     checks,
     summary: `${countOf(results.operations.ok, 'operation')} on ${voters.length} nodes under ${countOf(faults, 'fault')}`,
     notes: [`The cluster survived ${describeSurvived(results.survived)}.`, ...(info.notes ?? [])],
+    comparison,
     evidence,
   };
 }
@@ -116,14 +117,15 @@ export function runScreen(judgement: Judgement, info: RunInfo): FailureScreen {
   if (failure !== undefined)
     return { ...failure, facts: [...(failure.facts ?? []), severityRow(findingOfRun(judgement, info))] };
   const open = properties.filter((property) => property.verdict !== 'pass');
-  const replay: Row[] = info.replay === undefined ? [] : [['replay', info.replay]];
   const screen: FailureScreen = {
     verdict: verdict === 'error' ? 'error' : 'undecided',
     headline: headline(judgement)[language],
     node: testedOf(info),
     facts: open.map(({ name, evidence }) => ['reason', `${name}: ${evidence[0]?.summary ?? 'inconclusive'}`]),
     notes: (info.notes ?? []).map((note) => ['note', note]),
-    links: [...replay, ['report', join(info.directory, 'report.html')]],
+    replay: info.replay,
+    report: join(info.directory, 'report.html'),
+    links: [],
   };
   return withNodeOutput(screen, runOutput(judgement, info));
 }

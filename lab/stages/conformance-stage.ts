@@ -126,7 +126,15 @@ export async function concludeCases(
     isDown && failure === undefined ? 'starts' : (failure?.testCase.name ?? failedName({ checks }));
   const summary = isDown ? 'the node does not start' : summarize(checks, failed, results, run);
   const findings = found.map((each) => findingOfCases(each, withNode(findingScreen(each, evidence), node)));
-  return { checks, summary, failed, findings, screen: screen && withNode(screen, node), evidence };
+  return {
+    checks,
+    summary,
+    failed,
+    findings,
+    comparison,
+    screen: screen && withNode(screen, node),
+    evidence,
+  };
 }
 
 /** A result from virtual time is repeated in virtual time, where it is exact. */
@@ -197,7 +205,7 @@ async function notTestableStage(
   { command, report }: SuiteOutcome & { readonly report: string },
 ): Promise<FailureScreen> {
   const screen = await explainNotTestable(node, error, folder);
-  return { ...screen, links: [...screen.links, ['replay', command], ['report', report]] };
+  return { ...screen, replay: command, report };
 }
 
 function inconclusiveCases(
@@ -215,10 +223,9 @@ function inconclusiveCases(
     verdict: 'undecided',
     headline: `Nothing failed, but ${countOf(open.length, 'test case')} proved nothing.`,
     facts: [untestedRow('inconclusive', reasons)],
-    links: [
-      ['replay', `${command} --only ${first.testCase.name}`],
-      ['report', report],
-    ],
+    replay: `${command} --only ${first.testCase.name}`,
+    report,
+    links: [],
   };
   return withCaseOutput(screen, first, outputFile(folder, first.testCase.name));
 }

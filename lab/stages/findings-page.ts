@@ -5,7 +5,7 @@ import type { Row } from '../results/report/failure-screen.ts';
 import { htmlPage } from '../results/report/html-page.ts';
 import { definitions, findingCss, locationHtml } from '../results/report/finding-html.ts';
 import { markup, nothing, stacked, type Markup } from '../support/escape.ts';
-import { linkOf, type DistinctFinding } from './findings.ts';
+import type { DistinctFinding } from './findings.ts';
 import { countOf } from './result.ts';
 
 /** @param folder the folder of the page, to which its links are relative */
@@ -20,13 +20,13 @@ export function findingsPage(node: string, findings: readonly DistinctFinding[],
 
 function section(finding: DistinctFinding, number: number, folder: string): Markup {
   const { stage, name, severity, location, screen, related } = finding;
-  const report = linkOf(finding, 'report');
+  const report = finding.screen.report;
   const rows: Row[] = [
     ...(screen.exception ?? []),
     ...(screen.facts ?? []),
     ...related.map((other): Row => [
       'also',
-      `${other.stage} failed, probably from the same bug: ${other.screen.headline} (${linkOf(other, 'replay') ?? other.name})`,
+      `${other.stage} failed, probably from the same bug: ${other.screen.headline} (${other.screen.replay ?? other.name})`,
     ]),
   ];
   return stacked([
@@ -34,7 +34,7 @@ function section(finding: DistinctFinding, number: number, folder: string): Mark
     markup`<h2>${screen.headline}</h2>`,
     locationHtml(location),
     definitions(rows),
-    markup`<p>Replay: <code>${linkOf(finding, 'replay') ?? ''}</code></p>`,
+    markup`<p>Replay: <code>${finding.screen.replay ?? ''}</code></p>`,
     report === undefined
       ? nothing
       : markup`<p><a href="${relative(folder, report)}#${name}">The steps that led to it</a></p>`,

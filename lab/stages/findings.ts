@@ -43,10 +43,6 @@ function explains(known: Finding, { symptom, severity, location }: Finding): boo
   return mayCause(known.symptom, symptom);
 }
 
-export function linkOf({ screen }: Finding, label: 'replay' | 'report'): string | undefined {
-  return screen.links.find(([name]) => name === label)?.[1];
-}
-
 /** Returns the finding's screen, with the failures of other stages that it explains. */
 export function screenOf({ screen, related }: DistinctFinding): FailureScreen {
   const notes = related.map(({ stage, name, location }): Row => {
@@ -64,7 +60,7 @@ export function screenOfAll([worst, ...rest]: readonly DistinctFinding[]): Failu
     headline: finding.screen.headline,
     location: finding.location,
     name: finding.name,
-    replay: linkOf(finding, 'replay'),
+    replay: finding.screen.replay,
   }));
   return worst && { ...screenOf(worst), ...(bugs.length > 0 && { bugs, counts: [] }) };
 }

@@ -71,14 +71,11 @@ export async function replayStage(
       ? findingOf(node, result)
       : undefined;
   const facts = [...(explained.facts ?? []), ...(found ? [severityRow(found)] : [])];
-  const screen = withNode(
-    { ...explained, facts, links: [...explained.links, ['replay', command.join(' ')]] },
-    node,
-  );
+  const screen = withNode({ ...explained, facts, replay: command.join(' ') }, node);
   const report = await writeStageReports(folder, describeNode(node.spec), [
     { ...stage, screen, name: 'replay', ms: result.ms },
   ]);
-  const linked: FailureScreen = { ...screen, links: [...screen.links, ['report', report]] };
+  const linked: FailureScreen = { ...screen, report };
   return { ...stage, screen: linked, findings: found && [{ ...found, screen: linked }] };
 }
 

@@ -1,6 +1,7 @@
 /** The result of a stage, and the exit code that follows from it. Every entry point gets its verdict from here. */
+import { worstExitCode, type ExitCode } from '../check/exit-code.ts';
+import type { Comparison } from '../check/expected/expected-failures.ts';
 import type { RaftRuleName } from '../check/invariants/catalogue.ts';
-import type { ExitCode } from '../check/verdict.ts';
 import type { Impact } from '../conformance/runner/severity.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 import type { SourceLocation } from '../results/story/source-story.ts';
@@ -62,7 +63,7 @@ export interface StageResult<Evidence = unknown> {
   readonly checks: readonly CheckResult[];
   /** The text of the stage's line. */
   readonly summary: string;
-  /** Explains a stage that failed or was inconclusive. Its links replay it on the same node. */
+  /** Explains a stage that failed or was inconclusive. */
   readonly screen?: FailureScreen | undefined;
   /** Worst first. Absent if the failure is not one of Raft, such as a malformed response. */
   readonly findings?: readonly Finding[] | undefined;
@@ -72,6 +73,8 @@ export interface StageResult<Evidence = unknown> {
   readonly failed?: string | undefined;
   /** The violated rule, if the stage has no `findings` that name it. */
   readonly rule?: string | undefined;
+  /** Set if the user gave a file of expected failures. */
+  readonly comparison?: Comparison | undefined;
   /** The seed of the run, if the stage was one. */
   readonly seed?: number;
   /** Set if the later stages must not run, although this stage has not failed. */
@@ -98,14 +101,22 @@ export function failedName(result: Checks & Pick<StageResult, 'failed'>): string
   return result.failed ?? newFailures(result)[0]?.name;
 }
 
-/** The precedence is that of docs/results.md. A failure of the lab may have caused a liveness failure. */
-export function exitCodeOf(result: Checks): ExitCode {
-  const failures = newFailures(result);
-  const open = result.checks.filter((check) => check.outcome === 'inconclusive');
-  if (failures.some(({ concern }) => concern === 'safety')) return 1;
-  if (open.some(({ cause }) => cause === 'lab')) return 4;
-  if (failures.length > 0) return 2;
-  return open.length > 0 || skippedChecks(result).some(({ isRequired }) => isRequired === true) ? 3 : 0;
+export function exitCodeOf({ checks }: Checks): ExitCode {
+  return worstExitCode(checks.map(exitCodeOfCheck));
+}
+
+function exitCodeOfCheck(check: CheckResult): ExitCode {
+  switch (check.outcome) {
+    case 'passed':
+      return 0;
+    case 'failed':
+      if (check.isExpected === true) return 0;
+      return check.concern === 'safety' ? 1 : 2;
+    case 'skipped':
+      return check.isRequired === true ? 3 : 0;
+    case 'inconclusive':
+      return check.cause === 'lab' ? 4 : 3;
+  }
 }
 
 export function outcomeOf(result: Checks): Outcome {

@@ -158,7 +158,7 @@ function finding(
     line === undefined
       ? undefined
       : { file: 'raft.go', line, function: 'handle', action: 'n1 acted', excerpt: [{ line, text: 'act()' }] };
-  const screen = { headline: `What ${name} saw`, location, links: [['replay', `replay ${name}`] as const] };
+  const screen = { headline: `What ${name} saw`, location, replay: `replay ${name}`, links: [] };
   return { name, severity, consequence: 'What can happen.', symptom, location, screen };
 }
 

@@ -1,13 +1,14 @@
 /** Writes the overall reports of stages: `junit.xml` with every check, `summary.md` for a CI job, and `findings.html`. */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { screenToJson } from '../results/report/failure-screen.ts';
 import { junitXml, type JunitCase } from '../results/report/junit-xml.ts';
 import { codeBlock, markdownDocument, markdownText } from '../results/report/markdown.ts';
 import { renderFailure } from '../results/report/render-failure.ts';
 import { describeSkip } from '../support/check-outcome.ts';
 import { replaceFile } from '../support/replace-file.ts';
 import { findingsPage } from './findings-page.ts';
-import { linkOf, screenOf, type StageFinding } from './findings.ts';
+import { screenOf, type StageFinding } from './findings.ts';
 import { countExpected, failedName, outcomeOf, skippedChecks, type CheckResult } from './result.ts';
 import { verdictOf, type EndedStage, type Verdict } from './run-stages.ts';
 import { notTestedLines, verdictWords } from './stage-lines.ts';
@@ -129,12 +130,16 @@ export function verdictToJson(node: string, { exitCode, stages, findings, screen
     ...findingToJson(finding),
     related: finding.related.map(findingToJson),
   }));
-  return JSON.stringify({ exitCode, node, stages: listed, findings: bugs, failure: screen }, undefined, 2);
+  return JSON.stringify(
+    { exitCode, node, stages: listed, findings: bugs, failure: screenToJson(screen) },
+    undefined,
+    2,
+  );
 }
 
 function findingToJson(finding: StageFinding): object {
   const { stage, name, cases, symptom, severity, consequence, location, screen } = finding;
-  const [replay, report] = [linkOf(finding, 'replay'), linkOf(finding, 'report')];
+  const { replay, report } = screen;
   return {
     stage,
     name,

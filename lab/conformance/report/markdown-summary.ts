@@ -48,8 +48,7 @@ export function suiteToMarkdown(
       ? []
       : failureBlocks(
           describeFuzzFailure(fuzz.failure),
-          new Map(fuzz.failure.screen.links).get('replay') ??
-            `${command} --fuzz 1m --seed ${fuzz.failure.seed}`,
+          fuzz.failure.screen.replay ?? `${command} --fuzz 1m --seed ${fuzz.failure.seed}`,
         )),
     ...comparisonMarkdown(comparison),
     ...(remarks.length === 0

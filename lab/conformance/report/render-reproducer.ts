@@ -47,7 +47,8 @@ export function replayFailure(
       ruleRow(titleOf(result)),
       ['test', isTestCase ? sentences.join(' ') : ''],
     ],
-    links: file === undefined ? [] : [['replay', replayCommand(file)]],
+    replay: file && replayCommand(file),
+    links: [],
   };
   return withCaseOutput(screen, result, outputPath);
 }

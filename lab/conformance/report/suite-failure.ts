@@ -98,10 +98,9 @@ function screenOf(failure: FailureDescription, outcome: SuiteOutcome): FailureSc
       ...hints.map(({ testCase }): Row => ['hint', `${testCase.name}: ${testCase.says}`]),
       ...labelled('similar'),
     ],
-    links: [
-      ['replay', replayOf(name, outcome)],
-      ...(report === undefined ? [] : [['report', report] as const]),
-    ],
+    replay: replayOf(name, outcome),
+    report,
+    links: [],
   };
   return withCaseOutput(screen, failure, report && outputFile(dirname(report), name));
 }

@@ -58,8 +58,24 @@ export interface FailureScreen {
   readonly counts?: readonly Row[];
   /** Remarks, which get the room that is left. */
   readonly notes?: readonly Row[];
-  /** Commands and paths, such as `replay` and `report`. They are never wrapped or cut, so they can be copied. */
+  /** The file or folder with the nodes' output. */
+  readonly outputPath?: string | undefined;
+  /** The command that shows the failure again, on the same node. */
+  readonly replay?: string | undefined;
+  /** The path of the report with the whole evidence. */
+  readonly report?: string | undefined;
+  /** Further commands and paths. */
   readonly links: readonly Row[];
+}
+
+/** Returns all commands and paths. They are never wrapped or cut, so they can be copied. */
+export function linkRows({ outputPath: output = '', replay = '', report = '', links }: FailureScreen): Row[] {
+  return [...Object.entries({ output, replay, report }), ...links].filter(([, text]) => text !== '');
+}
+
+/** Returns the screen for `--json`, whose `links` include the replay command and the report. */
+export function screenToJson(screen: FailureScreen | undefined): object | undefined {
+  return screen && { ...screen, outputPath: undefined, links: linkRows(screen) };
 }
 
 export function numberedSteps(sentences: readonly string[]): ScreenStep[] {

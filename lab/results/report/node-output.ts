@@ -26,8 +26,7 @@ export function runOutput({ facts }: Judgement, { cluster, directory }: RunInfo)
 
 export function withNodeOutput(screen: FailureScreen, output: NodeOutput): FailureScreen {
   const exception = exceptionRows(output);
-  const link: Row[] = output.path === undefined ? [] : [['output', output.path]];
-  return { ...screen, ...(exception.length > 0 && { exception }), links: [...link, ...screen.links] };
+  return { ...screen, ...(exception.length > 0 && { exception }), outputPath: output.path };
 }
 
 /** Quotes the first exception of any node, with its file and line. Empty if no node printed one. */

@@ -3,7 +3,7 @@
  * number of lines, and `claims` decides how the budget is shared among the parts.
  */
 import { describeLocation, excerptLines, type SourceLocation } from '../story/source-story.ts';
-import type { FailureScreen, ListedBug, Row, ScreenStep } from './failure-screen.ts';
+import { linkRows, type FailureScreen, type ListedBug, type Row, type ScreenStep } from './failure-screen.ts';
 import { terminalStyle, type TerminalOptions, type TerminalStyle } from './terminal-style.ts';
 import { rowsOf, truncated, wrapped } from './wrapped.ts';
 
@@ -15,7 +15,7 @@ export interface FailureOptions extends TerminalOptions {
   readonly lines?: number;
 }
 
-type Part = Exclude<keyof FailureScreen, 'verdict' | 'node' | 'links'>;
+type Part = Exclude<keyof FailureScreen, 'verdict' | 'node' | 'outputPath' | 'replay' | 'report' | 'links'>;
 
 /** The parts from top to bottom. An empty line follows each paragraph, and the links come last. */
 const paragraphs: readonly (readonly Part[])[] = [
@@ -71,14 +71,14 @@ export function renderFailure(
   screen: FailureScreen,
   { lines = screenLines, ...options }: FailureOptions = {},
 ): string {
-  const where = screen.links.some(([label]) => label === 'report') ? ' in the report' : '';
+  const where = screen.report === undefined ? '' : ' in the report';
   const layout: Layout = {
     ...terminalStyle(options),
     omitted: (count, noun) => `… ${count} more ${noun}${count === 1 ? '' : 's'}${where}`,
   };
   const fit = fitters(screen, layout);
   const node = screen.node === undefined ? [] : [truncated(screen.node, layout.columns - rowIndent)];
-  const links = [...node.map((text): Row => ['node', text]), ...screen.links].map(
+  const links = [...node.map((text): Row => ['node', text]), ...linkRows(screen)].map(
     ([label, text]) => rowHead(label, layout) + text,
   );
   const used = paragraphs.filter((parts) => parts.some((part) => fit[part](1).length > 0));

@@ -67,6 +67,8 @@ export function runFailure(
       ['similar', info.known ?? ''],
     ],
     node: testedOf(info),
+    replay: reproducer?.again ?? info.replay,
+    report: `${info.directory}/report.html`,
     links: links(info),
   };
   return withNodeOutput(screen, { ...runOutput(judgement, info), atExit });
@@ -122,13 +124,11 @@ function countRows({ properties, skipped }: Judgement): Row[] {
 
 /** `replay` is the quickest way to see the failure again. If that is a reproducer, `rerun` repeats the whole run. */
 function links(info: RunInfo): Row[] {
-  const { reproducer, replay, playground, directory } = info;
+  const { reproducer, replay, playground } = info;
   const rows: Row[] = [
-    ['replay', reproducer?.again ?? replay ?? ''],
     ['rerun', reproducer === undefined ? '' : (replay ?? '')],
     ['recheck', replay === undefined ? checkCommand(info) : ''],
     ['playground', playground ?? ''],
-    ['report', `${directory}/report.html`],
   ];
   return rows.filter(([, text]) => text !== '');
 }

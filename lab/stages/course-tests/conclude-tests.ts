@@ -63,7 +63,8 @@ export function concludeTests(search: EndedSearch): StageResult<CourseTestsEvide
     ],
     others: others.map((other) => describeProblem(other, clock)),
     counts: [['runs', describeRuns(runs)]],
-    links: [['replay', first.replay]],
+    replay: first.replay,
+    links: [],
   };
   const evidence = { clock, tests, ...search.range, runs, virtualSeconds: tally.virtualSeconds, problems };
   if (first?.outcome === 'failed' && screen !== undefined) {
