@@ -174,3 +174,12 @@ describe.each([
     expect(caseNamesOf(await classRubric(current, { out, logLine, regrade: true }))).toContain(newCase);
   });
 });
+
+test('a class with the default rubric of 0.6.0 gets the corrected plans only with --regrade', async () => {
+  const current = await readRubric(defaultRubric);
+  const rubric = { ...current, digest: '0cd4f6a9d47b0a8a', parts: current.parts.slice(0, 2) };
+  await using cleanup = new AsyncDisposableStack();
+  await beginGrading(cleanup, out, { cluster: 'process', rubric, submissions: [ada] }, logLine);
+  expect(await classRubric(current, { out, logLine })).toEqual(rubric);
+  expect(await classRubric(current, { out, logLine, regrade: true })).toEqual(current);
+});

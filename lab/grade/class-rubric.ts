@@ -15,6 +15,9 @@ export interface ClassRubricOptions {
   readonly logLine: (line: string) => void;
 }
 
+/** The digest of the default rubric of version 0.6.0. */
+const restartsInElections = '0cd4f6a9d47b0a8a';
+
 /** Returns the content of the journal in `out`. */
 export async function gradedSoFar(out: string): Promise<ReturnType<typeof contentOf>> {
   const path = join(out, journalName);
@@ -33,7 +36,18 @@ export async function classRubric(
   { out, regrade = false, logLine }: ClassRubricOptions,
 ): Promise<Rubric> {
   const { rubrics } = await gradedSoFar(out);
-  const rubric = (await formerBuiltIn(requested, rubrics.at(-1), logLine)) ?? requested;
+  const last = rubrics.at(-1);
+  if (
+    !regrade &&
+    last?.digest === restartsInElections &&
+    requested.digest === (await readRubric(defaultRubric)).digest
+  ) {
+    logLine(
+      'This class keeps the rubric with which it was first graded. Its part election restarts nodes, which can fail a node without persistence. To use the corrected plans, add --regrade.',
+    );
+    return last;
+  }
+  const rubric = (await formerBuiltIn(requested, last, logLine)) ?? requested;
   const pinned = pinRubric(rubric, rubrics);
   const added = [...leftOutBy(pinned, rubric)].map(([item, names]) => `  ${item}: ${names.join(', ')}`);
   if (regrade) {

@@ -14,7 +14,7 @@ import { keyChecks } from './checks/keys.ts';
 import { casChecks, registerChecks } from './checks/registers.ts';
 import { restartChecks } from './checks/restarts.ts';
 import { nodesElectLeader, nodesStart } from './checks/start.ts';
-import { statusChecks, statusNeverDecreases } from './checks/status.ts';
+import { monotonicChecks, statusChecks } from './checks/status.ts';
 import { traceChecks } from './checks/trace.ts';
 import { valueChecks } from './checks/values.ts';
 
@@ -36,7 +36,7 @@ export const catalogue: readonly Check[] = [
   rpcCheck,
   ...traceChecks,
   ...contentTypeChecks,
-  statusNeverDecreases,
+  ...monotonicChecks,
 ];
 
 /** The checks of these optional features help with debugging, but do not affect a student's grade. */

@@ -23,9 +23,14 @@ interface Decrease {
   readonly after: Exchange;
 }
 
+/** The comparisons of `/status` values with earlier values from the same node. */
+export interface Comparisons {
+  count: number;
+  firstDecrease?: Decrease;
+}
+
 export class Records {
   readonly exits: NodeExit[] = [];
-  readonly decreases: Decrease[] = [];
   /** The first error response whose content type was not `application/problem+json`. */
   mislabelledProblem: Exchange | undefined;
   /** The first 200 response with a JSON body whose content type was not `application/json`. */
@@ -36,8 +41,10 @@ export class Records {
   /** How many successful responses, and how many error responses, had their content type checked. */
   jsonResponses = 0;
   problemResponses = 0;
-  /** How many `/status` values were compared with an earlier value from the same node. */
-  comparisons = 0;
+  readonly comparisons: Record<keyof typeof monotonicFields, Comparisons> = {
+    withinIncarnation: { count: 0 },
+    acrossRestarts: { count: 0 },
+  };
   readonly #checkExchanges: Exchange[] = [];
   readonly #latest = new Map<
     NodeId,
@@ -97,13 +104,13 @@ export class Records {
     if (latest !== undefined) {
       const before = { ...jsonObjectOf(latest.exchange) };
       if (!latest.isOfThisIncarnation) before.term = before.persistedTerm ?? before.term;
-      for (const field of latest.isOfThisIncarnation
-        ? monotonicFields.withinIncarnation
-        : monotonicFields.acrossRestarts) {
+      const scope = latest.isOfThisIncarnation ? 'withinIncarnation' : 'acrossRestarts';
+      const comparisons = this.comparisons[scope];
+      for (const field of monotonicFields[scope]) {
         const [was, is] = [before[field], status[field]];
         if (typeof was !== 'number' || typeof is !== 'number') continue;
-        this.comparisons += 1;
-        if (is < was) this.decreases.push({ field, before: latest.exchange, after: exchange });
+        comparisons.count += 1;
+        if (is < was) comparisons.firstDecrease ??= { field, before: latest.exchange, after: exchange };
       }
     }
     this.#latest.set(node, { exchange, isOfThisIncarnation: true });

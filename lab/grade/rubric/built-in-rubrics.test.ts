@@ -1,5 +1,9 @@
 /** Checks that the built-in rubrics grade every test case once, and no earlier than students can pass it. */
+import { cp, mkdtempDisposable, readFile, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
 import { expect, test } from '@jest/globals';
+import { contractSections } from '../../conformance/api/catalogue.ts';
 import { allCases } from '../../conformance/cases/all-cases.ts';
 import {
   courseParts,
@@ -12,11 +16,18 @@ import type { Part } from './rubric.ts';
 
 const rubric = await readRubric(courseRubric);
 
-const partsBefore = (name: string): readonly Part[] =>
-  rubric.parts.slice(
+const partsBefore = (name: string, { parts } = rubric): readonly Part[] =>
+  parts.slice(
     0,
-    rubric.parts.findIndex((part) => part.name === name),
+    parts.findIndex((part) => part.name === name),
   );
+const faultsOf = (parts: readonly Part[]): string[] => {
+  const kinds = parts
+    .flatMap(({ items }) => items.map((item) => (item.kind === 'rules' ? item.otherwise : item)))
+    .flatMap((item) => (item?.kind === 'plan' ? item.plan.schedule : []))
+    .map(({ fault }) => fault.kind);
+  return [...new Set(kinds)].toSorted();
+};
 const casesOf = (parts: readonly Part[]): readonly TestCase[] => {
   const names = parts.flatMap(({ items }) =>
     items.flatMap((item) => (item.kind === 'rules' ? item.questions : [])),
@@ -75,14 +86,30 @@ test('before 3B nothing has to be committed', () => {
 test('before 3C no server is stopped', () => {
   const parts = partsBefore('3c');
   expect(casesOf(parts).filter(({ cluster }) => cluster?.powerCuts === true)).toEqual([]);
-  const plans = parts.flatMap(({ items }) =>
-    items.flatMap((item) => {
-      if (item.kind === 'plan') return [item.plan];
-      return item.kind === 'rules' && item.otherwise !== undefined ? [item.otherwise.plan] : [];
-    }),
-  );
-  const faults = plans.flatMap(({ schedule }) => schedule.map(({ fault }) => fault.kind));
-  expect([...new Set(faults)].toSorted()).toEqual(['partition', 'pause']);
+  expect(faultsOf(parts)).toEqual(['partition', 'pause']);
+});
+
+test('no plan of the default rubric restarts a node before the part persistence', async () => {
+  const parts = partsBefore('persistence', await readRubric(defaultRubric));
+  expect(faultsOf(parts)).toEqual(['latency', 'partition', 'pause']);
+});
+
+test('the default rubric has every section of the contract once', async () => {
+  const items = (await readRubric(defaultRubric)).parts.flatMap((part) => part.items);
+  const sections = items.flatMap((item) => (item.kind === 'contract' ? item.sections : []));
+  expect(sections.toSorted()).toEqual(contractSections.toSorted());
+});
+
+test.each([defaultRubric, courseRubric])('deleting later parts changes no earlier one (%#)', async (file) => {
+  await using copy = await mkdtempDisposable(join(tmpdir(), 'raft-lab-rubric-'));
+  await cp(dirname(file), copy.path, { recursive: true });
+  const trimmed = join(copy.path, 'trimmed.yaml');
+  const [head, ...texts] = (await readFile(file, 'utf8')).split(/^(?= {2}- name: )/m);
+  const { parts } = await readRubric(file);
+  for (let kept = 1; kept < parts.length; kept += 1) {
+    await writeFile(trimmed, [head, ...texts.slice(0, kept)].join(''));
+    expect((await readRubric(trimmed)).parts).toEqual(parts.slice(0, kept));
+  }
 });
 
 test('before 3D nothing is compacted', () => {

@@ -1,6 +1,7 @@
 /** Checks each field of `GET /status`, on every node that responds. */
 import * as z from 'zod';
-import { inSection, type Check } from '../check.ts';
+import { inSection, type Check, type Evidence } from '../check.ts';
+import type { Comparisons } from '../records.ts';
 import { features } from '../../../formats/history/features.ts';
 import { statusSchema } from '../../../formats/history/history.ts';
 import { describeOutcome, isFromAdapter, jsonObjectOf, type Exchange } from '../exchange.ts';
@@ -167,26 +168,33 @@ export const statusChecks = inSection({ section: 'status', runsWithNodesDown: tr
   },
 ]);
 
-/**
- * Checks that terms and indexes never decrease. It runs last, and examines the `/status` responses that all
- * earlier checks received.
- */
-export const statusNeverDecreases: Check = {
-  name: 'status-never-goes-back',
-  says: 'term, commitIndex, appliedIndex and snapshotIndex never decrease while a process runs. term and snapshotIndex do not decrease across restarts either.',
-  section: 'promises',
-  hint: 'Persist the term before you report it or send it to a peer, and load the snapshot at startup.',
-  runsWithNodesDown: true,
-  run: ({ records }) => {
-    const [decrease] = records.decreases;
-    if (decrease === undefined)
-      return {
-        counts: { comparisons: records.comparisons },
-        skipReason: 'no node reported a term or an index twice',
-      };
-    throw new Mismatch(`${decrease.field} not to decrease`, describeOutcome(decrease.after), [
-      decrease.before,
-      decrease.after,
-    ]);
+/** These run last, and examine the `/status` responses that all earlier checks received. */
+export const monotonicChecks: readonly Check[] = [
+  {
+    name: 'status-never-goes-back',
+    says: 'term, commitIndex, appliedIndex and snapshotIndex never decrease while a process runs.',
+    section: 'promises',
+    hint: 'Ignore a term, a commit index or a snapshot that is older than your own.',
+    runsWithNodesDown: true,
+    run: ({ records }) =>
+      requireNoDecrease(records.comparisons.withinIncarnation, 'no node reported a term or an index twice'),
   },
-};
+  {
+    name: 'status-survives-restart',
+    says: 'term and snapshotIndex do not decrease across a restart.',
+    section: 'ends',
+    hint: 'Persist the term before you report it or send it to a peer, and load the snapshot at startup.',
+    runsWithNodesDown: true,
+    run: ({ records }) =>
+      requireNoDecrease(
+        records.comparisons.acrossRestarts,
+        'no node reported a term before and after a restart',
+      ),
+  },
+];
+
+function requireNoDecrease({ count, firstDecrease }: Comparisons, skipReason: string): Evidence {
+  if (firstDecrease === undefined) return { counts: { comparisons: count }, skipReason };
+  const { field, before, after } = firstDecrease;
+  throw new Mismatch(`${field} not to decrease`, describeOutcome(after), [before, after]);
+}

@@ -497,13 +497,22 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
       return { reply, restarts: () => (starts += 1) };
     })(),
   },
+  'reports no snapshot after a restart': {
+    fails: ['status-survives-restart'],
+    ...(() => {
+      const restarted = new Set<string>();
+      const reply: Reply = (request, forward, node, cluster) =>
+        status(() => (restarted.has(node) ? { snapshotIndex: 0 } : {}))(request, forward, node, cluster);
+      return { reply, restarts: (_: FaultyCluster, node: string) => restarted.add(node) };
+    })(),
+  },
   'occasionally reports an outdated status': {
     fails: ['status-never-goes-back'],
     reply: (() => {
       let count = 0;
       return status(() => {
         count += 1;
-        return count % 20 === 0 ? { commitIndex: 0, appliedIndex: 0, snapshotIndex: 0 } : {};
+        return count % 20 === 0 ? { commitIndex: 0, appliedIndex: 0 } : {};
       });
     })(),
   },

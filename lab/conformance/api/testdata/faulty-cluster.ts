@@ -37,7 +37,7 @@ export interface Fault {
   readonly mutant?: string;
   readonly reply?: Reply;
   /** Called before every restart of a node. */
-  readonly restarts?: (cluster: FaultyCluster) => unknown;
+  readonly restarts?: (cluster: FaultyCluster, node: string) => unknown;
   readonly ignoresSigterm?: true;
   /** Returns an error to make the start of a node fail. */
   readonly start?: (node: NodeId) => NodeStartError | undefined;
@@ -81,7 +81,7 @@ export class FaultyCluster extends SimCluster {
   override async start(node: NodeId): Promise<void> {
     const failure = this.#fault.start?.(node);
     if (failure !== undefined) throw failure;
-    if (this.#logs.has(node)) this.#fault.restarts?.(this);
+    if (this.#logs.has(node)) this.#fault.restarts?.(this, node);
     await super.start(node);
   }
 
