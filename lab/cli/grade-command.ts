@@ -22,8 +22,10 @@ import { inconclusiveExitCode } from './exit-codes.ts';
 import { interruptSignal } from './interrupt.ts';
 import { numberOption } from './option-values.ts';
 import { logLine } from './log-line.ts';
+import { defaultJobs, runWorker, workerNameOption, type WorkerOptions } from './worker-command.ts';
 
-interface GradeCommandOptions {
+interface GradeCommandOptions extends WorkerOptions {
+  readonly worker?: true;
   readonly rubric: string;
   readonly out: string;
   readonly cluster: 'process' | 'docker';
@@ -31,8 +33,6 @@ interface GradeCommandOptions {
   /** The number of Slurm jobs, or true to derive it from the number of submissions. */
   readonly slurm?: number | true;
   readonly slurmOptions?: string;
-  readonly jobs?: number;
-  readonly queue?: string;
   readonly share?: Share;
   readonly overrides?: string;
   readonly regrade: boolean;
@@ -40,11 +40,6 @@ interface GradeCommandOptions {
   readonly list?: true;
 }
 
-/**
- * The default number of submissions graded in parallel. Each keeps about two thirds of a CPU core busy
- * (docs/grading.md).
- */
-const defaultJobs = 2;
 /**
  * The default number of submissions graded in parallel with `--queue`. The number can be high, because a
  * waiting submission costs only the memory for its archive in Redis.
@@ -58,10 +53,24 @@ const defaultSlurmJobsMax = 32;
 /** Maximum number of ignored files that are listed per reason before grading starts. */
 const listedNamesMax = 20;
 const interruptedExitCode = 4;
+/** The options that describe a class. A worker gets them from the grader, with each job. */
+const classOptions = [
+  'list',
+  'single',
+  'rubric',
+  'out',
+  'overrides',
+  'regrade',
+  'share',
+  'cluster',
+  'clock',
+  'slurm',
+  'slurmOptions',
+];
 
 export function defineGrade(command: Command, finish: (exitCode: number) => void): void {
   command
-    .argument('<submissions>', 'the class as it was downloaded: a folder or an archive (docs/grading.md)')
+    .argument('[submissions]', 'the class as it was downloaded: a folder or an archive (docs/grading.md)')
     .option('--list', "list the files selected as each student's submission, without grading")
     .addOption(
       new Option('--single', "the folder is one student's submission, as in an autograder").conflicts([
@@ -76,7 +85,7 @@ export function defineGrade(command: Command, finish: (exitCode: number) => void
     .addOption(
       numberOption(
         '-j, --jobs <count>',
-        `number of submissions graded in parallel (default: ${defaultJobs}, or ${defaultQueued} with --queue)`,
+        `number of submissions graded in parallel (default: ${defaultJobs}, or ${defaultQueued} when distributing with --queue)`,
         [1, 1_000],
       ),
     )
@@ -86,6 +95,10 @@ export function defineGrade(command: Command, finish: (exitCode: number) => void
         'distribute the jobs to workers through this Redis server, such as redis://host:6379',
       ).conflicts('slurm'),
     )
+    .addOption(
+      new Option('--worker', 'be a worker: run jobs from --queue until stopped').conflicts(classOptions),
+    )
+    .addOption(workerNameOption())
     .option(
       '--share <part/whole>',
       'grade one share of the class, such as 2/8; merge combines the shares',
@@ -115,9 +128,17 @@ export function defineGrade(command: Command, finish: (exitCode: number) => void
         "extra options for sbatch, such as '--partition=teach --time=2:00:00'",
       ).implies({ slurm: true }),
     )
-    .action(async (directory: string, options: GradeCommandOptions) =>
-      finish(await (options.list ? listSubmissions : gradeClass)(directory, options)),
-    );
+    .action(async (directory: string | undefined, options: GradeCommandOptions) => {
+      if (options.worker) {
+        if (directory !== undefined)
+          throw usage(`A worker gets its submissions from the queue. Remove ${directory}, or --worker.`);
+        return runWorker(options);
+      }
+      if (command.getOptionValueSource('name') === 'cli')
+        throw usage('--name names a worker. Add --worker, or remove --name.');
+      if (directory === undefined) return command.error("error: missing required argument 'submissions'");
+      finish(await (options.list ? listSubmissions : gradeClass)(directory, options));
+    });
   addMergeCommand(command, finish);
 }
 
@@ -150,7 +171,7 @@ async function gradeClass(directory: string, options: GradeCommandOptions): Prom
   );
   if (options.rubric === defaultRubric && submissions.some(isCourse))
     logLine(
-      `This rubric is for the lab's own course. For MIT's course or TinyKV, add --rubric ${relative('.', courseRubric)}.`,
+      `This rubric is for the lab's tutorial. For MIT's course or TinyKV, add --rubric ${relative('.', courseRubric)}.`,
     );
   if (submissions.length === 0)
     logLine(

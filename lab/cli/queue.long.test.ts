@@ -90,7 +90,7 @@ describeWithRedis('grading through a queue', () => {
   }
 
   const worker = (name: string): ChildProcess =>
-    lab(['worker', '--queue', redis.url, '-j', '1', '--name', name]);
+    lab(['grade', '--worker', '--queue', redis.url, '-j', '1', '--name', name]);
 
   test('grades every job exactly once, although a worker and Redis are killed', async () => {
     const [first, second] = ['w1', 'w2'].map(worker);

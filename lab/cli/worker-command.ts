@@ -1,3 +1,4 @@
+/** `grade --worker`, and its alias `worker`. */
 import { hostname } from 'node:os';
 import { Option, type Command } from 'commander';
 import { usage } from '../support/lab-error.ts';
@@ -5,9 +6,9 @@ import { interruptSignal } from './interrupt.ts';
 import { numberOption } from './option-values.ts';
 import { logLine } from './log-line.ts';
 
-interface WorkerCommandOptions {
-  readonly queue: string;
-  readonly jobs: number;
+export interface WorkerOptions {
+  readonly queue?: string;
+  readonly jobs?: number;
   readonly name: string;
 }
 
@@ -15,22 +16,29 @@ interface WorkerCommandOptions {
  * The default number of parallel grading jobs. Each keeps about two thirds of a CPU core busy
  * (docs/grading.md).
  */
-const defaultJobs = 2;
+export const defaultJobs = 2;
+const jobsMax = 64;
 
 export function defineWorker(command: Command): void {
   command
     .requiredOption('--queue <url>', 'the Redis server of the grader, such as redis://host:6379')
-    .addOption(numberOption('-j, --jobs <count>', 'number of parallel jobs', [1, 64], defaultJobs))
-    .addOption(
-      new Option('--name <name>', 'a unique name for this worker, shown in the class report').default(
-        `${hostname()}-${process.pid}`,
-        'HOST-PID',
-      ),
-    )
-    .action(work);
+    .addOption(numberOption('-j, --jobs <count>', 'number of parallel jobs', [1, jobsMax], defaultJobs))
+    .addOption(workerNameOption())
+    .action(runWorker);
 }
 
-async function work({ queue, jobs, name }: WorkerCommandOptions): Promise<void> {
+export function workerNameOption(): Option {
+  return new Option('--name <name>', 'a unique name for this worker, shown in the class report').default(
+    `${hostname()}-${process.pid}`,
+    'HOST-PID',
+  );
+}
+
+export async function runWorker({ queue, jobs = defaultJobs, name }: WorkerOptions): Promise<void> {
+  if (queue === undefined)
+    throw usage("--worker needs the grader's Redis server. Add --queue redis://host:6379.");
+  if (jobs > jobsMax)
+    throw usage(`A worker runs at most ${jobsMax} jobs, not ${jobs}. Lower --jobs, or start more workers.`);
   if (!/^[\w.-]{1,100}$/.test(name))
     throw usage(`--name takes up to 100 letters, digits and . _ -, not "${name}".`);
   using interrupt = interruptSignal();
