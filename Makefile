@@ -37,8 +37,9 @@ POWER_SEEDS ?= 3
 # A target's help text follows "## ". A further " # " starts a comment, which the help omits.
 # A target with only such a comment is a former name, and is not listed. "##@ " starts a group.
 .PHONY: help
-help: ## # lists the targets
-	@awk -f tools/make-help.awk $(MAKEFILE_LIST)
+help: ## # lists the everyday targets, or all with ALL=1
+	@awk -v groups='$(if $(ALL),.,Start here|Development)' -f tools/make-help.awk $(MAKEFILE_LIST)
+	$(if $(ALL),,@printf '\nmake help ALL=1 also lists the targets for measurements and releases.\n')
 
 ##@ Start here
 
@@ -53,30 +54,30 @@ fetch-images:
 	@node tools/fetch-images.mjs
 
 .PHONY: test
-test: $(TOOLS) ## run the short tests, and list any that this machine cannot run; TESTS= selects files or folders
+test: $(TOOLS) ## run the short tests; TESTS= selects files or folders
 	@$(JEST) $(TESTS)
 
 .PHONY: grade
-grade: $(RUNTIME) ## grade the class in examples/class; CLASS= RUBRIC= OUT= JOBS= CLUSTER=
+grade: $(RUNTIME) ## grade examples/class; CLASS= RUBRIC= OUT= JOBS= CLUSTER=
 	@$(RAFT_LAB) grade $(or $(CLASS),examples/class) --out $(or $(OUT),store/grades) $(if $(RUBRIC),--rubric $(RUBRIC)) $(if $(JOBS),-j $(JOBS)) $(if $(filter docker process,$(CLUSTER)),--cluster $(CLUSTER))
 
 .PHONY: playground
-playground: $(RUNTIME) ## build docs/playground.html: the simulator as a standalone page, with guided scenarios
+playground: $(RUNTIME) ## build docs/playground.html: the simulator, with guided tours
 	@node --conditions=raft-lab:source lab/sim/playground/main.ts docs
 
 .PHONY: released
-released: $(RUNTIME) ## reproduce a known bug of released software (needs python3 or Go); NAME= selects it, VERSION=fixed runs the fixed version; without NAME, list the bugs
+released: $(RUNTIME) ## list known bugs of released software, or reproduce NAME= (needs python3 or Go); VERSION=fixed runs the fixed version
 	@node --conditions=raft-lab:source examples/released/run.ts $(NAME) $(VERSION)
 
 .PHONY: install
-install: $(TOOLS) ## install all dependencies; every other target installs the ones that it needs
+install: $(TOOLS) ## install all dependencies; other targets install what they need
 	@echo 'Installed. Run it with ./raft-lab. To run it as raft-lab from any folder:'
 	@echo '  export PATH="$$PATH:$(CURDIR)"'
 
 ##@ Development
 
 .PHONY: check
-check: $(TOOLS) ## check types, lint, formatting, import rules and unused code; also lints Python, Go and shell (needs python3 and Go)
+check: $(TOOLS) ## check types, lint, formatting, import rules and unused code (needs python3 and Go)
 	@$(MAKE) --no-print-directory --jobs 2 --keep-going --output-sync check-eslint check-types check-others
 
 .PHONY: check-eslint check-types check-others
@@ -92,14 +93,31 @@ check-others:
 	tools/lint.sh
 
 .PHONY: fmt
-fmt: $(TOOLS) ## format everything and apply the linters' fixes (needs python3 and Go)
+fmt: $(TOOLS) ## format, and apply the linters' fixes (needs python3 and Go)
 	prettier --write --log-level warn .
 	eslint --fix .
 	tools/lint.sh --fix
 
 .PHONY: test-long
-test-long: $(TOOLS) ## run the long tests, which cover every feature from end to end; TESTS= selects files or folders
+test-long: $(TOOLS) ## run the end-to-end tests; TESTS= selects files or folders
 	@$(JEST) $(foreach path,$(or $(TESTS),.),'^(?=.*$(path)).*.long.test')
+
+.PHONY: bench
+BENCHMARKS = $(shell sed -n 's/^bench-\([a-z-]*\):.*/\1/p' Makefile)
+bench: ## run the benchmark NAME=, or list the benchmarks
+# Some systems export NAME as the host's name.
+ifneq ($(and $(NAME),$(origin NAME)),command line)
+	@awk -v groups=Benchmarks -v prefix=bench- -f tools/make-help.awk $(MAKEFILE_LIST)
+else
+	$(if $(filter-out $(BENCHMARKS),$(NAME)),$(error There is no benchmark "$(NAME)". "make bench" lists them))
+	@$(MAKE) --no-print-directory $(addprefix bench-,$(NAME))
+endif
+
+.PHONY: clean
+clean: ## remove dependencies, build output and stored runs
+	rm -rf node_modules */node_modules tools/*/node_modules dist */dist .cache coverage store
+
+##@ More tests
 
 .PHONY: test-nightly
 test-nightly: export RAFT_LAB_NIGHTLY := 1
@@ -119,11 +137,11 @@ go: ## run the tests of the Go bridge to course code # SEEDS= is accepted and ig
 	@go test -C lab/course/bridge ./...
 
 .PHONY: java
-java: $(TOOLS) ## run the course on the Java starter and its solution (needs a JDK, 17 or newer) # SEEDS= is accepted and ignored
+java: $(TOOLS) ## run the tutorial on the Java starter and its solution (needs a JDK, 17 or newer) # SEEDS= is accepted and ignored
 	@RAFT_LAB_NIGHTLY=1 $(JEST) docs/course.long.test -t 'in java'
 
 .PHONY: starters
-starters: $(TOOLS) ## run the whole course on every starter and its solution (needs Go, Rust, a JDK, python3)
+starters: $(TOOLS) ## run the whole tutorial on every starter and its solution (needs Go, Rust, a JDK, python3)
 	@RAFT_LAB_NIGHTLY=1 $(JEST) docs/course.long.test
 
 .PHONY: grade-hostile
@@ -141,9 +159,11 @@ toxiproxy: ## build the real Toxiproxy server (needs Go), so that its conformanc
 slurm: ## start a single-machine Slurm for the grading tests (Debian, as root); STOP=1 stops it
 	@.ci/slurm.sh $(if $(STOP),stop)
 
-.PHONY: clean
-clean: ## remove dependencies, build output and stored runs
-	rm -rf node_modules */node_modules tools/*/node_modules dist */dist .cache coverage store
+.PHONY: fuzz-checker
+fuzz-checker: $(RUNTIME) ## compare the checker's engines, brute force and Porcupine (needs Go); COUNT= short and LONG= long histories; MODEL= selects one model
+	@mkdir -p .cache/bin
+	go build -C bench/peers/porcupine -o $(CURDIR)/.cache/bin/porcupine .
+	node --conditions=raft-lab:source bench/checker/fuzz.ts --small $(or $(COUNT),1000000) --model '$(MODEL)' --long $(or $(LONG),2000) --porcupine .cache/bin/porcupine
 
 ##@ Simulator and detection rates
 
@@ -152,16 +172,16 @@ sim: $(RUNTIME) ## test the reference core in the simulator; SEEDS= FIRST_SEED= 
 	@$(RAFT_LAB) sim --seeds $(SEEDS) $(if $(FIRST_SEED),--first-seed $(FIRST_SEED)) $(if $(MUTANT),--mutant $(MUTANT))
 
 .PHONY: sim-mutants
-sim-mutants: $(RUNTIME) ## run each mutant in the simulator until it is caught, and write docs/mutants.md; MUTANT_SEEDS= RESUME=1
-	@$(RAFT_LAB) sim --mutants --seeds $(MUTANT_SEEDS) --table docs/mutants.md $(if $(RESUME),--resume)
+sim-mutants: $(RUNTIME) ## run each mutant in the simulator until it is caught, and write bench/results/mutants.md; MUTANT_SEEDS= RESUME=1
+	@$(RAFT_LAB) sim --mutants --seeds $(MUTANT_SEEDS) --table bench/results/mutants.md $(if $(RESUME),--resume)
 
 .PHONY: power
-power: $(RUNTIME) ## measure which mutants a default black-box run catches, and write docs/power.md; POWER_SEEDS= FIRST_SEED= RESUME=1
-	@$(RAFT_LAB) sim --power --seeds $(POWER_SEEDS) --first-seed $(or $(FIRST_SEED),2001) --table docs/power.md --figures lab/check/notes/measured-power.json $(if $(RESUME),--resume)
+power: $(RUNTIME) ## measure which mutants a default black-box run catches, and write bench/results/power.md; POWER_SEEDS= FIRST_SEED= RESUME=1
+	@$(RAFT_LAB) sim --power --seeds $(POWER_SEEDS) --first-seed $(or $(FIRST_SEED),2001) --table bench/results/power.md --figures lab/check/notes/measured-power.json $(if $(RESUME),--resume)
 
 .PHONY: rules-power
-rules-power: $(RUNTIME) ## run the conformance tests against every mutant, and write docs/rules-power.md
-	@$(RAFT_LAB) sim --rules --table docs/rules-power.md
+rules-power: $(RUNTIME) ## run the conformance tests against every mutant, and write bench/results/rules-power.md
+	@$(RAFT_LAB) sim --rules --table bench/results/rules-power.md
 
 .PHONY: variants
 variants: $(RUNTIME) ## check in virtual time that the conformance tests and the search fail no combination of variants; COMBINATIONS= SAMPLE= FIRST_SEED= RESUME=1
@@ -181,12 +201,6 @@ mine: $(RUNTIME) ## search for faults that make a mutant's bug visible to client
 .PHONY: bench-checker
 bench-checker: $(RUNTIME) ## benchmark the checker against others (needs Go and g++), into bench/results; QUICK=1 is a smoke test
 	node --conditions=raft-lab:source bench/checker/run.ts $(if $(QUICK),--seeds 1 --scale 0.05 --seconds 2 --out .cache/bench-checker)
-
-.PHONY: fuzz-checker
-fuzz-checker: $(RUNTIME) ## compare the checker's engines, brute force and Porcupine (needs Go); COUNT= short and LONG= long histories; MODEL= selects one model
-	@mkdir -p .cache/bin
-	go build -C bench/peers/porcupine -o $(CURDIR)/.cache/bin/porcupine .
-	node --conditions=raft-lab:source bench/checker/fuzz.ts --small $(or $(COUNT),1000000) --model '$(MODEL)' --long $(or $(LONG),2000) --porcupine .cache/bin/porcupine
 
 .PHONY: bench-node
 bench-node: $(RUNTIME) ## benchmark the reference node against etcd (Debian's etcd-server); QUICK=1 is a smoke test
@@ -237,7 +251,7 @@ bench-reproducers: $(RUNTIME) ## shrink failed runs of mutants, and replay each 
 bench-small-tests: bench-reproducers ## # former name
 
 .PHONY: bench-seed-search
-bench-seed-search: $(RUNTIME) ## search ten times for each rare bug of examples/mit with sim --course (needs Go); resumes where it stopped
+bench-seed-search: $(RUNTIME) ## search ten times for each rare bug of examples/mit (needs Go); resumes where it stopped
 	node --conditions=raft-lab:source bench/seed-search.ts
 
 .PHONY: bench-mutation
@@ -260,7 +274,7 @@ site: $(TOOLS) ## build the documentation as a static site in store/site; SITE= 
 	@vitepress build docs --outDir $(or $(SITE),store/site)
 
 .PHONY: pictures
-pictures: $(TOOLS) ## render the course's diagrams, and retake the README's screenshots of a failure report (needs Chromium)
+pictures: $(TOOLS) ## render the tutorial's diagrams, and retake the README's screenshots of a failure report (needs Chromium)
 	@node --conditions=raft-lab:source docs/pictures/make-pictures.ts
 
 .PHONY: build
