@@ -1,5 +1,5 @@
 /** Counts what the nodes went through during a run, so that a pass shows how much it means. */
-import type { FaultKind } from '../formats/plan/plan.ts';
+import { faultTraits, restartsNodes, type Fault } from '../formats/plan/plan.ts';
 import { lacksTerms, type Facts } from './facts/facts.ts';
 import { injectedSteps } from './facts/steps.ts';
 import { seenCounts } from './properties/coverage.ts';
@@ -20,13 +20,14 @@ export interface Survived {
 
 export function survivedIn(facts: Facts): Survived {
   const injected = injectedSteps(facts.steps);
-  const ofKinds = (...kinds: readonly FaultKind[]) =>
-    injected.filter(({ fault }) => kinds.includes(fault.kind));
+  const nodesHit = (matches: (fault: Fault) => boolean): number =>
+    injected.flatMap(({ fault, nodes }) => (matches(fault) ? nodes : [])).length;
+  const powerCuts = nodesHit(({ kind }) => kind === 'power-cut');
   const seen = seenCounts(facts);
   return {
-    partitions: ofKinds('partition', 'fall-behind').length,
-    crashes: ofKinds('kill', 'failing-disk').flatMap(({ nodes }) => nodes).length,
-    powerCuts: ofKinds('power-cut').flatMap(({ nodes }) => nodes).length,
+    partitions: injected.filter(({ fault }) => faultTraits[fault.kind].targets === 'partitioned').length,
+    crashes: nodesHit(restartsNodes) - powerCuts,
+    powerCuts,
     elections: seen.get('elections') ?? 0,
     ...(lacksTerms(facts) && { lacksTerms: true }),
     membershipChanges: facts.committed.length,

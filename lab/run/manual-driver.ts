@@ -7,9 +7,9 @@ import { describeSkip } from '../support/check-outcome.ts';
 import { LabError, usage } from '../support/lab-error.ts';
 import type { NodeId } from '../formats/history/history.ts';
 import {
+  faultTraits,
   affectsDisks,
   faultSchema,
-  stallMsMax,
   type Fault,
   type Plan,
   type Step,
@@ -233,7 +233,7 @@ export class ManualDriver implements RunDriver {
 }
 
 function longestMs({ kind }: Fault): number {
-  return kind === 'stalled-disk' ? stallMsMax : forMsMax;
+  return faultTraits[kind].forMsMax ?? forMsMax;
 }
 
 function parsed(fault: Fault): Fault {

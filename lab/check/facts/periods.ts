@@ -8,7 +8,7 @@ import type {
   NodeId,
   Phase,
 } from '../../formats/history/history.ts';
-import { impairsNodes, type Plan } from '../../formats/plan/plan.ts';
+import { pausesNodes, impairsNodes, type Plan } from '../../formats/plan/plan.ts';
 
 export interface Span {
   readonly fromNs: number;
@@ -156,7 +156,7 @@ function afterStage(conditions: Conditions, value: NemesisEvent['value']): Condi
   const faults = new Map(conditions.faults);
   if (stage === 'over' || stage === 'skipped') faults.delete(step);
   else faults.set(step, value);
-  if (fault.kind !== 'pause') return { ...conditions, faults };
+  if (!pausesNodes(fault)) return { ...conditions, faults };
   const targets = new Set(nodes);
   const { paused } = conditions;
   return {

@@ -1,6 +1,6 @@
 /** Extracts the timing and the affected nodes of each step of the plan from the history. */
 import type { HistoryEvent, LinkRule, NemesisEvent, NodeId } from '../../formats/history/history.ts';
-import { affectsDisks, impairsNodes, type Fault } from '../../formats/plan/plan.ts';
+import { killsNodes, affectsDisks, impairsNodes, type Fault } from '../../formats/plan/plan.ts';
 import type { Span } from './periods.ts';
 
 export interface StepTimes {
@@ -38,11 +38,10 @@ export function stepsOf(
     if (!hasDiskFaults && affectsDisks(fault) && active !== undefined) return [];
     const timeOf = (event: NemesisEvent | undefined): number => event?.time ?? endNs;
     const endsNs = timeOf(at('ends'));
-    const killsNodes = fault.kind === 'kill' || fault.kind === 'power-cut';
     // Normally a fault takes effect when the history records it as active. Two kinds take effect earlier, at
     // the first event of their plan step. A kill immediately aborts the operations in flight. A membership
     // change or leadership transfer is already complete when it is recorded as active.
-    const effectiveFromNs = killsNodes || !impairsNodes(fault) ? first.time : timeOf(active);
+    const effectiveFromNs = killsNodes(fault) || !impairsNodes(fault) ? first.time : timeOf(active);
     return {
       step,
       fault,

@@ -4,7 +4,7 @@
  */
 import type { Skip } from '../../support/check-outcome.ts';
 import { cutDescriptions, shapeDescriptions } from '../../formats/plan/describe-fault.ts';
-import { affectsDisks } from '../../formats/plan/plan.ts';
+import { faultTraits, affectsDisks } from '../../formats/plan/plan.ts';
 import { lacksTerms, type Facts } from '../facts/facts.ts';
 import { lagWithin } from '../../formats/history/delays.ts';
 import type { SkippedCheck } from '../property.ts';
@@ -58,13 +58,11 @@ export function adviceOn(need: string): string {
 
 /** The node features that a coverage requirement needs, by the prefix of the requirement's name. */
 const featuresNeeded: readonly (readonly [prefix: string, features: readonly string[]])[] = [
-  ['fault:membership', ['membership']],
+  ...Object.entries(faultTraits).flatMap(([kind, { feature }]) =>
+    feature === null ? [] : [[`fault:${kind}`, [feature]] as const],
+  ),
   ['change:joint', ['membership', 'joint']],
   ['change:', ['membership']],
-  ['fault:fall-behind', ['snapshot']],
-  ['fault:snapshot', ['snapshot']],
-  ['fault:transfer', ['transfer']],
-  ['fault:message', ['rpc']],
   ['snapshot-installs:joiner', ['snapshot', 'membership']],
   ['snapshot-installs', ['snapshot']],
 ];

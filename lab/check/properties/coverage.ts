@@ -20,7 +20,7 @@ import { conclude, describeSkip } from '../../support/check-outcome.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { hasWritten, isScripted, type Operation } from '../../formats/history/operations.ts';
 import { needsOfFault } from '../../formats/plan/needs-of-fault.ts';
-import type { Fault } from '../../formats/plan/plan.ts';
+import { faultTraits, type Fault } from '../../formats/plan/plan.ts';
 import { factsOf, lacksTerms, type Facts, type Run } from '../facts/facts.ts';
 import type { Span } from '../facts/periods.ts';
 import { injectedSteps, type StepTimes } from '../facts/steps.ts';
@@ -249,7 +249,7 @@ function sum(counts: readonly number[]): number {
  * only operations that were sent to an affected node count.
  */
 function affectedOperation(step: StepTimes & Span, operations: readonly Operation[]): boolean {
-  const isAtClients = step.fault.kind === 'lost-requests' || step.fault.kind === 'lost-answers';
+  const isAtClients = faultTraits[step.fault.kind].affects === 'client-links';
   return operations.some(
     (operation) =>
       isOpenDuring(operation, step) && (!isAtClients || step.nodes.includes(operation.invoke.node)),

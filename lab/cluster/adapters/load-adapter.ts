@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { messageOf, usage, type LabError } from '../../support/lab-error.ts';
 import type { PlanOptions } from '../../formats/plan/generate/generate-plan.ts';
-import type { FaultKind } from '../../formats/plan/plan.ts';
+import { kindsWhere, type FaultKind } from '../../formats/plan/plan.ts';
 import { protocolNames } from '../protocols/known-protocols.ts';
 import type { Adapter } from './adapter.ts';
 import { checkAdapter } from './check-adapter.ts';
@@ -39,8 +39,11 @@ export async function unsupportedFaultsOf(
   source: string | Adapter | undefined,
 ): Promise<readonly FaultKind[]> {
   const { acknowledgesUnflushed, inMemory } = source === undefined ? {} : await adapterFor(source);
-  if (inMemory === true) return ['kill', 'power-cut', 'failing-disk', 'stalled-disk'];
-  return acknowledgesUnflushed === true ? ['power-cut', 'failing-disk'] : [];
+  if (inMemory === true)
+    return kindsWhere(({ affects, ending }) => affects === 'disks' || ending === 'restart');
+  return acknowledgesUnflushed === true
+    ? kindsWhere(({ affects, ending }) => affects === 'disks' && ending === 'restart')
+    : [];
 }
 
 /** Returns the error for an adapter that names no peer protocol, which the fake peers need. */

@@ -1,48 +1,19 @@
 /** Checks that a fault is meaningful for a given cluster size, which the plan schema cannot express. */
-import type { Fault } from './plan.ts';
+import { faultTraits, type Fault } from './plan.ts';
 
 /** Returns why the fault is invalid in a cluster of `size` nodes, or undefined if it is valid. */
 export function whyUnfit(fault: Fault, size: number): string | undefined {
-  switch (fault.kind) {
-    case 'partition':
-      return whyNoPartition(fault, size);
-    case 'latency':
-    case 'bandwidth':
-    case 'slicer':
-    case 'reset':
-      return size < 2
-        ? `${fault.kind} affects links between nodes, so it needs at least two nodes`
-        : undefined;
-    case 'fall-behind':
-      return size < 3
-        ? 'fall-behind needs at least three nodes, so that the others still form a majority'
-        : undefined;
-    case 'membership':
-      return whyNoChange(fault, size);
-    case 'transfer':
-      return size < 2 ? 'a leadership transfer needs at least two nodes' : undefined;
-    case 'message':
-      return whyNoMessage(fault, size);
-    case 'lost-requests':
-    case 'lost-answers':
-    case 'kill':
-    case 'power-cut':
-    case 'stalled-disk':
-    case 'failing-disk':
-    case 'pause':
-    case 'snapshot':
-    case 'burst':
-    case 'quiet':
-    case 'rest':
-      return undefined;
-  }
+  const { nodesMin } = faultTraits[fault.kind];
+  if (size < nodesMin) return `${fault.kind} needs at least ${nodesMin} nodes, but the cluster has ${size}`;
+  if (fault.kind === 'partition') return whyNoPartition(fault, size);
+  if (fault.kind === 'membership') return whyNoChange(fault, size);
+  return fault.kind === 'message' ? whyNoMessage(fault) : undefined;
 }
 
 function whyNoPartition(
   { shape, target, direction, others }: Extract<Fault, { kind: 'partition' }>,
   size: number,
 ): string | undefined {
-  if (size < 2) return 'a partition needs at least two nodes';
   if ((shape === 'bridge' || shape === 'majorities-ring') && size < 5)
     return `${shape} needs at least five nodes, but the cluster has ${size}`;
   const choosesItself = shape !== 'isolate' && shape !== 'one-way';
@@ -57,11 +28,7 @@ function whyNoPartition(
   return undefined;
 }
 
-function whyNoMessage(
-  { of, answer, entries, how }: Extract<Fault, { kind: 'message' }>,
-  size: number,
-): string | undefined {
-  if (size < 2) return 'a message fault needs at least two nodes';
+function whyNoMessage({ of, answer, entries, how }: Extract<Fault, { kind: 'message' }>): string | undefined {
   if (answer === true && how === 'repeat')
     return 'a response cannot be duplicated over TCP; repeat the request instead (its second response is dropped)';
   if (entries !== undefined && of !== 'AppendEntries')

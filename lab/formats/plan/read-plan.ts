@@ -2,7 +2,7 @@ import type { z } from 'zod';
 import { usage } from '../../support/lab-error.ts';
 import { whyUnfit } from './fits-cluster.ts';
 import { FileError, LocatedDocument, type Path, type Problem } from './located-document.ts';
-import { isTriggered, namedNodes, planSchema, stallMsMax, stepNamed, targetsOf, type Plan } from './plan.ts';
+import { faultTraits, isTriggered, namedNodes, planSchema, stepNamed, targetsOf, type Plan } from './plan.ts';
 
 /**
  * Every field of a plan file is optional. A field that is present overrides the value from the generated
@@ -134,8 +134,8 @@ export function contradictions(plan: Plan): { path: Path; message: string }[] {
     }
     if (step.anewEveryMs !== undefined && step.fault.kind !== 'partition')
       report([...at, 'anewEveryMs'], `only applies to a partition, not to ${step.fault.kind}`);
-    if (step.fault.kind === 'stalled-disk' && step.forMs > stallMsMax)
-      report([...at, 'forMs'], `a disk can stall for at most ${stallMsMax} ms`);
+    const { forMsMax = Infinity } = faultTraits[step.fault.kind];
+    if (step.forMs > forMsMax) report([...at, 'forMs'], `${step.fault.kind} can last at most ${forMsMax} ms`);
     const refused = whyUnfit(step.fault, plan.nodes.length);
     if (refused !== undefined) report([...at, 'fault'], refused);
   });

@@ -2,7 +2,7 @@
  * Disk faults: power cuts, stalls and write errors. `NemesisRunner` skips these faults if the cluster's disks
  * do not support them.
  */
-import type { Fault } from '../../formats/plan/plan.ts';
+import { restartsNodes, type Fault } from '../../formats/plan/plan.ts';
 import { killedBy, kill } from './kill.ts';
 import type { Nemesis } from './nemesis.ts';
 import { nodeFault } from './node-fault.ts';
@@ -36,8 +36,8 @@ export const failingDisk: Nemesis<Extract<Fault, { kind: 'failing-disk' }>> = {
  * Returns the fault to inject instead of a disk fault that the cluster does not support. Disk faults that end
  * with a restart become a plain kill. A stalled disk has no substitute.
  */
-export function fallbackFor({ kind, target }: Fault): Fault | undefined {
-  return kind === 'stalled-disk' ? undefined : { kind: 'kill', target };
+export function fallbackFor(fault: Fault): Fault | undefined {
+  return restartsNodes(fault) ? { kind: 'kill', target: fault.target } : undefined;
 }
 
 /** Returns the step id under which the history records a kill that replaced an unsupported disk fault. */

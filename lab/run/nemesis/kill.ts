@@ -1,11 +1,11 @@
-import type { Fault } from '../../formats/plan/plan.ts';
+import type { KindWith, Fault } from '../../formats/plan/plan.ts';
 import type { Nemesis } from './nemesis.ts';
 import { nodeFault, type NodeAction } from './node-fault.ts';
 
 /** The maximum delay between the restarts of two nodes. */
 const staggerMsMax = 250;
 
-type Kill = Extract<Fault, { kind: 'kill' | 'power-cut' }>;
+type Kill = Extract<Fault, { kind: KindWith<{ targets: 'killed' }> }>;
 
 /**
  * Returns a nemesis that kills all target nodes at once by calling `inject`. Healing the fault restarts the

@@ -1,14 +1,12 @@
 /** Derives the plan for a simulated run of course code from its seed. */
 import type { Times } from '../../formats/plan/generate/generate-plan.ts';
 import { generateTriggeredPlan } from '../../formats/plan/generate/triggered-plan.ts';
-import { generatedKinds, type FaultKind, type Plan } from '../../formats/plan/plan.ts';
+import { kindsWhere, type FaultKind, type Plan } from '../../formats/plan/plan.ts';
 
-/** The course's API has no membership changes or transfers, and the lab's persister handles the disk. */
-const unsupported: readonly FaultKind[] = ['membership', 'transfer', 'stalled-disk', 'failing-disk'];
-export const courseKinds: readonly FaultKind[] = [
-  ...generatedKinds.filter((kind) => !unsupported.includes(kind)),
-  'message',
-];
+/** The faults that the search chooses from. Every plan has quiet phases anyway. */
+export const courseKinds: readonly FaultKind[] = kindsWhere(({ simulation }) => simulation !== 'none').filter(
+  (kind) => kind !== 'quiet',
+);
 
 export interface CoursePlanOptions {
   readonly seed: number;

@@ -2,7 +2,7 @@
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 import type { FaultTemplate, TemplateStep } from './fault-template.ts';
 import { faultTemplates, lastChange, longCuts } from './fault-templates.ts';
-import { stallMsMax, type FaultKind } from '../plan.ts';
+import { faultTraits, type FaultKind } from '../plan.ts';
 
 /** Clients run for this long before the first fault. */
 const quietMs = 1_000;
@@ -101,7 +101,7 @@ function slowedBy(factor: number): (template: FaultTemplate) => FaultTemplate {
     afterMs: slow(templateStep.afterMs),
     forMs: Math.min(
       Math.max(1, slow(templateStep.forMs)),
-      templateStep.fault.kind === 'stalled-disk' ? stallMsMax : Infinity,
+      faultTraits[templateStep.fault.kind].forMsMax ?? Infinity,
     ),
     ...(templateStep.anewEveryMs !== undefined && {
       anewEveryMs: Math.max(1, slow(templateStep.anewEveryMs)),

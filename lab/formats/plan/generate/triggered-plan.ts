@@ -1,7 +1,7 @@
 /** Generates plans whose faults are triggered by protocol events. */
 import { forkSeed, seededRandom } from '@raft-lab/workloads';
 import { whyUnfit } from '../fits-cluster.ts';
-import type { Fault, FaultKind, Plan, Step } from '../plan.ts';
+import { faultTraits, type Fault, type FaultKind, type Plan, type Step } from '../plan.ts';
 import { generatePlan, type Times } from './generate-plan.ts';
 import { generateRound, roundTimeoutsMin } from './triggered-round.ts';
 
@@ -80,20 +80,9 @@ export function generateTriggeredPlan(options: TriggeredPlanOptions): Plan {
 }
 
 function isSupported(fault: Fault, { features, duplicates = true }: TriggeredPlanOptions): boolean {
-  switch (fault.kind) {
-    case 'message':
-      return features.includes('rpc') && (duplicates || fault.how !== 'repeat');
-    case 'membership':
-      return (
-        features.includes('membership') &&
-        (features.includes('joint') || (fault.change !== 'replace' && fault.target !== 'voters:2'))
-      );
-    case 'snapshot':
-    case 'fall-behind':
-      return features.includes('snapshot');
-    case 'transfer':
-      return features.includes('transfer');
-    default:
-      return true;
-  }
+  const { feature } = faultTraits[fault.kind];
+  if (feature !== null && !features.includes(feature)) return false;
+  if (fault.kind === 'message') return duplicates || fault.how !== 'repeat';
+  const isJoint = fault.kind === 'membership' && (fault.change === 'replace' || fault.target === 'voters:2');
+  return !isJoint || features.includes('joint');
 }

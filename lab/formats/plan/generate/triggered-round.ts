@@ -1,6 +1,6 @@
 /** Generates a round of triggered steps, as a random walk over the protocol's events. */
 import type { Random } from '@raft-lab/workloads';
-import { stallMsMax, type EventName, type Fault, type Step } from '../plan.ts';
+import { faultTraits, type EventName, type Fault, type Step } from '../plan.ts';
 import { isolate } from './fault-template.ts';
 import { actions, rpcActions, type Action, type Exchange, type Move } from './triggered-actions.ts';
 
@@ -159,7 +159,7 @@ class Round {
 
   #add(on: NonNullable<Step['on']>, { fault, until, timeouts = 0 }: Move): void {
     if (!this.#options.isAllowed(fault)) return;
-    const forMs = Math.min(this.#ms(timeouts), fault.kind === 'stalled-disk' ? stallMsMax : Infinity);
+    const forMs = Math.min(this.#ms(timeouts), faultTraits[fault.kind].forMsMax ?? Infinity);
     this.#steps.push({ on, fault, ...(until && { until }), forMs });
     this.#isPartitioned = fault.kind === 'partition' || (this.#isPartitioned && on.heals !== true);
   }
