@@ -177,7 +177,7 @@ sim-mutants: $(RUNTIME) ## run each mutant in the simulator until it is caught, 
 
 .PHONY: power
 power: $(RUNTIME) ## measure which mutants a default black-box run catches, and write bench/results/power.md; POWER_SEEDS= FIRST_SEED= RESUME=1
-	@$(RAFT_LAB) sim --power --seeds $(POWER_SEEDS) --first-seed $(or $(FIRST_SEED),2001) --table bench/results/power.md --figures lab/check/notes/measured-power.json $(if $(RESUME),--resume)
+	@$(RAFT_LAB) sim --power --seeds $(POWER_SEEDS) --first-seed $(or $(FIRST_SEED),2001) --table bench/results/power.md $(if $(RESUME),--resume)
 
 .PHONY: rules-power
 rules-power: $(RUNTIME) ## run the conformance tests against every mutant, and write bench/results/rules-power.md
