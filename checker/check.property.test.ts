@@ -8,6 +8,8 @@ import { simulate, type SimulationOptions } from './testing/simulated-history.ts
 import { initialNumber, smallHistory } from './testing/small-history.ts';
 import { verifyOrder } from './certificate.ts';
 import { casRegister } from './models/register.ts';
+import { anyModel, type Model, type ModelState } from './model.ts';
+import type { RegisterValue } from './blocks/register-view.ts';
 
 const model = casRegister<number>({ initial: initialNumber });
 
@@ -19,6 +21,82 @@ describe('on small histories', () => {
         expect(disagreement(model, operations)).toBeUndefined();
       }),
       { numRuns: 2_000 },
+    );
+  });
+});
+
+describe('with values of every JSON type', () => {
+  const scalars = [null, true, false, 0, 1, -1.5, '', '0', 'true', 'null'];
+  const containers = [[], [true], [false, 0], [[null]], {}, { ok: true }];
+
+  /** Generates a history of numbers, and the same history with one of `values` for each number. */
+  function histories<Value>(values: Value[]) {
+    return fc
+      .tuple(fc.gen(), fc.shuffledSubarray(values, { minLength: values.length }))
+      .map(([generate, shuffled]) => {
+        const numbers = smallHistory((below) => generate(fc.nat, { max: below - 1 }), 7);
+        const replaced = (fields: object): never =>
+          Object.fromEntries(
+            Object.entries(fields).map(([name, value]) => [
+              name,
+              typeof value === 'number' ? shuffled[value] : value,
+            ]),
+          ) as never;
+        const operations = numbers.map((each) => ({
+          ...each,
+          input: replaced(each.input),
+          output: each.output && replaced(each.output),
+        }));
+        return { numbers, operations, initial: shuffled[initialNumber] as Value };
+      });
+  }
+
+  test('every engine agrees with brute force on a register of scalars', () => {
+    fc.assert(
+      fc.property(histories(scalars), ({ operations, initial }) => {
+        expect(disagreement(casRegister<RegisterValue>({ initial }), operations)).toBeUndefined();
+      }),
+      { numRuns: 1_000 },
+    );
+  });
+
+  test("the verdict of a user's model does not depend on the types of its states", () => {
+    fc.assert(
+      fc.property(histories<ModelState>([...scalars, ...containers]), ({ numbers, operations, initial }) => {
+        // Equal values are the same object here, so the register's step can compare them.
+        const own: Model = { name: 'own', init: () => initial, step: anyModel(model).step };
+        expect(checkOperations(own, operations).verdict).toBe(
+          bruteForce(model, numbers) ? 'linearizable' : 'illegal',
+        );
+      }),
+      { numRuns: 1_000 },
+    );
+  });
+
+  test('a read of the initial null after writes of booleans is illegal', () => {
+    const writes = [true, false, true].map(
+      (value, id) =>
+        ({
+          id,
+          process: id,
+          input: { f: 'write', key: 'x', value },
+          output: {},
+          call: 0,
+          return: 1,
+          outcome: 'ok',
+        }) as const,
+    );
+    const read = {
+      id: 3,
+      process: 3,
+      input: { f: 'read', key: 'x' },
+      output: { value: null },
+      call: 2,
+      return: 3,
+      outcome: 'ok',
+    } as const;
+    expect(checkOperations(casRegister<boolean | null>({ initial: null }), [...writes, read]).verdict).toBe(
+      'illegal',
     );
   });
 });

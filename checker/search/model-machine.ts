@@ -95,21 +95,39 @@ export function takeEffect(
   { input, output, outcome }: Operation,
 ): ModelState | undefined {
   const next = model.step(state, input, outcome === 'ok' ? output : undefined);
-  if (typeof next === 'boolean' || Array.isArray(next)) validateConvention(model, next);
+  if (typeof next === 'boolean' || Array.isArray(next))
+    validateConvention(model, next, [state, input, output]);
   return next;
 }
 
 /**
  * Throws if the model's `step` returned a boolean or a `[boolean, state]` pair, which is the convention of
  * Porcupine's `Step`. Without this check, such a result would silently be used as the next state.
+ * @param sources the arguments of the step. A value that the step took from them is data, whatever its type.
  */
 function validateConvention(
   { name, init }: { readonly name: string; readonly init: () => unknown },
   next: unknown,
+  sources: readonly unknown[],
 ): void {
   const first = Array.isArray(next) ? (next as readonly unknown[])[0] : next;
-  if (typeof first !== 'boolean' || typeof init() === typeof next) return;
+  if (typeof first !== 'boolean' || typeof init() === typeof next || contains(sources, next)) return;
   throw new TypeError(
-    `A step of the model ${name} returned ${formatValue(next)}: expected the state after the operation, or undefined if its response is impossible.`,
+    `A step of the model ${name} returned ${formatValue(next)}: expected the state after the operation, or undefined if its response is impossible. If this is the state, wrap it in an object.`,
   );
+}
+
+/** Returns whether `wanted` equals one of the values, or a part of one. */
+function contains(values: readonly unknown[], wanted: unknown): boolean {
+  const parts = new Set(values);
+  for (const part of parts) {
+    if (
+      typeof part === typeof wanted &&
+      Array.isArray(part) === Array.isArray(wanted) &&
+      sameStructure(part, wanted)
+    )
+      return true;
+    if (typeof part === 'object' && part !== null) for (const inner of Object.values(part)) parts.add(inner);
+  }
+  return false;
 }
