@@ -36,6 +36,22 @@ describe('reports no violation for', () => {
     ],
     ['a defeated candidate that records the leader as its vote', extended('n3', 'vote 1 n3, vote 1 n1')],
     ['a follower that does so after the leader’s first entry', extended('n3', 'append 1 1 a, vote 1 n1')],
+    [
+      'a voter that lists entries which its snapshot covers',
+      {
+        ...correct,
+        n1: `${correct.n1}, start 1 n1 2 2 1, append 1 1 a, append 2 1 b, vote 2 n2`,
+        n2: `${correct.n2}, vote 2 n2`,
+      },
+    ],
+    [
+      'a voter whose pending entries reach the disk after a snapshot that covers them',
+      {
+        ...correct,
+        n2: `${correct.n2}, vote 2 n2`,
+        n3: `${correct.n3}, install 2 1 2, append 2 1 b, vote 2 n2`,
+      },
+    ],
     ['a snapshot that replaces the log', extended('n3', 'install 2 1 2, ack 1 2, commit 1 2 1')],
     [
       'a node that uses a snapshot before it is persisted',

@@ -125,6 +125,8 @@ export class TracedNode {
   }
 
   #append({ index, term, voters, outgoing = [] }: LineOf<'append'>, event: TraceEvent): void {
+    // A node may keep entries that its snapshot covers. They do not change where its log ends.
+    if (index <= this.log.base.index) return;
     // If the trace skips some indexes, the entries before this one are unknown. Start a new reconstructed log
     // here.
     if (index > this.log.lastIndex + 1) this.log = new TermLog({ index: index - 1, term: 0 });
