@@ -1,10 +1,14 @@
-/** Tests the diagnosis of failures in runs without traces. */
-import { expect, test } from '@jest/globals';
+/** Tests the diagnosis of failures. */
+import { describe, expect, test } from '@jest/globals';
 import type { Status } from '../../formats/history/history.ts';
 import type { MessageLine } from '../../formats/history/messages.ts';
 import { factsOf, type Facts } from '../facts/facts.ts';
 import { RunBuilder } from '../testdata/run-builder.ts';
 import { judge } from '../verdict.ts';
+import { timed, tracesOf } from '../invariants/traces/testdata/traces.ts';
+import type { Evidence, PropertyResult } from '../property.ts';
+import { withDetails } from '../violation-formats.ts';
+import { causeOf } from './cause.ts';
 
 const ruleNamed = (run: RunBuilder): string | undefined => {
   const facts: Facts = run.phase(20_000, 'stop').build();
@@ -113,3 +117,41 @@ test('a lower term after a restart is no lost term if a running node lowers its 
   expect(ruleNamed(run())).toBe('term-remembered');
   expect(ruleNamed(run().status(500, 'n2', { term: 5 }).status(600, 'n2', { term: 4 }))).toBe('terms-grow');
 });
+
+describe('a violation in the traces', () => {
+  /** n1 votes twice, at 3 s. */
+  const traces = timed(tracesOf({ n1: 'start 0 - 0 0 0, vote 1 n2, vote 1 n3' }));
+
+  test.each([
+    ['explains a later safety violation', 'linearizable', 4_000, 'one-vote-a-term'],
+    ['explains a later crash', 'alive', 4_000, 'one-vote-a-term'],
+    ['does not explain an earlier failure', 'linearizable', 2_000, undefined],
+    ['does not explain a failed membership change', 'membership', 4_000, undefined],
+    ['does not explain a malformed response', 'answers', 4_000, undefined],
+  ])('%s', (_, name, atMs, expected) => {
+    const facts = { ...new RunBuilder().life(atMs, 'n2', 'up', 1).phase(9_000, 'stop').build(), traces };
+    const events = [facts.history.findIndex(({ f }) => f === 'life')];
+    expect(causeOf(facts, [failed(name, { events })])?.rule).toBe(expected);
+  });
+
+  test('is noted in a run that passed', () => {
+    expect(causeOf({ ...new RunBuilder().build(), traces }, [])?.rule).toBe('one-vote-a-term');
+  });
+});
+
+test.each([
+  ['one-vote-a-term', 1e9, true],
+  ['one-vote-a-term', 3e9, false],
+  ['voters-campaign', 1e9, false],
+] as const)('%s in a message at %d ns explains a wrong read at 2 s: %s', (rule, atNs, explains) => {
+  const facts = new RunBuilder().read('a', { process: 1, from: 10, to: 2_000, node: 'n1' }).build();
+  const properties = [
+    failed('linearizable', { events: facts.operations.map(({ invoke }) => invoke.index) }),
+    failed('messages', { rule, ...withDetails({ node: 'n1', atNs, says: '' }) }),
+  ];
+  expect(causeOf(facts, properties)?.rule).toBe(explains ? rule : undefined);
+});
+
+function failed(name: string, evidence: Partial<Evidence>): PropertyResult {
+  return { name, verdict: 'fail', concern: 'safety', evidence: [{ summary: '', events: [], ...evidence }] };
+}

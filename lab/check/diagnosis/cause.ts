@@ -1,10 +1,20 @@
 /** Finds the cause of a failure: the Raft rule that was violated first. */
 import type { Facts } from '../facts/facts.ts';
 import { raftRuleNames } from '../invariants/catalogue.ts';
-import type { PropertyResult } from '../property.ts';
-import { detailsOf, formatCause, formatTracedCause, type Cause } from '../violation-formats.ts';
+import type { Evidence, PropertyResult } from '../property.ts';
+import {
+  formatDetails,
+  detailsOf,
+  formatCause,
+  formatTracedCause,
+  type Cause,
+} from '../violation-formats.ts';
 import { findRelatedViolation } from './related-violation.ts';
 import { violationsInTraces } from './trace-violations.ts';
+import { explanationsOf, timesOf, type CanExplain } from './can-explain.ts';
+
+/** A trace line gets its time when the lab reads it, which can be this much later than the response that follows it. */
+const traceLagNs = 250e6;
 
 /**
  * Returns the cause of a run's failure. Returns undefined if the cause is uncertain, because a wrong hint is
@@ -12,18 +22,37 @@ import { violationsInTraces } from './trace-violations.ts';
  */
 export function causeOf(facts: Facts, properties: readonly PropertyResult[]): Cause | undefined {
   const violations = violationsInTraces(facts);
-  const [first] = violations ?? [];
-  if (violations !== undefined && first !== undefined) {
-    const ofSameRule = violations.filter(({ rule }) => rule === first.rule);
-    const evidence = properties.find(({ verdict }) => verdict === 'fail')?.evidence[0];
-    return formatTracedCause(findRelatedViolation(ofSameRule, evidence?.events ?? [], facts) ?? first);
+  const failed = properties.find(({ verdict }) => verdict === 'fail');
+  const canExplain: CanExplain = failed === undefined ? () => true : explanationsOf(failed, facts);
+  const candidates = (violations ?? []).filter((violation) =>
+    canExplain(
+      violation.rule,
+      (violation.operation?.startNs ?? formatDetails(violation).atNs ?? 0) - traceLagNs,
+    ),
+  );
+  const [first] = candidates;
+  if (first !== undefined) {
+    const ofSameRule = candidates.filter(({ rule }) => rule === first.rule);
+    return formatTracedCause(
+      findRelatedViolation(ofSameRule, failed?.evidence[0]?.events ?? [], facts) ?? first,
+    );
   }
-  const hint = hintFrom(properties);
+  const isCandidate = (evidence: Evidence): boolean =>
+    evidence.rule !== undefined && canExplain(evidence.rule, timesOf(evidence, facts)[0] ?? 0);
+  const hint = hintFrom(
+    properties.map((each) =>
+      each === failed ? each : { ...each, evidence: each.evidence.filter(isCandidate) },
+    ),
+  );
   // The traces show no violation, so all nodes have the same entries. If the nodes' state hashes differ
   // anyway, the bug is in the state machines, not in the logs.
-  return violations !== undefined && hint?.rule === 'committed-never-changes'
+  return violations?.length === 0 && hint?.rule === 'committed-never-changes'
     ? formatCause('equal-applied-hash')
     : hint;
+}
+
+export function causeWithoutTraces(facts: Facts, properties: readonly PropertyResult[]): Cause | undefined {
+  return causeOf({ ...facts, traces: undefined }, properties);
 }
 
 /** Infers the cause from the evidence of the failed properties alone, without the nodes' traces. */

@@ -1,5 +1,5 @@
 /** Compares the failed properties of a run with the user's expected failures. */
-import { hintFrom } from '../diagnosis/cause.ts';
+import { causeWithoutTraces } from '../diagnosis/cause.ts';
 import { evidenceMax, type Evidence } from '../property.ts';
 import { judge, type Judgement } from '../verdict.ts';
 import { compareFailures, isExpected, type ExpectedFailures, type Failure } from './expected-failures.ts';
@@ -25,7 +25,9 @@ export function withExpectedFailures(judgement: Judgement, list: ExpectedFailure
   const second = failedNames.size === 0 ? judgement : judge({ ...judgement.facts, accepts });
   // The traces may blame an accepted bug, which would be the wrong explanation of a new failure.
   const blamesAccepted = accepted.some(({ rule }) => rule !== undefined && rule === second.cause?.rule);
-  const remaining = blamesAccepted ? { ...second, cause: hintFrom(second.properties) } : second;
+  const remaining = blamesAccepted
+    ? { ...second, cause: causeWithoutTraces(second.facts, second.properties) }
+    : second;
   const isComplete = judgement.facts.phases.has('recover');
   const comparison = compareFailures(
     list,
