@@ -1,7 +1,4 @@
-/**
- * Executes a run for `test`, `replay` and `play`: creates its folder, shows its progress, and reports the
- * verdict.
- */
+/** Executes a run for `test` and `replay`: creates its folder, shows its progress, and reports the verdict. */
 import { resolve } from 'node:path';
 import type { BuiltNode } from '../cluster/choose-cluster.ts';
 import { requireSize } from '../cluster/cluster-size.ts';
@@ -14,9 +11,11 @@ import type { RunOutcome } from '../run/run.ts';
 import {
   openRun,
   withReproducer,
+  type ClusterEvidence,
   type OpenRun,
   type RunOptions as StageOptions,
 } from '../stages/cluster-stage.ts';
+import { exitCodeOf, type StageResult } from '../stages/result.ts';
 import { messageOf } from '../support/lab-error.ts';
 import { openExpectedFailures, type ExpectedFailuresOptions } from './expected-failures.ts';
 import { interruptSignal } from './interrupt.ts';
@@ -31,16 +30,24 @@ export interface ExecuteOptions
     ExpectedFailuresOptions,
     Pick<StageOptions, 'plan' | 'replayed' | 'diskFaultsOptional' | 'notes'> {
   /**
-   * Set for `play`: the faults come from the run's web page until Ctrl-C, instead of from the plan's
+   * Set for `--manual`: the faults come from the run's web page until Ctrl-C, instead of from the plan's
    * schedule.
    */
   readonly driver?: ManualDriver;
   /** Whether the summary is left out if the run passes. */
   readonly isQuietIfPassed?: boolean;
+  readonly onInterrupt?: () => void;
 }
 
 /** @returns the exit code */
 export async function executeRun(spec: NodeSpec, options: ExecuteOptions): Promise<number> {
+  return exitCodeOf(await runAndPrint(spec, options));
+}
+
+export async function runAndPrint(
+  spec: NodeSpec,
+  options: ExecuteOptions,
+): Promise<StageResult<ClusterEvidence>> {
   await requireSize(spec, options.plan.nodes.length);
   const expected = await openExpectedFailures(options);
   const out = await openStore(options.out);
@@ -56,13 +63,12 @@ export async function executeRun(spec: NodeSpec, options: ExecuteOptions): Promi
   // loop, so a handler could not run and Ctrl-C would seem to do nothing.
   interrupt[Symbol.dispose]();
   const checked = await run.finish(outcome, options.driver?.executedPlan());
-  if (!options.shrink) return await printRun(checked, { ...options, expected });
   using shrinking = interruptSignal();
   const signal = AbortSignal.any([interrupt.signal, shrinking.signal]);
-  return await printRun(await withReproducer(node, { ...context, signal }, checked), {
-    ...options,
-    expected,
-  });
+  const result = options.shrink ? await withReproducer(node, { ...context, signal }, checked) : checked;
+  await printRun(result, { ...options, expected });
+  if (signal.aborted) options.onInterrupt?.();
+  return result;
 }
 
 async function runWithProgress(
@@ -104,7 +110,7 @@ function finishOnInterrupt(driver: ManualDriver, signal: AbortSignal): AbortSign
   return new AbortController().signal;
 }
 
-/** Serves the run's live page, for `--open` and `play`. If that fails, the run continues without it. */
+/** Serves the run's live page, for `--open` and `--manual`. If that fails, the run continues without it. */
 async function showRun({ open, driver }: ExecuteOptions, out: string, { runId }: OpenRun): Promise<void> {
   if (!open && driver === undefined) return;
   try {

@@ -1,3 +1,4 @@
+/** `raft-lab test --manual`, and its hidden alias `play`. */
 import type { Command } from 'commander';
 import { ManualDriver } from '../run/manual-driver.ts';
 import { manualPlan } from '../formats/plan/generate/manual-plan.ts';
@@ -5,16 +6,19 @@ import { randomSeed } from '../formats/plan/generate/generate-plan.ts';
 import { planOptionsForAdapter } from '../cluster/adapters/load-adapter.ts';
 import { allowsSpares, defaultSizeOf } from '../cluster/cluster-size.ts';
 import { findNode } from '../prepare/find-node.ts';
+import { usage } from '../support/lab-error.ts';
 import { executeRun } from './execute-run.ts';
 import { clusterOption, numberOption, rateOption } from './option-values.ts';
 import { addFolderArgument, addRunOptions, type RunOptions } from './run-options.ts';
 
 interface PlayOptions extends RunOptions {
   readonly nodes?: number;
-  readonly rate: number;
+  readonly rate: number | undefined;
 }
 
 const nodesDefault = 5;
+const rateDefault = 20;
+const limits = { nodes: 9, rate: 1_000 };
 
 export function definePlay(command: Command, finish: (exitCode: number) => void): void {
   addFolderArgument(command)
@@ -23,18 +27,21 @@ export function definePlay(command: Command, finish: (exitCode: number) => void)
       numberOption(
         '--nodes <count>',
         `number of nodes; one more can be added later (default: ${nodesDefault})`,
-        [1, 9],
+        [1, limits.nodes],
       ),
     )
-    .addOption(rateOption(1_000, 20));
+    .addOption(rateOption(limits.rate, rateDefault));
   addRunOptions(command).action(async (folder: string | undefined, options: PlayOptions) =>
-    finish(await play({ ...options, folder })),
+    finish(await testManually({ ...options, folder })),
   );
 }
 
-async function play(options: PlayOptions): Promise<number> {
-  const { nodes, rate } = options;
-  const spec = await findNode(options, { command: 'play' });
+export async function testManually(options: PlayOptions): Promise<number> {
+  const { nodes, rate = rateDefault } = options;
+  for (const name of ['nodes', 'rate'] as const)
+    if ((options[name] ?? 0) > limits[name])
+      throw usage(`With --manual, --${name} takes at most ${limits[name]}, not ${options[name]}.`);
+  const spec = await findNode(options, { command: 'test --manual' });
   const plan = manualPlan({
     seed: randomSeed(),
     nodes: nodes ?? (await defaultSizeOf(spec, nodesDefault)),

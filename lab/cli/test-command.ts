@@ -1,5 +1,4 @@
 import { Option, type Command } from 'commander';
-import { worthwhileRuns } from '../check/notes/power-estimate.ts';
 import type { NodeSpec } from '../cluster/node-spec.ts';
 import { generatePlan, randomSeed, seedMax } from '../formats/plan/generate/generate-plan.ts';
 import { requestedPlan } from '../formats/plan/generate/requested-plan.ts';
@@ -7,11 +6,18 @@ import { generatedKinds, type FaultKind } from '../formats/plan/plan.ts';
 import { readPlanFile } from '../formats/plan/read-plan-file.ts';
 import { findNode } from '../prepare/find-node.ts';
 import { defaultRun, planRequest } from '../stages/random-runs.ts';
+import type { ClusterEvidence } from '../stages/cluster-stage.ts';
+import { exitCodeOf, type StageResult } from '../stages/result.ts';
+import { defaultSearchMs } from '../stages/search/budget.ts';
+import { searchRuns } from '../stages/search/search-runs.ts';
 import { usage } from '../support/lab-error.ts';
-import { executeRun } from './execute-run.ts';
+import { runAndPrint, type ExecuteOptions } from './execute-run.ts';
 import { addExpectedFailuresOptions } from './expected-failures.ts';
 import { logLine } from './log-line.ts';
-import { clusterOption, nemesisList, numberOption, rateOption } from './option-values.ts';
+import { clusterOption, durationOption, nemesisList, numberOption, rateOption } from './option-values.ts';
+import { testManually } from './play-command.ts';
+import { rejectFlags } from './reject-flags.ts';
+import { printRun } from './report.ts';
 import { addFolderArgument, addRunOptions, type RunOptions } from './run-options.ts';
 
 interface TestOptions extends RunOptions {
@@ -23,6 +29,9 @@ interface TestOptions extends RunOptions {
   readonly seed?: number;
   readonly plan?: string;
   readonly thorough: boolean;
+  /** The duration of the search, in milliseconds. */
+  readonly for?: number;
+  readonly manual: boolean;
   /** Whether `time` is the user's choice rather than the default. */
   readonly hasTimeOption: boolean;
 }
@@ -65,40 +74,85 @@ export function defineTest(command: Command, finish: (exitCode: number) => void)
       numberOption('--seed <number>', 'seed of the plan and the requests (default: random)', [0, seedMax]),
     )
     .option('--plan <file>', 'run this plan (YAML or JSON) instead of a random one')
-    .option('--thorough', 'repeat with new seeds while that is likely to find more bugs', false);
+    .option(
+      '--thorough',
+      `repeat with new seeds for ${defaultSearchMs.thorough / 60_000} minutes, until a run fails`,
+      false,
+    )
+    .addOption(
+      durationOption('--for <duration>', 'like --thorough, but for this long, such as 30m').implies({
+        thorough: true,
+      }),
+    )
+    .option('--manual', 'inject the faults yourself, from a web page, until Ctrl-C', false);
   addExpectedFailuresOptions(addRunOptions(command)).action(
     async (folder: string | undefined, options: Omit<TestOptions, 'hasTimeOption'>) =>
       finish(
-        await test({ ...options, folder, hasTimeOption: command.getOptionValueSource('time') !== 'default' }),
+        await test(command, {
+          ...options,
+          folder,
+          hasTimeOption: command.getOptionValueSource('time') !== 'default',
+        }),
       ),
   );
 }
 
-async function test(options: TestOptions): Promise<number> {
-  const spec = await findNode(options, { command: 'test' });
-  if (!options.thorough) return testOnce(spec, options);
-  if (options.plan !== undefined)
-    throw usage('--thorough generates a new plan for each run, so it cannot be combined with --plan.');
-  const runs = worthwhileRuns();
-  const firstSeed = options.seed ?? randomSeed();
-  for (let run = 1; run <= runs; run += 1) {
-    logLine(`Run ${run} of ${runs}`);
-    const seed = (firstSeed + run - 1) % (seedMax + 1);
-    // Open the browser only once. The page of the first run links to the others.
-    const open = options.open && run === 1;
-    // On a terminal, the summaries of passed runs would push a later failure off the screen.
-    const isQuietIfPassed = process.stdout.isTTY && run < runs;
-    const exitCode = await testOnce(spec, { ...options, seed, open, isQuietIfPassed });
-    if (exitCode !== 0) return exitCode;
+const planFlags = ['--time', '--concurrency', '--nemesis', '--seed', '--plan', '--thorough', '--for'];
+
+async function test(command: Command, options: TestOptions): Promise<number> {
+  if (options.manual) {
+    rejectFlags(command, planFlags, 'has no effect with --manual, which has no plan');
+    const rate = command.getOptionValueSource('rate') === 'default' ? undefined : options.rate;
+    return testManually({ ...options, rate });
   }
-  logLine(`${runs} runs passed. In our measurements (docs/power.md), further runs rarely find more bugs.`);
-  return 0;
+  if (options.thorough && options.plan !== undefined)
+    throw usage(
+      `${options.for === undefined ? '--thorough' : '--for'} generates a new plan for each run, so it cannot be combined with --plan.`,
+    );
+  const spec = await findNode(options, { command: 'test' });
+  return exitCodeOf(await (options.thorough ? search(spec, options) : testOnce(spec, options)));
+}
+
+/** Searches with the plans that the flags describe, and shows each run. */
+async function search(spec: NodeSpec, options: TestOptions): Promise<StageResult> {
+  const { seed: firstSeed = randomSeed(), for: ms = defaultSearchMs.thorough, json } = options;
+  const stop = new AbortController();
+  // On a terminal, the summaries of passed runs would push a later failure off the screen.
+  const isQuietIfPassed = process.stdout.isTTY && !json;
+  const shown: { runs: number; last?: StageResult<ClusterEvidence> } = { runs: 0 };
+  const result = await searchRuns({
+    ms,
+    firstSeed,
+    signal: stop.signal,
+    // A long --time alone may use up the default budget.
+    runsMin: options.for === undefined ? 2 : 1,
+    isEachRequired: true,
+    async runSeed(seed, leftMs) {
+      shown.runs += 1;
+      logLine(`Run ${shown.runs}, with ${Math.max(0, Math.round(leftMs / 1_000))} s of the search left`);
+      // Open the browser only once. The page of the first run links to the others.
+      const open = options.open && shown.runs === 1;
+      shown.last = await testOnce(spec, {
+        ...options,
+        seed,
+        open,
+        isQuietIfPassed,
+        onInterrupt: () => stop.abort(),
+      });
+      return shown.last;
+    },
+  });
+  if (result.evidence.run !== undefined) return result;
+  if (isQuietIfPassed && shown.last !== undefined) await printRun(shown.last, { json });
+  const next = (firstSeed + result.evidence.passed) % (seedMax + 1);
+  logLine(`The search has ended: ${result.summary}. A pass is no proof; to continue, use --seed ${next}.`);
+  return result;
 }
 
 async function testOnce(
   spec: NodeSpec,
-  options: TestOptions & { readonly isQuietIfPassed?: boolean },
-): Promise<number> {
+  options: TestOptions & Pick<ExecuteOptions, 'isQuietIfPassed' | 'onInterrupt'>,
+): Promise<StageResult<ClusterEvidence>> {
   const { nodes, rate, concurrency, nemesis, plan: file, seed = randomSeed() } = options;
   const isDefaultPlan = nemesis === generatedKinds && file === undefined;
   const { options: wanted, leftOut } = await planRequest(spec, {
@@ -117,5 +171,5 @@ async function testOnce(
   for (const note of notes) logLine(note);
   for (const { kinds, reason, remedy } of isDefaultPlan ? leftOut : [])
     notes.push(`The plan has no ${kinds.join(' and no ')}, because ${reason}. ${remedy}`);
-  return executeRun(spec, { ...options, plan, notes, diskFaultsOptional: isDefaultPlan });
+  return runAndPrint(spec, { ...options, plan, notes, diskFaultsOptional: isDefaultPlan });
 }
