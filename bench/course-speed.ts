@@ -1,6 +1,6 @@
 /**
  * `make bench-course`: measures how many virtual seconds the simulator runs per second of CPU time, for each
- * solution folder in the arguments. The runs are those of `sim --course`. The time includes compiling the
+ * solution folder in the arguments. The runs are those of the search. The time includes compiling the
  * WebAssembly module and checking the runs, but not Go's build. Writes `bench/results/course.json`, and
  * exits with code 1 if the median is below 20.
  */

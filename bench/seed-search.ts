@@ -1,5 +1,5 @@
 /**
- * Measures how soon `raft-lab sim --course` finds each of the rare bugs in examples/mit, and whether its report
+ * Measures how soon the search finds each of the rare bugs in examples/mit, and whether its report
  * leads to the right line. A search may use 120 s of CPU time, which is a minute on two cores; the build is not
  * counted. Exits with 1 unless nine in ten searches succeed for each bug. Each result is appended to a file, so
  * an interrupted benchmark resumes where it stopped.

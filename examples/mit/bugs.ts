@@ -107,7 +107,7 @@ const leadershipCheck =
 const appliesEntry = 'applyCh <- message';
 const sendsAppend = '.Call("Raft.AppendEntries"';
 
-/** Bugs that need a rare schedule of goroutines or messages. `raft-lab sim --course` must find each of them. */
+/** Bugs that need a rare schedule of goroutines or messages. The stage `search` must find each of them. */
 export const rareBugs = {
   /** A new goroutine builds its request with the current term, and does not check that the node still leads. */
   'goroutine-uses-current-term': {

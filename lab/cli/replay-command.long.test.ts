@@ -28,7 +28,9 @@ beforeAll(async () => {
 test.each([
   [['bug.json', '--keep-going'], /--keep-going.*bug\.json/],
   [['bug.json', '--no-shrink'], /--no-shrink.*bug\.json/],
-  [['bug.json', '--keep-going'], /--keep-going.*bug\.json/],
+  [['bug.json', '--shrink'], /--shrink.*bug\.json/],
+  [['a-run', '--shrink', '--json'], /--json.*--shrink/],
+  [['a-run', '--for', '1m'], /--for.*--shrink/],
   [['a-run', '--times', '2'], /--times.*a-run/],
   [['a-run', '--junit', 'junit.xml'], /--junit.*a-run/],
   [['bug.json', 'a-run'], /a-run.*reproducer/],

@@ -11,11 +11,12 @@ import { readStoredPlan } from '../formats/plan/read-plan-file.ts';
 import { addReproducerOptions, replayReproducers } from './replay-reproducers.ts';
 import { executeRun } from './execute-run.ts';
 import { labCommand } from '../support/lab-command.ts';
-import { readNodeRecord } from '../results/run-store/node-record.ts';
-import { recordedNode } from '../stages/recorded-node.ts';
+import { optionsNamed, rejectFlags } from './reject-flags.ts';
+import { recordedNode, recordOfRun } from '../stages/recorded-node.ts';
 import { openStore } from '../prepare/own-folders.ts';
-import { clusterKinds } from './option-values.ts';
+import { clusterKinds, durationOption } from './option-values.ts';
 import { addRunOptions, type RunOptions } from './run-options.ts';
+import { shrink, shrinkDefaults } from './shrink-command.ts';
 import { usage } from '../support/lab-error.ts';
 import {
   addExpectedFailuresOptions,
@@ -27,11 +28,15 @@ interface ReplayOptions extends RunOptions, ExpectedFailuresOptions {
   readonly times: number;
   readonly junit?: string;
   readonly verbose: boolean;
+  /** Set by `--shrink`. */
+  readonly writesReproducer?: boolean;
+  readonly for?: number;
 }
 
 /** `runFlags` apply only to replaying a stored run. `reproducerFlags` apply only to reproducer files. */
 const runFlags = ['--first-port', '--keep-going', '--no-shrink', '--open', '--json'];
 const reproducerFlags = ['--times', '--junit'];
+const verdictFlags = ['--expected-failures', '--update-expected-failures', '--verbose'];
 
 export function defineReplay(command: Command, finish: (exitCode: number) => void): void {
   command
@@ -49,11 +54,23 @@ export function defineReplay(command: Command, finish: (exitCode: number) => voi
   );
   for (const option of optionsNamed(command, runFlags)) option.helpGroup('Options for a run:');
   for (const option of optionsNamed(command, reproducerFlags)) option.helpGroup('Options for reproducers:');
+  const shrinkOption = new Option(
+    '--shrink',
+    `turn a failed run, or failed conformance tests, into a reproducer; --out names its file (default: ${shrinkDefaults.out})`,
+  );
+  // The name `shrink` belongs to --no-shrink.
+  shrinkOption.attributeName = () => 'writesReproducer';
+  command
+    .optionsGroup('Options for shrinking:')
+    .addOption(shrinkOption)
+    .addOption(durationOption('--for <duration>', 'with --shrink: how long to search (default: 2m)'));
 }
 
 type Paths = readonly [string, ...string[]];
 
 async function replay(command: Command, paths: Paths, options: ReplayOptions): Promise<number> {
+  if (options.writesReproducer === true) return shrinkFolder(command, paths, options);
+  rejectFlags(command, ['--for'], 'applies only with --shrink');
   const run = paths.find((path) => !isReproducer(path)) ?? (await referencedRun(paths[0]));
   if (run === undefined) {
     rejectFlags(command, runFlags, `applies only to a run, but ${paths[0]} is a reproducer file`);
@@ -67,6 +84,15 @@ async function replay(command: Command, paths: Paths, options: ReplayOptions): P
   return replayRun(run, options);
 }
 
+async function shrinkFolder(command: Command, paths: Paths, options: ReplayOptions): Promise<number> {
+  rejectFlags(command, [...runFlags, ...reproducerFlags, ...verdictFlags], 'has no effect with --shrink');
+  const folder = isReproducer(paths[0]) ? await referencedRun(paths[0]) : paths[0];
+  if (folder === undefined || paths.length > 1)
+    throw usage(`--shrink takes the folder of one failed run, such as store/latest, not ${paths.join(' ')}.`);
+  const { out = shrinkDefaults.out, for: timeLimit = shrinkDefaults.timeLimit } = options;
+  return shrink(folder, { ...options, out, timeLimit });
+}
+
 /**
  * Returns whether the path is a reproducer file rather than a run directory. If the path does not exist but
  * ends in `.json`, it is treated as a reproducer file. The user then gets an error about a missing file
@@ -76,24 +102,14 @@ function isReproducer(path: string): boolean {
   return existsSync(path) ? !statSync(path).isDirectory() : path.endsWith('.json');
 }
 
-function optionsNamed({ options }: Command, flags: readonly string[]): Option[] {
-  return options.filter(({ long = '' }) => flags.includes(long));
-}
-
-/** Throws a usage error if the user passed one of `flags`. */
-function rejectFlags(command: Command, flags: readonly string[], reason: string): void {
-  const given = optionsNamed(command, flags).find(
-    (option) => command.getOptionValueSource(option.attributeName()) === 'cli',
-  );
-  if (given !== undefined) throw usage(`${given.long} ${reason}. Remove the flag.`);
-}
-
 async function replayRun(path: string, options: ReplayOptions): Promise<number> {
   const run = directoryOf(path);
-  const record = await readNodeRecord(run);
+  if (!existsSync(join(run, 'plan.json')))
+    throw usage(`${run} is not a run directory: it has no plan.json. Specify one, such as store/latest.`);
+  const record = await recordOfRun(run, options);
   if (record?.simulated !== undefined && options.cluster === undefined) {
     const { program, env } = await recordedNode(run, record, options);
-    if (program.kind === 'course' || program.kind === 'reference') {
+    if (program.kind === 'reference' || (program.kind === 'course' && record.simulated.invariants !== true)) {
       // Loaded lazily, because the simulator is slow to load.
       const { replaySimulatedRun } = await import('./sim-search-run.ts');
       const choice =
@@ -125,7 +141,7 @@ function directoryOf(run: string): string {
 
 interface RecordedRun {
   readonly plan: Plan;
-  /** The nodes that each plan step targeted in the recorded run. */
+  /** The nodes that each fault targeted in the recorded run. */
   readonly pins: Pins;
   /** Whether the recorded run skipped its disk faults and was allowed to pass without them. */
   readonly diskFaultsOptional: boolean;
@@ -133,8 +149,6 @@ interface RecordedRun {
 
 async function readRecorded(run: string): Promise<RecordedRun> {
   const planFile = join(run, 'plan.json');
-  if (!existsSync(planFile))
-    throw usage(`${run} is not a run directory: it has no plan.json. Specify one, such as store/latest.`);
   const plan = await readStoredPlan(planFile);
   const { events, rest } = await readHistory(join(run, 'history.jsonl'));
   if (rest !== undefined)

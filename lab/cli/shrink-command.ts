@@ -1,3 +1,4 @@
+/** `raft-lab replay --shrink`, and its hidden alias `shrink`. */
 import { existsSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
@@ -23,20 +24,15 @@ import { buildNode } from '../prepare/build-node.ts';
 import { requireFakePeers, whyNoFakePeers } from '../stages/run-cases.ts';
 import { readHistory } from '../formats/history/read-history.ts';
 import { readStoredPlan } from '../formats/plan/read-plan-file.ts';
-import {
-  nodeRecord,
-  nodeRecordSchema,
-  readNodeRecord,
-  type NodeRecord,
-} from '../results/run-store/node-record.ts';
+import { nodeRecord, nodeRecordSchema, type NodeRecord } from '../results/run-store/node-record.ts';
 import { judgeStored } from '../results/run-store/stored-run.ts';
-import { replayCommand, labCommand } from '../support/lab-command.ts';
+import { replayCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
 import { openOutputFile } from '../support/open-output-file.ts';
 import { parseJson } from '../support/parse-json.ts';
 import { readText } from '../support/read-text.ts';
 import { crashPointSchema } from '../conformance/steps/steps.ts';
-import { recordedNode, recordedNotice } from '../stages/recorded-node.ts';
+import { recordedNode, recordedNotice, recordOfRun } from '../stages/recorded-node.ts';
 import { addFlagAlias } from './flag-alias.ts';
 import { interruptSignal } from './interrupt.ts';
 import { clusterOption, durationOption } from './option-values.ts';
@@ -51,6 +47,7 @@ interface ShrinkOptions extends NodeOptions {
   readonly timeLimit: number;
 }
 
+export const shrinkDefaults: ShrinkOptions = { out: 'my-bug.json', timeLimit: 120_000 };
 const noReproducerExitCode = 3;
 const suiteFile = 'rules.json';
 const suiteMebibytesMax = 64;
@@ -62,18 +59,22 @@ export function defineShrink(command: Command, finish: (exitCode: number) => voi
   );
   addAdapterOption(addNodeOptions(command, 'shrink it with'))
     .addOption(clusterOption())
-    .option('--out <file>', 'where to write the reproducer', 'my-bug.json')
+    .option('--out <file>', 'where to write the reproducer', shrinkDefaults.out)
     .addOption(
       durationOption('--time-limit <time>', 'stop searching after this time, such as 30s or 5m').default(
-        120_000,
+        shrinkDefaults.timeLimit,
         '2m',
       ),
     )
-    .action(async (run: string, options: ShrinkOptions) => {
-      const shrink = existsSync(join(run, suiteFile)) ? shrinkSuite : shrinkStoredRun;
-      finish(await shrink(run, options));
-    });
+    .action(async (run: string, options: ShrinkOptions) => finish(await shrink(run, options)));
   addFlagAlias(command, '--time-limit', '--for');
+}
+
+/** @returns the exit code */
+export function shrink(folder: string, options: ShrinkOptions): Promise<number> {
+  return existsSync(join(folder, suiteFile))
+    ? shrinkSuite(folder, options)
+    : shrinkStoredRun(folder, options);
 }
 
 async function shrinkStoredRun(run: string, options: ShrinkOptions): Promise<number> {
@@ -84,7 +85,7 @@ async function shrinkStoredRun(run: string, options: ShrinkOptions): Promise<num
   // Leave out the failures that the run's report lists as expected, so that the reproducer shows a new one.
   const stored = (await readStoredResults(folder))?.expectedFailures ?? undefined;
   const expected = stored && { file: stored.file, entries: stored.expected };
-  return searchWith(run, await readNodeRecord(folder), options, async (node, limits) => {
+  return searchWith(run, await recordOfRun(run, options), options, async (node, limits) => {
     const judgement = withExpectedFailures(await judgeStored({ plan, history }, folder), expected);
     return shrinkRun(failedRun(reportedJudgement(judgement)), node, limits);
   });
@@ -107,11 +108,11 @@ const suiteSchema = z.object({
   node: nodeRecordSchema.optional(),
 });
 
-/** Turns a failed test case in the results of `raft-lab rules` into a reproducer. */
+/** Turns a failed test case in the results of the conformance tests into a reproducer. */
 async function shrinkSuite(folder: string, options: ShrinkOptions): Promise<number> {
   const file = join(folder, suiteFile);
   const suite = suiteSchema.safeParse(parseJson(await readText(file, 'the test results', suiteMebibytesMax)));
-  if (!suite.success) throw usage(`${file} is not a result file of "${labCommand} rules".`);
+  if (!suite.success) throw usage(`${file} is not a result file of the conformance tests.`);
   const { answers, findings } = suite.data;
   const allFailed = answers.filter(({ outcome, isAdvice }) => outcome === 'broken' && !isAdvice);
   const names = findings?.flatMap(({ evidence, others }) => [evidence, ...others]);
@@ -186,7 +187,8 @@ async function report(
     ...(node !== undefined && { node }),
     steps: numberedSteps(describeSteps(reproducer.steps)),
     facts: [['reproducer', found]],
-    links: [['replay', replayCommand(out)]],
+    links: [],
+    replay: replayCommand(out),
   });
   return 0;
 }

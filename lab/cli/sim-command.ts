@@ -1,4 +1,4 @@
-/** `raft-lab sim`: tests the reference core or a student's code in the deterministic simulator. */
+/** The hidden alias `sim`: validates its released flags, and passes them to a stage. */
 import { availableParallelism } from 'node:os';
 import { Option, type Command } from 'commander';
 import { seedMax } from '../formats/plan/generate/generate-plan.ts';
@@ -52,7 +52,7 @@ export function defineSim(command: Command, finish: (exitCode: number) => void):
       false,
     )
     .option('--table <file>', 'write the results of --mutants, --power or --rules as a Markdown page')
-    .option('--figures <file>', 'write the results of --power as the JSON data that reports use')
+    .option('--figures <file>', 'write the results of --power as JSON')
     .addOption(numberOption('--nodes <count>', 'number of nodes', [1, 9], simDefaults.nodes))
     .addOption(
       numberOption(
@@ -93,7 +93,7 @@ export function defineSim(command: Command, finish: (exitCode: number) => void):
     )
     .option('--go-test <pattern>', "run the course's own tests that match, such as 3C, with each seed")
     .option('--no-stalls', 'never hold a goroutine')
-    .option('--no-shrink', 'do not search for the steps and stalls that a failure needs')
+    .option('--no-shrink', 'do not search for the faults and stalls that a failure needs')
     .action(async (folder: string | undefined, options: SimCommandOptions) =>
       finish(await sim(folder, options, command)),
     );
@@ -162,8 +162,10 @@ async function sim(
   // Loaded lazily, because the simulator is slow to load.
   if (course !== undefined) return simOfCourse({ ...options, course }, flags);
   rejectUnusedFlags(options);
-  if (options.seed !== undefined) return (await import('./sim-replay.ts')).replay(options, options.seed);
-  return (await import('./sim-campaign.ts')).campaign(options);
+  const { seed, mutants, power, rules, variants, mine } = options;
+  if (seed === undefined && (mutants || power || rules || variants || mine))
+    return (await import('./sim-measure.ts')).measure(options);
+  return (await import('./sim-reference.ts')).simReference(options);
 }
 
 /** Returns the folder of the raft.go to test, or undefined for the reference node. */
@@ -176,7 +178,7 @@ async function findCourse(
     return undefined;
   const spec = await findNode(
     { ...options, folder },
-    { command: 'sim', acceptsLaterLab: options.goTest !== undefined },
+    { command: 'verify', acceptsLaterLab: options.goTest !== undefined },
   );
   const { program } = spec;
   if (program.kind === 'course') return program.folder;
@@ -185,7 +187,7 @@ async function findCourse(
     [
       `${describeNode(spec)} cannot be simulated: the simulator runs only a raft.go for MIT's course or TinyKV.`,
       `  to test it under the same faults in real time:  ${commandFor('test', spec)}`,
-      `  to simulate the lab's reference node instead:   ${labCommand} sim --reference`,
+      `  to simulate the lab's reference node instead:   ${labCommand} verify --reference --stage search`,
     ].join('\n'),
   );
 }

@@ -1,4 +1,4 @@
-/** `raft-lab sim --course DIR --rules`: runs conformance test cases in virtual time, exactly as grading does. */
+/** The alias `sim --rules` on a raft.go: runs conformance test cases in virtual time, exactly as grading does. */
 import { join } from 'node:path';
 import { nodeSpec } from '../cluster/node-spec.ts';
 import { selectCases } from '../conformance/cases/all-cases.ts';

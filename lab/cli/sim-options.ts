@@ -1,8 +1,6 @@
-/** The options of `raft-lab sim`. */
-import { describeNode } from '../cluster/node-spec.ts';
+/** The options of the alias `sim`. */
 import type { FaultKind } from '../formats/plan/plan.ts';
-import { simDefaults, type SimRunOptions } from '../sim/sim-plan.ts';
-import { labCommand } from '../support/lab-command.ts';
+import type { SimRunOptions } from '../sim/sim-plan.ts';
 
 export interface SimCommandOptions {
   readonly seeds: number;
@@ -46,25 +44,4 @@ export const msPerSecond = 1_000;
 
 export function runOptions({ nodes, time, rate }: SimCommandOptions): Omit<SimRunOptions, 'seed'> {
   return { nodes, durationMs: time * msPerSecond, rate };
-}
-
-/** Names the reference node, with its mutant or variants, for a verdict. */
-export function describeReference({ mutant, variant }: SimCommandOptions): string {
-  return describeNode({ program: { kind: 'reference', mutant, variant } });
-}
-
-/** Returns the command that reproduces the run of one seed. */
-export function replayCommand(options: SimCommandOptions, seed: number): string {
-  const { mutant, variant } = options;
-  const flag = (name: string, value: number, defaultValue: number) =>
-    value === defaultValue ? [] : [`${name} ${value}`];
-  return [
-    `${labCommand} sim --seed ${seed}`,
-    ...((mutant ?? variant) === undefined ? ['--reference'] : []),
-    ...(mutant === undefined ? [] : [`--mutant ${mutant}`]),
-    ...(variant === undefined ? [] : [`--variant ${variant}`]),
-    ...flag('--nodes', options.nodes, simDefaults.nodes),
-    ...flag('--time', options.time, simDefaults.durationMs / msPerSecond),
-    ...flag('--rate', options.rate, simDefaults.rate),
-  ].join(' ');
 }

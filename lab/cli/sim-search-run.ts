@@ -1,18 +1,21 @@
 /** What the commands that search seeds or replay them share: the build, and the report of one run. */
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { CannotSimulate } from '../course/not-simulated.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { readStoredPlan } from '../formats/plan/read-plan-file.ts';
 import { changedNode } from '../sim/changed-node.ts';
 import { buildForSimulator, type BuiltCourse, type CourseChoice } from '../sim/course/build-for-simulator.ts';
-import { explainRun, type ExplainRunOptions } from '../sim/search/explain-run.ts';
 import type { Reference, SearchSubject } from '../sim/search/subject.ts';
-import { checkRun } from '../stages/check-run.ts';
+import { simulatedRunStage, type SimulatedRunOptions } from '../stages/search/simulated-run.ts';
+import type { StageContext } from '../stages/stage.ts';
+import { parseJson } from '../support/parse-json.ts';
 import { interruptSignal } from './interrupt.ts';
 import { logLine } from './log-line.ts';
 import { printRun } from './report.ts';
 
-type ReportOptions = ExplainRunOptions & { readonly json: boolean };
+type ReportOptions = SimulatedRunOptions & { readonly json: boolean };
 
 const onProgress = (text: string): void => logLine(text, 'progress');
 
@@ -37,26 +40,35 @@ export async function subjectOf(
 export async function replaySimulatedRun(
   directory: string,
   choice: CourseChoice | Reference,
-  options: Omit<ReportOptions, 'signal'>,
+  { out, expected, ...options }: ReportOptions & Pick<StageContext, 'out' | 'expected'>,
 ): Promise<number> {
-  const plan = await readStoredPlan(join(directory, 'plan.json'));
+  const plan = await readPlanAsWritten(join(directory, 'plan.json'));
   using interrupt = interruptSignal('stopping');
   const { signal } = interrupt;
-  return await reportSimulatedRun(await subjectOf(choice, signal), plan, {
+  const subject = await subjectOf(choice, signal);
+  return await reportSimulatedRun(subject, { out, expected, signal, logLine }, plan, {
     ...options,
     keepsPlan: true,
-    signal,
   });
 }
 
-/** Runs a plan, explains a failure, and returns the exit code. */
+/** Keeps the order of the fields, which validation changes. The history quotes them, and the digest covers its text. */
+async function readPlanAsWritten(file: string): Promise<Plan> {
+  const plan = await readStoredPlan(file);
+  const written = parseJson(await readFile(file, 'utf8'));
+  return isDeepStrictEqual(written, plan) ? (written as Plan) : plan;
+}
+
+/** Runs a plan, prints its verdict, and returns the exit code. */
 export async function reportSimulatedRun(
   subject: SearchSubject,
+  context: StageContext,
   plan: Plan,
-  options: ReportOptions,
+  { json, ...options }: ReportOptions,
 ): Promise<number> {
-  const { expected, json } = options;
-  const { run, info } = await explainRun(subject, plan, { ...options, onProgress });
-  logLine(`seed ${plan.seed}, digest ${run.digest}: ${run.judgement.verdict}`);
-  return await printRun(await checkRun(run, info, { expected, logLine }, run.judgement), { json, expected });
+  const stage = await simulatedRunStage(subject, { ...context, onProgress }, plan, {
+    ...options,
+    onDigest: logLine,
+  });
+  return printRun(stage, { json, expected: context.expected });
 }

@@ -1,4 +1,4 @@
-/** The stage `simulation` on the reference node, end to end. */
+/** The stage `search` on the reference node, end to end. */
 import { expect, test } from '@jest/globals';
 import type { Plan } from '../formats/plan/plan.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';

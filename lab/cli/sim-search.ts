@@ -1,17 +1,19 @@
-/** `raft-lab sim --course` and `--black-box`: searches for a seed that makes the node fail, or runs one seed or plan. */
+/** The alias `sim` on a raft.go, or with `--black-box`: the stage `search`, or one of its runs. */
 import { readPlanFile } from '../formats/plan/read-plan-file.ts';
 import { generatedKinds } from '../formats/plan/plan.ts';
 import { openStore } from '../prepare/own-folders.ts';
 import { courseKinds } from '../sim/course/course-plan.ts';
 import { searchPlan } from '../sim/search/search-seed.ts';
-import { programOf, searchCommand, type SearchProgram } from '../sim/search/subject.ts';
-import { searchSeeds, type SearchResult } from '../sim/campaign/search-seeds.ts';
-import { flag } from '../support/lab-command.ts';
-import { usage } from '../support/lab-error.ts';
-import { inconclusiveExitCode } from './exit-codes.ts';
+import { programOf, type SearchSubject } from '../sim/search/subject.ts';
+import { exitCodeOf, inconclusiveStage } from '../stages/result.ts';
+import type { SearchResult } from '../stages/search/tally.ts';
+import { searchInVirtualTime } from '../stages/search/virtual-search.ts';
+import type { StageContext } from '../stages/stage.ts';
+import { LabError, usage } from '../support/lab-error.ts';
 import { interruptSignal } from './interrupt.ts';
 import { logLine } from './log-line.ts';
 import { progressLine } from './progress-line.ts';
+import { printRun } from './report.ts';
 import { reportSimulatedRun, subjectOf } from './sim-search-run.ts';
 import { msPerSecond, type SimCommandOptions } from './sim-options.ts';
 
@@ -23,7 +25,7 @@ const searchMsDefault = 60_000;
 export async function simSearch(options: SimCommandOptions, given: GivenFlags): Promise<number> {
   rejectUnusedFlags(given);
   const shape = planShape(options, given);
-  const { seed, plan: file, course, mutant, variant } = options;
+  const { seed, plan: file, firstSeed, course, mutant, variant, json } = options;
   const out = await openStore(given.has('--out') ? options.out : undefined);
   using interrupt = interruptSignal('stopping');
   const { signal } = interrupt;
@@ -31,44 +33,24 @@ export async function simSearch(options: SimCommandOptions, given: GivenFlags): 
     course === undefined ? { kind: 'reference', mutant, variant } : { ...options, course },
     signal,
   );
-  const program = programOf(subject);
-  const generated = (seed: number) => searchPlan(program, { ...shape, seed });
-  const plan =
-    file === undefined ? undefined : await readPlanFile(file, generated(seed ?? options.firstSeed));
-  const command = [searchCommand(subject), ...runFlags(options, given)].join(' ');
-  if (plan !== undefined || seed !== undefined) {
-    const replay = [command, ...flag('--plan', file), ...flag('--seed', seed?.toString())].join(' ');
-    return await reportSimulatedRun(subject, plan ?? generated(seed ?? 0), {
-      ...options,
-      keepsPlan: plan !== undefined,
-      out,
-      replay,
-      signal,
-    });
+  const context = { out, signal, logLine };
+  if (file !== undefined || seed !== undefined) {
+    const generated = searchPlan(programOf(subject), { ...shape, seed: seed ?? firstSeed });
+    const plan = file === undefined ? generated : await readPlanFile(file, generated);
+    return await reportSimulatedRun(subject, context, plan, { ...options, keepsPlan: file !== undefined });
   }
-  const { worst, info } = await search(program, options, given, signal);
-  const next = `--first-seed ${info.firstSeed + info.runs}`;
-  if (worst === undefined || (signal.aborted && worst.verdict !== 'fail')) {
-    logLine(
-      `The search was interrupted after ${info.runs} runs, and none had failed. To continue it, add ${next}.`,
-    );
-    return inconclusiveExitCode;
-  }
-  const totals = `${info.runs - info.inconclusive} seeds passed and ${info.inconclusive} were inconclusive`;
-  const notes =
-    worst.verdict === 'fail'
-      ? []
-      : [`${totals}. This report shows seed ${worst.seed}. To try more seeds, add ${next}.`];
-  const replay = `${command} --seed ${worst.seed}`;
-  return await reportSimulatedRun(subject, generated(worst.seed), {
-    ...options,
-    out,
-    replay,
-    signal,
-    notes,
-    search: info,
-    first: worst,
-  });
+  const result = await search(subject, context, options, given);
+  if (result?.evidence.run !== undefined)
+    return await printRun({ ...result, evidence: result.evidence.run }, { json });
+  const runs = result?.evidence.passed;
+  const next = runs === undefined ? '' : ` To continue it, add --first-seed ${firstSeed + runs}.`;
+  const stopped = inconclusiveStage(
+    'seeds',
+    'node',
+    `The search was interrupted, and no run had failed.${next}`,
+  );
+  logLine(stopped.summary);
+  return exitCodeOf(stopped);
 }
 
 function rejectUnusedFlags(given: GivenFlags): void {
@@ -100,50 +82,33 @@ function planShape({ nodes, time, rate, nemesis, course }: SimCommandOptions, gi
   };
 }
 
-/** Returns the flags that determine a run, except for its seed and its plan. */
-function runFlags(options: SimCommandOptions, given: GivenFlags): string[] {
-  const { nemesis, stalls, reliable } = options;
-  const numbers = (['nodes', 'time', 'rate'] as const).filter((name) => given.has(`--${name}`));
-  return [
-    ...numbers.map((name) => `--${name} ${options[name]}`),
-    ...(nemesis === undefined || nemesis === generatedKinds
-      ? []
-      : [`--nemesis ${nemesis.join(',') || 'none'}`]),
-    ...(stalls ? [] : [reliable === true ? '--reliable' : '--no-stalls']),
-  ];
-}
-
+/** After Ctrl-C, the result is undefined or has no run, unless a seed has failed. */
 async function search(
-  program: SearchProgram,
+  subject: SearchSubject,
+  context: StageContext,
   options: SimCommandOptions,
   given: GivenFlags,
-  signal: AbortSignal,
-): Promise<SearchResult> {
-  const { firstSeed, workers } = options;
-  const limitMs = options.for ?? (given.has('--seeds') ? Infinity : searchMsDefault);
+): Promise<SearchResult | undefined> {
   const seeds = given.has('--seeds') ? options.seeds : undefined;
-  const beganMs = performance.now();
-  const elapsedMs = (): number => performance.now() - beganMs;
-  const done = { runs: 0, virtualSeconds: 0 };
-  const progress = (): string => {
-    const limit = limitMs === Infinity ? '' : ` of ${limitMs / msPerSecond}`;
-    const time = `${Math.round(elapsedMs() / msPerSecond)}${limit} s`;
-    return `Searching from seed ${firstSeed}: ${time}, ${done.runs} runs, ${Math.round(done.virtualSeconds)} virtual seconds`;
-  };
-  using _ = progressLine(progress);
-  const result = await searchSeeds(program, {
-    ...planShape(options, given),
-    firstSeed,
+  const ms = options.for ?? (seeds === undefined ? searchMsDefault : Infinity);
+  const settings = {
+    ...options,
+    ms,
     seeds,
-    workers,
-    signal,
-    stalls: options.stalls ? 'all' : 'none',
-    isTimeUp: () => elapsedMs() >= limitMs,
-    onRun({ virtualSeconds }) {
-      done.runs += 1;
-      done.virtualSeconds += virtualSeconds;
-    },
-  });
-  logLine(progress());
-  return result;
+    shape: planShape(options, given),
+    storesPass: true,
+    onDigest: logLine,
+  };
+  let progress = '0 seeds';
+  using _ = progressLine(() => `Searching from seed ${options.firstSeed}: ${progress}`);
+  try {
+    return await searchInVirtualTime(
+      subject,
+      { ...context, onProgress: (text) => (progress = text) },
+      settings,
+    );
+  } catch (error) {
+    if (error instanceof LabError && error.code === 'interrupted') return undefined;
+    throw error;
+  }
 }

@@ -1,5 +1,5 @@
 /**
- * `raft-lab sim` end to end: a failing seed prints a command that reproduces the same run in another process.
+ * The alias `sim` end to end: a failing seed prints a command that reproduces the same run in another process.
  */
 import { execFile } from 'node:child_process';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
@@ -42,14 +42,13 @@ test(
     ) as CampaignResult;
     const [failure] = failures;
     if (failure === undefined) throw new Error('no run failed');
-    const { seed, property, message, digest, replay } = failure;
-    expect(replay).toBe(`raft-lab sim --seed ${seed} --mutant commits-what-anyone-holds --time 12 --rate 40`);
-    expect(campaign.stderr).toContain(`${replay}\n`);
-    expect(campaign.stdout).toMatch(new RegExp(`^FAIL [^]* ${replay}\n[^]*report\\.html\n$`, 'm'));
+    const { seed, property, digest, replay } = failure;
+    expect(replay).toBe(`raft-lab replay store/sim-latest/seed-${seed}`);
+    expect(campaign.stdout).toMatch(/^FAIL [^]* raft-lab replay store\/[^]*report\.html\n$/m);
 
     const again = await raftLab(replay.split(' ').slice(1));
     expect(again.exitCode).toBe(1);
-    expect(again.stderr).toContain(`seed ${seed}, digest ${digest}: ${property}: ${message}\n`);
+    expect(again.stderr).toContain(`seed ${seed}, digest ${digest}: fail\n`);
     const results = JSON.parse(await readFile(join(directory, 'store/latest/results.json'), 'utf8')) as {
       readonly properties: readonly { readonly name: string; readonly verdict: string }[];
     };
@@ -62,10 +61,11 @@ test(
 );
 
 test(
-  'a passing seed has the same digest in every process',
+  'a passing seed has the same digest in its replay',
   async () => {
     const args = ['sim', '--seed', '3', '--time', '12', '--rate', '40'];
-    const [once, again] = await Promise.all([raftLab(args), raftLab(args)]);
+    const once = await raftLab(args);
+    const again = await raftLab(['replay', 'store/latest']);
     expect(once.exitCode).toBe(0);
     expect(once.stderr).toMatch(/seed 3, digest [0-9a-f]{16}: pass\n/);
     expect(again.stderr).toBe(once.stderr);
@@ -89,7 +89,7 @@ test(
       exitCode: 64,
       stderr: expect.stringMatching(/my-raft[^]*raft-lab test/),
     });
-    expect(asked).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('sim --seed 3 --reference') });
+    expect(asked).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('raft-lab replay store/') });
   },
   limitMs,
 );

@@ -1,6 +1,6 @@
 /**
  * Coverage counters, one for each kind of event. If a counter stays at zero in all simulated runs, that kind
- * of event was not tested. The names appear as keys in the output of `raft-lab sim --json`.
+ * of event was not tested. The names appear as keys in `sim-latest.json`.
  */
 export const counterNames = [
   'operationsBegun',

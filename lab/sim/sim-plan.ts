@@ -5,7 +5,13 @@
 import { forkSeed, seededRandom } from '@raft-lab/workloads';
 import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
 import { generatedKinds, type Plan } from '../formats/plan/plan.ts';
-import { generateConditions, realConditions, type Conditions } from './world/conditions.ts';
+import { generateConditions, realConditions } from './world/conditions.ts';
+import type { SimOptions } from './world/sim-cluster.ts';
+
+/** A plan, and the simulated machines on which it runs. */
+export interface SimSetup extends Pick<SimOptions, 'conditions' | 'timingSkipped' | 'usesRpc'> {
+  readonly plan: Plan;
+}
 
 export interface SimRunOptions {
   readonly seed: number;
@@ -50,10 +56,14 @@ const rateFactors = [1, 1, 1, 1, 4] as const;
  */
 const faultChance = 0.7;
 
-export function generateSimRun({ seed, nodes, durationMs, rate, blackBox, schedule }: SimRunOptions): {
-  readonly plan: Plan;
-  readonly conditions: Conditions;
-} {
+export function generateSimRun({
+  seed,
+  nodes,
+  durationMs,
+  rate,
+  blackBox,
+  schedule,
+}: SimRunOptions): SimSetup {
   if (blackBox === true) {
     const plan = generatePlan({ seed, nodes, durationMs, kinds: generatedKinds, rate });
     return {
@@ -92,6 +102,33 @@ export function generateSimRun({ seed, nodes, durationMs, rate, blackBox, schedu
       // A single run is not required to cover any particular situation. Coverage is checked over all seeds
       // together, with the counters in `counters.ts`.
       coverage: [],
+    },
+  };
+}
+
+/** Returns the setup in which the search runs a plan. Its triggered faults need the nodes' RPCs. */
+export function searchSetup(plan: Plan): SimSetup {
+  return { plan, usesRpc: true, ...environmentOf(plan.seed) };
+}
+
+/** Some seeds have no faults but those of their plan, so that speed and traffic are checked too. */
+function environmentOf(seed: number): Omit<SimSetup, 'plan'> {
+  const generated = generateConditions(seed);
+  const random = seededRandom(forkSeed(seed, 'environment'));
+  if (random.chance(1 / 4)) return { conditions: { ...realConditions, startMs: generated.startMs } };
+  return {
+    conditions: {
+      ...generated,
+      // Slow links make candidates compete, and quick starts let old messages reach the next incarnation.
+      ...(random.chance(1 / 3) && { network: { ...generated.network, reordered: 0.8, extraDelayMsMax: 20 } }),
+      ...(random.chance(1 / 2) && { startMs: [1, 10] }),
+      // Only the plan changes the membership, so that the checks know which nodes form a majority.
+      churnEveryMs: null,
+      wipeEveryMs: null,
+    },
+    timingSkipped: {
+      reason: 'the simulator slowed disks or lost messages, so a correct node can be slow or resend data',
+      remedy: 'Other seeds check this.',
     },
   };
 }

@@ -1,9 +1,5 @@
-/**
- * Tests that simulated runs are deterministic, that the reference node passes, and that a campaign reports a
- * mutant.
- */
+/** Tests that simulated runs are deterministic, and that the reference node passes. */
 import { describe, expect, test } from '@jest/globals';
-import { runCampaign } from './campaign/campaign.ts';
 import { simulate } from './sim-run.ts';
 
 const short = { nodes: 5, durationMs: 12_000, rate: 40 };
@@ -33,44 +29,6 @@ describe('a run in virtual time', () => {
         expect(outcome.counts.elections).toBeGreaterThan(0);
         expect(outcome.virtualSeconds).toBeGreaterThan(12);
       }
-    },
-    limitMs,
-  );
-});
-
-describe('a campaign', () => {
-  const options = {
-    ...short,
-    firstSeed: 1,
-    seeds: 3,
-    workers: 1,
-    signal: new AbortController().signal,
-    logLine: () => undefined,
-  };
-  const replay = (seed: number) => `again ${seed}`;
-
-  test(
-    'sums the counters of its runs, and is inconclusive if any stays at zero',
-    async () => {
-      const result = await runCampaign({ ...options, mutant: undefined }, replay);
-      expect(result).toMatchObject({ runs: 3, failed: 0, undecided: 0, failures: [] });
-      expect(result.counters.operationsAnswered).toBeGreaterThan(300);
-      // Three short runs cannot cover every kind of event.
-      expect(result.neverSeen).not.toEqual([]);
-      expect(result.exitCode).toBe(3);
-    },
-    limitMs,
-  );
-
-  test(
-    'fails if a run fails, and gives the replay command',
-    async () => {
-      const result = await runCampaign({ ...options, mutant: 'commits-what-anyone-holds' }, replay);
-      expect(result.exitCode).toBe(1);
-      expect(result.failed).toBeGreaterThan(0);
-      const [failure] = result.failures;
-      expect(failure?.replay).toBe(`again ${failure?.seed ?? NaN}`);
-      expect(failure?.message).not.toBe('');
     },
     limitMs,
   );

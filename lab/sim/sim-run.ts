@@ -1,10 +1,11 @@
 /**
- * Runs one seed in the simulator and returns its verdict. The test runner and the checks are the same as for
- * a real cluster.
+ * Runs a plan on the reference node in virtual time. The test runner and the checks are the same as for a
+ * real cluster.
  */
 import { LabError } from '../support/lab-error.ts';
 import type { HistoryEvent, NodeId } from '../formats/history/history.ts';
 import type { TraceEvent, TraceLine } from '../formats/history/trace.ts';
+import type { MessageLine } from '../formats/history/messages.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { isClientEvent } from '../formats/history/operations.ts';
 import { run } from '../run/run.ts';
@@ -17,7 +18,7 @@ import { SimCluster } from './world/sim-cluster.ts';
 import type { WorldListener } from './world/world-event.ts';
 import { SimMessageCapture } from './sim-message-capture.ts';
 import { RunDigest } from './run-digest.ts';
-import { generateSimRun, type SimRunOptions } from './sim-plan.ts';
+import { generateSimRun, type SimRunOptions, type SimSetup } from './sim-plan.ts';
 
 /** The first property or invariant that failed or was inconclusive. */
 export interface FirstFinding {
@@ -44,44 +45,60 @@ export interface SimOutcome {
   readonly digest: string;
   readonly plan: Plan;
   readonly history: readonly HistoryEvent[];
+  /** The messages that were checked. */
+  readonly messages: readonly MessageLine[];
+}
+
+/** What watches a run besides the checks that any node gets. */
+interface Observers {
+  /** Checks the nodes' internal state after every event. A violation fails the run, or is only an event of the cluster. */
+  readonly invariants?: 'fail' | 'emit' | undefined;
+  /** Whether the nodes print trace lines, which are then checked too. */
+  readonly traced?: boolean | undefined;
+  /** Whether messages are captured and checked. Those of nodes that use RPCs always are. */
+  readonly captured?: boolean | undefined;
+  /** Whether an exception in a node is seen only as an exit, like that of a process, and ends the run. */
+  readonly stopsAtExit?: boolean;
+  /** Called before the run starts. It can observe or drive the cluster, and end the run with `stop`. */
+  readonly onCluster?: ((cluster: SimCluster, stop: () => void) => void) | undefined;
+  readonly signal?: AbortSignal | undefined;
 }
 
 const nsPerSecond = 1e9;
 
-/**
- * @param onCluster called before the run starts. It can observe or drive the cluster, and end the run with
- * `stop`.
- */
-export async function simulate(
+/** Runs the plan that a seed stands for in the playground and in the tables of mutants. */
+export function simulate(
   options: SimRunOptions,
   mutant?: Mutant,
-  onCluster?: (cluster: SimCluster, stop: () => void) => void,
+  onCluster?: Observers['onCluster'],
 ): Promise<SimOutcome> {
-  const { plan, conditions } = generateSimRun(options);
+  const { blackBox, keepGoing, traced, captured } = options;
+  const usual = blackBox === true ? undefined : 'fail';
+  const invariants = keepGoing === true ? 'emit' : usual;
+  return simulateReference(mutant, generateSimRun(options), { invariants, traced, captured, onCluster });
+}
+
+export async function simulateReference(
+  mutant: Mutant | undefined,
+  { plan, ...machines }: SimSetup,
+  { invariants, traced = false, captured = false, stopsAtExit = false, onCluster, signal }: Observers = {},
+): Promise<SimOutcome> {
   const { seed } = plan;
   await using cluster = new SimCluster({
     ...plan,
-    conditions,
-    checksInvariants: options.blackBox !== true || options.keepGoing === true,
-    keepGoing: options.keepGoing === true,
-    isTraced: options.traced === true,
+    ...machines,
+    checksInvariants: invariants !== undefined,
+    keepGoing: invariants === 'emit',
+    isTraced: traced,
     mutant,
   });
   const { counts } = cluster;
   const digest = new RunDigest();
   cluster.onEvent((event, atNs) => digest.event(event, atNs));
   const traces = new Map<NodeId, TraceEvent[]>();
-  const recordTrace: WorldListener = (event, timeNs) => {
-    if (event.kind !== 'trace') return;
-    const trace = traces.get(event.node) ?? [];
-    traces.set(event.node, trace);
-    // A real process would print these trace lines as JSON. Here the objects are passed on without being
-    // serialized.
-    for (const line of event.lines) trace.push({ line: line as TraceLine, at: trace.length + 1, timeNs });
-  };
-  if (options.traced === true) cluster.onEvent(recordTrace);
+  if (traced) cluster.onEvent(traceRecorder(traces));
   const capture = new SimMessageCapture();
-  if (options.captured === true) cluster.onEvent((event, atNs) => capture.see(event, atNs));
+  if (captured) cluster.onEvent((event, atNs) => capture.see(event, atNs));
   const stopping = new AbortController();
   onCluster?.(cluster, () => stopping.abort());
   const { history, failure } = await run({
@@ -89,15 +106,19 @@ export async function simulate(
     createCluster: () => Promise.resolve(cluster),
     clusterOptions: simClusterOptions,
     openHistory: () => ({ append: (line) => digest.text(line), close: () => Promise.resolve() }),
-    signal: stopping.signal,
-    onEvent: (event) => count(event, counts),
+    signal: signal === undefined ? stopping.signal : AbortSignal.any([signal, stopping.signal]),
+    onEvent(event) {
+      count(event, counts);
+      if (stopsAtExit && event.f === 'exit') stopping.abort();
+    },
     virtualClock: cluster.clock,
   });
-  const { violation } = cluster;
+  const violation = stopsAtExit ? undefined : cluster.violation;
   // Report an invariant violation in preference to an error of the test runner. The runner may have failed
   // only because the violation crashed a node.
   if (failure !== undefined && violation === undefined) throw failure;
-  const judgement = judge({ plan, history, traces, messages: capture.passed, simViolation: violation });
+  const messages = machines.usesRpc === true ? cluster.messages : capture.passed;
+  const judgement = judge({ plan, history, traces, messages, simViolation: violation });
   const { verdict, exitCode } = judgement;
   const virtualSeconds = cluster.clock.nowNs() / nsPerSecond;
   return {
@@ -118,6 +139,17 @@ export async function simulate(
     digest: digest.hash,
     plan,
     history,
+    messages,
+  };
+}
+
+function traceRecorder(traces: Map<NodeId, TraceEvent[]>): WorldListener {
+  return (event, timeNs) => {
+    if (event.kind !== 'trace') return;
+    const trace = traces.get(event.node) ?? [];
+    traces.set(event.node, trace);
+    // A real process would print these lines as JSON. Here the objects are passed on without being serialized.
+    for (const line of event.lines) trace.push({ line: line as TraceLine, at: trace.length + 1, timeNs });
   };
 }
 

@@ -3,12 +3,13 @@ import { expect, test } from '@jest/globals';
 import { isolate } from '../formats/plan/generate/fault-template.ts';
 import { generateTriggeredPlan } from '../formats/plan/generate/triggered-plan.ts';
 import type { Step } from '../formats/plan/plan.ts';
-import { simulateReference } from './search/simulate-reference.ts';
+import { searchSetup } from './sim-plan.ts';
+import { simulateReference } from './sim-run.ts';
 
 async function runWith(...steps: readonly Omit<Step, 'id' | 'afterMs'>[]) {
   const schedule = steps.map((step, i): Step => ({ id: `s${i + 1}`, afterMs: 0, ...step }));
   const plan = { ...generateTriggeredPlan({ seed: 1, features: [], nodes: 3, durationMs: 3_000 }), schedule };
-  const { history } = await simulateReference(undefined, { plan });
+  const { history } = await simulateReference(undefined, searchSetup(plan));
   return (step: string, stage: string) =>
     history
       .filter((event) => event.process === 'nemesis')

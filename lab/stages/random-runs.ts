@@ -9,7 +9,7 @@ import { allowsSpares, defaultSizeOf } from '../cluster/cluster-size.ts';
 import type { NodeSpec } from '../cluster/node-spec.ts';
 import { randomSeed, type PlanOptions } from '../formats/plan/generate/generate-plan.ts';
 import { requestedPlan } from '../formats/plan/generate/requested-plan.ts';
-import { generatedKinds, type FaultKind } from '../formats/plan/plan.ts';
+import { generatedKinds, kindsWhere, type FaultKind } from '../formats/plan/plan.ts';
 import { phaseLabels, Progress } from '../run/progress.ts';
 import type { Skip } from '../support/check-outcome.ts';
 import { labCommand } from '../support/lab-command.ts';
@@ -63,7 +63,7 @@ async function impossibleFaults(spec: NodeSpec): Promise<Omission[]> {
   return [
     isYamlAdapter(spec.adapter)
       ? {
-          kinds: ['membership', 'transfer', 'snapshot'],
+          kinds: kindsWhere(({ affects, feature }) => affects === 'requests' && feature !== null),
           reason: 'a YAML adapter has no administrative operations',
           remedy: 'An adapter in TypeScript can add them (docs/adapter.md).',
         }

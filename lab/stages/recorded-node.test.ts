@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import type { NodeOptions } from '../cluster/node-spec.ts';
 import { nodeRecord, type NodeRecord } from '../results/run-store/node-record.ts';
-import { recordedNode } from './recorded-node.ts';
+import { recordedNode, recordOfRun } from './recorded-node.ts';
 import { commandNode } from './testdata/nodes.ts';
 
 const record: NodeRecord = { ...nodeRecord(commandNode('./old')), speaks: 'etcd', env: { A: '1', B: '2' } };
@@ -33,6 +33,19 @@ test('a project is built again, or started as it was if its manifest is gone', a
   });
   await rm(project, { recursive: true });
   expect((await recordedNode('run', { ...record, project }, {})).program).toMatchObject(running('./old'));
+});
+
+test('a simulated run of an earlier release is about the mutant in its results', async () => {
+  const run = join(import.meta.dirname, '../../compat/testdata/d14cd4e/runs/sim-stale-read');
+  expect(await recordOfRun(run, {})).toMatchObject({
+    node: { mutant: 'early-ack' },
+    simulated: { invariants: true },
+  });
+});
+
+test('any other run without a record needs options that name its node', async () => {
+  await expect(recordOfRun('no-record', {})).rejects.toMatchObject({ code: 'usage' });
+  expect(await recordOfRun('no-record', { cmd: './mine' })).toBeUndefined();
 });
 
 test('a secret has to be passed again', async () => {

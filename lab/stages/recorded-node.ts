@@ -13,8 +13,9 @@ import {
 import { nodeOfAdapter } from '../prepare/adapter-program.ts';
 import { manifestName } from '../prepare/file-names.ts';
 import { findNode } from '../prepare/find-node.ts';
-import { recordedSpec, type NodeRecord } from '../results/run-store/node-record.ts';
-import { usage } from '../support/lab-error.ts';
+import { readNodeRecord, recordedSpec, type NodeRecord } from '../results/run-store/node-record.ts';
+import { readStoredResults } from '../results/run-store/stored-results.ts';
+import { usage, type LabError } from '../support/lab-error.ts';
 import { shellWord } from '../support/shell-word.ts';
 
 /** The value of `--adapter` that turns off the recorded adapter. */
@@ -62,10 +63,45 @@ export async function recordedNode(
   return nodeSpec({ ...recorded, ...overrides, hint });
 }
 
+/**
+ * Returns the record of a stored run, or undefined if it has none and the options name the node. Unlike a reproducer,
+ * a run is about one node, so a project in the current folder never stands in for it.
+ */
+export async function recordOfRun(run: string, given: NodeOptions): Promise<NodeRecord | undefined> {
+  const record = (await readNodeRecord(run)) ?? (await formerSimulatedRecord(run));
+  if (record !== undefined || namesProgram(given)) return record;
+  if (
+    given.adapter !== noAdapter &&
+    given.adapter !== undefined &&
+    (await nodeOfAdapter(given)) !== undefined
+  )
+    return undefined;
+  throw notRecorded(run);
+}
+
+/** Earlier releases named the simulated reference node only in `results.json`. */
+async function formerSimulatedRecord(run: string): Promise<NodeRecord | undefined> {
+  const { cluster, node = '', replay } = (await readStoredResults(run)) ?? {};
+  if (cluster !== 'sim' || !node.startsWith('reference-core') || typeof replay !== 'string') return undefined;
+  const [mutant, variant] = [/ --mutant (\S+)/, / --variant (\S+)/].map((flag) => flag.exec(replay)?.[1]);
+  return {
+    version: 1,
+    cluster: 'process',
+    node: { kind: 'reference', mutant, variant },
+    simulated: { stalls: false, invariants: true },
+    env: {},
+    withheld: [],
+  };
+}
+
 async function nodeInThisFolder(from: string, options: NodeOptions): Promise<NodeSpec> {
   const spec = await findNode(options);
   if (spec.program.kind !== 'reference') return spec;
-  throw usage(
+  throw notRecorded(from);
+}
+
+function notRecorded(from: string): LabError {
+  return usage(
     `${from} does not record which node it tested. Specify the node with --cmd, --course, --image or --mutant.`,
   );
 }

@@ -1,7 +1,6 @@
 import { beforeAll, expect, jest, test } from '@jest/globals';
 import type { Plan } from '../../formats/plan/plan.ts';
-import { searchPlan, simulatePlan } from '../../sim/search/search-seed.ts';
-import type { SimulatedRun } from '../../sim/search/simulate-reference.ts';
+import { searchPlan, simulatePlan, type SimulatedRun } from '../../sim/search/search-seed.ts';
 import { shrinkPlan, violationOf } from './shrink-plan.ts';
 
 async function failedRun(mutant: string): Promise<SimulatedRun> {

@@ -1,11 +1,10 @@
 /** Runs a campaign: one simulated run for each of many seeds, combined into a single result. */
-import type { ExitCode } from '../../check/verdict.ts';
 import { addCounts, counterNames, zeroCounts, type CounterName } from '../counters.ts';
 import type { SeedSummary } from './seed-summary.ts';
 import { withConsecutiveSeeds, Workers, type CampaignOptions } from './workers.ts';
 
 /** The content of `store/sim-latest.json`. */
-export type CampaignResult = Awaited<ReturnType<typeof runCampaign>>;
+export type CampaignResult = Awaited<ReturnType<typeof runCampaign>>['result'];
 
 /** The result lists at most this many failed runs, and at most this many inconclusive runs. */
 const failuresMax = 100;
@@ -28,7 +27,7 @@ export async function runCampaign(runs: CampaignOptions, replay: (seed: number) 
     progress.runs += 1;
     if (verdict !== 'pass') {
       progress.failed += 1;
-      logLine(`${verdict} ${finding?.property ?? ''}: ${finding?.message ?? ''}\n  ${replay(seed)}`);
+      logLine(`seed ${seed}: ${verdict} ${finding?.property ?? ''}: ${finding?.message ?? ''}`);
     }
     const nowMs = performance.now();
     if (nowMs - progress.loggedMs < progressEveryMs) return;
@@ -49,7 +48,6 @@ export async function runCampaign(runs: CampaignOptions, replay: (seed: number) 
   const idleRuns = summaries.filter(
     ({ verdict, counts }) => verdict === 'pass' && counts.operationsBegun < operationsMin,
   ).length;
-  const isComplete = summaries.length === seeds && neverSeen.length === 0 && idleRuns === 0;
   /**
    * Lists each run with its first failed or inconclusive check, and with the command that replays the run.
    */
@@ -61,7 +59,7 @@ export async function runCampaign(runs: CampaignOptions, replay: (seed: number) 
       digest,
       replay: replay(seed),
     }));
-  return {
+  const result = {
     runs: summaries.length,
     failed: failed.length,
     undecided: undecided.length,
@@ -80,17 +78,6 @@ export async function runCampaign(runs: CampaignOptions, replay: (seed: number) 
     neverSeen,
     failures: summarize(failed),
     undecidedRuns: summarize(undecided),
-    exitCode: exitCodeOf(summaries, isComplete),
   };
-}
-
-/**
- * Returns the most severe exit code among the runs. From most to least severe: safety violation (1), error in
- * the lab (4), failure to recover from the faults (2), inconclusive (3). If all runs passed but `isComplete`
- * is false, the campaign is inconclusive.
- */
-function exitCodeOf(summaries: readonly SeedSummary[], isComplete: boolean): ExitCode {
-  for (const code of [1, 4, 2, 3] as const)
-    if (summaries.some(({ exitCode }) => exitCode === code)) return code;
-  return isComplete ? 0 : 3;
+  return { result, notPassed: [...failed, ...undecided] };
 }

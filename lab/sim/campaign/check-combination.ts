@@ -12,7 +12,8 @@ import { violationOf } from '../../conformance/shrink/shrink-plan.ts';
 import { failureToExplain } from '../../results/story/build-story.ts';
 import { removeChunks } from '../../support/remove-chunks.ts';
 import { searchPlan } from '../search/search-seed.ts';
-import { simulateReference } from '../search/simulate-reference.ts';
+import { searchSetup } from '../sim-plan.ts';
+import { simulateReference } from '../sim-run.ts';
 import type { ChangedNode } from '../world/world.ts';
 import { withVariants } from '../changed-node.ts';
 import { simulatedSingleNode } from '../conformance.ts';
@@ -121,7 +122,8 @@ async function runCases({ seed, cases }: Trial, mutant: ChangedNode): Promise<re
 }
 
 async function runSearch(seed: number, node: ChangedNode): Promise<CaseResult> {
-  const { judgement } = await simulateReference(node, { plan: searchPlan({ kind: 'reference' }, { seed }) });
+  const setup = searchSetup(searchPlan({ kind: 'reference' }, { seed }));
+  const { judgement } = await simulateReference(node, setup, { stopsAtExit: true });
   const outcomes = {
     pass: 'passed',
     fail: 'failed',

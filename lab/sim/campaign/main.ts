@@ -9,7 +9,7 @@ import { runSeed, type SeedTask } from './seed-summary.ts';
 
 const port = parentPort;
 if (port === null)
-  throw new Error('This file is a worker thread of `raft-lab sim`. Run that command instead.');
+  throw new Error('This file is a worker thread of the simulator, and cannot run on its own.');
 port.on('message', (task: SeedTask | CombinationTask | SearchTask) => {
   // If a run throws, the lab has a bug. The unhandled rejection terminates this thread, and the main thread
   // reports the error.

@@ -1,43 +1,42 @@
 /** Shrinks and explains the failure of one simulated run, and stores the run like that of a real cluster. */
 import { join } from 'node:path';
-import { describeNode, unrecordedArguments } from '../../cluster/node-spec.ts';
+import { commandFor, describeNode, unrecordedArguments } from '../../cluster/node-spec.ts';
 import { shrinkNotes, shrinkPlan } from '../../conformance/shrink/shrink-plan.ts';
 import { withoutComments } from '../../course/go-source.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { SearchInfo } from '../../results/report/search-info.ts';
-import { nodeRecord, testedNode } from '../../results/run-store/node-record.ts';
+import { testedNode } from '../../results/run-store/node-record.ts';
 import { createRunDirectory } from '../../results/run-store/run-directory.ts';
 import type { UnjudgedInfo } from '../../results/run-store/stored-run.ts';
 import type { SourceStory } from '../../results/story/source-story.ts';
 import { flag, labCommand, replayCommand } from '../../support/lab-command.ts';
 import { LabError } from '../../support/lab-error.ts';
+import { changedNode } from '../changed-node.ts';
 import { explainFailure } from '../course-search/explain-failure.ts';
 import type { BuiltCourse } from '../course/build-for-simulator.ts';
 import { reliableConditions } from '../course/reliable-conditions.ts';
 import { simulateCourse } from '../course/simulate-course.ts';
 import { storeCourseRun } from '../course/store-course-run.ts';
-import { simulatePlan, type SeedResult, type SimulateOptions } from './search-seed.ts';
-import type { SimulatedRun } from './simulate-reference.ts';
-import { isReference, programOf, specOf, type SearchSubject } from './subject.ts';
+import { generateSimRun, simDefaults } from '../sim-plan.ts';
+import { simulatePlan, type SeedResult, type SimulatedRun, type SimulateOptions } from './search-seed.ts';
+import { isReference, programOf, recordOf, specOf, type Reference, type SearchSubject } from './subject.ts';
 
-export interface ExplainRunOptions extends Pick<SimulateOptions, 'ignoredRules' | 'expected'> {
+export interface ExplainRunOptions extends Pick<SimulateOptions, 'ignoredRules' | 'expected' | 'invariants'> {
   readonly stalls: boolean;
   /** Whether the run has the conditions of grading, instead of those of its seed. It then has no stalls. */
   readonly reliable?: boolean;
-  /** Whether to search for the steps and the stalls that a failure needs. */
+  /** Whether to search for the faults and the stalls that a failure needs. */
   readonly shrink: boolean;
-  /** Set for a plan that the user gave, whose steps all stay. */
+  /** Set for a plan that the user gave, whose faults all stay. */
   readonly keepsPlan?: boolean;
   /** The folder in which the run's directory is created. */
   readonly out: string;
-  /** The command that repeats the run, unless its plan is shrunk. Default: a replay of the stored run. */
-  readonly replay?: string | undefined;
   readonly signal: AbortSignal;
   readonly onProgress?: ((text: string) => void) | undefined;
   readonly notes?: readonly string[];
   readonly search?: SearchInfo;
   /** The result that the search got for the same plan. */
-  readonly first?: SeedResult;
+  readonly first?: Pick<SeedResult, 'verdict' | 'digest'>;
 }
 
 /** A run of course code takes several times longer than one of the reference node. */
@@ -48,19 +47,27 @@ export async function explainRun(
   plan: Plan,
   options: ExplainRunOptions,
 ): Promise<{ readonly run: SimulatedRun; readonly info: UnjudgedInfo }> {
-  const { stalls, reliable, out, search, expected, ignoredRules = [], notes = [] } = options;
+  const {
+    stalls,
+    reliable,
+    invariants = false,
+    out,
+    search,
+    expected,
+    ignoredRules = [],
+    notes = [],
+  } = options;
   const whole = await runWhole(subject, plan, options);
   const run = await shrunk(subject, whole, options);
   const spec = specOf(subject);
-  const record = {
-    ...nodeRecord({ spec, program: spec.program, kind: 'process' }),
-    simulated: {
-      stalls,
-      ...(reliable === true && { reliable }),
-      ...(ignoredRules.length > 0 && { ignoredRules }),
-    },
-  };
-  const { runId, path } = await createRunDirectory(out, `sim-${spec.program.kind}`, run.plan, record);
+  const record = recordOf(subject, {
+    stalls,
+    ...(reliable === true && { reliable }),
+    ...(invariants && { invariants }),
+    ...(ignoredRules.length > 0 && { ignoredRules }),
+  });
+  const name = invariants ? 'sim' : `sim-${spec.program.kind}`;
+  const { runId, path } = await createRunDirectory(out, name, run.plan, record);
   await storeCourseRun(path, run);
   const directory = join(out, runId);
   const flags = [...unrecordedArguments(spec), ...flag('--expected-failures', expected?.file)];
@@ -71,23 +78,43 @@ export async function explainRun(
       cluster: 'sim',
       node: testedNode(record),
       tested: describeNode(spec),
-      replay: (run === whole ? options.replay : undefined) ?? [replayCommand(directory), ...flags].join(' '),
+      replay: [replayCommand(directory), ...flags].join(' '),
       source: isReference(subject) ? undefined : await sourceOf(subject, run, options),
       search,
       directory,
       durationsMs: { start: 0, run: Math.round(run.virtualSeconds * 1_000) },
       command: labCommand,
       notes: [...notes, ...(isReference(subject) ? [] : notesOn(subject, run)), ...shrinkNotes(whole, run)],
+      ...(invariants && isReference(subject) && invariantRunInfo(subject, run)),
     },
+  };
+}
+
+function invariantRunInfo(
+  subject: Reference,
+  { plan, digest }: SimulatedRun,
+): Pick<UnjudgedInfo, 'node' | 'notes' | 'playground'> {
+  const name = changedNode(subject)?.name;
+  const { seed } = plan;
+  // The playground has no variants, and only the default plan of each seed.
+  const isInPlayground =
+    subject.variant === undefined &&
+    JSON.stringify(plan) === JSON.stringify(generateSimRun({ ...simDefaults, seed }).plan);
+  return {
+    node: name === undefined ? 'reference-core' : `reference-core (${name})`,
+    notes: [`Simulated in virtual time. The digest of all events is ${digest}.`],
+    ...(isInPlayground && {
+      playground: [labCommand, 'playground', ...flag('--mutant', name), `--seed ${seed}`].join(' '),
+    }),
   };
 }
 
 function settingsOf(
   plan: Plan,
-  { stalls, reliable, ignoredRules, expected }: ExplainRunOptions,
+  { stalls, reliable, invariants, ignoredRules, expected }: ExplainRunOptions,
 ): SimulateOptions {
   const conditions = reliable === true ? reliableConditions : undefined;
-  return { plan, conditions, stalls: stalls ? 'all' : 'none', ignoredRules, expected };
+  return { plan, conditions, stalls: stalls ? 'all' : 'none', invariants, ignoredRules, expected };
 }
 
 async function runWhole(
@@ -112,7 +139,7 @@ async function shrunk(
 ): Promise<SimulatedRun> {
   const { shrink, keepsPlan, signal, onProgress } = options;
   if (!shrink || keepsPlan === true || run.judgement.verdict !== 'fail') return run;
-  onProgress?.(`Seed ${run.plan.seed} failed. Searching for the steps that it needs; Ctrl-C skips this.`);
+  onProgress?.(`Seed ${run.plan.seed} failed. Searching for the faults that it needs; Ctrl-C skips this.`);
   const runsMax = shrinkRunsMax[isReference(subject) ? 'reference' : 'course'];
   const runPlan = (plan: Plan): Promise<SimulatedRun> =>
     simulatePlan(programOf(subject), { ...settingsOf(plan, options), signal });
@@ -149,7 +176,8 @@ const faultsWithoutRestart = 'partition,pause';
 /** Matches a call that saves, also of a method that the student has added to the Persister. */
 const saveCall = /\.\w*Save\w*\(|\bpersister\.(?!Read|Copy|\w*Size)\w+\(/;
 
-function notesOn({ program, folder }: BuiltCourse, { judgement }: SimulatedRun): string[] {
+function notesOn(course: BuiltCourse, { judgement }: SimulatedRun): string[] {
+  const { program, folder } = course;
   const neverSaves =
     folder.skeleton === 'mit' &&
     !folder.files.some(
@@ -159,7 +187,7 @@ function notesOn({ program, folder }: BuiltCourse, { judgement }: SimulatedRun):
   return [
     ...(neverSaves && hasRestart && judgement.verdict === 'fail'
       ? [
-          `Your code never saves its state (part 3C), so a restarted node forgets it. To test without restarts, add --nemesis ${faultsWithoutRestart}.`,
+          `Your code never saves its state (part 3C), so a restarted node forgets it. To test without restarts: ${commandFor('test', specOf(course), '--nemesis', faultsWithoutRestart)}`,
         ]
       : []),
     ...(program.isPrintSafe

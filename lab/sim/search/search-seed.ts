@@ -11,11 +11,23 @@ import { changedNode } from '../changed-node.ts';
 import { generateCoursePlan, type CoursePlanOptions } from '../course/course-plan.ts';
 import type { CourseRun, CourseRunOptions } from '../course/course-run.ts';
 import { simulateCourse } from '../course/simulate-course.ts';
+import type { JudgedRun } from '../course-search/identify-failure.ts';
+import { SimMessageCapture } from '../sim-message-capture.ts';
+import { searchSetup } from '../sim-plan.ts';
+import { simulateReference, type SimOutcome } from '../sim-run.ts';
+import { generateConditions } from '../world/conditions.ts';
 import { doubtOf } from './doubt.ts';
-import { simulateReference, type SimulatedRun } from './simulate-reference.ts';
-import { isReference, type SearchProgram } from './subject.ts';
+import { isReference, type Reference, type SearchProgram } from './subject.ts';
+
+/** What a simulated run of any node has. */
+export type SimulatedRun = Pick<
+  JudgedRun,
+  'plan' | 'history' | 'messages' | 'logs' | 'digest' | 'virtualSeconds' | 'judgement'
+>;
 
 export interface SimulateOptions extends CourseRunOptions {
+  /** Whether the reference node runs as in the playground, with checks of its internal state. */
+  readonly invariants?: boolean | undefined;
   readonly expected?: ExpectedFailures | undefined;
 }
 
@@ -58,9 +70,31 @@ export async function simulatePlan(
   options: SimulateOptions,
 ): Promise<SimulatedRun & Partial<CourseRun>> {
   const run = isReference(program)
-    ? await simulateReference(changedNode(program), options)
+    ? { ...(await runReference(program, options)), logs: new Map<string, string>() }
     : await simulateCourse(program, options);
   return { ...run, judgement: withExpectedFailures(run.judgement, options.expected) };
+}
+
+async function runReference(
+  program: Reference,
+  { plan, signal, invariants, expected }: SimulateOptions,
+): Promise<SimOutcome> {
+  const node = changedNode(program);
+  if (invariants !== true) return simulateReference(node, searchSetup(plan), { stopsAtExit: true, signal });
+  const capture = new SimMessageCapture();
+  const setup = { plan, conditions: generateConditions(plan.seed) };
+  const run = await simulateReference(node, setup, {
+    invariants: 'fail',
+    signal,
+    onCluster: (cluster) => cluster.onEvent((event, atNs) => capture.see(event, atNs)),
+  });
+  // This network reorders messages, so the capture is only good for display. A comparison with expected failures
+  // would check it.
+  if (expected !== undefined) return run;
+  return {
+    ...run,
+    judgement: { ...run.judgement, facts: { ...run.judgement.facts, messages: capture.passed } },
+  };
 }
 
 export async function runSearchSeed({ seed, program, ...options }: SearchTask): Promise<SeedResult> {

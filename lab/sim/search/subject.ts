@@ -1,5 +1,6 @@
 /** The nodes that the search can test: course code, and the reference node with its mutants and variants. */
-import { commandFor, type NodeSpec, type Program } from '../../cluster/node-spec.ts';
+import type { NodeSpec, Program } from '../../cluster/node-spec.ts';
+import { nodeRecord, type NodeRecord } from '../../results/run-store/node-record.ts';
 import type { BuiltCourse } from '../course/build-for-simulator.ts';
 import type { CourseProgram } from '../course/course-program.ts';
 
@@ -22,7 +23,11 @@ export function specOf(subject: SearchSubject): NodeSpec & { readonly program: P
   return { program: { kind: 'course', folder, hint }, cluster: 'auto', env };
 }
 
-/** Returns the command that searches seeds for this node. */
-export function searchCommand(subject: SearchSubject): string {
-  return commandFor('sim', specOf(subject), ...(isReference(subject) ? ['--black-box'] : []));
+/** Returns the `node.json` of a simulated run. Together with the plan, it determines the run. */
+export function recordOf(
+  subject: SearchSubject,
+  simulated: NonNullable<NodeRecord['simulated']>,
+): NodeRecord {
+  const spec = specOf(subject);
+  return { ...nodeRecord({ spec, program: spec.program, kind: 'process' }), simulated };
 }

@@ -3,11 +3,11 @@ import { nodeSpec } from '../../cluster/node-spec.ts';
 import { features } from '../../formats/history/features.ts';
 import { clusterPlans } from './cluster-plans.ts';
 
-const optional = ['message', 'membership', 'snapshot', 'fall-behind', 'transfer'];
+const optional = ['message', 'fall-behind', 'membership', 'snapshot', 'transfer'];
 
 test.each([
   [[], { features: new Set(features) }],
-  [['membership', 'snapshot', 'fall-behind', 'transfer'], { features: new Set(['rpc'] as const) }],
+  [['fall-behind', 'membership', 'snapshot', 'transfer'], { features: new Set(['rpc'] as const) }],
   [['message'], { features: new Set(features), captureSkipped: { reason: 'no route', remedy: '' } }],
 ])('exactly the unsupported faults %j are left out and reported', async (unsupported: string[], probe) => {
   const { planOf, skippedFaults } = await clusterPlans(nodeSpec({}), probe);

@@ -5,16 +5,8 @@ import { fixedSizeOf } from '../../cluster/cluster-size.ts';
 import type { NodeSpec } from '../../cluster/node-spec.ts';
 import type { SkippedCheck } from '../../check/property.ts';
 import { generateTriggeredPlan } from '../../formats/plan/generate/triggered-plan.ts';
-import { faultKinds, type Plan } from '../../formats/plan/plan.ts';
+import { faultKinds, faultTraits, type Plan } from '../../formats/plan/plan.ts';
 import { defaultRun, planRequest } from '../random-runs.ts';
-
-const neededFeatures = {
-  message: 'rpc',
-  membership: 'membership',
-  snapshot: 'snapshot',
-  'fall-behind': 'snapshot',
-  transfer: 'transfer',
-} as const;
 
 const adapterRemedy =
   'Add it to the adapter. Snapshots also need snapshotIndex in its status (docs/adapter.md).';
@@ -29,7 +21,7 @@ interface ClusterPlans {
 export async function probePlan(spec: NodeSpec, seed: number): Promise<Plan> {
   const { times } = await planOptionsForAdapter(spec.adapter);
   const plan = generateTriggeredPlan({ seed, times, features: [], nodes: (await fixedSizeOf(spec)) ?? 3 });
-  // A triggered step turns message capture on.
+  // A triggered fault turns message capture on.
   const fault = { kind: 'burst', target: 'leader', of: 'write', count: 1 } as const;
   return { ...plan, schedule: [{ id: 'probe', afterMs: 0, on: { withinMs: 0 }, fault, forMs: 1 }] };
 }
@@ -41,8 +33,8 @@ export async function clusterPlans(
 ): Promise<ClusterPlans> {
   const { options, leftOut } = await planRequest(spec, { ...defaultRun, seed: 0 });
   const skips = new Map<string, Omit<SkippedCheck, 'name'>>();
-  for (const [kind, feature] of Object.entries(neededFeatures))
-    if (!probe.features.has(feature))
+  for (const [kind, { feature }] of Object.entries(faultTraits))
+    if (feature !== null && !probe.features.has(feature))
       skips.set(kind, {
         reason: `the node does not list the feature ${feature}`,
         remedy: spec.adapter === undefined ? 'The feature is optional (docs/contract.md).' : adapterRemedy,

@@ -1,4 +1,4 @@
-/** The modes of `raft-lab sim` that execute many runs, with their output, result files and exit codes. */
+/** The hidden flags that measure the lab itself, with their output, result files and exit codes. */
 import { join } from 'node:path';
 import { labCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
@@ -7,7 +7,6 @@ import { mutants } from '../support/mutants.ts';
 import { describeFault } from '../formats/plan/describe-fault.ts';
 import { replaceFile } from '../support/replace-file.ts';
 import { changedNode } from '../sim/changed-node.ts';
-import { runCampaign, type CampaignResult } from '../sim/campaign/campaign.ts';
 import { minePlans, type MinedPlan } from '../sim/campaign/mine.ts';
 import { runMutantBank, type MutantBank } from '../sim/campaign/mutant-bank.ts';
 import { mutantTable } from '../sim/campaign/mutant-table.ts';
@@ -20,22 +19,13 @@ import { describeTally, exitCodeOfTally, type VariantTally } from '../sim/campai
 import type { CampaignOptions } from '../sim/campaign/workers.ts';
 import { interruptSignal } from './interrupt.ts';
 import { readResults } from './read-results.ts';
-import { logLine, printLine } from './log-line.ts';
-import { printCase } from './print-failure.ts';
-import { replay } from './sim-replay.ts';
-import { listNames } from '../conformance/report/describe-failure.ts';
-import {
-  describeReference,
-  msPerSecond,
-  replayCommand,
-  runOptions,
-  type SimCommandOptions,
-} from './sim-options.ts';
+import { logLine } from './log-line.ts';
+import { msPerSecond, runOptions, type SimCommandOptions } from './sim-options.ts';
 
 /** The default rate of `raft-lab test`, in operations per second. */
 const realRate = 400;
 
-export async function campaign(options: SimCommandOptions): Promise<number> {
+export async function measure(options: SimCommandOptions): Promise<number> {
   // Reject an unknown mutant or variant before anything runs.
   changedNode(options);
   using interrupt = interruptSignal();
@@ -54,48 +44,7 @@ export async function campaign(options: SimCommandOptions): Promise<number> {
   if (options.power) return await power({ ...runs, rate: realRate }, options);
   if (options.rules) return await rules(runs, options);
   if (options.variants) return await variantCampaign(runs, options);
-  if (options.mine) return await mine({ ...runs, rate: realRate }, options);
-  return await manySeeds(runs, options);
-}
-
-/** Runs each seed, and writes the combined results to `sim-latest.json`. Reports the first seed that failed. */
-async function manySeeds(runs: CampaignOptions, options: SimCommandOptions): Promise<number> {
-  await openOutput(options.out);
-  const showSeed = (line: string): void => printCase(line, { verbose: options.verbose, json: true });
-  const result = await runCampaign({ ...runs, logLine: showSeed }, (seed) => replayCommand(options, seed));
-  const { exitCode, ...stored } = result;
-  await replaceFile(join(options.out, 'sim-latest.json'), jsonOf(stored));
-  const [first] = result.failures;
-  if (options.json || first === undefined)
-    printLine((options.json ? jsonOf(stored) : summary(result, options)).trimEnd());
-  else {
-    printCase(summary(result, options).trimEnd(), options);
-    await replay(options, first.seed, [['seeds', describeSeeds(result)]]);
-  }
-  return exitCode;
-}
-
-function describeSeeds({ runs, failed, undecided, failures }: CampaignResult): string {
-  const seeds = listNames(failures.map(({ seed }) => String(seed)));
-  return `${runs} runs: ${runs - failed - undecided} passed, ${undecided} inconclusive, ${failed} failed (${seeds})`;
-}
-
-function summary(result: CampaignResult, options: SimCommandOptions): string {
-  const { runs, failed, undecided, wallSeconds, virtualSeconds, counters, neverSeen, failures } = result;
-  const runsPerMinute = Math.round((runs / wallSeconds) * 60);
-  const counterLines = Object.entries(counters).map(
-    ([name, count]) => `  ${name.padEnd(30)} ${String(count).padStart(12)}`,
-  );
-  return [
-    ...counterLines,
-    '',
-    `${runs} runs of ${describeReference(options)}, ${failed} failed, ${undecided} inconclusive; ${virtualSeconds} virtual seconds in ${wallSeconds} s, ${runsPerMinute} runs per minute.`,
-    ...failures.slice(0, 10).map(({ property, replay: command }) => `${property}: ${command}`),
-    ...(neverSeen.length === 0
-      ? []
-      : [`These situations occurred in none of the runs: ${neverSeen.join(', ')}. Try more seeds.`]),
-    '',
-  ].join('\n');
+  return await mine({ ...runs, rate: realRate }, options);
 }
 
 /**

@@ -1,0 +1,84 @@
+/**
+ * Tests the reference node with checks of its internal state. Unlike the search, a campaign runs all of its seeds,
+ * and passes only if they cover every situation that the simulator counts.
+ */
+import { join } from 'node:path';
+import { fillRunDirectory } from '../../results/run-store/run-directory.ts';
+import { runCampaign, type CampaignResult } from '../../sim/campaign/campaign.ts';
+import type { SeedSummary } from '../../sim/campaign/seed-summary.ts';
+import type { CampaignOptions } from '../../sim/campaign/workers.ts';
+import { changedNode } from '../../sim/changed-node.ts';
+import { recordOf, type Reference } from '../../sim/search/subject.ts';
+import { generateSimRun, type SimRunOptions } from '../../sim/sim-plan.ts';
+import { replayCommand } from '../../support/lab-command.ts';
+import { openOutput } from '../../support/make-folder.ts';
+import { replaceFile } from '../../support/replace-file.ts';
+import type { CheckedRun } from '../check-run.ts';
+import { countOf, type CheckResult, type StageResult } from '../result.ts';
+import type { StageContext } from '../stage.ts';
+import { simulatedRunStage, type SimulatedRunOptions } from './simulated-run.ts';
+
+interface CampaignEvidence {
+  readonly result: CampaignResult;
+  readonly firstFailure: StageResult<CheckedRun> | undefined;
+}
+
+const simulated = { stalls: false, invariants: true };
+
+/** Runs one seed of a campaign. */
+export function invariantRunStage(
+  node: Reference,
+  context: StageContext,
+  run: SimRunOptions,
+  options: Pick<SimulatedRunOptions, 'first' | 'onDigest'> = {},
+): Promise<StageResult<CheckedRun>> {
+  return simulatedRunStage(node, context, generateSimRun(run).plan, {
+    ...options,
+    ...simulated,
+    shrink: false,
+  });
+}
+
+/** Writes `sim-latest.json`, what a replay of each seed in it needs, and the reports of the first failed seed. */
+export async function campaignStage(
+  node: Reference,
+  context: StageContext,
+  options: Omit<CampaignOptions, 'mutant' | 'variant' | 'signal' | 'logLine'>,
+): Promise<StageResult<CampaignEvidence>> {
+  const { out, signal, onProgress: logLine = () => undefined } = context;
+  // Rejects an unknown mutant or variant before a worker starts.
+  changedNode(node);
+  await openOutput(out);
+  const folderOf = (seed: number): string => join(out, 'sim-latest', `seed-${seed}`);
+  const runs = { ...options, mutant: node.mutant, variant: node.variant, signal, logLine };
+  const { result, notPassed } = await runCampaign(runs, (seed) => replayCommand(folderOf(seed)));
+  for (const { seed } of [...result.failures, ...result.undecidedRuns])
+    await fillRunDirectory(
+      folderOf(seed),
+      generateSimRun({ ...options, seed }).plan,
+      recordOf(node, simulated),
+    );
+  await replaceFile(join(out, 'sim-latest.json'), `${JSON.stringify(result, null, 2)}\n`);
+  const first = notPassed.find(({ verdict }) => verdict === 'fail');
+  const firstFailure =
+    first && (await invariantRunStage(node, context, { ...options, seed: first.seed }, { first }));
+  return {
+    ...firstFailure,
+    checks: [...notPassed.map(checkOfSeed), coverageCheck(result, options.seeds)],
+    summary: `${countOf(result.runs, 'seed')}, ${result.failed} failed`,
+    evidence: { result, firstFailure },
+  };
+}
+
+function checkOfSeed({ seed, verdict, exitCode, finding }: SeedSummary): CheckResult {
+  const [name, seen] = [`seed ${seed}`, finding?.message ?? verdict];
+  if (verdict !== 'fail') return { name, outcome: 'inconclusive', cause: 'node', reason: seen };
+  return { name, outcome: 'failed', concern: exitCode === 1 ? 'safety' : 'liveness', seen };
+}
+
+function coverageCheck({ runs, neverSeen, idleRuns }: CampaignResult, seeds: number): CheckResult {
+  const name = 'coverage';
+  if (runs === seeds && neverSeen.length === 0 && idleRuns === 0) return { name, outcome: 'passed' };
+  const reason = `${runs} of ${seeds} seeds ran, ${idleRuns} were nearly idle, and ${countOf(neverSeen.length, 'situation')} never occurred`;
+  return { name, outcome: 'inconclusive', cause: 'node', reason };
+}

@@ -1,0 +1,93 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, test } from '@jest/globals';
+import { raftRuleNames } from '../../check/invariants/catalogue.ts';
+import { propertyNames } from '../../check/verdict.ts';
+import { nodeSpec } from '../../cluster/node-spec.ts';
+import { buildNode } from '../../prepare/build-node.ts';
+import { readNodeRecord } from '../../results/run-store/node-record.ts';
+import { countExpected, exitCodeOf, skippedChecks } from '../result.ts';
+import type { StageContext } from '../stage.ts';
+import { campaignStage } from './campaign-stage.ts';
+import { searchStage } from './search-stage.ts';
+import { addRun, concludeSearch, emptyTally, type SearchResult } from './tally.ts';
+import { searchInVirtualTime } from './virtual-search.ts';
+
+const limitMs = 600_000;
+const out = mkdtempSync(join(tmpdir(), 'raft-lab-search-'));
+afterAll(() => rmSync(out, { recursive: true }));
+const context: StageContext = { out, signal: new AbortController().signal };
+
+describe('inconclusive runs', () => {
+  const resultOf = (...doubts: (string | undefined)[]): SearchResult =>
+    concludeSearch(
+      doubts.reduce(
+        (tally, doubt, seed) => addRun(tally, { seed, doubt, examined: { operations: 5 }, expected: [] }),
+        emptyTally,
+      ),
+    );
+
+  test('alone are no pass', () => {
+    expect([resultOf(), resultOf('overloaded')].map(exitCodeOf)).toEqual([3, 3]);
+  });
+
+  test('are listed as not tested, and add nothing to what was examined', () => {
+    const result = resultOf(undefined, 'overloaded');
+    expect(result.evidence).toMatchObject({ passed: 1, examined: { operations: 5 } });
+    expect(skippedChecks(result)).toMatchObject([{ reason: expect.stringContaining('seed 1: overloaded') }]);
+  });
+});
+
+test(
+  'the reference node is searched in virtual time, and an interrupted search is no pass',
+  async () => {
+    const node = await buildNode(nodeSpec({ cluster: 'process' }));
+    const result = await searchStage(node, context, { ms: 0 });
+    expect([exitCodeOf(result), result.evidence.examined]).toEqual([0, { simulatedRuns: 1 }]);
+    await expect(searchStage(node, { out, signal: AbortSignal.abort() })).rejects.toMatchObject({
+      code: 'interrupted',
+    });
+  },
+  limitMs,
+);
+
+test(
+  'a failed seed is stored with its node, and is still reported if the failure is expected',
+  async () => {
+    const node = { kind: 'reference', mutant: 'commits-what-anyone-holds' } as const;
+    const options = { ms: Infinity, seeds: 20, workers: 1, shrink: false };
+    const failed = await searchInVirtualTime(node, context, options);
+    expect(exitCodeOf(failed)).toBe(1);
+    expect(await readNodeRecord(join(out, 'latest'))).toMatchObject({ node, simulated: {} });
+    const expected = {
+      file: 'known.yaml',
+      entries: propertyNames.flatMap((property) =>
+        [undefined, ...raftRuleNames].map((rule) => ({ property, rule, reason: 'known' })),
+      ),
+    };
+    const accepted = await searchInVirtualTime(
+      node,
+      { ...context, expected },
+      { ...options, firstSeed: failed.seed, seeds: 1 },
+    );
+    expect(accepted.evidence.expected).not.toEqual([]);
+    expect(countExpected(accepted)).toBeGreaterThan(0);
+  },
+  limitMs,
+);
+
+test(
+  'a campaign sums the counters of its runs, and is inconclusive if any stays at zero',
+  async () => {
+    const options = { nodes: 5, durationMs: 12_000, rate: 40, firstSeed: 1, seeds: 3, workers: 1 };
+    const stage = await campaignStage({ kind: 'reference' }, context, options);
+    const { result } = stage.evidence;
+    expect(result).toMatchObject({ runs: 3, failed: 0, undecided: 0, failures: [] });
+    expect(result.counters.operationsAnswered).toBeGreaterThan(300);
+    // Three short runs cannot cover every kind of event.
+    expect(result.neverSeen).not.toEqual([]);
+    expect(exitCodeOf(stage)).toBe(3);
+  },
+  limitMs,
+);
