@@ -1,6 +1,8 @@
-/** Shows the stages of `verify` and `drill` while they run, and then their verdict. */
+/** Shows the stages of `verify` while they run, and then their verdict. */
 import { describeNode } from '../cluster/node-spec.ts';
 import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
+import { withoutRepeating } from '../stages/findings.ts';
+import type { Finding } from '../stages/result.ts';
 import type { StageSource, Verdict } from '../stages/run-stages.ts';
 import { formatLine, notTestedLines, stageLine, verdictLines } from '../stages/stage-lines.ts';
 import { verdictToJson } from '../stages/stage-reports.ts';
@@ -32,7 +34,7 @@ export async function showStages(
 ): Promise<Verdict> {
   const print = printerFor(json);
   print(title);
-  const verdict = await withProgress(built, groups, context, print);
+  const { verdict, explained } = await withProgress(built, groups, context, json);
   const { exitCode } = verdict;
   const needsFix = exitCode === 1 || exitCode === 2 || verdict.screen?.verdict === 'unfinished';
   const screen: FailureScreen | undefined = verdict.screen && {
@@ -47,17 +49,22 @@ export async function showStages(
   if (listsSkipsAtFailure && screen !== undefined)
     for (const line of notTestedLines(verdict.stages)) print(line);
   if (json) printLine(verdictToJson(node, { ...verdict, screen }));
-  else if (screen !== undefined) printFailure(screen);
+  else if (screen !== undefined)
+    printFailure(explained ? withoutRepeating(explained, screen, verdict.findings) : screen);
   else print(['', ...verdictLines(node, verdict, terminalOptions()), ...afterPass].join('\n'));
   return verdict;
 }
 
+/** If further stages start after a failure, explains that failure first, so that the user need not wait for them. */
 async function withProgress(
   built: Subject,
   groups: StageSource,
   context: StageContext,
-  print: (line: string) => void,
-): Promise<Verdict> {
+  json: boolean,
+): Promise<{ readonly verdict: Verdict; readonly explained: Finding | undefined }> {
+  const print = printerFor(json);
+  let first: Finding | undefined;
+  let explained: Finding | undefined;
   const running = new Map<Stage, { readonly beganMs: number; readonly summary: string }>();
   using _ = progressLine(() =>
     [...running]
@@ -66,13 +73,20 @@ async function withProgress(
       )
       .join('\n'),
   );
-  return await verifyStages(built, groups, context, {
+  const verdict = await verifyStages(built, groups, context, {
     onProgress(stage, summary) {
+      if (!json && first !== undefined && explained === undefined && stage.isVirtual === true) {
+        explained = first;
+        printFailure(first.screen);
+        print('\nThe remaining stages look for further failures. Press Ctrl-C to stop them.');
+      }
       running.set(stage, { beganMs: running.get(stage)?.beganMs ?? performance.now(), summary });
     },
     onEnd(stage, result) {
       running.delete(stage);
+      first ??= result?.findings?.[0];
       if (result !== undefined) print(stageLine(result, terminalOptions()));
     },
   });
+  return { verdict, explained };
 }

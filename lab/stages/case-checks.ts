@@ -6,8 +6,9 @@ import type { TestCase } from '../conformance/harness/test-case.ts';
 import { saveOutput } from '../conformance/report/case-output.ts';
 import { notTestableScreen } from '../conformance/report/suite-failure.ts';
 import { failsAsExpected } from '../conformance/runner/expected-results.ts';
-import type { SuiteFinding } from '../conformance/runner/findings.ts';
+import type { CaseGroup } from '../conformance/runner/findings.ts';
 import type { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
+import { concernOf } from '../conformance/runner/severity.ts';
 import { resultWithoutRun, type TestResult } from '../conformance/runner/test-result.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 import type { CheckResult, Finding } from './result.ts';
@@ -32,7 +33,7 @@ export function checkOfCase(
     case 'failed': {
       if (isAdvice === true) return { name, outcome: 'passed' };
       const isExpected = failsAsExpected(expected, result);
-      return { name, outcome: 'failed', concern: 'safety', seen: result.seen, isExpected };
+      return { name, outcome: 'failed', concern: concernOf(result), seen: result.seen, isExpected };
     }
     case 'skipped': {
       const cause = skipCauses[result.skipCause];
@@ -47,14 +48,14 @@ export function checkOfCase(
 }
 
 export function findingOfCases(
-  { evidence, others, severity, consequence }: SuiteFinding,
+  { evidence, others, symptom, severity, consequence }: CaseGroup,
   screen: FailureScreen,
 ): Finding {
-  const { testCase, rule, isCrash, location } = evidence;
+  const { testCase, rule, location } = evidence;
   return {
     name: testCase.name,
     cases: [evidence, ...others].map((failure) => failure.testCase.name),
-    symptom: isCrash === true ? 'crash' : rule,
+    symptom,
     // A bug that needs a particular number of voters cannot show in a simulated run.
     harmlessRule: severity === 'harmless' && testCase.cluster?.voters === undefined ? rule : undefined,
     severity,

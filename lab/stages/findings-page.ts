@@ -1,43 +1,43 @@
-/** Renders `findings.html`: the distinct bugs that all stages have found, worst first. */
+/** Renders `findings.html`: what all stages have found, worst first. */
 import { relative } from 'node:path';
-import { severityLabels } from '../conformance/runner/severity.ts';
+import { severityLabels } from '../check/rules/impacts.ts';
 import type { Row } from '../results/report/failure-screen.ts';
 import { htmlPage } from '../results/report/html-page.ts';
 import { definitions, findingCss, locationHtml } from '../results/report/finding-html.ts';
 import { markup, nothing, stacked, type Markup } from '../support/escape.ts';
-import type { DistinctFinding } from './findings.ts';
-import { countOf } from './result.ts';
+import { describeRelated } from './findings.ts';
+import { countOf, type Finding } from './result.ts';
 
 /** @param folder the folder of the page, to which its links are relative */
-export function findingsPage(node: string, findings: readonly DistinctFinding[], folder: string): string {
-  return htmlPage(`Bugs in ${node}`, findingCss, [
-    markup`<main><h1>${countOf(findings.length, 'bug')} in ${node}</h1>`,
+export function findingsPage(node: string, findings: readonly Finding[], folder: string): string {
+  return htmlPage(`Findings in ${node}`, findingCss, [
+    markup`<main><h1>${countOf(findings.length, 'finding')} in ${node}</h1>`,
     markup`<p class="soft">The worst comes first. One bug can show in several ways, so test again after each fix.</p>`,
     ...findings.map((finding, at) => section(finding, at + 1, folder)),
     markup`</main>`,
   ]);
 }
 
-function section(finding: DistinctFinding, number: number, folder: string): Markup {
-  const { stage, name, severity, location, screen, related } = finding;
+function section(finding: Finding, number: number, folder: string): Markup {
+  const { stage = '', name, severity, location, screen, related = [] } = finding;
   const report = finding.screen.report;
   const rows: Row[] = [
     ...(screen.exception ?? []),
     ...(screen.facts ?? []),
     ...related.map((other): Row => [
       'also',
-      `${other.stage} failed, probably from the same bug: ${other.screen.headline} (${other.screen.replay ?? other.name})`,
+      `${describeRelated(other)} (${other.screen.replay ?? other.name})`,
     ]),
   ];
   return stacked([
-    markup`<section class="${severity}"><span class="soft">Bug ${number} · ${severityLabels[severity]} · ${stage}, ${name}</span>`,
+    markup`<section class="${severity}"><span class="soft">Finding ${number} · ${severityLabels[severity]} · ${stage}, ${name}</span>`,
     markup`<h2>${screen.headline}</h2>`,
     locationHtml(location),
     definitions(rows),
     markup`<p>Replay: <code>${finding.screen.replay ?? ''}</code></p>`,
     report === undefined
       ? nothing
-      : markup`<p><a href="${relative(folder, report)}#${name}">The steps that led to it</a></p>`,
+      : markup`<p><a href="${relative(folder, report)}#${name}">The events that led to it</a></p>`,
     markup`</section>`,
   ]);
 }

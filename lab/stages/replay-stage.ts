@@ -2,7 +2,7 @@
 import { basename, join } from 'node:path';
 import type { BuiltNode } from '../cluster/choose-cluster.ts';
 import { describeNode, unrecordedArguments } from '../cluster/node-spec.ts';
-import { describeInconclusive, raftRuleOf, type CheckName } from '../conformance/harness/outcome.ts';
+import { describeInconclusive, type CheckName } from '../conformance/harness/outcome.ts';
 import { saveOutput, withCaseOutput } from '../conformance/report/case-output.ts';
 import { severityRow } from '../conformance/report/describe-failure.ts';
 import { replayFailure } from '../conformance/report/render-reproducer.ts';
@@ -11,13 +11,13 @@ import { replayReproducer, testCaseOf } from '../conformance/reproducer/replay.t
 import { writeReproducer, type Reproducer } from '../conformance/reproducer/reproducer.ts';
 import { failsAsExpected } from '../conformance/runner/expected-results.ts';
 import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
-import { crashed, divergence, impactOf, stuck } from '../conformance/runner/severity.ts';
-import { resultWithoutRun, type FailedResult, type TestResult } from '../conformance/runner/test-result.ts';
+import { failureOfCase } from '../conformance/runner/severity.ts';
+import { resultWithoutRun, type TestResult } from '../conformance/runner/test-result.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 import { nodeRecord } from '../results/run-store/node-record.ts';
 import { replayCommand } from '../support/lab-command.ts';
 import { asDecisive, checkOfCase, explainNotTestable, failedToStart, resultNotRun } from './case-checks.ts';
-import { outcomeOf, type CheckResult, type Finding, type StageResult } from './result.ts';
+import { outcomeOf, type CheckResult, type StageResult } from './result.ts';
 import { inVirtualTime, obstacleOf, whyNoFakePeers, type CaseRun } from './run-cases.ts';
 import { writeStageReports } from './stage-reports.ts';
 import { expectedFlag, toleratingCleanup, withNode, type StageContext } from './stage.ts';
@@ -68,7 +68,10 @@ export async function replayStage(
   ];
   const found =
     result.outcome === 'failed' && result.testCase.isAdvice !== true && !isDown
-      ? findingOf(node, result)
+      ? {
+          ...failureOfCase(result, node.labSyncsWrites === true ? 'course' : 'general'),
+          name: result.testCase.name,
+        }
       : undefined;
   const facts = [...(explained.facts ?? []), ...(found ? [severityRow(found)] : [])];
   const screen = withNode({ ...explained, facts, replay: command.join(' ') }, node);
@@ -77,20 +80,6 @@ export async function replayStage(
   ]);
   const linked: FailureScreen = { ...screen, report };
   return { ...stage, screen: linked, findings: found && [{ ...found, screen: linked }] };
-}
-
-function findingOf({ labSyncsWrites }: BuiltNode, failure: FailedResult<CheckName>): Omit<Finding, 'screen'> {
-  const {
-    testCase: { name, rule: target },
-    isCrash,
-    location,
-  } = failure;
-  const rule = raftRuleOf(failure.rule);
-  if (isCrash === true) return { ...crashed, name, location, symptom: 'crash' };
-  if (rule === undefined) return { ...(failure.isTimeout === true ? stuck : divergence), name, location };
-  const testCase = { name, rule: raftRuleOf(target) ?? rule };
-  const impact = impactOf({ ...failure, rule, testCase }, labSyncsWrites === true ? 'course' : 'general');
-  return { ...impact, name, location, symptom: rule };
 }
 
 async function replay(

@@ -2,7 +2,7 @@
 import { worstExitCode, type ExitCode } from '../check/exit-code.ts';
 import type { Comparison } from '../check/expected/expected-failures.ts';
 import type { RaftRuleName } from '../check/invariants/catalogue.ts';
-import type { Impact } from '../conformance/runner/severity.ts';
+import type { Failure } from '../check/rules/group-failures.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 import type { SourceLocation } from '../results/story/source-story.ts';
 import type { Skip } from '../support/check-outcome.ts';
@@ -45,18 +45,20 @@ interface Inconclusive {
 export type CheckResult = { readonly name: string } & (Passed | Failed | Skipped | Inconclusive);
 export type Outcome = CheckResult['outcome'];
 
-/** A bug that a stage has found. */
-export interface Finding extends Impact {
+/** The failures that violate one rule, or show at one source line. */
+export interface Finding extends Failure {
   /** The test case or the seed that shows it best. */
   readonly name: string;
-  /** All test cases that it explains. */
+  /** All test cases that show it. */
   readonly cases?: readonly string[];
-  readonly symptom?: RaftRuleName | 'crash' | undefined;
-  /** A rule that simulated runs will violate because of this bug, without harm. The search goes on past it. */
+  /** A rule that simulated runs will violate because of this finding, without harm. The search goes on past it. */
   readonly harmlessRule?: RaftRuleName | undefined;
   readonly location?: SourceLocation | undefined;
   /** Explains this finding alone. */
   readonly screen: FailureScreen;
+  /** Set in a verdict: the stage that found it, and the findings of other stages with the same rule or line. */
+  readonly stage?: string;
+  readonly related?: readonly Finding[];
 }
 
 export interface StageResult<Evidence = unknown> {

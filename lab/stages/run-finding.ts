@@ -1,6 +1,8 @@
 /** Describes the failure of a run as a finding. */
+import type { PropertyResult } from '../check/property.ts';
+import { isRaftRule, raftRules } from '../check/rules/rules.ts';
 import type { Judgement } from '../check/verdict.ts';
-import { crashed, ruleImpacts, stuck, type Impact } from '../conformance/runner/severity.ts';
+import { crashed, stuck, worstFirst, type Impact } from '../check/rules/impacts.ts';
 import { exitIn } from '../results/report/crash-lines.ts';
 import { exitLocation } from '../results/report/node-output.ts';
 import type { RunInfo } from '../results/report/run-info.ts';
@@ -13,16 +15,26 @@ const inconsistent: Impact = {
 };
 
 export function findingOfRun(
-  { exitCode, cause, properties, facts }: Judgement,
+  { cause, properties, facts }: Judgement,
   { source }: RunInfo,
 ): Omit<Finding, 'screen'> {
   const evidence = failureToExplain(properties)?.evidence[0];
   const exit = evidence && exitIn(evidence, facts.history);
   const location = source?.location ?? (exit && exitLocation(exit.node ?? 'a node', exit.output));
   const common = { name: `seed ${facts.plan.seed}`, location };
-  if (exit !== undefined && cause === undefined) return { ...common, ...crashed, symptom: 'crash' };
-  const observed = exitCode === 1 ? inconsistent : stuck;
-  // The rule's consequence is more specific, but the run itself shows how severe the failure is.
-  const ofRule = cause && ruleImpacts[cause.rule];
-  return { ...common, ...(ofRule?.severity === observed.severity ? ofRule : observed), symptom: cause?.rule };
+  const impacts = properties
+    .filter(({ verdict, concern }) => verdict === 'fail' && (concern === 'safety' || concern === 'liveness'))
+    .flatMap((property) => impactsOf(property, cause && raftRules[cause.rule].impact));
+  const [worst = stuck] = impacts.toSorted(worstFirst);
+  return { ...common, ...worst, symptom: cause?.rule ?? evidence?.rule ?? (exit && 'crash') };
+}
+
+/** @param diagnosed may describe the consequence more exactly, but never changes the severity */
+function impactsOf({ name, concern, evidence }: PropertyResult, diagnosed: Impact | undefined): Impact[] {
+  // `core` is an assertion in a simulated node. The simulator's other invariants have the names of their rules.
+  if (name === 'alive' || name === 'core') return [crashed];
+  const rules = isRaftRule(name) ? [name] : evidence.flatMap(({ rule }) => rule ?? []);
+  if (concern === 'safety' && rules.length > 0) return rules.map((rule) => raftRules[rule].impact);
+  const observed = concern === 'safety' ? inconsistent : stuck;
+  return [diagnosed?.severity === observed.severity ? diagnosed : observed];
 }

@@ -1,9 +1,16 @@
 /** Runs stages, and derives the verdict of all of them. After a failure, only those in virtual time still run. */
-import type { ExitCode } from '../check/verdict.ts';
+import { worstExitCode, type ExitCode } from '../check/exit-code.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 import { firstCause, LabError } from '../support/lab-error.ts';
-import { distinctFindings, screenOfAll, type DistinctFinding } from './findings.ts';
-import { asRequired, exitCodeOf, inconclusiveStage, outcomeOf, type StageResult } from './result.ts';
+import { distinctFindings, screenOfAll, withFindings } from './findings.ts';
+import {
+  asRequired,
+  exitCodeOf,
+  inconclusiveStage,
+  outcomeOf,
+  type Finding,
+  type StageResult,
+} from './result.ts';
 import type { Stage, StageContext } from './stage.ts';
 
 /** The stages of a group share the cores, and the first failure stops the others. Groups run one after another. */
@@ -28,8 +35,8 @@ export interface Verdict {
   readonly exitCode: ExitCode;
   /** The stages that have a result, in the order of the groups. */
   readonly stages: readonly EndedStage[];
-  /** The distinct bugs, worst first. */
-  readonly findings: readonly DistinctFinding[];
+  /** Worst first. */
+  readonly findings: readonly Finding[];
   /** Explains the exit code, unless that is due only to skipped checks. */
   readonly screen: FailureScreen | undefined;
 }
@@ -51,14 +58,17 @@ export async function runStages(
   const verdict = verdictOf(stages);
   if (isComplete || stages.some(endsAll)) return verdict;
   const { screen } = inconclusiveStage('', 'node', 'Interrupted before all stages had run.');
-  return verdict.exitCode === 4 ? verdict : { ...verdict, exitCode: 3, screen };
+  return worstExitCode([verdict.exitCode, 3]) === 3 ? { ...verdict, exitCode: 3, screen } : verdict;
 }
 
 export function verdictOf(stages: readonly EndedStage[]): Verdict {
   const exitCode = exitCodeOf(asRequired({ checks: stages.flatMap(({ checks }) => checks) }));
   const worst = stages.find((stage) => exitCodeOf(stage) === exitCode && stage.screen !== undefined);
   const findings = distinctFindings(stages);
-  const screen = (worst?.findings?.length ?? 0) > 0 ? screenOfAll(findings) : worst?.screen;
+  const screen =
+    (worst?.findings?.length ?? 0) > 0
+      ? screenOfAll(findings)
+      : worst?.screen && withFindings(worst.screen, findings);
   return { exitCode, stages, findings, screen: exitCode === 0 ? undefined : screen };
 }
 

@@ -8,8 +8,15 @@ import { renderFailure } from '../results/report/render-failure.ts';
 import { describeSkip } from '../support/check-outcome.ts';
 import { replaceFile } from '../support/replace-file.ts';
 import { findingsPage } from './findings-page.ts';
-import { screenOf, type StageFinding } from './findings.ts';
-import { countExpected, failedName, outcomeOf, skippedChecks, type CheckResult } from './result.ts';
+import { screenOf } from './findings.ts';
+import {
+  countExpected,
+  failedName,
+  outcomeOf,
+  skippedChecks,
+  type CheckResult,
+  type Finding,
+} from './result.ts';
 import { verdictOf, type EndedStage, type Verdict } from './run-stages.ts';
 import { notTestedLines, verdictWords } from './stage-lines.ts';
 
@@ -109,7 +116,7 @@ function toMarkdown(node: string, { stages, findings, exitCode, screen }: Verdic
     ...findings
       .slice(1)
       .flatMap((finding, at) => [
-        `### Bug ${at + 2}`,
+        `### Finding ${at + 2}`,
         codeBlock(renderFailure(screenOf(finding), { lines: failureLines })),
       ]),
   ]);
@@ -128,7 +135,7 @@ export function verdictToJson(node: string, { exitCode, stages, findings, screen
   }));
   const bugs = findings.map((finding) => ({
     ...findingToJson(finding),
-    related: finding.related.map(findingToJson),
+    related: finding.related?.map(findingToJson),
   }));
   return JSON.stringify(
     { exitCode, node, stages: listed, findings: bugs, failure: screenToJson(screen) },
@@ -137,7 +144,7 @@ export function verdictToJson(node: string, { exitCode, stages, findings, screen
   );
 }
 
-function findingToJson(finding: StageFinding): object {
+function findingToJson(finding: Finding): object {
   const { stage, name, cases, symptom, severity, consequence, location, screen } = finding;
   const { replay, report } = screen;
   return {

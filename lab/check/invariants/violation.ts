@@ -34,6 +34,8 @@ export interface Violation<Rule = RaftRuleName> {
    * is valid even on an overloaded machine.
    */
   readonly isTimingIndependent?: boolean;
+  /** Set if the node refused a vote that it had to grant, which endangers no data. */
+  readonly isRefusedVote?: true;
 }
 
 /** What the simulator can report: a Raft rule, or `core` for a failed assertion in the node itself. */

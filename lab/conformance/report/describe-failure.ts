@@ -1,12 +1,12 @@
 /** The text of a failure, shared by the terminal output and the reports. */
-import { describeRule, type RaftRuleName } from '../../check/invariants/catalogue.ts';
+import { describeRule, raftRules, type RaftRuleName } from '../../check/rules/rules.ts';
 import type { SkippedCheck } from '../../check/property.ts';
 import { describeLocation } from '../../results/story/source-story.ts';
 import { raftRuleOf, type CheckName } from '../harness/outcome.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
 import { fuzzRunsFolder, type FuzzFailure, type FuzzSummary } from '../runner/suite-result.ts';
-import type { SuiteFinding } from '../runner/findings.ts';
-import { ruleImpacts, severityLabels, type Impact } from '../runner/severity.ts';
+import type { CaseGroup } from '../runner/findings.ts';
+import { severityLabels, type Impact } from '../../check/rules/impacts.ts';
 import type { CrashReport, FailedResult } from '../runner/test-result.ts';
 import { describeReports, reportsOf } from './bug-reports.ts';
 
@@ -56,7 +56,7 @@ export function listNames(names: readonly string[], shown = namesShown): string 
 }
 
 /** Returns a text such as "1 finding in 83 failed test cases". */
-export function countFindings(findings: readonly SuiteFinding[]): string {
+export function countFindings(findings: readonly CaseGroup[]): string {
   const failed = findings.reduce((sum, { others }) => sum + 1 + others.length, 0);
   return `${findings.length} ${findings.length === 1 ? 'finding' : 'findings'} in ${failed} failed test ${failed === 1 ? 'case' : 'cases'}`;
 }
@@ -88,7 +88,8 @@ export function severityRow({ severity, consequence }: Impact): readonly [string
  */
 export function titleOf({ rule: check, testCase, isCrash, isTimeout }: FailedResult<CheckName>): string {
   const [rule, target] = [raftRuleOf(check), raftRuleOf(testCase.rule)];
-  const isViolated = rule !== undefined && rule === (target ?? rule) && ruleImpacts[rule].severity !== 'data';
+  const isViolated =
+    rule !== undefined && rule === (target ?? rule) && raftRules[rule].impact.severity !== 'data';
   return isTimeout === true && !isViolated ? titleOfTimeout : failureTitle(rule, isCrash);
 }
 
@@ -105,7 +106,7 @@ function failureTitle(rule: RaftRuleName | undefined, isCrash = false): string {
 
 /** @param othersShown how many of the other failed test cases are named */
 export function describeFinding(
-  { evidence, others, ...impact }: SuiteFinding,
+  { evidence, others, ...impact }: CaseGroup,
   othersShown?: number,
 ): FailureDescription {
   const { testCase, rule, expected, seen, transcript, output, isCrash, crash, location } = evidence;
@@ -114,10 +115,11 @@ export function describeFinding(
   const reports = isCrash === true || title === titleOfTimeout ? [] : reportsOf(testCase, rule);
   if (reports.length > 0) rows.push(['similar', describeReports(reports)]);
   const names = others.map((other) => other.testCase.name);
+  const alike = isCrash === true ? 'with a crash' : 'under this rule';
   if (names.length > 0)
     rows.push([
       'also',
-      `${names.length} more failed, probably from the same bug: ${listNames(names, othersShown)}`,
+      `${names.length} more failed ${location === undefined ? alike : `at this line or ${alike}`}: ${listNames(names, othersShown)}`,
     ]);
   return {
     name: testCase.name,

@@ -6,16 +6,15 @@ import { comparisonRows } from '../../results/report/comparison.ts';
 import { linesWithoutException } from '../../results/report/crash-lines.ts';
 import {
   countBySection,
+  listedFinding,
   untestedRow,
   type FailureScreen,
-  type ListedBug,
   type Row,
 } from '../../results/report/failure-screen.ts';
 import { describeInconclusive } from '../harness/outcome.ts';
 import { newFindings } from '../runner/expected-results.ts';
-import type { SuiteFinding } from '../runner/findings.ts';
+import type { CaseGroup } from '../runner/findings.ts';
 import type { NodeNotTestable } from '../runner/node-not-testable.ts';
-import { severityLabels } from '../runner/severity.ts';
 import { skippedCases } from '../runner/skipped-cases.ts';
 import type { FuzzSummary } from '../runner/suite-result.ts';
 import type { TestResult } from '../runner/test-result.ts';
@@ -46,17 +45,9 @@ export function suiteFailure(outcome: SuiteOutcome): FailureScreen | undefined {
   const { results, comparison } = outcome;
   const [worst, ...rest] = newFindings(results, comparison);
   if (worst === undefined) return fuzzScreen(outcome);
-  const bugs = rest.map((finding): ListedBug => {
-    const { name, headline, location } = describeFinding(finding);
-    const { severity, consequence } = finding;
-    return {
-      name,
-      headline,
-      location,
-      severity: severityLabels[severity],
-      consequence,
-      replay: replayOf(name, outcome),
-    };
+  const bugs = rest.map((finding) => {
+    const { testCase, location } = finding.evidence;
+    return listedFinding(testCase.name, { ...finding, location }, findingScreen(finding, outcome));
   });
   return { ...findingScreen(worst, outcome), bugs };
 }
@@ -73,7 +64,7 @@ function fuzzScreen({ fuzz, results }: SuiteOutcome): FailureScreen | undefined 
   };
 }
 
-export function findingScreen(finding: SuiteFinding, outcome: SuiteOutcome): FailureScreen {
+export function findingScreen(finding: CaseGroup, outcome: SuiteOutcome): FailureScreen {
   return screenOf(describeFinding(finding, 2), outcome);
 }
 

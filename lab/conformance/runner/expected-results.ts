@@ -13,8 +13,7 @@ import type { CheckName } from '../harness/outcome.ts';
 import { stepsCaseName } from '../steps/steps-case.ts';
 import { exitCodeIgnoringFailures, failedCases, type FuzzFailure, type FuzzSummary } from './suite-result.ts';
 import type { FailedResult, TestResult } from './test-result.ts';
-import { regroupedByLine } from './findings-by-line.ts';
-import { findingsOf, type SuiteFinding } from './findings.ts';
+import { findingsOf, type CaseGroup } from './findings.ts';
 
 type SuiteComparison = Comparison & { readonly exitCode: 0 | 1 | 3 };
 
@@ -45,10 +44,10 @@ export function expectedIn(
 export function newFindings(
   results: readonly TestResult[],
   comparison: Comparison | undefined,
-): readonly SuiteFinding[] {
+): readonly CaseGroup[] {
   const setting = results.some(({ isCourseCode }) => isCourseCode) ? 'course' : 'general';
   const unexpected = results.filter((result) => expectedIn(comparison, result) === undefined);
-  return regroupedByLine(findingsOf(unexpected, setting), setting);
+  return findingsOf(unexpected, setting);
 }
 
 /** How often a test case is repeated if a violation of an accepted rule cuts it short. */

@@ -148,6 +148,7 @@ function failure<Rule extends CheckName>(
     ...(hasSentCommitBeyondEntries && { hasSentCommitBeyondEntries }),
     ...(isHint && { isHint }),
     ...(isTimeout && { isTimeout }),
+    ...(violation.isRefusedVote && { isRefusedVote: true }),
     ...(error instanceof CaseViolation && violation.rule !== 'runs-on' && { needsExpected: true }),
     ...(ownResult !== undefined && rule !== testCase.rule && { ownResult }),
   };

@@ -1,6 +1,8 @@
 /** What a failed test case means for a cluster of such nodes. */
-import { crashed, lostInCrash, noLeader, stuck, type Impact } from '../../check/rules/impacts.ts';
+import type { Failure } from '../../check/rules/group-failures.ts';
+import { crashed, divergence, lostInCrash, noLeader, stuck, type Impact } from '../../check/rules/impacts.ts';
 import { raftRuleNames, raftRules, type RaftRuleName } from '../../check/rules/rules.ts';
+import { raftRuleOf, type CheckName } from '../harness/outcome.ts';
 import type { FailedResult } from './test-result.ts';
 
 export * from '../../check/rules/impacts.ts';
@@ -23,7 +25,7 @@ const caseImpacts: Readonly<Partial<Record<string, Impact>>> = {
 /** Test cases whose own rule can be violated without harm, with the reason. */
 const harmlessAnywhere = {
   'own-vote-remembered-under-a-leader':
-    'The first vote was the node’s own, in an election that it has lost, so the second elects no other leader.',
+    'Here the node forgot only its vote for itself. If it can forget a vote for another node too, two can lead.',
 };
 const harmless: Readonly<Record<Setting, Readonly<Partial<Record<string, string>>>>> = {
   general: harmlessAnywhere,
@@ -34,15 +36,34 @@ const harmless: Readonly<Record<Setting, Readonly<Partial<Record<string, string>
   },
 };
 
-type Failure = Pick<FailedResult, 'rule' | 'isCrash' | 'isTimeout'> & {
+type FailedCase = Pick<FailedResult, 'rule' | 'isCrash' | 'isTimeout'> & {
   readonly testCase: Pick<FailedResult['testCase'], 'name' | 'rule'>;
 };
 
 /** A crash or a timeout is no evidence of damaged data, whichever rule it is reported under. */
-export function impactOf({ rule, testCase, isCrash, isTimeout }: Failure, setting: Setting): Impact {
+export function impactOf({ rule, testCase, isCrash, isTimeout }: FailedCase, setting: Setting): Impact {
   if (isCrash === true) return crashed;
   const impact = (rule === testCase.rule ? caseImpacts[testCase.name] : undefined) ?? raftRules[rule].impact;
   if (isTimeout === true) return impact.severity === 'progress' ? impact : stuck;
   const consequence = rule === testCase.rule ? harmless[setting][testCase.name] : undefined;
   return consequence === undefined ? impact : { severity: 'harmless', consequence };
+}
+
+/** Describes the failure of a test case or a reproducer for `groupFailures`. */
+export function failureOfCase(
+  result: FailedResult<CheckName>,
+  setting: Setting,
+): Failure & Pick<FailedResult, 'location'> {
+  const { isCrash, isTimeout, isRefusedVote, location } = result;
+  const rule = raftRuleOf(result.rule);
+  if (isCrash === true) return { ...crashed, location, symptom: 'crash' };
+  if (rule === undefined) return { ...(isTimeout === true ? stuck : divergence), location };
+  const testCase = { name: result.testCase.name, rule: raftRuleOf(result.testCase.rule) ?? rule };
+  const impact = isRefusedVote === true ? noLeader : impactOf({ ...result, rule, testCase }, setting);
+  return { ...impact, location, symptom: rule };
+}
+
+/** A node that only fails to act violates liveness, whichever rule the test case is about. */
+export function concernOf({ isTimeout, isRefusedVote }: FailedResult<CheckName>): 'safety' | 'liveness' {
+  return (isTimeout ?? isRefusedVote) === true ? 'liveness' : 'safety';
 }

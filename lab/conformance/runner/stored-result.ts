@@ -8,7 +8,7 @@ import type { Examined, Skip } from '../../support/check-outcome.ts';
 import type { SkipCause } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
-import type { SuiteFinding } from './findings.ts';
+import type { CaseGroup } from './findings.ts';
 import type { FuzzSummary } from './suite-result.ts';
 import type { CrashReport, PassedOrSkipped, TestResult } from './test-result.ts';
 
@@ -96,7 +96,7 @@ function toStoredPassOrSkip(result: PassedOrSkipped): StoredPassOrSkip {
 }
 
 /** Converts a finding to the form in which `rules.json` stores it. Its test cases are given by name. */
-export function toStoredFinding({ evidence, others, severity, consequence }: SuiteFinding): object {
+export function toStoredFinding({ evidence, others, severity, consequence }: CaseGroup): object {
   const { rule, testCase, location, isCrash = false } = evidence;
   return {
     rule,

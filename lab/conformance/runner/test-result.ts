@@ -43,6 +43,8 @@ interface Failed<Rule> {
   readonly isCrash?: true;
   /** Set if the evidence is that the node made no progress. */
   readonly isTimeout?: true;
+  /** Set if the evidence is that the node kept refusing a vote that it had to grant. */
+  readonly isRefusedVote?: true;
   /** Where the violation shows in the node's source, if the lab can tell. */
   readonly location?: SourceLocation | undefined;
   /** Set if the node had restarted before the violation. */

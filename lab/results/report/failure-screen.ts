@@ -2,6 +2,7 @@
  * What a command prints when it has found a failure. Every command describes its failure with this model, and
  * `render-failure.ts` fits the model on one screen.
  */
+import { severityLabels, type Impact } from '../../check/rules/impacts.ts';
 import type { SourceLocation } from '../story/source-story.ts';
 
 /** A label of at most 12 columns, and its text. A row with an empty text is not shown. */
@@ -22,8 +23,8 @@ export interface ScreenStep {
   readonly isSetup?: boolean;
 }
 
-/** A bug that is listed below the one that the screen explains. */
-export interface ListedBug {
+/** A finding that is listed below the one that the screen explains. */
+export interface ListedFinding {
   /** The test case or the seed that shows it. */
   readonly name: string;
   readonly headline: string;
@@ -34,7 +35,7 @@ export interface ListedBug {
 }
 
 export interface FailureScreen {
-  /** Default: `fail`. `unfinished` is a step of the course that is not done, although no rule is violated. */
+  /** Default: `fail`. `unfinished` is a step of the tutorial that is not done, although no rule is violated. */
   readonly verdict?: 'fail' | 'undecided' | 'unfinished' | 'error';
   /** What went wrong, in one sentence. */
   readonly headline: string;
@@ -50,8 +51,10 @@ export interface FailureScreen {
   readonly output?: readonly string[];
   /** The explanation: what was expected, what was seen, and the violated rule. */
   readonly facts?: readonly Row[];
-  /** Further distinct bugs, worst first. */
-  readonly bugs?: readonly ListedBug[];
+  /** Further findings, worst first. `--json` has released this name. */
+  readonly bugs?: readonly ListedFinding[];
+  /** Set if the screen explains none of the findings, so that their numbers start at 1. */
+  readonly listsAll?: true;
   /** Further failures. Each gets one line, or is only counted. */
   readonly others?: readonly string[];
   /** What passed, and what was skipped or inconclusive. Each text starts with its number. */
@@ -76,6 +79,14 @@ export function linkRows({ outputPath: output = '', replay = '', report = '', li
 /** Returns the screen for `--json`, whose `links` include the replay command and the report. */
 export function screenToJson(screen: FailureScreen | undefined): object | undefined {
   return screen && { ...screen, outputPath: undefined, links: linkRows(screen) };
+}
+
+export function listedFinding(
+  name: string,
+  { severity, consequence, location }: Impact & Pick<ListedFinding, 'location'>,
+  { headline, replay }: FailureScreen,
+): ListedFinding {
+  return { name, headline, severity: severityLabels[severity], consequence, location, replay };
 }
 
 export function numberedSteps(sentences: readonly string[]): ScreenStep[] {

@@ -3,7 +3,7 @@
  * number of lines, and `claims` decides how the budget is shared among the parts.
  */
 import { describeLocation, excerptLines, type SourceLocation } from '../story/source-story.ts';
-import { linkRows, type FailureScreen, type ListedBug, type Row, type ScreenStep } from './failure-screen.ts';
+import { linkRows, type FailureScreen, type Row, type ScreenStep } from './failure-screen.ts';
 import { terminalStyle, type TerminalOptions, type TerminalStyle } from './terminal-style.ts';
 import { rowsOf, truncated, wrapped } from './wrapped.ts';
 
@@ -15,7 +15,10 @@ export interface FailureOptions extends TerminalOptions {
   readonly lines?: number;
 }
 
-type Part = Exclude<keyof FailureScreen, 'verdict' | 'node' | 'outputPath' | 'replay' | 'report' | 'links'>;
+type Part = Exclude<
+  keyof FailureScreen,
+  'verdict' | 'listsAll' | 'node' | 'outputPath' | 'replay' | 'report' | 'links'
+>;
 
 /** The parts from top to bottom. An empty line follows each paragraph, and the links come last. */
 const paragraphs: readonly (readonly Part[])[] = [
@@ -28,7 +31,7 @@ const paragraphs: readonly (readonly Part[])[] = [
 
 /** In this order, each part grows to at most this many lines, as long as lines are left. */
 const claims: readonly Partial<Record<Part, number>>[] = [
-  { headline: 1, exception: 2, location: 2, bugs: 1, counts: 3, others: 1, facts: 3, steps: 3 },
+  { headline: 1, bugs: 1, others: 1, exception: 2, location: 2, counts: 3, facts: 3, steps: 3 },
   {
     headline: 3,
     location: 5,
@@ -109,12 +112,12 @@ function fitters(screen: FailureScreen, layout: Layout): Record<Part, (room: num
       ),
     exception: (room) => fitRows(screen.exception ?? [], room, layout),
     location: (room) => (screen.location === undefined ? [] : fitLocation(screen.location, room, layout)),
-    bugs: (room) => fitBugs(screen.bugs ?? [], room, layout),
+    bugs: (room) => fitFindings(screen, room, layout),
     steps: (room) => fitSteps(steps, room, layout),
     output: (room) => fitOutput(output, room, layout),
     facts: (room) => fitRows(screen.facts ?? [], room, layout),
     others: (room) => fitList(['also failed', 'failure'], others, room, layout),
-    faults: (room) => fitList(['plan', 'step'], screen.faults ?? [], room, layout),
+    faults: (room) => fitList(['plan', 'fault'], screen.faults ?? [], room, layout),
     counts: (room) => fitRows(screen.counts ?? [], room, layout),
     notes: (room) => fitRows(screen.notes ?? [], room, layout),
   };
@@ -154,9 +157,13 @@ function fitLocation(location: SourceLocation, room: number, layout: Layout): st
   return [...head, ...code.map((line) => quoted(line, ' '.repeat(rowIndent), layout))];
 }
 
-/** Gives each bug the same number of lines, with the most important facts first. A command is never cut. */
-function fitBugs(bugs: readonly ListedBug[], room: number, layout: Layout): string[] {
-  const listed = bugs.length <= room ? bugs : bugs.slice(0, room - 1);
+/** Gives each finding the same number of lines, with the most important facts first. A command is never cut. */
+function fitFindings(
+  { bugs: findings = [], listsAll }: FailureScreen,
+  room: number,
+  layout: Layout,
+): string[] {
+  const listed = findings.length <= room ? findings : findings.slice(0, room - 1);
   const width = layout.columns - rowIndent;
   const lines = listed.flatMap(({ name, headline, severity, consequence, location, replay }, at) => {
     const where = location === undefined ? '' : `, at ${describeLocation(location)}`;
@@ -167,11 +174,14 @@ function fitBugs(bugs: readonly ListedBug[], room: number, layout: Layout): stri
       replay !== undefined && replay.length <= width ? replay : [],
     ]
       .flat()
-      .slice(0, Math.max(1, Math.floor(room / bugs.length)))
-      .map((text, row) => rowHead(row === 0 ? `bug ${at + 2}` : '', layout) + truncated(text, width));
+      .slice(0, Math.max(1, Math.floor(room / findings.length)))
+      .map(
+        (text, row) =>
+          rowHead(row === 0 ? `finding ${at + (listsAll ? 1 : 2)}` : '', layout) + truncated(text, width),
+      );
   });
-  const rest = bugs.length - listed.length;
-  return rest === 0 ? lines : [...lines, rowHead('', layout) + layout.omitted(rest, 'bug')];
+  const rest = findings.length - listed.length;
+  return rest === 0 ? lines : [...lines, rowHead('', layout) + layout.omitted(rest, 'finding')];
 }
 
 /** `excerptLines` marks a step's own line of source code with ">". */

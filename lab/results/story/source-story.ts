@@ -36,12 +36,6 @@ export function describeLocation(at: Pick<SourceLocation, 'file' | 'line' | 'fun
   return `${at.file}:${at.line}${at.function === undefined ? '' : `, in ${at.function}`}`;
 }
 
-type Line = Pick<SourceStep, 'file' | 'line'>;
-
-export function isSameLine(a: Line | undefined, b: Line | undefined): boolean {
-  return a !== undefined && a.file === b?.file && a.line === b.line;
-}
-
 export const sourceStory = z.object({
   /** Absent if the evidence points to no line. */
   headline: z.string().optional(),

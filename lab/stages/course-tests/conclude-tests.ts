@@ -1,13 +1,15 @@
 /** Turns a search of the course's tests into checks, a summary and a failure screen. */
 import { basename } from 'node:path';
+import { groupFailures } from '../../check/rules/group-failures.ts';
 import { commandFor, type NodeSpec } from '../../cluster/node-spec.ts';
 import { severityRow } from '../../conformance/report/describe-failure.ts';
-import { crashed, type Impact } from '../../conformance/runner/severity.ts';
+import { crashed, type Impact } from '../../check/rules/impacts.ts';
 import type { Problem, Tally } from '../../course/go-test/search-seeds.ts';
 import { whyOptional, type TestSuite } from '../../course/go-test/test-suite.ts';
 import type { FailureScreen } from '../../results/report/failure-screen.ts';
 import { excerptOf, functionAt, sourcesOf } from '../../sim/course-search/source-lines.ts';
 import { shellWord } from '../../support/shell-word.ts';
+import { screenOfAll } from '../findings.ts';
 import { countOf, type CheckResult, type Finding, type StageResult } from '../result.ts';
 import type { JudgedProblem } from './confirm-failure.ts';
 import type { ListedProgram } from './test-programs.ts';
@@ -51,36 +53,46 @@ export function concludeTests(search: EndedSearch): StageResult<CourseTestsEvide
     problems.filter((problem) => problem.outcome === outcome).flatMap(({ seeds }) => seeds).length;
   const runs = { ...tally.runs, failed: runsOf('failed'), inconclusive: runsOf('inconclusive') };
   const checks = [...tests, ...omitted].map((test) => checkOf(test, problems, search));
-  const [first, ...others] = problems;
-  const screen: FailureScreen | undefined = first && {
-    verdict: first.outcome === 'failed' ? 'fail' : 'undecided',
-    headline: `The course's ${problemTitle(first, clock)}`,
-    output: first.details?.[0] === undefined ? [] : [first.reason, ...first.details],
+  const [first] = problems;
+  const screenOf = (problem: ReportedProblem): FailureScreen => ({
+    verdict: problem.outcome === 'failed' ? 'fail' : 'undecided',
+    headline: `The course's ${problemTitle(problem, clock)}`,
+    output: problem.details?.[0] === undefined ? [] : [problem.reason, ...problem.details],
     facts: [
-      ['reason', first.details?.[0] === undefined ? first.reason : ''],
-      [first.outcome === 'failed' ? 'confirmed' : 'unconfirmed', first.control ?? ''],
+      ['reason', problem.details?.[0] === undefined ? problem.reason : ''],
+      [problem.outcome === 'failed' ? 'confirmed' : 'unconfirmed', problem.control ?? ''],
       ['real time', whyRealTime === undefined ? '' : `A replay may differ. ${whyRealTime}`],
     ],
-    others: others.map((other) => describeProblem(other, clock)),
+    others: problems
+      .filter((other) => other !== problem && other.outcome !== 'failed')
+      .map((other) => describeProblem(other, clock)),
     counts: [['runs', describeRuns(runs)]],
-    replay: first.replay,
+    replay: problem.replay,
     links: [],
-  };
+  });
   const evidence = { clock, tests, ...search.range, runs, virtualSeconds: tally.virtualSeconds, problems };
-  if (first?.outcome === 'failed' && screen !== undefined) {
+  if (first?.outcome === 'failed') {
     const [seed = 1] = first.seeds;
     const failure = {
       failed: first.test,
       summary: problemTitle(first, clock),
       ...(clock === 'virtual' && { seed }),
     };
-    // A tester's messages do not tell bugs apart, so the worst problem stands for all.
-    const finding = findingOf(first, screen, program.suite);
+    const failures = problems
+      .filter(({ outcome }) => outcome === 'failed')
+      .map((problem) => findingOf(problem, screenOf(problem), program.suite));
+    const findings = groupFailures(failures).map(([worst, ...rest]) => ({
+      ...worst,
+      screen: {
+        ...worst.screen,
+        others: [...rest.map(({ screen }) => screen.headline), ...(worst.screen.others ?? [])],
+      },
+    }));
     return {
       ...failure,
       checks,
-      screen: finding.screen,
-      findings: [finding],
+      screen: screenOfAll(findings),
+      findings,
       evidence: { outcome: 'failed', ...evidence },
     };
   }
@@ -91,7 +103,7 @@ export function concludeTests(search: EndedSearch): StageResult<CourseTestsEvide
   const isComplete = first === undefined && tally.passes.size === tests.length && passed.length > 0;
   return {
     checks,
-    screen,
+    screen: first && screenOf(first),
     summary:
       passed.length === 0 ? 'no test has a result' : `${some}${countOf(tests.length, 'test')} passed ${how}`,
     notes:

@@ -65,11 +65,12 @@ export function checkElectionRestriction(
   if (isGranted === isUpToDate(candidateLast, voterLast ?? candidateLast)) return undefined;
   const decision = isGranted ? 'voted' : 'refused to vote';
   const voterLog = voterLast === undefined ? 'no later entry' : describeLog(voterLast);
-  return violated(
+  const violation = violated(
     'votes-for-newer-logs',
     node,
     `${decision} for ${candidate} in term ${term}, although ${candidate} had ${describeLog(candidateLast)} and ${node} had ${voterLog}`,
   );
+  return isGranted ? violation : { ...violation, isRefusedVote: true };
 }
 
 /** @param last the last entry according to a vote request, if the candidate cannot have that entry */

@@ -1,0 +1,62 @@
+/**
+ * Groups failures into findings. Rule names cannot tell which failures share a cause, so failures are merged only on
+ * evidence, and one bug may give several findings. The rules' `causes` decide only which comes first.
+ */
+import { worstFirst, type Impact } from './impacts.ts';
+import { causesOf, type RaftRuleName } from './rules.ts';
+
+interface Line {
+  readonly file: string;
+  readonly line: number;
+}
+
+export interface Failure extends Impact {
+  /** The violated rule, if the evidence names one. A crash does not. */
+  readonly symptom?: RaftRuleName | 'crash' | undefined;
+  readonly location?: (Line & { readonly helper?: Line | undefined }) | undefined;
+}
+
+/**
+ * Returns one group for each finding. Failures at one source line form a group. A failure without a line joins those
+ * of its rule, unless they are at several lines.
+ *
+ * The groups, and the failures in each, are ordered by severity, then causes before effects, and then as given.
+ */
+export function groupFailures<F extends Failure>(failures: readonly F[]): (readonly [F, ...F[]])[] {
+  const ordered = inOrder(failures);
+  const located = ordered.filter(({ location }) => location !== undefined);
+  const firstAtLine = (failure: F): F => located.find((other) => sharesLine(failure, other)) ?? failure;
+  const keyOf = (failure: F): unknown => {
+    const { symptom, location } = failure;
+    if (location !== undefined || symptom === undefined) return firstAtLine(failure);
+    const lines = new Set(located.filter((other) => other.symptom === symptom).map(firstAtLine));
+    return lines.size === 1 && symptom !== 'crash' ? [...lines][0] : symptom;
+  };
+  return [...Map.groupBy(ordered, keyOf).values()] as [F, ...F[]][];
+}
+
+export function isSameLine(a: Line | undefined, b: Line | undefined): boolean {
+  return a !== undefined && a.file === b?.file && a.line === b.line;
+}
+
+/** The course's tests name only the innermost line of a panic, which may be in a helper. */
+function sharesLine(a: Failure, b: Failure): boolean {
+  return (
+    isSameLine(a.location, b.location) ||
+    (a.symptom === 'crash' && isSameLine(a.location, b.location?.helper))
+  );
+}
+
+function inOrder<F extends Failure>(failures: readonly F[]): F[] {
+  const left = failures.toSorted(worstFirst);
+  const isFirst = (failure: F): boolean =>
+    failure.severity === left[0]?.severity &&
+    !left.some(
+      (other) => other.severity === failure.severity && mayCause(other, failure) && !mayCause(failure, other),
+    );
+  return failures.flatMap(() => left.splice(Math.max(0, left.findIndex(isFirst)), 1));
+}
+
+function mayCause(cause: Failure, { symptom }: Failure): boolean {
+  return symptom === 'crash' || causesOf(symptom).some((rule) => rule === cause.symptom);
+}
