@@ -2,6 +2,7 @@
  * A sample `rules.json` (the results file of the conformance suite) that contains every field that the lab
  * can write.
  */
+import { toStoredFuzzSummary } from '../lab/cli/rules-fuzz/fuzz-summary.ts';
 import { withoutDiskFaults } from '../lab/support/check-outcome.ts';
 import type { TestResult } from '../lab/conformance/runner/test-result.ts';
 import type { TranscriptEntry } from '../lab/conformance/harness/transcript.ts';
@@ -44,19 +45,22 @@ const results = selectCases('one-vote').flatMap((testCase): TestResult[] => {
 });
 
 export const rulesJson = JSON.parse(
-  suiteToJson(results, {
-    passed: 1,
-    inconclusive: [],
-    examined: passed.examined,
-    skipped: skip,
-    skippedDiskSteps: skip,
-    failure: {
-      seed: 1,
-      rule: 'one-vote-a-term',
-      steps: [],
-      run: '',
-      screen: { headline: '', links: [] },
-      ...evidence,
-    },
+  suiteToJson(results, undefined, undefined, {
+    conversations: toStoredFuzzSummary({
+      passed: 1,
+      inconclusive: [],
+      examined: passed.examined,
+      skipped: skip,
+      skippedDiskSteps: skip,
+      failure: {
+        seed: 1,
+        rule: 'one-vote-a-term',
+        steps: [],
+        run: '',
+        concern: 'safety',
+        screen: { headline: '', links: [] },
+        ...evidence,
+      },
+    }),
   }),
 ) as { readonly answers: readonly { readonly outcome: string }[] };

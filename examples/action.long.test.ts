@@ -78,7 +78,7 @@ test('a failing run fails the job, and its summary has the steps', async () => {
   const run = `test ${node} --cluster process --nodes 1 --nemesis none --time 60 --no-shrink`;
   const { exitCode, outputs, summary } = await runAction({ run });
   expect([exitCode, outputs['exit-code']]).toEqual([1, '1']);
-  expect(summary).toMatch(/^#.*FAIL[^]*^\s*1\. /m);
+  expect(summary).toMatch(/^#.*FAIL[^]*^ +[\d.]+ s +\S/m);
   const [folder = '', ...others] = readdirSync(outputs.reports ?? '').toSorted();
   expect(others).toEqual(['output.txt']);
   expect(readdirSync(join(outputs.reports ?? '', folder))).toContain('report.html');

@@ -6,6 +6,8 @@
  */
 export type ExitCode = 0 | 1 | 2 | 3 | 4;
 
+export const failureCodes = { safety: 1, liveness: 2 } as const;
+
 /** Nothing excuses a safety violation, but a failure of the lab may have caused a liveness failure. */
 const precedence = [1, 4, 2, 3] as const;
 

@@ -59,7 +59,7 @@ test('a run continues after an expected violation, and check reaches the same re
     expect(await latest(cwd, 'summary.md')).toMatch(/^## PASS/);
     expect(await raftLab(['check', 'store/latest', ...accept], cwd)).toMatchObject({ exitCode: 0 });
     expect(await raftLab(['check', 'store/latest'], cwd)).toMatchObject({ exitCode: 1 });
-    expect(await latest(cwd, 'summary.md')).toMatch(/^## FAIL[^]*^1\. /m);
+    expect(await latest(cwd, 'summary.md')).toMatch(/^## FAIL[^]*^ +[\d.]+ m?s +\S/m);
   }));
 
 test('grade and drill ignore a file of expected failures in a submission', async () => {

@@ -3,12 +3,7 @@ import type { Command } from 'commander';
 import type { Comparison } from '../check/expected/expected-failures.ts';
 import { describeNode, namesProgram, type NodeOptions, type NodeSpec } from '../cluster/node-spec.ts';
 import { describeInconclusive } from '../conformance/harness/outcome.ts';
-import {
-  renderReplay,
-  renderSteps,
-  replaysToJunit,
-  type ReplayedFile,
-} from '../conformance/report/render-reproducer.ts';
+import { renderReplay, renderSteps } from '../conformance/report/render-reproducer.ts';
 import { caseNamed } from '../conformance/reproducer/replay-case.ts';
 import { defaultReplays, readReproducer, type Reproducer } from '../conformance/reproducer/reproducer.ts';
 import { compareReplays } from '../conformance/runner/expected-results.ts';
@@ -18,9 +13,11 @@ import { openStore } from '../prepare/own-folders.ts';
 import { comparisonLines, comparisonRows } from '../results/report/comparison.ts';
 import { linkRows, untestedRow, type FailureScreen } from '../results/report/failure-screen.ts';
 import { recordedNode, recordedNotice } from '../stages/recorded-node.ts';
-import { replayStage } from '../stages/replay-stage.ts';
+import { replayStage, type ReplayEvidence } from '../stages/replay-stage.ts';
 import { asRequired, countExpected, exitCodeOf, outcomeOf, type StageResult } from '../stages/result.ts';
 import { requireFakePeers } from '../stages/run-cases.ts';
+import { verdictOf, type EndedStage } from '../stages/run-stages.ts';
+import { reproducersFormat, toJunit } from '../stages/stage-junit.ts';
 import { usage } from '../support/lab-error.ts';
 import { openOutputFile } from '../support/open-output-file.ts';
 import { replaceFile } from '../support/replace-file.ts';
@@ -98,14 +95,27 @@ export async function replayReproducers(
   if (junit !== undefined)
     await replaceFile(
       junit,
-      replaysToJunit(replays, comparison),
+      toJunit(verdictOf([{ ...together(replays), comparison }]), reproducersFormat),
       'Free some disk space, or choose another path with --junit.',
     );
   await updateIfRequested(expected, comparison);
   return exitCodeOf({ checks: replays.flatMap(({ stage }) => asRequired(stage).checks) });
 }
 
-interface Replay extends ReplayedFile {
+function together(replays: readonly Replay[]): EndedStage {
+  const ms = replays.reduce((sum, replay) => sum + replay.ms, 0);
+  return {
+    name: 'replay',
+    ms,
+    checks: replays.flatMap(({ stage }) => stage.checks),
+    summary: '',
+    evidence: undefined,
+  };
+}
+
+interface Replay extends Pick<ReplayEvidence, 'result'> {
+  readonly file: string;
+  readonly ms: number;
   readonly reproducer: Reproducer;
   readonly spec: NodeSpec;
   readonly stage: StageResult;

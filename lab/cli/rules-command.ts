@@ -1,15 +1,15 @@
-/** `raft-lab rules`: runs the stage `conformance` with all its test cases, and fuzzes the node. */
+/** `raft-lab rules`: an alias that runs the test cases, and with `--fuzz` the stage `search`. */
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import type { NodeOptions } from '../cluster/node-spec.ts';
 import { selectCases } from '../conformance/cases/all-cases.ts';
 import { caseToJson, renderCaseList } from '../conformance/report/render-results.ts';
-import { suiteFiles } from '../conformance/report/write-suite-reports.ts';
 import { randomSeed, seedMax } from '../formats/plan/generate/generate-plan.ts';
 import { buildNode } from '../prepare/build-node.ts';
 import { findNode } from '../prepare/find-node.ts';
 import { openStore } from '../prepare/own-folders.ts';
 import { runReproducer } from '../stages/cluster-stage.ts';
+import { junitFile, summaryFile } from '../stages/stage-reports.ts';
 import { usage } from '../support/lab-error.ts';
 import { openOutput } from '../support/make-folder.ts';
 import { openOutputFile } from '../support/open-output-file.ts';
@@ -76,11 +76,17 @@ async function rules(options: RulesOptions): Promise<number> {
   // cases run first.
   const cases = options.seed === undefined || options.only !== undefined ? selectCases(options.only) : [];
   const expected = await openExpectedFailures(options);
-  const spec = await findNode(options, { command: 'rules' });
+  const spec = await findNode(options, { command: 'verify' });
   const out = await openStore(options.out);
   const folder = options.out ?? join(out, 'rules');
   await openOutput(folder);
-  for (const name of [...suiteFiles, ...(options.fuzz === undefined ? [] : [runReproducer])])
+  for (const name of [
+    'rules.html',
+    'rules.json',
+    junitFile,
+    summaryFile,
+    ...(options.fuzz === undefined ? [] : [runReproducer]),
+  ])
     await openOutputFile(join(folder, name), '--out');
   using interrupt = interruptSignal();
   const context = { out, expected, logLine, isThorough: options.thorough, signal: interrupt.signal };

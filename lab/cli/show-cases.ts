@@ -1,12 +1,13 @@
-/** Runs the stage `conformance` for `rules` and `sim --rules`, and shows its results. */
+/** Runs the stages of the aliases `rules` and `sim --rules`, and shows the results in their released formats. */
 import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import { describeNode } from '../cluster/node-spec.ts';
 import {
   countResults,
   renderCaseLine,
-  renderFuzzResult,
   renderSuiteResult,
   suiteToJson,
 } from '../conformance/report/render-results.ts';
+import { writeSuiteReports } from '../conformance/report/write-suite-reports.ts';
 import { failsAsExpected } from '../conformance/runner/expected-results.ts';
 import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
 import { comparisonLines } from '../results/report/comparison.ts';
@@ -14,19 +15,24 @@ import { nodeRecord } from '../results/run-store/node-record.ts';
 import { conformanceStage, type ConformanceOptions } from '../stages/conformance-stage.ts';
 import { asRequired, exitCodeOf, outcomeOf } from '../stages/result.ts';
 import { requireFakePeers } from '../stages/run-cases.ts';
+import { verdictOf } from '../stages/run-stages.ts';
+import { casesFormat } from '../stages/stage-junit.ts';
+import { writeCiReports } from '../stages/stage-reports.ts';
 import type { StageContext } from '../stages/stage.ts';
 import { updateIfRequested } from './expected-failures.ts';
 import { logLine, printLine } from './log-line.ts';
 import { printCase, printFailure, testedLine, type CaseOptions } from './print-failure.ts';
+import { fuzzSupplement, renderFuzzResult, withFuzzing } from './rules-fuzz/fuzz-reports.ts';
+import { fuzzStage, type FuzzRequest } from './rules-fuzz/fuzz-stage.ts';
 
 /** @returns the exit code */
 export async function showCases(
   node: BuiltNode,
   context: StageContext,
-  options: ConformanceOptions & CaseOptions,
+  options: ConformanceOptions & CaseOptions & { readonly fuzz?: FuzzRequest | undefined },
 ): Promise<number> {
   const { expected } = context;
-  const stage = await conformanceStage(node, context, {
+  const cases = await conformanceStage(node, context, {
     ...options,
     onResult(result) {
       // The summary lists the skipped test cases, with the reasons.
@@ -34,12 +40,28 @@ export async function showCases(
         printCase(renderCaseLine(result, failsAsExpected(expected, result)), options);
     },
   });
-  const { run, results, command, report, fuzz, comparison } = stage.evidence;
+  const { run, results, command, report } = cases.evidence;
   requireFakePeers(run);
   const notTestable = run.obstacle instanceof NodeNotTestable ? run.obstacle : undefined;
+  const { folder } = options;
+  const record = nodeRecord(node);
+  const goesOn = outcomeOf(cases) !== 'failed' && notTestable === undefined;
+  const fuzz = goesOn ? options.fuzz && (await fuzzStage(node, context, folder, options.fuzz)) : undefined;
+  const stage = fuzz === undefined ? asRequired(cases) : withFuzzing(cases, fuzz, expected);
+  const { comparison } = stage;
+  const supplement = fuzz && fuzzSupplement(stage, fuzz);
+  if (supplement !== undefined) {
+    await writeSuiteReports(folder, { results, record, comparison, supplement });
+    await writeCiReports(
+      folder,
+      describeNode(node.spec),
+      verdictOf([{ ...stage, name: 'conformance, search', ms: run.ms }]),
+      casesFormat,
+    );
+  }
   if (options.json === true) {
     if (notTestable !== undefined) logLine(notTestable.message);
-    printLine(suiteToJson(results, fuzz, nodeRecord(node), comparison).trimEnd());
+    printLine(suiteToJson(results, record, comparison, supplement?.fields).trimEnd());
   } else if (stage.screen !== undefined && (outcomeOf(stage) === 'failed' || notTestable !== undefined)) {
     if (results.length > 0) printCase(countResults(results, comparison), options);
     printFailure(stage.screen);
@@ -47,11 +69,9 @@ export async function showCases(
     if (results.length > 0) printLine(`\n${renderSuiteResult(results, command, comparison, report)}`);
     else for (const line of comparisonLines(comparison)) printLine(line);
     if (fuzz !== undefined) printLine(`\n${renderFuzzResult(fuzz)}`);
-    printLine(testedLine(node.spec, 'rules'));
+    printLine(testedLine(node.spec, 'verify'));
     printLine(`Report: ${report}`);
   }
   await updateIfRequested(expected, comparison);
-  // Fuzzing that passed does not make up for test cases that were all skipped.
-  const cases = asRequired({ checks: stage.checks.slice(0, results.length) });
-  return exitCodeOf({ checks: [...cases.checks, ...stage.checks.slice(results.length)] });
+  return exitCodeOf(stage);
 }

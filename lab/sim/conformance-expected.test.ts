@@ -1,11 +1,12 @@
-/** Expected failures in the conformance tests and in fuzzing, against mutants in virtual time. */
+/** Expected failures in the conformance tests, against mutants in virtual time. */
 import { expect, test } from '@jest/globals';
 import type { ExpectedFailures, FailureId } from '../check/expected/expected-failures.ts';
 import { ViolationError } from '../check/invariants/violation.ts';
 import { selectCases } from '../conformance/cases/all-cases.ts';
 import type { TestCase } from '../conformance/harness/test-case.ts';
-import { suiteToJson, suiteToJunit } from '../conformance/report/render-results.ts';
+import { suiteToJson } from '../conformance/report/render-results.ts';
 import { compareSuite } from '../conformance/runner/expected-results.ts';
+import { casesJunit } from '../stages/testdata/ci-reports.ts';
 import { mutantNamed } from '../support/mutants.ts';
 import { runCasesInVirtualTime } from './conformance.ts';
 
@@ -29,13 +30,13 @@ const oneVote = { case: 'one-vote', rule: 'one-vote-a-term' } as const;
 
 test('a listed test case fails as expected, and the stored result still says so', async () => {
   const { results, comparison } = await run(selectCases('one-vote'), listOf(oneVote), 'votes-twice');
-  expect(JSON.parse(suiteToJson(results, undefined, undefined, comparison))).toMatchObject({
+  expect(JSON.parse(suiteToJson(results, undefined, comparison))).toMatchObject({
     exitCode: 1,
     answers: [{ outcome: 'broken' }],
     findings: [],
     expectedFailures: { exitCode: 0, expected: [oneVote], unexpected: [] },
   });
-  expect(suiteToJunit(results, 1, undefined, comparison)).toContain('failures="0" errors="0" skipped="1"');
+  expect(casesJunit(results, listOf(oneVote))).toContain('failures="0" errors="0" skipped="1"');
 });
 
 test('a test case that is not listed fails the job, although it fails on a listed rule', async () => {

@@ -1,7 +1,8 @@
-/** One bug is reported as one finding, and independent bugs as separate findings. */
+/** The rule that a bug violates is listed first, and no bug hides another. */
 import { expect, test } from '@jest/globals';
-import { allCases } from '../conformance/cases/all-cases.ts';
+import { allCases, selectCases } from '../conformance/cases/all-cases.ts';
 import { findingsOf } from '../conformance/runner/findings.ts';
+import { exitCodeOf } from '../conformance/runner/suite-result.ts';
 import { runCasesInVirtualTime } from './conformance.ts';
 import { withBugs } from './testdata/with-bugs.ts';
 
@@ -24,19 +25,27 @@ test.each([
   ['always-truncates', 'truncates-conflicts-only', 'late-append-deletes-nothing'],
   ['early-ack', 'answered-when-committed', 'write-waits-for-majority'],
   ['commits-what-anyone-holds', 'committed-on-quorum', 'two-of-five-commit-nothing'],
-])('%s fails several test cases, and gets one finding under %s', async (bug, rule, name) => {
+])('%s fails several test cases, and its first finding is %s', async (bug, rule, name) => {
   const findings = await findingsIn(bug);
-  expect(findings).toMatchObject([{ evidence: { rule, testCase: { name } } }]);
-  expect(findings[0]?.others.length).toBeGreaterThan(0);
+  expect(findings[0]).toMatchObject({ evidence: { rule, testCase: { name } } });
+  expect(findings.flatMap(({ evidence, others }) => [evidence, ...others]).length).toBeGreaterThan(1);
 });
 
 test.each([
   ['votes-twice', 'always-truncates', ['one-vote-a-term', 'truncates-conflicts-only']],
-  // A lost log explains a wrong vote only after a restart.
   ['votes-for-any-log', 'forgets-log', ['log-remembered', 'votes-for-newer-logs']],
-  // A wrong vote explains no crash.
   ['votes-twice', 'leaves-gaps', ['agrees-before-appending', 'one-vote-a-term']],
-])('%s and %s stay two findings', async (one, other, rules) => {
+])('%s and %s are both listed', async (one, other, rules) => {
   const findings = await findingsIn(one, other);
-  expect(findings.map(({ evidence }) => evidence.rule).toSorted()).toEqual(rules);
+  expect(findings.map(({ evidence }) => evidence.rule)).toEqual(expect.arrayContaining(rules));
+});
+
+test('a refused vote stops progress, and is a liveness failure', async () => {
+  const results = await runCasesInVirtualTime({
+    seed: 1,
+    cases: selectCases('newer-log-gets-vote'),
+    mutant: withBugs('compares-logs-by-length'),
+  });
+  expect(findingsOf(results)).toMatchObject([{ symptom: 'votes-for-newer-logs', severity: 'progress' }]);
+  expect(exitCodeOf(results)).toBe(2);
 });

@@ -79,7 +79,7 @@ test('a node that never becomes leader is still tested on votes', async () => {
     ['one-vote', 'passed'],
     ['applied-in-order', 'inconclusive'],
   ]);
-  expect(exitCodeOf(results)).toBe(1);
+  expect(exitCodeOf(results)).toBe(2);
 });
 
 test('a candidate that ignores its votes fails a liveness rule, not the rule about majorities', async () => {

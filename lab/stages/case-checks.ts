@@ -4,7 +4,9 @@ import { NodeStartError } from '../cluster/cluster.ts';
 import { describeInconclusive, type CheckName } from '../conformance/harness/outcome.ts';
 import type { TestCase } from '../conformance/harness/test-case.ts';
 import { saveOutput } from '../conformance/report/case-output.ts';
+import { failureHeadline, locationRows, titleOf } from '../conformance/report/describe-failure.ts';
 import { notTestableScreen } from '../conformance/report/suite-failure.ts';
+import { renderTranscript } from '../conformance/report/transcript-lines.ts';
 import { failsAsExpected } from '../conformance/runner/expected-results.ts';
 import type { CaseGroup } from '../conformance/runner/findings.ts';
 import type { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
@@ -31,9 +33,16 @@ export function checkOfCase(
     case 'passed':
       return { name, outcome: 'passed' };
     case 'failed': {
-      if (isAdvice === true) return { name, outcome: 'passed' };
+      if (isAdvice === true) return { name, outcome: 'passed', hint: failureHeadline(result) };
       const isExpected = failsAsExpected(expected, result);
-      return { name, outcome: 'failed', concern: concernOf(result), seen: result.seen, isExpected };
+      const { rule, seen, crash, transcript } = result;
+      const details = [
+        `${titleOf(result)} Expected ${result.expected}; ${seen}`,
+        ...locationRows(result).map((row) => row.join(' ')),
+        ...(crash?.calls ?? []),
+        ...renderTranscript(transcript),
+      ];
+      return { name, outcome: 'failed', concern: concernOf(result), rule, seen, details, isExpected };
     }
     case 'skipped': {
       const cause = skipCauses[result.skipCause];

@@ -15,12 +15,16 @@ import { runOutput, withNodeOutput } from '../results/report/node-output.ts';
 import { renderResults, type Results } from '../results/report/results.ts';
 import { runFailure } from '../results/report/run-failure.ts';
 import { testedOf, type RunInfo } from '../results/report/run-info.ts';
+import { describeProxy } from '../results/report/skips.ts';
 import { writeReports } from '../results/report/write-reports.ts';
 import { judgeStored, type UnjudgedInfo } from '../results/run-store/stored-run.ts';
 import type { Language } from '../results/story/text.ts';
 import { LabError } from '../support/lab-error.ts';
 import { countOf, type CheckResult, type StageResult } from './result.ts';
 import { findingOfRun } from './run-finding.ts';
+import { verdictOf, type Verdict } from './run-stages.ts';
+import type { JunitFormat } from './stage-junit.ts';
+import { writeCiReports } from './stage-reports.ts';
 import type { StageContext } from './stage.ts';
 
 export interface CheckedRun {
@@ -66,16 +70,59 @@ export async function reportRun(
   info: RunInfo,
   { logLine }: CheckContext,
 ): Promise<StageResult<CheckedRun>> {
-  const results = await writeReports(whole, info).catch((error: unknown) => {
+  const stage = runResult(whole, info);
+  try {
+    await writeCiReports(info.directory, testedOf(info), ...runReport(stage));
+    await writeReports(whole, info, stage.evidence.results);
+  } catch (error) {
     if (!(error instanceof LabError)) throw error;
     logLine?.(`raft-lab: ${error.message}`);
-    return renderResults(whole, info);
+  }
+  return stage;
+}
+
+/** Returns the verdict and the format of a run's own `junit.xml` and `summary.md`. */
+export function runReport(stage: StageResult<CheckedRun>): readonly [Verdict, JunitFormat] {
+  const { judgement, results } = stage.evidence;
+  const { run, verdict, seed, cluster, proxy, nodes, node, notes, durationsMs } = results;
+  const endedEarly = judgement.verdict === 'fail' && !judgement.facts.phases.has('recover');
+  const checks = stage.checks.map((check): CheckResult => {
+    if (check.outcome === 'failed' && check.isExpected === true)
+      return { ...check, name: `${check.name}/${check.rule ?? 'expected'}` };
+    if (!endedEarly || check.outcome !== 'inconclusive' || check.cause === 'lab') return check;
+    return { ...check, outcome: 'skipped', cause: 'earlier-failure', remedy: 'Fix the failure first.' };
   });
+  const ms = durationsMs.start + durationsMs.run + durationsMs.check;
+  const properties = {
+    run,
+    verdict,
+    seed,
+    cluster,
+    ...(proxy && { proxy: describeProxy(proxy) }),
+    nodes,
+    node,
+  };
+  return [
+    verdictOf([{ notes, ...stage, checks, ms, name: `seed ${seed}` }]),
+    { suite: 'raft-lab', properties },
+  ];
+}
+
+export function runResult(whole: Judgement, info: RunInfo): StageResult<CheckedRun> {
+  const results = renderResults(whole, info);
   const judgement = reportedJudgement(whole);
   const { verdict, properties, skipped, comparison, facts } = judgement;
   const { seed, voters } = facts.plan;
-  const accepted = (comparison?.expected ?? []).map(({ property: name = '', seen }): CheckResult => {
-    return { name, outcome: 'failed', concern: 'safety', seen, isExpected: true };
+  const accepted = (comparison?.expected ?? []).map(({ property: name = '', rule, seen }): CheckResult => {
+    const isStall = whole.properties.some((each) => each.name === name && each.concern === 'liveness');
+    return {
+      name,
+      outcome: 'failed',
+      concern: isStall ? 'liveness' : 'safety',
+      rule,
+      seen,
+      isExpected: true,
+    };
   });
   const checks = [
     ...properties.map(checkOfProperty),
@@ -103,7 +150,16 @@ export function checkOfProperty({ name, verdict, concern, evidence }: PropertyRe
   if (verdict === 'pass') return { name, outcome: 'passed' };
   const seen = evidence[0]?.summary ?? verdict;
   if (verdict === 'fail' && (concern === 'safety' || concern === 'liveness'))
-    return { name, outcome: 'failed', concern, seen };
+    return {
+      name,
+      outcome: 'failed',
+      concern,
+      seen,
+      details: evidence.flatMap(({ summary, details = [] }) => [
+        summary,
+        ...details.map((line) => `  ${line}`),
+      ]),
+    };
   const otherCause = evidence.some(({ overloaded }) => overloaded === true) ? 'overload' : 'node';
   const cause = verdict === 'fail' && concern === 'lab' ? 'lab' : otherCause;
   return { name, outcome: 'inconclusive', cause, reason: seen };

@@ -1,18 +1,16 @@
 /** The stages `conformance` and `crash-points`: test cases, in which one real node runs among fake peers. */
 import { join } from 'node:path';
-import type { Comparison } from '../check/expected/expected-failures.ts';
 import type { BuiltNode } from '../cluster/choose-cluster.ts';
-import { commandFor } from '../cluster/node-spec.ts';
+import { commandFor, describeNode } from '../cluster/node-spec.ts';
 import { describeInconclusive } from '../conformance/harness/outcome.ts';
 import type { TestCase } from '../conformance/harness/test-case.ts';
 import { mostInformative, outputFile, withCaseOutput } from '../conformance/report/case-output.ts';
-import { fuzzCaseName } from '../conformance/report/describe-failure.ts';
 import { findingScreen, suiteFailure, type SuiteOutcome } from '../conformance/report/suite-failure.ts';
 import { writeSuiteReports } from '../conformance/report/write-suite-reports.ts';
 import { writeReproducer } from '../conformance/reproducer/reproducer.ts';
 import { compareSuite, newFindings } from '../conformance/runner/expected-results.ts';
 import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
-import { failedCases, type FuzzSummary } from '../conformance/runner/suite-result.ts';
+import { failedCases } from '../conformance/runner/suite-result.ts';
 import type { FailedResult, TestResult } from '../conformance/runner/test-result.ts';
 import { reproducerOfCase } from '../conformance/shrink/shrink-run.ts';
 import { untestedRow, type FailureScreen } from '../results/report/failure-screen.ts';
@@ -25,7 +23,6 @@ import {
   findingOfCases,
   resultNotRun,
 } from './case-checks.ts';
-import { fuzzStage, type FuzzRequest } from './fuzz/fuzz-stage.ts';
 import {
   countOf,
   failedName,
@@ -36,6 +33,9 @@ import {
   type StageResult,
 } from './result.ts';
 import { runCases, type CaseRun } from './run-cases.ts';
+import { verdictOf } from './run-stages.ts';
+import { casesFormat } from './stage-junit.ts';
+import { writeCiReports } from './stage-reports.ts';
 import { expectedFlag, interrupted, withNode, type StageContext } from './stage.ts';
 
 export interface ConformanceOptions {
@@ -46,8 +46,6 @@ export interface ConformanceOptions {
   readonly folder: string;
   /** Where to save the worst failure as a reproducer. Failed crash points are always saved, next to the reports. */
   readonly reproducerFile?: string;
-  /** Fuzzes the node after the test cases, unless one has failed: fuzzing would only find the same bug again. */
-  readonly fuzz?: FuzzRequest | undefined;
   readonly onResult?: (result: TestResult) => void;
 }
 
@@ -83,7 +81,7 @@ export async function concludeCases(
   const left = cases.filter(({ name }) => !ran.some(({ testCase }) => testCase.name === name));
   const found = newFindings(ran, compareSuite(context.expected, ran));
   const failure = found[0]?.evidence;
-  const command = rerunCommand(node, context, run, failure ? [failure] : ran);
+  const command = rerunCommand(node, context);
   if (obstacle !== undefined && 'error' in obstacle && ran.length === 0)
     return { ...skippedStage(stageName, 'feature', obstacle), evidence: { run, results: [], command } };
   if (left.length > 0 && failure === undefined && (obstacle === undefined || context.signal.aborted))
@@ -96,19 +94,14 @@ export async function concludeCases(
       ? left.map((testCase, at) => resultNotRun(testCase, notTestable, isDown && at === 0))
       : []),
   ];
-  const fuzz =
-    (failure ?? notTestable)
-      ? undefined
-      : options.fuzz && (await fuzzStage(node, context, folder, options.fuzz));
   // No file of expected failures accepts a node that does not start.
   const expected = isDown ? undefined : context.expected;
-  const comparison = compareSuite(expected, results, fuzz);
-  const outcome = { results, command, comparison, fuzz };
+  const comparison = compareSuite(expected, results);
+  const outcome = { results, command, comparison };
   const report = await writeSuiteReports(folder, {
     ...outcome,
     selected: cases.length,
     record: nodeRecord(node),
-    ms: run.ms,
   });
   const replays = await saveReproducers(node, options, { ran, failure, run });
   const evidence = { ...outcome, run, report, replays };
@@ -116,7 +109,6 @@ export async function concludeCases(
     ...results.map((result) => checkOfCase(node, { expected }, result)),
     ...(obstacle && 'error' in obstacle ? skippedStage(stageName, 'feature', obstacle).checks : []),
     ...(results.some(leftOutCrashPoints) ? [someCrashPoints] : []),
-    ...fuzzChecks(fuzz, comparison),
   ];
   const screen =
     notTestable !== undefined && failure === undefined
@@ -126,7 +118,7 @@ export async function concludeCases(
     isDown && failure === undefined ? 'starts' : (failure?.testCase.name ?? failedName({ checks }));
   const summary = isDown ? 'the node does not start' : summarize(checks, failed, results, run);
   const findings = found.map((each) => findingOfCases(each, withNode(findingScreen(each, evidence), node)));
-  return {
+  const stage = {
     checks,
     summary,
     failed,
@@ -135,43 +127,22 @@ export async function concludeCases(
     screen: screen && withNode(screen, node),
     evidence,
   };
+  await writeCiReports(
+    folder,
+    describeNode(node.spec),
+    verdictOf([{ ...stage, name: stageName, ms: run.ms }]),
+    casesFormat,
+  );
+  return stage;
 }
 
-/** A result from virtual time is repeated in virtual time, where it is exact. */
-function rerunCommand(
-  node: BuiltNode,
-  context: StageContext,
-  run: CaseRun,
-  shown: readonly TestResult[],
-): string {
-  const { spec } = node;
-  if (shown.some(({ testCase }) => run.simulated.has(testCase.name)) && spec.program.kind === 'course')
-    return commandFor(
-      'sim',
-      { ...spec, cluster: 'auto', program: { ...spec.program, image: undefined } },
-      '--rules',
-    );
+function rerunCommand({ spec }: BuiltNode, context: StageContext): string {
   return commandFor(
-    'rules',
+    'verify',
     spec,
     ...(context.isThorough === true ? ['--thorough'] : []),
     ...expectedFlag(context),
   );
-}
-
-function fuzzChecks(summary: FuzzSummary | undefined, comparison: Comparison | undefined): CheckResult[] {
-  if (summary === undefined) return [];
-  const name = fuzzCaseName;
-  const { failure, expected = [] } = summary;
-  if (failure !== undefined) return [{ name, outcome: 'failed', concern: 'safety', seen: failure.seen }];
-  return [
-    'skipped' in summary
-      ? { name, outcome: 'inconclusive', cause: 'node', reason: summary.skipped.reason }
-      : { name, outcome: 'passed' },
-    ...expected.map(({ seen }): CheckResult => {
-      return { name, outcome: 'failed', concern: 'safety', seen, isExpected: comparison !== undefined };
-    }),
-  ];
 }
 
 interface Found {
@@ -205,7 +176,7 @@ async function notTestableStage(
   { command, report }: SuiteOutcome & { readonly report: string },
 ): Promise<FailureScreen> {
   const screen = await explainNotTestable(node, error, folder);
-  return { ...screen, replay: command, report };
+  return { ...screen, replay: `${command} --stage conformance`, report };
 }
 
 function inconclusiveCases(

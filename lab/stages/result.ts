@@ -1,5 +1,5 @@
 /** The result of a stage, and the exit code that follows from it. Every entry point gets its verdict from here. */
-import { worstExitCode, type ExitCode } from '../check/exit-code.ts';
+import { failureCodes, worstExitCode, type ExitCode } from '../check/exit-code.ts';
 import type { Comparison } from '../check/expected/expected-failures.ts';
 import type { RaftRuleName } from '../check/invariants/catalogue.ts';
 import type { Failure } from '../check/rules/group-failures.ts';
@@ -9,12 +9,17 @@ import type { Skip } from '../support/check-outcome.ts';
 
 interface Passed {
   readonly outcome: 'passed';
+  /** What the node did that is legal, but probably unintended. */
+  readonly hint?: string;
 }
 
 interface Failed {
   readonly outcome: 'failed';
   readonly concern: 'safety' | 'liveness';
   readonly seen: string;
+  readonly rule?: string | undefined;
+  /** The check's own evidence, for JUnit. */
+  readonly details?: readonly string[];
   /** Set if the user's file of expected failures lists the failure. It then does not fail the stage. */
   readonly isExpected?: boolean;
 }
@@ -112,8 +117,7 @@ function exitCodeOfCheck(check: CheckResult): ExitCode {
     case 'passed':
       return 0;
     case 'failed':
-      if (check.isExpected === true) return 0;
-      return check.concern === 'safety' ? 1 : 2;
+      return check.isExpected === true ? 0 : failureCodes[check.concern];
     case 'skipped':
       return check.isRequired === true ? 3 : 0;
     case 'inconclusive':

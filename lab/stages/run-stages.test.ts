@@ -18,8 +18,9 @@ import {
   type StageResult,
 } from './result.ts';
 import { runStages, type Verdict } from './run-stages.ts';
+import { toJunit } from './stage-junit.ts';
 import { stageLine, verdictLines } from './stage-lines.ts';
-import { writeStageReports } from './stage-reports.ts';
+import { verdictToJson, writeStageReports } from './stage-reports.ts';
 import { interrupted, type Stage } from './stage.ts';
 import { commandNode } from './testdata/nodes.ts';
 
@@ -184,7 +185,15 @@ test.each([
   ['an unrelated bug is listed', cut, finding('new', 'data', 'elected-by-quorum', 3), ['cut', 'new']],
   ['the same line is listed once', cut, finding('new', 'data', 'elected-by-quorum', 2), ['cut']],
   ['a panic at another line is listed', cut, finding('new', 'progress', 'crash', 3), ['cut', 'new']],
-  ['a consequence is not listed', cut, finding('new', 'data', 'log-matching', 3), ['cut']],
+  [
+    'a possible consequence is listed after its cause',
+    finding('new', 'data', 'log-matching', 3),
+    cut,
+    ['cut', 'new'],
+  ],
+  ['the same rule at another line is listed', cut, finding('new', 'data', cut.symptom, 3), ['cut', 'new']],
+  ['the same rule without a line is listed once', cut, finding('new', 'data', cut.symptom), ['cut']],
+  ['a failure without a rule or a line is listed', cut, finding('new', 'progress'), ['cut', 'new']],
 ])('after a failure, the stages in virtual time still run: %s', async (_name, first, second, names) => {
   const { stages, findings } = await run(
     virtual('first', first),
@@ -198,7 +207,12 @@ test.each([
 test('the worst bug is shown in full, and any number of others fit on its screen', async () => {
   const shown = async (others: number): Promise<string> => {
     const { screen } = await run(
-      virtual('first', ...Array<Finding>(others).fill(harmless)),
+      virtual(
+        'first',
+        ...Array.from({ length: others }, (_, at) =>
+          finding('harmless', 'harmless', harmless.symptom, 10 + at),
+        ),
+      ),
       virtual('second', cut),
     );
     return renderFailure(screen ?? stuck.screen);
@@ -206,9 +220,23 @@ test('the worst bug is shown in full, and any number of others fit on its screen
   expectGolden(`${await shown(1)}\n`, new URL('testdata/stages-bugs.golden.txt', import.meta.url));
   for (const others of [7, 20, 60])
     expect((await shown(others)).split('\n').length).toBeLessThanOrEqual(screenLines);
+  const crowded = await shown(60);
+  expect(
+    [...crowded.matchAll(/^ +finding \d/gm)].length + Number(/(\d+) more findings/.exec(crowded)?.[1]),
+  ).toBe(60);
 });
 
 test('the verdict line of a pass says if conformance was skipped', async () => {
   const verdict = await run([returning(skipped, 'conformance')], [returning(passed)]);
   expect(verdictLines('./mine', verdict)[0]).toMatch(/conformance.*skipped/);
+});
+
+test('JSON and JUnit keep the released name of the stage search', async () => {
+  const verdict = await run(virtual('search', cut));
+  expect(JSON.parse(verdictToJson('', verdict))).toMatchObject({
+    stages: [{ name: 'simulation' }],
+    findings: [{ stage: 'simulation', replay: 'replay cut' }],
+    failure: { links: [['replay', 'replay cut']] },
+  });
+  expect(toJunit(verdict)).toContain('classname="simulation"');
 });

@@ -1,29 +1,20 @@
-/** Writes the overall reports of stages: `junit.xml` with every check, `summary.md` for a CI job, and `findings.html`. */
+/** Writes the reports of stages: `junit.xml` with every check, `summary.md` for a CI job, and `findings.html`. */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { comparisonMarkdown } from '../results/report/comparison.ts';
 import { screenToJson } from '../results/report/failure-screen.ts';
-import { junitXml, type JunitCase } from '../results/report/junit-xml.ts';
 import { codeBlock, markdownDocument, markdownText } from '../results/report/markdown.ts';
 import { renderFailure } from '../results/report/render-failure.ts';
-import { describeSkip } from '../support/check-outcome.ts';
 import { replaceFile } from '../support/replace-file.ts';
 import { findingsPage } from './findings-page.ts';
 import { screenOf } from './findings.ts';
-import {
-  countExpected,
-  failedName,
-  outcomeOf,
-  skippedChecks,
-  type CheckResult,
-  type Finding,
-} from './result.ts';
+import { countExpected, failedName, outcomeOf, skippedChecks, type Finding } from './result.ts';
 import { verdictOf, type EndedStage, type Verdict } from './run-stages.ts';
+import { failureLines, storedStageName, toJunit, type JunitFormat } from './stage-junit.ts';
 import { notTestedLines, verdictWords } from './stage-lines.ts';
 
-const [junitFile, summaryFile] = ['junit.xml', 'summary.md'];
+export const [junitFile, summaryFile] = ['junit.xml', 'summary.md'];
 export const findingsFile = 'findings.html';
-/** A file has room for more of a failure than a terminal. */
-const failureLines = 120;
 
 /** Keeps the reports of an earlier call from being mistaken for those of a call that ends with an error. */
 export async function removeStageReports(folder: string): Promise<void> {
@@ -40,92 +31,48 @@ export async function writeStageReports(
   stages: readonly EndedStage[],
   verdict = verdictOf(stages),
 ): Promise<string> {
-  await replaceFile(join(folder, junitFile), toJunit(node, verdict));
-  await replaceFile(join(folder, summaryFile), toMarkdown(node, verdict));
+  await writeCiReports(folder, node, verdict);
   if (verdict.findings.length > 0)
     await replaceFile(join(folder, findingsFile), findingsPage(node, verdict.findings, folder));
   return join(folder, summaryFile);
 }
 
-function toJunit(node: string, { stages, exitCode, screen }: Verdict): string {
-  const suites = stages.map((stage) => {
-    const cases = stage.checks.map((check) => junitCase(check, stage));
-    return { name: stage.name, ms: stage.ms, properties: { node }, cases };
-  });
-  // An interrupted call must not look green.
-  const isExplained = exitCode === verdictOf(stages).exitCode;
-  const rest: JunitCase = {
-    name: 'all stages',
-    outcome: 'error',
-    type: 'undecided',
-    message: screen?.headline ?? '',
-  };
-  const ms = stages.reduce((sum, stage) => sum + stage.ms, 0);
-  return junitXml('raft-lab', ms, isExplained ? suites : [...suites, { name: 'raft-lab', cases: [rest] }]);
+/** Writes `junit.xml` and `summary.md`. */
+export async function writeCiReports(
+  folder: string,
+  node: string,
+  verdict: Verdict,
+  format?: JunitFormat,
+): Promise<void> {
+  await replaceFile(join(folder, junitFile), toJunit(verdict, { properties: { node }, ...format }));
+  await replaceFile(join(folder, summaryFile), toMarkdown(node, verdict));
 }
 
-function failureText(name: string, { findings, screen }: EndedStage): string {
-  const own = findings?.find(({ cases }) => cases?.includes(name))?.screen ?? screen;
-  return own === undefined ? '' : renderFailure(own, { lines: failureLines });
-}
-
-function junitCase(check: CheckResult, stage: EndedStage): JunitCase {
-  const { name } = check;
-  switch (check.outcome) {
-    case 'passed':
-      return { name, outcome: 'passed' };
-    case 'failed':
-      return check.isExpected === true
-        ? { name, outcome: 'skipped', message: `Expected failure: ${check.seen}` }
-        : {
-            name,
-            outcome: 'failure',
-            type: check.concern,
-            message: check.seen,
-            text: failureText(name, stage),
-          };
-    case 'skipped':
-      return {
-        name,
-        outcome: check.isRequired === true ? 'error' : 'skipped',
-        type: 'skipped',
-        message: describeSkip(check),
-      };
-    case 'inconclusive':
-      return {
-        name,
-        outcome: 'error',
-        type: check.cause === 'lab' ? 'lab' : 'undecided',
-        message: check.reason,
-      };
-  }
-}
-
-function toMarkdown(node: string, { stages, findings, exitCode, screen }: Verdict): string {
+export function toMarkdown(node: string, { stages, findings, exitCode, screen }: Verdict): string {
   const rows = stages.map(
     (stage) => `| ${markdownText(stage.name)} | ${outcomeOf(stage)} | ${markdownText(stage.summary)} |`,
   );
-  const details =
-    screen === undefined
-      ? notTestedLines(stages).slice(1).join('\n')
-      : renderFailure(screen, { lines: failureLines });
+  const notTested = notTestedLines(stages).slice(1).join('\n');
   return markdownDocument([
     `## ${verdictWords[exitCode]}: ${markdownText(node)}`,
     rows.length === 0 ? '' : ['| stage | outcome | details |', '| --- | --- | --- |', ...rows].join('\n'),
-    details === '' ? '' : codeBlock(details),
+    screen === undefined ? '' : codeBlock(renderFailure(screen, { lines: failureLines })),
     ...findings
       .slice(1)
       .flatMap((finding, at) => [
         `### Finding ${at + 2}`,
         codeBlock(renderFailure(screenOf(finding), { lines: failureLines })),
       ]),
+    ...stages.flatMap(({ comparison }) => comparisonMarkdown(comparison)),
+    ...stages.flatMap(({ notes = [] }) => notes.map(markdownText)),
+    notTested === '' ? '' : codeBlock(notTested),
   ]);
 }
 
 /** Formats the output of `--json`. */
 export function verdictToJson(node: string, { exitCode, stages, findings, screen }: Verdict): string {
   const listed = stages.map((stage) => ({
-    name: stage.name,
+    name: storedStageName(stage.name),
     outcome: outcomeOf(stage),
     summary: stage.summary,
     failed: failedName(stage),
@@ -148,7 +95,7 @@ function findingToJson(finding: Finding): object {
   const { stage, name, cases, symptom, severity, consequence, location, screen } = finding;
   const { replay, report } = screen;
   return {
-    stage,
+    stage: stage && storedStageName(stage),
     name,
     cases,
     symptom,

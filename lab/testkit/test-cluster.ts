@@ -1,6 +1,6 @@
 import type { CutKind } from '../cluster/network/links.ts';
 import type { NodeId, Status } from '../formats/history/history.ts';
-import { durationMsMax, type Fault } from '../formats/plan/plan.ts';
+import { affectsLinks, killsNodes, pausesNodes, durationMsMax, type Fault } from '../formats/plan/plan.ts';
 import type { ActiveFault } from '../run/manual-driver.ts';
 import { usage } from '../support/lab-error.ts';
 import { noArguments } from './check-arguments.ts';
@@ -34,20 +34,6 @@ interface LeaderOptions {
 }
 
 type MemberChange = Extract<Fault, { kind: 'membership' }>['change'];
-
-/** Faults that do not affect the network. `heal` lifts only network faults, so it leaves these active. */
-const nodeFaults: ReadonlySet<Fault['kind']> = new Set([
-  'kill',
-  'power-cut',
-  'stalled-disk',
-  'failing-disk',
-  'pause',
-  'membership',
-  'snapshot',
-  'transfer',
-  'burst',
-  'rest',
-]);
 
 /** A cluster that a test controls directly. The history records its operations and faults, as in any other run. */
 export class TestCluster implements AsyncDisposable {
@@ -206,16 +192,16 @@ export class TestCluster implements AsyncDisposable {
 
   /** Lifts every network fault: partitions, latency, lost responses and so on. */
   async heal(): Promise<void> {
-    await this.#lift(({ fault }) => !nodeFaults.has(fault.kind));
+    await this.#lift(({ fault }) => affectsLinks(fault));
   }
 
   /** Restarts the given killed node, or all killed nodes if none is given. */
   async restart(node?: NodeId): Promise<void> {
-    await this.#liftOf(['kill', 'power-cut'], 'killed', node);
+    await this.#liftOf(killsNodes, 'killed', node);
   }
 
   async resume(node?: NodeId): Promise<void> {
-    await this.#liftOf(['pause'], 'paused', node);
+    await this.#liftOf(pausesNodes, 'paused', node);
   }
 
   /** Waits while the clients keep running. Rejects if the run ends meanwhile. */
@@ -247,8 +233,8 @@ export class TestCluster implements AsyncDisposable {
     await this.#run.act((driver) => driver.liftAll(which));
   }
 
-  async #liftOf(kinds: readonly Fault['kind'][], verb: string, node: NodeId | undefined): Promise<void> {
-    const active = this.#run.driver.activeFaults.filter(({ fault }) => kinds.includes(fault.kind));
+  async #liftOf(matches: (fault: Fault) => boolean, verb: string, node: NodeId | undefined): Promise<void> {
+    const active = this.#run.driver.activeFaults.filter(({ fault }) => matches(fault));
     const concerned = node === undefined ? active : active.filter(({ nodes }) => nodes.includes(node));
     if (node !== undefined && concerned.length === 0)
       throw usage(`${node} is not currently ${verb} by this test.`);

@@ -3,6 +3,7 @@ import { describeNode } from '../cluster/node-spec.ts';
 import { withSavedReproducers } from '../stages/last-failure.ts';
 import { outcomeOf, type Outcome } from '../stages/result.ts';
 import type { StageGroups, Verdict } from '../stages/run-stages.ts';
+import { storedStageName } from '../stages/stage-junit.ts';
 import { stageLine, verdictLines } from '../stages/stage-lines.ts';
 import {
   buildForBothClocks,
@@ -39,7 +40,7 @@ export class VerifyResult {
     this.exitCode = exitCode;
     this.outcome = (['passed', 'failed', 'failed', 'inconclusive', 'inconclusive'] as const)[exitCode];
     this.stages = stages.map((stage) => ({
-      name: stage.name,
+      name: storedStageName(stage.name),
       outcome: outcomeOf(stage),
       summary: stage.summary,
     }));

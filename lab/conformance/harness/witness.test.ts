@@ -56,6 +56,6 @@ test('inaction is a failure only after the whole liveness timeout', async () => 
         'n1 made none',
       );
   expect(await exitCodeWith(waiting(100))).toBe(3);
-  expect(await exitCodeWith(waiting())).toBe(1);
+  expect(await exitCodeWith(waiting())).toBe(2);
   expect(new Inconclusive('n1 leads', 'it did not', undefined, 'voters-campaign').requiredBy).toBeUndefined();
 });

@@ -45,7 +45,7 @@ const record: NodeRecord = {
 };
 
 async function suiteScreen(folder: string, results: TestResult[]): Promise<FailureScreen | undefined> {
-  const report = await writeSuiteReports(folder, { results, record, command, ms: 1 });
+  const report = await writeSuiteReports(folder, { results, record });
   expect(await readFile(join(folder, 'rules.json'), 'utf8')).not.toContain('a debug print');
   return suiteFailure({ results, command, report });
 }
@@ -65,7 +65,7 @@ test.each(Object.entries(screens))(
   async (_, screenIn) => {
     await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-output-'));
     const screen = (await screenIn(folder.path)) ?? { headline: '', links: [] };
-    expect(await readFile(new Map(screen.links).get('output') ?? '', 'utf8')).toBe(output);
+    expect(await readFile(screen.outputPath ?? '', 'utf8')).toBe(output);
     const text = renderFailure(screen, { columns: 80 });
     expect(text).toMatch(/KeyError.*\/node\.py:7.*a restart/s);
     expect(text.split('\n').length).toBeLessThanOrEqual(screenLines);

@@ -1,29 +1,12 @@
 /** The text of a failure, shared by the terminal output and the reports. */
 import { describeRule, raftRules, type RaftRuleName } from '../../check/rules/rules.ts';
-import type { SkippedCheck } from '../../check/property.ts';
 import { describeLocation } from '../../results/story/source-story.ts';
 import { raftRuleOf, type CheckName } from '../harness/outcome.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
-import { fuzzRunsFolder, type FuzzFailure, type FuzzSummary } from '../runner/suite-result.ts';
 import type { CaseGroup } from '../runner/findings.ts';
 import { severityLabels, type Impact } from '../../check/rules/impacts.ts';
 import type { CrashReport, FailedResult } from '../runner/test-result.ts';
 import { describeReports, reportsOf } from './bug-reports.ts';
-
-/**
- * The test case names under which reports list the results of fuzzing. They must not change, because CI
- * systems track JUnit results by name.
- */
-export const fuzzCaseName = 'drawn-steps';
-const diskFuzzCaseName = 'drawn-steps-with-disk-faults';
-
-/** Returns the faults that fuzzing left out, under their names in the reports. */
-export function fuzzSkips({ skippedDiskSteps, skippedFaults = [] }: FuzzSummary): readonly SkippedCheck[] {
-  return [
-    ...(skippedDiskSteps === undefined ? [] : [{ ...skippedDiskSteps, name: diskFuzzCaseName }]),
-    ...skippedFaults.map((skip) => ({ ...skip, name: `${fuzzCaseName}/${skip.name}` })),
-  ];
-}
 
 export interface FailureDescription {
   /** The name of the test case. */
@@ -35,10 +18,8 @@ export interface FailureDescription {
   /** Pairs of a label and a short text. */
   readonly rows: readonly (readonly [string, string])[];
   readonly location?: FailedResult['location'];
-  /** The steps of a generated scenario. */
+  /** The actions of a reproducer. */
   readonly steps?: readonly string[] | undefined;
-  /** The relative path of a run's own report, which shows its messages. */
-  readonly runReport?: string;
   /** The file operations before a crash. */
   readonly crash?: CrashReport | undefined;
   readonly transcript: readonly TranscriptEntry[];
@@ -132,14 +113,4 @@ export function describeFinding(
     output,
     isCrash,
   };
-}
-
-export function describeFuzzFailure(failure: FuzzFailure): FailureDescription {
-  const { steps, expected, seen, run, screen, isUnconfirmed } = failure;
-  const { headline } = screen;
-  const rows = Object.entries({ expected, seen });
-  if (isUnconfirmed)
-    rows.push(['warning', 'The run depends on timing, so a replay that passes does not prove a fix.']);
-  const runReport = `${fuzzRunsFolder}/${run}/report.html`;
-  return { name: fuzzCaseName, title: headline, headline, rows, steps, runReport, transcript: [] };
 }

@@ -5,20 +5,19 @@ import { renderKey, keyCss } from '../../results/diagram/key.ts';
 import { joined, markup, nothing, stacked, type Markup } from '../../support/escape.ts';
 import { definitions, findingCss, locationHtml } from '../../results/report/finding-html.ts';
 import { htmlPage } from '../../results/report/html-page.ts';
-import type { FuzzSummary } from '../runner/suite-result.ts';
 import { describeInconclusive } from '../harness/outcome.ts';
 import { caseException, outputFile } from './case-output.ts';
-import { describeFinding, describeFuzzFailure, type FailureDescription } from './describe-failure.ts';
+import { describeFinding, type FailureDescription } from './describe-failure.ts';
 import type { CrashReport, TestResult } from '../runner/test-result.ts';
 import { renderSequenceDiagram } from './sequence-diagram.ts';
 import { countCrashPoints, countResults } from './render-results.ts';
 import { renderTranscript } from './transcript-lines.ts';
-import type { SkippedCases } from '../runner/skipped-cases.ts';
+import { skippedCases, type SkippedCases } from '../runner/skipped-cases.ts';
 import type { Comparison } from '../../check/expected/expected-failures.ts';
 import { comparisonCss, comparisonHtml } from '../../results/report/comparison.ts';
 import { expectedIn, newFindings } from '../runner/expected-results.ts';
 import { groupBySection } from './sections.ts';
-import { suiteHeadline, suiteSkips } from './suite-headline.ts';
+import { suiteHeadline } from './suite-headline.ts';
 
 const css = [
   findingCss,
@@ -31,34 +30,33 @@ const css = [
   '.failed{color:var(--failed)}svg{max-width:100%;height:auto}',
 ].join('\n');
 
+/** The result of another stage, which the page shows above the test cases. */
+export interface Supplement {
+  /** Replaces the verdict of the test cases. */
+  readonly headline: string | undefined;
+  readonly body: Markup;
+}
+
 /** @param notRun how many of the selected test cases have no result */
 export function resultsPage(
   results: readonly TestResult[],
   node: string,
-  fuzz?: FuzzSummary,
   comparison?: Comparison,
   notRun = 0,
+  supplement?: Supplement,
 ): string {
-  const failure = fuzz?.failure;
-  const failures = [
-    ...newFindings(results, comparison).map((finding) => describeFinding(finding, Infinity)),
-    ...(failure === undefined ? [] : [describeFuzzFailure(failure)]),
-  ];
+  const failures = newFindings(results, comparison).map((finding) => describeFinding(finding, Infinity));
   const stopped = notRun === 0 ? '' : ` The suite stopped early, and ${notRun} more did not run.`;
   return htmlPage(`Raft conformance tests: ${node}`, [diagramCss, keyCss, css, comparisonCss].join('\n'), [
     markup`<main>`,
-    markup`<h1>${suiteHeadline(results, fuzz, comparison)}</h1>`,
+    markup`<h1>${supplement?.headline ?? suiteHeadline(results, comparison)}</h1>`,
     markup`<p class="soft">${node}: one real node with simulated peers. Test cases: ${countResults(results, comparison)}.${stopped}</p>`,
     ...countCrashPoints(results).map((line) => markup`<p class="soft">${line}</p>`),
-    ...(fuzz !== undefined && 'examined' in fuzz
-      ? [
-          markup`<p class="soft">Fuzzing: ${fuzz.passed} runs passed (${describeExamined(fuzz.examined)}).</p>`,
-        ]
-      : []),
+    supplement?.body ?? nothing,
     ...(failures.length === 0 ? [] : [renderKey('en', ['messages'])]),
     ...failures.map(failureSection),
     comparisonHtml(comparison),
-    ...suiteSkips(results, fuzz).map(skipSection),
+    ...skippedCases(results).map(skipSection),
     ...(results.length === 0
       ? []
       : [markup`<h2>Test cases by section</h2>`, ...caseSections(results, comparison)]),
@@ -163,12 +161,10 @@ function failureSection({
   title,
   rows,
   location,
-  steps,
   crash,
   transcript,
   output,
   isCrash,
-  runReport,
 }: FailureDescription): Markup {
   const file = outputFile('.', name);
   const messages = renderTranscript(transcript, Infinity);
@@ -177,15 +173,10 @@ function failureSection({
     definitions([...rows, ...caseException({ output, isCrash })]),
     locationHtml(location),
     output === undefined ? nothing : markup`<p>The node's output: <a href="${file}">${file}</a></p>`,
-    steps === undefined ? nothing : markup`<ol>${steps.map((step) => markup`<li>${step}</li>`)}</ol>`,
     callList(crash),
-    ...(runReport !== undefined
-      ? [markup`<p>The run's report: <a href="${runReport}">${runReport}</a></p>`]
-      : [
-          renderSequenceDiagram(transcript, 'failed'),
-          markup`<details${messages.length <= unfoldedMessagesMax ? ' open' : ''}><summary>All messages as text</summary>`,
-          markup`<pre>${messages.join('\n')}</pre></details>`,
-        ]),
+    renderSequenceDiagram(transcript, 'failed'),
+    markup`<details${messages.length <= unfoldedMessagesMax ? ' open' : ''}><summary>All messages as text</summary>`,
+    markup`<pre>${messages.join('\n')}</pre></details>`,
     markup`</section>`,
   ]);
 }

@@ -1,20 +1,15 @@
-/** Renders a reproducer and the result of its replay for the terminal, and as JUnit XML. */
-import { describeExamined, describeSkip } from '../../support/check-outcome.ts';
-import { junitXml, type JunitCase } from '../../results/report/junit-xml.ts';
+/** Renders a reproducer and the result of its replay for the terminal. */
+import { describeExamined } from '../../support/check-outcome.ts';
 import type { FailureScreen } from '../../results/report/failure-screen.ts';
 import { replayCommand } from '../../support/lab-command.ts';
 import { withCaseOutput } from './case-output.ts';
 import { evidenceOf } from './failure-evidence.ts';
 import { renderSkip } from './render-results.ts';
-import { renderTranscript } from './transcript-lines.ts';
 import { failureHeadline, ruleRow, titleOf } from './describe-failure.ts';
 import type { Scenario } from '../steps/steps.ts';
 import { describeInconclusive, type CheckName } from '../harness/outcome.ts';
 import type { TestResult } from '../runner/test-result.ts';
 import { describeSteps } from './describe-steps.ts';
-import type { Comparison } from '../../check/expected/expected-failures.ts';
-import { comparisonLines, expectedJunitCase } from '../../results/report/comparison.ts';
-import { expectedIn } from '../runner/expected-results.ts';
 
 const msPerSecond = 1_000;
 
@@ -69,28 +64,4 @@ export function renderReplay(result: TestResult<CheckName>, ms: number, isExpect
     case 'inconclusive':
       return `?     ${describeInconclusive(result)} ${duration}`;
   }
-}
-
-export interface ReplayedFile {
-  readonly file: string;
-  readonly result: TestResult<CheckName>;
-  readonly ms: number;
-}
-
-export function replaysToJunit(replays: readonly ReplayedFile[], comparison?: Comparison): string {
-  const ms = replays.reduce((sum, replay) => sum + replay.ms, 0);
-  const cases = replays.map(({ file: name, result }): JunitCase => {
-    if (result.outcome === 'passed') return { name, outcome: 'passed' };
-    if (result.outcome === 'skipped')
-      return { name, outcome: 'skipped', message: describeSkip(result.skipped) };
-    if (result.outcome === 'inconclusive')
-      return { name, outcome: 'error', type: 'undecided', message: describeInconclusive(result) };
-    const expected = expectedIn(comparison, result);
-    if (expected !== undefined) return expectedJunitCase(name, expected);
-    const text = [...(result.crash?.calls ?? []), ...renderTranscript(result.transcript)].join('\n');
-    return { name, outcome: 'failure', type: result.rule, message: result.seen, text };
-  });
-  return junitXml('raft-lab again', ms, [
-    { name: 'raft-lab again', ms, cases, output: comparisonLines(comparison) },
-  ]);
 }

@@ -2,30 +2,21 @@
  * Every output format shows how many messages a passed test case checked, and why a skipped one did not run.
  */
 import { expect, test } from '@jest/globals';
+import { casesJunit } from '../../stages/testdata/ci-reports.ts';
 import { expectGolden } from '../../support/testing/golden.ts';
 import { renderReplay } from './render-reproducer.ts';
 import { withoutDiskFaults } from '../../support/check-outcome.ts';
 import { resultsPage } from './html.ts';
-import { exitCodeOf, type FuzzSummary } from '../runner/suite-result.ts';
+import { exitCodeOf } from '../runner/suite-result.ts';
 import type { PassedOrSkipped, TestResult } from '../runner/test-result.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
 import { allCases, selectCases } from '../cases/all-cases.ts';
-import {
-  countCrashPoints,
-  suiteToJson,
-  suiteToJunit,
-  renderCaseLine,
-  renderSuiteResult,
-  renderFuzzResult,
-} from './render-results.ts';
+import { countCrashPoints, suiteToJson, renderCaseLine, renderSuiteResult } from './render-results.ts';
 import { examinedOf } from '../testdata/examined.ts';
 import { compareSuite } from '../runner/expected-results.ts';
-import { renderFailure } from '../../results/report/render-failure.ts';
 import { failureHeadline } from './describe-failure.ts';
 import { groupBySection } from './sections.ts';
-import { suiteFailure } from './suite-failure.ts';
-import { suiteToMarkdown } from './markdown-summary.ts';
 
 const resultsOf = (name: string, result: PassedOrSkipped): TestResult[] =>
   selectCases(name).map((testCase) => ({ testCase, ms: 1, transcript: [], ...result }));
@@ -39,22 +30,12 @@ const skipped = resultsOf('log-survives-restart', {
   skipCause: 'disk-faults',
 });
 const both = [...passed, ...skipped];
-const fuzz: FuzzSummary = {
-  passed: 1,
-  inconclusive: [],
-  failure: undefined,
-  examined,
-  skippedDiskSteps: skip,
-};
 
 test.each([
-  ['the terminal', renderSuiteResult(both, 'raft-lab rules'), 'log-survives-restart'],
+  ['the terminal', renderSuiteResult(both, 'raft-lab verify'), 'log-survives-restart'],
   ['the page', resultsPage(both, 'a node'), 'log-survives-restart'],
-  ['JUnit', suiteToJunit(both, 1), 'skipped="1"'],
+  ['JUnit', casesJunit(both), 'skipped="1"'],
   ['JSON', suiteToJson(both), '"skipCause": "disk-faults"'],
-  ['the terminal after fuzzing', renderFuzzResult(fuzz), 'with-disk-faults'],
-  ['the page after fuzzing', resultsPage(passed, 'a node', fuzz), 'with-disk-faults'],
-  ['JUnit after fuzzing', suiteToJunit(passed, 1, fuzz), 'skipped="1"'],
 ])('%s shows the reason and the remedy of a skip', (_, output, mark) => {
   for (const part of [mark, skip.reason, skip.remedy]) expect(output).toContain(part);
 });
@@ -70,10 +51,8 @@ test('JSON keeps the released fields of a skipped case, and includes what a pass
 });
 
 test('a run in which nothing passed is inconclusive', () => {
-  const noScenario: FuzzSummary = { passed: 0, inconclusive: [], failure: undefined, skipped: skip };
-  expect([exitCodeOf(skipped), exitCodeOf(skipped, fuzz), exitCodeOf([])]).toEqual([3, 3, 3]);
-  expect(exitCodeOf(passed, noScenario)).toBe(3);
-  expect([exitCodeOf(both), exitCodeOf([], fuzz)]).toEqual([0, 0]);
+  expect([exitCodeOf(skipped), exitCodeOf([])]).toEqual([3, 3]);
+  expect(exitCodeOf(both)).toBe(0);
   expect(resultsPage(skipped, 'a node')).toContain('<h1>Inconclusive');
 });
 
@@ -117,7 +96,7 @@ test('only the disk faults of crash points are counted as crash points', () => {
 });
 
 test('the page counts each outcome, and the test cases that did not run', () => {
-  const [counts] = /Test cases: .*/.exec(resultsPage(both, 'a node', undefined, undefined, 83)) ?? [''];
+  const [counts] = /Test cases: .*/.exec(resultsPage(both, 'a node', undefined, 83)) ?? [''];
   expect(counts.match(/\d+/g)).toEqual(['1', '0', '0', '1', '83']);
 });
 
@@ -125,20 +104,6 @@ test('the headline includes what was expected only if the failure needs that', (
   const failure = { expected: '<expected>', seen: '<seen>' };
   expect(failureHeadline(failure)).toBe('<seen>');
   expect(failureHeadline({ ...failure, needsExpected: true })).toMatch(/<expected>.*<seen>/);
-});
-
-const failedRun = {
-  rule: undefined,
-  seed: 1,
-  steps: ['<step>'],
-  transcript: [],
-  run: 'seed-1',
-  screen: { headline: '<headline>', links: [['replay', '<command>']] },
-} as const;
-
-test('the page shows the steps of a fuzzing failure', () => {
-  const failure = { ...failedRun, expected: '', seen: '' };
-  expect(resultsPage([], 'a node', { ...fuzz, failure })).toContain('<li>&lt;step&gt;</li>');
 });
 
 test('the wording of the terminal output', () => {
@@ -183,29 +148,18 @@ test('the wording of the terminal output', () => {
     { ...common, testCase: testCase('d'), outcome: 'skipped', skipped, skipCause: 'node' },
     { ...failure, testCase: testCase('e', { isAdvice: true }) },
   ];
-  const fuzzFailure = { ...violation, ...failedRun };
   const withMore = [...results, ...['f', 'g'].map((name) => ({ ...failure, testCase: testCase(name) }))];
   const entries = [{ case: 'g', rule: violation.rule, reason: '<reason>' }];
   const comparison = compareSuite({ file: 'known.yaml', entries }, withMore);
   const sections = [
     results.map((result) => renderCaseLine(result)).join('\n'),
-    renderSuiteResult(results, 'raft-lab rules'),
-    renderFuzzResult({ ...fuzz, inconclusive: ['<why>'], skippedDiskSteps: skipped }),
-    ...[fuzzFailure, { ...fuzzFailure, isUnconfirmed: true as const }].map((each) => {
-      const screen = suiteFailure({
-        results: [],
-        command: 'raft-lab rules',
-        fuzz: { ...fuzz, failure: each },
-      });
-      return screen && renderFailure(screen);
-    }),
+    renderSuiteResult(results, 'raft-lab verify'),
     renderSuiteResult(
       results.filter(({ testCase: { name } }) => name !== 'b'),
-      'raft-lab rules',
+      'raft-lab verify',
     ),
     ...results.slice(0, 4).map((result) => renderReplay(result, 1_200)),
-    renderSuiteResult(withMore, 'raft-lab rules', comparison),
-    suiteToMarkdown(withMore, 'raft-lab rules', { ...fuzz, failure: fuzzFailure }, comparison),
+    renderSuiteResult(withMore, 'raft-lab verify', comparison),
   ];
   expectGolden(`${sections.join('\n---\n')}\n`, new URL('testdata/terminal.txt', import.meta.url));
 });

@@ -1,23 +1,15 @@
-/** Renders conformance results for the terminal, as JSON, and as JUnit XML. */
+/** Renders conformance results for the terminal and as JSON. */
 import { dirname } from 'node:path';
 import type { Row } from '../../results/report/failure-screen.ts';
 import { caseException, mostInformative, outputFile } from './case-output.ts';
-import { describeExamined, describeSkip, type Skip } from '../../support/check-outcome.ts';
-import { junitXml, type JunitCase } from '../../results/report/junit-xml.ts';
-import { failedCases, exitCodeOf, type FuzzSummary } from '../runner/suite-result.ts';
-import { toStoredCaseResult, toStoredFinding, toStoredFuzzSummary } from '../runner/stored-result.ts';
+import type { Skip } from '../../support/check-outcome.ts';
+import { failedCases, exitCodeOf } from '../runner/suite-result.ts';
+import { toStoredCaseResult, toStoredFinding } from '../runner/stored-result.ts';
 import { describeInconclusive } from '../harness/outcome.ts';
-import {
-  describeFuzzFailure,
-  fuzzCaseName,
-  fuzzSkips,
-  listNames,
-  locationRows,
-  titleOf,
-} from './describe-failure.ts';
+import { listNames } from './describe-failure.ts';
 import type { TestResult } from '../runner/test-result.ts';
 import { renderTranscript } from './transcript-lines.ts';
-import { countPassed, countRuns, suiteFailure } from './suite-failure.ts';
+import { countPassed, suiteFailure } from './suite-failure.ts';
 import { renderFailure } from '../../results/report/render-failure.ts';
 import type { NodeNotTestable } from '../runner/node-not-testable.ts';
 import type { TestCase } from '../harness/test-case.ts';
@@ -25,9 +17,8 @@ import { describeReports } from './bug-reports.ts';
 import type { NodeRecord } from '../../results/run-store/node-record.ts';
 import { skippedCases } from '../runner/skipped-cases.ts';
 import type { Comparison } from '../../check/expected/expected-failures.ts';
-import { comparisonLines, expectedJunitCase } from '../../results/report/comparison.ts';
+import { comparisonLines } from '../../results/report/comparison.ts';
 import { expectedIn, newFindings } from '../runner/expected-results.ts';
-import { stepsCaseName } from '../steps/steps-case.ts';
 
 /** Lists the test cases with their sources and related bug reports. */
 export function renderCaseList(testCases: readonly TestCase[]): string {
@@ -53,7 +44,7 @@ const sourceWidth = 24;
 /**
  * Returns the final summary as plain text: the failure screen if there is a new failure, and otherwise the
  * remarks and the counts.
- * @param command the command that reruns the tests on the same node, such as "raft-lab rules --cmd './my-node'"
+ * @param command the command that reruns the tests on the same node, such as "raft-lab verify --cmd './my-node'"
  * @param report the path of `rules.html`, if it was written
  */
 export function renderSuiteResult(
@@ -155,22 +146,6 @@ function renderRow([label, text]: readonly [string, string]): string {
   return `      ${label.padEnd(labelWidth)}${text}`;
 }
 
-const inconclusiveShown = 3;
-
-/** Summarizes fuzzing that found no violation. */
-export function renderFuzzResult(fuzz: FuzzSummary): string {
-  const { inconclusive } = fuzz;
-  const inconclusiveLines = inconclusive.slice(0, inconclusiveShown).map((why) => `?     ${why}`);
-  const count = `fuzzing: ${countRuns(fuzz)}`;
-  return [
-    ...inconclusiveLines,
-    ...fuzzSkips(fuzz).map((skip) => renderSkip(skip.name, skip)),
-    ...('skipped' in fuzz
-      ? [renderSkip(fuzzCaseName, fuzz.skipped), count]
-      : [`${count} (${describeExamined(fuzz.examined)})`]),
-  ].join('\n');
-}
-
 /** Explains why no test case can run against the node, with the end of the transcript. */
 export function renderNotTestable({ message, transcript }: NodeNotTestable): string {
   return [message, ...renderTranscript(transcript)].join('\n');
@@ -181,76 +156,26 @@ export function caseToJson(testCase: TestCase): object {
   return { name, rule, source, says, reports, isAdvice };
 }
 
-/** @param node how the node was started; it is stored so that `raft-lab shrink` can start the node again */
+/**
+ * @param node how the node was started, so that `replay --shrink` can start it again
+ * @param fields are added, or replace those of the test cases
+ */
 export function suiteToJson(
   results: readonly TestResult[],
-  fuzz?: FuzzSummary,
   node?: NodeRecord,
   comparison?: Comparison,
+  fields: object = {},
 ): string {
   const records = results
     .map(toStoredCaseResult)
     .map(({ question: testCase, ...rest }) => ({ ...caseToJson(testCase), ...rest }));
   const stored = {
-    exitCode: exitCodeOf(results, fuzz),
+    exitCode: exitCodeOf(results),
     findings: newFindings(results, comparison).map(toStoredFinding),
     expectedFailures: comparison,
     answers: records,
-    conversations: fuzz && toStoredFuzzSummary(fuzz),
+    ...fields,
     node,
   };
   return `${JSON.stringify(stored, undefined, 2)}\n`;
-}
-
-export function suiteToJunit(
-  results: readonly TestResult[],
-  ms: number,
-  fuzz?: FuzzSummary,
-  comparison?: Comparison,
-): string {
-  const cases = results.map((result): JunitCase => {
-    const { name, isAdvice } = result.testCase;
-    switch (result.outcome) {
-      case 'passed':
-        return { name, outcome: 'passed' };
-      case 'failed': {
-        const message = `${titleOf(result)} Expected ${result.expected}; ${result.seen}`;
-        if (isAdvice === true) return { name, outcome: 'skipped', message };
-        const expected = expectedIn(comparison, result);
-        if (expected !== undefined) return expectedJunitCase(name, expected);
-        const text = [
-          ...locationRows(result).map((row) => row.join(' ')),
-          ...(result.crash?.calls ?? []),
-          ...renderTranscript(result.transcript),
-        ].join('\n');
-        return { name, outcome: 'failure', type: result.rule, message, text };
-      }
-      case 'inconclusive':
-        return { name, outcome: 'error', type: 'not-set-up', message: describeInconclusive(result) };
-      case 'skipped':
-        return { name, outcome: 'skipped', message: describeSkip(result.skipped) };
-    }
-  });
-  if (fuzz !== undefined) cases.push(fuzzToJunit(fuzz));
-  for (const failure of comparison?.expected ?? [])
-    if (failure.case === stepsCaseName || failure.property !== undefined)
-      cases.push(expectedJunitCase(`${fuzzCaseName}/${failure.rule ?? failure.property}`, failure));
-  for (const skip of fuzz === undefined ? [] : fuzzSkips(fuzz))
-    cases.push({ name: skip.name, outcome: 'skipped', message: describeSkip(skip) });
-  return junitXml('raft-lab rules', ms, [
-    { name: 'raft-lab rules', ms, cases, output: comparisonLines(comparison) },
-  ]);
-}
-
-function fuzzToJunit(fuzz: FuzzSummary): JunitCase {
-  const name = fuzzCaseName;
-  const { failure } = fuzz;
-  if (failure !== undefined) {
-    const { rule, expected, seen, steps } = failure;
-    const message = `${describeFuzzFailure(failure).title} Expected: ${expected} Seen: ${seen}`;
-    const text = steps.join('\n');
-    return { name, outcome: 'failure', type: rule ?? name, message, text };
-  }
-  if ('examined' in fuzz) return { name, outcome: 'passed' };
-  return { name, outcome: 'error', type: 'undecided', message: describeSkip(fuzz.skipped) };
 }

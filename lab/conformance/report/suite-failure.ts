@@ -16,25 +16,18 @@ import { newFindings } from '../runner/expected-results.ts';
 import type { CaseGroup } from '../runner/findings.ts';
 import type { NodeNotTestable } from '../runner/node-not-testable.ts';
 import { skippedCases } from '../runner/skipped-cases.ts';
-import type { FuzzSummary } from '../runner/suite-result.ts';
 import type { TestResult } from '../runner/test-result.ts';
 import { outputFile, withCaseOutput } from './case-output.ts';
-import {
-  describeFinding,
-  describeFuzzFailure,
-  ruleRow,
-  type FailureDescription,
-} from './describe-failure.ts';
+import { describeFinding, ruleRow, type FailureDescription } from './describe-failure.ts';
 import { evidenceOf } from './failure-evidence.ts';
 import { groupBySection } from './sections.ts';
 
 export interface SuiteOutcome {
   readonly results: readonly TestResult[];
-  /** The command that reruns the tests on the same node, such as "raft-lab rules --cmd './my-node'". */
+  /** The command that reruns the tests on the same node, such as "raft-lab verify --cmd './my-node'". */
   readonly command: string;
   /** The path of `rules.html`, if `writeSuiteReports` wrote it. The node's output is saved next to it. */
   readonly report?: string | undefined;
-  readonly fuzz?: FuzzSummary | undefined;
   readonly comparison?: Comparison | undefined;
   /** The commands that replay saved reproducers, by the name of the test case. */
   readonly replays?: ReadonlyMap<string, string> | undefined;
@@ -44,24 +37,12 @@ export interface SuiteOutcome {
 export function suiteFailure(outcome: SuiteOutcome): FailureScreen | undefined {
   const { results, comparison } = outcome;
   const [worst, ...rest] = newFindings(results, comparison);
-  if (worst === undefined) return fuzzScreen(outcome);
+  if (worst === undefined) return undefined;
   const bugs = rest.map((finding) => {
     const { testCase, location } = finding.evidence;
     return listedFinding(testCase.name, { ...finding, location }, findingScreen(finding, outcome));
   });
   return { ...findingScreen(worst, outcome), bugs };
-}
-
-/** Fuzzing runs only if no test case has failed. */
-function fuzzScreen({ fuzz, results }: SuiteOutcome): FailureScreen | undefined {
-  if (fuzz?.failure === undefined) return undefined;
-  const { screen, seed } = fuzz.failure;
-  const warnings = describeFuzzFailure(fuzz.failure).rows.filter(([label]) => label === 'warning');
-  return {
-    ...screen,
-    facts: [...(screen.facts ?? []), ...warnings],
-    counts: [...countRows(results), ['fuzzing', `${countRuns(fuzz)}; seed ${seed} failed`]],
-  };
 }
 
 export function findingScreen(finding: CaseGroup, outcome: SuiteOutcome): FailureScreen {
@@ -109,10 +90,6 @@ function countRows(results: readonly TestResult[]): Row[] {
     untestedRow('inconclusive', inconclusive),
     untestedRow('skipped', skipped),
   ];
-}
-
-export function countRuns({ passed, inconclusive }: FuzzSummary): string {
-  return `${passed} ${passed === 1 ? 'run' : 'runs'} passed, ${inconclusive.length} inconclusive`;
 }
 
 export function countPassed(results: readonly TestResult[]): string {

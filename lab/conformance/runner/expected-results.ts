@@ -11,11 +11,9 @@ import {
 import { allCases } from '../cases/all-cases.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import { stepsCaseName } from '../steps/steps-case.ts';
-import { exitCodeIgnoringFailures, failedCases, type FuzzFailure, type FuzzSummary } from './suite-result.ts';
+import { exitCodeOf, failedCases } from './suite-result.ts';
 import type { FailedResult, TestResult } from './test-result.ts';
 import { findingsOf, type CaseGroup } from './findings.ts';
-
-type SuiteComparison = Comparison & { readonly exitCode: 0 | 1 | 3 };
 
 function failureOf({ testCase, rule, seen, isCrash, ownResult }: FailedResult<CheckName>): Failure {
   // A crash has a name of its own, so that an entry for the test case's rule does not accept it.
@@ -81,30 +79,23 @@ export async function runPastExpected<Rule extends CheckName>(
   return first;
 }
 
-function failureOfFuzzing({ property, check, seen }: FuzzFailure): Failure {
-  return property === undefined ? { case: stepsCaseName, rule: check, seen } : { property, seen };
-}
-
-/** Compares the results of the conformance suite, and of the fuzzing after it, with the expected failures. */
+/** Compares the results of the conformance suite with the expected failures. */
 export function compareSuite(
   list: ExpectedFailures | undefined,
   results: readonly TestResult[],
-  fuzz?: FuzzSummary,
-): SuiteComparison | undefined {
-  if (list === undefined) return undefined;
-  const { failure, expected = [] } = fuzz ?? {};
-  const failures = [
-    ...failedCases(results).map(failureOf),
-    ...expected,
-    ...(failure ? [failureOfFuzzing(failure)] : []),
-  ];
-  const hasFuzzPassed = fuzz !== undefined && 'examined' in fuzz && failure === undefined;
-  const comparison = compareFailures(list, failures, (entry) =>
-    entry.case === stepsCaseName ? hasFuzzPassed : hasPassed(entry, results),
-  );
+): Comparison | undefined {
+  return list && compare(list, results, failedCases(results));
+}
+
+function compare(
+  list: ExpectedFailures,
+  results: readonly TestResult<CheckName>[],
+  failed: readonly FailedResult<CheckName>[],
+): Comparison {
+  const unexpected = failed.filter((result) => !isExpected(list, failureOf(result)));
   return {
-    ...comparison,
-    exitCode: comparison.unexpected.length > 0 ? 1 : exitCodeIgnoringFailures(results, fuzz),
+    ...compareFailures(list, failed.map(failureOf), (entry) => hasPassed(entry, results)),
+    exitCode: exitCodeOf(results, unexpected),
   };
 }
 
@@ -115,12 +106,15 @@ export function compareSuite(
 export function compareReplays(
   list: ExpectedFailures | undefined,
   results: readonly TestResult<CheckName>[],
-): SuiteComparison | undefined {
-  if (list === undefined) return undefined;
-  const failures = results.flatMap((result) => (result.outcome === 'failed' ? failureOf(result) : []));
-  const comparison = compareFailures(list, failures, (entry) => hasPassed(entry, results));
-  const isOpen = results.some(({ outcome }) => outcome === 'inconclusive' || outcome === 'skipped');
-  return { ...comparison, exitCode: comparison.unexpected.length > 0 ? 1 : isOpen ? 3 : 0 };
+): Comparison | undefined {
+  return (
+    list &&
+    compare(
+      list,
+      results,
+      results.filter((result) => result.outcome === 'failed'),
+    )
+  );
 }
 
 /** Returns whether the entry's test case passed or, for an entry with only a rule, every test case of that rule. */

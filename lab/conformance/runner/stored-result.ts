@@ -9,7 +9,6 @@ import type { SkipCause } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
 import type { CaseGroup } from './findings.ts';
-import type { FuzzSummary } from './suite-result.ts';
 import type { CrashReport, PassedOrSkipped, TestResult } from './test-result.ts';
 
 interface StoredRun {
@@ -106,16 +105,5 @@ export function toStoredFinding({ evidence, others, severity, consequence }: Cas
     location,
     evidence: testCase.name,
     others: others.map((other) => other.testCase.name),
-  };
-}
-
-/** Converts the fuzzing summary to the form in which `rules.json` stores it, in the field `conversations`. */
-export function toStoredFuzzSummary({ passed, inconclusive, failure, ...rest }: FuzzSummary): object {
-  const { transcript, ...details } = failure ?? {};
-  return {
-    held: passed,
-    undecided: inconclusive,
-    failure: failure && { ...details, screen: undefined, conversation: transcript },
-    ...rest,
   };
 }

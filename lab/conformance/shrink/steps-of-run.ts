@@ -7,6 +7,7 @@ import { harnessNodes } from '../harness/settings.ts';
 import type { FailedRun } from './failed-run.ts';
 import { stepsOfMessages, twoWrites, type NodeMapping, type StepGroup } from './steps-of-messages.ts';
 import type { Step } from '../steps/steps.ts';
+import { killsNodes, pausesNodes } from '../../formats/plan/plan.ts';
 
 /**
  * Steps up to 50 ms after the violation are included, because the recorded time of a violation is not exact.
@@ -105,7 +106,7 @@ function* faultSteps(
     if (event.process === 'nemesis') {
       const { stage, fault, nodes, rules, step } = event.value;
       if (stage === 'in-force') {
-        const isDown = ['kill', 'pause', 'power-cut'].includes(fault.kind);
+        const isDown = killsNodes(fault) || pausesNodes(fault);
         const cut = rules
           .filter(({ effect }) => blockingEffects.has(effect.kind))
           .flatMap(({ flow: { from, to } }) => (from === node ? [to] : to === node ? [from] : []));

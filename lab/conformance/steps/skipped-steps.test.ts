@@ -2,12 +2,13 @@
 import { expect, test } from '@jest/globals';
 import { checkOfCase } from '../../stages/case-checks.ts';
 import { asRequired, exitCodeOf } from '../../stages/result.ts';
+import { casesJunit } from '../../stages/testdata/ci-reports.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 import { simulatedSingleNode } from '../../sim/conformance.ts';
 import { withoutRoot } from '../../sim/testdata/without-root.ts';
 import { withoutDiskFaults } from '../../support/check-outcome.ts';
-import { replaysToJunit, renderReplay } from '../report/render-reproducer.ts';
+import { renderReplay } from '../report/render-reproducer.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import type { TestResult } from '../runner/test-result.ts';
 import { TestRunner, type TestTarget } from '../runner/test-runner.ts';
@@ -36,11 +37,10 @@ test.each<[string, readonly Step[]]>([
 ])('a reproducer with %s is skipped, with the remedy in every output', async (_, steps) => {
   const result = await run(steps, targetWithoutRoot('never-flushes'));
   expect(result).toMatchObject({ outcome: 'skipped', skipped: withoutDiskFaults('no root') });
-  const files = [{ file: 'a.json', result, ms: 1 }];
   const check = checkOfCase({ program: { kind: 'reference' } }, {}, result);
   expect(exitCodeOf(asRequired({ checks: [check] }))).toBe(3);
   expect(renderReplay(result, 1)).toContain('sudo');
-  expect(replaysToJunit(files)).toMatch(/<skipped message="[^"]*sudo/);
+  expect(casesJunit([result])).toMatch(/<skipped message="[^"]*sudo/);
 });
 
 test('a node that loses its log in a kill still fails', async () => {

@@ -2,10 +2,11 @@
 import { expect, test } from '@jest/globals';
 import { withExpectedFailures } from '../../check/expected/compare-run.ts';
 import { judge } from '../../check/verdict.ts';
+import { runReport, runResult } from '../../stages/check-run.ts';
+import { toMarkdown } from '../../stages/stage-reports.ts';
+import { runJunit } from '../../stages/testdata/ci-reports.ts';
 import { expectGolden } from '../../support/testing/golden.ts';
 import { renderHtml } from './html.ts';
-import { renderJunit } from './junit.ts';
-import { renderMarkdown } from './markdown-summary.ts';
 import { renderResults } from './results.ts';
 import { renderSummary } from './summary.ts';
 import { smallRun, smallRunInfo as info } from './testdata/small-run.ts';
@@ -17,24 +18,27 @@ const accepting = (property: string) =>
 const accepted = accepting('linearizable');
 const results = renderResults(accepted, info);
 
+const markdownOf = (...run: Parameters<typeof runResult>): string =>
+  toMarkdown(info.node, runReport(runResult(...run))[0]);
+
 test.each([
   ['the terminal', renderSummary(accepted, results, info, { colour: false })],
   ['report.html', renderHtml(accepted, results, info)],
   ['results.json', JSON.stringify(results)],
-  ['junit.xml', renderJunit(accepted, results)],
-  ['summary.md', renderMarkdown(accepted, info)],
+  ['junit.xml', runJunit(accepted, info)],
+  ['summary.md', markdownOf(accepted, info)],
 ])('%s gives the reason of an expected failure', (_, text) => {
   expect(text).toContain(reason);
 });
 
 test('results.json keeps the verdict, and junit.xml has no failure', () => {
   expect(results).toMatchObject({ verdict: 'fail', exitCode: 1 });
-  expect(renderJunit(stale, results)).toContain('<failure');
-  expect(renderJunit(accepted, results)).not.toContain('<failure');
+  expect(runJunit(stale, info)).toContain('<failure');
+  expect(runJunit(accepted, info)).not.toContain('<failure');
 });
 
 test('summary.md has the steps of a new failure, and escapes the text of a node', () => {
-  const text = renderMarkdown(accepting('alive'), {
+  const text = markdownOf(accepting('alive'), {
     ...info,
     notes: ['n1 printed <b>*this*</b>\n# and this'],
   });

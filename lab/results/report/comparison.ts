@@ -7,7 +7,6 @@ import {
 } from '../../check/expected/expected-failures.ts';
 import { markup, nothing, stacked, type Markup } from '../../support/escape.ts';
 import type { Row as ScreenRow } from './failure-screen.ts';
-import type { JunitCase } from './junit-xml.ts';
 import { markdownText } from './markdown.ts';
 
 interface Row {
@@ -117,9 +116,4 @@ export function comparisonHtml(comparison: Comparison | undefined): Markup {
         ]),
     markup`</div>`,
   ]);
-}
-
-/** JUnit has no outcome for an expected failure. Like pytest, the lab reports it as skipped. */
-export function expectedJunitCase(name: string, { reason, seen }: Comparison['expected'][number]): JunitCase {
-  return { name, outcome: 'skipped', message: `Expected failure: ${reason} Seen: ${seen}` };
 }

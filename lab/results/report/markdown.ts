@@ -5,10 +5,6 @@ export function markdownText(text: string): string {
   return text.replaceAll(/[\s\p{Cc}]+/gu, ' ').replaceAll(/[\\`*_[\]<>|~&$]/g, '\\$&');
 }
 
-export function numberedList(items: readonly string[]): string {
-  return items.map((item, at) => `${at + 1}. ${markdownText(item.trim())}`).join('\n');
-}
-
 export function codeBlock(command: string): string {
   return command.replaceAll(/^/gm, '    ');
 }

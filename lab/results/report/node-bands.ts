@@ -3,6 +3,7 @@ import type { NodeId, Status } from '../../formats/history/history.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import type { Uptime, PartialPoll } from '../../check/facts/polls.ts';
 import { injectedSteps } from '../../check/facts/steps.ts';
+import { pausesNodes } from '../../formats/plan/plan.ts';
 
 export interface NodeBand {
   readonly state: Status['role'] | 'up' | 'down' | 'paused';
@@ -29,7 +30,7 @@ export function nodeBands({
   steps,
   endNs,
 }: Facts): ReadonlyMap<NodeId, readonly NodeBand[]> {
-  const pauses = injectedSteps(steps).filter(({ fault }) => fault.kind === 'pause');
+  const pauses = injectedSteps(steps).filter(({ fault }) => pausesNodes(fault));
   return new Map(
     plan.nodes.map((node) => {
       const paused = pauses

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, test } from '@jest/globals';
+import { runJunit } from '../../stages/testdata/ci-reports.ts';
 import { expectGolden } from '../../support/testing/golden.ts';
 import { markup } from '../../support/escape.ts';
 import { buildStory } from '../story/build-story.ts';
@@ -14,7 +15,6 @@ import { factsOf } from '../../check/facts/facts.ts';
 import { RunBuilder } from '../../check/testdata/run-builder.ts';
 import { judge, type Judgement } from '../../check/verdict.ts';
 import { renderHtml } from './html.ts';
-import { renderJunit } from './junit.ts';
 import { renderResults } from './results.ts';
 import { renderFailure } from './render-failure.ts';
 import { runFailure } from './run-failure.ts';
@@ -101,7 +101,7 @@ describe('junit.xml', () => {
     ...resultOf('p', verdict, concern),
     evidence: [{ summary: 'a < b & "c"\u0001', events: [], details: ['<x>'] }],
   });
-  const xmlOf = (property: PropertyResult) => renderJunit(withProperties(property), results);
+  const xmlOf = (property: PropertyResult) => runJunit(withProperties(property), info);
 
   test('a violation is a failure; an inconclusive check and a lab failure are errors', () => {
     expect(xmlOf(propertyWith('fail', 'safety'))).toContain('<failure type="safety"');
@@ -112,16 +112,16 @@ describe('junit.xml', () => {
   });
 
   test('a skipped check is a skipped test case with its reason', () => {
-    expect(renderJunit(judgement, results)).toMatch(
+    expect(runJunit(judgement, info)).toMatch(
       /name="compaction"><skipped message="[^"]*&quot;snapshot&quot;/,
     );
   });
 
   test('uses the same class names in every run, so that CI systems can track each property', () => {
-    const again = renderResults(judgement, { ...info, runId: 'another-run' });
-    const classes = [results, again].map((run) => renderJunit(judgement, run).match(/classname="[^"]*"/g));
+    const again = { ...info, runId: 'another-run' };
+    const classes = [info, again].map((run) => runJunit(judgement, run).match(/classname="[^"]*"/g));
     expect(classes[0]).toEqual(classes[1]);
-    expect(renderJunit(judgement, again)).toContain('<property name="run" value="another-run"/>');
+    expect(runJunit(judgement, again)).toContain('<property name="run" value="another-run"/>');
   });
 
   test('marks inconclusive properties as skipped if the run was stopped at a violation', () => {
@@ -131,16 +131,16 @@ describe('junit.xml', () => {
       ...ended,
       properties: [propertyWith('fail', 'safety'), propertyWith('undecided', 'liveness')],
     };
-    expect(renderJunit(both, results)).toMatch(/failures="1" errors="0"/);
-    expect(renderJunit({ ...both, verdict: 'undecided' }, results)).toMatch(/errors="1"/);
+    expect(runJunit(both, info)).toMatch(/failures="1" errors="0"/);
+    expect(runJunit({ ...both, verdict: 'undecided' }, info)).toMatch(/errors="1"/);
   });
 
   test('contains the notes of the run, if there are any', () => {
     const notes = ['slow: 5 < 400/s'];
-    expect(renderJunit(judgement, renderResults(judgement, { ...info, notes }))).toContain(
+    expect(runJunit(judgement, { ...info, notes })).toContain(
       '<system-out>slow: 5 &lt; 400/s</system-out>\n  </testsuite>',
     );
-    expect(renderJunit(judgement, results)).not.toContain('system-out');
+    expect(runJunit(judgement, info)).not.toContain('system-out');
   });
 
   test('escapes text that comes from nodes', () => {
@@ -150,7 +150,7 @@ describe('junit.xml', () => {
   });
 
   test('counts tests, failures, errors and skips', () => {
-    expect(renderJunit(judgement, results)).toMatch(
+    expect(runJunit(judgement, info)).toMatch(
       /<testsuites name="raft-lab" tests="20" failures="1" errors="2" skipped="10"/,
     );
   });
@@ -168,10 +168,10 @@ describe('the terminal summary', () => {
 
   test('offers the reproducer as the replay, and leaves its steps to the report', () => {
     const { steps, again } = reproduced.reproducer;
-    expect(runFailure(judgement, reproduced)?.links.slice(1, 3)).toEqual([
-      ['replay', again],
-      ['rerun', info.replay],
-    ]);
+    expect(runFailure(judgement, reproduced)).toMatchObject({
+      replay: again,
+      links: [['rerun', info.replay]],
+    });
     const html = renderHtml(judgement, renderResults(judgement, reproduced), reproduced);
     expect(html).toContain(`<li>${steps[1]}</li>`);
   });
@@ -363,12 +363,7 @@ describe('writeReports', () => {
     const directory = await mkdtemp(join(tmpdir(), 'raft-lab-report-'));
     try {
       await writeReports(judgement, { ...info, directory });
-      expect((await readdir(directory)).toSorted()).toEqual([
-        'junit.xml',
-        'report.html',
-        'results.json',
-        'summary.md',
-      ]);
+      expect((await readdir(directory)).toSorted()).toEqual(['report.html', 'results.json']);
       expect(JSON.parse(await readFile(join(directory, 'results.json'), 'utf8'))).toEqual(results);
     } finally {
       await rm(directory, { recursive: true });

@@ -110,13 +110,16 @@ function sourceSteps(story: Story, source: SourceStory, language: Language): Scr
 }
 
 /** Names the other properties by outcome. The report says why each was inconclusive or skipped. */
-function countRows({ properties, skipped }: Judgement): Row[] {
+function countRows({ properties, skipped, notJudged }: Judgement): Row[] {
   const having = (verdict: PropertyResult['verdict']): string[] =>
     properties.filter((each) => each.verdict === verdict).map(({ name }) => name);
-  // A skipped fault keeps its reason, because the user can enable it.
+  const subChecks = new Set(properties.flatMap((property) => property.skipped ?? []).map(({ name }) => name));
+  // A requirement of the plan, such as a fault, keeps its reason, because the user can enable it.
   const skippedNames = skipped
-    .filter(({ name }) => !name.includes('/'))
-    .map(({ name, reason }) => (name.startsWith('fault:') ? `${name} (${reason})` : name));
+    .filter(({ name }) => !subChecks.has(name))
+    .map(({ name, reason }) =>
+      notJudged.some((property) => property.name === name) ? name : `${name} (${reason})`,
+    );
   return Object.entries({ passed: having('pass'), inconclusive: having('undecided'), skipped: skippedNames })
     .filter(([, names]) => names.length > 0)
     .map(([label, names]) => [label, `${names.length}: ${names.join(', ')}`]);

@@ -3,11 +3,11 @@
  * that injected the network faults.
  */
 import { describe, expect, test } from '@jest/globals';
+import { runJunit } from '../../stages/testdata/ci-reports.ts';
 import { describeSkip } from '../../support/check-outcome.ts';
 import { RunBuilder } from '../../check/testdata/run-builder.ts';
 import { judge } from '../../check/verdict.ts';
 import { renderHtml } from './html.ts';
-import { renderJunit } from './junit.ts';
 import { renderResults } from './results.ts';
 import { renderSummary } from './summary.ts';
 import { smallRunInfo as info } from './testdata/small-run.ts';
@@ -39,7 +39,7 @@ test('results.json contains the skipped checks, what each passed property examin
   );
 });
 
-const junit = renderJunit(judgement, results);
+const junit = runJunit(judgement, info);
 
 describe.each([
   ['the terminal', renderSummary(judgement, results, info, { colour: false, columns: 1_000 })],

@@ -8,6 +8,7 @@ import { groups } from '../../check/facts/majorities.ts';
 import * as wording from './step-text.ts';
 import type { StepMark, Printout } from './story.ts';
 import { cutsIn } from './watched-cluster.ts';
+import { affectsDisks, type KindWith } from '../../formats/plan/plan.ts';
 
 /** An event that can become a step in the explanation of a failure. */
 export interface StoryEvent {
@@ -124,12 +125,20 @@ export interface DiskFault extends Disruption {
   readonly untilNs: number;
 }
 
+/** A power cut is shown as a crash instead. */
+const diskChanges: Readonly<Record<KindWith<{ affects: 'disks' }>, wording.NodeStateChange | undefined>> = {
+  'power-cut': undefined,
+  'stalled-disk': 'disk-stalled',
+  'failing-disk': 'disk-failed',
+};
+
 /** Returns the disk stalls and disk failures, in chronological order. */
 export function diskFaultsIn({ history }: Facts): readonly DiskFault[] {
   const events = history.filter((event) => event.process === 'nemesis');
   return events.flatMap(({ time: atNs, index, value: { step, stage, fault, nodes } }) => {
-    if (stage !== 'in-force' || (fault.kind !== 'stalled-disk' && fault.kind !== 'failing-disk')) return [];
-    const change = fault.kind === 'stalled-disk' ? 'disk-stalled' : 'disk-failed';
+    if (stage !== 'in-force' || !affectsDisks(fault)) return [];
+    const change = diskChanges[fault.kind];
+    if (change === undefined) return [];
     const over = events.find(
       (end) => end.index > index && end.value.step === step && end.value.stage === 'over',
     );

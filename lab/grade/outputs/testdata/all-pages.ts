@@ -3,11 +3,9 @@ import type { Run } from '../../../check/facts/facts.ts';
 import { judge } from '../../../check/verdict.ts';
 import { selectCases } from '../../../conformance/cases/all-cases.ts';
 import { resultsPage } from '../../../conformance/report/html.ts';
-import { suiteToJunit } from '../../../conformance/report/render-results.ts';
 import { compareSuite } from '../../../conformance/runner/expected-results.ts';
 import type { TestResult } from '../../../conformance/runner/test-result.ts';
 import { renderHtml } from '../../../results/report/html.ts';
-import { renderJunit } from '../../../results/report/junit.ts';
 import { renderResults } from '../../../results/report/results.ts';
 import type { RunInfo } from '../../../results/report/run-info.ts';
 import { smallRun, smallRunInfo } from '../../../results/report/testdata/small-run.ts';
@@ -19,6 +17,7 @@ import { outcomeOf } from '../../../results/serve/outcome.ts';
 import { messagePage } from '../../../results/serve/page-shell.ts';
 import { runsPage } from '../../../results/serve/runs-page.ts';
 import type { ResultsExcerpt } from '../../../results/serve/stored-runs.ts';
+import { casesJunit, runJunit } from '../../../stages/testdata/ci-reports.ts';
 import { joined } from '../../../support/escape.ts';
 import { courseGrade, unreadable } from '../../testdata/course-class.ts';
 import { smallClass } from '../../testdata/small-class.ts';
@@ -61,7 +60,7 @@ function runPages(text: string): Pages {
   for (const event of run.history.filter(({ time }) => time < 800e6)) live.see(event);
   return {
     'run report': renderHtml(judgement, results, info),
-    'run JUnit': renderJunit(judgement, results),
+    'run JUnit': runJunit(judgement, info),
     'list of runs': runsPage(text, [stored], { text, state: '' }),
     comparison: comparePage({ id: text, results: excerpt }, { id: text, results: { ...excerpt, seed: 1 } }),
     'live page': livePage(text, text, run.plan, true),
@@ -90,8 +89,8 @@ function conformancePages(text: string): Pages {
     results,
   );
   return {
-    'conformance report': resultsPage(results, text, undefined, comparison),
-    'conformance JUnit': suiteToJunit(results, 1),
+    'conformance report': resultsPage(results, text, comparison),
+    'conformance JUnit': casesJunit(results),
   };
 }
 

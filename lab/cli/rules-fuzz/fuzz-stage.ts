@@ -2,14 +2,13 @@
 import { join } from 'node:path';
 import type { BuiltNode } from '../../cluster/choose-cluster.ts';
 import { writeRunReference } from '../../conformance/reproducer/run-reference.ts';
-import { fuzzRunsFolder, type FuzzSummary } from '../../conformance/runner/suite-result.ts';
 import { LabError } from '../../support/lab-error.ts';
-import { runReproducer } from '../cluster-stage.ts';
-import { searchStage } from '../search/search-stage.ts';
-import { emptyTally } from '../search/tally.ts';
-import type { StageContext } from '../stage.ts';
+import { runReproducer } from '../../stages/cluster-stage.ts';
+import { searchStage } from '../../stages/search/search-stage.ts';
+import { emptyTally } from '../../stages/search/tally.ts';
+import type { StageContext } from '../../stages/stage.ts';
 import { expectedInRuns } from './expected-in-runs.ts';
-import { failureOfRun, summaryOf } from './fuzz-summary.ts';
+import { failureOfRun, fuzzRunsFolder, summaryOf, type FuzzSummary } from './fuzz-summary.ts';
 
 export interface FuzzRequest {
   /** No fault begins after this time. */

@@ -6,12 +6,12 @@ import { join } from 'node:path';
 import { nodeSpec } from '../../cluster/node-spec.ts';
 import { readReproducer } from '../../conformance/reproducer/reproducer.ts';
 import { referencedRun } from '../../conformance/reproducer/run-reference.ts';
-import type { FuzzSummary } from '../../conformance/runner/suite-result.ts';
 import { buildNode } from '../../prepare/build-node.ts';
 import { isNightly } from '../../support/testing/nightly.ts';
 import { retryIf, retryTest } from '../../support/testing/retry-test.ts';
-import type { StageContext } from '../stage.ts';
+import type { StageContext } from '../../stages/stage.ts';
 import { fuzzStage } from './fuzz-stage.ts';
+import type { FuzzSummary } from './fuzz-summary.ts';
 
 const limitMs = 600_000;
 const out = mkdtempSync(join(tmpdir(), 'raft-lab-fuzz-'));
