@@ -26,7 +26,7 @@ import { buildNode } from '../lab/prepare/build-node.ts';
 import { home, median, writeResults } from './session.ts';
 
 /**
- * The mutants that `raft-lab test` can catch with its default options (docs/power.md). The shrinker was
+ * The mutants that `raft-lab test` can catch with its default options (bench/results/power.md). The shrinker was
  * developed against the last five only, so the other mutants give an unbiased measurement.
  */
 const mutants = [

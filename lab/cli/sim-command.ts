@@ -18,7 +18,7 @@ export function defineSim(command: Command, finish: (exitCode: number) => void):
     .addOption(numberOption('--first-seed <number>', 'the seed of the first run', [0, seedMax], 1))
     .addOption(numberOption('--seed <number>', 'run only this seed, and write its report', [0, seedMax]))
     .option('--reference', "test the lab's reference node, even if this folder has a node")
-    .option('--mutant <name>', 'test the reference node with this deliberate bug (docs/mutants.md)')
+    .option('--mutant <name>', 'test the reference node with this deliberate bug (bench/results/mutants.md)')
     .option('--variant <names>', 'test the reference node with these legal behaviours (docs/variants.md)')
     .option(
       '--black-box',

@@ -7,13 +7,13 @@ import { mutants } from '../support/mutants.ts';
 import { describeFault } from '../formats/plan/describe-fault.ts';
 import { replaceFile } from '../support/replace-file.ts';
 import { changedNode } from '../sim/changed-node.ts';
-import { minePlans, type MinedPlan } from '../sim/campaign/mine.ts';
-import { runMutantBank, type MutantBank } from '../sim/campaign/mutant-bank.ts';
-import { mutantTable } from '../sim/campaign/mutant-table.ts';
-import { measureDiagnosis } from '../sim/campaign/diagnosis-accuracy.ts';
-import { outOfReach } from '../sim/campaign/out-of-reach.ts';
-import { findingsOf, measurePower, powerFigures, powerTable, type PowerRun } from '../sim/campaign/power.ts';
-import { conformancePower } from '../sim/campaign/conformance-power.ts';
+import { minePlans, type MinedPlan } from '../sim/measure/mine.ts';
+import { runMutantBank, type MutantBank } from '../sim/measure/mutant-bank.ts';
+import { mutantTable } from '../sim/measure/mutant-table.ts';
+import { measureDiagnosis } from '../sim/measure/diagnosis-accuracy.ts';
+import { outOfReach } from '../sim/measure/out-of-reach.ts';
+import { findingsOf, measurePower, powerFigures, powerTable, type PowerRun } from '../sim/measure/power.ts';
+import { conformancePower } from '../sim/measure/conformance-power.ts';
 import { runVariantCampaign } from '../sim/campaign/variant-campaign.ts';
 import { describeTally, exitCodeOfTally, type VariantTally } from '../sim/campaign/variant-tally.ts';
 import type { CampaignOptions } from '../sim/campaign/workers.ts';
@@ -108,7 +108,8 @@ async function variantCampaign(runs: CampaignOptions, options: SimCommandOptions
  * `raft-lab test`.
  */
 async function mine(runs: CampaignOptions, { mutant, seeds, out }: SimCommandOptions): Promise<number> {
-  if (mutant === undefined) throw usage('--mine needs a mutant. Specify it with --mutant (docs/mutants.md).');
+  if (mutant === undefined)
+    throw usage('--mine needs a mutant. Specify it with --mutant (bench/results/mutants.md).');
   const folder = join(out, 'mined');
   await openOutput(folder);
   const minedPlans = await minePlans(runs);

@@ -89,7 +89,7 @@ export function generateSimRun({
     concurrency: clientsPerNode * nodes,
     keys: random.int(2, 5),
     // The invariants check every vote, so they need no staggered kills. Leaving these out keeps the seeds in
-    // docs/mutants.md valid.
+    // bench/results/mutants.md valid.
     staggersKills: false,
   });
   return {

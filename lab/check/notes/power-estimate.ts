@@ -1,4 +1,4 @@
-/** Estimates how many of the known bugs a run would detect. Only the default plan has been measured. */
+/** Warns if a run with the default plan tested less than that plan intends. */
 import { isDeepStrictEqual } from 'node:util';
 import { features, type Feature } from '../../formats/history/features.ts';
 import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
@@ -6,83 +6,29 @@ import { faultKinds, type Plan } from '../../formats/plan/plan.ts';
 import type { Facts } from '../facts/facts.ts';
 import { stepOrder } from '../facts/step-order.ts';
 import { responseTimesDuringFaults, starvation } from '../starvation.ts';
-import { chanceWithin } from './chance.ts';
-import figures from './measured-power.json' with { type: 'json' };
 
-/** Whether a run's messages were captured. Some bugs show only in them. */
-type Capture = 'captured' | 'uncaptured';
-
+const defaultVoters = 5;
 /**
- * Measured detection times, written by `make power`. For each mutant (a node with a deliberate bug), it lists
- * one time per seed: the seconds until a default run detected the bug, or null if the run missed the bug.
- */
-export const measuredPower: readonly (readonly [
-  mutant: string,
-  caughtAfter: Readonly<Record<Capture, readonly (number | null)[]>>,
-])[] = Object.entries(figures);
-const votersMeasured = 5;
-/**
- * The minimum throughput at which the estimate is valid: a third of the request rate of the measured runs.
+ * The throughput below which a run is weak: a third of the default request rate.
  * The limit is this low because even a correct cluster loses almost half of its throughput to the faults.
  */
 const responsesPerSecondMin = 400 / 3;
 /** Combined faults find bugs only if they overlap as planned, so few steps may lose their order. */
 const overtakenShareMax = 0.15;
-/** The most time that any measured run spent on starting the nodes and on the final checks. */
-const overheadSeconds = 10;
-/** The estimate does not need these features: traces only explain failures, and `Capture` accounts for `rpc`. */
+/** The plan's faults need all features but these. */
 const optionalFeatures: readonly Feature[] = ['trace', 'rpc'];
-/**
- * One more run is worthwhile if it is expected to detect at least this many additional bugs. A run takes
- * about a minute.
- */
-const extraBugsMin = 1;
-
-/** Returns how many of the known bugs are expected to be detected in `runs` runs that last `seconds` each. */
-export function expectedShown(runs: number, seconds: number, capture: Capture = 'captured'): number {
-  return measuredPower.reduce((sum, [, { [capture]: caughtAfter }]) => {
-    const caught = caughtAfter.filter((after) => after !== null && after <= seconds).length;
-    return sum + chanceWithin(runs, caught, caughtAfter.length);
-  }, 0);
-}
-
-/**
- * Returns how many runs are worthwhile. According to the measurements, further runs detect almost no new
- * bugs.
- */
-export function worthwhileRuns(): number {
-  const measured = Math.min(...measuredPower.map(([, { captured }]) => captured.length));
-  let runs = 1;
-  while (runs < measured && expectedShown(runs + 1, Infinity) - expectedShown(runs, Infinity) >= extraBugsMin)
-    runs += 1;
-  return runs;
-}
 
 export function powerEstimate(facts: Facts): string | undefined {
-  const { plan, features: listed, endNs } = facts;
+  const { plan, features: listed } = facts;
   if (
-    measuredPower.length === 0 ||
     !isDefaultPlan(plan) ||
     !features.every((feature) => optionalFeatures.includes(feature) || listed.has(feature))
   )
     return undefined;
   const weakness = weaknessOf(facts);
-  if (weakness !== undefined) return `This run finds fewer bugs than docs/power.md reports: ${weakness}.`;
-  // A run that took longer than planned did not inject more faults, so the duration is capped.
-  const seconds = Math.min(endNs / 1e9, plan.durationMs / 1_000 + overheadSeconds);
-  const detected = (capture: Capture): number => Math.round(expectedShown(1, seconds, capture));
-  const estimate = hasCompleteCapture(facts)
-    ? `${detected('captured')}`
-    : `${detected('uncaptured')}, and ${detected('captured')} if it could capture the messages between the nodes`;
-  return `Of ${measuredPower.length} known bugs, a run like this one detects about ${estimate} (docs/power.md). Use --thorough to detect more.`;
+  return weakness === undefined ? undefined : `This run was a weaker test than planned: ${weakness}.`;
 }
 
-function hasCompleteCapture({ features: listed, captureSkipped, messages = [] }: Facts): boolean {
-  const hasGap = messages.some((line) => 'unheard' in line);
-  return listed.has('rpc') && captureSkipped === undefined && messages.length > 0 && !hasGap;
-}
-
-/** Returns why the measured figures do not apply to this run, or undefined if they do. */
 function weaknessOf(facts: Facts): string | undefined {
   const { fromNs, toNs } = facts.phases.get('faults') ?? { fromNs: 0, toNs: 0 };
   const seconds = Math.max((toNs - fromNs) / 1e9, facts.plan.durationMs / 1_000);
@@ -99,10 +45,10 @@ function weaknessOf(facts: Facts): string | undefined {
 
 function isDefaultPlan(plan: Plan): boolean {
   const { seed, durationMs, workload, voters } = plan;
-  if (voters.length !== votersMeasured) return false;
+  if (voters.length !== defaultVoters) return false;
   const generated = generatePlan({
     seed,
-    nodes: votersMeasured,
+    nodes: defaultVoters,
     durationMs,
     kinds: faultKinds,
     rate: workload.rate,

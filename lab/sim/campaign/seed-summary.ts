@@ -2,7 +2,7 @@
  * Simulates one seed, and reduces the outcome to a small summary that a worker thread can send to the main
  * thread.
  */
-import { hintFrom } from '../../check/diagnosis/cause.ts';
+import { causeWithoutTraces } from '../../check/diagnosis/cause.ts';
 import type { InvariantName } from '../../check/invariants/violation.ts';
 import { assertions } from '@raft-lab/node/core/assert.ts';
 import { changedNode } from '../changed-node.ts';
@@ -54,7 +54,7 @@ export async function runSeed({ mutant, variant, ...options }: SeedTask) {
      * trace lines.
      */
     cause,
-    hint: hintFrom(properties),
+    hint: causeWithoutTraces(judgement.facts, properties),
   };
 
   function recordViolation(event: WorldEvent, atNs: number): void {

@@ -3,7 +3,7 @@
  * a control, and must never fail.
  */
 import type { NamedMutant } from '../../support/mutants.ts';
-import { chanceWithin } from '../../check/notes/chance.ts';
+import { chanceWithin } from './chance.ts';
 import type { FirstFinding } from '../sim-run.ts';
 import { markdownPage, markdownTable } from './markdown-table.ts';
 import { unobservableMutants } from './out-of-reach.ts';
@@ -16,7 +16,7 @@ import {
   type CampaignOptions,
   type ResultFile,
   type RunRequest,
-} from './workers.ts';
+} from '../campaign/workers.ts';
 
 /** The reference node gets this many times as many runs as each mutant, to check for false alarms. */
 const referenceRunsPerSeed = 20;
@@ -87,7 +87,7 @@ export async function measurePower(
 }
 
 /**
- * Returns the text of docs/power.md.
+ * Returns the text of bench/results/power.md.
  * @param mutants the mutants to list, in the order of the table's rows
  */
 export function powerTable(
@@ -112,7 +112,7 @@ export function powerTable(
   return markdownPage(
     '# Detection power of a default run',
     [
-      'This page shows how many known bugs a run with default settings finds, and therefore how much confidence a passing run gives. Each mutant runs in the simulator for one minute under the default plans of `raft-lab test`.',
+      'This page shows how many mutants a run found when it was last measured. Each mutant runs in the simulator for one minute under the random faults of `raft-lab test`, without its quiet phases.',
       'The mutant is tested as a black box, like a real node. The simulated network and disks are as reliable as real ones. The invariant checks of the simulator and the assertions of the reference node are turned off.',
       'Only the mutant’s responses to clients, its status and its messages to other nodes can reveal the bug.',
       `\`make power FIRST_SEED=${firstSeed} POWER_SEEDS=${seeds}\` runs the mutants and writes this page. It used seeds ${firstSeed} to ${firstSeed + seeds - 1}, which were not used to tune the plans.`,
@@ -122,12 +122,12 @@ export function powerTable(
       [
         ['all', ...sharesOf(rows)],
         [
-          'all, without [message capture](rpc.md)',
+          'all, without [message capture](../../docs/rpc.md)',
           ...sharesOf(rows.map((row) => ({ ...row, caught: row.caught - row.captureOnly }))),
         ],
         ['externally observable', ...sharesOf(visible)],
         [
-          'externally observable, counting [trace lines](trace.md)',
+          'externally observable, counting [trace lines](../../docs/trace.md)',
           ...sharesOf(visible.map((row) => ({ ...row, caught: row.caught + row.tracesOnly }))),
         ],
       ],
@@ -180,8 +180,7 @@ function medianSeconds(findings: readonly FirstFinding[]): string {
 
 /**
  * Returns the measurements as JSON. For each mutant and seed, the JSON has the number of seconds until a
- * default run caught the mutant, or null if the run missed it, with and without message capture. The lab uses
- * these figures to tell users how much confidence a passing run gives.
+ * default run caught the mutant, or null if the run missed it, with and without message capture.
  */
 export function powerFigures(powers: readonly Power[]): string {
   const lines = powers.flatMap(({ mutant, runs }) => {

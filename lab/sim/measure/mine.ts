@@ -20,7 +20,7 @@ import {
   Workers,
   type CampaignOptions,
   type RunRequest,
-} from './workers.ts';
+} from '../campaign/workers.ts';
 
 export interface MinedPlan {
   readonly plan: Plan;

@@ -6,7 +6,7 @@ import { mutants, type NamedMutant } from '../../support/mutants.ts';
 import { outOfReach } from './out-of-reach.ts';
 import { mutantTable } from './mutant-table.ts';
 
-const page = join(import.meta.dirname, '../../../docs/mutants.md');
+const page = join(import.meta.dirname, '../../../bench/results/mutants.md');
 
 test('lists the seed of each caught mutant, and the reason for each missed one', () => {
   const mutant = (name: string): NamedMutant => ({
@@ -42,7 +42,7 @@ test('every mutant in `outOfReach` exists', () => {
   expect(names).toEqual(expect.arrayContaining(Object.keys(outOfReach)));
 });
 
-test('docs/mutants.md lists every mutant once', async () => {
+test('bench/results/mutants.md lists every mutant once', async () => {
   const text = await readFile(page, 'utf8');
   const rows = [...text.matchAll(/^\| `([a-z-]+)` /gm)].map(([, name]) => name);
   expect(rows.toSorted()).toEqual(mutants.map(({ name }) => name).toSorted());

@@ -12,7 +12,7 @@ import {
   Workers,
   type CampaignOptions,
   type ResultFile,
-} from './workers.ts';
+} from '../campaign/workers.ts';
 
 /** The result of running a mutant, or the reference node, with one seed after another until a run fails. */
 interface Search {

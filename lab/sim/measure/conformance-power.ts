@@ -1,5 +1,5 @@
 /**
- * Runs the conformance suite against every mutant in virtual time, and generates docs/rules-power.md, which
+ * Runs the conformance suite against every mutant in virtual time, and generates bench/results/rules-power.md, which
  * lists the mutants that the suite catches.
  */
 import type { NamedMutant } from '../../support/mutants.ts';
@@ -16,7 +16,7 @@ import {
 import { runCasesInVirtualTime } from '../conformance.ts';
 import { markdownPage, markdownTable, type Block } from './markdown-table.ts';
 import { unobservableMutants } from './out-of-reach.ts';
-import { mutantsOf, logMutantResult, type CampaignOptions } from './workers.ts';
+import { mutantsOf, logMutantResult, type CampaignOptions } from '../campaign/workers.ts';
 import { findingsOf } from '../../conformance/runner/findings.ts';
 
 const seed = 1;
@@ -43,7 +43,7 @@ const missedAndUnsafe: Readonly<Record<string, string>> = {
  * misses the mutant.
  */
 const missedButSafe: Readonly<Record<string, string>> = {
-  'empty-is-null': 'the bug is in the registers, and `raft-lab doctor` finds it',
+  'empty-is-null': 'the bug is in the registers, and the API checks find it',
   'ignores-who-came-back': 'the other nodes elect a leader without its vote',
 };
 
@@ -130,7 +130,7 @@ function pageOf(rows: readonly Row[]): string {
   return markdownPage(
     '# Detection power of the conformance tests',
     [
-      `The [conformance tests](rules.md) find ${found.length} of ${rows.length} [mutants](mutants.md), and ${percent(unsafe.length, unsafe.length + unsafeAndMissed.length)} of those`,
+      `The [conformance tests](../../docs/rules.md) find ${found.length} of ${rows.length} [mutants](mutants.md), and ${percent(unsafe.length, unsafe.length + unsafeAndMissed.length)} of those`,
       `that violate a safety rule. For ${percent(attributed.length, found.length)} of the mutants found, the tests report the correct Raft rule first. A rule counts as correct if the rule or its test case cites the section of the Raft paper or thesis that the mutant violates.`,
       '`make rules-power` runs all test cases against every mutant in virtual time, and writes this page.',
     ],

@@ -1,4 +1,4 @@
-/** Generates docs/mutants.md, which shows the mutants that the simulator catches, and how soon. */
+/** Generates bench/results/mutants.md, which shows the mutants that the simulator catches, and how soon. */
 import type { NamedMutant } from '../../support/mutants.ts';
 import { markdownPage, markdownTable, type Block } from './markdown-table.ts';
 import type { MutantBank } from './mutant-bank.ts';
@@ -34,8 +34,8 @@ export function mutantTable(
     '# Mutants in the simulator',
     [
       'Each mutant is the reference node with one deliberate bug. The simulator runs it with consecutive seeds until a run fails.',
-      '`make sim-mutants` runs all mutants and writes this page. `./raft-lab sim --mutant <name> --seed <seed>` replays a row and writes its report.',
-      '`./raft-lab playground --mutant <name> --seed <seed>` shows the same run in the [playground](playground.md).',
+      '`make sim-mutants` runs all mutants and writes this page.',
+      '`./raft-lab playground --mutant <name> --seed <seed>` shows the run of a row in the [playground](../../docs/playground.md).',
       '',
       'The last column is the virtual time at which an invariant was violated. If the bug was found only by checking the history afterwards, the column gives the length of the run.',
       'Any change to the random choices of the simulator changes the seeds and times. The tests therefore require only that each mutant is caught',

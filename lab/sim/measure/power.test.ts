@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { expectGolden } from '../../support/testing/golden.ts';
 import { mutants, type NamedMutant } from '../../support/mutants.ts';
-import { measuredPower } from '../../check/notes/power-estimate.ts';
+import { chanceWithin } from './chance.ts';
 import { unobservableMutants } from './out-of-reach.ts';
 import { powerFigures, powerTable, type Power, type PowerRun } from './power.ts';
 
@@ -41,6 +41,15 @@ function summaryOf(text: string): string[][] {
   );
 }
 
+test('computes the probability that a sample of runs detects a bug', () => {
+  expect(chanceWithin(1, 2, 4)).toBeCloseTo(1 / 2);
+  // Five of the six possible pairs of runs include a run that detected the bug.
+  expect(chanceWithin(2, 2, 4)).toBeCloseTo(5 / 6);
+  expect(chanceWithin(3, 2, 4)).toBe(1);
+  expect(chanceWithin(3, 0, 4)).toBe(0);
+  expect(chanceWithin(9, 1, 4)).toBe(1);
+});
+
 test('computes the share caught in one run and in three: of all mutants, without capture, of observable ones, and with traces', () => {
   expect(summaryOf(page())).toEqual([
     ['2', '33 %', '50 %'],
@@ -67,8 +76,7 @@ test('writes the seconds until each catch as JSON', () => {
   });
 });
 
-test('every mutant in `unobservableMutants` and in the measured figures exists', () => {
+test('every mutant in `unobservableMutants` exists', () => {
   const names = mutants.map(({ name }) => name);
   expect(names).toEqual(expect.arrayContaining(Object.keys(unobservableMutants)));
-  expect(names).toEqual(expect.arrayContaining(measuredPower.map(([name]) => name)));
 });

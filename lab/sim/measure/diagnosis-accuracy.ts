@@ -8,8 +8,8 @@ import type { Judgement } from '../../check/verdict.ts';
 import { describeRule, raftRules } from '../../check/invariants/catalogue.ts';
 import { markdownTable, type Block } from './markdown-table.ts';
 import { unobservableMutants } from './out-of-reach.ts';
-import type { SeedSummary } from './seed-summary.ts';
-import { hasFailed, logMutantResult, Workers, type CampaignOptions } from './workers.ts';
+import type { SeedSummary } from '../campaign/seed-summary.ts';
+import { hasFailed, logMutantResult, Workers, type CampaignOptions } from '../campaign/workers.ts';
 
 /**
  * The measurement uses `seeds` consecutive seeds, starting with this one. The diagnosis was developed with
@@ -22,7 +22,7 @@ const marks = { correct: '✓', incorrect: '✗', none: '–' };
 
 /**
  * Runs each mutant whose bug is visible to a black-box test, with one seed after another until a run fails.
- * Returns a section for docs/mutants.md.
+ * Returns a section for bench/results/mutants.md.
  */
 export async function measureDiagnosis(runs: CampaignOptions): Promise<readonly Block[]> {
   const failures = new Map<string, SeedSummary>();
@@ -61,7 +61,7 @@ function sectionOf(failures: ReadonlyMap<string, SeedSummary>): readonly Block[]
     '## Accuracy of the diagnosis',
     [
       'Each mutant ran as a black box under the random plans of `raft-lab test` until a run failed. The lab then diagnosed which Raft rule was probably violated,',
-      'once with the [trace lines](trace.md) that the nodes print and once without them. A diagnosis is correct if it cites the section of the Raft paper that the mutant violates,',
+      'once with the [trace lines](../../docs/trace.md) that the nodes print and once without them. A diagnosis is correct if it cites the section of the Raft paper that the mutant violates,',
       'or the section of any invariant that was violated in that run. The summary counts only runs with a safety violation.',
       '',
       'The “held out” mutants were written without knowledge of how the diagnosis works, so they give the unbiased measure of its accuracy. Without trace lines, most diagnoses report only',
