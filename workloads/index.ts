@@ -8,8 +8,10 @@ export {
   toOperations,
   type RegisterEvent,
   type RegisterOperation,
-} from './check-registers.ts';
-export { registersMonitor, type LiveViolation, type RegistersMonitor } from './registers-monitor.ts';
+} from './registers/check.ts';
+export { registersMonitor, type LiveViolation, type RegistersMonitor } from './registers/monitor.ts';
+export { registerOperations } from './registers/operations.ts';
+export type { RegisterResult } from './registers/requests.ts';
 export { forkSeed, seededRandom, type Random } from './random.ts';
-export { clientRoles, registerKeys, registersGenerator } from './registers.ts';
+export { clientRoles, registerKeys, registersGenerator } from './registers/generator.ts';
 export type { ClientRole, Generator, GeneratorOptions, RegisterRequest, Route } from './workload.ts';

@@ -1,4 +1,5 @@
 import {
+  registerOperations,
   clientRoles,
   forkSeed,
   registerKeys,
@@ -10,7 +11,7 @@ import {
   type RegisterRequest,
   type Route,
 } from '@raft-lab/workloads';
-import { isUnsupported, type Outcome, type RegisterResult } from './client/outcome.ts';
+import { isUnsupported, type Outcome } from './client/outcome.ts';
 import {
   registerClient,
   type RetryPolicy,
@@ -53,12 +54,6 @@ const loyaltyAfterLoss = 2 / 3;
 const slowStoreClients = 2;
 /** The clients of a slow store wait for at least this multiple of its median latency. */
 const slowStoreLatencies = 3;
-/**
- * Without compare-and-set, the probability that a client reads after an unsuccessful operation. A write that was
- * lost in an outage shows only if its key is read before it is written again.
- */
-const readAfterFailure = 0.75;
-const probeKey = 'raft-lab-ready';
 
 /** Runs the clients, assigns their process numbers, and records their operations in the history. */
 export class Clients implements ClientControl {
@@ -116,17 +111,12 @@ export class Clients implements ClientControl {
 
   /** Sends a write to each node. Its key is never read, so the history omits it. */
   async probe(nodes: readonly NodeId[]): Promise<void> {
-    const request = { f: 'write', key: probeKey, value: 'yes' } as const;
-    await Promise.all(nodes.map((node) => this.#send(request, this.#once(node))));
+    await Promise.all(nodes.map((node) => this.#send(registerOperations.probe, this.#once(node))));
   }
 
   sendBurst(node: NodeId, f: 'read' | 'write', count: number, name: string): void {
-    const { keys } = this;
-    for (let n = 0; n < count; n += 1) {
-      const key = keys[n % keys.length] ?? '';
-      const request = f === 'read' ? { f, key } : { f, key, value: `${name}-${node}-${n}` };
+    for (const request of registerOperations.burst(f, count, this.keys, `${name}-${node}`))
       this.#extraOperations.push(this.#perform(this.#newProcess(), request, this.#once(node)));
-    }
   }
 
   async write(node: NodeId, value: string): Promise<void> {
@@ -205,7 +195,9 @@ export class Clients implements ClientControl {
         continue;
       }
       dueNs = Math.max(dueNs + everyNs, clock.nowNs());
-      const request = this.#supported(next(), hasFailed, random);
+      const request = this.#hasCompareAndSet
+        ? next()
+        : registerOperations.withoutCompareAndSet(next(), hasFailed, random);
       const performed = await this.#perform(process, request, this.#policy(node, role, process, n, random));
       hasFailed = performed.outcome.type !== 'ok';
       if (route.kind === 'leader' && route.isLoyal)
@@ -214,12 +206,6 @@ export class Clients implements ClientControl {
       process = this.#newProcess();
       dueNs = Math.max(dueNs, clock.nowNs() + afterLossMs * 1e6);
     }
-  }
-
-  #supported(request: RegisterRequest, hasFailed: boolean, random: Random): RegisterRequest {
-    if (this.#hasCompareAndSet) return request;
-    const reads = request.f === 'cas' || (hasFailed && random.chance(readAfterFailure));
-    return reads ? { f: 'read', key: request.key } : request;
   }
 
   get #isStoreSlow(): boolean {
@@ -282,7 +268,7 @@ export class Clients implements ClientControl {
   ): Promise<OperationResult> {
     const { key } = request;
     const { recorder } = this.#context;
-    const invoked = invocation(request);
+    const invoked = registerOperations.invocation(request);
     recorder.record({ process, type: 'invoke', ...invoked, key, node: policy.first, ...origin });
     const performed = await this.#send(request, policy);
     const { outcome, node, attempts } = performed;
@@ -293,7 +279,7 @@ export class Clients implements ClientControl {
     }
     if (outcome.type === 'ok') {
       recorder.record({ ...about, type: 'ok', ...outcome.answer });
-      this.#generator?.saw(key, valueAfter(request, outcome.answer));
+      this.#generator?.saw(key, registerOperations.valueAfter(request, outcome.answer));
     } else recorder.record({ ...about, type: outcome.type, ...invoked, error: outcome.error });
     return performed;
   }
@@ -306,8 +292,7 @@ export class Clients implements ClientControl {
     return this.#client.perform(request, policy).then((performed) => {
       const { node, outcome } = performed;
       if (request.f === 'write') observer.writes.see(node, outcome.type === 'ok', sentNs, recorder.timeNs());
-      // Some stores lack only the comparison with a missing key.
-      if (request.f === 'cas' && request.from !== null && isUnsupported(outcome))
+      if (registerOperations.comparesWithValue(request) && isUnsupported(outcome))
         this.#hasCompareAndSet = false;
       return performed;
     });
@@ -324,22 +309,4 @@ export class Clients implements ClientControl {
  */
 function staysWith(outcome: OperationResult['outcome']['type'], random: Random): boolean {
   return outcome === 'ok' || (outcome === 'info' && random.chance(loyaltyAfterLoss));
-}
-
-/** Returns the fields that the `invoke`, `fail` and `info` events of an operation share. */
-function invocation(request: RegisterRequest) {
-  switch (request.f) {
-    case 'read':
-      return { f: 'read', value: null } as const;
-    case 'write':
-      return { f: 'write', value: request.value } as const;
-    case 'cas':
-      return { f: 'cas', value: { from: request.from, to: request.to } } as const;
-  }
-}
-
-/** Returns the value of the register after a successful operation. */
-function valueAfter(request: RegisterRequest, { f, value }: RegisterResult): string | null {
-  if (f !== 'cas') return value;
-  return request.f === 'cas' && value.swapped ? request.to : (value.value ?? null);
 }

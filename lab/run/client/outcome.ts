@@ -2,11 +2,13 @@
  * Maps a node's HTTP response or a transport error to the outcome `ok`, `fail` or `info` (unknown), as the
  * outcome table in the node contract specifies.
  */
-import type { RegisterRequest } from '@raft-lab/workloads';
+import { registerOperations, type RegisterResult, type RegisterRequest } from '@raft-lab/workloads';
 import * as z from 'zod';
 import type { EndpointResponse, EndpointError } from '../../cluster/adapters/endpoint.ts';
 import { parseJson } from '../../support/parse-json.ts';
 import { isProblemType, statusOfProblem } from '../../cluster/adapters/problem-types.ts';
+
+export type { RegisterResult };
 
 export type Outcome =
   /** The operation took effect. */
@@ -24,15 +26,6 @@ export type Outcome =
     };
 
 /**
- * The result of a successful operation, as recorded in the history. For a compare-and-set that did not swap,
- * the register's current value is optional.
- */
-export type RegisterResult =
-  | { readonly f: 'read'; readonly value: string | null }
-  | { readonly f: 'write'; readonly value: string }
-  | { readonly f: 'cas'; readonly value: { readonly swapped: boolean; readonly value?: string | null } };
-
-/**
  * Returns whether an error response guarantees that the request had no effect. The status must be 4xx or 503,
  * and the error `type` in the body must be one that the node contract lists for that status.
  */
@@ -41,9 +34,6 @@ function isRefusal(status: number, type: string): boolean {
 }
 
 const problemSchema = z.compile(z.looseObject({ type: z.string(), leader: z.string().nullish() }));
-const readBody = z.compile(z.looseObject({ value: z.string().nullable() }));
-const writeBody = z.compile(z.looseObject({}));
-const casBody = z.compile(z.looseObject({ swapped: z.boolean(), value: z.string().nullish() }));
 const bodyShownMax = 200;
 
 export function outcomeOfResponse(request: RegisterRequest, response: EndpointResponse): Outcome {
@@ -73,29 +63,11 @@ export function outcomeOfError(error: EndpointError): Exclude<Outcome, { type: '
 }
 
 function outcomeOfSuccess(request: RegisterRequest, response: EndpointResponse, body: unknown): Outcome {
-  const broken = (problem: string): Outcome => ({
+  const result = registerOperations.resultIn(request, body);
+  if (!('problem' in result)) return { type: 'ok', answer: result };
+  return {
     type: 'info',
     error: `${response.status} with a body that violates the contract`,
-    broken: { problem, body: response.body.slice(0, bodyShownMax) },
-  });
-  switch (request.f) {
-    case 'read': {
-      const read = readBody.safeParse(body);
-      return read.success
-        ? { type: 'ok', answer: { f: 'read', value: read.data.value } }
-        : broken('expected {"value": string or null}');
-    }
-    case 'write':
-      return writeBody.safeParse(body).success
-        ? { type: 'ok', answer: { f: 'write', value: request.value } }
-        : broken('expected a JSON object');
-    case 'cas': {
-      const cas = casBody.safeParse(body);
-      if (!cas.success)
-        return broken('expected {"swapped": true} or {"swapped": false, "value": string or null}');
-      const { swapped, value } = cas.data;
-      const valueField = swapped || value === undefined ? {} : { value };
-      return { type: 'ok', answer: { f: 'cas', value: { swapped, ...valueField } } };
-    }
-  }
+    broken: { problem: result.problem, body: response.body.slice(0, bodyShownMax) },
+  };
 }

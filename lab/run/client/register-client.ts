@@ -1,5 +1,5 @@
 /** Performs one register operation, including its retries. */
-import type { RegisterRequest } from '@raft-lab/workloads';
+import { registerOperations, type RegisterRequest } from '@raft-lab/workloads';
 import { EndpointError, type Endpoint, type EndpointRequest } from '../../cluster/adapters/endpoint.ts';
 import type { Attempt, NodeId } from '../../formats/history/history.ts';
 import { outcomeOfResponse, outcomeOfError, type Outcome } from './outcome.ts';
@@ -83,23 +83,11 @@ function endpointRequest(
   idempotencyKey: string | undefined,
   timeoutMs: number,
 ): EndpointRequest {
-  const path = `/registers/${encodeURIComponent(request.key)}`;
+  const call = registerOperations.httpCall(request);
+  if (call.body === undefined) return { ...call, timeoutMs };
   const headers = {
     'content-type': 'application/json',
     ...(idempotencyKey === undefined ? {} : { 'idempotency-key': idempotencyKey }),
   };
-  switch (request.f) {
-    case 'read':
-      return { method: 'GET', path, timeoutMs };
-    case 'write':
-      return { method: 'PUT', path, headers, body: JSON.stringify({ value: request.value }), timeoutMs };
-    case 'cas':
-      return {
-        method: 'POST',
-        path: `${path}/cas`,
-        headers,
-        body: JSON.stringify({ from: request.from, to: request.to }),
-        timeoutMs,
-      };
-  }
+  return { ...call, headers, timeoutMs };
 }

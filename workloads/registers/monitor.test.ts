@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { checkRegisters, type LiveViolation, type RegisterEvent, registersMonitor } from './index.ts';
+import { checkRegisters, type LiveViolation, type RegisterEvent, registersMonitor } from '../index.ts';
 
 const write = (index: number, process: number, key: string, value: string, type: 'invoke' | 'ok' | 'info') =>
   ({ index, process, key, f: 'write', type, value }) satisfies RegisterEvent;

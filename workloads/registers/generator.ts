@@ -3,8 +3,8 @@
  * third of the rest are compare-and-sets. Each value is written to a key only once, so every read identifies
  * its write. One of the values is the empty string, which a node must not confuse with an unwritten key.
  */
-import { forkSeed, seededRandom, type Random } from './random.ts';
-import type { ClientRole, Generator, GeneratorOptions, RegisterRequest } from './workload.ts';
+import { forkSeed, seededRandom, type Random } from '../random.ts';
+import type { ClientRole, Generator, GeneratorOptions, RegisterRequest } from '../workload.ts';
 
 const casShareOfWrites = 1 / 3;
 /**

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { clientRoles, registersGenerator, type ClientRole, type RegisterRequest } from './index.ts';
+import { clientRoles, registersGenerator, type ClientRole, type RegisterRequest } from '../index.ts';
 
 const alike = (clients: number): ClientRole[] =>
   Array.from({ length: clients }, () => ({

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { checkRegisters, toOperations, type RegisterEvent } from './index.ts';
+import { checkRegisters, toOperations, type RegisterEvent } from '../index.ts';
 
 type Line = RegisterEvent extends infer E
   ? E extends RegisterEvent

@@ -3,7 +3,7 @@
  * non-linearizable.
  */
 import { Monitor } from 'porcupine-ts';
-import { inputOf, outputOf, type RegisterEvent, registersModel } from './check-registers.ts';
+import { inputOf, outputOf, type RegisterEvent, registersModel } from './check.ts';
 
 /**
  * A violation found during a run. The history of `key` is linearizable before the event with index `event`,
