@@ -5,9 +5,9 @@
 import { inspect } from 'node:util';
 import * as z from 'zod';
 import { usage } from '../../support/lab-error.ts';
-import { needsTransparentLinks } from '../network/transparent/addresses.ts';
 import { protocolNames } from '../protocols/known-protocols.ts';
 import type { Adapter } from './adapter.ts';
+import { needsTransparentLinks } from './addressing.ts';
 
 const required = ['launch', 'read', 'write'] as const;
 /**

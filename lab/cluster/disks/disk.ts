@@ -3,8 +3,7 @@ import type { NodeId } from '../../formats/history/history.ts';
 import type { DiskFailure } from '../../formats/plan/plan.ts';
 import { withoutDiskFaults, type Skip } from '../../support/check-outcome.ts';
 import { messageOf, usage } from '../../support/lab-error.ts';
-import type { ClusterOptions } from '../cluster.ts';
-import { recorderFindings } from './recorder-findings.ts';
+import { type ProgramIdentity, recorderFindings } from './recorder-findings.ts';
 
 /** `LoopDisk` and `RecordedDisk` implement this. `testing/disks.conformance.ts` tests both. */
 export interface Disk {
@@ -35,10 +34,19 @@ export interface NodeDisks {
 type DiskKind = 'recorder' | 'loop';
 
 /** For each kind, a function that creates all the disks of a cluster, or throws the reason why it cannot. */
+/** The options of a cluster that decide which kind of disk is tried first. */
+interface DiskPreference {
+  readonly alone?: NodeId;
+  readonly prefersLoopDisks?: boolean;
+}
+
 type DiskFactories = Readonly<Record<DiskKind, () => Promise<ReadonlyMap<NodeId, Disk>>>>;
 
 /** Mounts the first kind of disk that this machine and the node support. All nodes get the same kind, or none. */
-export async function mountDisks(options: ClusterOptions, create: DiskFactories): Promise<NodeDisks> {
+export async function mountDisks(
+  options: DiskPreference & ProgramIdentity,
+  create: DiskFactories,
+): Promise<NodeDisks> {
   const { skip } = recorderFindings(options);
   const reasons: string[] = [];
   for (const kind of diskKinds(options)) {
@@ -68,7 +76,7 @@ export function noDisks(cause: string, remedy?: string): NodeDisks {
  * @throws LabError `usage` if the variable has an unknown value
  */
 export function diskKinds(
-  { alone, prefersLoopDisks = alone === undefined }: Pick<ClusterOptions, 'alone' | 'prefersLoopDisks'>,
+  { alone, prefersLoopDisks = alone === undefined }: DiskPreference,
   selected = process.env.RAFT_LAB_DISKS ?? '',
 ): DiskKind[] {
   if (selected === '' || selected === 'auto')

@@ -1,7 +1,12 @@
 /** What the control experiments of `supervisor/recorder-control.ts` have shown about each node under test. */
 import type { NodeId } from '../../formats/history/history.ts';
-import type { ClusterOptions } from '../cluster.ts';
 import type { RecorderSkip } from './recording.ts';
+
+/** Plain data that is equal for all clusters of one program. */
+export interface ProgramIdentity {
+  readonly source: object;
+  readonly env: Readonly<Record<string, string>>;
+}
 
 export interface RecorderFindings {
   /** Whether each node has started under the recorder, or has failed its first start with and without it. */
@@ -15,7 +20,7 @@ export interface RecorderFindings {
 const findings = new Map<string, RecorderFindings>();
 
 /** Returns the findings that this process's clusters share if they run the same program. */
-export function recorderFindings({ source, env }: Pick<ClusterOptions, 'source' | 'env'>): RecorderFindings {
+export function recorderFindings({ source, env }: ProgramIdentity): RecorderFindings {
   const key = JSON.stringify([source, env]);
   const found = findings.get(key) ?? { starts: new Map() };
   findings.set(key, found);

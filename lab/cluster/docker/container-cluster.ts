@@ -8,7 +8,7 @@ import type { NodeId } from '../../formats/history/history.ts';
 import { LabError, messageOf, usage } from '../../support/lab-error.ts';
 import { siblingModule } from '../../support/sibling-module.ts';
 import type { Cluster, ClusterOptions } from '../cluster.ts';
-import { needsTransparentLinks, prefersTransparentLinks } from '../network/transparent/addresses.ts';
+import { prefersTransparentLinks } from '../network/transparent/addresses.ts';
 import { NodeLog } from '../supervisor/node-log.ts';
 import { SupervisedCluster, type SupervisedClusterOptions } from '../supervisor/supervised-cluster.ts';
 import { Watchdog } from '../watchdog/watchdog.ts';
@@ -22,6 +22,7 @@ import { removeLabelled } from './remove-labelled.ts';
 import { startRoutedContainers, type NodeIdentity } from './routed-containers.ts';
 import type { Topology, TopologySetting } from './topology.ts';
 import { transparentTopology } from './transparent-topology.ts';
+import { needsTransparentLinks } from '../adapters/addressing.ts';
 
 type EngineInfo = EngineCpus & EngineSystem & { readonly SecurityOptions?: string[] };
 

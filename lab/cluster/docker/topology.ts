@@ -4,7 +4,6 @@ import type { NodeId } from '../../formats/history/history.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import type { LabError } from '../../support/lab-error.ts';
 import type { ClusterOptions } from '../cluster.ts';
-import type { NodeAddresses } from '../supervisor/launch.ts';
 import type { NodeLog } from '../supervisor/node-log.ts';
 import type { HostedNode, SupervisedClusterOptions } from '../supervisor/supervised-cluster.ts';
 import type { Watchdog } from '../watchdog/watchdog.ts';
@@ -12,6 +11,7 @@ import type { LabContainer } from './lab-container.ts';
 import type { EngineSystem } from './lab-machine.ts';
 import type { LabNetworks } from './networks.ts';
 import type { StartedToxiproxy } from './toxiproxy-container.ts';
+import type { NodeAddresses } from '../adapters/addressing.ts';
 
 export interface TopologySetting {
   readonly engine: Docker;

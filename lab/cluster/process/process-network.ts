@@ -6,21 +6,17 @@ import { directLinks } from '../network/direct-links.ts';
 import type { DirectedProxy } from '../network/toxics-of.ts';
 import { connectToxiproxy } from '../network/toxiproxy-client.ts';
 import { ToxiproxyLinks } from '../network/toxiproxy-links.ts';
-import {
-  addressesOf,
-  needsTransparentLinks,
-  portsOf,
-  prefersTransparentLinks,
-} from '../network/transparent/addresses.ts';
+import { addressesOf, portsOf, prefersTransparentLinks } from '../network/transparent/addresses.ts';
 import { proxiesTo } from '../network/transparent/router.ts';
 import { TransparentLinks } from '../network/transparent/transparent-links.ts';
 import { ProxyProcess } from '../proxy/proxy-process.ts';
-import { runningNodes, type NodeAddresses } from '../supervisor/launch.ts';
+import { runningNodes } from '../supervisor/launch.ts';
 import type { LabAccess, SupervisedClusterOptions } from '../supervisor/supervised-cluster.ts';
 import { createNamespaceNetwork, type NamespaceNetwork } from './namespaces/namespace-network.ts';
 import { reservePorts } from './ports.ts';
 import type { SandboxUser } from './sandbox-user.ts';
 import { addressFromLab, addressIn, createTopology, peersOf, portsNeeded } from './topology.ts';
+import { type NodeAddresses, needsTransparentLinks } from '../adapters/addressing.ts';
 
 export interface ProcessNetwork extends Pick<
   SupervisedClusterOptions,

@@ -2,12 +2,7 @@ import type { NodeId } from '../../formats/history/history.ts';
 import type { Launch, LaunchSettings } from '../adapters/adapter.ts';
 import { launchByContract } from '../adapters/contract.ts';
 import type { ClusterOptions } from '../cluster.ts';
-
-/** A node's listening addresses, its data directory, and the address at which it reaches each peer. */
-export type NodeAddresses = Pick<
-  LaunchSettings,
-  'peers' | 'listenPeer' | 'listenClient' | 'data' | 'extraPorts' | 'ips' | 'mountedAt' | 'clientAddresses'
->;
+import type { NodeAddresses } from '../adapters/addressing.ts';
 
 /** The launch settings that do not come from the cluster's options. */
 type NodeSettings = NodeAddresses & Pick<LaunchSettings, 'names' | 'members' | 'joins' | 'isFirstStart'>;

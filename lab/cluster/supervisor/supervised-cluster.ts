@@ -19,7 +19,7 @@ import type {
 import { watchDisks } from '../disks/disk-limit.ts';
 import { HttpEndpoint } from '../adapters/http-endpoint.ts';
 import { MonotonicClock } from './monotonic-clock.ts';
-import { hostsOf, launchOf, namesIn, runningNodes, settingsOf, type NodeAddresses } from './launch.ts';
+import { hostsOf, launchOf, namesIn, runningNodes, settingsOf } from './launch.ts';
 import type { Disk, NodeDisks } from '../disks/disk.ts';
 import { RecordedDisk } from '../disks/recorded-disk.ts';
 import type { Recording } from '../disks/recording.ts';
@@ -30,6 +30,7 @@ import { NodeSupervisor, type LinkGate } from './node-supervisor.ts';
 import { OrderedStart, startsInOrder, type StartingNode } from './ordered-start.ts';
 import { RecorderControl } from './recorder-control.ts';
 import { openPeers } from '../peers/open-peers.ts';
+import type { NodeAddresses } from '../adapters/addressing.ts';
 
 /** `peers` and `client-peers` lead to a node's peer port. Only the second is subject to the clients' faults. */
 export type LabAccess = AccessPath | 'peers' | 'client-peers';

@@ -1,8 +1,7 @@
 /** The addresses of nodes on transparent links, and which clusters get such links. */
 import type { NodeId } from '../../../formats/history/history.ts';
 import type { Adapter, ExtraPort } from '../../adapters/adapter.ts';
-import type { ClusterOptions } from '../../cluster.ts';
-import type { NodeAddresses } from '../../supervisor/launch.ts';
+import { type NodeAddresses, needsTransparentLinks } from '../../adapters/addressing.ts';
 
 /** The IP address of every node, including fake peers. */
 export type NodeIps = ReadonlyMap<NodeId, string>;
@@ -15,21 +14,14 @@ export interface NodePorts {
 const defaultPorts: NodePorts = { client: 8080, peer: 7001 };
 const firstExtraPort = 7101;
 
-/** Whether the adapter cannot work on assigned links. */
-export function needsTransparentLinks({
-  links,
-  ports,
-  localhost,
-  extraPorts = [],
-}: Partial<Adapter>): boolean {
-  return links === 'transparent' || ports !== undefined || localhost === true || extraPorts.length > 0;
-}
-
 /** Whether a cluster gets transparent links if the machine supports them. Fake peers gain nothing from them. */
 export function prefersTransparentLinks({
   adapter,
   alone,
-}: Pick<ClusterOptions, 'adapter' | 'alone'>): boolean {
+}: {
+  readonly adapter?: Adapter | undefined;
+  readonly alone?: NodeId;
+}): boolean {
   if (adapter === undefined) return false;
   return needsTransparentLinks(adapter) || (adapter.links !== 'assigned' && alone === undefined);
 }
