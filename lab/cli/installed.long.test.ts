@@ -63,7 +63,7 @@ beforeAll(() => {
 
 if (isNightly)
   test('a checkout runs the lab without the tools for tests, checks and the site', async () => {
-    succeed('./raft-lab rules --only one-vote', { cwd: checkout, node: oldestNode });
+    succeed('./raft-lab verify --reference --only one-vote', { cwd: checkout, node: oldestNode });
     await expectPlayground('./raft-lab', { cwd: checkout, env: userEnvironment(oldestNode) });
     succeed('make playground', { cwd: checkout, node: oldestNode });
     const tools = ['jest', '@jest', 'eslint', 'vitepress'];
@@ -89,7 +89,7 @@ if (isNightly)
     const isInstalled = (file: string): boolean =>
       existsSync(join(cwd, file.replace(/^package/, 'node_modules/raft-lab')));
     expect(packed.filter((file) => !isInstalled(file))).toEqual([]);
-    succeed('npx raft-lab rules --only one-vote', { cwd });
+    succeed('npx raft-lab verify --reference --only one-vote', { cwd });
   });
 
 /** Returns a code block of docs/jest.md, by its position among the blocks of that language. */

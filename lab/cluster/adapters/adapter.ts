@@ -35,7 +35,7 @@ export interface LaunchSettings {
   readonly isFirstStart?: boolean;
   /** The addresses for each of the adapter's `extraPorts`, by name. */
   readonly extraPorts?: Readonly<Record<string, ExtraPort>>;
-  /** Whether this is the only real node, as in `raft-lab rules`. Its fake peers serve only Raft RPCs. */
+  /** Whether this is the only real node, as in a test case. Its fake peers serve only Raft RPCs. */
   readonly hasFakePeers?: boolean;
   /** The node's initial configuration, including the node itself. Empty if the node waits to be added. */
   readonly members: readonly NodeId[];
@@ -196,7 +196,7 @@ export interface Adapter {
   /** Compacts the log now. */
   snapshot?(node: NodeHandle): Promise<void>;
   /**
-   * The protocol that the nodes use among themselves, if the lab supports it. `raft-lab rules` needs this
+   * The protocol that the nodes use among themselves, if the lab supports it. The test cases need this
    * field to run the conformance tests.
    */
   readonly wire?: KnownProtocol;

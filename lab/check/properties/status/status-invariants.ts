@@ -30,7 +30,7 @@ export const statusInvariants = requiredProperty(name, 'safety', (facts) =>
     },
     {
       reason: 'the nodes responded to GET /status too rarely to compare any two responses',
-      remedy: 'Check the node with "raft-lab doctor".',
+      remedy: 'Check the node with "raft-lab verify --stage api".',
     },
   ),
 );
