@@ -1,58 +1,82 @@
-/** Checks that every command, option and make target shown in the docs exists. */
-import { spawnSync } from 'node:child_process';
-import { globSync, readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+/** Checks that the docs show only listed commands, and that their options and make targets exist. */
 import { expect, test } from '@jest/globals';
-import { commandsIn, fencesIn } from './testing/markdown.ts';
+import { commands, everyCommand } from '../lab/cli/commands.ts';
+import { commandsIn, everyPage, fencesIn, inlineCodeIn, readPage } from './testing/markdown.ts';
 
-const home = join(import.meta.dirname, '..');
-const pages = [
-  ...readdirSync(import.meta.dirname, { recursive: true, encoding: 'utf8' }),
-  ...['../README.md', '../CONTRIBUTING.md'],
-  ...globSync('../examples/**/*.md', {
-    cwd: import.meta.dirname,
-    exclude: (path) => path.includes('node_modules'),
-  }),
-].filter((file) => file.endsWith('.md'));
+const program = await everyCommand();
+const names = commands.map(({ name }) => name);
+const hidden = commands.filter((command) => command.hidden).map(({ name }) => name);
 
-const lines = pages
+/** The changelog describes earlier versions, and the checker has its own command line. */
+const pages = everyPage().filter((page) => !/^\.\.\/(?:CHANGELOG|checker\/)/.test(page));
+const formerCommands = /^## Former commands\n(?:(?!#).*\n)*/m;
+
+const fenced = pages
   .flatMap(fencesIn)
-  .filter(({ language }) => ['sh', 'console'].includes(language))
-  .flatMap(commandsIn);
-const unique = (items: readonly string[]): string[] => [...new Set(items)].toSorted();
+  .filter(({ language }) => ['sh', 'console', 'yaml'].includes(language))
+  .flatMap((fence) => commandsIn(fence).map((code) => ({ page: fence.file, code })));
+const inline = pages.flatMap((page) =>
+  inlineCodeIn(readPage(page).replace(formerCommands, '')).map((code) => ({ page, code })),
+);
 
-test('commands call raft-lab by its path', () => {
-  // A bare `raft-lab` would fail for most readers: it is on the PATH only if they followed the hint that
-  // `make install` prints.
-  expect(lines.filter((line) => /^(?:\$ )?raft-lab /.test(line))).toEqual([]);
-});
+/** On their own, these words name a field or a value in a stored file. */
+const alsoFields = ['rules', 'sim'];
+const startsWithCommand = (code: string): boolean =>
+  names.includes(code.split(' ')[0] ?? '') && !alsoFields.includes(code);
 
-const calls = lines.flatMap((line) => [...line.matchAll(/(?:^|[\s/])raft-lab (?=[a-z-])([^|;&>]*)/g)]);
-const flags = unique(
-  calls.flatMap(([, call = '']) => {
-    const [command = '', ...args] = call.replaceAll(/'[^']*'|"[^"]*"/g, 'x').split(/\s+/);
-    return [command, ...args.filter((arg) => /^--[a-z]/.test(arg)).map((arg) => `${command} ${arg}`)];
-  }),
-).filter((flag) => !flag.startsWith('-'));
-
-const helps = new Map<string, string>();
-function helpOf(command: string): string {
-  const cached = helps.get(command);
-  if (cached !== undefined) return cached;
-  const { stdout, status } = spawnSync(join(home, 'raft-lab'), [command, '--help'], { encoding: 'utf8' });
-  const help = status === 0 ? stdout : '';
-  helps.set(command, help);
-  return help;
+/** Returns the commands of the lab in a line, with their flags. Prose and the Action omit the program's name. */
+function callsIn(code: string): { name: string; flags: string[] }[] {
+  const bare = code.replace(/^run: /, '').replaceAll(/'[^']*'|"[^"]*"/g, 'x');
+  const line = startsWithCommand(bare) ? `raft-lab ${bare}` : bare;
+  return [...line.matchAll(/(?:^|\/|npx )raft-lab ([a-z]+)([^|;&>]*)/g)].map(([, name = '', rest = '']) => ({
+    name,
+    flags: rest.match(/(?<= )--[a-z-]+/g) ?? [],
+  }));
 }
 
-test.each(flags)('raft-lab %s', (flag) => {
-  const [command = '', option = command] = flag.split(' ');
-  expect(helpOf(command)).toMatch(new RegExp(`(?:^|[\\s,])${option.replace(/=.*/, '')}(?![\\w-])`, 'm'));
+const calls = [...fenced, ...inline].flatMap(({ page, code }) =>
+  callsIn(code).map((call) => ({ page, ...call })),
+);
+
+function hasFlag(name: string, flag: string): boolean {
+  const command = program.commands.find((each) => each.name() === name);
+  return (
+    command
+      ?.createHelp()
+      .visibleOptions(command)
+      .some(({ long }) => long === flag) === true
+  );
+}
+
+test('code blocks call raft-lab by its path', () => {
+  // A bare `raft-lab` would fail for most readers: it is on the PATH only if they followed the hint that
+  // `make install` prints.
+  expect(fenced.filter(({ code }) => /^(?:\$ )?raft-lab /.test(code))).toEqual([]);
 });
 
-const targets = unique(lines.flatMap((line) => /^make ([a-z-]+)/.exec(line)?.[1] ?? []));
-const makefile = readFileSync(join(home, 'Makefile'), 'utf8');
+test('the pages show every listed command, and no other', () => {
+  const listed = names.filter((name) => !hidden.includes(name));
+  expect(calls.filter(({ name }) => !listed.includes(name))).toEqual([]);
+  expect(new Set(calls.map(({ name }) => name))).toEqual(new Set(listed));
+});
 
-test.each(targets)('make %s', (target) => {
-  expect(makefile).toMatch(new RegExp(`^${target}:`, 'm'));
+test("every flag is in its command's help", () => {
+  expect(calls.filter(({ name, flags }) => !flags.every((flag) => hasFlag(name, flag)))).toEqual([]);
+});
+
+test('one table names every former command, and only flags that exist', () => {
+  const mapped = inlineCodeIn(formerCommands.exec(readPage('verify.md'))?.[0] ?? '').flatMap(callsIn);
+  expect(mapped.map(({ name }) => name)).toEqual(expect.arrayContaining(hidden));
+  expect(mapped.filter(({ name, flags }) => !flags.every((flag) => hasFlag(name, flag)))).toEqual([]);
+});
+
+test('every make target exists', () => {
+  const makefile = readPage('../Makefile');
+  const targets = [...fenced, ...inline].flatMap(
+    ({ code }) => /^make ([a-z-]+)/.exec(code.replace('bench NAME=', 'bench-'))?.[1] ?? [],
+  );
+  expect(targets).toContain('jepsen');
+  expect(
+    targets.filter((target) => !new RegExp(`^(?:[\\w-]+ )*${target}(?: [\\w-]+)*:`, 'm').test(makefile)),
+  ).toEqual([]);
 });

@@ -67,6 +67,10 @@ export function commandsIn({ text }: Fence): string[] {
 
 const withoutFences = (page: string): string => page.replaceAll(/^```[^]*?^```/gm, '');
 
+/** Returns the code spans in a page's text, without its code blocks. */
+export const inlineCodeIn = (text: string): string[] =>
+  [...withoutFences(text).matchAll(/`([^`\n]+)`/g)].map(([, code = '']) => code);
+
 /** The anchors of the headings of a page. */
 export function anchorsIn(file: string): ReadonlySet<string> {
   const headings = withoutFences(readPage(file)).matchAll(/^#{1,6} +(.*)$/gm);
