@@ -282,13 +282,15 @@ describe('the terminal summary', () => {
   });
 });
 
-test('reports name the violated rule: in the headline of a failed run, and in a note of a passed run', () => {
+test('reports name the violated rule: below the failed check, and in a note of a passed run', () => {
   const action = { node: 'n1', atNs: 5e8, says: 'n1 voted twice.' };
   const cause = { rule: 'one-vote-a-term', says: 'n1 voted twice.', proof: [], deed: action } as const;
   const failed = { ...judgement, cause };
   const story = buildStory(failed);
   expect(story).toMatchObject({ rule: cause.rule, node: 'n1' });
   const [headline, correct] = [story?.headline.en, story?.correctBehaviour?.en];
+  expect(headline).toBe(buildStory({ ...judgement, cause: undefined })?.headline.en);
+  expect(summaryOf(failed)).toContain(action.says);
   expect(correct).toContain('§5.2');
   expect(summaryOf(failed)).toContain(`FAIL ${headline}\n`);
   expect(summaryOf(failed).replaceAll(/\s+/g, ' ')).toContain(correct);

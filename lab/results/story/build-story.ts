@@ -64,10 +64,13 @@ export function buildStory({ facts, verdict, properties, cause }: Judgement): St
   );
   const marked = entriesOf(core, violation, traces);
   const clusterAt = watchedCluster(facts, traces, key, marked);
+  // The headline is what the failed check itself found. A diagnosis from other evidence only appears as the cause.
+  const isFound = failed.name === cause?.rule || failed.evidence.some(({ rule }) => rule === cause?.rule);
   return {
-    headline: violation
-      ? describeViolationOf(violation.rule, violation.node, violation.role)
-      : wording.headline(failed.name, key),
+    headline:
+      violation && isFound
+        ? describeViolationOf(violation.rule, violation.node, violation.role)
+        : wording.headline(failed.name, key),
     rule: cause?.rule,
     steps: events.map((event): StoryStep => {
       const { atNs, describe, mark } = event;

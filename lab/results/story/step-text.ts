@@ -336,7 +336,7 @@ export function noProgress(sentence: Text): StepText {
 }
 
 /**
- * A one-sentence summary of the failure of each property. It is used if no violated Raft rule was identified.
+ * A one-sentence summary of the failure of each property. It is used unless the property itself names the cause.
  */
 const headlines: Readonly<Record<string, Text>> = {
   recovers: {
@@ -360,6 +360,10 @@ const headlines: Readonly<Record<string, Text>> = {
   'status-promises': {
     en: 'The statuses that the nodes report are inconsistent.',
     zh: '各节点报告的状态不一致。',
+  },
+  messages: {
+    en: 'A message between the nodes violates a Raft rule.',
+    zh: '节点之间的消息违反了 Raft 规则。',
   },
   membership: { en: 'A membership change was handled incorrectly.', zh: '配置变更出了错。' },
   'every-voter-counts': {
