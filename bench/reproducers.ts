@@ -8,7 +8,7 @@
  *     --out DIR           where reproducers and results are stored
  *     --runs DIR          where runs are stored, and reused if present (default: --out)
  *     --only NAMES        the mutants, separated by commas
- *     --time-limit TIME   passed to `raft-lab shrink`
+ *     --time-limit TIME   passed to `raft-lab replay --shrink`
  *     --no-correct-nodes  skips the replays against correct nodes
  */
 import { spawnSync } from 'node:child_process';

@@ -12,7 +12,7 @@ import { addReproducerOptions, replayReproducers } from './replay-reproducers.ts
 import { executeRun } from './execute-run.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { optionsNamed, rejectFlags } from './reject-flags.ts';
-import { recordedNode, recordOfRun } from '../stages/recorded-node.ts';
+import { nodeOfRun, recordOfRun } from '../stages/recorded-node.ts';
 import { openStore } from '../prepare/own-folders.ts';
 import { clusterKinds, durationOption } from './option-values.ts';
 import { addRunOptions, type RunOptions } from './run-options.ts';
@@ -106,9 +106,9 @@ async function replayRun(path: string, options: ReplayOptions): Promise<number> 
   const run = directoryOf(path);
   if (!existsSync(join(run, 'plan.json')))
     throw usage(`${run} is not a run directory: it has no plan.json. Specify one, such as store/latest.`);
-  const record = await recordOfRun(run, options);
+  const record = await recordOfRun(run);
   if (record?.simulated !== undefined && options.cluster === undefined) {
-    const { program, env } = await recordedNode(run, record, options);
+    const { program, env } = await nodeOfRun(run, record, options);
     if (program.kind === 'reference' || (program.kind === 'course' && record.simulated.invariants !== true)) {
       // Loaded lazily, because the simulator is slow to load.
       const { replaySimulatedRun } = await import('./sim-search-run.ts');
@@ -123,7 +123,7 @@ async function replayRun(path: string, options: ReplayOptions): Promise<number> 
     }
   }
   const { plan, pins, diskFaultsOptional } = await readRecorded(run);
-  const spec = await recordedNode(run, record, options);
+  const spec = await nodeOfRun(run, record, options);
   return executeRun(spec, { ...options, plan, diskFaultsOptional, replayed: { run, pins } });
 }
 

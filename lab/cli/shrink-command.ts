@@ -32,7 +32,7 @@ import { openOutputFile } from '../support/open-output-file.ts';
 import { parseJson } from '../support/parse-json.ts';
 import { readText } from '../support/read-text.ts';
 import { crashPointSchema } from '../conformance/steps/steps.ts';
-import { recordedNode, recordedNotice, recordOfRun } from '../stages/recorded-node.ts';
+import { nodeOfRun, recordedNotice, recordOfRun } from '../stages/recorded-node.ts';
 import { addFlagAlias } from './flag-alias.ts';
 import { interruptSignal } from './interrupt.ts';
 import { clusterOption, durationOption } from './option-values.ts';
@@ -85,7 +85,7 @@ async function shrinkStoredRun(run: string, options: ShrinkOptions): Promise<num
   // Leave out the failures that the run's report lists as expected, so that the reproducer shows a new one.
   const stored = (await readStoredResults(folder))?.expectedFailures ?? undefined;
   const expected = stored && { file: stored.file, entries: stored.expected };
-  return searchWith(run, await recordOfRun(run, options), options, async (node, limits) => {
+  return searchWith(run, await recordOfRun(run), options, async (node, limits) => {
     const judgement = withExpectedFailures(await judgeStored({ plan, history }, folder), expected);
     return shrinkRun(failedRun(reportedJudgement(judgement)), node, limits);
   });
@@ -149,7 +149,7 @@ async function searchWith(
   options: ShrinkOptions,
   search: (node: BuiltNode, limits: ShrinkRunOptions) => Promise<Shrunk | NoReproducer>,
 ): Promise<number> {
-  const spec = await recordedNode(from, recorded, options);
+  const spec = await nodeOfRun(from, recorded, options);
   await openOutputFile(options.out, '--out');
   if (recorded !== undefined && !namesProgram(options)) logLine(recordedNotice(from, spec));
   using interrupt = interruptSignal();

@@ -10,7 +10,7 @@ test('shrink confirms a failed test case against the node that `rules` recorded'
   const only = ['--only', 'one-vote', '--cluster', 'process'];
   expect(await raftLab(['rules', ...only, '--mutant', 'votes-twice'], cwd)).toMatchObject({ exitCode: 1 });
   const file = join(cwd, 'store/rules/rules.json');
-  expect(await raftLab(['shrink', 'store/rules'], cwd)).toMatchObject({ exitCode: 0 });
+  expect(await raftLab(['replay', '--shrink', 'store/rules'], cwd)).toMatchObject({ exitCode: 0 });
   const { node } = await readReproducer(join(cwd, 'my-bug.json'));
   expect(node?.node).toEqual({ kind: 'reference', mutant: 'votes-twice' });
 

@@ -1,10 +1,10 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, mkdtempDisposable, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import type { NodeOptions } from '../cluster/node-spec.ts';
 import { nodeRecord, type NodeRecord } from '../results/run-store/node-record.ts';
-import { recordedNode, recordOfRun } from './recorded-node.ts';
+import { nodeOfRun, recordedNode, recordOfRun } from './recorded-node.ts';
 import { commandNode } from './testdata/nodes.ts';
 
 const record: NodeRecord = { ...nodeRecord(commandNode('./old')), speaks: 'etcd', env: { A: '1', B: '2' } };
@@ -37,15 +37,19 @@ test('a project is built again, or started as it was if its manifest is gone', a
 
 test('a simulated run of an earlier release is about the mutant in its results', async () => {
   const run = join(import.meta.dirname, '../../compat/testdata/d14cd4e/runs/sim-stale-read');
-  expect(await recordOfRun(run, {})).toMatchObject({
+  expect(await recordOfRun(run)).toMatchObject({
     node: { mutant: 'early-ack' },
     simulated: { invariants: true },
   });
 });
 
 test('any other run without a record needs options that name its node', async () => {
-  await expect(recordOfRun('no-record', {})).rejects.toMatchObject({ code: 'usage' });
-  expect(await recordOfRun('no-record', { cmd: './mine' })).toBeUndefined();
+  await using project = await mkdtempDisposable(join(tmpdir(), 'raft-lab-recorded-'));
+  await writeFile(join(project.path, 'raft-lab.json'), JSON.stringify({ name: 'other', command: './other' }));
+  const here = { folder: project.path };
+  expect((await recordedNode('bug.json', undefined, here)).program.kind).toBe('project');
+  await expect(nodeOfRun('run', undefined, here)).rejects.toMatchObject({ code: 'usage' });
+  expect((await nodeOfRun('run', undefined, { cmd: './mine' })).program).toMatchObject(running('./mine'));
 });
 
 test('a secret has to be passed again', async () => {

@@ -63,20 +63,20 @@ export async function recordedNode(
   return nodeSpec({ ...recorded, ...overrides, hint });
 }
 
-/**
- * Returns the record of a stored run, or undefined if it has none and the options name the node. Unlike a reproducer,
- * a run is about one node, so a project in the current folder never stands in for it.
- */
-export async function recordOfRun(run: string, given: NodeOptions): Promise<NodeRecord | undefined> {
-  const record = (await readNodeRecord(run)) ?? (await formerSimulatedRecord(run));
-  if (record !== undefined || namesProgram(given)) return record;
-  if (
-    given.adapter !== noAdapter &&
-    given.adapter !== undefined &&
-    (await nodeOfAdapter(given)) !== undefined
-  )
-    return undefined;
-  throw notRecorded(run);
+/** Unlike a reproducer, a run is about one node, so a project in the current folder never stands in for it. */
+export async function nodeOfRun(
+  run: string,
+  record: NodeRecord | undefined,
+  given: NodeOptions,
+): Promise<NodeSpec> {
+  if (record !== undefined || namesProgram(given)) return recordedNode(run, record, given);
+  const adapted = (given.adapter ?? noAdapter) === noAdapter ? undefined : await nodeOfAdapter(given);
+  if (adapted === undefined) throw notRecorded(run);
+  return adapted;
+}
+
+export async function recordOfRun(run: string): Promise<NodeRecord | undefined> {
+  return (await readNodeRecord(run)) ?? formerSimulatedRecord(run);
 }
 
 /** Earlier releases named the simulated reference node only in `results.json`. */

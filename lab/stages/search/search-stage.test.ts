@@ -2,8 +2,6 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
-import { raftRuleNames } from '../../check/invariants/catalogue.ts';
-import { propertyNames } from '../../check/verdict.ts';
 import { nodeSpec } from '../../cluster/node-spec.ts';
 import { buildNode } from '../../prepare/build-node.ts';
 import { readNodeRecord } from '../../results/run-store/node-record.ts';
@@ -60,18 +58,10 @@ test(
     const failed = await searchInVirtualTime(node, context, options);
     expect(exitCodeOf(failed)).toBe(1);
     expect(await readNodeRecord(join(out, 'latest'))).toMatchObject({ node, simulated: {} });
-    const expected = {
-      file: 'known.yaml',
-      entries: propertyNames.flatMap((property) =>
-        [undefined, ...raftRuleNames].map((rule) => ({ property, rule, reason: 'known' })),
-      ),
-    };
-    const accepted = await searchInVirtualTime(
-      node,
-      { ...context, expected },
-      { ...options, firstSeed: failed.seed, seeds: 1 },
-    );
-    expect(accepted.evidence.expected).not.toEqual([]);
+    const expected = { file: 'known.yaml', entries: [], isUpdating: true };
+    const built = await buildNode(nodeSpec({ cluster: 'process', mutant: node.mutant }));
+    const accepted = await searchStage(built, { ...context, expected }, { firstSeed: failed.seed, ms: 0 });
+    expect(accepted.comparison?.expected[0]?.seen).toContain(`seed ${failed.seed}:`);
     expect(countExpected(accepted)).toBeGreaterThan(0);
   },
   limitMs,

@@ -1,7 +1,9 @@
 /** The stage `search`: runs one generated plan after another, until a run fails or the time is up. */
+import { compareFailures } from '../../check/expected/expected-failures.ts';
 import type { BuiltNode } from '../../cluster/choose-cluster.ts';
 import { readCourseFolder } from '../../course/course-folder.ts';
 import type { SearchSubject } from '../../sim/search/subject.ts';
+import { exitCodeOf } from '../result.ts';
 import type { StageContext } from '../stage.ts';
 import { searchClusters, type ClusterSearchOptions } from './cluster-search.ts';
 import type { SearchResult } from './tally.ts';
@@ -16,6 +18,16 @@ export async function searchStage(
   context: StageContext,
   options: SearchOptions = {},
 ): Promise<SearchResult> {
+  const result = await search(node, context, options);
+  if (context.expected === undefined) return result;
+  const { expected = [], unexpected = [] } = result.comparison ?? {};
+  const failures = [...result.evidence.expected, ...expected, ...unexpected];
+  // A search that misses a listed failure does not show that it is fixed.
+  const comparison = compareFailures(context.expected, failures, () => false);
+  return { ...result, comparison: { ...comparison, exitCode: exitCodeOf(result) } };
+}
+
+async function search(node: BuiltNode, context: StageContext, options: SearchOptions): Promise<SearchResult> {
   const subject = options.inRealTime === true ? undefined : await subjectOf(node, context);
   if (subject === undefined) return searchClusters(node, context, options);
   // Loaded lazily, because the simulator is slow to load.

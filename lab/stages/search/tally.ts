@@ -55,8 +55,8 @@ export function concludeSearch(tally: SearchEvidence): SearchResult {
   const { passed, inconclusive, expected, skippedFaults = [], skippedDiskFaults } = tally;
   const [doubt] = inconclusive;
   const others: CheckResult[] = [
-    ...expected.map(({ property: name = '', seen }): CheckResult => {
-      return { name, outcome: 'failed', concern: 'safety', seen, isExpected: true };
+    ...expected.map(({ property: name = '', rule, seen }): CheckResult => {
+      return { name, outcome: 'failed', concern: 'safety', rule, seen, isExpected: true };
     }),
     ...skippedFaults.map((skip): CheckResult => ({ ...skip, outcome: 'skipped', cause: 'feature' })),
   ];
