@@ -24,7 +24,7 @@ const sublayers = {
   formats: ['plan', 'history'],
   conformance: ['api', 'harness', 'crash', 'cases', 'steps', 'runner', 'reproducer', 'report', 'shrink'],
   results: ['diagram', 'story', 'report', 'run-store', 'serve'],
-  sim: ['world', 'course', 'course-search', 'campaign', 'playground'],
+  sim: ['world', 'course', 'course-search', 'campaign', 'measure', 'playground'],
 };
 
 function importsOnlyDownwards(parent, folders) {

@@ -13,7 +13,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { nodeOf } from '../lab/cli/testdata/node-of.ts';
-import { readProgress } from '../lab/grade/labs/progress.ts';
+import { readProgress } from '../lab/stages/progress.ts';
 import { labRoot } from '../lab/support/lab-root.ts';
 import { isNightly, sample } from '../lab/support/testing/nightly.ts';
 import { retryIf, retryTest } from '../lab/support/testing/retry-test.ts';
@@ -180,12 +180,6 @@ for (const language of languages)
           build: string;
         };
         expect(run(build)).toEqual({ status: 0, output: expect.any(String) });
-      });
-
-    if (language === 'python')
-      test('the solution passes a part of the rubric', () => {
-        applyUpTo(Infinity);
-        expect(succeed(`${stepCommand} --part contract`)).toMatch(/^PASS /m);
       });
 
     if (isNightly && language === 'typescript')

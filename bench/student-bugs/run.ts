@@ -8,7 +8,7 @@ import { mkdir, mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { readProgress } from '../../lab/grade/labs/progress.ts';
+import { readProgress } from '../../lab/stages/progress.ts';
 import { readSteps } from '../../lab/grade/labs/steps.ts';
 import { edited, writePythonSolution } from '../../lab/grade/labs/testing/python-solution.ts';
 import { labRoot } from '../../lab/support/lab-root.ts';

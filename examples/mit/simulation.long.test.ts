@@ -133,7 +133,7 @@ describeWithGo('a gap in applyCh after a restart', () => {
     ] as const;
     const { judgement } = await simulateCourse(program, { plan: { ...plan, schedule: [...schedule] } });
     expect(judgement.verdict).toBe('undecided');
-    expect(judgeItem(judgement, ['alive', 'recovers'], { run: '', replay: '' }).verdict).toBe('skipped');
+    expect(judgeItem(judgement, { run: '', replay: '' }).verdict).toBe('skipped');
   });
 
   test('fails if the tests of its year forbid it', async () => {

@@ -11,10 +11,12 @@ import { compaction } from './properties/compaction.ts';
 import { converges, hasQuietSteps } from './properties/converges/converges.ts';
 import { coverage, coverageCounts, skippedRequirements, type CoverageCount } from './properties/coverage.ts';
 import { everyVoterCounts } from './properties/every-voter-counts.ts';
+import { isViolated, optionalProperties, selectResults } from './judged-by.ts';
 import { labFailure } from './properties/lab-failure.ts';
 import { linearizable } from './properties/linearizable.ts';
 import { messages } from './properties/messages.ts';
 import { membership } from './properties/membership/membership.ts';
+import { worstExitCode, type ExitCode } from './exit-code.ts';
 import type { Comparison } from './expected/expected-failures.ts';
 import { factsOf, type Facts, type Run } from './facts/facts.ts';
 import type { Evidence, UnjudgedProperty, Property, PropertyResult, SkippedCheck } from './property.ts';
@@ -25,11 +27,7 @@ import { withoutUnfairTiming } from './unfair-timing.ts';
 
 export type OverallVerdict = 'pass' | 'fail' | 'undecided' | 'error';
 
-/**
- * The exit code of a run: 0 if it passed, 1 for a safety violation, 2 for a liveness failure, 3 if it is
- * inconclusive, and 4 for a failure of the lab or its environment.
- */
-export type ExitCode = 0 | 1 | 2 | 3 | 4;
+export type { ExitCode };
 
 export interface Judgement {
   /** The data derived from the run. The properties are checked against it, and the reports reuse it. */
@@ -40,6 +38,8 @@ export interface Judgement {
   readonly properties: readonly PropertyResult[];
   /** The skipped properties, with the reasons. */
   readonly notJudged: readonly UnjudgedProperty[];
+  /** The violations that do not count, because the plan's `judgedBy` leaves their properties out. */
+  readonly ignored: readonly PropertyResult[];
   /** Everything that was not checked: the properties in `notJudged`, sub-checks, and faults. */
   readonly skipped: readonly SkippedCheck[];
   readonly coverage: readonly CoverageCount[];
@@ -99,7 +99,7 @@ const properties: Readonly<Record<string, readonly [property: Property, descript
 export const propertyNames: readonly string[] = Object.keys(properties);
 
 export function describeProperty(name: string): string {
-  return properties[name]?.[1] ?? '';
+  return properties[name]?.[1] ?? optionalProperties[name] ?? '';
 }
 
 /** Checks a run. This is a pure function: the same run always gets the same judgement. */
@@ -114,7 +114,10 @@ export function judge(run: Run): Judgement {
   );
   const bypass = findBypass(facts);
   const linked = bypass === undefined ? checked : withBypass(bypass, checked);
-  const results = simViolation === undefined ? linked : withSimViolation(simViolation, linked, run.history);
+  const { results: selected, ignored } = selectResults(facts, linked, bypass);
+  const results =
+    simViolation === undefined ? selected : withSimViolation(simViolation, selected, run.history);
+  const unselected = linked.filter((result) => 'verdict' in result && !selected.includes(result));
   const counts = coverageCounts(facts);
   const judged = results.filter((result) => 'verdict' in result);
   const notJudged = results.filter((result) => 'notJudged' in result);
@@ -123,9 +126,11 @@ export function judge(run: Run): Judgement {
     ...overall(judged),
     properties: judged,
     notJudged,
+    ignored,
     skipped: [
       ...skippedRequirements(facts, counts),
       ...notJudged.map(({ name, notJudged: reason, remedy }) => ({ name, reason, remedy })),
+      ...unselected.map(({ name }) => ({ name, ...notSelected })),
       ...judged.flatMap(({ skipped = [] }) => skipped),
     ],
     coverage:
@@ -133,26 +138,37 @@ export function judge(run: Run): Judgement {
         ? counts
         : counts.map((count) => ({ ...count, notJudged: bypassed.reason, remedy: bypassed.remedy })),
     ...(bypass && { bypass }),
-    cause: (simViolation && causeOfSimViolation(simViolation)) ?? causeOf(facts, judged),
+    cause: (simViolation && causeOfSimViolation(simViolation)) ?? selectedCause(facts, judged, ignored),
   };
 }
 
-/**
- * Returns the verdict and exit code of the most severe result. From most to least severe:
- * 1. a safety violation, which nothing excuses;
- * 2. a failure of the lab, which may have caused a liveness failure;
- * 3. a liveness failure;
- * 4. an inconclusive result.
- */
+const notSelected = {
+  reason: 'this run is not judged by it',
+  remedy: 'A plan without the field judgedBy is judged by all properties.',
+};
+
+/** The captured messages may explain a failure even if they do not count. An unfinished node violates rules anyway. */
+function selectedCause(
+  facts: Facts,
+  judged: readonly PropertyResult[],
+  ignored: readonly PropertyResult[],
+): Cause | undefined {
+  if (facts.plan.judgedBy !== undefined && !judged.some(isViolated)) return undefined;
+  return causeOf(facts, [...judged, ...ignored.filter(({ name }) => name === 'messages')]);
+}
+
+const failureCodes = { safety: 1, liveness: 2, coverage: 3, lab: 4 } as const;
+/** By exit code. */
+const verdicts = ['pass', 'fail', 'fail', 'undecided', 'error'] as const;
+
+/** Returns the verdict and exit code of the most severe result. */
 export function overall(
   results: readonly Pick<PropertyResult, 'verdict' | 'concern'>[],
 ): Pick<Judgement, 'verdict' | 'exitCode'> {
-  const failed = (concern: PropertyResult['concern']): boolean =>
-    results.some((result) => result.verdict === 'fail' && result.concern === concern);
-  if (failed('safety')) return { verdict: 'fail', exitCode: 1 };
-  if (failed('lab')) return { verdict: 'error', exitCode: 4 };
-  if (failed('liveness')) return { verdict: 'fail', exitCode: 2 };
-  if (failed('coverage') || results.some((result) => result.verdict === 'undecided'))
-    return { verdict: 'undecided', exitCode: 3 };
-  return { verdict: 'pass', exitCode: 0 };
+  const exitCode = worstExitCode(
+    results.map(
+      ({ verdict, concern }) => (({ pass: 0, undecided: 3, fail: failureCodes[concern] }) as const)[verdict],
+    ),
+  );
+  return { verdict: verdicts[exitCode], exitCode };
 }

@@ -1,4 +1,4 @@
-/** `raft-lab doctor`: runs the stage `api`, with all its checks. */
+/** `doctor`, the former name of `verify --stage api --keep-going`, with its own JSON format. */
 import type { Command } from 'commander';
 import { commandFor, describeNode, type NodeOptions } from '../cluster/node-spec.ts';
 import {
@@ -36,7 +36,7 @@ export function defineDoctor(command: Command, finish: (exitCode: number) => voi
 }
 
 async function doctor(options: DoctorOptions): Promise<number> {
-  const spec = await findNode(options, { command: 'doctor' });
+  const spec = await findNode(options, { command: 'verify' });
   const out = await openStore(options.out);
   using interrupt = interruptSignal();
   const context = { out, logLine, signal: interrupt.signal };
@@ -61,6 +61,6 @@ async function doctor(options: DoctorOptions): Promise<number> {
     printCase(countFindings(findings), options);
     printFailure(result.screen);
   }
-  if (options.json || result.screen === undefined) print(testedLine(spec, 'doctor'));
+  if (options.json || result.screen === undefined) print(testedLine(spec, 'verify'));
   return exitCode;
 }

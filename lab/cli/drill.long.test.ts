@@ -124,6 +124,6 @@ test('stops cleanly on SIGINT, and prints the command that resumes it', async ()
     isInterrupted = true;
     child.kill('SIGINT');
   });
-  expect(stdout).toMatch(/\bInterrupted\b[^]*raft-lab drill --cmd /);
+  expect(stdout).toMatch(/\bInterrupted\b[^]*raft-lab verify --cmd .* --rubric rubric\.yaml/);
   expect(exitCode).toBe(3);
 });

@@ -1,6 +1,8 @@
 import { expect, test } from '@jest/globals';
+import { labCommand } from '../support/lab-command.ts';
 import { expectGolden } from '../support/testing/golden.ts';
 import { commands } from './commands.ts';
+import { buildProgram } from './program.ts';
 import { raftLab } from './testdata/command-line.ts';
 
 const golden = (name: string) => new URL(`testdata/help/${name}.golden.txt`, import.meta.url);
@@ -14,7 +16,14 @@ test('--help lists the commands and the exit codes', async () => {
 test.each(commands.filter(({ hidden }) => hidden !== true).map(({ name }) => name))(
   'the help of %s fits 80 columns, and its examples use only documented flags',
   async (command) => {
-    const { stdout } = await raftLab([command, '--help']);
+    let stdout = '';
+    (await buildProgram([command], () => undefined)).commands
+      .find((each) => each.name() === command)
+      ?.configureOutput({
+        writeOut: (text) => (stdout += text.replaceAll(labCommand, 'raft-lab')),
+        getOutHelpWidth: () => 80,
+      })
+      .outputHelp();
     expectGolden(stdout, golden(command));
     expect(stdout.split('\n').filter((line) => line.length > 80)).toEqual([]);
     expect(stdout).not.toMatch(/default: *[[{"/]|default: *false/);

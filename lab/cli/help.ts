@@ -10,7 +10,10 @@ const examples: Readonly<Record<string, readonly Example[]>> = {
     ['', '~/6.5840'],
     ['In a starter, test your current step on every save, or test one step:', '--watch'],
     ['', '--step 2.3'],
-    ['Test only the part of the course that you have finished:', '--part election'],
+    ['Test only the part that you have finished:', '--part election'],
+    ['Run the test cases for a section of the paper, or one of them:', '--only 5.4'],
+    ['', '--only one-vote'],
+    ['Search for a failing seed for five minutes:', '--stage search --for 5m'],
     ['Test a command, a container image, or a system with its own API:', "--cmd './my-node'"],
     ['', '--image my-node:latest'],
     ['', '--adapter etcd --cmd etcd'],
@@ -21,9 +24,10 @@ const examples: Readonly<Record<string, readonly Example[]>> = {
     ['Test your node, first without faults, then with some:', "--cmd './my-node' --nemesis none --time 10"],
     ['', "--cmd './my-node' --nemesis partition,kill --time 20"],
     ['Test a container image:', '--image my-node:latest'],
-    ['Repeat with new seeds while that is likely to find more bugs:', "--cmd './my-node' --thorough"],
+    ['Repeat with new seeds for three minutes:', "--cmd './my-node' --thorough"],
     ['Run a plan that targets one kind of bug:', '--plan examples/plans/power-cut.yaml'],
-    ['Watch the run in a browser:', '--open'],
+    ['Watch the run in a browser, or inject the faults there by hand:', '--open'],
+    ['', '--manual --open'],
   ],
   check: [
     ['Check the latest run again:', 'store/latest'],
@@ -32,6 +36,7 @@ const examples: Readonly<Record<string, readonly Example[]>> = {
   replay: [
     ['Rerun the latest run on the same node:', 'store/latest'],
     ['Inject the same faults into a fixed build:', "store/latest --cmd './my-node'"],
+    ['Shrink a failed run to a reproducer:', 'store/latest --shrink'],
     ['Replay a reproducer against the node that had the bug:', 'my-bug.json'],
     ['Replay reproducers as regression tests in CI:', "tests/*.json --cmd './my-node' --junit junit.xml"],
   ],
@@ -44,31 +49,7 @@ const examples: Readonly<Record<string, readonly Example[]>> = {
     ['Watch figure 8 of the Raft paper:', 'figure-8'],
     ['Watch a simulated run with a known bug:', '--mutant votes-twice --seed 1'],
   ],
-  play: [
-    ['Control a cluster of reference nodes:', '--open'],
-    ['Control three of your nodes:', "--cmd './my-node' --nodes 3"],
-    ['Control a cluster with a known bug:', '--mutant stale-reads --keep-going'],
-  ],
   new: [['Create a starter node in Go:', 'go my-node']],
-  doctor: [
-    ['Test the API of your node:', "--cmd './my-node'"],
-    ['Test an image, with an environment variable:', '--image my-node:latest --env LOG=debug'],
-  ],
-  rules: [
-    ['Run all test cases against your node:', "--cmd './my-node'"],
-    ['Run the test cases for one section of the paper, or one test case:', "--cmd './my-node' --only 5.4"],
-    ['', "--cmd './my-node' --only one-vote"],
-    ['Run all test cases, then fuzz for five minutes:', "--cmd './my-node' --fuzz 5m"],
-    ['See a mutant fail:', '--mutant votes-twice'],
-  ],
-  shrink: [
-    ['Shrink the latest run, with the node that it tested:', 'store/latest'],
-    ['Choose the reproducer file:', 'store/latest --out tests/lost-vote.json'],
-  ],
-  drill: [
-    ['Find what to fix first in your node:', "--cmd './my-node'"],
-    ['Run only one part, from its first item:', "--cmd './my-node' --part election"],
-  ],
   grade: [
     ['Grade a class, and write grades/index.html:', 'submissions/'],
     ['Grade in containers, with another rubric:', 'submissions/ --cluster docker --rubric course.yaml'],
@@ -76,17 +57,10 @@ const examples: Readonly<Record<string, readonly Example[]>> = {
     ['', 'merge part-1 part-2 --out grades'],
     ['Grade with Slurm jobs:', "submissions/ --slurm --slurm-options '--time=2:00:00'"],
     [
-      'Grade on many machines, each of which runs raft-lab worker:',
+      'Grade on many machines, each of which runs a worker:',
       'submissions/ --queue redis://grader.local:6379',
     ],
-  ],
-  worker: [['Run two grading jobs at a time on this machine:', '--queue redis://grader.local:6379']],
-  sim: [
-    ['Simulate 500 runs of the reference node:', '--reference --seeds 500'],
-    ['Rerun one seed, and write its report:', '--reference --seed 17'],
-    ['Test a mutant:', '--mutant forgets-vote'],
-    ['Search for a seed that makes your raft.go fail, then replay that seed:', '--course src/raft1'],
-    ['', '--course src/raft1 --seed 17'],
+    ['', '--worker --queue redis://grader.local:6379'],
   ],
 };
 

@@ -1,7 +1,7 @@
-/** `raft-lab verify` in a starter, and `verify --step`: runs checkpoints of the course, and shows the progress. */
+/** `raft-lab verify` in a starter, and `verify --step`: runs checkpoints of the tutorial, and shows the progress. */
 import { commandFor, describeNode, type NodeSpec } from '../cluster/node-spec.ts';
 import { checkpointRunner } from '../grade/labs/checkpoint.ts';
-import { readProgress } from '../grade/labs/progress.ts';
+import { readProgress } from '../stages/progress.ts';
 import { describeSteps, StepStages } from '../grade/labs/step-stages.ts';
 import { readSteps, stepsNamed } from '../grade/labs/steps.ts';
 import type { Verdict } from '../stages/run-stages.ts';
@@ -41,7 +41,7 @@ export async function verifySteps(
     json,
   });
   if (selected === undefined && screen === undefined) {
-    const end = exitCode === 0 ? 'You have completed the course.' : 'Only the skipped steps are left.';
+    const end = exitCode === 0 ? 'You have completed the tutorial.' : 'Only the skipped steps are left.';
     printerFor(json)(`\n${end} Now test the whole node: ${command} --all-stages`);
   }
   return exitCode;

@@ -203,7 +203,7 @@ function simulationOf(
   if (progress.get('prepare')?.outcome.whyRealTime !== undefined) return {};
   const folder = join(directory, manifest.course);
   return {
-    simulation: { folder, replayCase: `${labCommand} sim --course ${shellWord(folder)} --rules --only` },
+    simulation: { folder, replayCase: `${labCommand} verify --course ${shellWord(folder)} --only` },
   };
 }
 

@@ -100,7 +100,7 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
   const { recorder, originNs } = startRecorder(sink, virtualClock);
   if (settings.onEvent !== undefined) recorder.onEvent(settings.onEvent);
   let stoppedBy: LiveViolation | undefined;
-  if (settings.keepGoing !== true) {
+  if (settings.keepGoing !== true && settings.plan.judgedBy?.includes('linearizable') !== false) {
     watchForViolation(recorder, (violation) => {
       stoppedBy = violation;
       stopWith(`the operations on key ${violation.key} up to line ${violation.event} are not linearizable`);

@@ -5,7 +5,7 @@ import { planOptionsForAdapter } from '../cluster/adapters/load-adapter.ts';
 import type { BuiltNode } from '../cluster/choose-cluster.ts';
 import { fixedSizeOf } from '../cluster/cluster-size.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import { commandFor, describeNode } from '../cluster/node-spec.ts';
+import { commandFor, describeNode, type NodeSpec } from '../cluster/node-spec.ts';
 import { apiFailure } from '../conformance/api/api-failure.ts';
 import { catalogue, checksOfSystems } from '../conformance/api/catalogue.ts';
 import type { Check } from '../conformance/api/check.ts';
@@ -48,6 +48,10 @@ export interface ApiEvidence {
   readonly features: readonly Feature[];
 }
 
+export function applicableChecks({ adapter }: NodeSpec): readonly Check[] {
+  return adapter === undefined ? catalogue : checksOfSystems;
+}
+
 /** The rubrics' plans have the same limit. */
 const courseworkLeaderMs = 5_000;
 
@@ -82,7 +86,7 @@ export async function apiStage(
   ]);
   return {
     ...result,
-    screen: result.screen && { ...result.screen, links: [...result.screen.links, ['report', report]] },
+    screen: result.screen && { ...result.screen, report },
   };
 }
 
@@ -105,7 +109,7 @@ async function examineOnce(
     env,
     logDirectory,
   });
-  const checks = options.checks ?? (adapter === undefined ? catalogue : checksOfSystems);
+  const checks = options.checks ?? applicableChecks(node.spec);
   const failed = new AbortController();
   void cluster.failure?.then((error) => failed.abort(error));
   let stall: LabError | undefined;
@@ -187,11 +191,11 @@ function conclude(
   node: BuiltNode,
   findings: readonly CheckFinding[],
   output: NodeOutput,
-  { isCoursework = false }: ApiOptions,
+  { isCoursework = false, checks: selected }: ApiOptions,
 ): Omit<StageResult, 'evidence'> {
   const failed = findings.find((finding) => finding.outcome === 'failed');
   const checks = apiChecks(node, findings);
-  const command = commandFor('doctor', node.spec);
+  const command = commandFor('verify', node.spec, selectingFlag(node.spec, selected));
   const screen = apiFailure(findings, command, output);
   if (failed !== undefined && screen !== undefined) {
     const summary = `the check ${failed.check} failed`;
@@ -213,13 +217,22 @@ function conclude(
   return {
     ...stage,
     checks,
-    screen: withNodeOutput({ ...stage.screen, links: [['replay', command]] }, output),
+    screen: withNodeOutput({ ...stage.screen, replay: command }, output),
   };
+}
+
+/** A check may depend on the requests of earlier ones, so a replay runs the same checks. */
+function selectingFlag(spec: NodeSpec, selected = applicableChecks(spec)): string {
+  const others = applicableChecks(spec).filter((check) => !selected.includes(check));
+  const names = selected.map(({ name, section }) =>
+    others.some((other) => other.section === section) ? name : section,
+  );
+  return others.length === 0 ? '--stage api' : `--only ${[...new Set(names)].join()}`;
 }
 
 /** A node without a leader, such as a new starter, gets its next step. */
 function withFirstStep(screen: FailureScreen, seen: string): FailureScreen {
-  const next = 'Your nodes start. Next, elect one leader (Raft §5.2, and lab 1 of the course).';
+  const next = 'Your nodes start. Next, elect one leader (Raft §5.2, and lab 1 of the tutorial).';
   return {
     ...screen,
     headline: `${nodesElectLeader.name}: the nodes did not agree on a leader`,

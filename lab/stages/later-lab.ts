@@ -8,39 +8,43 @@ import { shellWord } from '../support/shell-word.ts';
 import { withReruns } from './last-failure.ts';
 import type { StageGroups } from './run-stages.ts';
 import type { Stage } from './stage.ts';
-import { notSimulated, type StageName, type Subject } from './verify.ts';
+import { isExact, requestedCourseTests, type StageRequest } from './standard-stages.ts';
+import { notSimulated, type Subject } from './verify.ts';
 
-interface Selection {
-  readonly stage?: readonly StageName[] | undefined;
-  /** Such as `4b,4c`. The names of the course's tests end with their part. */
-  readonly part?: string | undefined;
-}
-
-/** Returns undefined if the node is no later lab. */
+/**
+ * Returns undefined if the node is no later lab.
+ * @param part such as `4b,4c`. The names of the course's tests end with their part.
+ */
 export async function laterLabStages(
   spec: NodeSpec,
   out: string,
-  { stage = [], part }: Selection,
+  request: StageRequest,
+  part: string | undefined,
 ): Promise<{ readonly subject: Subject; readonly groups: StageGroups } | undefined> {
-  const { program, env, cluster } = spec;
+  const { program, cluster } = spec;
   if (program.kind !== 'course' || (await laterLabAt(program.folder)) === undefined) return undefined;
   const name = 'course-tests';
   const course = program.folder;
   if (
-    stage.some((other) => other !== name) ||
+    request.stages?.some((other) => other !== name) === true ||
     cluster === 'docker' ||
     (program.image ?? program.hint) !== undefined
   )
     throw usage(
       `${course} is a later lab, so its only stage is ${name}, which runs on this machine. Omit --stage, --cluster, --image and --hint, or name the folder of your raft.go.`,
     );
-  const pattern = part?.toUpperCase().replaceAll(/\s*,\s*/g, '|');
-  const { courseTestsStage } = await import('./course-tests-stage.ts');
-  const run: Stage['run'] = (context, firstSeed) =>
-    courseTestsStage({ course, env }, context, { pattern, firstSeed, mustRun: true });
+  const only = request.only ?? part?.toUpperCase().replaceAll(/\s*,\s*/g, '|');
+  const run: Stage['run'] = (context, seed) =>
+    requestedCourseTests(
+      spec,
+      context,
+      { ...request, only },
+      { firstSeed: request.seed ?? seed, mustRun: true },
+    );
+  const groups = [[{ name, run }]];
   return {
     subject: { node: { spec }, course: notSimulated, description: await describeCourseCode(course) },
-    groups: await withReruns({ spec, program, kind: 'process' }, out, [[{ name, run }]]),
+    groups: isExact(request) ? groups : await withReruns({ spec, program, kind: 'process' }, out, groups),
   };
 }
 

@@ -10,14 +10,14 @@ import type { NodeSpec } from '../cluster/node-spec.ts';
 import { randomSeed, type PlanOptions } from '../formats/plan/generate/generate-plan.ts';
 import { requestedPlan } from '../formats/plan/generate/requested-plan.ts';
 import { generatedKinds, kindsWhere, type FaultKind } from '../formats/plan/plan.ts';
-import { phaseLabels, Progress } from '../run/progress.ts';
 import type { Skip } from '../support/check-outcome.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
-import { clusterStage, withReproducer } from './cluster-stage.ts';
-import { countOf, outcomeOf, type CheckResult, type StageResult } from './result.ts';
+import type { CheckResult, StageResult } from './result.ts';
 import { savedReproducerFile } from './saved-failures.ts';
-import { interrupted, type StageContext } from './stage.ts';
+import { selectionStage } from './selection/selection-stage.ts';
+import { selectionOf } from './selection/selection.ts';
+import type { StageContext } from './stage.ts';
 
 export const defaultRun = { nodes: 5, durationMs: 60_000, rate: 400 };
 
@@ -82,22 +82,11 @@ export async function randomRunsStage(
 ): Promise<StageResult> {
   const { options, leftOut } = await planRequest(node.spec, { ...defaultRun, nodes: undefined, seed });
   const { plan } = requestedPlan(options, { hasNemesisOption: false, hasTimeOption: false });
-  const progress = new Progress();
-  const checked = await clusterStage(node, context, {
-    plan,
-    diskFaultsOptional: true,
-    onEvent(event) {
-      progress.see(event);
-      const limit = progress.phase === 'faults' ? ` for ${plan.durationMs / 1_000} s` : '';
-      context.onProgress?.(
-        `${phaseLabels[progress.phase]}${limit}: ${countOf(progress.counts.ok, 'operation')}`,
-      );
-    },
-  });
-  if (outcomeOf(checked) !== 'failed' && context.signal.aborted) throw interrupted('during a run');
-  const result = await withReproducer(node, context, checked, {
-    file: savedReproducerFile(context.out, 'cluster'),
-  });
+  const result = await selectionStage(node)(
+    { ...context, virtual: undefined },
+    selectionOf({ plans: [{ plan, diskFaultsOptional: true }] }),
+    { name: 'cluster', reproducerFile: savedReproducerFile(context.out, 'cluster') },
+  );
   const skips = leftOut.flatMap(({ kinds, ...skip }) =>
     kinds.map((name): CheckResult => ({ name, outcome: 'skipped', cause: 'feature', ...skip })),
   );

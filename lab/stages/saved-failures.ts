@@ -1,5 +1,5 @@
 /**
- * Stores the failures that `raft-lab verify` and `raft-lab drill` have found. Every later call tries these first,
+ * Stores the failures that `raft-lab verify` has found. Every later call tries these first,
  * until the bugs are fixed.
  */
 import { existsSync } from 'node:fs';
@@ -9,6 +9,7 @@ import * as z from 'zod';
 import { readReproducer, type Reproducer } from '../conformance/reproducer/reproducer.ts';
 import { imageOf } from '../prepare/run-build.ts';
 import { nodeRecordSchema, type NodeRecord } from '../results/run-store/node-record.ts';
+import { storedStageName } from '../support/former-names.ts';
 import { parseJson } from '../support/parse-json.ts';
 import { replaceFile } from '../support/replace-file.ts';
 
@@ -57,7 +58,8 @@ const rerunSchema = z.object({
 });
 export type Rerun = z.infer<typeof rerunSchema>;
 
-const rerunFile = (store: string, stage: string): string => join(folderIn(store), `${stage}.rerun`);
+const rerunFile = (store: string, stage: string): string =>
+  join(folderIn(store), `${storedStageName(stage)}.rerun`);
 
 export function saveRerun(store: string, stage: string, rerun: Rerun): Promise<void> {
   return replaceFile(rerunFile(store, stage), `${JSON.stringify(rerun)}\n`);

@@ -3,6 +3,7 @@ import { comparisonLines } from '../results/report/comparison.ts';
 import { junitXml, type JunitCase, type TestSuite } from '../results/report/junit-xml.ts';
 import { renderFailure } from '../results/report/render-failure.ts';
 import { describeSkip } from '../support/check-outcome.ts';
+import { storedStageName } from '../support/former-names.ts';
 import type { CheckResult } from './result.ts';
 import { verdictOf, type EndedStage, type Verdict } from './run-stages.ts';
 
@@ -25,11 +26,6 @@ export const reproducersFormat: JunitFormat = { suite: 'raft-lab again', namesRu
 
 /** A file has room for more of a failure than a terminal. */
 export const failureLines = 120;
-
-/** Returns the name of a stage in JSON and JUnit. */
-export function storedStageName(name: string): string {
-  return name === 'search' ? 'simulation' : name;
-}
 
 export function toJunit({ stages, exitCode, screen }: Verdict, format: JunitFormat = {}): string {
   const { suite, properties = {} } = format;

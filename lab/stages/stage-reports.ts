@@ -5,12 +5,13 @@ import { comparisonMarkdown } from '../results/report/comparison.ts';
 import { screenToJson } from '../results/report/failure-screen.ts';
 import { codeBlock, markdownDocument, markdownText } from '../results/report/markdown.ts';
 import { renderFailure } from '../results/report/render-failure.ts';
+import { storedStageName } from '../support/former-names.ts';
 import { replaceFile } from '../support/replace-file.ts';
 import { findingsPage } from './findings-page.ts';
 import { screenOf } from './findings.ts';
 import { countExpected, failedName, outcomeOf, skippedChecks, type Finding } from './result.ts';
 import { verdictOf, type EndedStage, type Verdict } from './run-stages.ts';
-import { failureLines, storedStageName, toJunit, type JunitFormat } from './stage-junit.ts';
+import { failureLines, toJunit, type JunitFormat } from './stage-junit.ts';
 import { notTestedLines, verdictWords } from './stage-lines.ts';
 
 export const [junitFile, summaryFile] = ['junit.xml', 'summary.md'];

@@ -8,7 +8,8 @@ import type { BuiltNode } from '../cluster/choose-cluster.ts';
 import { outcomeOf } from './result.ts';
 import type { Stage } from './stage.ts';
 import { commandNode } from './testdata/nodes.ts';
-import { notSimulated, standardStages, verifyStages, type StageName } from './verify.ts';
+import { standardStages, type StageName } from './standard-stages.ts';
+import { notSimulated, verifyStages } from './verify.ts';
 
 let out: string;
 beforeEach(async () => {
@@ -28,13 +29,21 @@ async function verify(fields: Partial<Adapter>, only: readonly StageName[]) {
   const described = commandNode('store');
   const node = { ...described, spec: { ...described.spec, adapter } } as unknown as BuiltNode;
   const built = { node, course: notSimulated };
-  const groups = [...(await standardStages(built, out, only)), [{ name: 'cluster', run: passes }]];
+  const groups = [
+    ...(await standardStages(built, out, { stages: only })),
+    [{ name: 'cluster', run: passes }],
+  ];
   return verifyStages(built, groups, { out, signal: new AbortController().signal });
 }
 
 test.each([
   ['names no peer protocol', {}, ['conformance', 'crash-points'], 'wire'],
-  ['acknowledges unflushed writes', { wire: 'etcd', acknowledgesUnflushed: true }, ['crash-points'], 'rules'],
+  [
+    'acknowledges unflushed writes',
+    { wire: 'etcd', acknowledgesUnflushed: true },
+    ['crash-points'],
+    '--only',
+  ],
 ] as const)('skips test cases and goes on if the adapter %s', async (_, fields, only, remedy) => {
   const { stages, exitCode } = await verify(fields, only);
   expect(stages.map(outcomeOf)).toEqual([...only.map(() => 'skipped'), 'passed']);

@@ -44,3 +44,8 @@ export const formerRulesOfCases: ReadonlyMap<string, readonly string[]> = new Ma
   ['replaced-configuration-not-in-force', ['log-matching']],
   ['restart-commits-no-configuration', ['log-matching']],
 ]);
+
+/** JSON results, JUnit reports and saved failures have the stage `search` under its former name. */
+export function storedStageName(name: string): string {
+  return name === 'search' ? 'simulation' : name;
+}

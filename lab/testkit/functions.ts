@@ -1,6 +1,6 @@
 /** The functions that the testkit exports, each with its parameters. */
 import * as z from 'zod';
-import { stageNames } from '../stages/verify.ts';
+import { stageNames } from '../stages/standard-stages.ts';
 import { anyMs, matching, text } from './argument-schemas.ts';
 import * as assertions from './assertions.ts';
 import type { Signature } from './check-arguments.ts';
@@ -57,7 +57,7 @@ export const replayReproducer = guard('replayReproducer', replay, {
   example: `'bug.json', ${exampleSettings}`,
 });
 
-const stages = z.preprocess((value) => [value].flat(), z.array(z.enum(stageNames)).min(1));
+const stages = z.preprocess((value) => [value].flat(), z.array(z.enum([...stageNames, 'simulation'])).min(1));
 
 export const verify = guard('verify', allStages, {
   parameters: {

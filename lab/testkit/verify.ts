@@ -3,15 +3,10 @@ import { describeNode } from '../cluster/node-spec.ts';
 import { withSavedReproducers } from '../stages/last-failure.ts';
 import { outcomeOf, type Outcome } from '../stages/result.ts';
 import type { StageGroups, Verdict } from '../stages/run-stages.ts';
-import { storedStageName } from '../stages/stage-junit.ts';
 import { stageLine, verdictLines } from '../stages/stage-lines.ts';
-import {
-  buildForBothClocks,
-  standardStages,
-  verifyStages,
-  type BothClocks,
-  type StageName,
-} from '../stages/verify.ts';
+import { buildForBothClocks, verifyStages, type BothClocks } from '../stages/verify.ts';
+import { stageNamed, standardStages, type AcceptedStageName } from '../stages/standard-stages.ts';
+import { storedStageName } from '../support/former-names.ts';
 import { usage } from '../support/lab-error.ts';
 import { renderScreen } from './run-history.ts';
 import { contextFrom, specFrom, type NodeSettings } from './settings.ts';
@@ -19,10 +14,10 @@ import { outOfTime } from './test-time.ts';
 
 export interface VerifySettings extends Omit<NodeSettings, 'seed' | 'keepGoing'> {
   /** Runs only these stages. If one of them is skipped, the result is inconclusive. */
-  readonly stage?: StageName | readonly StageName[];
-  /** For an unfinished node: tests only these parts of the course, such as `election,replication`. */
+  readonly stage?: AcceptedStageName | readonly AcceptedStageName[];
+  /** For an unfinished node: tests only these parts of the rubric, such as `election,replication`. */
   readonly part?: string;
-  /** Tries every crash point, simulates for longer, and runs several clusters. */
+  /** Tries every crash point, and searches for three minutes. */
   readonly thorough?: boolean;
 }
 
@@ -71,16 +66,19 @@ export async function verify(settings: VerifySettings = {}): Promise<VerifyResul
 
 async function stagesFor(built: BothClocks, out: string, settings: VerifySettings): Promise<StageGroups> {
   const { part, stage } = settings;
-  if (part === undefined) return standardStages(built, out, stage === undefined ? undefined : [stage].flat());
+  if (part === undefined)
+    return standardStages(built, out, {
+      stages: stage === undefined ? undefined : [stage].flat().map(stageNamed),
+    });
   const other = (['stage', 'thorough', 'adapter', 'expectedFailures'] as const).find((name) =>
     Boolean(settings[name]),
   );
   if (other !== undefined)
     throw usage(
-      `part runs the tests that grade a part of the course, so ${other} does not apply. Omit one of them.`,
+      `part runs the tests that grade a part of the rubric, so ${other} does not apply. Omit one of them.`,
     );
   // Loaded lazily, because most tests need no rubric.
-  const { partStages, partsNamed, rubricFor } = await import('../grade/drill/rubric-stages.ts');
+  const { partStages, partsNamed, rubricFor } = await import('../grade/rubric/part-stages.ts');
   const rubric = await rubricFor(built.node.spec);
-  return partStages(built.node, rubric, partsNamed(part, rubric));
+  return partStages(built.node, rubric, { only: partsNamed(part, rubric) });
 }

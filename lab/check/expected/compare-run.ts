@@ -1,11 +1,9 @@
 /** Compares the failed properties of a run with the user's expected failures. */
 import { causeWithoutTraces } from '../diagnosis/cause.ts';
+import { labProperties } from '../judged-by.ts';
 import { evidenceMax, type Evidence } from '../property.ts';
 import { judge, type Judgement } from '../verdict.ts';
 import { compareFailures, isExpected, type ExpectedFailures, type Failure } from './expected-failures.ts';
-
-/** The properties that check the lab and the plan. Their failures are not bugs of a node. */
-export const labProperties: readonly string[] = ['lab', 'coverage'];
 
 /**
  * Adds the comparison with `list` to a judgement. A property reports only its first and most severe

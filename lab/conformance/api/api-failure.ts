@@ -36,10 +36,8 @@ export function apiFailure(
     facts: Object.entries({ expected, rule: first.says, hint }),
     others: others.map(({ check, seen: what }) => `${check}: ${what}`),
     counts: [['passed', countPassed(findings)], untestedRow('skipped', skipped)],
-    links: [
-      ['replay', command],
-      ['contract', link],
-    ],
+    replay: command,
+    links: [['contract', link]],
   };
   return withNodeOutput(screen, { ...output, atExit: { output: first.output ?? '' } });
 }

@@ -1,7 +1,7 @@
 /** Reads and validates a file of expected failures (docs/expected-failures.md). */
 import { existsSync } from 'node:fs';
 import * as z from 'zod';
-import { labProperties } from '../../check/expected/compare-run.ts';
+import { labProperties } from '../../check/judged-by.ts';
 import {
   describeId,
   type ExpectedFailure,

@@ -129,5 +129,7 @@ export const planSchema = z.strictObject({
    */
   schedule: z.array(stepSchema).max(200_000),
   coverage: z.array(needSchema),
+  /** The properties that decide the verdict. By default, all do. */
+  judgedBy: z.array(z.string()).min(1).readonly().optional(),
 });
 export type Plan = z.infer<typeof planSchema>;

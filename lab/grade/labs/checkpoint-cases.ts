@@ -8,15 +8,10 @@ import { failureHeadline } from '../../conformance/report/describe-failure.ts';
 import { evidenceOf } from '../../conformance/report/failure-evidence.ts';
 import type { TestResult } from '../../conformance/runner/test-result.ts';
 import type { FailureScreen, Row } from '../../results/report/failure-screen.ts';
-import { concludeCases } from '../../stages/conformance-stage.ts';
+import { concludeCases, type ConformanceEvidence } from '../../stages/conformance-stage.ts';
 import { outcomeOf, type CheckResult, type StageResult } from '../../stages/result.ts';
 import { runCases } from '../../stages/run-cases.ts';
 import type { StageContext } from '../../stages/stage.ts';
-
-export interface CheckpointResult extends StageResult {
-  /** Set if the result is inconclusive for a reason that no earlier step explains. */
-  readonly lacks?: 'feature' | 'behaviour' | undefined;
-}
 
 type Unmet = Extract<TestResult, { readonly outcome: 'failed' | 'inconclusive' }>;
 
@@ -28,7 +23,7 @@ export async function checkpointCases(
   node: BuiltNode,
   context: StageContext,
   all: readonly TestCase[],
-): Promise<CheckpointResult> {
+): Promise<StageResult<ConformanceEvidence>> {
   const results: (TestResult | undefined)[] = all.map(() => undefined);
   const firstOpen = (): TestResult | undefined =>
     results.find((result) => result === undefined || isUnmet(result));
@@ -53,7 +48,6 @@ export async function checkpointCases(
   return {
     ...explained,
     checks: checks.map((check) => (check.name === name ? open : check)),
-    lacks: 'behaviour',
   };
 }
 
@@ -68,7 +62,8 @@ function unmetScreen(result: Unmet, report: string): FailureScreen {
     verdict: 'unfinished',
     ...evidenceOf(result),
     facts,
-    links: [['report', report]],
+    report,
+    links: [],
   } as const;
   if (result.outcome === 'failed')
     return {

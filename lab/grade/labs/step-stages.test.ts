@@ -1,12 +1,12 @@
-/** Follows a student through the course. The checkpoints are fakes; `lab/cli/verify-steps.long.test.ts` runs real ones. */
+/** Follows a student through the tutorial. The checkpoints are fakes; `lab/cli/verify-steps.long.test.ts` runs real ones. */
 import { mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { inconclusiveStage, skippedStage } from '../../stages/result.ts';
 import { runStages } from '../../stages/run-stages.ts';
-import type { CheckpointResult } from './checkpoint-cases.ts';
-import { readProgress, type Progress } from './progress.ts';
+import type { CheckpointResult } from './checkpoint.ts';
+import { readProgress, type Progress } from '../../stages/progress.ts';
 import { describeSteps, StepStages } from './step-stages.ts';
 import { readSteps, stepsNamed } from './steps.ts';
 
@@ -80,7 +80,7 @@ test('a skipped step neither passes nor stops the student, and is tried again at
   expect([ran.at(-1), exitCode]).toEqual(['1.2', 3]);
 });
 
-test('the course passes without the optional step, but not if that step fails', async () => {
+test('the tutorial passes without the optional step, but not if that step fails', async () => {
   const progress = after('1,2,3,4,5');
   expect(await verify(progress, { '6.5': 'unlisted' })).toMatchObject({ exitCode: 0 });
   expect(await verify(progress, { '6.5': 'unlisted' })).toEqual({ ran: ['6.5', 'earlier'], exitCode: 0 });

@@ -1,12 +1,13 @@
 /** Decides which checkpoints `verify` runs, and which step the student works on next. */
 import type { FailureScreen, Row } from '../../results/report/failure-screen.ts';
+import type { Progress } from '../../stages/progress.ts';
 import { asRequired, exitCodeOf, outcomeOf, skippedStage, type StageResult } from '../../stages/result.ts';
 import type { Verdict } from '../../stages/run-stages.ts';
+import { isUnmet } from '../../stages/selection/selection-stage.ts';
+import type { Selection } from '../../stages/selection/selection.ts';
 import type { Stage } from '../../stages/stage.ts';
-import type { CheckpointResult } from './checkpoint-cases.ts';
-import { stopsStudent, type RunCheckpoint } from './checkpoint.ts';
-import type { Progress } from './progress.ts';
-import type { Step } from './steps.ts';
+import type { CheckpointResult, RunCheckpoint } from './checkpoint.ts';
+import { stepSelection, type Step } from './steps.ts';
 import { failureOf, stepListing, stepsTeaching } from './teaching-step.ts';
 
 /** The stages of one call. Each is chosen when the one before it has ended. */
@@ -45,7 +46,7 @@ export class StepStages {
       const earlier = this.#steps
         .slice(0, this.#steps.indexOf(step))
         .filter((each) => !this.#results.has(each) && each.api.length + each.cases.length > 0);
-      if (earlier.length > 0 && (stopsStudent(result) ? isUnexplained : step.endsLab))
+      if (earlier.length > 0 && (isUnmet(result) ? isUnexplained : step.endsLab))
         yield [this.#recheck(earlier, step)];
       // After a regression, a lab's last step is left too, so that the earlier steps are checked again.
       if (this.#stop !== undefined) outcomes.delete(this.#stop.step.id);
@@ -55,7 +56,7 @@ export class StepStages {
     }
   }
 
-  /** Returns the screen of the step to work on, with links to the course. */
+  /** Returns the screen of the step to work on, with links to the tutorial. */
   explain({ screen }: Verdict): FailureScreen | undefined {
     if (this.#stop?.result.screen === undefined) return screen;
     const { step, result } = this.#stop;
@@ -76,10 +77,10 @@ export class StepStages {
       name: `step ${step.id}`,
       run: async (context) => {
         context.onProgress?.(step.title);
-        const ran = await this.#run(context, step);
+        const ran = await this.#run(context, await stepSelection(step));
         const result = step.optional && ran.lacks === 'feature' ? leftOut(step) : asRequired(ran);
         this.#results.set(step, result);
-        if (stopsStudent(result)) this.#stop = { step, result };
+        if (isUnmet(result)) this.#stop = { step, result };
         return { ...result, summary: step.title };
       },
     };
@@ -87,19 +88,12 @@ export class StepStages {
 
   /** Runs the API checks and test cases of earlier steps in one pool. Their plans would take too long. */
   #recheck(earlier: readonly Step[], current: Step): Stage {
-    const all = <T>(of: (step: Step) => readonly T[]): T[] => [...new Set(earlier.flatMap(of))];
-    const pooled = {
-      api: all(({ api }) => api),
-      cases: all(({ cases }) => cases),
-      needs: all(({ needs }) => needs),
-      judgedBy: [],
-    };
     return {
       name: 'earlier steps',
       run: async (context) => {
-        const result = await this.#run(context, pooled);
+        const result = await this.#run(context, pooled(await Promise.all(earlier.map(stepSelection))));
         for (const step of earlier) this.#results.set(step, result);
-        if (!stopsStudent(result))
+        if (!isUnmet(result))
           return {
             ...result,
             summary: `API checks and test cases of ${describeSteps(earlier, this.#steps)}`,
@@ -110,6 +104,16 @@ export class StepStages {
       },
     };
   }
+}
+
+function pooled(selections: readonly Selection[]): Selection {
+  const all = <T>(of: (selection: Selection) => readonly T[]): T[] => [...new Set(selections.flatMap(of))];
+  return {
+    api: all(({ api }) => api),
+    cases: all(({ cases }) => cases),
+    needs: all(({ needs }) => needs),
+    plans: [],
+  };
 }
 
 function leftOut({ id, needs, link }: Step): StageResult {

@@ -1,16 +1,16 @@
-/** Reads the steps of the course and their checkpoints from `steps.yaml`. */
-import { join } from 'node:path';
+/** Reads the steps of the tutorial and their checkpoints from `steps.yaml`. */
+import { join, parse } from 'node:path';
 import * as z from 'zod';
-import { raftRuleNames } from '../../check/invariants/catalogue.ts';
 import { propertyNames } from '../../check/verdict.ts';
 import { catalogue } from '../../conformance/api/catalogue.ts';
 import { allCases } from '../../conformance/cases/all-cases.ts';
 import { features } from '../../formats/history/features.ts';
 import { documentMebibytesMax, FileError, LocatedDocument } from '../../formats/plan/located-document.ts';
+import { judgedPlan, propertySchema, readSelectedPlan } from '../../stages/selection/selected-plan.ts';
+import type { Selection } from '../../stages/selection/selection.ts';
 import { anchorOf } from '../../support/anchor.ts';
 import { usage } from '../../support/lab-error.ts';
 import { readText } from '../../support/read-text.ts';
-import { propertySchema } from '../rubric/rubric.ts';
 
 function namesOf<T extends { readonly name: string }>(known: readonly T[], noun: string) {
   const element = z.string().transform((text, context): T => {
@@ -30,13 +30,11 @@ const stepSchema = z.strictObject({
   judgedBy: z.array(propertySchema).default([...propertyNames]),
   /** A node that does not list these features has not started the step. */
   needs: z.array(z.enum(features)).default([]),
-  /** Whether the course is complete without the step, if the node has not started it. */
+  /** Whether the tutorial is complete without the step, if the node has not started it. */
   optional: z.boolean().default(false),
-  /** Rules beyond those of the test cases. */
-  teaches: z.array(z.enum(raftRuleNames)).default([]),
 });
 
-const courseSchema = z.strictObject({
+const tutorialSchema = z.strictObject({
   labs: z.array(z.strictObject({ title: z.string(), page: z.string(), steps: z.array(stepSchema).min(1) })),
 });
 
@@ -51,8 +49,8 @@ export interface Step extends Readonly<z.infer<typeof stepSchema>> {
 }
 
 export async function readSteps(file = join(import.meta.dirname, 'steps.yaml')): Promise<Step[]> {
-  const text = await readText(file, 'the steps of the course', documentMebibytesMax);
-  const parsed = new LocatedDocument(text).parse(courseSchema);
+  const text = await readText(file, 'the steps of the tutorial', documentMebibytesMax);
+  const parsed = new LocatedDocument(text).parse(tutorialSchema);
   if ('problems' in parsed)
     throw new FileError(file, parsed.problems, 'The fields are described in lab/grade/labs/steps.ts.');
   return parsed.data.labs.flatMap(({ page, steps }, labAt) =>
@@ -70,7 +68,19 @@ export async function readSteps(file = join(import.meta.dirname, 'steps.yaml')):
   );
 }
 
-/** Returns the steps that a list such as `1,2.3` names, in the order of the course. */
+/** Returns the tests of a step's checkpoint. */
+export async function stepSelection({ api, cases, plan: file, judgedBy, needs }: Step): Promise<Selection> {
+  const selection = { api, cases, needs: cases.length > 0 ? [...needs, 'rpc'] : needs, plans: [] };
+  if (file === undefined) return selection;
+  const plan = await readSelectedPlan(join(import.meta.dirname, '../rubric/default', file));
+  const { name } = parse(file);
+  return {
+    ...selection,
+    plans: [{ plan: judgedPlan({ ...plan, seed: 1 }, judgedBy), name: `step-${name}`, checkName: name }],
+  };
+}
+
+/** Returns the steps that a list such as `1,2.3` names, in the order of the tutorial. */
 export function stepsNamed(list: string, steps: readonly Step[]): Step[] {
   const names = list.split(',').map((name) => name.trim());
   const unknown = names.find((name) => !steps.some(({ id, lab }) => name === id || name === `${lab}`));

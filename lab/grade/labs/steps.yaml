@@ -1,4 +1,4 @@
-# The steps of the course in docs/course, and their checkpoints. A checkpoint needs nothing from a later step.
+# The steps of the tutorial in docs/course, and their checkpoints. A checkpoint needs nothing from a later step.
 # Its first check is one that the previous step's solution fails, and the pages quote that failure.
 labs:
   - title: Elections

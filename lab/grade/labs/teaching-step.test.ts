@@ -16,7 +16,7 @@ test.each([
   ['starts', undefined, '1.1'],
   ['gap-refused', 'agrees-before-appending', '2.2'],
   ['gap-refused', 'votes-remembered', '3.3'],
-  ['linearizable', undefined, '4.1'],
+  ['linearizable', undefined, '4.3'],
   ['linearizable', 'commits-own-term', '2.5'],
   ['repeated-write', undefined, '5.1'],
 ])('a failure of %s under the rule %s links to step %s', (name, rule, id) => {

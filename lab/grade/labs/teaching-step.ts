@@ -1,5 +1,5 @@
-/** Finds the step of the course that teaches what a node got wrong. */
-import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
+/** Finds the step of the tutorial that teaches what a node got wrong. */
+import { isRaftRule, raftRules, type RaftRuleName } from '../../check/rules/rules.ts';
 import { catalogue } from '../../conformance/api/catalogue.ts';
 import { allCases } from '../../conformance/cases/all-cases.ts';
 import type { FailureScreen } from '../../results/report/failure-screen.ts';
@@ -35,7 +35,7 @@ const usualRules: Readonly<Partial<Record<string, RaftRuleName>>> = {
 };
 
 export function failureOf(stage: StageResult): Failure {
-  const symptom = stage.rule ?? stage.findings?.[0]?.symptom;
+  const symptom = stage.findings?.[0]?.symptom;
   return {
     name: failedName(stage) ?? stage.checks.find(({ outcome }) => outcome === 'inconclusive')?.name,
     rule: symptom === 'crash' ? undefined : symptom,
@@ -46,10 +46,10 @@ export function stepListing(steps: readonly Step[], name: string | undefined): S
   return steps.find(({ api, cases }) => [...api, ...cases].some((check) => check.name === name));
 }
 
-/** Returns the steps that teach a rule. Those that name it come before those that have a test case for it. */
+/** Returns the steps that teach a rule. That of the rule table comes before those that have a test case for it. */
 export function stepsTeaching(steps: readonly Step[], rule: string | undefined): Step[] {
   return [
-    ...steps.filter(({ teaches }) => teaches.some((taught) => taught === rule)),
+    ...steps.filter(({ id }) => rule !== undefined && isRaftRule(rule) && raftRules[rule].step === id),
     ...steps.filter(({ cases }) => cases.some((testCase) => testCase.rule === rule)),
   ];
 }
@@ -74,7 +74,7 @@ export function teachingStep(steps: readonly Step[], { name, rule }: Failure): S
   );
 }
 
-/** Returns the screen of the ordinary stages or of a part, with a link to the step instead of a whole lab. */
+/** Returns the screen of the ordinary stages or of a part, with a link to the step. */
 export function withTeachingStep(
   steps: readonly Step[],
   { exitCode, stages, screen }: Verdict,
@@ -84,6 +84,6 @@ export function withTeachingStep(
   if (screen === undefined || step === undefined) return screen;
   return {
     ...screen,
-    links: [...screen.links.filter(([label]) => label !== 'read'), ['taught in', step.link]],
+    links: [...screen.links, ['taught in', step.link]],
   };
 }

@@ -4,7 +4,6 @@ import { severityLabels, worstFirst, type Severity } from '../../conformance/run
 import type { ReviewedGrade, ReviewedItem } from '../review/reviewed-grade.ts';
 import { itemsOf, rounded } from '../score/grade.ts';
 import type { ItemFinding } from '../score/item-status.ts';
-import { linearizableWrites, linearizableWritesDescription } from '../score/linearizable-writes.ts';
 
 export type Fact = readonly [label: string, text: string];
 
@@ -80,8 +79,7 @@ function findingsOf({ status }: ReviewedItem): ItemFinding[] {
 
 export function factsOf(finding: ItemFinding, { says }: ReviewedItem): Fact[] {
   const { property, summary, expected, seen, replay, severity, consequence, source } = finding;
-  const meaning =
-    property === linearizableWrites ? linearizableWritesDescription : describeProperty(property);
+  const meaning = describeProperty(property);
   return known({
     // The summary of a check is its requirement, and that of a run's property is its violation.
     expected: expected ?? (seen === undefined ? meaning || says : summary),

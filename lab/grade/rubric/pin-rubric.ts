@@ -6,7 +6,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { selectCases, allCases } from '../../conformance/cases/all-cases.ts';
 import { propertyNames } from '../../check/verdict.ts';
-import { judgesByAll, withDigest, type Item, type Part, type Rubric, type RulesItem } from './rubric.ts';
+import { judgesByAll } from '../../check/judged-by.ts';
+import { withDigest, type Item, type Part, type Rubric, type RulesItem } from './rubric.ts';
 
 /**
  * Returns `rubric`, limited to the test cases and properties that were used when the class was graded before.

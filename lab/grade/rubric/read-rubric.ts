@@ -1,9 +1,7 @@
 import { dirname, join, resolve } from 'node:path';
 import { contractSections } from '../../conformance/api/doctor.ts';
-import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
 import { documentMebibytesMax, FileError, LocatedDocument } from '../../formats/plan/located-document.ts';
-import type { Plan } from '../../formats/plan/plan.ts';
-import { readPlanFile } from '../../formats/plan/read-plan-file.ts';
+import { readSelectedPlan } from '../../stages/selection/selected-plan.ts';
 import { readText } from '../../support/read-text.ts';
 import { casesOfItem } from './cases-of-item.ts';
 import {
@@ -27,13 +25,6 @@ export function predecessorOf(builtIn: string): string {
 }
 
 const advice = 'The fields of a rubric are described in docs/grading.md.';
-
-/** The defaults for a rubric's plans. Three nodes are the cheapest cluster that still exposes most bugs. */
-const planBase: Plan = generatePlan({ seed: 0, nodes: 3, durationMs: 10_000, kinds: [], rate: 300 });
-
-export function readRubricPlan(file: string): Promise<Plan> {
-  return readPlanFile(file, planBase);
-}
 
 /** @throws LabError `usage` that lists every invalid line of the rubric or of one of its plans */
 export async function readRubric(file: string): Promise<Rubric> {
@@ -79,7 +70,7 @@ async function readItem(
   const planItem: PlanItem | undefined =
     plan === undefined
       ? undefined
-      : { kind: 'plan', ...about, plan: await readRubricPlan(resolve(directory, plan)), seeds };
+      : { kind: 'plan', ...about, plan: await readSelectedPlan(resolve(directory, plan)), seeds };
   if (planItem !== undefined && rules === undefined) return planItem;
   return {
     kind: 'rules',

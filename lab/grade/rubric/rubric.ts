@@ -12,7 +12,7 @@ import { selectCases } from '../../conformance/cases/all-cases.ts';
 import { courseParts } from '../../conformance/harness/test-case.ts';
 import { severities } from '../../conformance/runner/severity.ts';
 import { propertyNames } from '../../check/verdict.ts';
-import { linearizableWrites } from '../score/linearizable-writes.ts';
+import { propertySchema } from '../../stages/selection/selected-plan.ts';
 
 const name = z
   .string()
@@ -23,10 +23,6 @@ const name = z
 const needs = z.array(z.enum(features)).default([]);
 const seedMax = 2 ** 32 - 1;
 const seed = z.int().min(0).max(seedMax);
-const judgedNames = [...propertyNames, linearizableWrites];
-export const propertySchema = z.string().refine((text) => judgedNames.includes(text), {
-  error: `must be one of the properties ${judgedNames.join(', ')}`,
-});
 const section = z
   .string()
   .transform((text) => formerSections.get(text) ?? text)
@@ -257,14 +253,6 @@ export function haveSameScoring(first: Rubric, second: Rubric): boolean {
   const scoring = (rubric: Rubric): string =>
     JSON.stringify(rubric, (key, value: unknown) => (ignoredKeys.includes(key) ? undefined : value));
   return scoring(first) === scoring(second);
-}
-
-/**
- * Returns whether `judgedBy` is the default list, which names all properties. That list varies between
- * releases, so it is recognised by the property `lab`, which only a default list contains.
- */
-export function judgesByAll(judgedBy: readonly string[]): boolean {
-  return judgedBy.includes('lab');
 }
 
 /** Returns the sorted names of all test cases in the rubric. */

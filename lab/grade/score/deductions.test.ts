@@ -12,7 +12,7 @@ import { failedOutcome, type CheckResult } from '../work/job.ts';
 import { toCheckResult } from '../work/rules-job.ts';
 import { mechanisms } from './bugs.ts';
 import { itemsOf, pointsOfTotal } from './grade.ts';
-import { bypassedLinks } from './judge-item.ts';
+import { bypassedLinks } from '../../check/judged-by.ts';
 
 const rubric = await readRubric(defaultRubric);
 const course = await readRubric(courseRubric);

@@ -8,7 +8,7 @@ import { bugsOf, type Bug, type Failure } from './bugs.ts';
 import { checksOfItem, tallyOf } from './case-tally.ts';
 import type { ItemFinding } from './item-status.ts';
 import { isUngraded, rounded, type ItemScore } from './item-score.ts';
-import { bypassedLinks } from './judge-item.ts';
+import { bypassedLinks } from '../../check/judged-by.ts';
 
 interface ItemFailure extends Failure {
   readonly finding: ItemFinding;

@@ -1,6 +1,5 @@
 import { describeSkip } from '../../support/check-outcome.ts';
-import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
-import { ruleImpacts } from '../../conformance/runner/severity.ts';
+import { raftRules, type RaftRuleName } from '../../check/rules/rules.ts';
 import { failureLines } from '../../conformance/api/doctor.ts';
 import {
   finalOutcome,
@@ -158,8 +157,8 @@ function examinedBy(passed: readonly CheckResult[]): ItemEvidence['examined'] {
 function describeFailedChecks(failed: readonly CheckResult[]): string {
   const names = failed.map(({ check }) => check).join(', ');
   return failed.length === 1
-    ? `The doctor’s check ${names} failed.`
-    : `${failed.length} of the doctor’s checks failed: ${names}.`;
+    ? `The API check ${names} failed.`
+    : `${failed.length} API checks failed: ${names}.`;
 }
 
 function describeViolatedRules(failed: readonly CheckResult[]): string {
@@ -203,7 +202,7 @@ function checksStatus(
   if (passed.length === 0)
     return {
       state: 'unsupported',
-      why: itemChecks[0]?.text ?? 'The doctor command has no check for this rubric item.',
+      why: itemChecks[0]?.text ?? 'There is no API check for this rubric item.',
       ...(itemChecks[0]?.reason !== undefined && { reason: itemChecks[0].reason }),
     };
   return { state: 'earned', shown: [{ ...noEvidence, examined: examinedBy(passed) }] };
@@ -237,7 +236,7 @@ const contractRules: Readonly<Partial<Record<string, RaftRuleName>>> = {
 
 function contractDiagnosis({ check, section }: CheckResult): CheckResult['diagnosis'] {
   const rule = contractRules[check] ?? contractRules[section];
-  return rule && { rule, ...ruleImpacts[rule] };
+  return rule && { rule, ...raftRules[rule].impact };
 }
 
 /** Returns one job for each seed. */

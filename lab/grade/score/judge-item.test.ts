@@ -1,17 +1,24 @@
 import { describe, expect, test } from '@jest/globals';
 import { factsOf } from '../../check/facts/facts.ts';
-import { judge, propertyNames } from '../../check/verdict.ts';
+import { judge, overall, propertyNames } from '../../check/verdict.ts';
 import type { JobOutcome } from '../work/job.ts';
 import { noDisks } from '../testdata/small-class.ts';
 import { smallRun } from '../testdata/small-run.ts';
-import { exitCodeFor, judgeItem, notCausedByReads } from './judge-item.ts';
-import { linearizableWithoutReads } from './linearizable-writes.ts';
+import { judgeItem, notCausedByReads } from './judge-item.ts';
+import { linearizableWithoutReads } from '../../check/properties/linearizable-writes.ts';
+import { judgedPlan } from '../../stages/selection/selected-plan.ts';
+import { selectResults } from '../../check/judged-by.ts';
 
 const reads = ['alive', 'linearizable'];
 const writes = ['alive', 'recovers', 'linearizable-writes'];
 
+function judgementOf(faults: Parameters<typeof smallRun>[0], judgedBy: readonly string[]) {
+  const run = smallRun(faults);
+  return judge({ ...run, plan: judgedPlan(run.plan, judgedBy) });
+}
+
 function judged(faults: Parameters<typeof smallRun>[0], judgedBy: readonly string[]): JobOutcome {
-  return judgeItem(judge(smallRun(faults)), judgedBy, { run: 'runs/1', replay: 'raft-lab replay runs/1' });
+  return judgeItem(judgementOf(faults, judgedBy), { run: 'runs/1', replay: 'raft-lab replay runs/1' });
 }
 const properties = (outcome: JobOutcome, of: 'findings' | 'remarks'): string[] =>
   outcome.verdict === 'examined' ? [] : outcome[of].map(({ property }) => property);
@@ -29,6 +36,11 @@ describe('a stale read', () => {
     const outcome = judged({ stale: true }, reads);
     expect(outcome.verdict).toBe('fail');
     expect(properties(outcome, 'findings')).toEqual(['linearizable']);
+  });
+
+  test('does not count as a lost write if a lagging follower serves it just after the heal', () => {
+    expect(judged({ lagging: true }, reads).verdict).toBe('fail');
+    expect(judged({ lagging: true }, writes).verdict).toBe('pass');
   });
 
   test('is only a remark if reads are not graded', () => {
@@ -84,11 +96,11 @@ describe('an inconclusive run', () => {
   });
 
   test('is attributed to the lab if load made a property inconclusive, however brief the load was', () => {
-    const judgement = judge(smallRun());
+    const judgement = judgementOf({}, writes);
     const evidence = [{ summary: 'Late.', events: [], overloaded: true }] as const;
     const late = { name: 'recovers', verdict: 'undecided', concern: 'liveness', evidence } as const;
     const all = judgement.properties.map((result) => (result.name === late.name ? late : result));
-    expect(judgeItem({ ...judgement, properties: all }, writes, {})).toMatchObject({
+    expect(judgeItem({ ...judgement, properties: all }, {})).toMatchObject({
       verdict: 'undecided',
       cause: 'lab',
     });
@@ -100,8 +112,6 @@ describe('an inconclusive run', () => {
 });
 
 describe('no points without evidence', () => {
-  const judgement = judge(smallRun());
-
   test('a pass records what was examined', () => {
     const outcome = judged({}, reads);
     const kinds = outcome.verdict === 'pass' ? Object.keys(outcome.examined ?? {}) : [];
@@ -117,12 +127,12 @@ describe('no points without evidence', () => {
 
   test('a property that could not be checked skips the item if the rubric names it, and is reported otherwise', () => {
     const gap = { name: 'messages', notJudged: 'a gap', remedy: 'Run again.', kind: 'not-checked' } as const;
-    const withGap = { ...judgement, notJudged: [gap] };
-    expect(judgeItem(withGap, [...reads, 'messages'], {})).toMatchObject({
+    const withGap = (judgedBy: readonly string[]) => ({ ...judgementOf({}, judgedBy), notJudged: [gap] });
+    expect(judgeItem(withGap([...reads, 'messages']), {})).toMatchObject({
       verdict: 'skipped',
       skipped: { remedy: gap.remedy },
     });
-    expect(judgeItem(withGap, propertyNames, {})).toMatchObject({
+    expect(judgeItem(withGap(propertyNames), {})).toMatchObject({
       verdict: 'pass',
       unchecked: [expect.stringContaining('a gap')],
     });
@@ -132,30 +142,29 @@ describe('no points without evidence', () => {
     [{}, { verdict: 'skipped', skipped: noDisks }],
     [{ lost: true }, { verdict: 'fail' }],
   ] as const)('a run without its disk faults is skipped, unless it fails: %j', (faults, expected) => {
-    const { facts, ...rest } = judge(smallRun(faults));
+    const { facts, ...rest } = judgementOf(faults, writes);
     const skippedDiskFaults = { reason: noDisks.reason, remedy: noDisks.remedy, required: true };
-    expect(judgeItem({ ...rest, facts: { ...facts, skippedDiskFaults } }, writes, {})).toMatchObject(
-      expected,
-    );
+    expect(judgeItem({ ...rest, facts: { ...facts, skippedDiskFaults } }, {})).toMatchObject(expected);
   });
 });
 
 test('nodes that bypass the links fail, and are not retried as a failure of the lab', () => {
-  const judgement = {
-    ...judge(smallRun({ labFailure: true })),
-    bypass: { summary: 'Bypassed.', events: [] },
-  };
-  expect(judgeItem(judgement, writes, {})).toMatchObject({
+  const broken = judgementOf({ labFailure: true }, writes);
+  const { results } = selectResults(broken.facts, broken.properties, { summary: 'Bypassed.', events: [] });
+  const all = results.filter((result) => 'verdict' in result);
+  const judgement = { ...broken, ...overall(all), properties: all };
+  expect(judgeItem(judgement, {})).toMatchObject({
     verdict: 'fail',
     findings: [{ property: 'links' }],
   });
-  expect(exitCodeFor(judgement, writes)).toBe(1);
+  expect(judgement.exitCode).toBe(1);
 });
 
 test('the exit code depends only on the properties that grade the item', () => {
   const exitCode = (faults: Parameters<typeof smallRun>[0], judgedBy: readonly string[]) =>
-    exitCodeFor(judge(smallRun(faults)), judgedBy);
+    judgementOf(faults, judgedBy).exitCode;
   expect(exitCode({}, writes)).toBe(0);
+  expect([exitCode({}, ['membership']), exitCode({}, ['misspelled'])]).toEqual([3, 3]);
   expect([exitCode({ stale: true }, reads), exitCode({ stale: true }, writes)]).toEqual([1, 0]);
   expect(exitCode({ lost: true }, writes)).toBe(1);
   expect(exitCode({ coverage: [{ name: 'operations-ok', atLeast: 1_000 }] }, writes)).toBe(3);

@@ -8,6 +8,8 @@ export function smallRun(
     readonly stale?: true;
     /** The last write that was acknowledged during the faults is missing afterwards. */
     readonly lost?: true;
+    /** A read just after the heal returns an old value. */
+    readonly lagging?: true;
     readonly lagMs?: number;
     /** How many milliseconds per second the processes waited for a CPU. */
     readonly waitMs?: number;
@@ -34,6 +36,7 @@ export function smallRun(
   }
   const kept = anomalies.lost === true ? 'v900' : 'v1000';
   run.phase(1_200, 'heal').phase(1_210, 'recover');
+  if (anomalies.lagging) run.read('v200', { process: 1, node: 'n3', from: 1_211, to: 1_215 });
   run.write('after', { process: 0, key: 'y', from: 1_220, to: 1_230 });
   run.phase(1_300, 'final-reads');
   for (const [at, voter] of ['n1', 'n2', 'n3'].entries()) {

@@ -1,24 +1,8 @@
-/**
- * Probes whether this machine can inject power cuts and disk faults. Only a trial can tell: the recorder
- * needs a C compiler and `ptrace`, and root in a container often cannot mount.
- */
-import type { BuiltNode } from '../../cluster/choose-cluster.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { LabError } from '../../support/lab-error.ts';
-import { TestRunner } from '../../conformance/runner/test-runner.ts';
-import { NodeLauncher } from '../../conformance/runner/node-launcher.ts';
+import { probeDisks } from '../../stages/probe-disks.ts';
 import { gradedNode } from './node-under-test.ts';
 import type { GradingCluster } from './task.ts';
-
-/**
- * Creates a cluster with a disk, without starting a node. Returns why that failed, or undefined if the disk
- * was mounted.
- */
-export async function probeDisks(node: BuiltNode): Promise<Skip | undefined> {
-  await using nodes = await NodeLauncher.prepare(node);
-  await using runner = new TestRunner(nodes);
-  return await runner.probeDisks();
-}
 
 /**
  * Probes for disk faults with the reference node. Returns why they are unavailable, or undefined if they

@@ -2,9 +2,7 @@
  * Runs conformance test cases against a submission, and converts their results to the check results of a
  * grading job.
  */
-import { join } from 'node:path';
 import type { BuiltNode } from '../../cluster/choose-cluster.ts';
-import { allCases } from '../../conformance/cases/all-cases.ts';
 import { describeInconclusive } from '../../conformance/harness/outcome.ts';
 import { realNode } from '../../conformance/harness/settings.ts';
 import type { TestCase } from '../../conformance/harness/test-case.ts';
@@ -17,9 +15,11 @@ import { impactOf } from '../../conformance/runner/severity.ts';
 import type { FailedResult, PassedOrSkipped, TestResult } from '../../conformance/runner/test-result.ts';
 import { exceptionRows } from '../../results/report/node-output.ts';
 import { describeLocation } from '../../results/story/source-story.ts';
-import { conformanceStage, type ConformanceEvidence } from '../../stages/conformance-stage.ts';
+import type { ConformanceEvidence } from '../../stages/conformance-stage.ts';
 import type { StageResult } from '../../stages/result.ts';
 import { requireFakePeers } from '../../stages/run-cases.ts';
+import { selectionStage } from '../../stages/selection/selection-stage.ts';
+import { casesNamed, selectionOf } from '../../stages/selection/selection.ts';
 import type { StageContext } from '../../stages/stage.ts';
 import { describeSkip } from '../../support/check-outcome.ts';
 import { clockFields, outputLines, type CheckResult, type JobOutcome } from './job.ts';
@@ -39,8 +39,11 @@ export async function runRulesJob(
   names: readonly string[],
   replayCase?: string,
 ): Promise<RulesJob> {
-  const cases = allCases.filter(({ name }) => names.includes(name));
-  const stage = await conformanceStage(node, context, { cases, folder: join(context.out, folder) });
+  const cases = casesNamed(names);
+  const { cases: stage } = (
+    await selectionStage(node)(context, selectionOf({ cases }), { name: 'conformance', folder })
+  ).evidence;
+  if (stage === undefined) throw new TypeError(`there is no test case ${names.join(', ')}`);
   const { results, simulated, obstacle } = stage.evidence.run;
   if (node.unmapped === undefined) requireFakePeers(stage.evidence.run);
   // The checks are in the order of the test suite, which tests basic behaviour first. The first failure shown is

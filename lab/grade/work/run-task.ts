@@ -4,9 +4,11 @@ import { dirname, join } from 'node:path';
 import type { BuiltNode } from '../../cluster/choose-cluster.ts';
 import { checksIn, contractSections } from '../../conformance/api/doctor.ts';
 import { loadCourseProgram } from '../../sim/course/course-program.ts';
-import { apiStage } from '../../stages/api-stage.ts';
 import { withReproducer } from '../../stages/cluster-stage.ts';
 import type { StageResult } from '../../stages/result.ts';
+import { judgedPlan } from '../../stages/selection/selected-plan.ts';
+import { selectionStage } from '../../stages/selection/selection-stage.ts';
+import { selectionOf } from '../../stages/selection/selection.ts';
 import type { StageContext } from '../../stages/stage.ts';
 import { widenedPlan, type Widening } from './calibration.ts';
 import { contractOutcome } from './contract-job.ts';
@@ -36,7 +38,9 @@ export async function runTask(
   };
   switch (task.kind) {
     case 'contract': {
-      const stage = await apiStage(node, context, { checks: checksIn(contractSections) });
+      const selection = selectionOf({ api: checksIn(contractSections) });
+      const { api: stage } = (await selectionStage(node)(context, selection, { name: 'api' })).evidence;
+      if (stage === undefined) throw new TypeError('no API check is selected');
       await removeIfPassed(stage, join(context.out, 'api'));
       return contractOutcome(stage);
     }
@@ -66,7 +70,8 @@ async function runPlanTask(
   { plan, judgedBy, run, replay, again }: PlanTask,
   widening: Widening,
 ): Promise<JobOutcome> {
-  const job = { plan, realPlan: widenedPlan(plan, widening), judgedBy, fixed: { runId: run, replay } };
+  const judged = judgedPlan(plan, judgedBy);
+  const job = { plan: judged, realPlan: widenedPlan(judged, widening), fixed: { runId: run, replay } };
   const { outcome, stage } = await runPlanJob(node, context, job);
   const { directory, cluster } = stage.evidence.info;
   if (outcome.verdict === 'pass' && outcome.remarks.length === 0)

@@ -4,7 +4,7 @@
  */
 import * as z from 'zod';
 import type { NodeId } from '../../formats/history/history.ts';
-import type { Fault } from '../../formats/plan/plan.ts';
+import { faultTraits, killsNodes, pausesNodes, type Fault } from '../../formats/plan/plan.ts';
 
 /** An active fault and the nodes that it affects. */
 export interface ActiveFault {
@@ -27,8 +27,8 @@ const injectors = {
 } satisfies Record<string, (target: NodeId) => Fault>;
 
 const ends = {
-  start: ({ kind }) => kind === 'kill' || kind === 'power-cut',
-  resume: ({ kind }) => kind === 'pause',
+  start: killsNodes,
+  resume: pausesNodes,
   rejoin: (fault) => fault.kind === 'partition' && fault.others === undefined,
   /**
    * The `return` action adds a removed voter back. The `dismiss` action removes the spare node after it was
@@ -70,7 +70,7 @@ export function isRemovedBy(action: ButtonAction, { fault, nodes }: ActiveFault)
 
 /** Returns whether a fault is a one-off request that has no duration. */
 export function isMomentary({ kind }: Fault): boolean {
-  return kind === 'burst' || kind === 'transfer' || kind === 'snapshot';
+  return faultTraits[kind].ending === 'instant';
 }
 
 function namesOf<Name extends string>(table: Readonly<Record<Name, unknown>>): Name[] {

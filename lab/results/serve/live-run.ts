@@ -12,7 +12,7 @@ import {
 import { Configurations } from '../../formats/history/configurations.ts';
 import type { HistoryEvent, Membership, NemesisEvent, NodeId } from '../../formats/history/history.ts';
 import { isClientEvent } from '../../formats/history/operations.ts';
-import type { Plan } from '../../formats/plan/plan.ts';
+import { pausesNodes, type Plan } from '../../formats/plan/plan.ts';
 import { Progress } from '../../run/progress.ts';
 import { isCut } from '../../check/facts/periods.ts';
 
@@ -79,7 +79,7 @@ export class LiveRun {
     const { step, stage, fault, nodes } = value;
     if (stage === 'in-force') this.#activeFaults.set(step, value);
     if (stage === 'over' || stage === 'failed') this.#activeFaults.delete(step);
-    if (fault.kind !== 'pause' || (stage !== 'in-force' && stage !== 'over')) return;
+    if (!pausesNodes(fault) || (stage !== 'in-force' && stage !== 'over')) return;
     for (const node of nodes)
       if (this.#nodes.get(node)?.state !== 'down')
         this.#change(node, { state: stage === 'over' ? 'up' : 'paused' });

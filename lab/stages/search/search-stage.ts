@@ -11,6 +11,8 @@ import type { SearchResult } from './tally.ts';
 interface SearchOptions extends ClusterSearchOptions {
   /** Whether to use real clusters even for a node that can be simulated. */
   readonly inRealTime?: boolean | undefined;
+  /** Whether the simulator may hold a goroutine of a raft.go. By default it may. */
+  readonly stalls?: boolean;
 }
 
 export async function searchStage(

@@ -1,0 +1,71 @@
+/** Applies the field `judgedBy` of a plan: the properties that decide the verdict of an unfinished node. */
+import type { Facts } from './facts/facts.ts';
+import {
+  isLinearizability,
+  linearizableWithoutReads,
+  linearizableWrites,
+} from './properties/linearizable-writes.ts';
+import type { Evidence, PropertyResult, UnjudgedProperty } from './property.ts';
+
+type Result = PropertyResult | UnjudgedProperty;
+
+/** The property that nodes use only the addresses in RAFT_PEERS, as the contract requires. */
+export const bypassedLinks = 'links';
+
+/** The properties that check the lab and the plan. They always count, and their failures are not bugs of a node. */
+export const labProperties: readonly string[] = ['lab', 'coverage'];
+
+/** The descriptions of the properties that are checked only if `judgedBy` names them. */
+export const optionalProperties: Readonly<Record<string, string>> = {
+  [linearizableWrites]: 'Writes, compare-and-sets and the final reads are linearizable.',
+  [bypassedLinks]: 'The nodes communicate only through the addresses that the lab gives them.',
+};
+
+/**
+ * Returns whether `judgedBy` is the default list, which names all properties. That list varies between
+ * releases, so it is recognised by the property `lab`, which only a default list contains.
+ */
+export function judgesByAll(judgedBy: readonly string[]): boolean {
+  return judgedBy.includes('lab');
+}
+
+interface Selected {
+  readonly results: readonly Result[];
+  /** The violations of the other properties. */
+  readonly ignored: readonly PropertyResult[];
+}
+
+export function selectResults(facts: Facts, all: readonly Result[], bypass: Evidence | undefined): Selected {
+  const { judgedBy } = facts.plan;
+  if (judgedBy === undefined) return { results: all, ignored: [] };
+  const isSelected = ({ name }: Result): boolean => judgedBy.includes(name) || labProperties.includes(name);
+  const writes = judgedBy.includes(linearizableWrites) ? [linearizableWithoutReads(facts)] : [];
+  const links: Result[] =
+    bypass === undefined
+      ? []
+      : [{ name: bypassedLinks, verdict: 'fail', concern: 'safety', evidence: [bypass] }];
+  const results = [...writes, ...all, ...links].filter(isSelected);
+  const hasEvidence = results.some((result) => 'verdict' in result && !labProperties.includes(result.name));
+  return {
+    results: hasEvidence ? results : [...results, nothingJudged(judgedBy)],
+    ignored: all
+      .filter(isViolated)
+      // If the writes alone are not linearizable, the whole history adds nothing.
+      .filter(
+        (result) => !isSelected(result) && !(isLinearizability(result.name) && writes.some(isViolated)),
+      ),
+  };
+}
+
+function nothingJudged(judgedBy: readonly string[]): PropertyResult {
+  const summary = `No property of judgedBy (${judgedBy.join(', ')}) had anything to check. List one that this plan tests (docs/results.md).`;
+  return { name: 'judgedBy', verdict: 'undecided', concern: 'coverage', evidence: [{ summary, events: [] }] };
+}
+
+export function isViolated(result: Result): result is PropertyResult {
+  return (
+    'verdict' in result &&
+    result.verdict === 'fail' &&
+    (result.concern === 'safety' || result.concern === 'liveness')
+  );
+}

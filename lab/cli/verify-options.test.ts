@@ -1,0 +1,49 @@
+import { expect, test } from '@jest/globals';
+import { Command } from 'commander';
+import { nodeSpec } from '../cluster/node-spec.ts';
+import { catalogue } from '../conformance/api/catalogue.ts';
+import { selectCases } from '../conformance/cases/all-cases.ts';
+import { resolveStages } from '../stages/standard-stages.ts';
+import { addVerifyOptions, rejectUnusedFlags, selectingFlags, type VerifyOptions } from './verify-options.ts';
+
+function resolve(line: string) {
+  const options = addVerifyOptions(new Command().exitOverride())
+    .parse(line.split(' '), { from: 'user' })
+    .opts<VerifyOptions>();
+  rejectUnusedFlags(options);
+  const { names } = resolveStages(nodeSpec({ cmd: 'node' }), { stages: options.stage, only: options.only });
+  return { names, rerun: [...selectingFlags(options).values()].join(' ').replaceAll("'", '') };
+}
+
+test.each([
+  ['--only one-vote', ['conformance']],
+  ['--only one-leader,crash-in-vote', ['api', 'crash-points']],
+  ['--stage conformance,crash-points --only 5.4.1', ['conformance']],
+  ['--stage course-tests --only 3C --seed 4 --no-stalls', ['course-tests']],
+  ['--stage search --for 30s', ['search']],
+])('%s runs %j, and is repeated in the command after a failure', (line, names) => {
+  expect(resolve(line)).toEqual({ names, rerun: line });
+});
+
+test('simulation is the former name of the stage search', () => {
+  expect(resolve('--stage simulation')).toEqual(resolve('--stage search'));
+});
+
+test.each([
+  '--only no-such-name',
+  '--stage api --only one-vote',
+  '--only one-vote --seed 1',
+  '--stage cluster --for 5m',
+  '--part election --step 1',
+  '--rubric default --expected-failures list.yaml',
+  '--step 1 --thorough',
+  '--all-stages --only one-vote',
+  '--from-start',
+])('%s is a usage error', (line) => {
+  expect(() => resolve(line)).toThrow(expect.objectContaining({ code: 'usage' }));
+});
+
+test('no name for --only means both an API check and a test case', () => {
+  for (const text of catalogue.flatMap(({ name, section }) => [name, section]))
+    expect(() => selectCases(text)).toThrow(text);
+});

@@ -1,0 +1,87 @@
+/** `raft-lab verify --part` and `verify --rubric`: runs the tests that grade a node, without points. */
+import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import { commandFor, describeNode, nodeArguments, type NodeSpec } from '../cluster/node-spec.ts';
+import { diskFaultItems, diskFaultNotice } from '../grade/disk-fault-items.ts';
+import { readSteps } from '../grade/labs/steps.ts';
+import { withTeachingStep } from '../grade/labs/teaching-step.ts';
+import { partsLeft, partsNamed, partStages, rubricFor } from '../grade/rubric/part-stages.ts';
+import type { Part } from '../grade/rubric/rubric.ts';
+import { withSavedReproducers } from '../stages/last-failure.ts';
+import { probeDisks } from '../stages/probe-disks.ts';
+import { readRubricProgress, type Progress } from '../stages/progress.ts';
+import type { StageContext } from '../stages/stage.ts';
+import { buildForBothClocks, isStarter, type Subject } from '../stages/verify.ts';
+import type { Skip } from '../support/check-outcome.ts';
+import { flag } from '../support/lab-command.ts';
+import { printerFor } from './log-line.ts';
+import { showStages } from './show-stages.ts';
+
+export interface RubricOptions {
+  readonly part?: string;
+  /** If set, the call resumes after the items that have passed. */
+  readonly rubric?: string;
+  readonly fromStart: boolean;
+  readonly out?: string;
+  readonly json: boolean;
+  readonly prefersContainers?: boolean;
+}
+
+export async function verifyRubric(
+  spec: NodeSpec,
+  context: StageContext,
+  options: RubricOptions,
+): Promise<number> {
+  const { fromStart, json, prefersContainers = false } = options;
+  const rubric = await rubricFor(spec, options.rubric);
+  const only = partsNamed(options.part, rubric);
+  const progress = await progressOf(spec, context.out, options);
+  const isResuming = only === undefined && progress?.outcomes.size !== 0;
+  const built = await buildForBothClocks(spec, { ...context, prefersContainers });
+  const noDiskFaults = await announceSkips(partsLeft(rubric, { only, progress }), built.node, json);
+  const parts = partStages(built.node, rubric, { only, progress, noDiskFaults });
+  const groups = fromStart ? parts : await withSavedReproducers(built.node, context.out, parts);
+  const steps = await readSteps();
+  const explain: Subject['explain'] =
+    spec.program.kind === 'course' ? undefined : (verdict) => withTeachingStep(steps, verdict);
+  const command = commandFor('verify', spec, ...flag('--out', options.out));
+  const resuming = '\nResuming after the items that have passed. Use --from-start to start over.';
+  const { exitCode, screen } = await showStages({ ...built, explain }, groups, context, {
+    title: `Verifying ${describeNode(spec)}${isResuming ? resuming : ''}`,
+    rerun: [command, ...flag('--rubric', options.rubric), ...flag('--part', only?.join())].join(' '),
+    afterPass: ['', `To run all stages: ${command}${isStarter(spec) ? ' --all-stages' : ''}`],
+    json,
+  });
+  // Every item has passed or was skipped, so the next call starts over.
+  if (screen === undefined && only === undefined) progress?.outcomes.clear();
+  await progress?.save();
+  return exitCode;
+}
+
+async function progressOf(
+  spec: NodeSpec,
+  store: string,
+  { rubric, out, fromStart }: RubricOptions,
+): Promise<Progress | undefined> {
+  if (rubric === undefined) return undefined;
+  // Defaults are left out, as in the keys that earlier releases stored.
+  const key = [
+    ...nodeArguments(spec).filter((word) => word !== '--reference'),
+    ...flag('--rubric', rubric === 'default' ? undefined : rubric),
+    ...flag('--out', out === 'store' ? undefined : out),
+  ];
+  const progress = await readRubricProgress(store, key.join(' '));
+  if (fromStart) progress.outcomes.clear();
+  return progress;
+}
+
+/** If this machine cannot inject disk faults, prints the items that need them, and returns the reason. */
+async function announceSkips(
+  parts: readonly Part[],
+  node: BuiltNode,
+  json: boolean,
+): Promise<Skip | undefined> {
+  const items = diskFaultItems(parts, node.labSyncsWrites === true);
+  const skip = items.length === 0 ? undefined : await probeDisks(node);
+  if (skip !== undefined) printerFor(json)(diskFaultNotice(items, skip));
+  return skip;
+}

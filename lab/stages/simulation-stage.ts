@@ -1,1 +1,0 @@
-export { searchInVirtualTime as simulationStage } from './search/virtual-search.ts';

@@ -1,0 +1,251 @@
+/** The stages of `verify`, and what each of them selects. */
+import { join } from 'node:path';
+import { unsupportedFaultsOf } from '../cluster/adapters/load-adapter.ts';
+import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import type { NodeSpec } from '../cluster/node-spec.ts';
+import type { CheckFinding } from '../conformance/api/finding.ts';
+import { allCases } from '../conformance/cases/all-cases.ts';
+import type { TestCase } from '../conformance/harness/test-case.ts';
+import { resultWithoutRun } from '../conformance/runner/test-result.ts';
+import type { Skip } from '../support/check-outcome.ts';
+import { usage } from '../support/lab-error.ts';
+import { applicableChecks } from './api-stage.ts';
+import { concludeCases } from './conformance-stage.ts';
+import { withReruns } from './last-failure.ts';
+import { randomRunsStage } from './random-runs.ts';
+import { asRequired, skippedStage, type StageResult } from './result.ts';
+import { requireFakePeers, runCases, type CaseRun } from './run-cases.ts';
+import type { StageGroups } from './run-stages.ts';
+import { savedReproducerFile } from './saved-failures.ts';
+import { searchesInVirtualTime, searchStage } from './search/search-stage.ts';
+import { selectionStage } from './selection/selection-stage.ts';
+import { selectionNamed, selectionOf, type Selection } from './selection/selection.ts';
+import type { Stage, StageContext } from './stage.ts';
+import { isCoursework, notSimulated, type BothClocks } from './verify.ts';
+
+export const stageNames = [
+  'api',
+  'conformance',
+  'crash-points',
+  'search',
+  'course-tests',
+  'cluster',
+] as const;
+export type StageName = (typeof stageNames)[number];
+/** `simulation` is the former name of `search`. */
+export type AcceptedStageName = StageName | 'simulation';
+
+export function stageNamed(text: string): StageName {
+  const name = text.trim() === 'simulation' ? 'search' : stageNames.find((known) => known === text.trim());
+  if (name !== undefined) return name;
+  throw usage(
+    `Unknown stage "${text}". --stage takes ${stageNames.join(', ')}. For a part of a rubric, use --part.`,
+  );
+}
+
+/** What the user asked for. If a stage that was named is skipped, the verdict is no pass. */
+export interface StageRequest {
+  readonly stages?: readonly StageName[] | undefined;
+  /** The value of `--only`. For the stage `course-tests` alone, it is a pattern of Go tests. */
+  readonly only?: string | undefined;
+  /** The first seed. It replaces the seed of an earlier failure. */
+  readonly seed?: number | undefined;
+  /** How long the stages `search` and `course-tests` try further seeds. */
+  readonly searchMs?: number | undefined;
+  /** Whether the simulator may hold a goroutine. By default it may. */
+  readonly stalls?: boolean | undefined;
+  /** Receives the output of a Go test that runs with one seed. */
+  readonly output?: NodeJS.WriteStream | undefined;
+}
+
+type FixedStage = 'api' | 'conformance' | 'crash-points';
+
+/** @throws LabError `usage` if `--only` selects nothing in the stages that were named */
+export function resolveStages(
+  spec: NodeSpec,
+  { stages, only }: StageRequest,
+): { readonly names: readonly StageName[]; readonly selections: Record<FixedStage, Selection> } {
+  const named = only === undefined || stages?.join() === 'course-tests' ? undefined : selectionNamed(only);
+  const { api, cases } = named ?? { api: applicableChecks(spec), cases: allCases };
+  const selections = {
+    api: selectionOf({ api: api.filter((check) => applicableChecks(spec).includes(check)) }),
+    conformance: selectionOf({ cases: cases.filter(({ crashPlan }) => crashPlan === undefined) }),
+    'crash-points': selectionOf({ cases: cases.filter(({ crashPlan }) => crashPlan !== undefined) }),
+  };
+  const wanted =
+    stages ?? stageNames.filter((name) => name !== 'course-tests' || spec.program.kind === 'course');
+  const hasTests = (name: StageName): boolean =>
+    Object.entries(selections).some(
+      ([stage, each]) => stage === name && each.api.length + each.cases.length > 0,
+    );
+  const names = wanted.filter((name) => named === undefined || hasTests(name));
+  if (names.length > 0) return { names, selections };
+  throw usage(
+    stages === undefined
+      ? `--only ${only} selects checks of the lab's HTTP API, which a store with an adapter does not have. Use --stage api.`
+      : `--only ${only} selects nothing in --stage ${stages.join()}. Omit one of them.`,
+  );
+}
+
+/**
+ * Returns the stages in an order that finds a bug early. The test cases mostly wait, so they share the cores with the
+ * API checks. A cluster needs all cores, and virtual time blocks this process, so those stages run alone.
+ */
+export async function standardStages(
+  built: BothClocks,
+  out: string,
+  request: StageRequest = {},
+): Promise<StageGroups> {
+  const order: readonly (readonly StageName[])[] =
+    'program' in built.course
+      ? [['conformance'], ['search'], ['course-tests'], ['api', 'crash-points'], ['cluster']]
+      : [['api', 'conformance', 'crash-points'], ['search'], ['course-tests'], ['cluster']];
+  const { names, selections } = resolveStages(built.node.spec, request);
+  const isNamed = (request.stages ?? request.only) !== undefined;
+  const groups = order
+    .map((group) => group.filter((name) => names.includes(name)))
+    .filter(({ length }) => length > 0)
+    .map((group) => {
+      const runs = { ...fixedRuns(built.node, group, selections, request), ...seededRuns(built, request) };
+      return group.map((name): Stage => ({
+        name,
+        isVirtual: 'program' in built.course && virtualStages.includes(name),
+        async run(context, seed) {
+          const result = await runs[name](context, request.seed ?? seed);
+          return isNamed ? asRequired(result) : result;
+        },
+      }));
+    });
+  return isExact(request) ? groups : withReruns(built.node, out, groups);
+}
+
+/** Whether the user has named a test or a seed. An earlier failure is then neither tried first nor forgotten. */
+export function isExact({ only, seed }: StageRequest): boolean {
+  return (only ?? seed) !== undefined;
+}
+
+const virtualStages: readonly StageName[] = ['conformance', 'search', 'course-tests'];
+
+/** The test cases of the stages in `group` share one pool of nodes. */
+function fixedRuns(
+  node: BuiltNode,
+  group: readonly string[],
+  selections: Record<FixedStage, Selection>,
+  { only }: StageRequest,
+): Record<FixedStage, Stage['run']> {
+  const run = selectionStage(node);
+  // The API checks explain best why a node does not start, so the test cases report only after the first of them.
+  const started = Promise.withResolvers<undefined>();
+  const onStart = (): void => started.resolve(undefined);
+  if (!group.includes('api')) onStart();
+  const pooled = Object.entries(selections).flatMap(([name, { cases }]) =>
+    group.includes(name) ? cases : [],
+  );
+  let pool: Promise<CaseRun> | undefined;
+  const casesOf =
+    (name: FixedStage): Stage['run'] =>
+    (outer) =>
+      run(outer, selections[name], {
+        name,
+        async runCases(context, cases) {
+          if (pool !== undefined) context.onProgress?.('counted with the test cases above');
+          pool ??= (only === undefined ? runPromisedCases : runCases)(node, context, pooled).finally(
+            () => started.promise,
+          );
+          if (only !== undefined) requireFakePeers(await pool);
+          const reproducerFile = savedReproducerFile(context.out, name);
+          return concludeCases(
+            node,
+            context,
+            { name, cases, folder: join(context.out, name), reproducerFile },
+            await pool,
+          );
+        },
+      });
+  return {
+    api(context) {
+      context.signal.addEventListener('abort', onStart, { once: true });
+      const onFinding = ({ outcome }: CheckFinding): void => {
+        if (outcome === 'passed') onStart();
+      };
+      return run(context, selections.api, {
+        name: 'api',
+        isCoursework: isCoursework(node.spec),
+        onFinding,
+      }).finally(onStart);
+    },
+    conformance: casesOf('conformance'),
+    'crash-points': casesOf('crash-points'),
+  };
+}
+
+const withEnvironment: Skip = {
+  ...notSimulated,
+  reason: 'the simulated reference node has no environment variables',
+};
+
+function seededRuns(
+  { node, course }: BothClocks,
+  request: StageRequest,
+): Record<Exclude<StageName, FixedStage>, Stage['run']> {
+  const { stages, searchMs: ms, stalls = true } = request;
+  return {
+    async search(context, firstSeed) {
+      const isWanted = (stages ?? ms) !== undefined || context.isThorough === true;
+      if (isWanted || searchesInVirtualTime(node, context) || !('reason' in course))
+        return searchStage(node, context, { ms, firstSeed, stalls });
+      return skippedStage('search', 'machine', node.program.kind === 'reference' ? withEnvironment : course);
+    },
+    'course-tests': (context, firstSeed) => requestedCourseTests(node.spec, context, request, { firstSeed }),
+    cluster: (context, seed) => randomRunsStage(node, context, seed),
+  };
+}
+
+const noCourse: Skip = {
+  reason: "only a solution for MIT's course or TinyKV has such tests",
+  remedy: 'Name the folder of its raft.go.',
+};
+
+export async function requestedCourseTests(
+  { program, env }: NodeSpec,
+  context: StageContext,
+  { only: pattern, seed, searchMs, stalls = true, output }: StageRequest,
+  options: { readonly firstSeed: number | undefined; readonly mustRun?: boolean },
+): Promise<StageResult> {
+  if (program.kind !== 'course') return skippedStage('course-tests', 'feature', noCourse);
+  const { courseTestsStage } = await import('./course-tests-stage.ts');
+  const isReplay = pattern !== undefined && seed !== undefined && searchMs === undefined;
+  return courseTestsStage({ course: program.folder, env }, context, {
+    pattern,
+    stalls,
+    mustRun: pattern !== undefined,
+    ...options,
+    ...(searchMs !== undefined && { timeMs: searchMs, seeds: Infinity }),
+    ...(isReplay && { timeMs: Infinity, seeds: 1, workers: 1, output }),
+  });
+}
+
+const noPowerCuts: Skip = {
+  reason: 'this system does not guarantee that writes survive a power cut',
+  remedy: 'To run these test cases anyway, name them with --only.',
+};
+
+/** Skips the test cases with power cuts, if the adapter says that its system need not survive them. */
+async function runPromisedCases(
+  node: BuiltNode,
+  context: StageContext,
+  cases: readonly TestCase[],
+): Promise<CaseRun> {
+  const isExempt = (await unsupportedFaultsOf(node.spec.adapter)).includes('power-cut');
+  const leftOut = cases.filter(({ cluster }) => isExempt && cluster?.powerCuts === true);
+  const run = await runCases(
+    node,
+    context,
+    cases.filter((testCase) => !leftOut.includes(testCase)),
+  );
+  if (run.obstacle !== undefined) return run;
+  const skips = leftOut.map((testCase) =>
+    resultWithoutRun(testCase, { outcome: 'skipped', skipped: noPowerCuts, skipCause: 'node' }),
+  );
+  return { ...run, results: [...run.results, ...skips] };
+}
