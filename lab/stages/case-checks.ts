@@ -57,7 +57,7 @@ export function checkOfCase(
 }
 
 export function findingOfCases(
-  { evidence, others, symptom, severity, consequence }: CaseGroup,
+  { evidence, others, symptom, conditions = [], severity, consequence }: CaseGroup,
   screen: FailureScreen,
 ): Finding {
   const { testCase, rule, location } = evidence;
@@ -65,6 +65,7 @@ export function findingOfCases(
     name: testCase.name,
     cases: [evidence, ...others].map((failure) => failure.testCase.name),
     symptom,
+    conditions,
     // A bug that needs a particular number of voters cannot show in a simulated run.
     harmlessRule: severity === 'harmless' && testCase.cluster?.voters === undefined ? rule : undefined,
     severity,

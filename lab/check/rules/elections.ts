@@ -198,6 +198,7 @@ export const electionRules = {
     impact: staleLeader,
     part: 'replication',
     step: '2.4',
+    causes: appends,
   },
   'elected-by-quorum': {
     source: 'Raft §5.2',
@@ -214,7 +215,8 @@ export const electionRules = {
     part: 'election',
     step: '1.1',
     // A node with an outdated cluster configuration computes its quorum from the wrong set of voters.
-    causes: ['latest-configuration'],
+    // Its own vote counts only once it is on disk.
+    causes: ['latest-configuration', 'durable-before-said'],
   },
   'one-leader-a-term': {
     source: 'Raft §5.2',

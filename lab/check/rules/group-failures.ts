@@ -13,6 +13,8 @@ interface Line {
 export interface Failure extends Impact {
   /** The violated rule, if the evidence names one. A crash does not. */
   readonly symptom?: RaftRuleName | 'crash' | undefined;
+  /** What the failure needed besides elections and replication, such as a restart. */
+  readonly conditions?: readonly string[];
   readonly location?: (Line & { readonly helper?: Line | undefined }) | undefined;
 }
 
@@ -57,6 +59,11 @@ function inOrder<F extends Failure>(failures: readonly F[]): F[] {
   return failures.flatMap(() => left.splice(Math.max(0, left.findIndex(isFirst)), 1));
 }
 
-function mayCause(cause: Failure, { symptom }: Failure): boolean {
-  return symptom === 'crash' || causesOf(symptom).some((rule) => rule === cause.symptom);
+/** A violation that was seen only after a restart, for example, did not cause a failure without one. */
+function mayCause(cause: Failure, { symptom, conditions }: Failure): boolean {
+  if (symptom === 'crash') return true;
+  return (
+    causesOf(symptom).some((rule) => rule === cause.symptom) &&
+    (cause.conditions ?? []).every((condition) => conditions?.includes(condition) ?? true)
+  );
 }

@@ -178,7 +178,8 @@ export const replicationRules = {
     impact: lostWrite,
     part: 'replication',
     step: '2.1',
-    causes: ['latest-configuration'],
+    // A test case takes the response to a write as evidence of its commit.
+    causes: ['latest-configuration', 'answered-when-committed'],
   },
   'answered-when-committed': {
     source: 'Raft §5.3',

@@ -1,5 +1,6 @@
 /** Groups failed test cases, and chooses the one that shows each finding best. */
 import { groupFailures, type Failure } from '../../check/rules/group-failures.ts';
+import { raftRuleNames } from '../../check/rules/rules.ts';
 import { failureOfCase, type Setting } from './severity.ts';
 import { failedCases } from './suite-result.ts';
 import type { FailedResult, TestResult } from './test-result.ts';
@@ -17,11 +18,11 @@ export function findingsOf(
 ): readonly CaseGroup[] {
   const failures = failedCases(results).map((evidence) => ({
     ...failureOfCase(evidence, setting),
+    conditions: conditionsOf(evidence),
     evidence,
   }));
-  const clearestFirst = [...Map.groupBy(failures, ({ symptom }) => symptom).values()].flatMap((ofRule) =>
-    ofRule.toSorted((a, b) => compareClarity(a.evidence, b.evidence)),
-  );
+  const ofRules = [...Map.groupBy(failures, ({ symptom }) => symptom).values()];
+  const clearestFirst = sortedBy(ofRules, ruleCosts).flatMap((ofRule) => sortedBy(ofRule, caseCosts));
   return groupFailures(clearestFirst).map(([first, ...others]) => ({
     ...first,
     others: others.map(({ evidence }) => evidence),
@@ -40,18 +41,42 @@ function conditionsOf({ testCase, transcript, hasRestarted }: FailedResult): rea
   ];
 }
 
+type Evidence = Pick<CaseGroup, 'evidence'>;
+
+const isIncidental = ({ evidence }: Evidence): boolean => evidence.rule !== evidence.testCase.rule;
+const countConditions = ({ evidence }: Evidence): number => new Set(conditionsOf(evidence)).size;
+
 /**
- * A failure with a source line is the best evidence, and then a test case that targets the violated rule. After that,
- * the fewer conditions and messages a test case involves, the better.
+ * The rule that fails under the fewest conditions comes first, and then the one that fails the most test cases of other
+ * rules: the shared invariants found those failures, and name a rule more precisely than a test case does.
  */
-function compareClarity(failure: FailedResult, other: FailedResult): number {
-  const costsOf = (each: FailedResult): number[] => [
-    Number(each.location === undefined),
-    Number(each.rule !== each.testCase.rule),
-    new Set(conditionsOf(each)).size,
-    each.transcript.length,
+function ruleCosts(failures: readonly Evidence[]): number[] {
+  return [
+    Math.min(...failures.map(countConditions)),
+    -failures.filter(isIncidental).length,
+    raftRuleNames.findIndex((rule) => rule === failures[0]?.evidence.rule),
   ];
-  const otherCosts = costsOf(other);
-  const differences = costsOf(failure).map((cost, at) => cost - (otherCosts[at] ?? 0));
-  return differences.find((difference) => difference !== 0) ?? 0;
+}
+
+/** The best evidence has a source line, targets the violated rule, and involves few conditions and messages. */
+function caseCosts(failure: Evidence): number[] {
+  const { location, transcript } = failure.evidence;
+  return [
+    Number(location === undefined),
+    Number(isIncidental(failure)),
+    countConditions(failure),
+    transcript.length,
+  ];
+}
+
+/** Sorts by the first cost that differs. */
+function sortedBy<Item>(items: readonly Item[], costsOf: (item: Item) => number[]): Item[] {
+  return items.toSorted((a, b) => {
+    const others = costsOf(b);
+    return (
+      costsOf(a)
+        .map((cost, at) => cost - (others[at] ?? 0))
+        .find((difference) => difference !== 0) ?? 0
+    );
+  });
 }

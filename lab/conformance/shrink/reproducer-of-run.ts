@@ -13,7 +13,7 @@ import { noReproducerLines } from './no-reproducer.ts';
 import { shrinkRun } from './shrink-run.ts';
 
 /**
- * The time limit of the search. It is shorter than the default of `raft-lab shrink`, because the user is
+ * The time limit of the search. It is shorter than the default of `replay --shrink`, because the user is
  * waiting for the run's report.
  */
 const timeLimitMs = 30_000;

@@ -1,4 +1,4 @@
-/** The totals of a search of seeds by `raft-lab sim --course`, and the source lines that its runs never reached. */
+/** The totals of a search of seeds for course code, and the source lines that its runs never reached. */
 import * as z from 'zod';
 
 const block = z.object({ file: z.string(), from: z.int(), to: z.int() });

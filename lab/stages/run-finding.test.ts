@@ -1,0 +1,22 @@
+import { expect, test } from '@jest/globals';
+import type { Concern } from '../check/property.ts';
+import { resultOf } from '../check/testdata/results.ts';
+import { judge } from '../check/verdict.ts';
+import { formatCause } from '../check/violation-formats.ts';
+import type { RaftRuleName } from '../check/rules/rules.ts';
+import { smallRun, smallRunInfo } from '../results/report/testdata/small-run.ts';
+import { findingOfRun } from './run-finding.ts';
+
+const judgement = judge(smallRun({ stale: true }));
+
+test.each<[string, Concern, RaftRuleName, string]>([
+  ['leader-defended', 'safety', 'leader-defended', 'progress'],
+  ['one-vote-a-term', 'safety', 'one-vote-a-term', 'data'],
+  ['linearizable', 'safety', 'leader-defended', 'data'],
+  ['recovers', 'liveness', 'one-vote-a-term', 'progress'],
+  ['alive', 'safety', 'one-vote-a-term', 'progress'],
+])('a failure of %s (%s) with the diagnosis %s has the severity %s', (name, concern, rule, severity) => {
+  const cause = formatCause(rule, { node: 'n1', atNs: 0, says: '' });
+  const failed = { ...judgement, properties: [resultOf(name, 'fail', concern)], cause };
+  expect(findingOfRun(failed, smallRunInfo).severity).toBe(severity);
+});
