@@ -39,7 +39,7 @@ async function sql(node: NodeHandle, path: string, ...statements: readonly unkno
 }
 
 /**
- * Every write creates the table if it is missing, because the fake leaders of `raft-lab rules` send single
+ * Every write creates the table if it is missing, because the fake leaders of the stage `conformance` send single
  * writes to a node with an empty disk.
  */
 function execute(node: NodeHandle, ...statement: readonly string[]): Promise<Result> {

@@ -124,7 +124,7 @@ test('doctor names the node, explains its first failure, and gives a command tha
   // A pipe gets a line for each check, and the totals. Most checks are skipped, because no node started.
   const skipped = stdout.match(/^skip [\w-]+$/gm)?.length;
   expect(stdout).toMatch(new RegExp(`\\b${skipped}\\sskipped\n\nFAIL\\sstarts:`));
-  expect(stdout).toContain(`doctor --cmd '${command}'\n`);
+  expect(stdout).toContain(`verify --cmd '${command}' --stage api\n`);
   expect(exitCode).toBe(1);
 });
 

@@ -1,4 +1,4 @@
-/** Runs `raft-lab doctor` on real processes: the reference node, and several badly broken programs. */
+/** Runs the stage `api` on real processes: the reference node, and several badly broken programs. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * `raft-lab doctor`: starts a cluster, checks each requirement of the contract, and reports every violation.
- * The doctor always terminates, because every wait has a timeout. Nodes that crash are restarted between
+ * The stage `api`: starts a cluster, checks each requirement of the contract, and reports every violation.
+ * It always terminates, because every wait has a timeout. Nodes that crash are restarted between
  * checks.
  */
 import type { BuiltNode } from '../../cluster/choose-cluster.ts';

@@ -1,4 +1,4 @@
-/** The result of one check of `raft-lab doctor`. */
+/** The result of one check of the stage `api`. */
 import type { Examined } from '../../support/check-outcome.ts';
 import type { Exchange } from './exchange.ts';
 

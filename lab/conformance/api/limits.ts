@@ -1,5 +1,5 @@
 /**
- * The timeouts of `raft-lab doctor`. Every wait has one, so that a faulty node cannot make the command hang.
+ * The timeouts of the stage `api`. Every wait has one, so that a faulty node cannot make the command hang.
  */
 export const defaultLimits = {
   /**

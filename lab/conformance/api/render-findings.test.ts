@@ -52,7 +52,10 @@ describe('findings as text', () => {
     const summaries = [manySkipped, [blocked], [labFailed]].map((rest) =>
       renderSummary([passed, ...rest], exitCodeOfFindings([passed, ...rest]), 'raft-lab test'),
     );
-    const failure = apiFailure([passed, skipped, failed, { ...failed, check: 'four' }], 'raft-lab doctor');
+    const failure = apiFailure(
+      [passed, skipped, failed, { ...failed, check: 'four' }],
+      'raft-lab verify --stage api',
+    );
     const screen = failure && renderFailure(failure);
     const lines = [...[passed, skipped, failed].map(renderFinding), ...summaries, screen, ''];
     expectGolden(lines.join('\n'), new URL('testdata/findings.txt', import.meta.url));

@@ -44,11 +44,11 @@ async function checkAndWatchNodes(nodes: ExaminedNodes, check: Check): Promise<C
 const remedies: Readonly<Record<CheckSkipCause, string>> = {
   feature: 'The feature is optional. To test it, implement it and list it in /status.',
   unreported: 'The fields are optional. To test them, report them in /status.',
-  'earlier-failure': 'Fix the earlier failure first, and run the doctor again.',
+  'earlier-failure': 'Fix the earlier failure first, and run the checks again.',
   impossible: 'Run the nodes as processes (--cmd with --cluster process).',
   'no-evidence': 'There is nothing to fix if the other checks pass.',
   unmapped: 'This is a limit of the lab (docs/course/mit.md).',
-  lab: 'This is not a problem with the node. Run the doctor again.',
+  lab: 'This is not a problem with the node. Run the checks again.',
 };
 
 export function skippedFinding(check: Check, { skipCause, message }: SkipError): SkippedCheck {

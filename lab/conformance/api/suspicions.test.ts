@@ -1,4 +1,4 @@
-/** A refusal, a timeout or an election must not fail a check of `raft-lab doctor` unless it persists. */
+/** A refusal, a timeout or an election must not fail a check of the stage `api` unless it persists. */
 import { expect, test } from '@jest/globals';
 import { EndpointError, viaAdapter, type EndpointRequest } from '../../cluster/adapters/endpoint.ts';
 import { catalogue } from './catalogue.ts';

@@ -92,7 +92,7 @@ export function selectCases(only: string | undefined): readonly TestCase[] {
   const chosen = allCases.filter((testCase) => isNamed(testCase) || isSection(testCase));
   if (chosen.length > 0) return chosen;
   throw usage(
-    `no test case, rule or section is named "${only}". Sections: ${sections().join(', ')}. Similar test cases: ${similarNames(only, allCases).join(', ')}. "raft-lab rules --list" lists all test cases.`,
+    `no test case, rule or section is named "${only}". Sections: ${sections().join(', ')}. Similar test cases: ${similarNames(only, allCases).join(', ')}. "raft-lab verify --list" lists all test cases.`,
   );
 }
 

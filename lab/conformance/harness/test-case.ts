@@ -12,7 +12,7 @@ import type { HarnessSettings } from './settings.ts';
  * the type `TestCase<CheckName>`, because it also makes checks that are not Raft rules.
  */
 export interface TestCase<Rule extends CheckName = RaftRuleName> {
-  /** Selects the test case: `raft-lab rules --only NAME`. */
+  /** Selects the test case: `raft-lab verify --only NAME`. */
   readonly name: string;
   /**
    * The rule that this test case checks. A failure is reported under this rule, unless the violation names

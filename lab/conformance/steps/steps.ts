@@ -132,7 +132,7 @@ export const stepSchema = z.discriminatedUnion('do', [
   /** The fake leader sends its snapshot, whether or not the node needs it. */
   z.strictObject({ do: z.literal('install') }),
   /**
-   * Runs the named test case of `raft-lab rules`. Allowed only as the sole step. A crash-point test case starts
+   * Runs the named test case of the stage `conformance`. Allowed only as the sole step. A crash-point test case starts
    * at `crashPoint`.
    */
   z.strictObject({ do: z.literal('question'), name: z.string(), crashPoint: crashPointSchema.optional() }),

@@ -174,7 +174,9 @@ export async function createQueuePool(
   const workerPoll = setInterval(() => void readWorkers().catch(() => undefined), readWorkersEveryMs);
   await readWorkers();
   if (workers.length === 0)
-    logLine(`No worker has connected yet. On each worker machine, run: ${labCommand} worker --queue ${url}`);
+    logLine(
+      `No worker has connected yet. On each worker machine, run: ${labCommand} grade --worker --queue ${url}`,
+    );
   return {
     do: (task, folders, scheduling) =>
       Promise.race([runUntilResult(task, folders, scheduling), shutdownTimeout]),

@@ -1,5 +1,5 @@
 /**
- * `raft-lab worker`: runs tasks from the queue until it is stopped, or until this machine proves unable to
+ * `raft-lab grade --worker`: runs tasks from the queue until it is stopped, or until this machine proves unable to
  * grade.
  */
 import { once } from 'node:events';

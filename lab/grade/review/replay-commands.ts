@@ -11,7 +11,7 @@ import type { GradingCluster } from '../work/task.ts';
 interface ReplayCommands {
   /** Reads, builds and starts the submission, and checks the contract. */
   readonly start: string;
-  readonly rules: string;
+  readonly verify: string;
 }
 
 export function replayCommands(
@@ -25,20 +25,23 @@ export function replayCommands(
     'build' in manifest ? [`copy=$(mktemp -d) && cp -R ${folder}/. "$copy" && `, '"$copy"'] : ['', folder];
   const command = (name: string): string =>
     `${copy}${labCommand} ${name} ${place}${cluster === 'docker' ? ' --cluster docker' : ''}`;
-  const start = 'problem' in manifest ? `${command('grade')} --single --list` : command('doctor');
-  return { start, rules: command('rules') };
+  const start =
+    'problem' in manifest
+      ? `${command('grade')} --single --list`
+      : `${command('verify')} --stage api --keep-going`;
+  return { start, verify: command('verify') };
 }
 
 export function withReplays(
   item: ItemGrade,
   kind: Item['kind'] | undefined,
-  { start, rules }: ReplayCommands,
+  { start, verify }: ReplayCommands,
 ): ItemGrade & { readonly replay?: string } {
   const { status } = item;
   if (status.state !== 'lost') return item;
   const commandFor = ({ seed, replay }: ItemEvidence, check: string): string | undefined => {
     if (seed !== undefined) return replay;
-    return kind === 'rules' ? `${rules} --only ${check}` : start;
+    return kind === 'rules' ? `${verify} --only ${check}` : start;
   };
   const shown = status.shown.map((evidence) => ({
     ...evidence,
@@ -47,5 +50,9 @@ export function withReplays(
       replay: finding.replay ?? commandFor(evidence, finding.property),
     })),
   }));
-  return { ...item, status: { ...status, shown }, replay: kind === 'rules' ? rules : start };
+  return {
+    ...item,
+    status: { ...status, shown },
+    replay: kind === 'rules' ? `${verify} --stage conformance,crash-points` : start,
+  };
 }

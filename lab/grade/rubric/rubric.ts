@@ -30,7 +30,7 @@ const section = z
     error: `must be one of the contract sections ${contractSections.join(', ')}`,
   });
 
-/** A selector of test cases, in the syntax of `raft-lab rules --only`. */
+/** A selector of test cases, in the syntax of `raft-lab verify --only`. */
 const rules = z
   // A number is accepted here, so that the error is not lost in the union with `rest`.
   .union([z.string(), z.number()])
@@ -86,7 +86,7 @@ const fileItemSchema = z
     plan: z.string().min(1).optional(),
     seeds: z.array(seed).min(1).max(100).optional(),
     /**
-     * Sections of docs/contract.md. The node must pass all checks of `raft-lab doctor` for these sections.
+     * Sections of docs/contract.md. The node must pass all checks of the stage `api` for these sections.
      * `rest` means the sections that no other item names.
      */
     contract: z

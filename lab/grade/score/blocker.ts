@@ -13,7 +13,7 @@ export interface Blocker {
 }
 
 /**
- * The checks of `raft-lab doctor` that must pass before any plan can run: the nodes start and elect a leader.
+ * The checks of the stage `api` that must pass before any plan can run: the nodes start and elect a leader.
  */
 const essentialChecks: readonly string[] = ['starts', 'one-leader'];
 
@@ -41,7 +41,7 @@ function contractBlocker(outcome: JobOutcome | undefined): Blocker | undefined {
   if (outcome === undefined) return undefined;
   if (outcome.verdict !== 'examined') {
     const [finding] = outcome.verdict === 'pass' ? [] : outcome.findings;
-    return { cause: 'lab', why: finding?.summary ?? 'the doctor did not finish', details: [] };
+    return { cause: 'lab', why: finding?.summary ?? 'the API checks did not finish', details: [] };
   }
   const broken = outcome.checks.find(
     (result) => result.outcome === 'fail' && essentialChecks.includes(result.check),
@@ -51,7 +51,7 @@ function contractBlocker(outcome: JobOutcome | undefined): Blocker | undefined {
   const report = failure === undefined ? text : [`FAIL ${check}`, ...failureLines(failure, says)].join('\n');
   return {
     cause: 'node',
-    why: `The doctor's check "${check}" failed, and nothing else can be tested until it passes: ${says}`,
+    why: `The API check "${check}" failed, and nothing else can be tested until it passes: ${says}`,
     details: report.split('\n'),
   };
 }

@@ -69,7 +69,7 @@ function describeFallback(
     );
   if (names.length === 0) return [];
   return [
-    `Graded from cluster runs instead of test cases: ${names.join(', ')}. Either ${unmapped}, or a test case was inconclusive; "raft-lab rules --course" shows which.`,
+    `Graded from cluster runs instead of test cases: ${names.join(', ')}. Either ${unmapped}, or a test case was inconclusive; "raft-lab verify --stage conformance" shows which.`,
   ];
 }
 

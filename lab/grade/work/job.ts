@@ -13,7 +13,7 @@ import type { CourseProgram } from '../../sim/course/course-program.ts';
 export type Job =
   /** Copies the submission and builds it. */
   | { readonly kind: 'prepare' }
-  /** Runs the contract checks of `raft-lab doctor`. */
+  /** Runs the contract checks of the stage `api`. */
   | { readonly kind: 'contract' }
   /** Runs the rubric's conformance test cases. On a retry, `only` lists the ones that were inconclusive. */
   | { readonly kind: 'rules'; readonly only?: readonly string[] }
@@ -92,7 +92,7 @@ const checkSchema = z.strictObject({
   output: z.array(z.string()).optional(),
   /** The command that replays the check, if it is a test case that failed in virtual time. */
   replay: z.string().optional(),
-  /** The details of the failure, if this is a failed check of `raft-lab doctor`. */
+  /** The details of the failure, if this is a failed check of the stage `api`. */
   failure: failureSchema.optional(),
 });
 export type CheckResult = z.infer<typeof checkSchema>;

@@ -59,7 +59,7 @@ export function contentOf(lines: readonly string[]) {
 }
 
 /**
- * Earlier releases stored a failed check of `raft-lab doctor` only as terminal text. This function parses
+ * Earlier releases stored a failed check of the stage `api` only as terminal text. This function parses
  * that text into the structured `failure` field.
  */
 function withFailures(line: JobLine): JobLine {

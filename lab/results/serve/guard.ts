@@ -35,7 +35,7 @@ export function onlyWith(token: string): RequestHandler {
         .status(403)
         .type('text')
         .send(
-          'The token is missing or invalid. To control the nodes, open the complete link that raft-lab play printed.\n',
+          'The token is missing or invalid. To control the nodes, open the complete link that raft-lab test --manual printed.\n',
         );
   };
 }

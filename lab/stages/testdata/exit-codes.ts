@@ -2,7 +2,7 @@ import type { CheckFinding } from '../../conformance/api/finding.ts';
 import { apiChecks } from '../api-checks.ts';
 import { asRequired, exitCodeOf } from '../result.ts';
 
-/** The exit code of `raft-lab doctor`. */
+/** The exit code of the stage `api`. */
 export function exitCodeOfFindings(findings: readonly CheckFinding[]) {
   return exitCodeOf(asRequired({ checks: apiChecks({ program: { kind: 'reference' } }, findings) }));
 }

@@ -1,4 +1,4 @@
-/** Unusual behaviours that the node contract allows. A node with any of them must pass `raft-lab doctor`. */
+/** Unusual behaviours that the node contract allows. A node with any of them must pass the stage `api`. */
 import { rewriteResponses, hasToken, on, problem, refusing, status } from './faults.ts';
 import type { Fault } from './faulty-cluster.ts';
 

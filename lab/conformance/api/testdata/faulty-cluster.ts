@@ -1,5 +1,5 @@
 /**
- * A simulated cluster of reference nodes, for testing `raft-lab doctor`. An interceptor alters the nodes'
+ * A simulated cluster of reference nodes, for testing the stage `api`. An interceptor alters the nodes'
  * requests and responses so that they violate the node contract.
  */
 import { NodeStartError, type AccessPath, type NodeExit } from '../../../cluster/cluster.ts';
