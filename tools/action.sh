@@ -94,6 +94,7 @@ run() {
   reports="$(mktemp -d "$RUNNER_TEMP/raft-lab.XXXXXX")"
   # Nodes may run under other accounts, and their files are in this folder.
   chmod 755 "$reports"
+  # Released workflows may still run the former command `rules`.
   if [[ ${arguments[0]} =~ ^(verify|test|rules)$ ]]; then
     local argument
     for argument in "${arguments[@]}"; do

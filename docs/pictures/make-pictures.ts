@@ -1,5 +1,5 @@
 /**
- * Renders the course's diagrams, and takes the README's screenshots of a failure report in the light and the dark
+ * Renders the tutorial's diagrams, and takes the README's screenshots of a failure report in the light and the dark
  * theme (`make pictures`).
  */
 import { writeFile } from 'node:fs/promises';

@@ -1,4 +1,4 @@
-/** Reads the course's pages and solutions for their tests. */
+/** Reads the tutorial's pages and solutions for their tests. */
 import { execFileSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,7 +11,7 @@ export const steps = await readSteps();
 /** The page of each lab, relative to `docs/`. */
 export const labPages = [...new Set(steps.map(({ link }) => link.replaceAll(/^docs\/|#.*/g, '')))];
 export const languages = readdirSync(join(labRoot, 'examples/starters')).toSorted();
-/** The languages with a patch for each step. The others have one for the whole course. */
+/** The languages with a patch for each step. The others have one for the whole tutorial. */
 export const stepwiseLanguages = ['python', 'typescript'];
 export const stepCommand = '../raft-lab verify';
 /** Takes the place of a step's id for the starter without any patch. */
