@@ -1,6 +1,7 @@
 /**
  * A node gets the same verdict through every entry point, and every printed replay command gives it again. The
  * commands run outside the nodes' folders, so one that lost its node would test the reference node, and pass.
+ * `entry-points-mutants.long.test.ts` compares their findings.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -23,19 +24,19 @@ const [plan, rubric, reproducer] = ['restart.yaml', 'rubric.yaml', 'reproducer.j
 ) as [string, string, string];
 
 const inFolder = 'test, in the folder of the node';
-/** `nightly` lists the slow entry points whose stage another one also runs for this node. */
+/** Outside the nightly run, only the node that fails at once goes through every entry point. */
 const nodes = [
   {
     id: 'correct',
     verdict: 'passed',
     manifest: { reference: true },
-    nightly: ['verify()', 'doctor', 'drill', 'runPlan', inFolder],
+    sampled: ['verify', 'replay', 'runScenario'],
   },
   {
     id: 'faulty',
     verdict: 'failed',
     manifest: { mutant: 'forgets-log' },
-    nightly: ['verify()', 'doctor', 'drill', 'runPlan', 'replayReproducer', inFolder],
+    sampled: ['rules', 'test', 'replay'],
   },
   { id: 'broken', verdict: 'failed', manifest: { command: 'python3 node.py' }, quotes: 'node.py:2' },
 ];
@@ -131,8 +132,8 @@ const entryPoints: Record<string, EntryPoint> = {
   runScenario: inTest((settings) => called(testkit.runScenario(testkit.scenarios.restartAll, settings))),
 };
 
-describe.each(nodes)('the $id node has $verdict', ({ id, verdict, quotes, nightly = [] }) => {
-  test.each(sample(Object.entries(entryPoints), ([name]) => !nightly.includes(name)))(
+describe.each(nodes)('the $id node has $verdict', ({ id, verdict, quotes, sampled }) => {
+  test.each(sample(Object.entries(entryPoints), ([name]) => sampled?.includes(name) ?? true))(
     '%s',
     async (_name, entryPoint) => {
       const cwd = await folder();

@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import type { Command } from 'commander';
 import type { NodeOptions } from '../cluster/node-spec.ts';
 import { selectCases } from '../conformance/cases/all-cases.ts';
-import { caseToJson, renderCaseList } from '../conformance/report/render-results.ts';
 import { randomSeed, seedMax } from '../formats/plan/generate/generate-plan.ts';
 import { buildNode } from '../prepare/build-node.ts';
 import { findNode } from '../prepare/find-node.ts';
@@ -20,7 +19,8 @@ import {
 } from './expected-failures.ts';
 import { addFlagAlias } from './flag-alias.ts';
 import { interruptSignal } from './interrupt.ts';
-import { logLine, printLine } from './log-line.ts';
+import { listCases } from './list-cases.ts';
+import { logLine } from './log-line.ts';
 import { clusterOption, durationOption, numberOption } from './option-values.ts';
 import { verboseOption } from './print-failure.ts';
 import { addAdapterOption, addFolderArgument, addNodeOptions } from './run-options.ts';
@@ -64,12 +64,7 @@ export function defineRules(command: Command, finish: (exitCode: number) => void
 }
 
 async function rules(options: RulesOptions): Promise<number> {
-  if (options.list) {
-    const listed = selectCases(options.only);
-    const json = (): string => JSON.stringify(listed.map(caseToJson), undefined, 2);
-    printLine(options.json ? json() : renderCaseList(listed));
-    return 0;
-  }
+  if (options.list) return listCases(options);
   if (options.seed !== undefined && options.fuzz === undefined)
     throw usage('--seed applies only to fuzzing. Add a duration, such as --fuzz 30s.');
   // With --seed, fuzzing starts at once and no test cases run. If --only is also given, the selected test

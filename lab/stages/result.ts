@@ -78,8 +78,6 @@ export interface StageResult<Evidence = unknown> {
   readonly notes?: readonly string[] | undefined;
   /** What failed, if that is more specific than the name of the failed check. */
   readonly failed?: string | undefined;
-  /** The violated rule, if the stage has no `findings` that name it. */
-  readonly rule?: string | undefined;
   /** Set if the user gave a file of expected failures. */
   readonly comparison?: Comparison | undefined;
   /** The seed of the run, if the stage was one. */

@@ -1,4 +1,5 @@
 /** Describes the failure of a run as a finding. */
+import { bypassedLinks } from '../check/judged-by.ts';
 import type { PropertyResult } from '../check/property.ts';
 import { isRaftRule, raftRules } from '../check/rules/rules.ts';
 import type { Judgement } from '../check/verdict.ts';
@@ -12,6 +13,11 @@ import type { Finding } from './result.ts';
 const inconsistent: Impact = {
   severity: 'data',
   consequence: 'Clients can read wrong data, or lose a write.',
+};
+
+const untestable: Impact = {
+  severity: 'progress',
+  consequence: 'The lab cannot partition these nodes, so it cannot test them.',
 };
 
 export function findingOfRun(
@@ -33,6 +39,7 @@ export function findingOfRun(
 function impactsOf({ name, concern, evidence }: PropertyResult, diagnosed: Impact | undefined): Impact[] {
   // `core` is an assertion in a simulated node. The simulator's other invariants have the names of their rules.
   if (name === 'alive' || name === 'core') return [crashed];
+  if (name === bypassedLinks) return [untestable];
   const rules = isRaftRule(name) ? [name] : evidence.flatMap(({ rule }) => rule ?? []);
   if (concern === 'safety' && rules.length > 0) return rules.map((rule) => raftRules[rule].impact);
   const observed = concern === 'safety' ? inconsistent : stuck;

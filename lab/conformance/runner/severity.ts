@@ -1,14 +1,9 @@
 /** What a failed test case means for a cluster of such nodes. */
 import type { Failure } from '../../check/rules/group-failures.ts';
 import { crashed, divergence, lostInCrash, noLeader, stuck, type Impact } from '../../check/rules/impacts.ts';
-import { raftRuleNames, raftRules, type RaftRuleName } from '../../check/rules/rules.ts';
+import { raftRules } from '../../check/rules/rules.ts';
 import { raftRuleOf, type CheckName } from '../harness/outcome.ts';
 import type { FailedResult } from './test-result.ts';
-
-export * from '../../check/rules/impacts.ts';
-export const ruleImpacts = Object.fromEntries(
-  raftRuleNames.map((name) => [name, raftRules[name].impact]),
-) as Record<RaftRuleName, Impact>;
 
 /** Where the node will run. `course` is MIT's: an odd, fixed number of nodes, and no duplicated messages. */
 export type Setting = 'general' | 'course';

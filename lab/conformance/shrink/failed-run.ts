@@ -2,6 +2,7 @@
 import type { Facts } from '../../check/facts/facts.ts';
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
 import { MessageIndex } from '../../check/invariants/messages/message-index.ts';
+import { isLinearizability } from '../../check/properties/linearizable-writes.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { CheckName } from '../harness/outcome.ts';
@@ -56,7 +57,7 @@ export function failedRun(judgement: Judgement): FailedRun | Unshrinkable {
     observed: observedViolations(judgement),
     rule: evidence?.rule,
     untilNs: culprit?.atNs ?? (events.length === 0 ? Infinity : lastNs),
-    proof: new Set(failed.name === 'linearizable' ? evidence?.events : []),
+    proof: new Set(isLinearizability(failed.name) ? evidence?.events : []),
     suspects: [
       ...(culprit === undefined ? [] : [culprit.node]),
       ...events.flatMap((event) => ('node' in event ? [event.node] : [])).toReversed(),

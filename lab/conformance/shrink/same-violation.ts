@@ -2,6 +2,7 @@
  * Decides whether a reproducer shows the same bug as a failed run. docs/reproducers.md explains the criteria
  * for users.
  */
+import { isLinearizability, linearizableWrites } from '../../check/properties/linearizable-writes.ts';
 import { configurations, stateMachineSafety } from '../../check/rules/causes.ts';
 import { causesOf, type RaftRuleName } from '../../check/rules/rules.ts';
 import type { Judgement } from '../../check/verdict.ts';
@@ -41,6 +42,7 @@ const causesOfWrongResponses: Rules = [...clients, 'answered-when-committed', ..
  */
 const violationsOfProperty: Readonly<Record<string, readonly CheckName[]>> = {
   linearizable: ['answers'],
+  [linearizableWrites]: ['answers'],
   alive: ['runs-on'],
   quorum: ['answered-when-committed'],
   'status-promises': ['committed-never-changes'],
@@ -79,7 +81,7 @@ export function observedViolations({
   // A failed property is used only if its evidence names no rule. The exception is `linearizable`, which is
   // always used: non-linearizable responses reproduce the failure, whatever their cause.
   const unexplained = failed.filter(
-    ({ name, evidence }) => name === 'linearizable' || evidence.every(({ rule }) => rule === undefined),
+    ({ name, evidence }) => isLinearizability(name) || evidence.every(({ rule }) => rule === undefined),
   );
   return [
     ...(cause === undefined ? [] : [cause.rule]),

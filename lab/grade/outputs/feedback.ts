@@ -1,6 +1,6 @@
 /** The start of a student's feedback: for each loss, what was expected, what was seen, and how to replay it. */
 import { describeProperty } from '../../check/verdict.ts';
-import { severityLabels, worstFirst, type Severity } from '../../conformance/runner/severity.ts';
+import { severityLabels, worstFirst, type Severity } from '../../check/rules/impacts.ts';
 import type { ReviewedGrade, ReviewedItem } from '../review/reviewed-grade.ts';
 import { itemsOf, rounded } from '../score/grade.ts';
 import type { ItemFinding } from '../score/item-status.ts';

@@ -10,7 +10,7 @@ import { messageOf } from '../../support/lab-error.ts';
 import { planSchema } from '../../formats/plan/plan.ts';
 import { selectCases } from '../../conformance/cases/all-cases.ts';
 import { courseParts } from '../../conformance/harness/test-case.ts';
-import { severities } from '../../conformance/runner/severity.ts';
+import { severities } from '../../check/rules/impacts.ts';
 import { propertyNames } from '../../check/verdict.ts';
 import { propertySchema } from '../../stages/selection/selected-plan.ts';
 

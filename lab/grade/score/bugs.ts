@@ -8,7 +8,7 @@
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
 import { allCases } from '../../conformance/cases/all-cases.ts';
 import { needsDiskFaults } from '../../conformance/harness/test-case.ts';
-import { severities, worstFirst, type Severity } from '../../conformance/runner/severity.ts';
+import { severities, worstFirst, type Severity } from '../../check/rules/impacts.ts';
 import { caseNamesOf, type Deductions, type Part } from '../rubric/rubric.ts';
 import { cheapestCover } from './cheapest-cover.ts';
 import type { ItemScore } from './item-score.ts';

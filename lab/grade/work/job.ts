@@ -4,7 +4,7 @@
  */
 import * as z from 'zod';
 import { failureSchema } from '../../conformance/api/doctor.ts';
-import { severities } from '../../conformance/runner/severity.ts';
+import { severities } from '../../check/rules/impacts.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { Row } from '../../results/report/failure-screen.ts';
 import { reproducerInfo } from '../../results/report/run-info.ts';

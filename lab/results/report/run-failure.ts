@@ -1,5 +1,6 @@
 /** Describes a failed run for the terminal. */
 import { reportedJudgement } from '../../check/expected/compare-run.ts';
+import { isLinearizability } from '../../check/properties/linearizable-writes.ts';
 import type { PropertyResult } from '../../check/property.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { buildStory, failureToExplain } from '../story/build-story.ts';
@@ -40,7 +41,7 @@ export function runFailure(
   const steps = source === undefined ? storySteps(story, language) : sourceSteps(story, source, language);
   const atExit = evidence && exitIn(evidence, facts.history);
   // The details of a linearizability violation are client operations, which the steps already show.
-  const details = explained.name === 'linearizable' ? [] : (evidence?.details ?? []);
+  const details = isLinearizability(explained.name) ? [] : (evidence?.details ?? []);
   const screen: FailureScreen = {
     headline: (language === 'en' ? source?.headline : undefined) ?? story.headline[language],
     steps,

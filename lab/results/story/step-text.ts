@@ -1,4 +1,5 @@
 /** The title and sentence, in English and Chinese, for each kind of step in the explanation of a failure. */
+import { isLinearizability } from '../../check/properties/linearizable-writes.ts';
 import type { NodeId, Status } from '../../formats/history/history.ts';
 import type { PartitionResult } from 'porcupine-ts';
 import { valueToWrite, type Operation } from '../../formats/history/operations.ts';
@@ -375,7 +376,7 @@ const headlines: Readonly<Record<string, Text>> = {
 };
 
 export function headline(property: string, key: string | undefined): Text {
-  if (property === 'linearizable' && key !== undefined)
+  if (isLinearizability(property) && key !== undefined)
     return { en: `The operations on ${key} are not linearizable.`, zh: `对 ${key} 的操作不满足线性一致性。` };
   return (
     headlines[property] ?? { en: `The property “${property}” was violated.`, zh: `违反了性质“${property}”。` }

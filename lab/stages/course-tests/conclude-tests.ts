@@ -151,7 +151,7 @@ function checkOf(name: string, problems: readonly ReportedProblem[], search: End
   const passes = tally.passes.get(name);
   if (passes !== undefined && passes > 0) return { name, outcome: 'passed' };
   if (passes === 0) return { ...skipped, reason: 'the test called t.Skip', remedy: 'Remove that call.' };
-  const remedy = `To run all tests: ${commandFor('sim', spec, '--go-test . --seeds 1')}`;
+  const remedy = `To run all tests: ${commandFor('verify', spec, '--stage course-tests --only . --seed 1')}`;
   if (omitted.includes(name))
     return { ...skipped, cause: 'feature', reason: whyOptional(program.suite, name) ?? '', remedy };
   return problems.some(({ outcome }) => outcome === 'failed')
@@ -163,9 +163,9 @@ function replayCommand(
   { spec, stalls }: EndedSearch,
   { test, seeds, seedWithoutStalls }: JudgedProblem,
 ): string {
-  const flags = `--go-test ${shellWord(`^${test}$`)} --seed ${seedWithoutStalls ?? seeds[0]}`;
+  const flags = `--stage course-tests --only ${shellWord(`^${test}$`)} --seed ${seedWithoutStalls ?? seeds[0]}`;
   return commandFor(
-    'sim',
+    'verify',
     spec,
     flags,
     ...(stalls && seedWithoutStalls === undefined ? [] : ['--no-stalls']),
