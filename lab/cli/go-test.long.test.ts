@@ -176,7 +176,8 @@ const context = { signal: new AbortController().signal };
       exitCode: 1,
       stdout: expect.stringMatching(/\d{19} appended[^]*duplicate element/),
     });
-    expect((await raftLab(replay, source)).stdout).toBe(first.stdout);
+    const withoutDuration = (text: string): string => text.replaceAll(/ +\d+ s {2}/g, ' ');
+    expect(withoutDuration((await raftLab(replay, source)).stdout)).toBe(withoutDuration(first.stdout));
     expect(await raftLab([...replay, '--no-stalls'], source)).toMatchObject({ exitCode: 0 });
   });
 

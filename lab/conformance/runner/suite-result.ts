@@ -25,7 +25,7 @@ export function failedCases(results: readonly TestResult[]): readonly FailedResu
  */
 export function exitCodeOf(
   results: readonly TestResult<CheckName>[],
-  failures = results
+  failures: readonly FailedResult<CheckName>[] = results
     .filter((result) => result.outcome === 'failed')
     .filter(({ testCase }) => testCase.isAdvice !== true),
 ): ExitCode {
