@@ -1,6 +1,6 @@
 /**
- * Runs the shell commands in the docs as a reader would, in a copy of the checkout. Each command is
- * interrupted with SIGINT after a few seconds, which is long enough for an invalid command to be rejected.
+ * Runs the shell commands in the docs as a reader would, in a copy of the checkout. Each command runs to
+ * its end, and must give the result that its page describes.
  */
 import { spawnSync } from 'node:child_process';
 import {
@@ -9,7 +9,6 @@ import {
   existsSync,
   mkdtempSync,
   readdirSync,
-  renameSync,
   rmSync,
   symlinkSync,
   writeFileSync,
@@ -18,19 +17,27 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { writeSolution } from '../examples/mit/write-solution.ts';
-import { password, RedisServer } from '../lab/grade/queue/testdata/redis-server.ts';
-import { describeWithRedis } from '../lab/grade/queue/testdata/with-redis.ts';
 import { commandCellsIn, commandsIn, fencesIn } from './testing/markdown.ts';
-import { isNightly, sample } from '../lab/support/testing/nightly.ts';
+import { sample } from '../lab/support/testing/nightly.ts';
 
 const home = join(import.meta.dirname, '..');
-const interruptAfterSeconds = isNightly ? 8 : 4;
-/** The time for a command whose output file a later command needs. */
-const finishWithinSeconds = 180;
-const killAfterSeconds = 180;
-const interruptedExitCode = 124;
-/** The exit codes that report a verdict. All other codes mean an error in the lab or in the command. */
-const verdicts = [0, 1, 2, 3];
+const finishWithinSeconds = 600;
+const killAfterSeconds = 60;
+
+/** Flags that are appended to a command that would take minutes. The first match applies. */
+const shortenedBy: readonly (readonly [RegExp, string])[] = [
+  [/ --stage search\b/, '--for 2s'],
+  [/ verify (?:~\S+|--cmd \S+)(?: --stage conformance)?$/, '--only one-vote'],
+  [/ grade .* --share /, '--rubric my-rubric.yaml'],
+];
+
+/** The first match applies. Every other command must exit with 0. */
+const results: readonly (readonly [RegExp, { readonly status: number; readonly output: RegExp }])[] = [
+  [/ new .* verify /, { status: 1, output: /^FAIL one-leader/m }],
+  [/ --update-expected-failures$/, { status: 1, output: /^FAIL /m }],
+  [/ verify /, { status: 0, output: /^PASS /m }],
+  [/ grade .* --out grades\b/, { status: 0, output: /\b7 of 7\b/ }],
+];
 
 /**
  * Patterns of the commands that this test skips, keyed by the file that runs them instead. Some of these
@@ -42,12 +49,20 @@ const runElsewhere: Readonly<Record<string, RegExp>> = {
   'examples/own-api.long.test.ts': / --adapter |^go build /,
   'lab/cli/installed.long.test.ts':
     /^npm install --save-dev "\$LAB" |^npx raft-lab-exec |raft-lab playground\b/,
-  'lab/cli/go-test.long.test.ts': / --go-test /,
+  'lab/cli/go-test.long.test.ts': / --stage course-tests /,
+  'lab/cli/ordinary-user-jepsen.long.test.ts': /^make jepsen$/,
+  'lab/cli/queue.long.test.ts': / --queue |_REDIS_PASSWORD=/,
+  'lab/cli/serve.test.ts': /raft-lab serve$/,
+  'lab/cli/play.browser.long.test.ts': / --open$/,
+  'lab/cli/shrink.long.test.ts': / --shrink$/,
   'docs/course.long.test.ts': /^\.\.\/raft-lab verify/,
   'lab/cli/slurm.long.test.ts': / --slurm /,
   'lab/grade/outputs/outputs.test.ts': /\/autograder\//,
   'lab/cli/command-in-image.long.test.ts': / --image /,
 };
+
+/** A part cannot be shortened, and each further folder of course code needs its own builds. */
+const isQuick = (command: string): boolean => !/ --part |~\/(?:tinykv|6\.5840)$/.test(command);
 
 const pages = [
   '../README.md',
@@ -60,18 +75,16 @@ const fences = [...pages.flatMap(fencesIn), ...commandCellsIn('../README.md')]
   .map((fence) => ({
     file: fence.file,
     line: fence.line,
-    commands: commandsIn(fence).filter((command) => !isRunElsewhere(command)),
+    commands: sample(commandsIn(fence), isQuick).filter((command) => !isRunElsewhere(command)),
   }))
   .filter(({ commands }) => commands.length > 0);
 /**
- * The code blocks without duplicates. The README and the course show the same commands in English and in
+ * The code blocks without duplicates. The README and the guides show the same commands in English and in
  * Chinese.
  */
 const distinct = [
   ...new Map(fences.toReversed().map((fence) => [fence.commands.join('\n'), fence])).values(),
 ].toReversed();
-const usesQueue = ({ commands }: (typeof fences)[number]) =>
-  commands.some((each) => each.includes('--queue'));
 
 /** Only the nightly run tries the commands of the reference pages too. */
 const isInGuide = ({ file }: (typeof fences)[number]) =>
@@ -82,8 +95,18 @@ function isRunElsewhere(command: string): boolean {
 }
 
 const node = `exec python3 ${join(home, 'examples/python/node.py')}`;
-/** Input files that the docs assume: a stored run, and a reproducer. */
-const finishedRun = join(home, 'compat/testdata/6d462f2c/runs/reference-messages');
+/** Input files that the docs assume: a rubric, and a reproducer. */
+const rubric = {
+  version: 1,
+  title: 'Raft',
+  parts: [
+    {
+      name: 'election',
+      description: 'Elections',
+      items: [{ name: 'votes', points: 7, description: 'One vote per term', rules: ['one-vote'] }],
+    },
+  ],
+};
 const reproducer = {
   format: 'raft-lab small test',
   version: 1,
@@ -111,25 +134,15 @@ beforeAll(async () => {
   for (const folder of ['node_modules', '.cache']) symlinkSync(join(home, folder), join(checkout, folder));
   for (const parent of [checkout, readerFolder]) {
     cpSync(join(home, 'examples/python'), join(parent, 'submissions/ann'), { recursive: true });
-    cpSync(join(home, 'lab/grade/rubric/default'), parent, { recursive: true });
-    renameSync(join(parent, 'rubric.yaml'), join(parent, 'my-rubric.yaml'));
+    writeFileSync(join(parent, 'my-rubric.yaml'), JSON.stringify(rubric));
     writeFileSync(join(parent, 'overrides.yaml'), 'submissions:\n');
     writeScript(join(parent, 'my-node'), node);
   }
   writeFileSync(join(checkout, 'my-bug.json'), JSON.stringify(reproducer));
   await writeSolution(join(readerFolder, '6.5840'));
   cpSync(join(home, 'examples/tinykv'), join(readerFolder, 'tinykv'), { recursive: true });
-  // A fake for the desktop's file opener, which only checks that the file exists.
-  writeScript(join(readerFolder, 'xdg-open'), 'test -e "$1"');
 });
-// Each block starts with one finished run in `store`, so it does not depend on the moment at which an earlier
-// block was interrupted.
-beforeEach(() => {
-  const store = join(checkout, 'store');
-  rmSync(store, { recursive: true, force: true });
-  cpSync(finishedRun, join(store, 'finished'), { recursive: true });
-  symlinkSync('finished', join(store, 'latest'));
-});
+beforeEach(() => rmSync(join(checkout, 'store'), { recursive: true, force: true }));
 afterAll(() => rmSync(checkout, { recursive: true, force: true }));
 
 function writeScript(path: string, line: string): void {
@@ -137,14 +150,9 @@ function writeScript(path: string, line: string): void {
   chmodSync(path, 0o755);
 }
 
-/**
- * Runs the commands in order. A `cd` applies to the commands after it. A command may be rejected because an
- * earlier one was interrupted before it wrote a file. In that case, all of them run again with time to finish.
- */
-function runCommands(commands: readonly string[], settings = {}, seconds = interruptAfterSeconds): void {
-  let wasInterrupted = false;
+/** Runs the commands in order. A `cd` applies to the commands after it. */
+function runCommands(commands: readonly string[]): void {
   let cwd = commands.some((command) => /^(?:make|\.\/raft-lab) /.test(command)) ? checkout : readerFolder;
-  const baseEnv = { ...process.env, PATH: `${readerFolder}:${process.env.PATH}`, ...settings };
   for (const command of commands) {
     if (command.startsWith('cd ')) {
       cwd = join(cwd, command.slice('cd '.length));
@@ -153,17 +161,24 @@ function runCommands(commands: readonly string[], settings = {}, seconds = inter
     // `raft-lab new` expects that its folder does not exist yet.
     const [, made] = /raft-lab new \S+ (\S+)/.exec(command) ?? [];
     if (made !== undefined) rmSync(join(cwd, made), { recursive: true, force: true });
-    const args = ['--signal=INT', `--kill-after=${killAfterSeconds}`, String(seconds), 'bash', '-c', command];
-    const env = command.includes('~/') ? { ...baseEnv, HOME: readerFolder } : baseEnv;
-    const { status, stdout, stderr } = spawnSync('timeout', args, { cwd, encoding: 'utf8', env });
-    const acceptedExitCodes = [interruptedExitCode, ...(command.startsWith('make ') ? [0] : verdicts)];
-    if (!acceptedExitCodes.includes(status ?? -1)) {
-      if (!wasInterrupted || seconds === finishWithinSeconds)
-        throw new Error(`${command}\nexited with ${status} and printed:\n${stdout}\n${stderr}`);
-      runCommands(commands, settings, finishWithinSeconds);
-      return;
-    }
-    wasInterrupted ||= status === interruptedExitCode;
+    const [, flags = ''] = shortenedBy.find(([pattern]) => pattern.test(command)) ?? [];
+    // Another HOME would lose Go's build cache.
+    const line = `exec 2>&1; ${command.replaceAll('~/', `${readerFolder}/`)} ${flags}`;
+    const args = [
+      '--signal=INT',
+      `--kill-after=${killAfterSeconds}`,
+      String(finishWithinSeconds),
+      'bash',
+      '-c',
+      line,
+    ];
+    const { status, stdout } = spawnSync('timeout', args, { cwd, encoding: 'utf8' });
+    const [, expected = { status: 0, output: /^/ }] =
+      results.find(([pattern]) => pattern.test(command)) ?? [];
+    if (status !== expected.status || !expected.output.test(stdout))
+      throw new Error(
+        `${command} ${flags}\nmust exit with ${expected.status} and print ${expected.output}, but exited with ${status} and printed:\n${stdout}`,
+      );
   }
 }
 
@@ -175,25 +190,8 @@ if (!hasPython)
   process.stderr.write("SKIPPED: the pages' commands were not run, since their nodes need python3.\n");
 
 (hasPython ? describe : describe.skip)('commands in the docs', () => {
-  for (const { file, line, commands } of sample(
-    distinct.filter((fence) => !usesQueue(fence)),
-    isInGuide,
-  ))
+  for (const { file, line, commands } of sample(distinct, isInGuide))
     test(`${file}:${line}: ${commands[0]}`, () => runCommands(commands), limitMs(commands));
-});
-
-describeWithRedis('with a queue', () => {
-  for (const { file, line, commands } of distinct.filter(usesQueue)) {
-    const run = async () => {
-      await using redis = await RedisServer.start();
-      const ours = commands.filter((command) => !command.startsWith('export '));
-      runCommands(
-        ours.map((command) => command.replace(/redis:\S+/, redis.url)),
-        { RAFT_LAB_REDIS_PASSWORD: password },
-      );
-    };
-    test(`${file}:${line}: ${commands[0]}`, run, limitMs(commands));
-  }
 });
 
 test('the test files that cover the skipped commands exist', () => {
