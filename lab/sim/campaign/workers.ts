@@ -50,7 +50,7 @@ export function logMutantResult({ logLine }: CampaignOptions, mutant: string, re
 /** A request for one run. The number of nodes, the duration and the rate default to those of the campaign. */
 export type RunRequest = Pick<SeedTask, 'seed' | 'mutant'> & Partial<SeedTask>;
 
-interface FinishedRun extends SeedSummary {
+export interface FinishedRun extends SeedSummary {
   readonly task: SeedTask;
 }
 
