@@ -19,8 +19,8 @@ async function verify(cwd: string, ...args: readonly string[]): Promise<unknown>
 
 /** Bugs as a file, a text and its replacement, and then the severity, function and statement to report. */
 const planted = [
-  ['election.go', 'CandidateId\n\trf.persist()', 'CandidateId', 'data', 'RequestVote', 'rf.votedFor = args'],
   ['election.go', ' || rf.currentTerm != args.Term', '', 'data', 'sendRequestVote', 'rf.lead()'],
+  ['election.go', 'CandidateId\n\trf.persist()', 'CandidateId', 'data', 'RequestVote', 'rf.votedFor = args'],
   ['snapshot.go', ' && rf.termAt(index) == term', '', 'data', 'compact', 'rf.log, rf.snapshotIndex'],
   ['replication.go', '(len(sorted)-1)/2', 'len(sorted)/2', 'harmless', 'matched', 'rf.commitUpTo(majority)'],
 ] as const;
@@ -50,7 +50,7 @@ testWithGo(
     );
     expect(await verify(repository, '--stage', 'conformance')).toMatchObject({
       exitCode: 1,
-      stages: ['last failure', 'conformance'].map((name) => ({ name, failed: 'vote-survives-restart' })),
+      stages: ['last failure', 'conformance'].map((name) => ({ name, failed: 'old-votes-elect-nobody' })),
       findings,
     });
     expect(existsSync(reproducer)).toBe(true);

@@ -1,7 +1,9 @@
 /** `raft-lab sim --course DIR --go-test PATTERN`: runs the course's own tests in virtual time, by seed. */
+import { worstExitCode } from '../check/exit-code.ts';
 import { describeCourseCode } from '../course/later-labs.ts';
 import { describeRuns } from '../stages/course-tests/conclude-tests.ts';
 import { courseTestsStage } from '../stages/course-tests-stage.ts';
+import { exitCodeOf } from '../stages/result.ts';
 import { usage } from '../support/lab-error.ts';
 import { inconclusiveExitCode } from './exit-codes.ts';
 import { interruptSignal } from './interrupt.ts';
@@ -23,8 +25,6 @@ interface GoTestOptions {
   readonly verbose: boolean;
 }
 
-const exitCodes = { passed: 0, failed: 1, inconclusive: inconclusiveExitCode };
-
 /** @param given the flags on the command line. The stage has defaults of its own for real time. */
 export async function goTest(
   options: GoTestOptions,
@@ -36,6 +36,7 @@ export async function goTest(
   using interrupt = interruptSignal('stopping');
   const { signal } = interrupt;
   const {
+    checks,
     evidence,
     screen,
     notes = [],
@@ -50,7 +51,7 @@ export async function goTest(
     printLine(
       ['', `${outcome === 'passed' ? 'PASS' : 'UNDECIDED'}  ${node}, runs: ${runs}`, ...notes].join('\n'),
     );
-  return exitCodes[outcome];
+  return worstExitCode([exitCodeOf({ checks }), outcome === 'inconclusive' ? inconclusiveExitCode : 0]);
 }
 
 type Ending = ReturnType<typeof courseTestsStage>;
