@@ -12,7 +12,7 @@ import {
   type TemplateStep,
   type Range,
 } from './fault-template.ts';
-import type { Fault, FaultKind } from '../plan.ts';
+import { faultTraits, type Fault, type FaultKind } from '../plan.ts';
 import {
   changeWithoutNewMajority,
   deposedDuringChange,
@@ -92,7 +92,7 @@ const changed = (change: Change, target: string, nodesMin: number, beginsWithinM
 function soft(kind: FaultKind, nodesMin: number, generateFault: (random: Random) => Fault): FaultTemplate {
   // Snapshots, transfers and bursts are one-off requests. There is nothing to heal afterwards, so their plan
   // steps are short.
-  const forMs = ['snapshot', 'transfer', 'burst'].includes(kind) ? atOnce : brief;
+  const forMs = faultTraits[kind].ending === 'instant' ? atOnce : brief;
   return { ...single(kind, nodesMin, forMs, generateFault), lane: 'soft' };
 }
 
