@@ -10,6 +10,7 @@ import { selectDisks } from '../lab/cluster/testdata/select-disks.ts';
 import { retryIf, retryTest } from '../lab/support/testing/retry-test.ts';
 import { testWith } from '../lab/support/testing/test-with.ts';
 import { isNightly } from '../lab/support/testing/nightly.ts';
+import { goSettings } from '../lab/course/go-tool.ts';
 
 const root = resolve(import.meta.dirname, '..');
 const ownApi = join(root, 'examples/own-api');
@@ -48,11 +49,19 @@ test('docs/adapter.md quotes the sample adapter exactly', () => {
   expect(`${shown?.text}\n`).toBe(readFileSync(join(ownApi, 'adapter.ts'), 'utf8'));
 });
 
+/** Uses the settings of the lab's own builds, so that Go does not compile its standard library again. */
+function build(source: string, program: string): void {
+  const env = { ...process.env, ...goSettings };
+  const built = spawnSync('go', ['build', '-C', source, '-trimpath', '-o', program, '.'], {
+    env,
+    encoding: 'utf8',
+  });
+  expect(built).toMatchObject({ status: 0 });
+}
+
 testWith('go')('the sample service passes its partition test', () => {
   const service = join(ownApi, 'service');
-  expect(spawnSync('go', ['build', '-C', ownApi, '-o', service, '.'], { encoding: 'utf8' })).toMatchObject({
-    status: 0,
-  });
+  build(ownApi, service);
   const jest = join(root, 'node_modules/jest/bin/jest.js');
   const args = [
     '--config',
@@ -149,7 +158,7 @@ const shortRun = [
 if (isNightly)
   testWith('go')('the sample service has only the expected failures of its library', async () => {
     const service = join(store, 'service');
-    expect(spawnSync('go', ['build', '-C', ownApi, '-o', service, '.']).status).toBe(0);
+    build(ownApi, service);
     const suite = compared('rules', service);
     // On an overloaded machine, the library can lose its lease, which makes a test case inconclusive.
     expect(suite).toMatchObject({ status: suite.wasOverloaded ? inconclusive : 0, unexpected: [] });
@@ -177,7 +186,7 @@ testWith('go')('the expected failures do not hide a bug in the service', () => {
   expect(api).toContain(throughLog);
   writeFileSync(join(source, 'api.go'), api.replace(throughLog, local));
   const service = join(store, 'buggy-service');
-  expect(spawnSync('go', ['build', '-C', source, '-o', service, '.']).status).toBe(0);
+  build(source, service);
   expect(compared('rules', service, '--only', 'reads-need-round')).toMatchObject({
     status: 1,
     unexpected: expect.arrayContaining([expect.objectContaining({ rule: 'reads-need-round' })]),
@@ -191,7 +200,7 @@ testWith('go')('the expected failures do not hide a bug in the service', () => {
 if (isNightly)
   testWith('go')('the reproducer in the docs shows a bug of hashicorp/raft', () => {
     const service = join(store, 'service');
-    expect(spawnSync('go', ['build', '-C', ownApi, '-o', service, '.']).status).toBe(0);
+    build(ownApi, service);
     const page = readFileSync(join(root, 'docs/reproducers.md'), 'utf8');
     const [reproducer = ''] = /^{[^`]*"behind"[^`]*^}/m.exec(page) ?? [];
     const file = join(store, 'stuck.json');

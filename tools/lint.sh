@@ -86,8 +86,15 @@ lint_go() {
   fi
   need go "$remedy"
   select_files "$(sources '*/go.mod')"
+  # Go compiles its standard library once for each combination of settings. These are the ones of the lab's own builds.
+  export CGO_ENABLED=0
   for module in "${files[@]}"; do
-    run go vet -C "$(dirname "$module")" ./...
+    # This benchmark driver needs much of etcd, which takes minutes to compile.
+    if [[ $module == bench/peers/etcd/go.mod && ${RAFT_LAB_NIGHTLY:-} != 1 ]]; then
+      echo "tools/lint.sh: skipped go vet in bench/peers/etcd; RAFT_LAB_NIGHTLY=1 includes it."
+      continue
+    fi
+    run go vet -C "$(dirname "$module")" -trimpath ./...
   done
   run node --conditions=raft-lab:source tools/vet-overlays.mjs
 }

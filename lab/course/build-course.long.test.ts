@@ -12,6 +12,7 @@ import { buildCourse } from './build-course.ts';
 import { goCaches } from './go-environment.ts';
 import { describeMapping, readHints, readMapping } from './mapping.ts';
 import { writeBridgeInto } from './write-bridge.ts';
+import { goSettings } from './go-tool.ts';
 
 const hasGo = spawnSync('go', ['version']).status === 0;
 if (!hasGo) process.stderr.write('\nSKIPPED: the tests of lab/course did not run. They need Go.\n\n');
@@ -43,8 +44,9 @@ const minutes = 60_000;
     'the bridge is formatted, vetted, and passes its own tests',
     () => {
       const cwd = join(import.meta.dirname, 'bridge');
+      const env = { ...process.env, ...goSettings, GOFLAGS: '-trimpath' };
       const run = (command: string, ...args: string[]) => {
-        const { status, stdout, stderr } = spawnSync(command, args, { cwd, encoding: 'utf8' });
+        const { status, stdout, stderr } = spawnSync(command, args, { cwd, env, encoding: 'utf8' });
         return { status, output: stdout + stderr };
       };
       expect(run('gofmt', '-l', '.')).toEqual({ status: 0, output: '' });
