@@ -18,7 +18,7 @@ import { basename, join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { writeSolution } from '../examples/mit/write-solution.ts';
 import { commandCellsIn, commandsIn, fencesIn } from './testing/markdown.ts';
-import { sample } from '../lab/support/testing/nightly.ts';
+import { isNightly, sample } from '../lab/support/testing/nightly.ts';
 
 const home = join(import.meta.dirname, '..');
 const finishWithinSeconds = 600;
@@ -75,7 +75,9 @@ const fences = [...pages.flatMap(fencesIn), ...commandCellsIn('../README.md')]
   .map((fence) => ({
     file: fence.file,
     line: fence.line,
-    commands: sample(commandsIn(fence), isQuick).filter((command) => !isRunElsewhere(command)),
+    commands: commandsIn(fence).filter(
+      (command) => (isNightly || isQuick(command)) && !isRunElsewhere(command),
+    ),
   }))
   .filter(({ commands }) => commands.length > 0);
 /**
