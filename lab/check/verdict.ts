@@ -143,7 +143,7 @@ export function judge(run: Run): Judgement {
 }
 
 const notSelected = {
-  reason: 'this run is not judged by it',
+  reason: 'left out of this part or step',
   remedy: 'A plan without the field judgedBy is judged by all properties.',
 };
 

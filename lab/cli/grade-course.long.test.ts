@@ -105,7 +105,9 @@ schedule:
     const seen = cases?.verdict === 'examined' ? cases.checks.flatMap((check) => check.seen ?? []) : [];
     const testCase = await raftLab([...replayCase, ...own, '--json']);
     expect(testCase.exitCode).toBe(1);
-    expect(JSON.parse(testCase.stdout)).toMatchObject({ answers: seen.map((text) => ({ seen: text })) });
+    expect(JSON.parse(await readFile(at('store/conformance/rules.json'), 'utf8'))).toMatchObject({
+      answers: seen.map((text) => ({ seen: text })),
+    });
 
     expect(await raftLab([...replayRun, ...own])).toMatchObject({ exitCode: 1 });
     const messagesIn = (run: string) => readFile(at(run, 'nodes/messages.jsonl'), 'utf8');
