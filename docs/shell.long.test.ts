@@ -48,7 +48,7 @@ const runElsewhere: Readonly<Record<string, RegExp>> = {
   'examples/released.long.test.ts': /^make released /,
   'examples/own-api.long.test.ts': / --adapter |^go build /,
   'lab/cli/installed.long.test.ts':
-    /^npm install --save-dev "\$LAB" |^npx raft-lab-exec |raft-lab playground\b/,
+    /^npm install --save-dev "\$LAB" |^npx jest$|raft-lab playground\b/,
   'lab/cli/go-test.long.test.ts': / --stage course-tests /,
   'lab/cli/ordinary-user-jepsen.long.test.ts': /^make jepsen$/,
   'lab/cli/queue.long.test.ts': / --queue |_REDIS_PASSWORD=/,
