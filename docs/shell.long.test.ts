@@ -34,7 +34,7 @@ const shortenedBy: readonly (readonly [RegExp, string])[] = [
 /** The first match applies. Every other command must exit with 0. */
 const results: readonly (readonly [RegExp, { readonly status: number; readonly output: RegExp }])[] = [
   [/ new .* verify /, { status: 1, output: /^FAIL one-leader/m }],
-  [/ --update-expected-failures$/, { status: 1, output: /^FAIL /m }],
+  [/ --expected-failures /, { status: 0, output: /^PASS .* 1 expected failure/m }],
   [/ verify /, { status: 0, output: /^PASS /m }],
   [/ grade .* --out grades\b/, { status: 0, output: /\b7 of 7\b/ }],
 ];
@@ -47,8 +47,7 @@ const runElsewhere: Readonly<Record<string, RegExp>> = {
   '.ci/run': /^make test$/,
   'examples/released.long.test.ts': /^make released /,
   'examples/own-api.long.test.ts': / --adapter |^go build /,
-  'lab/cli/installed.long.test.ts':
-    /^npm install --save-dev "\$LAB" |^npx jest$|raft-lab playground\b/,
+  'lab/cli/installed.long.test.ts': /^npm install --save-dev "\$LAB" |^npx jest$|raft-lab playground\b/,
   'lab/cli/go-test.long.test.ts': / --stage course-tests /,
   'lab/cli/ordinary-user-jepsen.long.test.ts': /^make jepsen$/,
   'lab/cli/queue.long.test.ts': / --queue |_REDIS_PASSWORD=/,
