@@ -1,5 +1,5 @@
 /**
- * Verifies docs/mutants.md: the simulator still catches each listed mutant, and each Raft rule that the
+ * Verifies bench/results/mutants.md: the simulator still catches each listed mutant, and each Raft rule that the
  * simulator checks catches at least one mutant.
  */
 import { describe, expect, test } from '@jest/globals';
@@ -24,7 +24,7 @@ const checkedRules = deciders()
   .map(({ rule }) => rule);
 
 /**
- * Maps a rule to a mutant that violates it, but only after violating another rule. docs/mutants.md lists only
+ * Maps a rule to a mutant that violates it, but only after violating another rule. bench/results/mutants.md lists only
  * the first violated rule, so these rules never appear there.
  */
 const later: Partial<Record<InvariantName, string>> = {

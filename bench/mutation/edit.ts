@@ -1,4 +1,4 @@
-/** One mechanical change of a source file. docs/mutation.md defines the operators. */
+/** One mechanical change of a source file. bench/mutation/README.md defines the operators. */
 export interface Edit {
   /** Relative to the repository. */
   readonly file: string;

@@ -1,4 +1,4 @@
-/** `make bench-mutation`: counts the mechanical mutants that the stages of `verify` kill. See docs/mutation.md. */
+/** `make bench-mutation`: counts the mechanical mutants that the stages of `verify` kill. See bench/mutation/README.md. */
 import { createHash } from 'node:crypto';
 import { appendFileSync, mkdirSync, readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';

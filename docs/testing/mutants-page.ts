@@ -1,4 +1,4 @@
-/** Parses the rows of `docs/mutants.md`, and reruns their simulations. */
+/** Parses the rows of `bench/results/mutants.md`, and reruns their simulations. */
 import { readFileSync } from 'node:fs';
 import { mutantNamed } from '../../lab/support/mutants.ts';
 import { outOfReach } from '../../lab/sim/measure/out-of-reach.ts';
@@ -26,7 +26,7 @@ export const misses = [...missed.matchAll(/^\| `([\w-]+)` /gm)].map(([, mutant =
 export const findable = rows.filter(({ mutant }) => outOfReach[mutant] === undefined);
 
 /**
- * How many seeds to try, starting with the seed that docs/mutants.md lists. That seed alone is not enough,
+ * How many seeds to try, starting with the seed that bench/results/mutants.md lists. That seed alone is not enough,
  * because any new use of the random number generator changes the run that each seed produces.
  */
 export const seedsMax = 200;
@@ -34,7 +34,7 @@ export const seedsMax = 200;
 /**
  * Returns the name of the check that catches the mutant, or undefined if none of the tried seeds catches it.
  * If a mutant is no longer caught, run `make sim-mutants`, which tries more seeds and regenerates
- * docs/mutants.md.
+ * bench/results/mutants.md.
  */
 export async function checkThatCatches({ mutant, seed }: Catch): Promise<string | undefined> {
   for (let next = seed; next < seed + seedsMax; next += 1) {

@@ -56,7 +56,7 @@ function fragmentFor(scenario: string | undefined, { seed, mutant }: PlaygroundO
     return linkTo({ seed, ...(mutant !== undefined && { mutant: mutantNamed(mutant).name }) });
   }
   if (mutant !== undefined)
-    throw usage('--mutant needs --seed. docs/mutants.md lists a seed for each mutant.');
+    throw usage('--mutant needs --seed. bench/results/mutants.md lists a seed for each mutant.');
   if (scenario === undefined) return '';
   if (scenarios.some(({ name }) => name === scenario)) return linkTo({ scenario });
   throw usage(`Unknown scenario "${scenario}". The scenarios are:\n${scenarioList}`);

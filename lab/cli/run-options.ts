@@ -37,7 +37,10 @@ export function addNodeOptions(command: Command, verb: string): Command {
     )
     .option('--image <image>', `${verb} this container image as the node, or run --cmd in it`)
     .option('--reference', `${verb} the lab's reference node, even if this folder has a node`)
-    .option('--mutant <name>', `${verb} the reference node with this deliberate bug (docs/mutants.md)`)
+    .option(
+      '--mutant <name>',
+      `${verb} the reference node with this deliberate bug (bench/results/mutants.md)`,
+    )
     .option('--variant <names>', `${verb} the reference node with these legal behaviours (docs/variants.md)`)
     .option(
       '--env <name=value>',

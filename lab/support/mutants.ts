@@ -28,10 +28,10 @@ export function mutantNamed(name: string): NamedMutant {
   if (found !== undefined) return found;
   if (removedMutants.has(name))
     throw usage(
-      `Mutant "${name}" was removed. It has no replacement, because the reference core no longer has the rule that it violated. docs/mutants.md lists all mutants.`,
+      `Mutant "${name}" was removed. It has no replacement, because the reference core no longer has the rule that it violated. bench/results/mutants.md lists all mutants.`,
     );
   const suggestions = similarNames(name, mutants);
   throw usage(
-    `Unknown mutant "${name}". Similar names: ${suggestions.join(', ')}. docs/mutants.md lists all mutants.`,
+    `Unknown mutant "${name}". Similar names: ${suggestions.join(', ')}. bench/results/mutants.md lists all mutants.`,
   );
 }

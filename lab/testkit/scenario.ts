@@ -10,7 +10,7 @@ export interface Scenario {
   readonly nodes: number;
   /** The optional features of the node contract that the scenario needs. */
   readonly features?: readonly Feature[];
-  /** A mutant (docs/mutants.md) that fails the scenario every time. */
+  /** A mutant (bench/results/mutants.md) that fails the scenario every time. */
   readonly catches?: string;
   /**
    * Sends operations and injects faults. It needs no assertions, because the lab checks the history afterwards.

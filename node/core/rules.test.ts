@@ -1,7 +1,7 @@
 /**
  * Shows why each rule is needed: in each scenario the correct node behaves correctly, and a mutant that
  * violates the rule does not. Mutants that need more than a short scenario are caught by the simulator
- * (`docs/mutants.md`).
+ * (`bench/results/mutants.md`).
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

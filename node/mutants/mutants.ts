@@ -1,4 +1,4 @@
-/** All mutants. `docs/mutants.md` lists each of them with the checked property that detects its bug. */
+/** All mutants. `bench/results/mutants.md` lists each of them with the checked property that detects its bug. */
 import { clients } from './clients.ts';
 import { durability } from './durability.ts';
 import { elections } from './elections.ts';

@@ -89,7 +89,7 @@ export class SetupError extends LabError {
       `Set-up error: ${what}. There is no verdict on the store.`,
       ...describeCalls(calls),
       ...(printed ? [describeOutput(printed.node, printed.output)] : []),
-      `${fix} See docs/adapter-check.md.`,
+      `${fix} See docs/stores.md#the-adapter-check.`,
     ];
     super('usage', paragraphs.join('\n\n'));
     this.problem = problem;
