@@ -130,12 +130,12 @@ describe('a correct solution', () => {
 type BugName = keyof typeof bugs;
 
 /** For each bug, the conformance test case that fails and the rule that it reports. */
-const foundBySuite: Partial<Record<BugName, readonly [testCase: string, rule: string]>> = {
+const foundBySuite: Partial<Record<BugName, readonly [testCase: string, rule: string, exitCode?: number]>> = {
   'vote-not-saved': ['vote-survives-restart', 'votes-remembered'],
   'acknowledges-own-log': ['acknowledges-what-came', 'acknowledges-the-leaders'],
   'late-append-cuts': ['late-append-deletes-nothing', 'truncates-conflicts-only'],
   'snapshot-deletes-what-follows': ['entries-behind-snapshot-stay', 'truncates-conflicts-only'],
-  'catches-up-with-next-write': ['lagging-follower-brought-back', 'snapshot-sent'],
+  'catches-up-with-next-write': ['lagging-follower-brought-back', 'snapshot-sent', 2],
   'snapshot-is-a-number': ['snapshot-brings-state', 'snapshots-are-whole'],
 };
 
@@ -163,11 +163,11 @@ test('every bug has a test', () => {
   expect(Object.keys({ ...foundBySuite, ...foundByRun }).toSorted()).toEqual(Object.keys(bugs).toSorted());
 });
 
-describe.each(sample(Object.entries(foundBySuite), 1))('%s', (name, [testCase, rule]) => {
+describe.each(sample(Object.entries(foundBySuite), 1))('%s', (name, [testCase, rule, code = 1]) => {
   testWithGo('is reported by the conformance tests', async () => {
     const folder = await writeSolution(join(directory, name), { bug: name as BugName });
     expect(await runSuite(folder, '--only', testCase)).toMatchObject({
-      code: 1,
+      code,
       results: [{ outcome: 'broken', rule }],
     });
   });
