@@ -4,6 +4,7 @@
 const layers = [
   'support',
   'formats',
+  'os',
   'cluster',
   'course',
   'prepare',

@@ -7,8 +7,8 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { parse } from 'csv-parse/sync';
 import { requireEngine } from '../lab/cluster/docker/engine.ts';
 import { describeWithEngine } from '../lab/cluster/docker/testing/test-engine.ts';
-import { hasInEnvironment, livingProcesses } from '../lab/cluster/process/proc.ts';
-import { eventually } from '../lab/cluster/testdata/eventually.ts';
+import { hasInEnvironment, livingProcesses } from '../lab/os/proc.ts';
+import { eventually } from '../lab/support/testing/eventually.ts';
 import { isNightly, sample } from '../lab/support/testing/nightly.ts';
 
 const describeContainers = await describeWithEngine();

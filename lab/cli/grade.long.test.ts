@@ -9,8 +9,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { parse } from 'csv-parse/sync';
 import { writeClass } from '../grade/testdata/write-class.ts';
-import { eventually } from '../cluster/testdata/eventually.ts';
-import { hasInEnvironment, livingProcesses } from '../cluster/process/proc.ts';
+import { eventually } from '../support/testing/eventually.ts';
+import { hasInEnvironment, livingProcesses } from '../os/proc.ts';
 
 const main = join(import.meta.dirname, 'main.ts');
 const doctorNodes = join(import.meta.dirname, '../conformance/api/testdata');

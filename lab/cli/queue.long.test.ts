@@ -11,7 +11,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { parse } from 'csv-parse/sync';
 import { writeClass } from '../grade/testdata/write-class.ts';
-import { isRoot } from '../cluster/process/sandbox-user.ts';
+import { isRoot } from '../os/sandbox-user.ts';
 import { password, RedisServer } from '../grade/queue/testdata/redis-server.ts';
 import { describeWithRedis } from '../grade/queue/testdata/with-redis.ts';
 

@@ -2,7 +2,7 @@
  * Enforces the time, output and disk limits while a student's submission is built, in a container or as a
  * process.
  */
-import type { DiskUse } from './process/disk-bytes.ts';
+import type { DiskUse } from '../os/disk-bytes.ts';
 
 export interface BuildLimits {
   readonly timeMs: number;

@@ -4,7 +4,7 @@ import { hash } from 'node:crypto';
 import { mutantNamed } from '../support/mutants.ts';
 import { variantsNamed } from '../support/variants.ts';
 import { bundle } from './bundle.ts';
-import { ownTemporaryFolder } from './process/work-folder.ts';
+import { ownTemporaryFolder } from '../os/work-folder.ts';
 
 const isSource = import.meta.url.endsWith('.ts');
 const extension = isSource ? '.cjs' : '.js';

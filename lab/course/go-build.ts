@@ -2,7 +2,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
-import { Watchdog } from '../cluster/watchdog/watchdog.ts';
+import { Watchdog } from '../os/watchdog/watchdog.ts';
 import { LabError } from '../support/lab-error.ts';
 import { shellWord } from '../support/shell-word.ts';
 import type { CourseFolder } from './course-folder.ts';

@@ -1,7 +1,7 @@
 /** Distinguishes problems of the Go installation from errors in a student's code. */
 import { access, constants } from 'node:fs/promises';
 import { isAbsolute, join } from 'node:path';
-import { ownTemporaryFolder } from '../cluster/process/work-folder.ts';
+import { ownTemporaryFolder } from '../os/work-folder.ts';
 import { LabError, messageOf } from '../support/lab-error.ts';
 import { makeFolder } from '../support/make-folder.ts';
 import { runGo } from './go-tool.ts';

@@ -1,7 +1,7 @@
 /** The control experiment for code that does not start in the simulator. */
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Watchdog } from '../cluster/watchdog/watchdog.ts';
+import { Watchdog } from '../os/watchdog/watchdog.ts';
 import { buildCourse, type BuildCourseOptions } from './build-course.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 import { memberTrials, runTrial, type TrialOptions } from './trial-start.ts';

@@ -4,7 +4,7 @@
  */
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { isRoot } from '../cluster/process/sandbox-user.ts';
+import { isRoot } from '../os/sandbox-user.ts';
 import { accessibleWorkFolder } from './submission/work-folder.ts';
 import { beginGrading } from './work/journal.ts';
 import { startLocalPool } from './work/local-pool.ts';

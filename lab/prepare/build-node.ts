@@ -10,7 +10,7 @@ import {
 } from '../cluster/choose-cluster.ts';
 import { imageFor } from '../cluster/docker/images/image-for.ts';
 import type { NodeSpec, Program } from '../cluster/node-spec.ts';
-import { Watchdog } from '../cluster/watchdog/watchdog.ts';
+import { Watchdog } from '../os/watchdog/watchdog.ts';
 import { buildCourse } from '../course/build-course.ts';
 import { describeMapping, readHints, readMapping } from '../course/mapping.ts';
 import { reportProgress, type LogLine } from '../support/report-progress.ts';

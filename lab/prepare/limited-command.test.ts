@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { buildLimits, type BuildLimits } from '../cluster/build-watch.ts';
-import { hasInEnvironment, livingProcesses } from '../cluster/process/proc.ts';
+import { hasInEnvironment, livingProcesses } from '../os/proc.ts';
 import { limitedCommand } from './limited-command.ts';
 
 let directory: string;

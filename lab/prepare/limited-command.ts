@@ -5,12 +5,12 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { BuildWatch, type BuildEnd, type BuildLimits } from '../cluster/build-watch.ts';
-import { diskUseOf } from '../cluster/process/disk-bytes.ts';
-import { boundedCommand, environmentFor, killUser, sandboxUserOf } from '../cluster/process/sandbox-user.ts';
-import { killGroup, processGroupOf } from '../cluster/process/process-group.ts';
-import { killMarked } from '../cluster/process/kill-all.ts';
+import { diskUseOf } from '../os/disk-bytes.ts';
+import { boundedCommand, environmentFor, killUser, sandboxUserOf } from '../os/sandbox-user.ts';
+import { killGroup, processGroupOf } from '../os/process-group.ts';
+import { killMarked } from '../os/kill-all.ts';
 import { whyNotRunnable } from '../cluster/process/why-not-runnable.ts';
-import { Watchdog } from '../cluster/watchdog/watchdog.ts';
+import { Watchdog } from '../os/watchdog/watchdog.ts';
 import { captureOutput } from './capture-output.ts';
 
 const kibibyte = 1_024;

@@ -3,7 +3,7 @@ import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { access, constants, readdir, stat, writeFile } from 'node:fs/promises';
 import { isAbsolute, join, relative, resolve } from 'node:path';
-import { ownTemporaryFolder } from '../cluster/process/work-folder.ts';
+import { ownTemporaryFolder } from '../os/work-folder.ts';
 import { openOutput } from '../support/make-folder.ts';
 
 const defaultStore = 'store';

@@ -3,8 +3,8 @@ import { spawn } from 'node:child_process';
 import { BuildWatch, type BuildEnd, type BuildLimits } from '../cluster/build-watch.ts';
 import type { BuiltNode } from '../cluster/choose-cluster.ts';
 import type { SubmissionImage } from '../cluster/docker/images/submission-image.ts';
-import { killGroup, processGroupOf } from '../cluster/process/process-group.ts';
-import { Watchdog } from '../cluster/watchdog/watchdog.ts';
+import { killGroup, processGroupOf } from '../os/process-group.ts';
+import { Watchdog } from '../os/watchdog/watchdog.ts';
 import { captureOutput } from './capture-output.ts';
 import { endOf, limitedCommand } from './limited-command.ts';
 

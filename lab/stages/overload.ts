@@ -1,5 +1,5 @@
 /** Applies the overload policy (`lab/support/overload.ts`) to the API checks and to a submission's build. */
-import { processorWaitMs } from '../cluster/process/proc.ts';
+import { processorWaitMs } from '../os/proc.ts';
 import { measureLoad, StallDetector, type LoadSource } from '../support/load-meter.ts';
 import { confirm, type Load } from '../support/overload.ts';
 

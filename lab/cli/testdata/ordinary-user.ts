@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { isRoot } from '../../cluster/process/sandbox-user.ts';
+import { isRoot } from '../../os/sandbox-user.ts';
 
 const root = resolve(import.meta.dirname, '../../..');
 /** The user and group id of the account `nobody`. */

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { EndpointError, type EndpointRequest } from './endpoint.ts';
 import { HttpEndpoint } from './http-endpoint.ts';
-import { eventually } from '../testdata/eventually.ts';
+import { eventually } from '../../support/testing/eventually.ts';
 
 /** The requests as the raw TCP server received them. */
 let requests: string[];

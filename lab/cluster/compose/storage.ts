@@ -2,7 +2,7 @@
 import { readdir, readFile, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join, posix, relative } from 'node:path';
 import { messageOf, usage } from '../../support/lab-error.ts';
-import { diskUseOf } from '../process/disk-bytes.ts';
+import { diskUseOf } from '../../os/disk-bytes.ts';
 import type { NamedService, ServiceModel } from './model.ts';
 import type { ComposeProject } from './read-compose.ts';
 

@@ -16,7 +16,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { messageOf } from '../../support/lab-error.ts';
 import { describeAsRoot } from '../testdata/as-root.ts';
-import { eventually } from '../testdata/eventually.ts';
+import { eventually } from '../../support/testing/eventually.ts';
 import { recordedDisk, runRecorded } from '../testdata/recorded.ts';
 import type { Operation } from './record/operation.ts';
 import { IncompleteRecord, type CallFault } from './recording.ts';

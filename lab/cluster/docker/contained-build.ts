@@ -5,8 +5,8 @@
 import { randomBytes } from 'node:crypto';
 import type { HostConfig } from 'dockerode';
 import { BuildWatch, type BuildEnd, type BuildLimits } from '../build-watch.ts';
-import { diskUseOf } from '../process/disk-bytes.ts';
-import { Watchdog } from '../watchdog/watchdog.ts';
+import { diskUseOf } from '../../os/disk-bytes.ts';
+import { Watchdog } from '../../os/watchdog/watchdog.ts';
 import { LabError, messageOf } from '../../support/lab-error.ts';
 import { siblingModule } from '../../support/sibling-module.ts';
 import { engineStatus, labelsOf, requireEngine } from './engine.ts';

@@ -11,7 +11,7 @@ import type { Cluster, ClusterOptions } from '../cluster.ts';
 import { prefersTransparentLinks } from '../network/transparent/addresses.ts';
 import { NodeLog } from '../supervisor/node-log.ts';
 import { SupervisedCluster, type SupervisedClusterOptions } from '../supervisor/supervised-cluster.ts';
-import { Watchdog } from '../watchdog/watchdog.ts';
+import { Watchdog } from '../../os/watchdog/watchdog.ts';
 import { assignedTopology } from './assigned-topology.ts';
 import { prepareProxyImage } from './images/proxy-image.ts';
 import type { EngineSystem } from './lab-machine.ts';

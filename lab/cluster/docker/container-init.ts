@@ -6,7 +6,7 @@ import type { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import type { MountSettings } from 'dockerode';
-import { buildProgram, isStatic } from '../c-program.ts';
+import { buildProgram, isStatic } from '../../os/c-program.ts';
 import { stopLimitMs, type Incarnation } from '../supervisor/node-host.ts';
 import { incarnationOf, nodeEndOf } from './container-incarnation.ts';
 import type { ContainerEnd } from './container-output.ts';

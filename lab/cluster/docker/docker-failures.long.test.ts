@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test as inTurn } from '@jest/globals';
 import { LabError } from '../../support/lab-error.ts';
 import { NodeStartError, type ClusterOptions, type NodeSource } from '../cluster.ts';
-import { eventually } from '../testdata/eventually.ts';
+import { eventually } from '../../support/testing/eventually.ts';
 import { createDockerCluster } from './docker-cluster.ts';
 import { findLabelled } from './remove-labelled.ts';
 import { describeWithEngine } from './testing/test-engine.ts';

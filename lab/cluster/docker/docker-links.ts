@@ -12,8 +12,8 @@ import type { ProxyServer } from '../network/toxiproxy-links.ts';
 import type { ClusterOptions } from '../cluster.ts';
 import { usesRpc } from '../supervisor/launch.ts';
 import { reservePorts } from '../process/ports.ts';
-import { processGroupOf } from '../process/process-group.ts';
-import type { Watchdog } from '../watchdog/watchdog.ts';
+import { processGroupOf } from '../../os/process-group.ts';
+import type { Watchdog } from '../../os/watchdog/watchdog.ts';
 import { whyUnreachable, type Route } from './lab-machine.ts';
 import { returnPortOf, returnProxyOf, type DirectProxies } from './ports.ts';
 

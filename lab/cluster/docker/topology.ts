@@ -6,7 +6,7 @@ import type { LabError } from '../../support/lab-error.ts';
 import type { ClusterOptions } from '../cluster.ts';
 import type { NodeLog } from '../supervisor/node-log.ts';
 import type { HostedNode, SupervisedClusterOptions } from '../supervisor/supervised-cluster.ts';
-import type { Watchdog } from '../watchdog/watchdog.ts';
+import type { Watchdog } from '../../os/watchdog/watchdog.ts';
 import type { LabContainer } from './lab-container.ts';
 import type { EngineSystem } from './lab-machine.ts';
 import type { LabNetworks } from './networks.ts';

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
 import type { LinkRule } from '../network/links.ts';
 import { ToxiproxyLinks } from '../network/toxiproxy-links.ts';
-import { eventually } from '../testdata/eventually.ts';
+import { eventually } from '../../support/testing/eventually.ts';
 import { optionsOf } from '../testdata/options.ts';
 import { labelsOf, requireEngine } from './engine.ts';
 import { prepareProxyImage } from './images/proxy-image.ts';

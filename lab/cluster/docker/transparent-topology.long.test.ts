@@ -8,7 +8,7 @@ import { afterEach, expect, jest, test } from '@jest/globals';
 import { isNightly } from '../../support/testing/nightly.ts';
 import type { Adapter } from '../adapters/adapter.ts';
 import type { Cluster } from '../cluster.ts';
-import { eventually } from '../testdata/eventually.ts';
+import { eventually } from '../../support/testing/eventually.ts';
 import { optionsOf } from '../testdata/options.ts';
 import { ContainerInit } from './container-init.ts';
 import { createDockerCluster } from './docker-cluster.ts';

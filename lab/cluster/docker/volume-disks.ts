@@ -3,14 +3,14 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type Docker from 'dockerode';
 import type { NodeId } from '../../formats/history/history.ts';
-import { isStatic } from '../c-program.ts';
+import { isStatic } from '../../os/c-program.ts';
 import type { ClusterOptions } from '../cluster.ts';
 import { controlFile, eventsFile } from '../disks/channel.ts';
 import { mountDisks, type NodeDisks } from '../disks/disk.ts';
 import { LoopDisk, localShell } from '../disks/loop-disk.ts';
 import { RecordedDisk } from '../disks/recorded-disk.ts';
 import { workingRecorder } from '../disks/working-recorder.ts';
-import { isRoot } from '../process/sandbox-user.ts';
+import { isRoot } from '../../os/sandbox-user.ts';
 import { openEngineShell } from './engine-shell.ts';
 import { dataDirectory, makeDirectoryScript } from './node-volume.ts';
 

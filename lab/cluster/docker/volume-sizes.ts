@@ -3,7 +3,7 @@ import { access, constants } from 'node:fs/promises';
 import type Docker from 'dockerode';
 import * as z from 'zod';
 import { retry } from '../../support/retry.ts';
-import { diskUseOf } from '../process/disk-bytes.ts';
+import { diskUseOf } from '../../os/disk-bytes.ts';
 import { dial } from './engine.ts';
 import type { Volume } from './node-volume.ts';
 

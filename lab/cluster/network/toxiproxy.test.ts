@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
 import { fileURLToPath } from 'node:url';
-import { eventually } from '../testdata/eventually.ts';
+import { eventually } from '../../support/testing/eventually.ts';
 import { ProxyProcess } from '../proxy/proxy-process.ts';
 import { describeToxiproxy, type RunningProxy } from './testing/toxiproxy.conformance.ts';
 

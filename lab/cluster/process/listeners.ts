@@ -1,7 +1,7 @@
 /** Finds the processes that listen on a TCP port, by reading Linux's /proc. */
 import { readdir, readlink } from 'node:fs/promises';
 import { readListeners } from '../network/socket-table.ts';
-import type { ProcessStat } from './proc.ts';
+import type { ProcessStat } from '../../os/proc.ts';
 
 /**
  * Returns the members of `processes` that listen on `port`. If there are none, returns:

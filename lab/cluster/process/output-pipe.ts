@@ -9,7 +9,7 @@ import { Socket } from 'node:net';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { hasLinuxFacilities } from '../../support/linux-facilities.ts';
-import type { SandboxUser } from './sandbox-user.ts';
+import type { SandboxUser } from '../../os/sandbox-user.ts';
 
 /** Returns the path of each node's pipe. Returns none on other systems than Linux, or if `mkfifo` fails. */
 export async function makeOutputPipes(

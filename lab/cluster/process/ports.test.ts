@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
-import { ephemeralPorts } from './proc.ts';
+import { ephemeralPorts } from '../../os/proc.ts';
 import { reservePorts } from './ports.ts';
 
 const random = () => 0.5;

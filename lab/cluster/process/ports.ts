@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { LabError, messageOf } from '../../support/lab-error.ts';
 import { hasLinuxFacilities } from '../../support/linux-facilities.ts';
-import { ephemeralPorts, type EphemeralPorts } from './proc.ts';
+import { ephemeralPorts, type EphemeralPorts } from '../../os/proc.ts';
 
 /**
  * Ports are locked in aligned blocks of this size. If the port ranges of two test runs overlap, they share at

@@ -8,16 +8,16 @@ import { flowOfProxy } from '../network/toxiproxy-links.ts';
 import type { ClusterOptions } from '../cluster.ts';
 import { runningNodes } from '../supervisor/launch.ts';
 import { SupervisedCluster } from '../supervisor/supervised-cluster.ts';
-import { Watchdog } from '../watchdog/watchdog.ts';
-import { killMarked } from './kill-all.ts';
-import { environmentFor, sandboxUserOf, runAs } from './sandbox-user.ts';
+import { Watchdog } from '../../os/watchdog/watchdog.ts';
+import { killMarked } from '../../os/kill-all.ts';
+import { environmentFor, sandboxUserOf, runAs } from '../../os/sandbox-user.ts';
 import { makeOutputPipes } from './output-pipe.ts';
 import { processDisks } from './process-disks.ts';
-import { processGroupOf } from './process-group.ts';
+import { processGroupOf } from '../../os/process-group.ts';
 import { processHost } from './process-host.ts';
 import { createProcessNetwork } from './process-network.ts';
 import { requireOwnHosts } from './spawn-command.ts';
-import { dataDirectoryIn, removeRunDirectory, runDirectoryOf } from './run-directory.ts';
+import { dataDirectoryIn, removeRunDirectory, runDirectoryOf } from '../../os/run-directory.ts';
 
 /**
  * Creates a cluster of child processes. Each node runs in its own Unix session, and its

@@ -8,8 +8,8 @@ import { LoopDisk, localShell } from '../disks/loop-disk.ts';
 import { RecordedDisk } from '../disks/recorded-disk.ts';
 import { workingRecorder } from '../disks/working-recorder.ts';
 import { runningNodes } from '../supervisor/launch.ts';
-import { dataDirectoryIn, imagesOf, removeOldImages } from './run-directory.ts';
-import { isRoot, type SandboxUser } from './sandbox-user.ts';
+import { dataDirectoryIn, imagesOf, removeOldImages } from '../../os/run-directory.ts';
+import { isRoot, type SandboxUser } from '../../os/sandbox-user.ts';
 
 /** Gives each node a disk that supports power cuts. */
 export async function processDisks(

@@ -3,9 +3,9 @@ import { spawn } from 'node:child_process';
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { EchoClient } from '../testdata/echo-client.ts';
-import { eventually } from '../testdata/eventually.ts';
+import { eventually } from '../../support/testing/eventually.ts';
 import { echoCommand, singleNode, type SingleNode } from '../testdata/single-node.ts';
-import { livingProcesses } from './proc.ts';
+import { livingProcesses } from '../../os/proc.ts';
 
 /** Shell commands that each start a child outside the wrapper script's process group. */
 const escapes = [

@@ -14,7 +14,7 @@ import { runningNodes } from '../supervisor/launch.ts';
 import type { LabAccess, SupervisedClusterOptions } from '../supervisor/supervised-cluster.ts';
 import { createNamespaceNetwork, type NamespaceNetwork } from './namespaces/namespace-network.ts';
 import { reservePorts } from './ports.ts';
-import type { SandboxUser } from './sandbox-user.ts';
+import type { SandboxUser } from '../../os/sandbox-user.ts';
 import { addressFromLab, addressIn, createTopology, peersOf, portsNeeded } from './topology.ts';
 import { type NodeAddresses, needsTransparentLinks } from '../adapters/addressing.ts';
 

@@ -14,8 +14,8 @@ import { echoCommand, singleNode } from '../testdata/single-node.ts';
 import { testAdapterSupport } from '../testing/adapters.conformance.ts';
 import { describeCluster } from '../testing/cluster.conformance.ts';
 import { createProcessCluster } from './process-cluster.ts';
-import { dataDirectoryIn, runDirectoryOf } from './run-directory.ts';
-import { giveToSandboxUser } from './sandbox-user.ts';
+import { dataDirectoryIn, runDirectoryOf } from '../../os/run-directory.ts';
+import { giveToSandboxUser } from '../../os/sandbox-user.ts';
 
 selectDisks('recorder');
 

@@ -4,10 +4,10 @@
  */
 import { LabError } from '../../support/lab-error.ts';
 import { whyNoLinux } from '../../support/linux-facilities.ts';
-import { isForeign, notControlled } from './kill-all.ts';
+import { isForeign, notControlled } from '../../os/kill-all.ts';
 import { listenersOn } from './listeners.ts';
-import { ProcessTree, type NodeProcesses } from './process-tree.ts';
-import { groupsListeningOn } from './ps.ts';
+import { ProcessTree, type NodeProcesses } from '../../os/process-tree.ts';
+import { groupsListeningOn } from '../../os/ps.ts';
 
 interface ReadyNode {
   readonly id: string;

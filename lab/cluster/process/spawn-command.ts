@@ -12,9 +12,9 @@ import type { Channel } from '../disks/channel.ts';
 import type { NodeEnd } from '../supervisor/node-host.ts';
 import { namespaceRemedy } from './namespaces/prerequisites.ts';
 import { openOutputPipe } from './output-pipe.ts';
-import { boundedCommand, isRoot, type SandboxUser } from './sandbox-user.ts';
-import { processGroupOf } from './process-group.ts';
-import { newTag, processesOf, tagCommand, type NodeProcesses, type TreeRoot } from './process-tree.ts';
+import { boundedCommand, isRoot, type SandboxUser } from '../../os/sandbox-user.ts';
+import { processGroupOf } from '../../os/process-group.ts';
+import { newTag, processesOf, tagCommand, type NodeProcesses, type TreeRoot } from '../../os/process-tree.ts';
 
 type Argv = readonly [string, ...string[]];
 

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { LabError } from '../../support/lab-error.ts';
-import { sandboxUserOf } from './sandbox-user.ts';
+import { sandboxUserOf } from '../../os/sandbox-user.ts';
 
 const probe = ['--eval', 'process.exit(process.features.typescript ? 0 : 1)'];
 const probeTimeoutMs = 30_000;

@@ -9,13 +9,13 @@ import { join } from 'node:path';
 import { testWith } from '../../support/testing/test-with.ts';
 import { adapterFor } from '../adapters/load-adapter.ts';
 import { EchoClient } from '../testdata/echo-client.ts';
-import { eventually } from '../testdata/eventually.ts';
+import { eventually } from '../../support/testing/eventually.ts';
 import { optionsOf } from '../testdata/options.ts';
 import { echoCommand, singleNode } from '../testdata/single-node.ts';
-import { processIds } from './proc.ts';
+import { processIds } from '../../os/proc.ts';
 import { createProcessCluster } from './process-cluster.ts';
-import { listWithPs } from './ps.ts';
-import { runDirectoryOf } from './run-directory.ts';
+import { listWithPs } from '../../os/ps.ts';
+import { runDirectoryOf } from '../../os/run-directory.ts';
 import { createTopology, portsNeeded } from './topology.ts';
 
 beforeAll(() => void (process.env.RAFT_LAB_LINUX = 'off'));

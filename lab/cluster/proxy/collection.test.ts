@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo } from 'node:net';
-import { eventually } from '../../cluster/testdata/eventually.ts';
+import { eventually } from '../../support/testing/eventually.ts';
 import { ProxyCollection } from './collection.ts';
 
 test('traffic counters survive removing and recreating a proxy', async () => {

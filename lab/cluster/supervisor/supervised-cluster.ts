@@ -25,7 +25,7 @@ import { RecordedDisk } from '../disks/recorded-disk.ts';
 import type { Recording } from '../disks/recording.ts';
 import type { NodeHost } from './node-host.ts';
 import { NodeLog } from './node-log.ts';
-import { loadPerCore, processorWaitMs } from '../process/proc.ts';
+import { loadPerCore, processorWaitMs } from '../../os/proc.ts';
 import { NodeSupervisor, type LinkGate } from './node-supervisor.ts';
 import { OrderedStart, startsInOrder, type StartingNode } from './ordered-start.ts';
 import { RecorderControl } from './recorder-control.ts';

@@ -5,7 +5,7 @@ import { EndpointError, type Endpoint, type EndpointResponse } from '../adapters
 import { messageOf } from '../../support/lab-error.ts';
 import { extendedLimitMs, stallMsMin, waitFactorMax } from '../../support/overload.ts';
 import { parseJson } from '../../support/parse-json.ts';
-import { processorWaitMs } from '../process/proc.ts';
+import { processorWaitMs } from '../../os/proc.ts';
 
 const pollIntervalMs = 50;
 const pollTimeoutMs = 1000;

@@ -1,5 +1,5 @@
 import { describe } from '@jest/globals';
-import { isRoot } from '../process/sandbox-user.ts';
+import { isRoot } from '../../os/sandbox-user.ts';
 
 /** A `describe` for tests that need root. For other users they are skipped with a message. */
 export function describeAsRoot(name: string, cases: () => void): void {

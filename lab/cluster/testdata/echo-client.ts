@@ -1,7 +1,7 @@
 import { expect } from '@jest/globals';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Cluster, AccessPath, NodeExit } from '../cluster.ts';
-import { eventually } from './eventually.ts';
+import { eventually } from '../../support/testing/eventually.ts';
 
 /**
  * A peer counts as cut off if no message from it arrives for this long. Normally twelve `hello` messages

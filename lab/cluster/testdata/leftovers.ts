@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { livingProcesses } from '../process/proc.ts';
+import { livingProcesses } from '../../os/proc.ts';
 
 /**
  * Lists everything that a process cluster has left on this machine: its directory, its node processes

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { isRoot } from '../process/sandbox-user.ts';
+import { isRoot } from '../../os/sandbox-user.ts';
 
 /** Whether the lab can mount loop devices on this machine. */
 export function hasLoopDevices(): boolean {

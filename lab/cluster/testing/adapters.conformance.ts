@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Adapter, LaunchSettings } from '../adapters/adapter.ts';
 import type { AccessPath, Cluster, CreateCluster, NodeSource } from '../cluster.ts';
-import { eventually } from '../testdata/eventually.ts';
+import { eventually } from '../../support/testing/eventually.ts';
 import { optionsOf } from '../testdata/options.ts';
 
 /** @param source runs `testdata/dialling-node.mjs` */

@@ -11,7 +11,7 @@ import type { Cluster, CreateCluster, NodeExit, NodeSource } from '../cluster.ts
 import { testDisks } from './disks.conformance.ts';
 import { testLinks } from './links.conformance.ts';
 import { EchoClient, lostRequestTimeoutMs, type Fixture } from '../testdata/echo-client.ts';
-import { eventually } from '../testdata/eventually.ts';
+import { eventually } from '../../support/testing/eventually.ts';
 
 export interface ClusterSubject {
   readonly create: CreateCluster;

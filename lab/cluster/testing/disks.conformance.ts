@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { EndpointError } from '../adapters/endpoint.ts';
 import { lostRequestTimeoutMs, type Fixture } from '../testdata/echo-client.ts';
-import { eventually } from '../testdata/eventually.ts';
+import { eventually } from '../../support/testing/eventually.ts';
 
 /** @param hasPowerCuts whether this machine supports power cuts */
 export function testDisks(fixture: () => Fixture, hasPowerCuts: boolean): void {

@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import type { CutKind, Flow, LinkRule } from '../network/links.ts';
 import { EndpointError } from '../adapters/endpoint.ts';
 import { lostRequestTimeoutMs, silenceMs, type Fixture } from '../testdata/echo-client.ts';
-import { eventually } from '../testdata/eventually.ts';
+import { eventually } from '../../support/testing/eventually.ts';
 
 const cutKinds: readonly CutKind[] = ['close', 'black-hole', 'hold'];
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { messagesFile, readMessages, type MessageLine } from '../../formats/history/messages.ts';
 import type { MessageEffect } from '../network/links.ts';
 import type { CreateCluster, NodeSource } from '../cluster.ts';
-import { eventually } from '../testdata/eventually.ts';
+import { eventually } from '../../support/testing/eventually.ts';
 import { optionsOf } from '../testdata/options.ts';
 
 const nodes = ['n1', 'n2', 'n3'];

@@ -2,7 +2,7 @@
 import { availableParallelism } from 'node:os';
 import type { BuiltNode } from '../../cluster/choose-cluster.ts';
 import { RecorderSkip } from '../../cluster/disks/recording.ts';
-import { isRoot } from '../../cluster/process/sandbox-user.ts';
+import { isRoot } from '../../os/sandbox-user.ts';
 import type { Feature } from '../../formats/history/features.ts';
 import { allCases } from '../cases/all-cases.ts';
 import type { TestCase } from '../harness/test-case.ts';

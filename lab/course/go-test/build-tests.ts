@@ -2,7 +2,7 @@
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { BuildLimits } from '../../cluster/build-watch.ts';
-import { Watchdog } from '../../cluster/watchdog/watchdog.ts';
+import { Watchdog } from '../../os/watchdog/watchdog.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { importPath, sourcesIn } from '../course-folder.ts';
 import { goWithOverlay } from '../go-build.ts';

@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { BuildEnd } from '../../cluster/build-watch.ts';
-import { signalTo } from '../../cluster/process/proc.ts';
+import { signalTo } from '../../os/proc.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { shellWord } from '../../support/shell-word.ts';
 import { testLimits, type TestLimits } from './test-limits.ts';

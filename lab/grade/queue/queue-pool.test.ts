@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { Queue } from 'bullmq';
 import { Redis } from 'ioredis';
-import { eventually } from '../../cluster/testdata/eventually.ts';
+import { eventually } from '../../support/testing/eventually.ts';
 import { labVersion } from '../../support/lab-version.ts';
 import { noDisks, submission } from '../testdata/small-class.ts';
 import { queueName, workersKey } from './queued-task.ts';

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { eventually } from '../../cluster/testdata/eventually.ts';
+import { eventually } from '../../support/testing/eventually.ts';
 import { smallRubric, submission } from '../testdata/small-class.ts';
 import { gradeWithSlurm, type SlurmOptions } from './grade-with-slurm.ts';
 import { describeWithSlurm } from './testdata/with-slurm.ts';

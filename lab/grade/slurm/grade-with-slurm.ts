@@ -8,7 +8,7 @@ import { readdir, readFile, realpath } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Skip } from '../../support/check-outcome.ts';
-import { isRoot } from '../../cluster/process/sandbox-user.ts';
+import { isRoot } from '../../os/sandbox-user.ts';
 import { openOutput } from '../../support/make-folder.ts';
 import { shellWord } from '../../support/shell-word.ts';
 import { announceSkips } from '../announce-skips.ts';

@@ -6,7 +6,7 @@ import { spawn } from 'node:child_process';
 import { mkdir, open } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { buildLimits, BuildWatch } from '../../cluster/build-watch.ts';
-import { diskUseOf } from '../../cluster/process/disk-bytes.ts';
+import { diskUseOf } from '../../os/disk-bytes.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { FolderError, type FolderEntry } from '../../support/read-folder.ts';
 import { contentDigest } from './content-digest.ts';

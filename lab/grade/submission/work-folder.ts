@@ -8,8 +8,8 @@ import { accessSync, constants } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
-import { newSandboxUser } from '../../cluster/process/sandbox-user.ts';
-import { makeWorkFolder, ownTemporaryFolder } from '../../cluster/process/work-folder.ts';
+import { newSandboxUser } from '../../os/sandbox-user.ts';
+import { makeWorkFolder, ownTemporaryFolder } from '../../os/work-folder.ts';
 import { LabError, messageOf, usage } from '../../support/lab-error.ts';
 
 const run = promisify(execFile);

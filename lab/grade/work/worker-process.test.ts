@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { hasInEnvironment } from '../../cluster/process/proc.ts';
+import { hasInEnvironment } from '../../os/proc.ts';
 import { submission } from '../testdata/small-class.ts';
 import { keyVariable } from './journal-key.ts';
 import type { WorkerRequest, Task } from './task.ts';

@@ -2,9 +2,9 @@
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { clearTimeout, setTimeout } from 'node:timers';
 import { LabError } from '../../../support/lab-error.ts';
-import { killGroup, processGroupOf } from '../../process/process-group.ts';
+import { killGroup, processGroupOf } from '../../../os/process-group.ts';
 import { LineSplitter } from '../../protocols/line-splitter.ts';
-import type { Watchdog } from '../../watchdog/watchdog.ts';
+import type { Watchdog } from '../../../os/watchdog/watchdog.ts';
 import { excerpt } from '../transcript.ts';
 import { isReadyLine, parseResponse, type ClientRequest, type ClientResponse } from './protocol.ts';
 

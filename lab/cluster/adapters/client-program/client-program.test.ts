@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
-import { livingProcesses } from '../../process/proc.ts';
+import { livingProcesses } from '../../../os/proc.ts';
 import { clientListeners } from './client-events.ts';
 import type { ClientLimits } from './client-pool.ts';
 import { clientProgram, type ClientProgramOptions } from './client-program.ts';

@@ -1,7 +1,7 @@
 /** Implements an adapter's operations with a program that reads and writes JSON lines (docs/client-program.md). */
 import { randomUUID } from 'node:crypto';
 import { LabError, messageOf } from '../../../support/lab-error.ts';
-import { Watchdog } from '../../watchdog/watchdog.ts';
+import { Watchdog } from '../../../os/watchdog/watchdog.ts';
 import type { Adapter, NodeHandle } from '../adapter.ts';
 import { EndpointError } from '../endpoint.ts';
 import { Transcript } from '../transcript.ts';

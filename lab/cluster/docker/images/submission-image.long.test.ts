@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { buildLimits, type BuildLimits } from '../../build-watch.ts';
-import { eventually } from '../../testdata/eventually.ts';
+import { eventually } from '../../../support/testing/eventually.ts';
 import { requireEngine } from '../engine.ts';
 import { describeWithEngine } from '../testing/test-engine.ts';
 import { hasImage } from './pull-image.ts';

@@ -7,7 +7,7 @@ import { join, normalize, relative } from 'node:path';
 import type Docker from 'dockerode';
 import { messageOf } from '../../../support/lab-error.ts';
 import { BuildWatch, type BuildEnd, type BuildLimits } from '../../build-watch.ts';
-import type { DiskUse } from '../../process/disk-bytes.ts';
+import type { DiskUse } from '../../../os/disk-bytes.ts';
 import { requireEngine } from '../engine.ts';
 import { buildImage } from './build-image.ts';
 import { problemOf } from './image-stream.ts';

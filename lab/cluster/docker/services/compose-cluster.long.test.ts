@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { findCompose, runCompose } from '../../compose/compose-cli.ts';
-import { eventually } from '../../testdata/eventually.ts';
+import { eventually } from '../../../support/testing/eventually.ts';
 import { requireEngine } from '../engine.ts';
 import { findLabelled } from '../remove-labelled.ts';
 import { callRoute } from '../testdata/dialling-adapter.ts';

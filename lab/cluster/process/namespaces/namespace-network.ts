@@ -6,7 +6,7 @@ import type { NodeIps } from '../../network/transparent/addresses.ts';
 import { routerRoutes, routerRules } from '../../network/transparent/router.ts';
 import type { RoutedNetwork } from '../../network/transparent/transparent-links.ts';
 import { runningNodes } from '../../supervisor/launch.ts';
-import type { SandboxUser } from '../sandbox-user.ts';
+import type { SandboxUser } from '../../../os/sandbox-user.ts';
 import { localhostMaps, localhostRules } from './localhost-rules.ts';
 import { Namespace } from './namespace.ts';
 import { namespaceRefused, requireNetworkTools, setupRefused } from './prerequisites.ts';

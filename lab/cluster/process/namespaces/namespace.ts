@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { messageOf } from '../../../support/lab-error.ts';
-import { isRoot, type SandboxUser } from '../sandbox-user.ts';
+import { isRoot, type SandboxUser } from '../../../os/sandbox-user.ts';
 
 const commandTimeoutMs = 60_000;
 

@@ -9,11 +9,11 @@ import type { Adapter } from '../../adapters/adapter.ts';
 import { launchByContract } from '../../adapters/contract.ts';
 import type { AccessPath, Cluster, ClusterOptions } from '../../cluster.ts';
 import { referenceCommand, referenceNodeDirectory } from '../../reference-node.ts';
-import { eventually } from '../../testdata/eventually.ts';
+import { eventually } from '../../../support/testing/eventually.ts';
 import { leftoversOf } from '../../testdata/leftovers.ts';
 import { optionsOf } from '../../testdata/options.ts';
 import { describeWithNamespaces } from '../../testdata/with-namespaces.ts';
-import { livingProcesses } from '../proc.ts';
+import { livingProcesses } from '../../../os/proc.ts';
 import { createProcessCluster } from '../process-cluster.ts';
 import { requireNetworkTools } from './prerequisites.ts';
 

@@ -5,7 +5,7 @@ import { readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { hasLinuxFacilities } from '../../support/linux-facilities.ts';
+import { hasLinuxFacilities } from '../support/linux-facilities.ts';
 
 const run = promisify(execFile);
 const directoryPrefix = 'raft-lab-';

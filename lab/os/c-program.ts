@@ -6,7 +6,7 @@ import { access, chmod, constants, mkdir, readdir, readFile, rename, rm } from '
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { ownTemporaryFolder } from './process/work-folder.ts';
+import { ownTemporaryFolder } from './work-folder.ts';
 
 const compilers = ['cc', 'gcc', 'clang'];
 const compileTimeoutMs = 120_000;

@@ -1,7 +1,7 @@
 /** Reads process and port information from Linux's /proc. Without the facilities of Linux, the results are empty. */
 import { readFileSync, readdirSync } from 'node:fs';
 import { constants, cpus, loadavg } from 'node:os';
-import { hasLinuxFacilities } from '../../support/linux-facilities.ts';
+import { hasLinuxFacilities } from '../support/linux-facilities.ts';
 import { saturationMeter } from './saturation.ts';
 
 export interface ProcessStat {

@@ -7,15 +7,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { processGroupOf } from '../process/process-group.ts';
-import { livingProcesses, readStat } from '../process/proc.ts';
-import { eventually } from '../testdata/eventually.ts';
-import { isRoot } from '../process/sandbox-user.ts';
-import { leftoversOf } from '../testdata/leftovers.ts';
+import { processGroupOf } from '../process-group.ts';
+import { livingProcesses, readStat } from '../proc.ts';
+import { eventually } from '../../support/testing/eventually.ts';
+import { isRoot } from '../sandbox-user.ts';
+import { leftoversOf } from '../../cluster/testdata/leftovers.ts';
 import { clear } from './clear.ts';
 import { Watchdog } from './watchdog.ts';
 
-const labScript = fileURLToPath(new URL('../testdata/lab-to-kill.ts', import.meta.url));
+const labScript = fileURLToPath(new URL('../../cluster/testdata/lab-to-kill.ts', import.meta.url));
 
 let scratch: string;
 beforeEach(async () => {

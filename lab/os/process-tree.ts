@@ -12,7 +12,7 @@
  */
 import { randomInt } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { hasLinuxFacilities } from '../../support/linux-facilities.ts';
+import { hasLinuxFacilities } from '../support/linux-facilities.ts';
 import { isForeign, killAll, notControlled, signalTimeoutMs } from './kill-all.ts';
 import { fileLockLimitOf, isStopped, readStat, signalTo, type ProcessStat } from './proc.ts';
 import { killGroup, type ProcessGroup } from './process-group.ts';

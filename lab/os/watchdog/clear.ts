@@ -2,11 +2,11 @@ import { execFile } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import { basename, resolve, sep } from 'node:path';
 import { promisify } from 'node:util';
-import { killMarked } from '../process/kill-all.ts';
-import { killUser } from '../process/sandbox-user.ts';
-import { killGroup, processGroupOf } from '../process/process-group.ts';
-import { processesOf, type TreeRoot } from '../process/process-tree.ts';
-import { removeRunDirectory } from '../process/run-directory.ts';
+import { killMarked } from '../kill-all.ts';
+import { killUser } from '../sandbox-user.ts';
+import { killGroup, processGroupOf } from '../process-group.ts';
+import { processesOf, type TreeRoot } from '../process-tree.ts';
+import { removeRunDirectory } from '../run-directory.ts';
 
 /** A resource that the watchdog cleans up when the lab is gone. */
 export type Leftover =

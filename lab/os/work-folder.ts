@@ -2,7 +2,7 @@
 import { lstat, mkdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { usage } from '../../support/lab-error.ts';
+import { usage } from '../support/lab-error.ts';
 import { isRoot } from './sandbox-user.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { hasLinuxFacilities } from '../../support/linux-facilities.ts';
+import { hasLinuxFacilities } from '../support/linux-facilities.ts';
 import { signalTimeoutMs } from './kill-all.ts';
 import { livingProcesses, readStat, signalTo } from './proc.ts';
 import { listWithPs } from './ps.ts';

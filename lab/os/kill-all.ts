@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { LabError } from '../../support/lab-error.ts';
-import { hasLinuxFacilities } from '../../support/linux-facilities.ts';
+import { LabError } from '../support/lab-error.ts';
+import { hasLinuxFacilities } from '../support/linux-facilities.ts';
 import { hasInEnvironment, programNameOf, signalTo, type ProcessStat } from './proc.ts';
 import { ProcessSearch } from './process-search.ts';
 import { listWithPs, type ListedProcess } from './ps.ts';

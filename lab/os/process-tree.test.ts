@@ -3,9 +3,9 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { eventually } from '../testdata/eventually.ts';
+import { eventually } from '../support/testing/eventually.ts';
 import { ProcessTree, type NodeProcesses } from './process-tree.ts';
-import { spawnCommand, type SpawnedCommand } from './spawn-command.ts';
+import { spawnCommand, type SpawnedCommand } from '../cluster/process/spawn-command.ts';
 
 let directory: string;
 const trees: NodeProcesses[] = [];
