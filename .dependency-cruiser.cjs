@@ -5,6 +5,7 @@ const layers = [
   'support',
   'formats',
   'os',
+  'adapters',
   'cluster',
   'course',
   'prepare',

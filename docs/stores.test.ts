@@ -4,9 +4,9 @@ import { expect, test } from '@jest/globals';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { parse } from 'yaml';
 import * as z from 'zod';
-import { readStore } from '../lab/cluster/adapters/yaml/read-store.ts';
-import { storeSchema } from '../lab/cluster/adapters/yaml/schema.ts';
-import { storeFile } from '../lab/cluster/adapters/yaml/testdata/store-files.ts';
+import { readStore } from '../lab/adapters/yaml/read-store.ts';
+import { storeSchema } from '../lab/adapters/yaml/schema.ts';
+import { storeFile } from '../lab/adapters/yaml/testdata/store-files.ts';
 import { expectGolden } from '../lab/support/testing/golden.ts';
 import { fencesIn } from './testing/markdown.ts';
 

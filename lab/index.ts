@@ -13,8 +13,8 @@ export type {
   Adapter as BasicAdapter,
   LaunchSettings,
   NodeHandle,
-} from './cluster/adapters/adapter.ts';
-export { adapterFor } from './cluster/adapters/public-loader.ts';
+} from './adapters/adapter.ts';
+export { adapterFor } from './adapters/public-loader.ts';
 export type { HistoryEvent } from './formats/history/history.ts';
 export { readHistory } from './formats/history/read-history.ts';
 export { LabError, type LabErrorCode } from './support/lab-error.ts';
@@ -31,7 +31,7 @@ export type {
   LaunchSettings as Seat,
   /** @deprecated Use `NodeHandle`. */
   NodeHandle as AskedNode,
-} from './cluster/adapters/adapter.ts';
+} from './adapters/adapter.ts';
 export {
   /** @deprecated Use `generatePlan`. */
   generatePlan as drawPlan,

@@ -4,7 +4,7 @@ import { cp, mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Command } from 'commander';
-import { isYamlAdapter } from '../cluster/adapters/load-adapter.ts';
+import { isYamlAdapter } from '../adapters/load-adapter.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { messageOf, usage } from '../support/lab-error.ts';
 import { labRoot } from '../support/lab-root.ts';

@@ -1,6 +1,6 @@
 /** Options that several commands share: the node under test, and how a run is stored and shown. */
 import type { Command } from 'commander';
-import { adapterNames } from '../cluster/adapters/load-adapter.ts';
+import { adapterNames } from '../adapters/load-adapter.ts';
 import type { NodeOptions } from '../cluster/node-spec.ts';
 import { addFlagAlias } from './flag-alias.ts';
 import { environmentEntry, numberOption } from './option-values.ts';

@@ -4,8 +4,8 @@
  */
 import { parse } from 'node:path';
 import { LabError, usage } from '../support/lab-error.ts';
-import type { Adapter } from './adapters/adapter.ts';
-import { adapterFor } from './adapters/load-adapter.ts';
+import type { Adapter } from '../adapters/adapter.ts';
+import { adapterFor } from '../adapters/load-adapter.ts';
 import type { CreateCluster, NodeSource } from './cluster.ts';
 import { imageFor } from './docker/images/image-for.ts';
 import type { NodeSpec, Program } from './node-spec.ts';

@@ -1,6 +1,6 @@
 /** Decides how many nodes a cluster has, since an adapter or a Compose file may fix that number. */
 import { usage } from '../support/lab-error.ts';
-import { adapterFor, isYamlAdapter } from './adapters/load-adapter.ts';
+import { adapterFor, isYamlAdapter } from '../adapters/load-adapter.ts';
 import type { NodeSpec } from './node-spec.ts';
 
 /** Most stores are documented, and some only work, with three nodes. */

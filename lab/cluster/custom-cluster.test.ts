@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { withoutDiskFaults } from '../support/check-outcome.ts';
-import type { Endpoint } from './adapters/endpoint.ts';
+import type { Endpoint } from '../adapters/endpoint.ts';
 import { withFallbacks, type CustomCluster } from './custom-cluster.ts';
 
 /**

@@ -4,7 +4,7 @@
  */
 import { withoutDiskFaults } from '../support/check-outcome.ts';
 import type { Cluster, ClusterOptions, AccessPath } from './cluster.ts';
-import type { Endpoint } from './adapters/endpoint.ts';
+import type { Endpoint } from '../adapters/endpoint.ts';
 
 type AddedMembers =
   'endpoint' | 'diskFaultsSkipped' | 'cutPower' | 'stallDisk' | 'resumeDisk' | 'failDisk' | 'log';

@@ -8,7 +8,7 @@ import type { Manifest } from '../formats/manifest.ts';
 import { flag, labCommand } from '../support/lab-command.ts';
 import { LabError, usage } from '../support/lab-error.ts';
 import { shellWord } from '../support/shell-word.ts';
-import type { Adapter } from './adapters/adapter.ts';
+import type { Adapter } from '../adapters/adapter.ts';
 import { imageFor } from './docker/images/image-for.ts';
 
 export type Argv = readonly [string, ...string[]];

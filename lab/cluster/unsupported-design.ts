@@ -1,6 +1,6 @@
 /** Recognizes a node of course code that exited because the lab's own Go code cannot support its design. */
 import type { Skip } from '../support/check-outcome.ts';
-import { Untranslatable } from './protocols/peer-protocol.ts';
+import { Untranslatable } from '../adapters/protocols/peer-protocol.ts';
 
 /** `lab/course/bridge/node/apply_order.go` prints this line. */
 const marker = /^raft-lab: unsupported design: (?<reason>.+); remedy: (?<remedy>.+)$/m;

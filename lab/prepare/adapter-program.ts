@@ -1,9 +1,9 @@
 /** Combines the program that a YAML adapter names with the user's options, which take precedence. */
 import { isAbsolute, join, resolve } from 'node:path';
-import { fixedArgv, withAbsolutePath } from '../cluster/adapters/yaml/commands.ts';
-import { isYamlAdapter } from '../cluster/adapters/load-adapter.ts';
-import { readStore } from '../cluster/adapters/yaml/read-store.ts';
-import type { Store } from '../cluster/adapters/yaml/schema.ts';
+import { fixedArgv, withAbsolutePath } from '../adapters/yaml/commands.ts';
+import { isYamlAdapter } from '../adapters/load-adapter.ts';
+import { readStore } from '../adapters/yaml/read-store.ts';
+import type { Store } from '../adapters/yaml/schema.ts';
 import {
   argvOf,
   mountedAt,

@@ -1,7 +1,7 @@
 /** Decides which node is tested: the one that the options name, or the one in a folder. */
 import { readdir, stat } from 'node:fs/promises';
 import { basename, dirname, join, resolve, sep } from 'node:path';
-import { isYamlAdapter } from '../cluster/adapters/load-adapter.ts';
+import { isYamlAdapter } from '../adapters/load-adapter.ts';
 import {
   namesProgram,
   nodeSpec,

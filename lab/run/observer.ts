@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { EndpointError } from '../cluster/adapters/endpoint.ts';
+import { EndpointError } from '../adapters/endpoint.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Feature } from '../formats/history/features.ts';
 import { cpuWaitMsMin, isExtremeLoad } from '../support/overload.ts';

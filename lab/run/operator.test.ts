@@ -4,7 +4,7 @@ import {
   type Endpoint,
   type EndpointResponse,
   type EndpointRequest,
-} from '../cluster/adapters/endpoint.ts';
+} from '../adapters/endpoint.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { OperatorEvent } from '../formats/history/history.ts';
 import { editOf } from './nemesis/edit.ts';

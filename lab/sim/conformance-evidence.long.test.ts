@@ -15,7 +15,7 @@ import { exitCodeOf } from '../conformance/runner/suite-result.ts';
 import type { TestResult } from '../conformance/runner/test-result.ts';
 import { needsDiskFaults, type TestCase } from '../conformance/harness/test-case.ts';
 import { selectCases, casesWithoutCrashPoints } from '../conformance/cases/all-cases.ts';
-import type { EndpointRequest } from '../cluster/adapters/endpoint.ts';
+import type { EndpointRequest } from '../adapters/endpoint.ts';
 import { runCasesInVirtualTime } from './conformance.ts';
 import { withoutRoot } from './testdata/without-root.ts';
 import { sample } from '../support/testing/nightly.ts';

@@ -4,7 +4,7 @@
  */
 import { expect, test } from '@jest/globals';
 import { seededRandom } from '@raft-lab/workloads';
-import type { PeerEvents } from '../cluster/peers/peer-simulator.ts';
+import type { PeerEvents } from '../adapters/peers/peer-simulator.ts';
 import { casesWithoutCrashPoints } from '../conformance/cases/all-cases.ts';
 import { runSuite } from '../conformance/runner/run-suite.ts';
 import { TestRunner } from '../conformance/runner/test-runner.ts';

@@ -1,7 +1,7 @@
 /** The stage `api`: single requests that check the node contract. */
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
-import { planOptionsForAdapter } from '../cluster/adapters/load-adapter.ts';
+import { planOptionsForAdapter } from '../adapters/load-adapter.ts';
 import type { BuiltNode } from '../cluster/choose-cluster.ts';
 import { fixedSizeOf } from '../cluster/cluster-size.ts';
 import type { Cluster } from '../cluster/cluster.ts';

@@ -1,9 +1,5 @@
 /** Generates the plans of `raft-lab test`, and runs the default one as the last stage of `verify`. */
-import {
-  isYamlAdapter,
-  planOptionsForAdapter,
-  unsupportedFaultsOf,
-} from '../cluster/adapters/load-adapter.ts';
+import { isYamlAdapter, planOptionsForAdapter, unsupportedFaultsOf } from '../adapters/load-adapter.ts';
 import type { BuiltNode } from '../cluster/choose-cluster.ts';
 import { allowsSpares, defaultSizeOf } from '../cluster/cluster-size.ts';
 import type { NodeSpec } from '../cluster/node-spec.ts';

@@ -1,9 +1,9 @@
 /** Runs conformance test cases on a node: in virtual time where that is possible, and otherwise in real time. */
-import { adapterFor, withoutPeerProtocol } from '../cluster/adapters/load-adapter.ts';
+import { adapterFor, withoutPeerProtocol } from '../adapters/load-adapter.ts';
 import type { BuiltNode } from '../cluster/choose-cluster.ts';
 import { NodeStartError } from '../cluster/cluster.ts';
 import { commandFor } from '../cluster/node-spec.ts';
-import { protocolNames } from '../cluster/protocols/known-protocols.ts';
+import { protocolNames } from '../adapters/protocols/known-protocols.ts';
 import type { TestCase } from '../conformance/harness/test-case.ts';
 import { NodeNotTestable, NoPeerProtocol } from '../conformance/runner/node-not-testable.ts';
 import { endsSuite } from '../conformance/runner/run-suite.ts';

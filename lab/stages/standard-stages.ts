@@ -1,6 +1,6 @@
 /** The stages of `verify`, and what each of them selects. */
 import { join } from 'node:path';
-import { unsupportedFaultsOf } from '../cluster/adapters/load-adapter.ts';
+import { unsupportedFaultsOf } from '../adapters/load-adapter.ts';
 import type { BuiltNode } from '../cluster/choose-cluster.ts';
 import type { NodeSpec } from '../cluster/node-spec.ts';
 import type { CheckFinding } from '../conformance/api/finding.ts';

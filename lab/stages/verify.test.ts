@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import type { Adapter } from '../cluster/adapters/adapter.ts';
+import type { Adapter } from '../adapters/adapter.ts';
 import type { BuiltNode } from '../cluster/choose-cluster.ts';
 import { outcomeOf } from './result.ts';
 import type { Stage } from './stage.ts';

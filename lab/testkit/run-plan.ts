@@ -1,4 +1,4 @@
-import { planOptionsForAdapter } from '../cluster/adapters/load-adapter.ts';
+import { planOptionsForAdapter } from '../adapters/load-adapter.ts';
 import { generatePlan, randomSeed } from '../formats/plan/generate/generate-plan.ts';
 import { readPlanFile } from '../formats/plan/read-plan-file.ts';
 import { openRun } from './open-run.ts';

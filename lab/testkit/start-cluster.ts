@@ -1,5 +1,5 @@
 import { randomSeed } from '../formats/plan/generate/generate-plan.ts';
-import { planOptionsForAdapter } from '../cluster/adapters/load-adapter.ts';
+import { planOptionsForAdapter } from '../adapters/load-adapter.ts';
 import { openRun } from './open-run.ts';
 import { manualPlan } from '../formats/plan/generate/manual-plan.ts';
 import { adapterOf, defaultNodesOf, type NodeSettings } from './settings.ts';

@@ -1,7 +1,7 @@
 /** Checks messages of hashicorp/raft whose responses do not state the responder's term. */
 import { expect, test } from '@jest/globals';
-import { hashicorpRaft } from '../../cluster/protocols/hashicorp-raft/hashicorp-raft.ts';
-import { pack, type Fields } from '../../cluster/protocols/hashicorp-raft/msgpack.ts';
+import { hashicorpRaft } from '../../adapters/protocols/hashicorp-raft/hashicorp-raft.ts';
+import { pack, type Fields } from '../../adapters/protocols/hashicorp-raft/msgpack.ts';
 import { compactResponse, type MessageLine } from '../../formats/history/messages.ts';
 import type { Call } from '../../formats/history/rpc.ts';
 import { checkCapture, type NodeEvent } from '../invariants/messages/check-capture.ts';

@@ -22,7 +22,7 @@ import { removeLabelled } from './remove-labelled.ts';
 import { startRoutedContainers, type NodeIdentity } from './routed-containers.ts';
 import type { Topology, TopologySetting } from './topology.ts';
 import { transparentTopology } from './transparent-topology.ts';
-import { needsTransparentLinks } from '../adapters/addressing.ts';
+import { needsTransparentLinks } from '../../adapters/addressing.ts';
 
 type EngineInfo = EngineCpus & EngineSystem & { readonly SecurityOptions?: string[] };
 

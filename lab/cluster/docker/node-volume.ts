@@ -1,7 +1,7 @@
 /** A node's disk: a volume with a data directory that any user in the container can write to. */
 import type Docker from 'dockerode';
 import type { MountSettings } from 'dockerode';
-import type { DataEntry } from '../adapters/data-files.ts';
+import type { DataEntry } from '../../adapters/data-files.ts';
 
 const mountPoint = '/data';
 

@@ -11,7 +11,7 @@ import type { LabContainer } from './lab-container.ts';
 import type { EngineSystem } from './lab-machine.ts';
 import type { LabNetworks } from './networks.ts';
 import type { StartedToxiproxy } from './toxiproxy-container.ts';
-import type { NodeAddresses } from '../adapters/addressing.ts';
+import type { NodeAddresses } from '../../adapters/addressing.ts';
 
 export interface TopologySetting {
   readonly engine: Docker;

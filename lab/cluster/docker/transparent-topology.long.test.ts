@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { isNightly } from '../../support/testing/nightly.ts';
-import type { Adapter } from '../adapters/adapter.ts';
+import type { Adapter } from '../../adapters/adapter.ts';
 import type { Cluster } from '../cluster.ts';
 import { eventually } from '../../support/testing/eventually.ts';
 import { optionsOf } from '../testdata/options.ts';

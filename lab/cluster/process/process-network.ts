@@ -16,7 +16,7 @@ import { createNamespaceNetwork, type NamespaceNetwork } from './namespaces/name
 import { reservePorts } from './ports.ts';
 import type { SandboxUser } from '../../os/sandbox-user.ts';
 import { addressFromLab, addressIn, createTopology, peersOf, portsNeeded } from './topology.ts';
-import { type NodeAddresses, needsTransparentLinks } from '../adapters/addressing.ts';
+import { type NodeAddresses, needsTransparentLinks } from '../../adapters/addressing.ts';
 
 export interface ProcessNetwork extends Pick<
   SupervisedClusterOptions,

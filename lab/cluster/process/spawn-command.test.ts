@@ -2,7 +2,7 @@ import { afterEach, describe, expect, test } from '@jest/globals';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { etcd } from '../adapters/etcd.ts';
+import { etcd } from '../../adapters/etcd.ts';
 import { singleNode } from '../testdata/single-node.ts';
 
 describe('a command that cannot start', () => {

@@ -7,7 +7,7 @@ import { mkdtempDisposable, readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { testWith } from '../../support/testing/test-with.ts';
-import { adapterFor } from '../adapters/load-adapter.ts';
+import { adapterFor } from '../../adapters/load-adapter.ts';
 import { EchoClient } from '../testdata/echo-client.ts';
 import { eventually } from '../../support/testing/eventually.ts';
 import { optionsOf } from '../testdata/options.ts';

@@ -5,7 +5,7 @@
  */
 import { fstatSync } from 'node:fs';
 import { createServer } from 'node:http';
-import { addressOf } from './address.ts';
+import { addressOf } from '../../support/address.ts';
 import { createApi } from './api.ts';
 import { ProxyCollection } from './collection.ts';
 import { ownSockets, socketsWithParent } from './sockets.ts';

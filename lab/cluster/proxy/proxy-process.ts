@@ -6,7 +6,7 @@ import type { NodeId } from '../../formats/history/history.ts';
 import { messagesFile } from '../../formats/history/messages.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { siblingModule } from '../../support/sibling-module.ts';
-import { captureSettingsOf, type KnownProtocol } from '../protocols/known-protocols.ts';
+import { captureSettingsOf, type KnownProtocol } from '../../adapters/protocols/known-protocols.ts';
 import { connectToxiproxy } from '../network/toxiproxy-client.ts';
 import type { DirectedProxy } from '../network/toxics-of.ts';
 import { proxyNameOf, type ProxyServer } from '../network/toxiproxy-links.ts';

@@ -1,6 +1,6 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import * as z from 'zod';
-import { addressOf } from './address.ts';
+import { addressOf } from '../../support/address.ts';
 import { Connection } from './connection.ts';
 import type { MessageCapture } from './messages/message-capture.ts';
 import type { Sockets } from './sockets.ts';

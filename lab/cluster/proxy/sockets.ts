@@ -6,7 +6,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { EventEmitter, once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import { parseAddress } from './address.ts';
+import { parseAddress } from '../../support/address.ts';
 
 const dialTimeoutMs = 10_000;
 

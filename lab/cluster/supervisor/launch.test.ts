@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Adapter, LaunchSettings } from '../adapters/adapter.ts';
+import type { Adapter, LaunchSettings } from '../../adapters/adapter.ts';
 import type { ClusterOptions } from '../cluster.ts';
 import { hostsOf, launchOf, settingsOf } from './launch.ts';
 

@@ -1,8 +1,8 @@
 import type { NodeId } from '../../formats/history/history.ts';
-import type { Launch, LaunchSettings } from '../adapters/adapter.ts';
-import { launchByContract } from '../adapters/contract.ts';
+import type { Launch, LaunchSettings } from '../../adapters/adapter.ts';
+import { launchByContract } from '../../adapters/contract.ts';
 import type { ClusterOptions } from '../cluster.ts';
-import type { NodeAddresses } from '../adapters/addressing.ts';
+import type { NodeAddresses } from '../../adapters/addressing.ts';
 
 /** The launch settings that do not come from the cluster's options. */
 type NodeSettings = NodeAddresses & Pick<LaunchSettings, 'names' | 'members' | 'joins' | 'isFirstStart'>;

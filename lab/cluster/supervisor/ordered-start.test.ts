@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Adapter, LaunchSettings, NodeHandle } from '../adapters/adapter.ts';
+import type { Adapter, LaunchSettings, NodeHandle } from '../../adapters/adapter.ts';
 import { OrderedStart } from './ordered-start.ts';
 
 /** Starts three nodes at once. Only n1 accepts writes, after it has refused some. */

@@ -3,8 +3,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeId } from '../../formats/history/history.ts';
 import { messageOf, usage } from '../../support/lab-error.ts';
 import { retry } from '../../support/retry.ts';
-import type { Adapter, LaunchSettings, NodeHandle } from '../adapters/adapter.ts';
-import type { Endpoint } from '../adapters/endpoint.ts';
+import type { Adapter, LaunchSettings, NodeHandle } from '../../adapters/adapter.ts';
+import type { Endpoint } from '../../adapters/endpoint.ts';
 
 const requestTimeoutMs = 2_000;
 const pauseMs = 100;

@@ -2,11 +2,11 @@ import type { LabError } from '../../support/lab-error.ts';
 import type { Links } from '../network/links.ts';
 import { TransparentLinks } from '../network/transparent/transparent-links.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import type { Launch, LaunchSettings } from '../adapters/adapter.ts';
-import { initialDataOf, type DataEntry } from '../adapters/data-files.ts';
-import type { Endpoint } from '../adapters/endpoint.ts';
-import { hasLeaderContact, JoinCoordinator, type ProcessControl } from '../adapters/join-coordinator.ts';
-import { AdapterEndpoint, createHandle } from '../adapters/adapter-endpoint.ts';
+import type { Launch, LaunchSettings } from '../../adapters/adapter.ts';
+import { initialDataOf, type DataEntry } from '../../adapters/data-files.ts';
+import type { Endpoint } from '../../adapters/endpoint.ts';
+import { hasLeaderContact, JoinCoordinator, type ProcessControl } from '../../adapters/join-coordinator.ts';
+import { AdapterEndpoint, createHandle } from '../../adapters/adapter-endpoint.ts';
 import type { DiskFailure } from '../../formats/plan/plan.ts';
 import type {
   Cluster,
@@ -17,7 +17,7 @@ import type {
   NodeExit,
 } from '../cluster.ts';
 import { watchDisks } from '../disks/disk-limit.ts';
-import { HttpEndpoint } from '../adapters/http-endpoint.ts';
+import { HttpEndpoint } from '../../adapters/http-endpoint.ts';
 import { MonotonicClock } from './monotonic-clock.ts';
 import { hostsOf, launchOf, namesIn, runningNodes, settingsOf } from './launch.ts';
 import type { Disk, NodeDisks } from '../disks/disk.ts';
@@ -29,8 +29,8 @@ import { loadPerCore, processorWaitMs } from '../../os/proc.ts';
 import { NodeSupervisor, type LinkGate } from './node-supervisor.ts';
 import { OrderedStart, startsInOrder, type StartingNode } from './ordered-start.ts';
 import { RecorderControl } from './recorder-control.ts';
-import { openPeers } from '../peers/open-peers.ts';
-import type { NodeAddresses } from '../adapters/addressing.ts';
+import { openPeers } from '../../adapters/peers/open-peers.ts';
+import type { NodeAddresses } from '../../adapters/addressing.ts';
 
 /** `peers` and `client-peers` lead to a node's peer port. Only the second is subject to the clients' faults. */
 export type LabAccess = AccessPath | 'peers' | 'client-peers';

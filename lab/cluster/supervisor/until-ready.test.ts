@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { EndpointError, type Endpoint } from '../adapters/endpoint.ts';
+import { EndpointError, type Endpoint } from '../../adapters/endpoint.ts';
 import { untilReady } from './until-ready.ts';
 
 test('a readiness timeout reports the last response, not the final poll that the deadline cut short', async () => {

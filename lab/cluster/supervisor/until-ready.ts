@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeId } from '../../formats/history/history.ts';
 import { NodeStartError } from '../cluster.ts';
-import { EndpointError, type Endpoint, type EndpointResponse } from '../adapters/endpoint.ts';
+import { EndpointError, type Endpoint, type EndpointResponse } from '../../adapters/endpoint.ts';
 import { messageOf } from '../../support/lab-error.ts';
 import { extendedLimitMs, stallMsMin, waitFactorMax } from '../../support/overload.ts';
 import { parseJson } from '../../support/parse-json.ts';

@@ -2,8 +2,8 @@
 // daemon that leaves its process group, unless the third argument is `no-daemon`. With `transparent`, the
 // cluster has such links.
 import { fileURLToPath } from 'node:url';
-import type { Adapter } from '../adapters/adapter.ts';
-import { launchByContract } from '../adapters/contract.ts';
+import type { Adapter } from '../../adapters/adapter.ts';
+import { launchByContract } from '../../adapters/contract.ts';
 import { createProcessCluster } from '../process/process-cluster.ts';
 import { optionsOf } from './options.ts';
 

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Adapter, LaunchSettings } from '../adapters/adapter.ts';
+import type { Adapter, LaunchSettings } from '../../adapters/adapter.ts';
 import type { AccessPath, Cluster, CreateCluster, NodeSource } from '../cluster.ts';
 import { eventually } from '../../support/testing/eventually.ts';
 import { optionsOf } from '../testdata/options.ts';

@@ -6,7 +6,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { EndpointError } from '../adapters/endpoint.ts';
+import { EndpointError } from '../../adapters/endpoint.ts';
 import type { Cluster, CreateCluster, NodeExit, NodeSource } from '../cluster.ts';
 import { testDisks } from './disks.conformance.ts';
 import { testLinks } from './links.conformance.ts';

@@ -1,6 +1,6 @@
 /** The disk tests of `cluster.conformance.ts`. */
 import { expect, test } from '@jest/globals';
-import { EndpointError } from '../adapters/endpoint.ts';
+import { EndpointError } from '../../adapters/endpoint.ts';
 import { lostRequestTimeoutMs, type Fixture } from '../testdata/echo-client.ts';
 import { eventually } from '../../support/testing/eventually.ts';
 

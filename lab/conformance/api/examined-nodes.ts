@@ -3,7 +3,7 @@
  * timeout.
  */
 import { NodeStartError, type Cluster, type AccessPath } from '../../cluster/cluster.ts';
-import type { EndpointRequest } from '../../cluster/adapters/endpoint.ts';
+import type { EndpointRequest } from '../../adapters/endpoint.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { write, type ApiRequest } from './requests.ts';
 import { exchange, jsonObjectOf, responseOf, type Exchange } from './exchange.ts';

@@ -6,7 +6,7 @@ import {
   type EndpointResponse,
   type EndpointErrorCode,
   type EndpointRequest,
-} from '../../cluster/adapters/endpoint.ts';
+} from '../../adapters/endpoint.ts';
 import { features, type Feature } from '../../formats/history/features.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { parseJson } from '../../support/parse-json.ts';

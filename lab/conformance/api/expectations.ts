@@ -8,7 +8,7 @@ import {
   excerpt,
 } from './exchange.ts';
 import { Mismatch } from './mismatch.ts';
-import { isProblemType, statusOfProblem, type ProblemType } from '../../cluster/adapters/problem-types.ts';
+import { isProblemType, statusOfProblem, type ProblemType } from '../../adapters/problem-types.ts';
 
 /** @param earlier exchanges that led to this one, for the report */
 export type Expectation = (exchange: Exchange, earlier?: readonly Exchange[]) => void;

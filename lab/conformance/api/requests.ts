@@ -1,5 +1,5 @@
 /** Builders for the register requests of the contract. The caller percent-encodes the keys. */
-import type { EndpointRequest } from '../../cluster/adapters/endpoint.ts';
+import type { EndpointRequest } from '../../adapters/endpoint.ts';
 
 /** An HTTP request of a check. If `json` is set, it is sent as the body with the JSON content type. */
 export interface ApiRequest {

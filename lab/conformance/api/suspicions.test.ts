@@ -1,6 +1,6 @@
 /** A refusal, a timeout or an election must not fail a check of the stage `api` unless it persists. */
 import { expect, test } from '@jest/globals';
-import { EndpointError, viaAdapter, type EndpointRequest } from '../../cluster/adapters/endpoint.ts';
+import { EndpointError, viaAdapter, type EndpointRequest } from '../../adapters/endpoint.ts';
 import { catalogue } from './catalogue.ts';
 import { examine } from './examine.ts';
 import { problem, refusing, rewriteResponses, status } from './testdata/faults.ts';

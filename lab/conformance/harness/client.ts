@@ -5,7 +5,7 @@ import type { RegisterRequest } from '@raft-lab/workloads';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Outcome } from '../../run/client/outcome.ts';
 import { registerClient, type RegisterClient } from '../../run/client/register-client.ts';
-import type { EndpointResponse } from '../../cluster/adapters/endpoint.ts';
+import type { EndpointResponse } from '../../adapters/endpoint.ts';
 import { ignoreNoResponse } from './outcome.ts';
 import type { HarnessContext } from './peers.ts';
 import { realNode } from './settings.ts';

@@ -1,7 +1,7 @@
 /** The exceptions that end a test case early. */
-import { EndpointError } from '../../cluster/adapters/endpoint.ts';
+import { EndpointError } from '../../adapters/endpoint.ts';
 import { NodeStartError } from '../../cluster/cluster.ts';
-import { isUnmapped, Undecodable } from '../../cluster/protocols/peer-protocol.ts';
+import { isUnmapped, Undecodable } from '../../adapters/protocols/peer-protocol.ts';
 import { UnsupportedDesign } from '../../cluster/unsupported-design.ts';
 import { raftRuleNames, type RaftRuleName } from '../../check/invariants/catalogue.ts';
 import { ViolationError, type ViolatedCheck, type Violation } from '../../check/invariants/violation.ts';

@@ -3,8 +3,8 @@
  * RPCs as correct followers.
  */
 import type { Cluster } from '../../cluster/cluster.ts';
-import type { PeerSimulator } from '../../cluster/peers/peer-simulator.ts';
-import { isUnmapped, Undecodable } from '../../cluster/protocols/peer-protocol.ts';
+import type { PeerSimulator } from '../../adapters/peers/peer-simulator.ts';
+import { isUnmapped, Undecodable } from '../../adapters/protocols/peer-protocol.ts';
 import type { RpcResponse, Call } from '../../formats/history/rpc.ts';
 import { usage } from '../../support/lab-error.ts';
 import type { NodeId } from '../../formats/history/history.ts';

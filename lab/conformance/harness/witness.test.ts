@@ -1,7 +1,7 @@
 /** A test case cannot fail a node without a witness. */
 import { expect, test } from '@jest/globals';
 import { sourcesOf } from '../../check/invariants/testdata/deciders.ts';
-import { Untranslatable } from '../../cluster/protocols/peer-protocol.ts';
+import { Untranslatable } from '../../adapters/protocols/peer-protocol.ts';
 import { runCasesInVirtualTime } from '../../sim/conformance.ts';
 import { exitCodeOf } from '../runner/suite-result.ts';
 import { carriesEntries } from './calls.ts';

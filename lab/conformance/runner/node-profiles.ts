@@ -5,7 +5,7 @@
  */
 import { ViolationError } from '../../check/invariants/violation.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { isUnmapped } from '../../cluster/protocols/peer-protocol.ts';
+import { isUnmapped } from '../../adapters/protocols/peer-protocol.ts';
 import { UnsupportedDesign } from '../../cluster/unsupported-design.ts';
 import type { Feature } from '../../formats/history/features.ts';
 import { statusSchema } from '../../formats/history/history.ts';

@@ -1,7 +1,7 @@
 /** Runs a test case once, in a fresh harness, and converts the test case's exceptions into a result. */
 import { ViolationError } from '../../check/invariants/violation.ts';
 import { RecorderLimit } from '../../cluster/disks/recording.ts';
-import { isUnmapped, Untranslatable } from '../../cluster/protocols/peer-protocol.ts';
+import { isUnmapped, Untranslatable } from '../../adapters/protocols/peer-protocol.ts';
 import { exitLocation } from '../../results/report/node-output.ts';
 import { loadCouldExplain, type Attempt } from '../../support/overload.ts';
 import { compareWithLog, mayContradictLog } from '../harness/compare-with-log.ts';

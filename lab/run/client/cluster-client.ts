@@ -4,7 +4,7 @@ import {
   type Endpoint,
   type EndpointResponse,
   type EndpointRequest,
-} from '../../cluster/adapters/endpoint.ts';
+} from '../../adapters/endpoint.ts';
 import {
   membershipResponseSchema,
   type Membership,

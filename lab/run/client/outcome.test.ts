@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { RegisterRequest } from '@raft-lab/workloads';
-import { EndpointError } from '../../cluster/adapters/endpoint.ts';
+import { EndpointError } from '../../adapters/endpoint.ts';
 import { outcomeOfResponse, outcomeOfError } from './outcome.ts';
 
 const read: RegisterRequest = { f: 'read', key: 'x' };

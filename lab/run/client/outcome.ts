@@ -4,9 +4,9 @@
  */
 import { registerOperations, type RegisterResult, type RegisterRequest } from '@raft-lab/workloads';
 import * as z from 'zod';
-import type { EndpointResponse, EndpointError } from '../../cluster/adapters/endpoint.ts';
+import type { EndpointResponse, EndpointError } from '../../adapters/endpoint.ts';
 import { parseJson } from '../../support/parse-json.ts';
-import { isProblemType, statusOfProblem } from '../../cluster/adapters/problem-types.ts';
+import { isProblemType, statusOfProblem } from '../../adapters/problem-types.ts';
 
 export type { RegisterResult };
 

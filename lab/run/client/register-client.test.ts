@@ -5,7 +5,7 @@ import {
   type Endpoint,
   type EndpointResponse,
   type EndpointRequest,
-} from '../../cluster/adapters/endpoint.ts';
+} from '../../adapters/endpoint.ts';
 import { registerClient, type RetryPolicy } from './register-client.ts';
 
 type Scripted = EndpointResponse | EndpointError;

@@ -1,6 +1,6 @@
 /** Performs one register operation, including its retries. */
 import { registerOperations, type RegisterRequest } from '@raft-lab/workloads';
-import { EndpointError, type Endpoint, type EndpointRequest } from '../../cluster/adapters/endpoint.ts';
+import { EndpointError, type Endpoint, type EndpointRequest } from '../../adapters/endpoint.ts';
 import type { Attempt, NodeId } from '../../formats/history/history.ts';
 import { outcomeOfResponse, outcomeOfError, type Outcome } from './outcome.ts';
 

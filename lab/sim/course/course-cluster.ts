@@ -1,8 +1,8 @@
 /** A cluster of a student's Raft on a virtual clock, network and disks. It is fully determined by its seed. */
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
-import type { Endpoint } from '../../cluster/adapters/endpoint.ts';
+import type { Endpoint } from '../../adapters/endpoint.ts';
 import { NodeStartError, type AccessPath, type Cluster, type NodeExit } from '../../cluster/cluster.ts';
-import type { PeerEvents, PeerSimulator } from '../../cluster/peers/peer-simulator.ts';
+import type { PeerEvents, PeerSimulator } from '../../adapters/peers/peer-simulator.ts';
 import type { TestTarget } from '../../conformance/runner/test-runner.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { stacksMark } from '../../formats/history/stacks.ts';

@@ -1,7 +1,7 @@
 /** A node that runs a student's Raft in virtual time. It can be killed, paused and restarted. */
 import { crc32 } from 'node:zlib';
 import { forkSeed } from '@raft-lab/workloads';
-import type { EndpointRequest } from '../../cluster/adapters/endpoint.ts';
+import type { EndpointRequest } from '../../adapters/endpoint.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { ScheduledEvent } from '../world/event-queue.ts';
 import type { HttpReply } from '../world/sim-node.ts';

@@ -1,7 +1,7 @@
 /** Fake peers for a single node of course code. The node's calls end as they do over the bridge's TCP links. */
-import type { PeerEvents, PeerSimulator } from '../../cluster/peers/peer-simulator.ts';
-import { rpcLines } from '../../cluster/protocols/rpc-lines.ts';
-import type { ConnectionCodec } from '../../cluster/protocols/peer-protocol.ts';
+import type { PeerEvents, PeerSimulator } from '../../adapters/peers/peer-simulator.ts';
+import { rpcLines } from '../../adapters/protocols/rpc-lines.ts';
+import type { ConnectionCodec } from '../../adapters/protocols/peer-protocol.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Call, RpcResponse } from '../../formats/history/rpc.ts';
 import { messageOf } from '../../support/lab-error.ts';

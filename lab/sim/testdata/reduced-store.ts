@@ -5,7 +5,7 @@ import {
   type Endpoint,
   type EndpointRequest,
   type EndpointResponse,
-} from '../../cluster/adapters/endpoint.ts';
+} from '../../adapters/endpoint.ts';
 import type { AccessPath } from '../../cluster/cluster.ts';
 import type { NodeId, Status } from '../../formats/history/history.ts';
 import { SimCluster } from '../world/sim-cluster.ts';

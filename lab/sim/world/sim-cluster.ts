@@ -5,8 +5,8 @@
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 import { raftRules, type Rules } from '@raft-lab/node/core/rules.ts';
 import type { Cluster, ClusterOptions, AccessPath, NodeExit } from '../../cluster/cluster.ts';
-import type { Endpoint } from '../../cluster/adapters/endpoint.ts';
-import type { PeerEvents, PeerSimulator } from '../../cluster/peers/peer-simulator.ts';
+import type { Endpoint } from '../../adapters/endpoint.ts';
+import type { PeerEvents, PeerSimulator } from '../../adapters/peers/peer-simulator.ts';
 import { LabError } from '../../support/lab-error.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { MessageLine } from '../../formats/history/messages.ts';

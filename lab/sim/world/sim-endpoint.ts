@@ -10,7 +10,7 @@ import {
   type EndpointResponse,
   type EndpointErrorCode,
   type EndpointRequest,
-} from '../../cluster/adapters/endpoint.ts';
+} from '../../adapters/endpoint.ts';
 import { randomFraction } from './conditions.ts';
 import type { Packet } from './sim-flow.ts';
 import type { SimLinks } from './sim-links.ts';

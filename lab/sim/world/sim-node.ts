@@ -10,7 +10,7 @@ import { compose } from '@raft-lab/node/mutants/mutant.ts';
 import { referenceComposition, type Composition } from '@raft-lab/node/runtime/composition.ts';
 import { Node } from '@raft-lab/node/runtime/node.ts';
 import { traced } from '@raft-lab/node/runtime/trace.ts';
-import type { EndpointRequest } from '../../cluster/adapters/endpoint.ts';
+import type { EndpointRequest } from '../../adapters/endpoint.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { randomFraction } from './conditions.ts';
 import type { ScheduledEvent } from './event-queue.ts';

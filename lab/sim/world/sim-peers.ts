@@ -4,7 +4,7 @@
  */
 import { RpcCodec } from '@raft-lab/node/transport/rpc/codec.ts';
 import type { Message } from '@raft-lab/node/core/messages.ts';
-import type { PeerEvents, PeerSimulator } from '../../cluster/peers/peer-simulator.ts';
+import type { PeerEvents, PeerSimulator } from '../../adapters/peers/peer-simulator.ts';
 import { readRpcLine, type RpcResponse, type Call } from '../../formats/history/rpc.ts';
 import { messageOf } from '../../support/lab-error.ts';
 import type { NodeId } from '../../formats/history/history.ts';

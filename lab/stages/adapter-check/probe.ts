@@ -1,6 +1,6 @@
 /** Sends the requests of the adapter check, and keeps what a set-up error shows of them. */
-import { EndpointError, type EndpointRequest } from '../../cluster/adapters/endpoint.ts';
-import { excerpt, Transcript } from '../../cluster/adapters/transcript.ts';
+import { EndpointError, type EndpointRequest } from '../../adapters/endpoint.ts';
+import { excerpt, Transcript } from '../../adapters/transcript.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { extendedLimitMs } from '../../support/overload.ts';

@@ -1,5 +1,5 @@
 /** The text of a set-up error. */
-import type { RawExchange } from '../../cluster/adapters/transcript.ts';
+import type { RawExchange } from '../../adapters/transcript.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { exceptionRows } from '../../results/report/node-output.ts';
 import { LabError } from '../../support/lab-error.ts';

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
-import { AdapterEndpoint } from '../../cluster/adapters/adapter-endpoint.ts';
-import type { Adapter, NodeHandle } from '../../cluster/adapters/adapter.ts';
-import { clientListeners } from '../../cluster/adapters/client-program/client-events.ts';
-import { Transcript } from '../../cluster/adapters/transcript.ts';
+import { AdapterEndpoint } from '../../adapters/adapter-endpoint.ts';
+import type { Adapter, NodeHandle } from '../../adapters/adapter.ts';
+import { clientListeners } from '../../adapters/client-program/client-events.ts';
+import { Transcript } from '../../adapters/transcript.ts';
 import type { BuiltNode } from '../../cluster/choose-cluster.ts';
 import { NodeStartError, type Cluster, type ClusterOptions, type NodeExit } from '../../cluster/cluster.ts';
 import { LabError } from '../../support/lab-error.ts';

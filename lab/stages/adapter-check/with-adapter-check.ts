@@ -1,8 +1,8 @@
 /** Keeps the faults of an adapter, and of its client program, apart from those of the store. */
-import type { Adapter } from '../../cluster/adapters/adapter.ts';
-import { clientListeners, type ClientListener } from '../../cluster/adapters/client-program/client-events.ts';
-import { adapterFor } from '../../cluster/adapters/load-adapter.ts';
-import { Transcript } from '../../cluster/adapters/transcript.ts';
+import type { Adapter } from '../../adapters/adapter.ts';
+import { clientListeners, type ClientListener } from '../../adapters/client-program/client-events.ts';
+import { adapterFor } from '../../adapters/load-adapter.ts';
+import { Transcript } from '../../adapters/transcript.ts';
 import type { BuiltNode } from '../../cluster/choose-cluster.ts';
 import { NodeStartError, type Cluster, type ClusterOptions } from '../../cluster/cluster.ts';
 import { startsInOrder } from '../../cluster/supervisor/ordered-start.ts';

@@ -1,5 +1,5 @@
 /** Drives `dialling-node.mjs`. */
-import type { Adapter } from '../../adapters/adapter.ts';
+import type { Adapter } from '../../../adapters/adapter.ts';
 import type { Cluster } from '../../cluster.ts';
 
 export const diallingAdapter: Adapter = {

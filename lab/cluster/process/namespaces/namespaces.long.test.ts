@@ -5,8 +5,8 @@ import { mkdirSync, mkdtempSync, readlinkSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runConformanceTests } from '../../../testkit/index.ts';
-import type { Adapter } from '../../adapters/adapter.ts';
-import { launchByContract } from '../../adapters/contract.ts';
+import type { Adapter } from '../../../adapters/adapter.ts';
+import { launchByContract } from '../../../adapters/contract.ts';
 import type { AccessPath, Cluster, ClusterOptions } from '../../cluster.ts';
 import { referenceCommand, referenceNodeDirectory } from '../../reference-node.ts';
 import { eventually } from '../../../support/testing/eventually.ts';

@@ -7,7 +7,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readMessages } from '../../../formats/history/messages.ts';
-import { writeMessage, type Message } from '../../protocols/etcd/raftpb.ts';
+import { writeMessage, type Message } from '../../../adapters/protocols/etcd/raftpb.ts';
 import { EtcdInterceptor } from './etcd-interceptor.ts';
 import { MessageCapture } from './message-capture.ts';
 

@@ -1,6 +1,6 @@
-import { MemberConnection } from '../../protocols/etcd/member-connection.ts';
-import { callInferredFrom, readCall, types } from '../../protocols/etcd/messages.ts';
-import { writeMessage, type Message } from '../../protocols/etcd/raftpb.ts';
+import { MemberConnection } from '../../../adapters/protocols/etcd/member-connection.ts';
+import { callInferredFrom, readCall, types } from '../../../adapters/protocols/etcd/messages.ts';
+import { writeMessage, type Message } from '../../../adapters/protocols/etcd/raftpb.ts';
 import { faultOn } from './message-fault.ts';
 import { Interceptor } from './interceptor.ts';
 

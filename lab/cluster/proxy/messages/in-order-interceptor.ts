@@ -1,5 +1,5 @@
 import type { Call } from '../../../formats/history/rpc.ts';
-import type { PeerProtocol, ConnectionCodec } from '../../protocols/peer-protocol.ts';
+import type { PeerProtocol, ConnectionCodec } from '../../../adapters/protocols/peer-protocol.ts';
 import { faultOn } from './message-fault.ts';
 import { Interceptor, type InterceptorOptions } from './interceptor.ts';
 

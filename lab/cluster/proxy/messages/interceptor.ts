@@ -1,7 +1,7 @@
 import { connect } from 'node:net';
 import type { Flow } from '../../network/links.ts';
-import { LineSplitter } from '../../protocols/line-splitter.ts';
-import { parseAddress } from '../address.ts';
+import { LineSplitter } from '../../../adapters/protocols/line-splitter.ts';
+import { parseAddress } from '../../../support/address.ts';
 import type { Outlet } from '../toxic-stage.ts';
 import type { MessageFault } from './message-fault.ts';
 import type { CapturedConnection } from './message-capture.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { readMessages } from '../../../formats/history/messages.ts';
 import type { MessageEffect } from '../../network/links.ts';
 import { LineInterceptor } from './line-interceptor.ts';
-import { lineBytesMax } from '../../protocols/line-splitter.ts';
+import { lineBytesMax } from '../../../adapters/protocols/line-splitter.ts';
 import { MessageCapture } from './message-capture.ts';
 
 const links = { 'n1~n2': { from: 'n1', to: 'n2' } };

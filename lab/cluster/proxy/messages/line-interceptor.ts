@@ -1,5 +1,5 @@
 import { readRpcLine, type Call } from '../../../formats/history/rpc.ts';
-import { brace, lineBytesMax, LineSplitter, newline } from '../../protocols/line-splitter.ts';
+import { brace, lineBytesMax, LineSplitter, newline } from '../../../adapters/protocols/line-splitter.ts';
 import { faultOn } from './message-fault.ts';
 import { Interceptor } from './interceptor.ts';
 

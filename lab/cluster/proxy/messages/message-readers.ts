@@ -1,7 +1,7 @@
 import type { NodeId } from '../../../formats/history/history.ts';
-import { CallMatcher } from '../../protocols/etcd/call-matcher.ts';
-import { MemberConnection } from '../../protocols/etcd/member-connection.ts';
-import type { PeerProtocol } from '../../protocols/peer-protocol.ts';
+import { CallMatcher } from '../../../adapters/protocols/etcd/call-matcher.ts';
+import { MemberConnection } from '../../../adapters/protocols/etcd/member-connection.ts';
+import type { PeerProtocol } from '../../../adapters/protocols/peer-protocol.ts';
 import { CallRecorder, type NodeLink } from './call-recorder.ts';
 import type { MessageRecord } from './message-record.ts';
 import type { Chunk } from './spool.ts';

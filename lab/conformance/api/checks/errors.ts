@@ -4,7 +4,7 @@ import { sequence, type Probe, type Check } from '../check.ts';
 import { responseOf, describeOutcome, type Exchange } from '../exchange.ts';
 import { holds, refused, written } from '../expectations.ts';
 import { Mismatch } from '../mismatch.ts';
-import type { ProblemType } from '../../../cluster/adapters/problem-types.ts';
+import type { ProblemType } from '../../../adapters/problem-types.ts';
 
 const json = { 'content-type': 'application/json' };
 

@@ -2,7 +2,7 @@
  * Checks the RPCs of `docs/rpc.md`. The lab replaces a node's peers with fake peers, one of which acts as
  * leader and sends the node a heartbeat.
  */
-import { isUnmapped } from '../../../cluster/protocols/peer-protocol.ts';
+import { isUnmapped } from '../../../adapters/protocols/peer-protocol.ts';
 import type { Check } from '../check.ts';
 import { jsonObjectOf } from '../exchange.ts';
 import { Mismatch, SkipError } from '../mismatch.ts';

@@ -1,12 +1,8 @@
 /** Nodes with one contract violation each, and the exact set of checks that each must fail. */
 import { NodeStartError } from '../../../cluster/cluster.ts';
 import { parseJson } from '../../../support/parse-json.ts';
-import {
-  EndpointError,
-  type EndpointResponse,
-  type EndpointRequest,
-} from '../../../cluster/adapters/endpoint.ts';
-import { statusOfProblem, type ProblemType } from '../../../cluster/adapters/problem-types.ts';
+import { EndpointError, type EndpointResponse, type EndpointRequest } from '../../../adapters/endpoint.ts';
+import { statusOfProblem, type ProblemType } from '../../../adapters/problem-types.ts';
 import { lostWriteHints } from '../checks/restarts.ts';
 import type { FaultyCluster, Fault, Reply } from './faulty-cluster.ts';
 

@@ -3,7 +3,7 @@
  * requests and responses so that they violate the node contract.
  */
 import { NodeStartError, type AccessPath, type NodeExit } from '../../../cluster/cluster.ts';
-import type { PeerEvents, PeerSimulator } from '../../../cluster/peers/peer-simulator.ts';
+import type { PeerEvents, PeerSimulator } from '../../../adapters/peers/peer-simulator.ts';
 import { incarnationMark } from '../../../formats/history/trace.ts';
 import type { NodeId } from '../../../formats/history/history.ts';
 import type { RpcResponse } from '../../../formats/history/rpc.ts';
@@ -16,7 +16,7 @@ import {
   type Endpoint,
   type EndpointResponse,
   type EndpointRequest,
-} from '../../../cluster/adapters/endpoint.ts';
+} from '../../../adapters/endpoint.ts';
 import { examinedCluster } from '../examine.ts';
 
 /** Forwards the request to the reference node, with the given fields overridden. */

@@ -1,0 +1,249 @@
+/**
+ * Implements the HTTP API of `docs/contract.md` for a node that has a different API. Each request is
+ * translated into calls to the node's adapter.
+ */
+import { clearTimeout, setTimeout } from 'node:timers';
+import type { Feature } from '../formats/history/features.ts';
+import type { Membership, PartialStatus, NodeId } from '../formats/history/history.ts';
+import { messageOf } from '../support/lab-error.ts';
+import { parseJson } from '../support/parse-json.ts';
+import { isReadable } from './protocols/known-protocols.ts';
+import type { Adapter, NodeHandle, AdapterStatus } from './adapter.ts';
+import {
+  EndpointError,
+  viaAdapter,
+  type Endpoint,
+  type EndpointResponse,
+  type EndpointRequest,
+} from './endpoint.ts';
+import type { JoinCoordinator } from './join-coordinator.ts';
+import { DurableTerm } from './durable-term.ts';
+import { statusOfProblem } from './problem-types.ts';
+import { Refusal } from './refusal.ts';
+import { requireListener } from './require-listener.ts';
+
+export interface AdaptedNode {
+  readonly id: NodeId;
+  readonly token: string;
+  /** The endpoints for the node's client port and peer port. */
+  readonly client: Endpoint & { readonly origin: string };
+  readonly peer: Endpoint;
+  /** Undefined if the adapter does not support membership changes. */
+  readonly joins: JoinCoordinator | undefined;
+  /** Whether this is the only real node, with all its peers simulated by the lab. */
+  readonly hasFakePeers?: boolean;
+  /** Shared by all endpoints of a cluster. Undefined if the adapter's `prepareCluster` is not to be called. */
+  readonly preparation?: { isDone: boolean } | undefined;
+}
+
+export class AdapterEndpoint implements Endpoint {
+  readonly #adapter: Adapter;
+  readonly #node: AdaptedNode;
+  readonly #durableTerm = new DurableTerm();
+  #term = 0;
+  #timesJoined = 0;
+  /**
+   * A lower bound on the reported term. A node that rejoins with an empty disk needs a moment to learn the
+   * current term. Until then its old term is reported, so that the term does not appear to decrease.
+   */
+  #termAtLeast = 0;
+
+  constructor(adapter: Adapter, node: AdaptedNode) {
+    this.#adapter = adapter;
+    this.#node = node;
+  }
+
+  get origin(): string {
+    return this.#node.client.origin;
+  }
+
+  async send(request: EndpointRequest): Promise<EndpointResponse> {
+    const late = Promise.withResolvers<never>();
+    const timer = setTimeout(
+      () => late.reject(new EndpointError('timeout', `${this.#node.id}: the request timed out`)),
+      request.timeoutMs,
+    );
+    try {
+      const response = this.#handle(request, createHandle(this.#node, request.timeoutMs));
+      return jsonResponse(200, await Promise.race([response, late.promise]));
+    } catch (error) {
+      if (error instanceof EndpointError) throw error;
+      // Only a `Refusal` guarantees that the request had no effect. Any other error leaves the outcome
+      // unknown.
+      if (!(error instanceof Refusal)) return problem(500, 'about:blank', messageOf(error));
+      // The contract's 501 gives no guarantee about a register operation, but an adapter's refusal does.
+      const isLacking = error.type === 'unsupported' && request.path.startsWith('/registers/');
+      const type = isLacking ? 'method-not-allowed' : error.type;
+      return problem(statusOfProblem[type], type, error.message, error.leader);
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
+  async #handle({ method, path, body = '{}' }: EndpointRequest, node: NodeHandle): Promise<object> {
+    const adapter = this.#adapter;
+    const { joins } = this.#node;
+    const [, resource, key = '', action] = path.split('/');
+    const fields = (): Record<string, string> => JSON.parse(body) as Record<string, string>;
+    if (resource === 'registers') await this.#prepareCluster(node);
+    switch (`${method} ${resource}${action === undefined ? '' : `/${action}`}`) {
+      case 'GET status':
+        return this.#status(node);
+      case 'GET registers':
+        return { value: await adapter.read(node, decodeURIComponent(key)) };
+      case 'PUT registers':
+        await adapter.write(node, decodeURIComponent(key), fields().value ?? '');
+        return {};
+      case 'POST registers/cas': {
+        if (adapter.compareAndSet === undefined) break;
+        const { from = null, to = '' } = fields();
+        const done = await adapter.compareAndSet(node, decodeURIComponent(key), from, to);
+        return typeof done === 'boolean' ? { swapped: done } : { swapped: false, value: done.found };
+      }
+      case 'POST leader':
+        if (adapter.transfer === undefined) break;
+        await adapter.transfer(node, fields().to ?? '');
+        return {};
+      case 'POST snapshot':
+        if (adapter.snapshot === undefined) break;
+        await adapter.snapshot(node);
+        return {};
+      case 'GET membership':
+        if (joins !== undefined) return joins.configuration(node);
+        break;
+      case 'PUT membership':
+        if (joins !== undefined) return joins.change(node, JSON.parse(body) as Membership);
+        break;
+    }
+    throw new Refusal('unsupported', `the adapter does not support ${method} ${path}`);
+  }
+
+  /** Refuses the operation if the cluster is not prepared, because the operation has not been sent then. */
+  async #prepareCluster(node: NodeHandle): Promise<void> {
+    const { preparation } = this.#node;
+    if (preparation === undefined || preparation.isDone) return;
+    try {
+      await this.#adapter.prepareCluster?.(node);
+    } catch (error) {
+      if (error instanceof Refusal) throw error;
+      throw new Refusal('no-leader', `the adapter's prepareCluster failed: ${messageOf(error)}`);
+    }
+    preparation.isDone = true;
+  }
+
+  async #status(node: NodeHandle): Promise<PartialStatus> {
+    const { id, joins, hasFakePeers } = this.#node;
+    const can = (feature: Feature, call: 'transfer' | 'snapshot' | 'wire'): Feature[] =>
+      this.#adapter[call] === undefined ? [] : [feature];
+    const features = [
+      ...(joins === undefined ? [] : (['membership'] as const)),
+      ...can('transfer', 'transfer'),
+      ...(hasFakePeers === true || isReadable(this.#adapter.wire) ? can('rpc', 'wire') : []),
+    ];
+    // A node whose removal was lost can be elected. If it were shown as idle, the cluster would seem to have no leader.
+    const isOutside = joins?.isOutside(id) === true && !(joins.mayRemain(id) && (await this.#leads(node)));
+    // Read the join count before requesting the status. Otherwise a status from before the node's disk was
+    // wiped could be attributed to the rejoined node.
+    const timesJoined = joins?.timesJoined(id) ?? 0;
+    const idle: AdapterStatus = { role: 'idle', leader: null };
+    const pendingStatus = isOutside ? Promise.resolve(idle) : this.#ownStatus(node);
+    // With fake peers, omit the member list: the node may be unable to produce it while those peers are
+    // silent. Test cases that need the list request it separately.
+    const membership = hasFakePeers === true ? undefined : joins?.membership(node, pendingStatus);
+    const [own, configuration] = await Promise.all([pendingStatus, membership]);
+    if (timesJoined > this.#timesJoined) this.#termAtLeast = this.#term;
+    this.#timesJoined = timesJoined;
+    const { term, ...fields } = own;
+    const terms = this.#terms(own, isOutside);
+    const named = own.role === 'leader' ? id : (own.leader ?? '');
+    // If this status reports another term than the node did, the leader would be attributed to the wrong term.
+    const leader = named !== '' && (terms.term ?? term) === term ? named : null;
+    // In a cluster of real nodes, list the snapshot feature only if the status has a snapshot index. Without
+    // that index, the lab cannot check that a snapshot was taken.
+    if (hasFakePeers === true || own.snapshotIndex !== undefined)
+      features.push(...can('snapshot', 'snapshot'));
+    // A system need not read its indexes at one instant, so its commit index may be newer than its log's end.
+    const log = own.lastLogIndex !== undefined && {
+      lastLogIndex: Math.max(own.lastLogIndex, own.commitIndex ?? 0),
+    };
+    const absence = this.#adapter.status === undefined && ({ hasStatus: false } as const);
+    return { id, features, ...fields, ...log, leader, ...terms, ...configuration, ...absence };
+  }
+
+  async #leads(node: NodeHandle): Promise<boolean> {
+    return (await this.#ownStatus(node).catch(() => undefined))?.role === 'leader';
+  }
+
+  async #ownStatus(node: NodeHandle): Promise<AdapterStatus> {
+    if (this.#adapter.status !== undefined) return this.#adapter.status(node);
+    await requireListener(this.origin);
+    return { leader: null };
+  }
+
+  /** Term 0 counts as no term: it has no leader, and a node may report it until it has loaded its state. */
+  #terms(own: AdapterStatus, isOutside: boolean): Pick<PartialStatus, 'term' | 'persistedTerm'> {
+    const { term = 0 } = own;
+    if (term === 0 && !isOutside && this.#termAtLeast === 0) return {};
+    if (term !== 0) this.#term = Math.max(term, this.#termAtLeast);
+    if (term >= this.#termAtLeast) this.#termAtLeast = 0;
+    const persistedTerm = own.persistedTerm ?? this.#durableTerm.after(own);
+    return { term: this.#term, ...(persistedTerm < this.#term && { persistedTerm }) };
+  }
+}
+
+/**
+ * Returns the `NodeHandle` for one request from the lab. The adapter may use the handle for several HTTP
+ * calls.
+ */
+export function createHandle(
+  { id, token, client, peer }: Pick<AdaptedNode, 'id' | 'token' | 'client' | 'peer'>,
+  timeoutMs: number,
+): NodeHandle {
+  const untilMs = performance.now() + timeoutMs;
+  let hasSent = false;
+  return {
+    id,
+    token,
+    get address() {
+      return new URL(client.origin).host;
+    },
+    get leftMs() {
+      return Math.max(1, Math.ceil(untilMs - performance.now()));
+    },
+    refuse(type, why, leader) {
+      throw new Refusal(type, why, leader);
+    },
+    async http(method, path, body, { headers = {}, port = 'client', withinMs = Infinity } = {}) {
+      const isJson = body !== undefined && typeof body !== 'string';
+      try {
+        const response = await { client, peer }[port].send({
+          method,
+          path,
+          timeoutMs: Math.min(withinMs, this.leftMs),
+          headers: { ...(isJson && { 'content-type': 'application/json' }), ...headers },
+          ...(body !== undefined && { body: isJson ? JSON.stringify(body) : body }),
+        });
+        hasSent = true;
+        return { ...response, json: parseJson(response.body) };
+      } catch (error) {
+        // Do not report `not-sent` if an earlier HTTP call for this request was sent, because that call may
+        // have taken effect.
+        if (error instanceof EndpointError && error.code === 'not-sent' && hasSent)
+          throw new EndpointError('closed', error.message);
+        throw error;
+      }
+    },
+  };
+}
+
+function jsonResponse(status: number, body: object): EndpointResponse {
+  return {
+    status,
+    headers: { 'content-type': 'application/json', via: viaAdapter },
+    body: JSON.stringify(body),
+  };
+}
+
+function problem(status: number, type: string, title: string, leader?: NodeId): EndpointResponse {
+  return jsonResponse(status, { type, title, status, ...(leader !== undefined && { leader }) });
+}

@@ -1,0 +1,209 @@
+/**
+ * The interface between the lab and a system under test: how to start a node and how to send it requests. The
+ * lab always uses the HTTP API of the node contract, `docs/contract.md`. For a system with a different API,
+ * an adapter translates the requests. Nodes that implement the contract need no adapter, and are launched by
+ * `contract.ts`.
+ */
+import type { Membership, Status, NodeId } from '../formats/history/history.ts';
+import type { Times } from '../formats/plan/generate/generate-plan.ts';
+import type { KnownProtocol } from './protocols/known-protocols.ts';
+import type { EndpointRequest } from './endpoint.ts';
+import type { ProblemType } from './problem-types.ts';
+
+/** The addresses, data directory and Raft settings with which a node is started. */
+export interface LaunchSettings {
+  readonly id: NodeId;
+  /** The addresses on which the node listens for peers and for clients, such as `127.0.0.1:7001`. */
+  readonly listenPeer: string;
+  readonly listenClient: string;
+  /** The data directory. It is empty at first, and is the only storage that survives a restart. */
+  readonly data: string;
+  /** Where the command's folder is mounted, if the command runs in a container. */
+  readonly mountedAt?: string | undefined;
+  /**
+   * The address at which this node reaches each peer. On assigned links these addresses differ from node to
+   * node, because each directed link has its own proxy.
+   */
+  readonly peers: ReadonlyMap<NodeId, string>;
+  /** Each node's advertised address, such as `n2:7001`. It is valid on every node, including its owner. */
+  readonly names: ReadonlyMap<NodeId, string>;
+  /** Each node's IP address. Only transparent links have them. */
+  readonly ips?: ReadonlyMap<NodeId, string>;
+  /** The address at which the nodes reach each node's client port. Only transparent links have them. */
+  readonly clientAddresses?: ReadonlyMap<NodeId, string>;
+  /** Whether the node has not been ready since its disk was last empty. */
+  readonly isFirstStart?: boolean;
+  /** The addresses for each of the adapter's `extraPorts`, by name. */
+  readonly extraPorts?: Readonly<Record<string, ExtraPort>>;
+  /** Whether this is the only real node, as in a test case. Its fake peers serve only Raft RPCs. */
+  readonly hasFakePeers?: boolean;
+  /** The node's initial configuration, including the node itself. Empty if the node waits to be added. */
+  readonly members: readonly NodeId[];
+  /** Whether the node is joining a running cluster. If so, it has already been added as a member. */
+  readonly joins: boolean;
+  /** A random secret that identifies this cluster. */
+  readonly token: string;
+  readonly heartbeatMs: number;
+  readonly electionMs: readonly [min: number, max: number];
+  /** Compact the log after about this many entries. */
+  readonly snapshotEntries: number;
+}
+
+/** A further TCP port between the nodes. Network faults affect it like the peer port. */
+export interface ExtraPort {
+  /** The address on which the node listens. */
+  readonly listen: string;
+  /** Each node's advertised address. */
+  readonly names: ReadonlyMap<NodeId, string>;
+}
+
+/** The contents of files, by their paths relative to the data directory. */
+export type DataFiles = Readonly<Record<string, string | Uint8Array>>;
+
+/** Arguments and environment variables to add to the user's command. */
+export interface Launch {
+  readonly arguments?: readonly string[];
+  readonly environment?: Readonly<Record<string, string>>;
+  /** Whether the node's working directory is its data directory, for a system that writes to relative paths. */
+  readonly startsInData?: boolean;
+}
+
+/** A node's HTTP response. `json` is undefined if the body is not JSON. */
+export interface HttpResponse {
+  readonly status: number;
+  /** Header names are in lower case. */
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: string;
+  readonly json: unknown;
+}
+
+/** An adapter's handle on a node, valid for the duration of one request. */
+export interface NodeHandle {
+  readonly id: NodeId;
+  /** The node's client address, through the fault-injecting proxy. Use it for protocols other than HTTP. */
+  readonly address: string;
+  /** The time left until this request times out. */
+  readonly leftMs: number;
+  /** The cluster's secret. */
+  readonly token: string;
+  /**
+   * Sends one HTTP request without retries. A `body` that is not a string is sent as JSON. Rejects if no
+   * response arrives. Do not catch that error: the lab uses it to decide whether the request may have taken
+   * effect.
+   */
+  http(
+    method: EndpointRequest['method'],
+    path: string,
+    body?: unknown,
+    options?: HttpOptions,
+  ): Promise<HttpResponse>;
+  /**
+   * Fails the request, with the guarantee that it has not taken effect and never will. If the request may
+   * have taken effect, throw an ordinary error instead. Use the type `unsupported` for an operation that the
+   * system's API lacks.
+   * @param leader the node to send the request to instead, if known
+   */
+  refuse(type: ProblemType, why: string, leader?: NodeId): never;
+}
+
+export interface HttpOptions {
+  readonly headers?: Readonly<Record<string, string>>;
+  /** Which of the node's ports receives the request. Defaults to `client`. */
+  readonly port?: 'client' | 'peer';
+  /** The timeout for this HTTP call. The call never waits longer than `NodeHandle.leftMs`. */
+  readonly withinMs?: number;
+}
+
+/** Membership changes, for systems that support them. Members are identified by their node names. */
+export interface Members {
+  list(node: NodeHandle): Promise<Membership>;
+  /** Adds a learner. The lab starts the new node afterwards. */
+  add(node: NodeHandle, newNode: NodeId, address: string): Promise<void>;
+  /**
+   * Promotes a learner to voter. The lab calls this method after a leader has contacted the learner, and
+   * retries as long as the method calls `node.refuse`.
+   */
+  promote(node: NodeHandle, learner: NodeId): Promise<void>;
+  /** Removes a member. The removed node may exit. */
+  remove(node: NodeHandle, member: NodeId): Promise<void>;
+}
+
+/** The status that a node reports about itself. The checks that need a missing field are skipped. */
+export type AdapterStatus = Partial<Omit<Status, 'id' | 'features'>>;
+export type StatusWithRole = AdapterStatus & Pick<Status, 'role' | 'leader'>;
+
+export interface Mismatch {
+  readonly found: string | null;
+}
+
+export interface Adapter {
+  /** The heartbeat interval and election timeout. Defaults to those of the lab. */
+  readonly times?: Times;
+  /**
+   * Set this if the system's documentation says that it acknowledges writes before flushing them to disk. The
+   * lab then injects power cuts and disk failures only if the user selects these faults explicitly.
+   */
+  readonly acknowledgesUnflushed?: boolean;
+  /** Set this if the system keeps no data across restarts. Default runs then never restart a node. */
+  readonly inMemory?: boolean;
+  /**
+   * With `transparent` links, each node has one address in a private network, and may use any port. With
+   * `assigned` links, it must use the addresses in its settings, and a process stays in this machine's network.
+   * By default, clusters have transparent links if the machine supports them.
+   */
+  readonly links?: 'transparent' | 'assigned';
+  /** Returns the ports on which a node listens, if the lab cannot choose them. */
+  ports?(node: NodeId): { readonly client: number; readonly peer?: number | undefined };
+  /** Set this if the nodes dial each other as `localhost:PORT`. A port then leads to the node that listens on it. */
+  readonly localhost?: boolean;
+  /** The number of nodes, if the system supports only one cluster size. */
+  readonly nodes?: number;
+  /** Whether the nodes of a new cluster start one by one, each after the cluster has accepted a write. */
+  readonly startsInOrder?: boolean;
+  /**
+   * Adds a node to a new cluster, once that node has started. The lab repeats the call until it succeeds. This
+   * method implies `startsInOrder`.
+   * @param first the node that started the cluster
+   * @param settings those of `joiner`
+   */
+  join?(first: NodeHandle, settings: LaunchSettings, joiner: NodeHandle): Promise<void>;
+  /** Releases what the adapter holds for a cluster that has ended. */
+  dispose?(token: string): Promise<void> | void;
+  /** Names for further ports, whose addresses the lab adds to the settings. Nodes may also choose their own. */
+  readonly extraPorts?: readonly string[];
+  /** Returns the files to put into the data directory whenever a node starts with an empty disk. */
+  prepareNode?(settings: LaunchSettings): DataFiles | Promise<DataFiles>;
+  /**
+   * Sets up the running cluster, for example by creating a table. The lab calls this method before each
+   * operation until one call succeeds, so the method must be idempotent. It is not called for a node with
+   * fake peers, whose leaders replicate only the entries of writes.
+   */
+  prepareCluster?(node: NodeHandle): Promise<void>;
+  launch(settings: LaunchSettings): Launch;
+  /** Returns the key's value, or `null` if the key was never written. */
+  read(node: NodeHandle, key: string): Promise<string | null>;
+  write(node: NodeHandle, key: string, value: string): Promise<void>;
+  /**
+   * If the key's value is `from`, writes `to` and returns `true`. Otherwise returns `{ found }` with the
+   * current value, or `false` if the system does not report that value.
+   */
+  compareAndSet?(node: NodeHandle, key: string, from: string | null, to: string): Promise<boolean | Mismatch>;
+  /** Returns the node's role and term from its local state. This must also work while there is no leader. */
+  status?(node: NodeHandle): Promise<AdapterStatus>;
+  /** Transfers leadership to the node `to`. */
+  transfer?(node: NodeHandle, to: NodeId): Promise<void>;
+  readonly members?: Members;
+  /** Compacts the log now. */
+  snapshot?(node: NodeHandle): Promise<void>;
+  /**
+   * The protocol that the nodes use among themselves, if the lab supports it. The test cases need this
+   * field to run the conformance tests.
+   */
+  readonly wire?: KnownProtocol;
+}
+
+/** An adapter that has a compare-and-set and a status. The package exports this type as `Adapter`. */
+export interface FullAdapter extends Adapter {
+  compareAndSet(node: NodeHandle, key: string, from: string | null, to: string): Promise<boolean | Mismatch>;
+  status(node: NodeHandle): Promise<StatusWithRole>;
+}

@@ -1,0 +1,147 @@
+/** Implements an adapter's operations with a program that reads and writes JSON lines (docs/client-program.md). */
+import { randomUUID } from 'node:crypto';
+import { LabError, messageOf } from '../../support/lab-error.ts';
+import { Watchdog } from '../../os/watchdog/watchdog.ts';
+import type { Adapter, NodeHandle } from '../adapter.ts';
+import { EndpointError } from '../endpoint.ts';
+import { Transcript } from '../transcript.ts';
+import { clientListeners } from './client-events.ts';
+import { ClientPool, type ClientLimits } from './client-pool.ts';
+import type { ClientOperation, ClientRequest, ClientResponse, ResultOf } from './protocol.ts';
+
+export interface ClientProgramOptions {
+  /** The command, which runs on the lab's machine without a shell. */
+  readonly argv: readonly [string, ...string[]];
+  /** Its working directory. */
+  readonly directory: string;
+  /** What the program implements. `read` and `write` need not be listed. */
+  readonly operations?: readonly ClientOperation[] | undefined;
+}
+
+type ClientMethods = Pick<Adapter, 'read' | 'write' | 'compareAndSet' | 'status'> & {
+  dispose(token: string): Promise<void>;
+};
+
+const defaultLimits: ClientLimits = { startMs: 60_000, lateMs: 1_000, hungMs: 10_000 };
+/** The variable by which the watchdog finds descendants that have left their process group. */
+const markName = 'RAFT_LAB_CLIENT';
+
+export function clientProgram(options: ClientProgramOptions, limits = defaultLimits): ClientMethods {
+  const { operations = [] } = options;
+  // A closed entry stays, so that a request after the end of its cluster starts no process.
+  const clusters = new Map<string, ClusterClients>();
+  const clientsOf = (token: string): ClusterClients => {
+    const clients = clusters.get(token) ?? new ClusterClients(token, { ...options, ...limits });
+    clusters.set(token, clients);
+    return clients;
+  };
+  async function call<Request extends ClientRequest>(
+    node: NodeHandle,
+    request: Request,
+  ): Promise<ResultOf<Request['op']>> {
+    const pending = clientsOf(node.token).send(node, request);
+    Transcript.current?.add(
+      JSON.stringify(request),
+      pending.then(({ line }) => ({ body: line })),
+    );
+    const response = await pending;
+    if (response.ok) return response.result as ResultOf<Request['op']>;
+    if (response.isRefused) node.refuse('not-leader', response.error);
+    throw new Error(response.error);
+  }
+  return {
+    read: async (node, key) => (await call(node, { op: 'read', key })).value,
+    async write(node, key, value) {
+      await call(node, { op: 'write', key, value });
+    },
+    ...(operations.includes('cas') && {
+      compareAndSet: async (node, key, from, to) => (await call(node, { op: 'cas', key, from, to })).swapped,
+    }),
+    ...(operations.includes('status') && {
+      async status(node) {
+        const { role, leader, term } = await call(node, { op: 'status' });
+        return {
+          role,
+          leader: leader ?? (role === 'leader' ? node.id : null),
+          // No leader has the term 0, but an unset number is often serialized as 0.
+          ...(typeof term === 'number' && term > 0 && { term }),
+        };
+      },
+    }),
+    dispose: (token) => clientsOf(token).close(),
+  };
+}
+
+/** The client processes of one cluster. Each address has its own, so that a blocked node delays no other. */
+class ClusterClients {
+  readonly #token: string;
+  readonly #options: ClientProgramOptions & ClientLimits;
+  readonly #mark = randomUUID();
+  readonly #pools = new Map<string, ClientPool>();
+  #watchdog: Promise<Watchdog | undefined> | undefined;
+  #closed: Promise<void> | undefined;
+  #failure: LabError | undefined;
+  #hasWorked = false;
+
+  constructor(token: string, options: ClientProgramOptions & ClientLimits) {
+    this.#token = token;
+    this.#options = options;
+  }
+
+  async send(node: NodeHandle, request: ClientRequest): Promise<ClientResponse> {
+    if (this.#closed === undefined) this.#watchdog ??= this.#startWatchdog();
+    const watchdog = await this.#watchdog;
+    if (watchdog === undefined || this.#closed !== undefined)
+      throw new EndpointError('not-sent', this.#failure?.message ?? 'the cluster has ended');
+    const pool = this.#pools.get(node.address) ?? this.#createPool(node, watchdog);
+    this.#pools.set(node.address, pool);
+    const response = await pool.send(request, node.leftMs);
+    this.#hasWorked ||= response.ok;
+    return response;
+  }
+
+  close(): Promise<void> {
+    return (this.#closed ??= this.#endProcesses());
+  }
+
+  async #endProcesses(): Promise<void> {
+    await Promise.all([...this.#pools.values()].map((pool) => pool.close()));
+    this.#pools.clear();
+    await (await this.#watchdog)?.[Symbol.asyncDispose]();
+  }
+
+  async #startWatchdog(): Promise<Watchdog | undefined> {
+    try {
+      const watchdog = await Watchdog.start();
+      watchdog.guard({ kind: 'environment', variable: `${markName}=${this.#mark}` });
+      return watchdog;
+    } catch (error) {
+      this.#fail(new LabError('environment', messageOf(error)));
+      return undefined;
+    }
+  }
+
+  #createPool({ id, address }: NodeHandle, watchdog: Watchdog): ClientPool {
+    return new ClientPool({
+      ...this.#options,
+      node: { id, address },
+      environment: { [markName]: this.#mark },
+      watchdog,
+      onFailure: (error) => this.#fail(error),
+      onCrash: (error) => {
+        if (this.#hasWorked) clientListeners.get(this.#token)?.onStall({ node: id, message: error.message });
+        else this.#fail(error);
+      },
+      onLate: ({ op }) => {
+        const message = `The client program did not respond to a ${op} request for ${id} in time, so the store may only seem unavailable. Make it give up after "timeoutMs" (docs/client-program.md).`;
+        clientListeners.get(this.#token)?.onStall({ node: id, message });
+      },
+    });
+  }
+
+  #fail(error: LabError): void {
+    this.#failure = error;
+    clientListeners.get(this.#token)?.onFailure(error);
+    void this.close();
+  }
+}

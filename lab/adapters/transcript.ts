@@ -1,0 +1,60 @@
+/** Records what an adapter sends to a store and what it receives, so that a set-up error can show both. */
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { messageOf } from '../support/lab-error.ts';
+
+export interface RawExchange {
+  readonly request: string;
+  response: string;
+  /** Set for an HTTP response. */
+  status?: number | undefined;
+}
+
+const exchangesMax = 3;
+const current = new AsyncLocalStorage<Transcript>();
+
+export class Transcript {
+  #exchanges: RawExchange[] = [];
+  #isOpen = true;
+
+  /** The transcript of the `record` call that the caller runs in, if any. */
+  static get current(): Transcript | undefined {
+    const transcript = current.getStore();
+    return transcript !== undefined && transcript.#isOpen ? transcript : undefined;
+  }
+
+  /** The latest distinct requests. */
+  get exchanges(): readonly RawExchange[] {
+    return this.#exchanges;
+  }
+
+  async record<T>(work: () => Promise<T>): Promise<T> {
+    try {
+      return await current.run(this, work);
+    } finally {
+      this.#isOpen = false;
+    }
+  }
+
+  add(request: string, response: Promise<{ readonly status?: number; readonly body: string }>): void {
+    const earlier = this.#exchanges.find((other) => other.request === excerpt(request));
+    const exchange = earlier ?? { request: excerpt(request), response: 'none in time' };
+    const others = this.#exchanges.filter((other) => other !== exchange);
+    this.#exchanges = [...others, exchange].slice(-exchangesMax);
+    response.then(
+      ({ status, body }) => Object.assign(exchange, { status, response: excerpt(`${status ?? ''} ${body}`) }),
+      (error: unknown) => {
+        // The last of several polls is cut short, and an earlier response says more.
+        if (exchange.status === undefined) exchange.response = excerpt(`none: ${messageOf(error)}`);
+      },
+    );
+  }
+}
+
+/** Returns the start of a text as one line that is safe to print. */
+export function excerpt(text: string, charactersMax = 300): string {
+  const line = text
+    .slice(0, charactersMax)
+    .replaceAll(/\p{Cc}+/gu, ' ')
+    .trim();
+  return text.length > charactersMax ? `${line}…` : line;
+}

@@ -1,0 +1,55 @@
+/** Reads and validates a YAML adapter. */
+import { dirname, resolve } from 'node:path';
+import type * as z from 'zod';
+import { FileError, LocatedDocument, type Problem } from '../../formats/plan/located-document.ts';
+import { messageOf } from '../../support/lab-error.ts';
+import { readText } from '../../support/read-text.ts';
+import { problemsOf } from './check-store.ts';
+import { storeSchema, type Store } from './schema.ts';
+
+const mebibytesMax = 1;
+const advice = 'The fields of a YAML adapter are described in docs/stores.md.';
+const quotingAdvice =
+  "Put a text in 'single quotes' if it starts with {, has a colon before a space, or has a placeholder within { } or [ ].";
+
+/** @throws LabError `usage` with the line of each error */
+export async function readStore(file: string): Promise<Store> {
+  const document = new LocatedDocument(await readText(file, 'the adapter', mebibytesMax), 'adapter');
+  if (document.parseProblem?.line !== undefined)
+    throw new FileError(file, [document.parseProblem], `${quotingAdvice}\n${advice}`);
+  const parsed = document.parse(storeSchema, explain);
+  if ('problems' in parsed) throw new FileError(file, parsed.problems, advice);
+  const fields = parsed.data;
+  const folder = dirname(resolve(file));
+  const problems: Problem[] = [];
+  const files: Record<string, string> = {};
+  for (const [path, content] of Object.entries(fields.files ?? {})) {
+    try {
+      files[path] =
+        typeof content === 'string'
+          ? content
+          : await readText(resolve(folder, content.from), 'the template', mebibytesMax);
+    } catch (error) {
+      problems.push(document.problemAt(['files', path], messageOf(error)));
+    }
+  }
+  const list = [fields.services, fields.port, fields.peerPort].find((field) => Array.isArray(field));
+  const store = { ...fields, folder, files, nodes: fields.nodes ?? list?.length };
+  problems.push(...problemsOf(store).map(([path, message]) => document.problemAt(path, message)));
+  if (problems.length > 0) throw new FileError(file, problems, advice);
+  return store;
+}
+
+type Issue = z.core.$ZodIssue;
+
+/** Replaces the issue of a union with those of the alternative that the user meant, and locates unknown fields. */
+function explain(issue: Issue): Issue[] {
+  const { path, message } = issue;
+  if (issue.code === 'unrecognized_keys')
+    return [{ code: 'custom', path: [...path, ...issue.keys.slice(0, 1)], message }];
+  if (issue.code !== 'invalid_union') return [issue];
+  const meant = issue.errors
+    .map((issues) => issues.flatMap(explain))
+    .find((issues) => issues.some((inner) => inner.path.length > 0));
+  return meant?.map((inner) => ({ ...inner, path: [...path, ...inner.path] })) ?? [issue];
+}

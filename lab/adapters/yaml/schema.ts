@@ -1,0 +1,160 @@
+/** The fields of a YAML adapter (docs/stores.md). `make golden` generates docs/adapter.schema.json from them. */
+import * as z from 'zod';
+import { intendedName } from '../../support/similar-names.ts';
+
+const quoteIt = "expected text. If it starts with {, put it in 'single quotes'";
+const orQuoteIt = ", or put a text that starts with { in 'single quotes'";
+const text = z.string({ error: ({ input }) => (input === undefined ? 'is missing' : quoteIt) });
+const name = text.trim().min(1, 'is empty');
+const scalar = z.union([z.string(), z.number(), z.boolean()], quoteIt).transform(String);
+const milliseconds = z.int().min(10).max(600_000);
+
+/** An object whose error for an unknown field says what to write instead. */
+function fieldsOf<Shape extends z.ZodRawShape>(
+  shape: Shape,
+  advice = '',
+): z.ZodObject<Shape, z.core.$strict> {
+  const known = Object.keys(shape);
+  return z.strictObject(shape, {
+    error(issue) {
+      if (issue.code !== 'unrecognized_keys') return `expected fields, such as ${known[0]}`;
+      const intended = intendedName(issue.keys[0] ?? '', known);
+      return `unknown field. ${intended === undefined ? `Use one of ${known.join(', ')}${advice}` : `Did you mean ${intended}?`}`;
+    },
+  });
+}
+
+function oneOrMore<Item>(item: z.ZodType<Item>, error: string): z.ZodType<Item[]> {
+  return z.union([z.array(item).min(1), item.transform((only) => [only])], error);
+}
+
+const portNumber = z.int().min(1).max(65_535);
+const port = z.union(
+  [portNumber, z.string(), z.array(portNumber).min(1).max(15)],
+  "expected a port, such as 8000, '{n+8000}' in quotes, or [8001, 8002, 8003]",
+);
+const clientPort = port.describe('The client port');
+
+const condition = z.union([
+  z.int().min(100).max(599).transform(String),
+  z.boolean().transform(String),
+  z.string(),
+  z
+    .record(
+      z.string(),
+      z.union(
+        [z.string(), z.number(), z.boolean(), z.null()],
+        'expected one value. For a nested field, write its path: { error.code: 5 }',
+      ),
+    )
+    .refine(
+      (fields) => Object.keys(fields).length > 0,
+      "{} has no field to compare. For that body, write '{}'",
+    ),
+]);
+const conditions = oneOrMore(
+  condition,
+  'expected a status, a text, a /pattern/, JSON fields such as { error.code: 5 }, or a list of these',
+).meta({ id: 'conditions' });
+export type Condition = z.infer<typeof condition>;
+
+const headers = z.record(z.string().regex(/^[\w-]+$/), scalar).optional();
+const request = fieldsOf({ request: name.describe('METHOD /path, and optionally a body'), headers });
+export type RequestTemplate = z.infer<typeof request>;
+const acknowledged = fieldsOf({
+  ...request.shape,
+  ok: conditions.optional().describe('What a success looks like'),
+});
+export type AcknowledgedRequest = z.infer<typeof acknowledged>;
+
+const expectedRequest = 'expected a request, such as GET /kv/{key}';
+
+/** Accepts `GET /path` for `{ request: GET /path }`. */
+function orLine<Fields>(fields: z.ZodType<Fields>): z.ZodType<Fields> {
+  return z.union([name.transform((line) => fields.parse({ request: line })), fields], expectedRequest);
+}
+
+const requests = oneOrMore(orLine(acknowledged), expectedRequest).meta({ id: 'requests' });
+
+const nodeList = fieldsOf({ all: text, others: text, earlier: text, separator: text }, orQuoteIt)
+  .partial()
+  .refine(
+    ({ all, others, earlier }) => [all, others, earlier].filter((item) => item !== undefined).length === 1,
+    'needs exactly one of all, others and earlier',
+  );
+const variable = z.union([scalar, z.array(scalar).min(1), nodeList], 'expected a text or a list');
+export type Variable = z.infer<typeof variable>;
+
+export const storeSchema = fieldsOf({
+  command: name.describe('Starts one node, without a shell'),
+  arguments: text.describe("In place of command: arguments for the image's entrypoint, or for --cmd"),
+  image: name.describe('The container image of a node'),
+  compose: name.describe('A Compose file that starts the nodes'),
+  services: z.array(name).min(1).max(15).describe('The Compose services that are nodes, n1 first'),
+  setupServices: z.array(name).describe('The Compose services that run once, to bootstrap the cluster'),
+  port: clientPort,
+  env: z.record(z.string(), scalar).describe('Environment variables'),
+  files: z
+    .record(
+      z.string(),
+      z.union([scalar, fieldsOf({ from: name }, orQuoteIt)], 'expected a text, or { from: FILE }'),
+    )
+    .describe("Files for each node's data directory"),
+  vars: z.record(z.string(), variable).describe('Further placeholders'),
+  nodes: z.int().min(1).max(15).describe("The cluster's size, if it is fixed"),
+  localhost: z.boolean().describe('Whether the nodes listen and dial on localhost'),
+  startsInData: z.boolean().describe('Whether a node starts in its data directory, as it does by default'),
+  electionMs: z
+    .tuple([milliseconds, milliseconds], 'expected [shortest, longest], such as [150, 300]')
+    .refine(([min, max]) => min <= max, 'expected the shortest timeout first')
+    .describe('The shortest and the longest election timeout'),
+  durability: z.enum(['flushed', 'unflushed', 'none']).describe('How the store keeps acknowledged writes'),
+  bootstrap: text.describe('Arguments for the first start of n1'),
+  join: text.describe('Arguments for the first start of each other node'),
+  joinRequest: requests.describe('Requests to n1 that add a node'),
+  joinCommand: name.describe('A command that adds a node, and reaches n1 at {address}'),
+  startsInOrder: z.boolean().describe('Whether the other nodes start after n1 has accepted a write'),
+  setup: requests.describe('Requests before the first operation'),
+  headers: headers.describe('Headers for every request'),
+  read: orLine(
+    fieldsOf({
+      ...request.shape,
+      value: name.optional().describe('The JSON path or /pattern/ of the value'),
+      base64: z.boolean().optional().describe('Whether the value is in base64'),
+      missing: conditions.optional().describe('What a missing key looks like'),
+    }),
+  ).describe('Reads {key}'),
+  write: orLine(acknowledged).describe('Writes {value} to {key}'),
+  cas: fieldsOf({
+    ...acknowledged.shape,
+    create: name.optional().describe('The request that writes only if the key does not exist'),
+    mismatch: conditions.describe('What a failed comparison looks like'),
+  }).describe('Writes {value} if {key} holds {from}'),
+  status: fieldsOf({
+    ...request.shape,
+    role: name.optional().describe('The JSON path or /pattern/ of the role'),
+    isLeader: conditions.optional().describe("What a leader's status looks like"),
+    leader: name.optional().describe("The JSON path or /pattern/ of the leader's name"),
+    name: name.optional().describe("A node's name in that field, if it is neither {id} nor {ip}"),
+    term: name.optional().describe('The JSON path or /pattern/ of the current term'),
+  }).describe("Reports a node's own state"),
+  refused: conditions.describe('The responses which guarantee that a request never takes effect'),
+  client: name.describe('A client program, in place of the requests'),
+  operations: z
+    .array(z.enum(['read', 'write', 'cas', 'status']))
+    .describe('What the client program supports'),
+  wire: z.enum(['rpc', 'etcd', 'hashicorp-raft']).describe('The peer protocol'),
+  peerPort: port.describe('The port of the peer protocol'),
+})
+  .partial()
+  .extend({ port: clientPort })
+  .meta({ title: 'Raft Lab adapter' });
+
+export type StoreFields = z.infer<typeof storeSchema>;
+
+/** A valid YAML adapter, with the contents of its `files`. */
+export interface Store extends Omit<StoreFields, 'files'> {
+  /** The absolute path of the YAML file's folder. */
+  readonly folder: string;
+  readonly files: Readonly<Record<string, string>>;
+}

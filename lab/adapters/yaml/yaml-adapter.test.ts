@@ -1,0 +1,210 @@
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from '@jest/globals';
+import { parseJson } from '../../support/parse-json.ts';
+import type { LaunchSettings, NodeHandle } from '../adapter.ts';
+import { adapterFor } from '../load-adapter.ts';
+import { Refusal } from '../refusal.ts';
+import { folder, storeFile } from './testdata/store-files.ts';
+
+const members = ['n1', 'n2', 'n3'];
+const names = new Map(members.map((id) => [id, `${id}:7000`]));
+const settings: LaunchSettings = {
+  ...{ id: 'n2', data: '/a b/{n}', listenPeer: '', listenClient: '', token: 'a', isFirstStart: true },
+  ...{ members, names, peers: names, joins: false, heartbeatMs: 1, snapshotEntries: 1 },
+  ips: new Map(members.map((id, at) => [id, `10.0.0.${at + 1}`])),
+  electionMs: [10, 20],
+};
+
+/** Launches a mock node. `respond` queues its responses, such as `404 not found`; the default is `200`. */
+async function start(yaml: string, own: Partial<LaunchSettings> = {}) {
+  const adapter = await adapterFor(storeFile(yaml));
+  const launch = adapter.launch({ ...settings, ...own });
+  const sent: { path: string; body: unknown; headers: unknown }[] = [];
+  const responses: string[] = [];
+  const node: NodeHandle = {
+    ...{ id: 'n2', address: '127.0.0.1:1', leftMs: 30_000, token: own.token ?? settings.token },
+    refuse(type, why) {
+      throw new Refusal(type, why);
+    },
+    http(_method, path, request, options) {
+      sent.push({ path, body: request, headers: options?.headers });
+      const response = responses.shift() ?? '200';
+      const body = response.slice(4);
+      return Promise.resolve({
+        status: Number(response.slice(0, 3)),
+        headers: {},
+        body,
+        json: parseJson(body),
+      });
+    },
+  };
+  return { adapter, launch, node, sent, respond: (...more: string[]) => responses.push(...more) };
+}
+
+const outcomeOf = (pending: Promise<unknown> | undefined): Promise<unknown> | undefined =>
+  pending?.catch((error: unknown) => (error instanceof Refusal ? 'refused' : 'unknown'));
+
+describe('starting a node', () => {
+  test.each([
+    ['{id} {n-1} {n1.ip}:{port+1} {count}', "''", ['n2', '1', '10.0.0.1:8001', '3']],
+    ['{data} {v}', "'-d {data}'", ['/a b/{n}', '-d', '/a b/{n}']],
+    [`--a="b c" '{"n":{n}}' \\{n} \${n} {v}`, "''", ['--a=b c', '{"n":2}', '{n}', '${n}']],
+    ['{v} {n3.v} {n1.v}', '[a, b]', ['b', 'b', 'a']],
+    ['{v}', "{ all: '{n-1}={id}' }", ['0=n1,1=n2,2=n3']],
+    ['[{v}]', `{ others: '"{id}"', separator: ';' }`, ['["n1";"n3"]']],
+    ['{v} "{v}"', "{ others: '-p {id}', separator: ' ' }", ['-p', 'n1', '-p', 'n3', '-p n1 -p n3']],
+    ['{v}', "{ earlier: '{id}' }", ['n1']],
+  ])('the arguments %s with the variable %s', async (line, variable, expected) => {
+    expect((await start(`command: kv ${line}\nvars: { v: ${variable} }`)).launch.arguments).toEqual(expected);
+  });
+
+  test.each([
+    ['{join} x', { id: 'n1' }, ['-b', 'x']],
+    ['x', {}, ['x', '-j', 'n1']],
+    ['{join} x', { isFirstStart: false }, ['x']],
+  ])('only a first start bootstraps or joins: %s %j', async (line, own, expected) => {
+    const { adapter, launch } = await start(`command: kv ${line}\nbootstrap: -b\njoin: -j n1`, own);
+    expect([adapter.startsInOrder, launch.arguments]).toEqual([true, expected]);
+  });
+
+  test('paths of files lead to the folder, unlike subcommands, directories and generated files', async () => {
+    for (const name of ['n2.py', 'serve', 'a.conf']) writeFileSync(join(folder, name), 'id={n}');
+    mkdirSync(join(folder, 'data'));
+    const yaml = 'command: kv --f={id}.py serve ./data ./a.conf\nfiles: { a.conf: { from: a.conf } }';
+    const { adapter, launch } = await start(`${yaml}\nenv: { HERE: '{here}' }`);
+    expect(launch).toEqual({
+      arguments: [`--f=${folder}/n2.py`, 'serve', './data', './a.conf'],
+      environment: { HERE: folder },
+      startsInData: true,
+    });
+    expect(await adapter.prepareNode?.(settings)).toEqual({ 'a.conf': 'id=2' });
+    expect((await start(yaml, { mountedAt: '/node' })).launch.arguments?.[0]).toBe('--f=/node/n2.py');
+  });
+
+  test('a join continues at the request that failed, and then runs its command', async () => {
+    const { adapter, node, sent, respond } = await start(
+      `joinRequest: ['POST /add/{id}', 'POST /promote/{id}']\njoinCommand: sh -c 'echo $0 >joined' {id}@{address}`,
+    );
+    const joiner = { ...settings, id: 'n3' };
+    respond('200', '500');
+    await expect(adapter.join?.(node, joiner, node)).rejects.toThrow('/promote/n3');
+    await adapter.join?.(node, joiner, node);
+    expect(sent.map(({ path }) => path)).toEqual(['/add/n3', '/promote/n3', '/promote/n3']);
+    expect(readFileSync(join(folder, 'joined'), 'utf8')).toBe('n3@127.0.0.1:1\n');
+  });
+});
+
+describe('requests', () => {
+  test.each(['', 'Z2d', ' "a"&b=/{key}\n$& ', '键😀'])('%j travels as letters and digits', async (text) => {
+    const { adapter, node, sent, respond } = await start('');
+    await adapter.write(node, text, text);
+    expect(`${sent[0]?.path} ${String(sent[0]?.body)}`).toMatch(/^\/[a-z\d]+ [a-z\d]+$/i);
+    respond(`200 ${String(sent[0]?.body)}`);
+    expect(await adapter.read(node, text)).toBe(text);
+  });
+
+  test.each([
+    ['{"v":"{value|base64}"}', '{"v":"dnFhcXY="}', 'application/json'],
+    ['v={value|base64}', 'v=dnFhcXY%3D', 'application/x-www-form-urlencoded'],
+    ['SET {value}', 'SET vqaqv', 'text/plain'],
+  ])('the body %s', async (template, body, type) => {
+    const { adapter, node, sent } = await start(`write: PUT /{key} ${template}\nheaders: { X-To: '{id}' }`);
+    await adapter.write(node, 'x', 'a');
+    expect(sent).toMatchObject([{ body, headers: { 'content-type': type, 'x-to': 'n2' } }]);
+  });
+
+  test.each([false, true])('clusters share their keys only among fake peers: %s', async (hasFakePeers) => {
+    const paths = new Set<unknown>();
+    for (const token of ['a', 'b']) {
+      const { adapter, node, sent } = await start('', { token, hasFakePeers });
+      await adapter.write(node, 'x', 'a');
+      paths.add(sent[0]?.path);
+    }
+    expect(paths.size).toBe(hasFakePeers ? 1 : 2);
+  });
+
+  test('a client program gets encoded data, and its error text is no value', async () => {
+    const script = `console.log('{"ready":true}');
+      require('readline').createInterface(process.stdin).on('line', (line) => {
+        require('fs').appendFileSync('requests', line);
+        console.log(JSON.stringify({ id: JSON.parse(line).id, ok: true, value: 'no leader' }));
+      });`;
+    writeFileSync(join(folder, 'client.cjs'), script);
+    const { adapter, node } = await start('port: 1\nclient: node client.cjs');
+    try {
+      await adapter.write(node, 'x', '');
+      await expect(adapter.read(node, 'x')).rejects.toThrow('no leader');
+      expect(readFileSync(join(folder, 'requests'), 'utf8')).toContain('"value":"vqqv"');
+    } finally {
+      await adapter.dispose?.(node.token);
+    }
+  });
+});
+
+describe('responses', () => {
+  test.each([
+    ['', '200 "vqaqv"\n', 'a'],
+    ['', '404', null],
+    ['', '404 no leader', 'unknown'],
+    ['', '200', 'unknown'],
+    ['', '200 error', 'unknown'],
+    ['', '500 vqaqv', 'unknown'],
+    ['missing: 404', '404 Not Leader', 'refused'],
+    ['value: kvs.0.v, base64: true', '200 {"kvs":[{"v":"dnFhcXY="}]}', 'a'],
+    ['value: v', '200 {"error":"timeout"}', 'unknown'],
+    ['value: /v=(\\w+)/', '200 v=vqaqv;', 'a'],
+    ['missing: not found', '503 leader not found', 'unknown'],
+    ['missing: not\u00A0found', '404 not found', null],
+    ['missing: 500 not found', '500 Key not found.', null],
+    ["missing: { v: '', error: null }", '200 {"v":""}', null],
+    ["missing: { v: '', error: null }", '200 {"v":"","error":"timeout"}', 'unknown'],
+    ['missing: { v: null }', '200 timeout', 'unknown'],
+  ])('a read with {%s} takes %j for %s', async (fields, response, expected) => {
+    const { adapter, node, respond } = await start(
+      `read: { request: 'GET /{key}', ${fields} }\nrefused: not leader`,
+    );
+    respond(response);
+    expect(await outcomeOf(adapter.read(node, 'x'))).toBe(expected);
+  });
+
+  test.each([
+    ['', '200 OK\n', undefined],
+    ['', '200 {"success":false}', 'unknown'],
+    ['', '307', 'unknown'],
+    ['ok: ok', '200 broken', 'unknown'],
+    ['ok: { success: true }', '200 {"success":true}', undefined],
+    ['ok: { success: true }', '200 {"success":false}', 'unknown'],
+  ])('a write with {%s} takes %j for %s', async (fields, response, expected) => {
+    const { adapter, node, respond } = await start(`write: { request: 'PUT /{key} {value}', ${fields} }`);
+    respond(response);
+    expect(await outcomeOf(adapter.write(node, 'x', 'a'))).toBe(expected);
+  });
+
+  test.each([
+    ['a', '200 true', true],
+    ['a', '200 false', false],
+    ['a', '500 false', 'unknown'],
+    [null, '200 true', 'refused'],
+  ])('a compare-and-set from %s takes %j for %s', async (from, response, expected) => {
+    const { adapter, node, respond } = await start(
+      "cas: { request: 'PUT /{key}/{from} {value}', mismatch: false }",
+    );
+    respond(response);
+    expect(await outcomeOf(adapter.compareAndSet?.(node, 'x', from, 'b'))).toBe(expected);
+  });
+
+  test.each([
+    ['role: r, term: t', '200 {"r":"StateLeader","t":"4"}', { role: 'leader', term: 4 }],
+    ['role: .', '200 not leader', { role: 'follower' }],
+    ['role: r', '200 {"r":2}', 'unknown'],
+    ['isLeader: { r: 2 }', '200 {"r":2}', { role: 'leader' }],
+    ['leader: .', '200 "10.0.0.3:8300"', { leader: 'n3' }],
+    ["leader: l, name: '{n-1}'", '200 {"l":0}', { leader: 'n1' }],
+    ['leader: l', '503 no leader', {}],
+  ])('a status with {%s} takes %j for %j', async (fields, response, expected) => {
+    const { adapter, node, respond } = await start(`status: { request: GET /, ${fields} }`);
+    respond(response);
+    expect(await outcomeOf(adapter.status?.(node))).toEqual(expected);
+  });
+});
