@@ -6,6 +6,7 @@ const layers = [
   'formats',
   'os',
   'adapters',
+  'network',
   'cluster',
   'course',
   'prepare',
@@ -89,7 +90,7 @@ module.exports = {
       name: 'express-only-in-http-servers',
       from: {
         path: '^(lab|node)/',
-        pathNot: '^(node/http|lab/cluster/proxy|lab/results/serve)/|\\.test\\.ts$|/testdata/',
+        pathNot: '^(node/http|lab/network/proxy|lab/results/serve)/|\\.test\\.ts$|/testdata/',
       },
       to: { path: 'node_modules/express/' },
     },

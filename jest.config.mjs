@@ -102,7 +102,7 @@ export default {
         'node/node.long.test.ts',
         'lab/cluster/process/process-cluster.test.ts',
         'lab/cluster/docker/docker-cluster.test.ts',
-        'lab/cluster/network/toxiproxy.test.ts',
+        'lab/network/toxiproxy.test.ts',
         'lab/cli/jepsen.test.ts',
       ],
     },

@@ -5,7 +5,7 @@
  */
 import type { Skip } from '../support/check-outcome.ts';
 import type { LabError } from '../support/lab-error.ts';
-import type { Links } from './network/links.ts';
+import type { Links } from '../network/links.ts';
 import type { NodeId } from '../formats/history/history.ts';
 import type { DiskFailure } from '../formats/plan/plan.ts';
 import type { Adapter } from '../adapters/adapter.ts';

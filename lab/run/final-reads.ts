@@ -1,6 +1,6 @@
 import { limitFactorMax } from '../support/overload.ts';
 import { possibleVoters } from '../formats/history/configurations.ts';
-import type { LinkRule } from '../cluster/network/links.ts';
+import type { LinkRule } from '../network/links.ts';
 import type { NodeId } from '../formats/history/history.ts';
 import { largestMinority } from './nemesis/targets.ts';
 import type { Clients } from './clients.ts';

@@ -1,4 +1,4 @@
-import type { CutKind } from '../cluster/network/links.ts';
+import type { CutKind } from '../network/links.ts';
 import type { NodeId, Status } from '../formats/history/history.ts';
 import { affectsLinks, killsNodes, pausesNodes, durationMsMax, type Fault } from '../formats/plan/plan.ts';
 import type { ActiveFault } from '../run/manual-driver.ts';

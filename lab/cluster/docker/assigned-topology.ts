@@ -1,5 +1,5 @@
 /** Assigned links: each node has its own network, shared only with Toxiproxy, and dials one port there for each peer. */
-import { ToxiproxyLinks } from '../network/toxiproxy-links.ts';
+import { ToxiproxyLinks } from '../../network/toxiproxy-links.ts';
 import { runningNodes } from '../supervisor/launch.ts';
 import { proxyServersOf } from './docker-links.ts';
 import { isInVirtualMachine, labMachineOf } from './lab-machine.ts';

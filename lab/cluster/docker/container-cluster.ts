@@ -8,7 +8,7 @@ import type { NodeId } from '../../formats/history/history.ts';
 import { LabError, messageOf, usage } from '../../support/lab-error.ts';
 import { siblingModule } from '../../support/sibling-module.ts';
 import type { Cluster, ClusterOptions } from '../cluster.ts';
-import { prefersTransparentLinks } from '../network/transparent/addresses.ts';
+import { prefersTransparentLinks } from '../../network/transparent/addresses.ts';
 import { NodeLog } from '../supervisor/node-log.ts';
 import { SupervisedCluster, type SupervisedClusterOptions } from '../supervisor/supervised-cluster.ts';
 import { Watchdog } from '../../os/watchdog/watchdog.ts';

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { ProxyProcess } from '../proxy/proxy-process.ts';
-import { connectToxiproxy } from '../network/toxiproxy-client.ts';
+import { ProxyProcess } from '../../network/proxy/proxy-process.ts';
+import { connectToxiproxy } from '../../network/toxiproxy-client.ts';
 import { reservePorts } from '../process/ports.ts';
 import { optionsOf } from '../testdata/options.ts';
 import { proxyServersOf } from './docker-links.ts';

@@ -4,11 +4,11 @@
  */
 import { describeSkip, type Skip } from '../../support/check-outcome.ts';
 import { LabError } from '../../support/lab-error.ts';
-import { ProxyProcess } from '../proxy/proxy-process.ts';
-import type { Flow } from '../network/links.ts';
+import { ProxyProcess } from '../../network/proxy/proxy-process.ts';
+import type { Flow } from '../../network/links.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import type { DirectedProxy } from '../network/toxics-of.ts';
-import type { ProxyServer } from '../network/toxiproxy-links.ts';
+import type { DirectedProxy } from '../../network/toxics-of.ts';
+import type { ProxyServer } from '../../network/toxiproxy-links.ts';
 import type { ClusterOptions } from '../cluster.ts';
 import { usesRpc } from '../supervisor/launch.ts';
 import { reservePorts } from '../process/ports.ts';

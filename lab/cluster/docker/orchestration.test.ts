@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { GenericContainer, LABEL_TESTCONTAINERS_SESSION_ID, type StartedTestContainer } from 'testcontainers';
 import { createDockerCluster } from '../../index.ts';
-import { connectToxiproxy } from '../network/toxiproxy-client.ts';
+import { connectToxiproxy } from '../../network/toxiproxy-client.ts';
 import type { Cluster } from '../cluster.ts';
 import { optionsOf } from '../testdata/options.ts';
 import { requireEngine } from './engine.ts';

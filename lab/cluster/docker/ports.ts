@@ -2,11 +2,11 @@
  * The port numbers of the nodes and of Toxiproxy in a container cluster. Every network has its own IP
  * addresses, so all runs and nodes can use the same port numbers.
  */
-import type { Flow } from '../network/links.ts';
+import type { Flow } from '../../network/links.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import type { DirectedProxy } from '../network/toxics-of.ts';
+import type { DirectedProxy } from '../../network/toxics-of.ts';
 import type { ClusterOptions } from '../cluster.ts';
-import type { NodePorts } from '../network/transparent/addresses.ts';
+import type { NodePorts } from '../../network/transparent/addresses.ts';
 import { runningNodes, usesRpc } from '../supervisor/launch.ts';
 import type { LabAccess } from '../supervisor/supervised-cluster.ts';
 import type { LabNetworks } from './networks.ts';

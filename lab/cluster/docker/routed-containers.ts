@@ -8,9 +8,9 @@
 import type { StartedTestContainer } from 'testcontainers';
 import type { NodeId } from '../../formats/history/history.ts';
 import { LabError, messageOf } from '../../support/lab-error.ts';
-import { listenersIn } from '../network/socket-table.ts';
-import { routerRoutes, routerRules } from '../network/transparent/router.ts';
-import type { RoutedNetwork } from '../network/transparent/transparent-links.ts';
+import { listenersIn } from '../../network/socket-table.ts';
+import { routerRoutes, routerRules } from '../../network/transparent/router.ts';
+import type { RoutedNetwork } from '../../network/transparent/transparent-links.ts';
 import { runningNodes } from '../supervisor/launch.ts';
 import { allFinished, labelsOf } from './engine.ts';
 import { prepareRouterImage } from './images/router-image.ts';

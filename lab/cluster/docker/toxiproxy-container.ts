@@ -4,7 +4,7 @@ import type { Toxiproxy } from 'toxiproxy-node-client';
 import { LabError, messageOf } from '../../support/lab-error.ts';
 import { retry } from '../../support/retry.ts';
 import type { ClusterOptions } from '../cluster.ts';
-import { connectToxiproxy } from '../network/toxiproxy-client.ts';
+import { connectToxiproxy } from '../../network/toxiproxy-client.ts';
 import type { ContainerEnd, OutputSink } from './container-output.ts';
 import { labelsOf } from './engine.ts';
 import { LabContainer } from './lab-container.ts';

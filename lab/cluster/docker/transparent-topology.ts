@@ -1,7 +1,7 @@
 /** Transparent links: Toxiproxy runs in the network of the router, through which the nodes reach each other. */
-import { addressesOf, portsOf } from '../network/transparent/addresses.ts';
-import { proxiesTo } from '../network/transparent/router.ts';
-import { TransparentLinks } from '../network/transparent/transparent-links.ts';
+import { addressesOf, portsOf } from '../../network/transparent/addresses.ts';
+import { proxiesTo } from '../../network/transparent/router.ts';
+import { TransparentLinks } from '../../network/transparent/transparent-links.ts';
 import { runningNodes } from '../supervisor/launch.ts';
 import { proxyServersOf } from './docker-links.ts';
 import { labMachineOf } from './lab-machine.ts';

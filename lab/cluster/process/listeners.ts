@@ -1,6 +1,6 @@
 /** Finds the processes that listen on a TCP port, by reading Linux's /proc. */
 import { readdir, readlink } from 'node:fs/promises';
-import { readListeners } from '../network/socket-table.ts';
+import { readListeners } from '../../network/socket-table.ts';
 import type { ProcessStat } from '../../os/proc.ts';
 
 /**

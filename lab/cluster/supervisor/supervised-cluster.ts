@@ -1,6 +1,6 @@
 import type { LabError } from '../../support/lab-error.ts';
-import type { Links } from '../network/links.ts';
-import { TransparentLinks } from '../network/transparent/transparent-links.ts';
+import type { Links } from '../../network/links.ts';
+import { TransparentLinks } from '../../network/transparent/transparent-links.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Launch, LaunchSettings } from '../../adapters/adapter.ts';
 import { initialDataOf, type DataEntry } from '../../adapters/data-files.ts';

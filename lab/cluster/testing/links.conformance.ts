@@ -1,6 +1,6 @@
 /** The network fault tests of `cluster.conformance.ts`. */
 import { expect, test } from '@jest/globals';
-import type { CutKind, Flow, LinkRule } from '../network/links.ts';
+import type { CutKind, Flow, LinkRule } from '../../network/links.ts';
 import { EndpointError } from '../../adapters/endpoint.ts';
 import { lostRequestTimeoutMs, silenceMs, type Fixture } from '../testdata/echo-client.ts';
 import { eventually } from '../../support/testing/eventually.ts';

@@ -4,7 +4,7 @@ import { mkdtemp, mkdtempDisposable, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { messagesFile, readMessages, type MessageLine } from '../../formats/history/messages.ts';
-import type { MessageEffect } from '../network/links.ts';
+import type { MessageEffect } from '../../network/links.ts';
 import type { CreateCluster, NodeSource } from '../cluster.ts';
 import { eventually } from '../../support/testing/eventually.ts';
 import { optionsOf } from '../testdata/options.ts';

@@ -1,6 +1,6 @@
 import { join, relative, resolve } from 'node:path';
 import { usage } from '../../support/lab-error.ts';
-import { inParallel } from '../../cluster/network/in-parallel.ts';
+import { inParallel } from '../../network/in-parallel.ts';
 import { outputFolders, type StudentEntries, type IgnoredEntry } from './class-entries.ts';
 import { layoutOf } from './class-layout.ts';
 import { looseKey } from '../../prepare/file-names.ts';

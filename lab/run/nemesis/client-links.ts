@@ -1,4 +1,4 @@
-import type { Flow } from '../../cluster/network/links.ts';
+import type { Flow } from '../../network/links.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Fault } from '../../formats/plan/plan.ts';
 import { linkFault } from './link-fault.ts';

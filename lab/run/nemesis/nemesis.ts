@@ -4,7 +4,7 @@
  */
 import type { Random } from '@raft-lab/workloads';
 import type { Membership, Status, NodeId } from '../../formats/history/history.ts';
-import type { LinkRule, Links } from '../../cluster/network/links.ts';
+import type { LinkRule, Links } from '../../network/links.ts';
 import type { DiskFailure, Fault, ProtocolEvent } from '../../formats/plan/plan.ts';
 import type { Edit } from './edit.ts';
 

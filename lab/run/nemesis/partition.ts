@@ -1,5 +1,5 @@
 import type { Random } from '@raft-lab/workloads';
-import type { Flow, LinkEffect } from '../../cluster/network/links.ts';
+import type { Flow, LinkEffect } from '../../network/links.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { isQuorum } from '../../formats/history/configurations.ts';
 import type { Fault } from '../../formats/plan/plan.ts';

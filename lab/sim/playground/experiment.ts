@@ -4,7 +4,7 @@
  */
 import { registersMonitor } from '@raft-lab/workloads';
 import { LabError, messageOf } from '../../support/lab-error.ts';
-import type { LinkRule } from '../../cluster/network/links.ts';
+import type { LinkRule } from '../../network/links.ts';
 import { isClientEvent } from '../../formats/history/operations.ts';
 import type { HistoryEvent, NodeId } from '../../formats/history/history.ts';
 import { mutantNamed } from '../../support/mutants.ts';

@@ -7,7 +7,7 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { Registers } from '@raft-lab/node/registers/registers.ts';
 import type { NodeExit } from '../../cluster/cluster.ts';
 import type { EndpointResponse, EndpointRequest } from '../../adapters/endpoint.ts';
-import type { CutKind, Flow, LinkRule } from '../../cluster/network/links.ts';
+import type { CutKind, Flow, LinkRule } from '../../network/links.ts';
 import { generateConditions, type Conditions } from './conditions.ts';
 import { SimCluster } from './sim-cluster.ts';
 import { mutantNamed } from '../../support/mutants.ts';

@@ -3,8 +3,8 @@
  * they are marked with `overtakes`.
  */
 import type { Random } from '@raft-lab/workloads';
-import type { LinkEffect } from '../../cluster/network/links.ts';
-import type { MessageFault, RequestKind } from '../../cluster/proxy/messages/message-fault.ts';
+import type { LinkEffect } from '../../network/links.ts';
+import type { MessageFault, RequestKind } from '../../network/proxy/messages/message-fault.ts';
 import { nsPerMs, type VirtualTime } from './virtual-time.ts';
 
 /**

@@ -4,8 +4,8 @@
  */
 import { forkSeed, seededRandom } from '@raft-lab/workloads';
 import { LabError } from '../../support/lab-error.ts';
-import type { LinkEnd, LinkRule, Links, MessageListener } from '../../cluster/network/links.ts';
-import { faultOn, MessageFault } from '../../cluster/proxy/messages/message-fault.ts';
+import type { LinkEnd, LinkRule, Links, MessageListener } from '../../network/links.ts';
+import { faultOn, MessageFault } from '../../network/proxy/messages/message-fault.ts';
 import type { MessageLine } from '../../formats/history/messages.ts';
 import { SimFlow } from './sim-flow.ts';
 import type { SimContext } from './sim-context.ts';

@@ -7,7 +7,7 @@ import type { Message } from '@raft-lab/node/core/messages.ts';
 import type { RecoveredState } from '@raft-lab/node/core/state.ts';
 import type { RaftStatus } from '@raft-lab/node/core/status.ts';
 import type { TraceLine } from '@raft-lab/node/runtime/trace.ts';
-import type { Flow } from '../../cluster/network/links.ts';
+import type { Flow } from '../../network/links.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { InvariantName } from '../../check/invariants/violation.ts';
 

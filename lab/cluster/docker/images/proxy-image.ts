@@ -134,7 +134,7 @@ export function proxySources(engine: Docker, progress: ShowLine): ProxySources {
       const workspace = checkout();
       const folder = '.cache/links-proxy';
       const sources = join(workspace, 'lab');
-      await bundle({ main: join(sources, 'cluster/proxy/main.ts') }, sources, join(workspace, folder));
+      await bundle({ main: join(sources, 'network/proxy/main.ts') }, sources, join(workspace, folder));
       const dockerfile = 'docker/offline/links.Dockerfile';
       const image = { repository: 'raft-lab/links', workspace, dockerfile, files: [`${folder}/main.cjs`] };
       return prepareCheckoutImage(engine, image, progress);

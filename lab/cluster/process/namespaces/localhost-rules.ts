@@ -1,7 +1,7 @@
 /** The `nft` rules in the namespace of a node that dials its peers as `localhost:PORT`. */
 import type { NodeId } from '../../../formats/history/history.ts';
-import { isLoopback, type Listener } from '../../network/socket-table.ts';
-import type { NodeIps } from '../../network/transparent/addresses.ts';
+import { isLoopback, type Listener } from '../../../network/socket-table.ts';
+import type { NodeIps } from '../../../network/transparent/addresses.ts';
 
 /** `remote` maps a loopback address to the node that listens at it, and `local` maps it back on that node. */
 export const localhostRules = `table ip lab {

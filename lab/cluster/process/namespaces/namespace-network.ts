@@ -1,10 +1,10 @@
 /** One network namespace for each node, connected to that of a router. None of them has a route to this machine. */
 import type { NodeId } from '../../../formats/history/history.ts';
 import type { ClusterOptions } from '../../cluster.ts';
-import { readListeners, type Listener } from '../../network/socket-table.ts';
-import type { NodeIps } from '../../network/transparent/addresses.ts';
-import { routerRoutes, routerRules } from '../../network/transparent/router.ts';
-import type { RoutedNetwork } from '../../network/transparent/transparent-links.ts';
+import { readListeners, type Listener } from '../../../network/socket-table.ts';
+import type { NodeIps } from '../../../network/transparent/addresses.ts';
+import { routerRoutes, routerRules } from '../../../network/transparent/router.ts';
+import type { RoutedNetwork } from '../../../network/transparent/transparent-links.ts';
 import { runningNodes } from '../../supervisor/launch.ts';
 import type { SandboxUser } from '../../../os/sandbox-user.ts';
 import { localhostMaps, localhostRules } from './localhost-rules.ts';

@@ -2,7 +2,7 @@
  * The links of a node with fake peers. The lab is the other end of each link, so there is no proxy to inject
  * faults.
  */
-import { LabError } from '../../support/lab-error.ts';
+import { LabError } from '../support/lab-error.ts';
 import type { Links } from './links.ts';
 
 const refuse = (): Promise<never> =>

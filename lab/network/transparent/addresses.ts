@@ -1,7 +1,7 @@
 /** The addresses of nodes on transparent links, and which clusters get such links. */
-import type { NodeId } from '../../../formats/history/history.ts';
-import type { Adapter, ExtraPort } from '../../../adapters/adapter.ts';
-import { type NodeAddresses, needsTransparentLinks } from '../../../adapters/addressing.ts';
+import type { NodeId } from '../../formats/history/history.ts';
+import type { Adapter, ExtraPort } from '../../adapters/adapter.ts';
+import { type NodeAddresses, needsTransparentLinks } from '../../adapters/addressing.ts';
 
 /** The IP address of every node, including fake peers. */
 export type NodeIps = ReadonlyMap<NodeId, string>;

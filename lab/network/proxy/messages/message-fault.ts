@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { Call } from '../../../formats/history/rpc.ts';
 import { messageEffectSchema } from '../../../formats/plan/plan.ts';
-import type { Flow } from '../../network/links.ts';
+import type { Flow } from '../../links.ts';
 
 export const messageFaultSchema = z.object({
   name: z.string().min(1),

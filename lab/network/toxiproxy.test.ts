@@ -4,14 +4,14 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
 import { fileURLToPath } from 'node:url';
-import { eventually } from '../../support/testing/eventually.ts';
-import { ProxyProcess } from '../proxy/proxy-process.ts';
+import { eventually } from '../support/testing/eventually.ts';
+import { ProxyProcess } from './proxy/proxy-process.ts';
 import { describeToxiproxy, type RunningProxy } from './testing/toxiproxy.conformance.ts';
 
 describeToxiproxy('the built-in proxy', () => ProxyProcess.start(), { releasesFirstChunkEarly: false });
 
 /** The path at which `make toxiproxy` puts the binary. */
-const built = fileURLToPath(new URL('../../../.cache/bin/toxiproxy-server', import.meta.url));
+const built = fileURLToPath(new URL('../../.cache/bin/toxiproxy-server', import.meta.url));
 const binary = process.env.RAFT_LAB_TOXIPROXY ?? built;
 if (existsSync(binary)) {
   describeToxiproxy('Toxiproxy itself', () => startToxiproxy(binary), { releasesFirstChunkEarly: true });

@@ -6,8 +6,8 @@ import { createInterface } from 'node:readline';
 import { Toxiproxy } from 'toxiproxy-node-client';
 import type { HttpClient, HttpResponse } from 'toxiproxy-node-client/dist/HttpClient.js';
 import { Agent, fetch, request, type Response } from 'undici';
-import { LabError } from '../../support/lab-error.ts';
-import { parseJson } from '../../support/parse-json.ts';
+import { LabError } from '../support/lab-error.ts';
+import { parseJson } from '../support/parse-json.ts';
 
 /**
  * The timeout for one API call. A call normally takes milliseconds, but can take seconds on a busy machine.

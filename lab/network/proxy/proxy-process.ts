@@ -7,9 +7,9 @@ import { messagesFile } from '../../formats/history/messages.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { siblingModule } from '../../support/sibling-module.ts';
 import { captureSettingsOf, type KnownProtocol } from '../../adapters/protocols/known-protocols.ts';
-import { connectToxiproxy } from '../network/toxiproxy-client.ts';
-import type { DirectedProxy } from '../network/toxics-of.ts';
-import { proxyNameOf, type ProxyServer } from '../network/toxiproxy-links.ts';
+import { connectToxiproxy } from '../toxiproxy-client.ts';
+import type { DirectedProxy } from '../toxics-of.ts';
+import { proxyNameOf, type ProxyServer } from '../toxiproxy-links.ts';
 import { serveSockets } from './sockets.ts';
 import type { Traffic } from './toxic.ts';
 

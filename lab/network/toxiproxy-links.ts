@@ -1,9 +1,9 @@
 import { Proxy, type ICreateProxyBody, type Toxiproxy } from 'toxiproxy-node-client';
-import { LabError } from '../../support/lab-error.ts';
+import { LabError } from '../support/lab-error.ts';
 import { inParallel } from './in-parallel.ts';
 import type { Flow, LinkRule, Links, MessageListener } from './links.ts';
-import type { NodeId } from '../../formats/history/history.ts';
-import type { MessageLine } from '../../formats/history/messages.ts';
+import type { NodeId } from '../formats/history/history.ts';
+import type { MessageLine } from '../formats/history/messages.ts';
 import { MessageFaults } from './message-faults.ts';
 import { ProxiedLink, type DropListener, type NamedToxic } from './proxied-link.ts';
 import { ServerRecovery } from './server-recovery.ts';

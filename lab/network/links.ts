@@ -1,8 +1,8 @@
 /**
  * The interface for injecting faults into the directed links between nodes, and between clients and nodes.
  */
-import type { LinkRule } from '../../formats/history/history.ts';
-import type { MessageLine } from '../../formats/history/messages.ts';
+import type { LinkRule } from '../formats/history/history.ts';
+import type { MessageLine } from '../formats/history/messages.ts';
 
 export type { LinkRule };
 

@@ -12,7 +12,7 @@ test("calls to the proxy bypass the machine's HTTP proxy", async () => {
   }).listen(0, '127.0.0.1');
   await once(httpProxy, 'listening');
   const script = `
-    const { ProxyProcess } = await import(${JSON.stringify(new URL('../proxy/proxy-process.ts', import.meta.url).href)});
+    const { ProxyProcess } = await import(${JSON.stringify(new URL('proxy/proxy-process.ts', import.meta.url).href)});
     await using proxy = await ProxyProcess.start();
     console.log((await proxy.traffic()).size);`;
   // Use a child process, because Node.js reads these environment variables only at startup.

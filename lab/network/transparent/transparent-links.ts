@@ -3,9 +3,9 @@
  * nodes' listeners, and opens a port's proxies once it has one. Until then connections are refused.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { NodeId } from '../../../formats/history/history.ts';
-import { LabError, messageOf } from '../../../support/lab-error.ts';
-import type { Adapter } from '../../../adapters/adapter.ts';
+import type { NodeId } from '../../formats/history/history.ts';
+import { LabError, messageOf } from '../../support/lab-error.ts';
+import type { Adapter } from '../../adapters/adapter.ts';
 import type { LinkRule, Links, MessageListener } from '../links.ts';
 import { isLoopback, type Listener } from '../socket-table.ts';
 import type { DirectedProxy } from '../toxics-of.ts';

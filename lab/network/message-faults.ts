@@ -1,5 +1,5 @@
 import type { Toxiproxy } from 'toxiproxy-node-client';
-import { LabError } from '../../support/lab-error.ts';
+import { LabError } from '../support/lab-error.ts';
 import type { LinkRule } from './links.ts';
 
 /** Injects faults that target a single message, through the API of the proxy that captures messages. */

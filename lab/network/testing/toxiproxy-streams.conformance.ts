@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { createHash, randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { eventually } from '../../../support/testing/eventually.ts';
+import { eventually } from '../../support/testing/eventually.ts';
 import type { Api, ProxyBody } from '../testdata/api.ts';
 import { Upstream, TestSocket } from '../testdata/test-socket.ts';
 

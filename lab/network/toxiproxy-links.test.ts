@@ -3,7 +3,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { once } from 'node:events';
 import type { Toxiproxy } from 'toxiproxy-node-client';
-import { ProxyProcess } from '../proxy/proxy-process.ts';
+import { ProxyProcess } from './proxy/proxy-process.ts';
 import type { LinkRule } from './links.ts';
 import { Api, type ProxyBody } from './testdata/api.ts';
 import { connectToxiproxy } from './toxiproxy-client.ts';

@@ -6,7 +6,7 @@
  *
  * These addresses are reserved for test networks (RFC 2544), and never leave the router.
  */
-import type { NodeId } from '../../../formats/history/history.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import type { Flow } from '../links.ts';
 import type { DirectedProxy } from '../toxics-of.ts';
 import type { NodeIps } from './addresses.ts';

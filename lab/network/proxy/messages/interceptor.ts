@@ -1,5 +1,5 @@
 import { connect } from 'node:net';
-import type { Flow } from '../../network/links.ts';
+import type { Flow } from '../../links.ts';
 import { LineSplitter } from '../../../adapters/protocols/line-splitter.ts';
 import { parseAddress } from '../../../support/address.ts';
 import type { Outlet } from '../toxic-stage.ts';

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readMessages } from '../../../formats/history/messages.ts';
-import type { MessageEffect } from '../../network/links.ts';
+import type { MessageEffect } from '../../links.ts';
 import { LineInterceptor } from './line-interceptor.ts';
 import { lineBytesMax } from '../../../adapters/protocols/line-splitter.ts';
 import { MessageCapture } from './message-capture.ts';

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readMessages } from '../../../formats/history/messages.ts';
 import type { RpcResponse, Call } from '../../../formats/history/rpc.ts';
-import type { MessageEffect } from '../../network/links.ts';
+import type { MessageEffect } from '../../links.ts';
 import { InOrderInterceptor } from './in-order-interceptor.ts';
 import { MessageCapture } from './message-capture.ts';
 
