@@ -7,6 +7,7 @@ const layers = [
   'os',
   'adapters',
   'network',
+  'disks',
   'cluster',
   'course',
   'prepare',

@@ -20,7 +20,7 @@ const dataFiles = [
   'cli/start.cjs',
   'cli/start-command.cjs',
   'cli/start-node.cjs',
-  'cluster/disks/recorder',
+  'disks/recorder',
   'cluster/docker/init',
   'cli/new-adapter.yaml',
   'course/bridge',

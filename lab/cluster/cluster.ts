@@ -10,7 +10,7 @@ import type { NodeId } from '../formats/history/history.ts';
 import type { DiskFailure } from '../formats/plan/plan.ts';
 import type { Adapter } from '../adapters/adapter.ts';
 import type { Endpoint } from '../adapters/endpoint.ts';
-import type { Recording } from './disks/recording.ts';
+import type { Recording } from '../disks/recording.ts';
 import type { PeerEvents, PeerSimulator } from '../adapters/peers/peer-simulator.ts';
 
 export type ClusterKind = 'docker' | 'process' | 'sim';

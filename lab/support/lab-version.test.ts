@@ -24,7 +24,7 @@ test.each([
   ['lab/index.ts', 'new'],
   ['checker/index.ts', 'new'],
   ['lab/course/bridge/main.go', ''],
-  ['lab/cluster/disks/recorder/main.c', ''],
+  ['lab/disks/recorder/main.c', ''],
   ['lab/grade/rubric/default/rubric.yaml', ''],
   ['package.json', '{ "dependencies": { "yaml": "2.0.1" } }'],
 ])('the digest changes with %s', (path, text) => {

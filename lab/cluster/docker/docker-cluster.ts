@@ -2,7 +2,7 @@
 import type { NodeId } from '../../formats/history/history.ts';
 import { usage } from '../../support/lab-error.ts';
 import type { CreateCluster } from '../cluster.ts';
-import { noDisks } from '../disks/disk.ts';
+import { noDisks } from '../../disks/disk.ts';
 import { mountedAt } from '../node-spec.ts';
 import { runningNodes } from '../supervisor/launch.ts';
 import { createContainerCluster } from './container-cluster.ts';

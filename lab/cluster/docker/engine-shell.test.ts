@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { dirname, join } from 'node:path';
-import { LoopDisk } from '../disks/loop-disk.ts';
+import { LoopDisk } from '../../disks/loop-disk.ts';
 import { requireEngine, runLabel } from './engine.ts';
 import { containerShell } from './engine-shell.ts';
 import { removeLabelled } from './remove-labelled.ts';

@@ -7,7 +7,7 @@ import { PassThrough } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import type Docker from 'dockerode';
 import type { HostConfig } from 'dockerode';
-import { localShell, type RootShell } from '../disks/loop-disk.ts';
+import { localShell, type RootShell } from '../../disks/loop-disk.ts';
 import { isRoot } from '../../os/sandbox-user.ts';
 import { runLabel, tolerate } from './engine.ts';
 import { prepareBaseImage, requireWorkspace } from './images/base-image.ts';

@@ -1,6 +1,6 @@
 /** The limits and permissions of a run's containers. */
 import type { HostConfig } from 'dockerode';
-import { diskBytesMax } from '../disks/disk-limit.ts';
+import { diskBytesMax } from '../../disks/disk-limit.ts';
 
 export const memoryMebibytes = 512;
 const memoryBytes = memoryMebibytes * 1024 * 1024;

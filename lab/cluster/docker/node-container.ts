@@ -2,8 +2,8 @@
 import { posix } from 'node:path';
 import type Docker from 'dockerode';
 import type { MountSettings } from 'dockerode';
-import { LoopDisk } from '../disks/loop-disk.ts';
-import { RecordedDisk } from '../disks/recorded-disk.ts';
+import { LoopDisk } from '../../disks/loop-disk.ts';
+import { RecordedDisk } from '../../disks/recorded-disk.ts';
 import type { HostedNode } from '../supervisor/supervised-cluster.ts';
 import { initPath, type NodeCommand } from './container-init.ts';
 import type { OutputSink } from './container-output.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { NodeExit } from '../cluster.ts';
-import { RecorderSkip } from '../disks/recording.ts';
+import { RecorderSkip } from '../../disks/recording.ts';
 import { describeAsRoot } from '../testdata/as-root.ts';
 import { EchoClient, type Fixture } from '../testdata/echo-client.ts';
 import { optionsOf } from '../testdata/options.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { NodeStartError } from '../cluster.ts';
-import { RecorderLimit, RecorderSkip } from '../disks/recording.ts';
+import { RecorderLimit, RecorderSkip } from '../../disks/recording.ts';
 import { describeAsRoot } from '../testdata/as-root.ts';
 import { leftoversOf } from '../testdata/leftovers.ts';
 import { optionsOf } from '../testdata/options.ts';

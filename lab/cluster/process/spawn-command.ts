@@ -8,7 +8,7 @@ import { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LabError, messageOf } from '../../support/lab-error.ts';
 import { hasLinuxFacilities, requireLinux } from '../../support/linux-facilities.ts';
-import type { Channel } from '../disks/channel.ts';
+import type { Channel } from '../../disks/channel.ts';
 import type { NodeEnd } from '../supervisor/node-host.ts';
 import { namespaceRemedy } from './namespaces/prerequisites.ts';
 import { openOutputPipe } from './output-pipe.ts';

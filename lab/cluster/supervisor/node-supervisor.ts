@@ -3,7 +3,7 @@ import type { NodeId } from '../../formats/history/history.ts';
 import type { DiskFailure } from '../../formats/plan/plan.ts';
 import { NodeStartError, type NodeExit } from '../cluster.ts';
 import type { Endpoint } from '../../adapters/endpoint.ts';
-import type { Disk } from '../disks/disk.ts';
+import type { Disk } from '../../disks/disk.ts';
 import type { Incarnation, NodeEnd, NodeHost } from './node-host.ts';
 import type { NodeLog } from './node-log.ts';
 import type { NodeStart } from './recorder-control.ts';

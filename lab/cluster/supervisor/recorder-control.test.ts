@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { expect, test } from '@jest/globals';
 import { NodeStartError, type ClusterOptions } from '../cluster.ts';
-import { RecorderLimit, RecorderSkip } from '../disks/recording.ts';
+import { RecorderLimit, RecorderSkip } from '../../disks/recording.ts';
 import { RecorderControl } from './recorder-control.ts';
 
 type Launch = 'ready' | 'cancelled' | NodeStartError['reason'];

@@ -8,9 +8,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { NodeId } from '../../formats/history/history.ts';
 import { NodeStartError, type ClusterOptions, type CreateCluster } from '../cluster.ts';
-import type { RecordedDisk } from '../disks/recorded-disk.ts';
-import { recorderFindings, type RecorderFindings } from '../disks/recorder-findings.ts';
-import { RecorderLimit, RecorderSkip } from '../disks/recording.ts';
+import type { RecordedDisk } from '../../disks/recorded-disk.ts';
+import { recorderFindings, type RecorderFindings } from '../../disks/recorder-findings.ts';
+import { RecorderLimit, RecorderSkip } from '../../disks/recording.ts';
 
 /** One start of a node, which may take several launches. */
 export interface NodeStart {

@@ -16,13 +16,13 @@ import type {
   CreateCluster,
   NodeExit,
 } from '../cluster.ts';
-import { watchDisks } from '../disks/disk-limit.ts';
+import { watchDisks } from '../../disks/disk-limit.ts';
 import { HttpEndpoint } from '../../adapters/http-endpoint.ts';
 import { MonotonicClock } from './monotonic-clock.ts';
 import { hostsOf, launchOf, namesIn, runningNodes, settingsOf } from './launch.ts';
-import type { Disk, NodeDisks } from '../disks/disk.ts';
-import { RecordedDisk } from '../disks/recorded-disk.ts';
-import type { Recording } from '../disks/recording.ts';
+import type { Disk, NodeDisks } from '../../disks/disk.ts';
+import { RecordedDisk } from '../../disks/recorded-disk.ts';
+import type { Recording } from '../../disks/recording.ts';
 import type { NodeHost } from './node-host.ts';
 import { NodeLog } from './node-log.ts';
 import { loadPerCore, processorWaitMs } from '../../os/proc.ts';

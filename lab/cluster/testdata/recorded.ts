@@ -1,10 +1,10 @@
 import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { RecordedDisk } from '../disks/recorded-disk.ts';
-import { workingRecorder } from '../disks/working-recorder.ts';
+import { RecordedDisk } from '../../disks/recorded-disk.ts';
+import { workingRecorder } from '../../disks/working-recorder.ts';
 
-export { runRecorded } from '../disks/working-recorder.ts';
+export { runRecorded } from '../../disks/working-recorder.ts';
 
 /** Mounts a recorded disk on an existing directory, whose files count as flushed. */
 export async function recordedDisk(directory: string): Promise<RecordedDisk & AsyncDisposable> {

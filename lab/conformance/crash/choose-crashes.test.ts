@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { Position } from '../../check/invariants/term-log.ts';
-import { RecordBuilder } from '../../cluster/disks/testdata/record-builder.ts';
+import { RecordBuilder } from '../../disks/testdata/record-builder.ts';
 import { FakeLog } from '../harness/fake-log.ts';
 import { crashesOf, faultsOf, sampleEveryClass } from './choose-crashes.ts';
 import type { Moment } from './moments.ts';

@@ -1,12 +1,7 @@
 /** Lists the faults and the crashes that a recorded run allows, the likeliest to expose a bug first. */
-import { CrashModel, type CrashState } from '../../cluster/disks/crash-states.ts';
-import {
-  firstOfEachKind,
-  rankCrashStates,
-  shapeOf,
-  type Classified,
-} from '../../cluster/disks/rank-crash-states.ts';
-import type { Operation } from '../../cluster/disks/record/operation.ts';
+import { CrashModel, type CrashState } from '../../disks/crash-states.ts';
+import { firstOfEachKind, rankCrashStates, shapeOf, type Classified } from '../../disks/rank-crash-states.ts';
+import type { Operation } from '../../disks/record/operation.ts';
 import type { FaultKind } from '../harness/crash-plan.ts';
 import { periodsOf, type Moment } from './moments.ts';
 import { callFaults, type Fault, type RecordedRun } from './record-run.ts';

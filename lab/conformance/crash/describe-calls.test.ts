@@ -1,6 +1,6 @@
 import { test } from '@jest/globals';
-import { CrashModel } from '../../cluster/disks/crash-states.ts';
-import { RecordBuilder } from '../../cluster/disks/testdata/record-builder.ts';
+import { CrashModel } from '../../disks/crash-states.ts';
+import { RecordBuilder } from '../../disks/testdata/record-builder.ts';
 import { expectGolden } from '../../support/testing/golden.ts';
 import { FakeLog } from '../harness/fake-log.ts';
 import { describeCalls } from './describe-calls.ts';

@@ -1,5 +1,5 @@
 /** Describes the file operations that led to a crash state, and says which of them were lost. */
-import type { Change, Flush, Injection, Operation } from '../../cluster/disks/record/operation.ts';
+import type { Change, Flush, Injection, Operation } from '../../disks/record/operation.ts';
 import type { Crash } from './choose-crashes.ts';
 import type { RecordedRun } from './record-run.ts';
 

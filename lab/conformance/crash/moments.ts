@@ -2,7 +2,7 @@
 import type { IndexedMessage } from '../../check/invariants/messages/message-index.ts';
 import { isBindingVoteRequest, matchIndexIn } from '../../check/invariants/messages/rpc-facts.ts';
 import { isUpToDate, type Position } from '../../check/invariants/term-log.ts';
-import type { Recording } from '../../cluster/disks/recording.ts';
+import type { Recording } from '../../disks/recording.ts';
 import { carriesEntries } from '../harness/calls.ts';
 import type { FakeLog } from '../harness/fake-log.ts';
 import type { Harness } from '../harness/harness.ts';

@@ -1,6 +1,6 @@
 /** Runs the scripts of a crash-point test case, with at most one fault, and records the node's file operations. */
 import type { IndexedMessage } from '../../check/invariants/messages/message-index.ts';
-import type { CallFault, FileRecord, Recording } from '../../cluster/disks/recording.ts';
+import type { CallFault, FileRecord, Recording } from '../../disks/recording.ts';
 import type { Commands } from '../harness/commands.ts';
 import type { CrashScript, FaultKind } from '../harness/crash-plan.ts';
 import { allLost } from '../harness/delivery.ts';

@@ -1,5 +1,5 @@
 import type { Cluster } from '../../cluster/cluster.ts';
-import type { Recording } from '../../cluster/disks/recording.ts';
+import type { Recording } from '../../disks/recording.ts';
 import { Skipped } from '../harness/outcome.ts';
 import { realNode } from '../harness/settings.ts';
 

@@ -1,6 +1,6 @@
 /** Runs a test case once, in a fresh harness, and converts the test case's exceptions into a result. */
 import { ViolationError } from '../../check/invariants/violation.ts';
-import { RecorderLimit } from '../../cluster/disks/recording.ts';
+import { RecorderLimit } from '../../disks/recording.ts';
 import { isUnmapped, Untranslatable } from '../../adapters/protocols/peer-protocol.ts';
 import { exitLocation } from '../../results/report/node-output.ts';
 import { loadCouldExplain, type Attempt } from '../../support/overload.ts';

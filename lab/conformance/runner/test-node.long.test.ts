@@ -1,6 +1,6 @@
 /** Nodes whose file operations the recorder cannot follow. */
 import { expect, test } from '@jest/globals';
-import { RecorderSkip } from '../../cluster/disks/recording.ts';
+import { RecorderSkip } from '../../disks/recording.ts';
 import { nodeSpec } from '../../cluster/node-spec.ts';
 import { buildNode } from '../../prepare/build-node.ts';
 import { referenceCommand, referenceNodeDirectory } from '../../cluster/reference-node.ts';

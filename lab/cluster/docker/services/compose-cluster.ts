@@ -7,7 +7,7 @@ import type { Cluster, ClusterOptions, CreateCluster, NodeSource } from '../../c
 import type { NamedService } from '../../compose/model.ts';
 import type { ComposeNode, ComposeProject } from '../../compose/read-compose.ts';
 import { mountsOf } from '../../compose/storage.ts';
-import { noDisks } from '../../disks/disk.ts';
+import { noDisks } from '../../../disks/disk.ts';
 import { NodeLog } from '../../supervisor/node-log.ts';
 import { createContainerCluster } from '../container-cluster.ts';
 import type { ShowLine } from '../images/pull-image.ts';

@@ -1,6 +1,6 @@
 /** What a recorded disk offers to the crash-point test cases, beyond the disk faults of every cluster. */
-import { describeSkip, type Skip } from '../../support/check-outcome.ts';
-import { LabError } from '../../support/lab-error.ts';
+import { describeSkip, type Skip } from '../support/check-outcome.ts';
+import { LabError } from '../support/lab-error.ts';
 import type { DirectoryState } from './record/directory-state.ts';
 import type { Operation } from './record/operation.ts';
 

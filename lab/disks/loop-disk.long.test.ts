@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from '@jest/globals';
 import { LoopDisk, localShell } from './loop-disk.ts';
-import { hasLoopDevices } from '../testdata/loop-devices.ts';
+import { hasLoopDevices } from '../cluster/testdata/loop-devices.ts';
 
 /**
  * How many disk failures the test injects. It takes many, because flushed data is at risk only if a failure
@@ -27,9 +27,10 @@ const failures = 25;
     try {
       for (let failure = 0; failure < failures; failure += 1) {
         const file = join(directory, `${failure}`);
-        const writer = fork(fileURLToPath(new URL('../testdata/flushing-writer.mjs', import.meta.url)), [
-          file,
-        ]);
+        const writer = fork(
+          fileURLToPath(new URL('../cluster/testdata/flushing-writer.mjs', import.meta.url)),
+          [file],
+        );
         await once(writer, 'message');
         const ended = once(writer, 'message');
         await sleep(20 + 3 * failure);

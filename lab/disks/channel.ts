@@ -4,7 +4,7 @@ import { chmodSync, closeSync, constants, openSync, readSync, writeSync } from '
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import type { DiskFailure } from '../../formats/plan/plan.ts';
+import type { DiskFailure } from '../formats/plan/plan.ts';
 import type { CallFault } from './recording.ts';
 
 export const eventsFile = 'events';

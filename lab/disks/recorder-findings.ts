@@ -1,5 +1,5 @@
 /** What the control experiments of `supervisor/recorder-control.ts` have shown about each node under test. */
-import type { NodeId } from '../../formats/history/history.ts';
+import type { NodeId } from '../formats/history/history.ts';
 import type { RecorderSkip } from './recording.ts';
 
 /** Plain data that is equal for all clusters of one program. */

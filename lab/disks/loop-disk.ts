@@ -13,7 +13,7 @@
  */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { stallMsMax, type DiskFailure } from '../../formats/plan/plan.ts';
+import { stallMsMax, type DiskFailure } from '../formats/plan/plan.ts';
 import type { Disk } from './disk.ts';
 import { diskBytesMax } from './disk-limit.ts';
 

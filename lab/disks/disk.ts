@@ -1,8 +1,8 @@
 /** The interface of a disk that supports power cuts and disk faults, and the choice between the two kinds. */
-import type { NodeId } from '../../formats/history/history.ts';
-import type { DiskFailure } from '../../formats/plan/plan.ts';
-import { withoutDiskFaults, type Skip } from '../../support/check-outcome.ts';
-import { messageOf, usage } from '../../support/lab-error.ts';
+import type { NodeId } from '../formats/history/history.ts';
+import type { DiskFailure } from '../formats/plan/plan.ts';
+import { withoutDiskFaults, type Skip } from '../support/check-outcome.ts';
+import { messageOf, usage } from '../support/lab-error.ts';
 import { type ProgramIdentity, recorderFindings } from './recorder-findings.ts';
 
 /** `LoopDisk` and `RecordedDisk` implement this. `testing/disks.conformance.ts` tests both. */

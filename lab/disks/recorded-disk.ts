@@ -4,7 +4,7 @@
  */
 import { readdir, rm } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { stallMsMax, type DiskFailure } from '../../formats/plan/plan.ts';
+import { stallMsMax, type DiskFailure } from '../formats/plan/plan.ts';
 import { Channel } from './channel.ts';
 import type { Disk } from './disk.ts';
 import { DirectoryState } from './record/directory-state.ts';

@@ -1,5 +1,5 @@
 /** Keeps the record of a data directory and the real directory in step. */
-import { messageOf } from '../../support/lab-error.ts';
+import { messageOf } from '../support/lab-error.ts';
 import { readState, writeState } from './real-directory.ts';
 import { differencesOf } from './record/differences.ts';
 import { DirectoryState, zeroPage } from './record/directory-state.ts';

@@ -14,10 +14,10 @@ import {
 import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
-import { messageOf } from '../../support/lab-error.ts';
-import { describeAsRoot } from '../testdata/as-root.ts';
-import { eventually } from '../../support/testing/eventually.ts';
-import { recordedDisk, runRecorded } from '../testdata/recorded.ts';
+import { messageOf } from '../support/lab-error.ts';
+import { describeAsRoot } from '../cluster/testdata/as-root.ts';
+import { eventually } from '../support/testing/eventually.ts';
+import { recordedDisk, runRecorded } from '../cluster/testdata/recorded.ts';
 import type { Operation } from './record/operation.ts';
 import { IncompleteRecord, type CallFault } from './recording.ts';
 
@@ -28,7 +28,12 @@ let directory: string;
 let disk: Awaited<ReturnType<typeof recordedDisk>>;
 
 beforeAll(() => {
-  execFileSync('cc', ['-pthread', '-o', program, join(import.meta.dirname, '../testdata/file-calls.c')]);
+  execFileSync('cc', [
+    '-pthread',
+    '-o',
+    program,
+    join(import.meta.dirname, '../cluster/testdata/file-calls.c'),
+  ]);
 });
 afterAll(() => rmSync(scratch, { recursive: true }));
 beforeEach(async () => {

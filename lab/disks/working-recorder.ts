@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { buildProgram } from '../../os/c-program.ts';
+import { buildProgram } from '../os/c-program.ts';
 import { RecordedDisk } from './recorded-disk.ts';
 
 const runTimeoutMs = 60_000;
