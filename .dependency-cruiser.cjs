@@ -9,6 +9,7 @@ const layers = [
   'network',
   'disks',
   'cluster',
+  'hosts',
   'course',
   'prepare',
   'run',
@@ -26,6 +27,7 @@ const layers = [
 /** The parts of some layers, lowest first. Each part may import only the ones before it. */
 const sublayers = {
   formats: ['plan', 'history'],
+  hosts: ['supervisor', 'process', 'compose', 'docker'],
   conformance: ['api', 'harness', 'crash', 'cases', 'steps', 'runner', 'reproducer', 'report', 'shrink'],
   results: ['diagram', 'story', 'report', 'run-store', 'serve'],
   sim: ['world', 'course', 'course-search', 'campaign', 'measure', 'playground'],
@@ -84,7 +86,7 @@ module.exports = {
     },
     {
       name: 'docker-clients-only-in-the-docker-cluster',
-      from: { path: '^lab/', pathNot: '^lab/cluster/docker/' },
+      from: { path: '^lab/', pathNot: '^lab/hosts/docker/' },
       to: { path: 'node_modules/(testcontainers|dockerode)/' },
     },
     {
@@ -98,7 +100,7 @@ module.exports = {
     {
       name: 'run-uses-only-the-cluster-interface',
       from: { path: '^lab/run/' },
-      to: { path: '^lab/cluster/(docker|process)/' },
+      to: { path: '^lab/hosts/' },
     },
     {
       name: 'entry-points-test-only-through-stages',
@@ -109,7 +111,7 @@ module.exports = {
           '^lab/run/run\\.ts$',
           '^lab/conformance/(api/examine|runner/test-node|reproducer/replay)\\.ts$',
           '^lab/sim/course/(course-cases|simulate-course)\\.ts$',
-          '^lab/cluster/choose-cluster\\.ts$',
+          '^lab/hosts/choose-cluster\\.ts$',
         ],
         dependencyTypesNot: ['type-only'],
       },
@@ -117,12 +119,12 @@ module.exports = {
     {
       name: 'verdicts-never-touch-a-cluster',
       from: { path: '^lab/(check|results/(report|story))/', pathNot: '\\.test\\.ts$' },
-      to: { path: '^lab/(cluster|run)/' },
+      to: { path: '^lab/(os|adapters|network|disks|cluster|hosts|run)/' },
     },
     {
       name: 'grades-never-touch-a-cluster',
       from: { path: '^lab/grade/(score|outputs)/', pathNot: '\\.test\\.ts$' },
-      to: { path: '^lab/(cluster|run)/' },
+      to: { path: '^lab/(os|adapters|network|disks|cluster|hosts|run)/' },
     },
     {
       name: 'packages-have-one-entry-point',
@@ -140,7 +142,8 @@ module.exports = {
   ].map((rule) => ({ severity: 'error', ...rule })),
   options: {
     doNotFollow: { path: 'node_modules' },
-    exclude: { path: '(^|/)(dist|store|testdata)/' },
+    // lab/cluster/docker has only the former path of a script.
+    exclude: { path: '(^|/)(dist|store|testdata)/|^lab/cluster/docker/' },
     tsPreCompilationDeps: true,
     tsConfig: { fileName: 'tsconfig.json' },
     enhancedResolveOptions: {

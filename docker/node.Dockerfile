@@ -1,5 +1,5 @@
 # The reference node and its mutants, as one bundle each. The bundles are the whole build context
-# (lab/cluster/docker/images/lab-images.ts), so nothing is installed and the base needs no shell or npm.
+# (lab/hosts/docker/images/lab-images.ts), so nothing is installed and the base needs no shell or npm.
 ARG BASE=node:24-bookworm-slim
 FROM ${BASE}
 WORKDIR /app

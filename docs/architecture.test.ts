@@ -30,11 +30,11 @@ const planted: Record<string, { file: string; imports: string }> = {
   'node-imports-nothing-of-ours': { file: 'node/main.ts', imports: '../checker/index.ts' },
   'core-imports-nothing': { file: 'node/core/raft.ts', imports: '../registers/map.ts' },
   'only-sim-imports-node': { file: 'lab/cli/main.ts', imports: '../../node/index.ts' },
-  'docker-clients-only-in-the-docker-cluster': { file: 'lab/cluster/process/x.ts', imports: 'dockerode' },
+  'docker-clients-only-in-the-docker-cluster': { file: 'lab/hosts/process/x.ts', imports: 'dockerode' },
   'express-only-in-http-servers': { file: 'lab/check/x.ts', imports: 'express' },
   'run-uses-only-the-cluster-interface': {
     file: 'lab/run/nemesis/x.ts',
-    imports: '../../cluster/process/x.ts',
+    imports: '../../hosts/process/x.ts',
   },
   'entry-points-test-only-through-stages': {
     file: 'lab/testkit/x.ts',
@@ -49,6 +49,7 @@ const otherFiles: Record<string, string> = {
   'lab/run/b.ts': "import './a.ts';",
   'lab/run/d.test.ts': '',
   'lab/index.ts': '',
+  'lab/hosts/docker/main.ts': '',
   'lab/conformance/runner/test-node.ts': '',
   'lab/formats/history/main.ts': '',
   'lab/results/serve/main.ts': '',

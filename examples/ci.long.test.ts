@@ -19,7 +19,7 @@ import {
 } from '../lab/cli/testdata/user-shell.ts';
 import { sharedPacks } from '../lab/cli/testdata/packs.ts';
 import { eventually } from '../lab/support/testing/eventually.ts';
-import { leftoversOf } from '../lab/cluster/testdata/leftovers.ts';
+import { leftoversOf } from '../lab/hosts/testdata/leftovers.ts';
 import { labVersion } from '../lab/support/lab-version.ts';
 import { isNightly, sample } from '../lab/support/testing/nightly.ts';
 

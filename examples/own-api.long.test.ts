@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import { fencesIn } from '../docs/testing/markdown.ts';
 import type { Comparison } from '../lab/check/expected/expected-failures.ts';
-import { selectDisks } from '../lab/cluster/testdata/select-disks.ts';
+import { selectDisks } from '../lab/hosts/testdata/select-disks.ts';
 import { retryIf, retryTest } from '../lab/support/testing/retry-test.ts';
 import { testWith } from '../lab/support/testing/test-with.ts';
 import { isNightly } from '../lab/support/testing/nightly.ts';

@@ -6,8 +6,8 @@ export type {
   CreateCustomCluster as CreateCluster,
   CustomCluster as Cluster,
 } from './cluster/custom-cluster.ts';
-export { createDockerCluster } from './cluster/create-docker-cluster.ts';
-export { createProcessCluster } from './cluster/process/process-cluster.ts';
+export { createDockerCluster } from './hosts/create-docker-cluster.ts';
+export { createProcessCluster } from './hosts/process/process-cluster.ts';
 export type {
   FullAdapter as Adapter,
   Adapter as BasicAdapter,

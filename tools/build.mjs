@@ -21,7 +21,7 @@ const dataFiles = [
   'cli/start-command.cjs',
   'cli/start-node.cjs',
   'disks/recorder',
-  'cluster/docker/init',
+  'hosts/docker/init',
   'cli/new-adapter.yaml',
   'course/bridge',
   'grade/labs/steps.yaml',

@@ -7,9 +7,7 @@ import { execFile } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 
 const root = new URL('..', import.meta.url);
-const images = JSON.parse(
-  readFileSync(new URL('lab/cluster/docker/images/pinned-images.json', root), 'utf8'),
-);
+const images = JSON.parse(readFileSync(new URL('lab/hosts/docker/images/pinned-images.json', root), 'utf8'));
 const engineTimeoutMs = 5_000;
 /** The lab continues a slower pull, and shows its progress. */
 const pullTimeoutMs = 45_000;

@@ -49,7 +49,7 @@ jobs:
       - uses: actions/setup-go@v6
         with: { go-version: stable, cache: false }
       - run: make jepsen
-      - run: make test TESTS=lab/cluster/process/without-linux.test.ts
+      - run: make test TESTS=lab/hosts/process/without-linux.test.ts
       - run: ./raft-lab verify examples/python
       - run: ./raft-lab verify examples/mit --part 3b
       - if: always()

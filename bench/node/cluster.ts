@@ -6,7 +6,7 @@ import { execFile, spawn, type ChildProcess } from 'node:child_process';
 import { mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { reservePorts } from '../../lab/cluster/process/ports.ts';
+import { reservePorts } from '../../lab/hosts/process/ports.ts';
 import { seededDraw } from '../../checker/testing/draw.ts';
 import type { Member, Request, System } from './systems.ts';
 

@@ -30,7 +30,7 @@ else
   done
 fi
 
-# The lab needs nsenter for disk faults when it does not run as root (lab/cluster/docker/engine-shell.ts).
+# The lab needs nsenter for disk faults when it does not run as root (lab/hosts/docker/engine-shell.ts).
 nsenter=$(command -v nsenter || true)
 if [ -n "$nsenter" ]; then
   rm -f "$root/bin/nsenter"

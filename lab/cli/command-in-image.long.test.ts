@@ -7,9 +7,9 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { requireEngine } from '../cluster/docker/engine.ts';
-import { importRoot } from '../cluster/docker/images/base-image.ts';
-import { describeWithEngine } from '../cluster/docker/testing/test-engine.ts';
+import { requireEngine } from '../hosts/docker/engine.ts';
+import { importRoot } from '../hosts/docker/images/base-image.ts';
+import { describeWithEngine } from '../hosts/docker/testing/test-engine.ts';
 import { isNightly } from '../support/testing/nightly.ts';
 
 const home = join(import.meta.dirname, '../..');
@@ -30,7 +30,7 @@ function raftLab(args: readonly string[], { cwd = directory, ...env }: NodeJS.Pr
 containerCases('in a container', (echoImage) => {
   const image = `raft-lab/test-python:${process.pid}`;
   beforeAll(async () => {
-    const script = join(home, 'lab/cluster/docker/testdata/python-root.py');
+    const script = join(home, 'lab/hosts/docker/testdata/python-root.py');
     await importRoot(await requireEngine(), image, 'python3', script);
   });
   afterAll(async () => (await requireEngine()).getImage(image).remove({ force: true }));

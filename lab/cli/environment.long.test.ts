@@ -2,8 +2,8 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { referenceCommand, referenceNodeDirectory } from '../cluster/reference-node.ts';
-import { selectDisks } from '../cluster/testdata/select-disks.ts';
+import { referenceCommand, referenceNodeDirectory } from '../hosts/reference-node.ts';
+import { selectDisks } from '../hosts/testdata/select-disks.ts';
 import type { Results } from '../results/report/results.ts';
 import { folder, raftLab } from './testdata/command-line.ts';
 

@@ -1,7 +1,7 @@
 /** Executes a run for `test` and `replay`: creates its folder, shows its progress, and reports the verdict. */
 import { resolve } from 'node:path';
-import type { BuiltNode } from '../cluster/choose-cluster.ts';
-import { requireSize } from '../cluster/cluster-size.ts';
+import type { BuiltNode } from '../hosts/choose-cluster.ts';
+import { requireSize } from '../hosts/cluster-size.ts';
 import type { NodeSpec } from '../cluster/node-spec.ts';
 import { buildNode } from '../prepare/build-node.ts';
 import { openStore } from '../prepare/own-folders.ts';

@@ -3,7 +3,7 @@
  * mutant is caught. The quickest runs are in `jepsen.test.ts`.
  */
 import { describe, expect, jest, test as inTurn } from '@jest/globals';
-import { describeWithEngine } from '../cluster/docker/testing/test-engine.ts';
+import { describeWithEngine } from '../hosts/docker/testing/test-engine.ts';
 import {
   caught,
   decided,

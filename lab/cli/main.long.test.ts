@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test as inTurn } from '@jest/globals';
-import { rangeWithTakenPort } from '../cluster/testdata/taken-port.ts';
+import { rangeWithTakenPort } from '../hosts/testdata/taken-port.ts';
 import type { Phase } from '../formats/history/history.ts';
 import { readHistory } from '../formats/history/read-history.ts';
 import { phaseLabels } from '../run/progress.ts';

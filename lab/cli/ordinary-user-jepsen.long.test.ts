@@ -5,7 +5,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { describeWithEngine } from '../cluster/docker/testing/test-engine.ts';
+import { describeWithEngine } from '../hosts/docker/testing/test-engine.ts';
 import type { Results } from '../results/report/results.ts';
 import { retryIf, retryTest } from '../support/testing/retry-test.ts';
 import { OrdinaryUser } from './testdata/ordinary-user.ts';

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { parse } from 'csv-parse/sync';
 import { writeClass } from '../grade/testdata/write-class.ts';
-import { referenceCommand } from '../cluster/reference-node.ts';
+import { referenceCommand } from '../hosts/reference-node.ts';
 import { allCases } from '../conformance/cases/all-cases.ts';
 import { retryIf, retryTest } from '../support/testing/retry-test.ts';
 import { inconclusiveExitCode } from './exit-codes.ts';

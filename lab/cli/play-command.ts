@@ -4,7 +4,7 @@ import { ManualDriver } from '../run/manual-driver.ts';
 import { manualPlan } from '../formats/plan/generate/manual-plan.ts';
 import { randomSeed } from '../formats/plan/generate/generate-plan.ts';
 import { planOptionsForAdapter } from '../adapters/load-adapter.ts';
-import { allowsSpares, defaultSizeOf } from '../cluster/cluster-size.ts';
+import { allowsSpares, defaultSizeOf } from '../hosts/cluster-size.ts';
 import { findNode } from '../prepare/find-node.ts';
 import { usage } from '../support/lab-error.ts';
 import { executeRun } from './execute-run.ts';

@@ -1,5 +1,5 @@
 /** Runs the stages of the aliases `rules` and `sim --rules`, and shows the results in their released formats. */
-import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { describeNode } from '../cluster/node-spec.ts';
 import {
   countResults,

@@ -18,7 +18,7 @@ import {
   type Shrunk,
   type ShrinkRunOptions,
 } from '../conformance/shrink/shrink-run.ts';
-import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { describeNode, namesProgram, type NodeOptions } from '../cluster/node-spec.ts';
 import { buildNode } from '../prepare/build-node.ts';
 import { requireFakePeers, whyNoFakePeers } from '../stages/run-cases.ts';

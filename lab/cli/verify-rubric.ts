@@ -1,5 +1,5 @@
 /** `raft-lab verify --part` and `verify --rubric`: runs the tests that grade a node, without points. */
-import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { commandFor, describeNode, nodeArguments, type NodeSpec } from '../cluster/node-spec.ts';
 import { diskFaultItems, diskFaultNotice } from '../grade/disk-fault-items.ts';
 import { readSteps } from '../grade/labs/steps.ts';

@@ -9,7 +9,7 @@ import { flag, labCommand } from '../support/lab-command.ts';
 import { LabError, usage } from '../support/lab-error.ts';
 import { shellWord } from '../support/shell-word.ts';
 import type { Adapter } from '../adapters/adapter.ts';
-import { imageFor } from './docker/images/image-for.ts';
+import { imageFor } from './image-for.ts';
 
 export type Argv = readonly [string, ...string[]];
 type Optional<Name extends string> = Readonly<Partial<Record<Name, string | undefined>>>;

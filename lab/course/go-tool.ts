@@ -1,6 +1,6 @@
 /** Runs the installed `go` command. */
 import { spawn } from 'node:child_process';
-import type { BuildLimits } from '../cluster/build-watch.ts';
+import type { BuildLimits } from '../hosts/build-watch.ts';
 import { LabError } from '../support/lab-error.ts';
 
 interface GoResult {

@@ -9,8 +9,8 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, expect, test } from '@jest/globals';
 import { retryIf, retryTest } from '../support/testing/retry-test.ts';
-import { hasLoopDevices } from '../cluster/testdata/loop-devices.ts';
-import { recordedDisk, runRecorded } from '../cluster/testdata/recorded.ts';
+import { hasLoopDevices } from '../hosts/testdata/loop-devices.ts';
+import { recordedDisk, runRecorded } from '../hosts/testdata/recorded.ts';
 import { CrashModel, type CrashState } from './crash-states.ts';
 import { LoopDisk, localShell } from './loop-disk.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { ClusterOptions } from '../cluster/cluster.ts';
-import { selectDisks } from '../cluster/testdata/select-disks.ts';
+import { selectDisks } from '../hosts/testdata/select-disks.ts';
 import { diskKinds, mountDisks, type Disk } from './disk.ts';
 
 test('RAFT_LAB_DISKS selects one kind of disk or none, and by default both are tried', () => {

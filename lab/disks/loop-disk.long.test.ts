@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from '@jest/globals';
 import { LoopDisk, localShell } from './loop-disk.ts';
-import { hasLoopDevices } from '../cluster/testdata/loop-devices.ts';
+import { hasLoopDevices } from '../hosts/testdata/loop-devices.ts';
 
 /**
  * How many disk failures the test injects. It takes many, because flushed data is at risk only if a failure
@@ -28,7 +28,7 @@ const failures = 25;
       for (let failure = 0; failure < failures; failure += 1) {
         const file = join(directory, `${failure}`);
         const writer = fork(
-          fileURLToPath(new URL('../cluster/testdata/flushing-writer.mjs', import.meta.url)),
+          fileURLToPath(new URL('../hosts/testdata/flushing-writer.mjs', import.meta.url)),
           [file],
         );
         await once(writer, 'message');

@@ -15,9 +15,9 @@ import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { messageOf } from '../support/lab-error.ts';
-import { describeAsRoot } from '../cluster/testdata/as-root.ts';
+import { describeAsRoot } from '../hosts/testdata/as-root.ts';
 import { eventually } from '../support/testing/eventually.ts';
-import { recordedDisk, runRecorded } from '../cluster/testdata/recorded.ts';
+import { recordedDisk, runRecorded } from '../hosts/testdata/recorded.ts';
 import type { Operation } from './record/operation.ts';
 import { IncompleteRecord, type CallFault } from './recording.ts';
 
@@ -32,7 +32,7 @@ beforeAll(() => {
     '-pthread',
     '-o',
     program,
-    join(import.meta.dirname, '../cluster/testdata/file-calls.c'),
+    join(import.meta.dirname, '../hosts/testdata/file-calls.c'),
   ]);
 });
 afterAll(() => rmSync(scratch, { recursive: true }));

@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { selectDisks } from '../cluster/testdata/select-disks.ts';
+import { selectDisks } from '../hosts/testdata/select-disks.ts';
 import { readPlan } from '../formats/plan/read-plan.ts';
 import { runPlan, runWorkload, startCluster } from './index.ts';
 

@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { describeWithEngine } from '../cluster/docker/testing/test-engine.ts';
+import { describeWithEngine } from '../hosts/docker/testing/test-engine.ts';
 import { runWorkload, startCluster } from './index.ts';
 
 const describeContainers = await describeWithEngine();

@@ -1,6 +1,6 @@
 /** Runs conformance tests against a real node from within a Jest test. */
 import { expect, jest, test } from '@jest/globals';
-import { selectDisks } from '../cluster/testdata/select-disks.ts';
+import { selectDisks } from '../hosts/testdata/select-disks.ts';
 import { selectCases } from '../conformance/cases/all-cases.ts';
 import { LabError } from '../support/lab-error.ts';
 import { runConformanceTests } from './index.ts';

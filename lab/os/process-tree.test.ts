@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually } from '../support/testing/eventually.ts';
 import { ProcessTree, type NodeProcesses } from './process-tree.ts';
-import { spawnCommand, type SpawnedCommand } from '../cluster/process/spawn-command.ts';
+import { spawnCommand, type SpawnedCommand } from '../hosts/process/spawn-command.ts';
 
 let directory: string;
 const trees: NodeProcesses[] = [];

@@ -14,13 +14,13 @@ import {
 } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describeAsRoot } from '../cluster/testdata/as-root.ts';
-import { EchoClient } from '../cluster/testdata/echo-client.ts';
+import { describeAsRoot } from '../hosts/testdata/as-root.ts';
+import { EchoClient } from '../hosts/testdata/echo-client.ts';
 import { eventually } from '../support/testing/eventually.ts';
 import { boundedCommand, giveToSandboxUser, killUser, sandboxUserOf } from './sandbox-user.ts';
-import { createProcessCluster } from '../cluster/process/process-cluster.ts';
+import { createProcessCluster } from '../hosts/process/process-cluster.ts';
 import { livingProcesses, realUserOf } from './proc.ts';
-import { optionsOf } from '../cluster/testdata/options.ts';
+import { optionsOf } from '../hosts/testdata/options.ts';
 
 test('refuses to kill the processes of a real user', async () => {
   await expect(killUser({ uid: 0 })).rejects.toThrow('refused to kill');
@@ -137,5 +137,5 @@ describeAsRoot('a sandbox user', () => {
 async function copyEchoNode(folder: string): Promise<void> {
   await mkdir(folder);
   await copyFile(process.execPath, join(folder, 'node'));
-  await copyFile(join(import.meta.dirname, '../cluster/testdata/echo-node.mjs'), join(folder, 'echo.mjs'));
+  await copyFile(join(import.meta.dirname, '../hosts/testdata/echo-node.mjs'), join(folder, 'echo.mjs'));
 }

@@ -7,8 +7,8 @@ import {
   clusterKindOf,
   type BuiltNode,
   type ClusterPreferences,
-} from '../cluster/choose-cluster.ts';
-import { imageFor } from '../cluster/docker/images/image-for.ts';
+} from '../hosts/choose-cluster.ts';
+import { imageFor } from '../cluster/image-for.ts';
 import type { NodeSpec, Program } from '../cluster/node-spec.ts';
 import { Watchdog } from '../os/watchdog/watchdog.ts';
 import { buildCourse } from '../course/build-course.ts';

@@ -2,9 +2,9 @@
 import { hash } from 'node:crypto';
 import { cp, realpath, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import type { BuildEnd } from '../cluster/build-watch.ts';
-import type { BuiltNode, Runnable } from '../cluster/choose-cluster.ts';
-import { imageFor } from '../cluster/docker/images/image-for.ts';
+import type { BuildEnd } from '../hosts/build-watch.ts';
+import type { BuiltNode, Runnable } from '../hosts/choose-cluster.ts';
+import { imageFor } from '../cluster/image-for.ts';
 import { argvOf, type Project } from '../cluster/node-spec.ts';
 import type { Manifest } from '../formats/manifest.ts';
 import { LabError, messageOf, usage } from '../support/lab-error.ts';

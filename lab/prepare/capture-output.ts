@@ -1,7 +1,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { Socket } from 'node:net';
 import { setImmediate as afterPoll, setTimeout as sleep } from 'node:timers/promises';
-import type { BuildWatch } from '../cluster/build-watch.ts';
+import type { BuildWatch } from '../hosts/build-watch.ts';
 
 /** How long to wait for the last output of a build whose pipes stay open, because it left a process running. */
 const lastOutputMs = 200;

@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { buildLimits, type BuildLimits } from '../cluster/build-watch.ts';
+import { buildLimits, type BuildLimits } from '../hosts/build-watch.ts';
 import { hasInEnvironment, livingProcesses } from '../os/proc.ts';
 import { limitedCommand } from './limited-command.ts';
 

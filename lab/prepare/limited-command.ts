@@ -4,12 +4,12 @@
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { BuildWatch, type BuildEnd, type BuildLimits } from '../cluster/build-watch.ts';
+import { BuildWatch, type BuildEnd, type BuildLimits } from '../hosts/build-watch.ts';
 import { diskUseOf } from '../os/disk-bytes.ts';
 import { boundedCommand, environmentFor, killUser, sandboxUserOf } from '../os/sandbox-user.ts';
 import { killGroup, processGroupOf } from '../os/process-group.ts';
 import { killMarked } from '../os/kill-all.ts';
-import { whyNotRunnable } from '../cluster/process/why-not-runnable.ts';
+import { whyNotRunnable } from '../hosts/process/why-not-runnable.ts';
 import { Watchdog } from '../os/watchdog/watchdog.ts';
 import { captureOutput } from './capture-output.ts';
 

@@ -1,8 +1,8 @@
 /** Runs the steps of a manifest's build, for the user's own project and for a graded submission. */
 import { spawn } from 'node:child_process';
-import { BuildWatch, type BuildEnd, type BuildLimits } from '../cluster/build-watch.ts';
-import type { BuiltNode } from '../cluster/choose-cluster.ts';
-import type { SubmissionImage } from '../cluster/docker/images/submission-image.ts';
+import { BuildWatch, type BuildEnd, type BuildLimits } from '../hosts/build-watch.ts';
+import type { BuiltNode } from '../hosts/choose-cluster.ts';
+import type { SubmissionImage } from '../hosts/docker/images/submission-image.ts';
 import { killGroup, processGroupOf } from '../os/process-group.ts';
 import { Watchdog } from '../os/watchdog/watchdog.ts';
 import { captureOutput } from './capture-output.ts';
@@ -25,13 +25,12 @@ const outputLinesMax = 25;
 // The modules for containers are imported lazily, because the engine's client is slow to load.
 export async function runBuild(build: BuildCommand): Promise<BuildEnd> {
   const { line, directory, cluster, limits, signal } = build;
-  if (cluster === 'docker')
-    return (await import('../cluster/docker/contained-build.ts')).containedBuild(build);
+  if (cluster === 'docker') return (await import('../hosts/docker/contained-build.ts')).containedBuild(build);
   return limits === undefined ? shellCommand(build) : limitedCommand(line, directory, limits, signal);
 }
 
 export async function buildImage(image: SubmissionImage): Promise<BuildEnd> {
-  return (await import('../cluster/docker/images/submission-image.ts')).buildSubmissionImage(image);
+  return (await import('../hosts/docker/images/submission-image.ts')).buildSubmissionImage(image);
 }
 
 /** Returns the tag of the image that the lab builds from a Dockerfile. */

@@ -1,5 +1,5 @@
 /** Converts the findings of the API checks into the checks of a stage. */
-import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import type { CheckFinding, CheckSkipCause } from '../conformance/api/finding.ts';
 import type { CheckResult } from './result.ts';
 import { featureSkip } from './stage.ts';

@@ -2,8 +2,8 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { planOptionsForAdapter } from '../adapters/load-adapter.ts';
-import type { BuiltNode } from '../cluster/choose-cluster.ts';
-import { fixedSizeOf } from '../cluster/cluster-size.ts';
+import type { BuiltNode } from '../hosts/choose-cluster.ts';
+import { fixedSizeOf } from '../hosts/cluster-size.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { commandFor, describeNode, type NodeSpec } from '../cluster/node-spec.ts';
 import { apiFailure } from '../conformance/api/api-failure.ts';

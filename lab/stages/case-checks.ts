@@ -1,5 +1,5 @@
 /** Converts the results of test cases and reproducers into the checks of a stage. */
-import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { NodeStartError } from '../cluster/cluster.ts';
 import { describeInconclusive, type CheckName } from '../conformance/harness/outcome.ts';
 import type { TestCase } from '../conformance/harness/test-case.ts';

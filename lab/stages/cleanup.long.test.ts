@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { nodeSpec } from '../cluster/node-spec.ts';
 import { nodesStart } from '../conformance/api/doctor.ts';
 import { selectCases } from '../conformance/cases/all-cases.ts';

@@ -4,7 +4,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { needsWholeRun } from '../check/expected/compare-run.ts';
-import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { commandFor, describeNode, unrecordedArguments } from '../cluster/node-spec.ts';
 import { reproducerOfRun } from '../conformance/shrink/reproducer-of-run.ts';
 import { isScripted } from '../formats/history/operations.ts';

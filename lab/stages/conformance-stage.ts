@@ -1,6 +1,6 @@
 /** The stages `conformance` and `crash-points`: test cases, in which one real node runs among fake peers. */
 import { join } from 'node:path';
-import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { commandFor, describeNode } from '../cluster/node-spec.ts';
 import { describeInconclusive } from '../conformance/harness/outcome.ts';
 import type { TestCase } from '../conformance/harness/test-case.ts';

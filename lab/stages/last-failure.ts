@@ -1,5 +1,5 @@
 /** Tries the failure of an earlier call first, and says whether it is fixed. */
-import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
 import { nodeRecord } from '../results/run-store/node-record.ts';
 import { LabError } from '../support/lab-error.ts';

@@ -2,7 +2,7 @@
  * Probes whether this machine can inject power cuts and disk faults. Only a trial can tell: the recorder
  * needs a C compiler and `ptrace`, and root in a container often cannot mount.
  */
-import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { TestRunner } from '../conformance/runner/test-runner.ts';
 import { NodeLauncher } from '../conformance/runner/node-launcher.ts';
 import type { Skip } from '../support/check-outcome.ts';

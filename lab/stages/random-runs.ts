@@ -1,7 +1,7 @@
 /** Generates the plans of `raft-lab test`, and runs the default one as the last stage of `verify`. */
 import { isYamlAdapter, planOptionsForAdapter, unsupportedFaultsOf } from '../adapters/load-adapter.ts';
-import type { BuiltNode } from '../cluster/choose-cluster.ts';
-import { allowsSpares, defaultSizeOf } from '../cluster/cluster-size.ts';
+import type { BuiltNode } from '../hosts/choose-cluster.ts';
+import { allowsSpares, defaultSizeOf } from '../hosts/cluster-size.ts';
 import type { NodeSpec } from '../cluster/node-spec.ts';
 import { randomSeed, type PlanOptions } from '../formats/plan/generate/generate-plan.ts';
 import { requestedPlan } from '../formats/plan/generate/requested-plan.ts';

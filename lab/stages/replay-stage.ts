@@ -1,6 +1,6 @@
 /** The stage that replays a reproducer. */
 import { basename, join } from 'node:path';
-import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { describeNode, unrecordedArguments } from '../cluster/node-spec.ts';
 import { describeInconclusive, type CheckName } from '../conformance/harness/outcome.ts';
 import { saveOutput, withCaseOutput } from '../conformance/report/case-output.ts';

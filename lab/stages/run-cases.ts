@@ -1,6 +1,6 @@
 /** Runs conformance test cases on a node: in virtual time where that is possible, and otherwise in real time. */
 import { adapterFor, withoutPeerProtocol } from '../adapters/load-adapter.ts';
-import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { NodeStartError } from '../cluster/cluster.ts';
 import { commandFor } from '../cluster/node-spec.ts';
 import { protocolNames } from '../adapters/protocols/known-protocols.ts';

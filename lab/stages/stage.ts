@@ -1,6 +1,6 @@
 /** What all stages have in common. A stage tests a built node, writes its reports, and prints nothing. */
 import type { ExpectedFailures } from '../check/expected/expected-failures.ts';
-import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { describeNode } from '../cluster/node-spec.ts';
 import type { Starter } from '../conformance/runner/test-node.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';

@@ -1,7 +1,7 @@
 /** The stages of `verify`, and what each of them selects. */
 import { join } from 'node:path';
 import { unsupportedFaultsOf } from '../adapters/load-adapter.ts';
-import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import type { NodeSpec } from '../cluster/node-spec.ts';
 import type { CheckFinding } from '../conformance/api/finding.ts';
 import { allCases } from '../conformance/cases/all-cases.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import type { Adapter } from '../adapters/adapter.ts';
-import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { outcomeOf } from './result.ts';
 import type { Stage } from './stage.ts';
 import { commandNode } from './testdata/nodes.ts';

@@ -1,6 +1,6 @@
 /** Builds a node and runs a list of stages on it, for `verify` on the command line and in the testkit. */
 import { join } from 'node:path';
-import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { describeNode, type NodeSpec } from '../cluster/node-spec.ts';
 import { buildNode, type BuildOptions } from '../prepare/build-node.ts';
 import type { FailureScreen, Row } from '../results/report/failure-screen.ts';

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { folder, storeFile } from '../adapters/yaml/testdata/store-files.ts';
-import { requireSize } from '../cluster/cluster-size.ts';
+import { requireSize } from '../hosts/cluster-size.ts';
 import { nodeArguments, type Program } from '../cluster/node-spec.ts';
 import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
 import { findNode } from '../prepare/find-node.ts';

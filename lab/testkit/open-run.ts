@@ -1,6 +1,6 @@
 /** Prepares a run for a user's test, with the same run folder, cluster and checks as on the command line. */
 import { relative } from 'node:path';
-import { requireSize } from '../cluster/cluster-size.ts';
+import { requireSize } from '../hosts/cluster-size.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { buildNode } from '../prepare/build-node.ts';
 import type { RunDriver } from '../run/phases.ts';

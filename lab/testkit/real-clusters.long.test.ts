@@ -4,7 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { describeWithEngine } from '../cluster/docker/testing/test-engine.ts';
+import { describeWithEngine } from '../hosts/docker/testing/test-engine.ts';
 import { retryIf, retryTest } from '../support/testing/retry-test.ts';
 import {
   assertLinearizable,

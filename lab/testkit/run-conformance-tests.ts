@@ -1,6 +1,6 @@
 /** Runs the Raft conformance tests from a user's test, against one real node with simulated peers. */
 import { join } from 'node:path';
-import type { BuiltNode } from '../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { describeNode } from '../cluster/node-spec.ts';
 import { selectCases } from '../conformance/cases/all-cases.ts';
 import { renderSkipped, renderSuiteResult } from '../conformance/report/render-results.ts';

@@ -1,6 +1,6 @@
 /** A test's settings for the node and its cluster. */
 import type { Adapter } from '../adapters/adapter.ts';
-import { defaultSizeOf } from '../cluster/cluster-size.ts';
+import { defaultSizeOf } from '../hosts/cluster-size.ts';
 import type { NodeSpec, SpellOption } from '../cluster/node-spec.ts';
 import { readExpectedFailures } from '../conformance/expected/read-file.ts';
 import { findNode } from '../prepare/find-node.ts';

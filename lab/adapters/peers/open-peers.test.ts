@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { expect, test } from '@jest/globals';
 import type { RpcResponse, Call } from '../../formats/history/rpc.ts';
-import { reservePorts } from '../../cluster/process/ports.ts';
+import { reservePorts } from '../../hosts/process/ports.ts';
 import type { PeerEvents } from './peer-simulator.ts';
 import { hashicorpRaft } from '../protocols/hashicorp-raft/hashicorp-raft.ts';
 import type { KnownProtocol } from '../protocols/known-protocols.ts';

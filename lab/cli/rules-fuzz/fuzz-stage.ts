@@ -1,6 +1,6 @@
 /** Runs the stage `search` for `rules --fuzz`, and converts its result to the format of that command. */
 import { join } from 'node:path';
-import type { BuiltNode } from '../../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { writeRunReference } from '../../conformance/reproducer/run-reference.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { runReproducer } from '../../stages/cluster-stage.ts';

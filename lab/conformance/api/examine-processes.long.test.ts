@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test as jestTest } from '@jest/globals';
-import { createProcessCluster } from '../../cluster/process/process-cluster.ts';
+import { createProcessCluster } from '../../hosts/process/process-cluster.ts';
 import { catalogue } from './catalogue.ts';
 import { examine, examinedEnvironment } from './examine.ts';
 import type { FailedCheck, CheckFinding } from './finding.ts';

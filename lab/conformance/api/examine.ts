@@ -3,7 +3,7 @@
  * It always terminates, because every wait has a timeout. Nodes that crash are restarted between
  * checks.
  */
-import type { BuiltNode } from '../../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import type { Cluster, ClusterOptions } from '../../cluster/cluster.ts';
 import type { NodeOutput } from '../../results/report/node-output.ts';
 import { killOnAbort } from '../kill-on-abort.ts';

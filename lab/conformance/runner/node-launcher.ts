@@ -2,7 +2,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { BuiltNode } from '../../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { StallDetector } from '../../support/load-meter.ts';
 import type { OpenCluster } from './cluster-pool.ts';

@@ -1,6 +1,6 @@
 /** Runs the conformance suite against a real node, in a process or a container. */
 import { availableParallelism } from 'node:os';
-import type { BuiltNode } from '../../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { RecorderSkip } from '../../disks/recording.ts';
 import { isRoot } from '../../os/sandbox-user.ts';
 import type { Feature } from '../../formats/history/features.ts';

@@ -1,5 +1,5 @@
 /** Searches briefly for a reproducer, right after a run has failed. */
-import type { BuiltNode } from '../../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import type { ReproducerInfo } from '../../results/report/run-info.ts';
 import type { NodeRecord } from '../../results/run-store/node-record.ts';

@@ -1,5 +1,5 @@
 /** Searches for a scenario that reproduces a failure, by trying scenarios against a real node. */
-import type { BuiltNode } from '../../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import type { NodeRecord } from '../../results/run-store/node-record.ts';
 import { withTimeLimit } from '../../support/with-time-limit.ts';
 import type { CrashPoint } from '../harness/crash-plan.ts';

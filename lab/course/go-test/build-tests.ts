@@ -1,7 +1,7 @@
 /** Builds the course's tests into a program that runs them in virtual time from a seed, or as they are. */
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { BuildLimits } from '../../cluster/build-watch.ts';
+import type { BuildLimits } from '../../hosts/build-watch.ts';
 import { Watchdog } from '../../os/watchdog/watchdog.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { importPath, sourcesIn } from '../course-folder.ts';

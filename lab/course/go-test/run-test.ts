@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { BuildEnd } from '../../cluster/build-watch.ts';
+import type { BuildEnd } from '../../hosts/build-watch.ts';
 import { signalTo } from '../../os/proc.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { shellWord } from '../../support/shell-word.ts';

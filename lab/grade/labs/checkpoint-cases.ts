@@ -1,7 +1,7 @@
 /** Runs the test cases of a checkpoint in parallel, and reports them as if they had run in turn. */
 import { join } from 'node:path';
 import { describeRule } from '../../check/invariants/catalogue.ts';
-import type { BuiltNode } from '../../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import type { TestCase } from '../../conformance/harness/test-case.ts';
 import { outputFile, withCaseOutput } from '../../conformance/report/case-output.ts';
 import { failureHeadline } from '../../conformance/report/describe-failure.ts';

@@ -1,6 +1,6 @@
 /** Presents a selection as a checkpoint: what the node does not do yet is unfinished work, not a skipped test. */
 import { listed } from '../../check/format.ts';
-import type { BuiltNode } from '../../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { catalogue } from '../../conformance/api/catalogue.ts';
 import type { FailureScreen } from '../../results/report/failure-screen.ts';
 import { inconclusiveStage, type StageResult } from '../../stages/result.ts';

@@ -1,6 +1,6 @@
 /** Turns the parts of a rubric into stages, for `verify --part` and `verify --rubric`. Each item is one check. */
 import { listed } from '../../check/format.ts';
-import type { BuiltNode } from '../../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import type { NodeSpec } from '../../cluster/node-spec.ts';
 import type { Progress } from '../../stages/progress.ts';
 import {

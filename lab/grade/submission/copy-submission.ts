@@ -1,7 +1,7 @@
 import { cp, readdir, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { giveToSandboxUser, isRoot } from '../../os/sandbox-user.ts';
-import { repairPrograms } from '../../cluster/process/repair-programs.ts';
+import { repairPrograms } from '../../hosts/process/repair-programs.ts';
 import { makeWorkFolder } from '../../os/work-folder.ts';
 import { makeFoldersWritable } from '../../support/make-folder.ts';
 import { isLeftOut } from '../../prepare/file-names.ts';

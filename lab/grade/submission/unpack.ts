@@ -5,7 +5,7 @@
 import { spawn } from 'node:child_process';
 import { mkdir, open } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { buildLimits, BuildWatch } from '../../cluster/build-watch.ts';
+import { buildLimits, BuildWatch } from '../../hosts/build-watch.ts';
 import { diskUseOf } from '../../os/disk-bytes.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { FolderError, type FolderEntry } from '../../support/read-folder.ts';

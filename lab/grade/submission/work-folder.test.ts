@@ -2,7 +2,7 @@ import { chmod, chown, mkdir, mkdtemp, rm, stat, writeFile } from 'node:fs/promi
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { describeAsRoot } from '../../cluster/testdata/as-root.ts';
+import { describeAsRoot } from '../../hosts/testdata/as-root.ts';
 import { programOnPath, accessibleWorkFolder } from './work-folder.ts';
 
 describeAsRoot('when grading as root', () => {

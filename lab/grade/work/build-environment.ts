@@ -5,7 +5,7 @@
 import { constants, existsSync } from 'node:fs';
 import { access, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { BuildEnd } from '../../cluster/build-watch.ts';
+import type { BuildEnd } from '../../hosts/build-watch.ts';
 import { ownTemporaryFolder } from '../../os/work-folder.ts';
 
 const freeBytesMin = 16 * 2 ** 20;

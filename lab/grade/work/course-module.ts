@@ -1,7 +1,7 @@
 /** Builds a student's raft.go into the WebAssembly module that the simulator runs, and loads that module. */
 import { lstat, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { BuildEnd, BuildLimits } from '../../cluster/build-watch.ts';
+import type { BuildEnd, BuildLimits } from '../../hosts/build-watch.ts';
 import { notCompiled } from '../../course/not-simulated.ts';
 import { courseProgram, writeBridgeInto } from '../../course/write-bridge.ts';
 import { loadCourseProgram } from '../../sim/course/course-program.ts';

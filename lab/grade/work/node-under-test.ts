@@ -1,5 +1,5 @@
 /** Describes a submission's built copy as a node. */
-import type { BuiltNode } from '../../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import type { Program } from '../../cluster/node-spec.ts';
 import { courseProgram } from '../../course/write-bridge.ts';
 import type { Manifest } from '../../formats/manifest.ts';

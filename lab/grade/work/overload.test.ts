@@ -7,7 +7,7 @@ import { NodeStartError, type Cluster } from '../../cluster/cluster.ts';
 import { FaultyCluster, type Fault } from '../../conformance/api/testdata/faulty-cluster.ts';
 import { itemStatus } from '../score/item-status.ts';
 import { examined, progress } from '../testdata/small-class.ts';
-import type { BuiltNode } from '../../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { checksIn } from '../../conformance/api/doctor.ts';
 import { apiStage } from '../../stages/api-stage.ts';
 import { contractOutcome } from './contract-job.ts';

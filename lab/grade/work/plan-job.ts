@@ -1,5 +1,5 @@
 /** Runs one plan of a rubric item as a stage, and grades the run by the properties that judge the item's part. */
-import type { BuiltNode } from '../../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { describeLocation } from '../../results/story/source-story.ts';
 import type { StageResult } from '../../stages/result.ts';
 import type { PlanEvidence } from '../../stages/selection/plan-stage.ts';

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { buildLimits, type BuildEnd } from '../../cluster/build-watch.ts';
+import { buildLimits, type BuildEnd } from '../../hosts/build-watch.ts';
 import { whyGoFailed } from '../../course/go-environment.ts';
 import { writeBridgeInto } from '../../course/write-bridge.ts';
 import { copySubmission, removeLinks } from '../submission/copy-submission.ts';

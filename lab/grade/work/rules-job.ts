@@ -2,7 +2,7 @@
  * Runs conformance test cases against a submission, and converts their results to the check results of a
  * grading job.
  */
-import type { BuiltNode } from '../../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { describeInconclusive } from '../../conformance/harness/outcome.ts';
 import { realNode } from '../../conformance/harness/settings.ts';
 import type { TestCase } from '../../conformance/harness/test-case.ts';

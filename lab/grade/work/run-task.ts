@@ -1,7 +1,7 @@
 /** Runs a grading task on a built submission. Only the files of a task that did not pass are kept. */
 import { rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import type { BuiltNode } from '../../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { checksIn, contractSections } from '../../conformance/api/doctor.ts';
 import { loadCourseProgram } from '../../sim/course/course-program.ts';
 import { withReproducer } from '../../stages/cluster-stage.ts';

@@ -11,11 +11,11 @@ import { processGroupOf } from '../process-group.ts';
 import { livingProcesses, readStat } from '../proc.ts';
 import { eventually } from '../../support/testing/eventually.ts';
 import { isRoot } from '../sandbox-user.ts';
-import { leftoversOf } from '../../cluster/testdata/leftovers.ts';
+import { leftoversOf } from '../../hosts/testdata/leftovers.ts';
 import { clear } from './clear.ts';
 import { Watchdog } from './watchdog.ts';
 
-const labScript = fileURLToPath(new URL('../../cluster/testdata/lab-to-kill.ts', import.meta.url));
+const labScript = fileURLToPath(new URL('../../hosts/testdata/lab-to-kill.ts', import.meta.url));
 
 let scratch: string;
 beforeEach(async () => {

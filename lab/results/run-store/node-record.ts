@@ -9,7 +9,7 @@ import * as z from 'zod';
 import { messageOf, usage } from '../../support/lab-error.ts';
 import { raftRuleNames } from '../../check/invariants/catalogue.ts';
 import { adapterNames } from '../../adapters/load-adapter.ts';
-import type { BuiltNode } from '../../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { isSecret, type NodeSpec, type Program } from '../../cluster/node-spec.ts';
 import { ifPresent } from './if-present.ts';
 

@@ -3,7 +3,7 @@ import { basename, join } from 'node:path';
 import { factsOf } from '../../check/facts/facts.ts';
 import { isStuck } from '../../check/properties/available.ts';
 import { unmetRequirements } from '../../check/properties/coverage.ts';
-import type { BuiltNode } from '../../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { requireValidPlan } from '../../formats/plan/read-plan.ts';
 import { historyFile } from '../../run/history-file.ts';
 import { run, type RunOutcome, type RunSettings } from '../../run/run.ts';

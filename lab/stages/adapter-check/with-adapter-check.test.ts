@@ -3,7 +3,7 @@ import { AdapterEndpoint } from '../../adapters/adapter-endpoint.ts';
 import type { Adapter, NodeHandle } from '../../adapters/adapter.ts';
 import { clientListeners } from '../../adapters/client-program/client-events.ts';
 import { Transcript } from '../../adapters/transcript.ts';
-import type { BuiltNode } from '../../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { NodeStartError, type Cluster, type ClusterOptions, type NodeExit } from '../../cluster/cluster.ts';
 import { LabError } from '../../support/lab-error.ts';
 import type { SetupProblem } from './setup-error.ts';

@@ -1,6 +1,6 @@
 /** Builds the course's tests for each clock when that is first needed, and decides where they run. */
-import { buildLimits } from '../../cluster/build-watch.ts';
-import type { BuiltNode } from '../../cluster/choose-cluster.ts';
+import { buildLimits } from '../../hosts/build-watch.ts';
+import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { giveToSandboxUser, isRoot } from '../../os/sandbox-user.ts';
 import { CompileError } from '../../course/go-build.ts';
 import { buildTests } from '../../course/go-test/build-tests.ts';

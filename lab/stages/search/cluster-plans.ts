@@ -1,7 +1,7 @@
 /** Fits the generated plans of the search to a real node. */
 import type { Facts } from '../../check/facts/facts.ts';
 import { planOptionsForAdapter } from '../../adapters/load-adapter.ts';
-import { fixedSizeOf } from '../../cluster/cluster-size.ts';
+import { fixedSizeOf } from '../../hosts/cluster-size.ts';
 import type { NodeSpec } from '../../cluster/node-spec.ts';
 import type { SkippedCheck } from '../../check/property.ts';
 import { generateTriggeredPlan } from '../../formats/plan/generate/triggered-plan.ts';

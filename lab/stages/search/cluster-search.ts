@@ -1,6 +1,6 @@
 /** The search on real clusters, with plans whose faults are triggered by protocol events. */
 import { join } from 'node:path';
-import type { BuiltNode } from '../../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { shrinkNotes, shrinkPlan } from '../../conformance/shrink/shrink-plan.ts';
 import { randomSeed } from '../../formats/plan/generate/generate-plan.ts';
 import type { Plan } from '../../formats/plan/plan.ts';

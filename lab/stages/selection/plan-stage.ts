@@ -2,7 +2,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Judgement } from '../../check/verdict.ts';
-import type { BuiltNode } from '../../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { describeNode } from '../../cluster/node-spec.ts';
 import { faultTraits } from '../../formats/plan/plan.ts';
 import { nodeRecord, testedNode } from '../../results/run-store/node-record.ts';

@@ -1,6 +1,6 @@
 /** Runs a selection: its API checks, then its test cases, then its plans, up to the first that do not pass. */
 import { join } from 'node:path';
-import type { BuiltNode } from '../../cluster/choose-cluster.ts';
+import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { nodesStart } from '../../conformance/api/checks/start.ts';
 import { withoutFeatures } from '../../conformance/harness/outcome.ts';
 import type { Feature } from '../../formats/history/features.ts';

@@ -1,7 +1,0 @@
-# The node for the cluster tests. It runs under an arbitrary user ID, as a student's image may.
-ARG BASE=node:24-bookworm-slim
-FROM ${BASE}
-COPY lab/cluster/testdata/echo-node.mjs /echo-node.mjs
-USER 12345:12345
-ENTRYPOINT []
-CMD ["node", "/echo-node.mjs"]

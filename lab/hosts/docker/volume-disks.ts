@@ -1,0 +1,99 @@
+/** Gives each node's volume a disk that supports power cuts. */
+import { existsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import type Docker from 'dockerode';
+import type { NodeId } from '../../formats/history/history.ts';
+import { isStatic } from '../../os/c-program.ts';
+import type { ClusterOptions } from '../../cluster/cluster.ts';
+import { controlFile, eventsFile } from '../../disks/channel.ts';
+import { mountDisks, type NodeDisks } from '../../disks/disk.ts';
+import { LoopDisk, localShell } from '../../disks/loop-disk.ts';
+import { RecordedDisk } from '../../disks/recorded-disk.ts';
+import { workingRecorder } from '../../disks/working-recorder.ts';
+import { isRoot } from '../../os/sandbox-user.ts';
+import { openEngineShell } from './engine-shell.ts';
+import { dataDirectory, makeDirectoryScript } from './node-volume.ts';
+
+/** Volumes with this label have to be unmounted before they can be removed. */
+const diskLabel = 'raft-lab.disk';
+
+/** The folder in which a container sees the recorder and its channel. */
+const recorderFolder = '/.raft-lab';
+
+/**
+ * Creates a volume for each node, and gives it a disk. The disk's own files are next to the volume's
+ * directory, so that the container engine removes them together with the volume.
+ * @param volumes the name to give each node's volume
+ */
+export async function volumeDisks(
+  engine: Docker,
+  labels: Record<string, string>,
+  volumes: ReadonlyMap<NodeId, string>,
+  options: ClusterOptions,
+): Promise<NodeDisks> {
+  // Creating a volume that already exists does nothing.
+  const createVolumes = () =>
+    Promise.all(
+      [...volumes].map(async ([node, name]) => {
+        await engine.createVolume({ Name: name, Labels: { ...labels, [diskLabel]: 'true' } });
+        return [node, (await engine.getVolume(name).inspect()).Mountpoint] as const;
+      }),
+    );
+  return mountDisks(options, {
+    async loop() {
+      const created = await createVolumes();
+      const [[, first] = ['', '']] = created;
+      const shell = await openEngineShell(engine, labels, first);
+      await Promise.all(created.map(([, volume]) => shell(makeDirectoryScript, volume)));
+      return new Map(
+        created.map(([node, volume]) => [node, new LoopDisk(shell, volume, join(dirname(volume), 'disk'))]),
+      );
+    },
+    async recorder() {
+      const created = isRoot() ? await createVolumes() : [];
+      if (created.length === 0 || !created.every(([, volume]) => existsSync(volume)))
+        throw new Error('in containers it needs root on the machine of the container engine');
+      const program = await workingRecorder();
+      if (!(await isStatic(program)))
+        throw new Error('in containers it needs a static C library, such as glibc-static');
+      await Promise.all(created.map(([, volume]) => localShell(makeDirectoryScript, volume)));
+      return new Map(
+        created.map(([node, volume]) => {
+          const [directory, channelFolder] = [join(volume, 'node'), join(dirname(volume), 'channel')];
+          return [node, new RecordedDisk({ program, directory, channelFolder })];
+        }),
+      );
+    },
+  });
+}
+
+/** Returns the mounts for a container with a recorded disk, and the words to put before its command. */
+export function recorderInContainer({ options }: RecordedDisk): { binds: string[]; prefix: string[] } {
+  const inside = (name: string): string => `${recorderFolder}/${name}`;
+  const channel = [eventsFile, controlFile];
+  return {
+    binds: [
+      `${options.program}:${inside('recorder')}:ro`,
+      ...channel.map((name) => `${join(options.channelFolder, name)}:${inside(name)}:ro`),
+    ],
+    prefix: [inside('recorder'), dataDirectory, ...channel.map(inside)],
+  };
+}
+
+/**
+ * Unmounts the loop disks that are mounted over these volumes. The unmount is lazy, so a running node keeps
+ * its disk until it exits.
+ */
+export async function unmountDisks(
+  engine: Docker,
+  volumes: readonly Docker.VolumeInspectInfo[],
+): Promise<void> {
+  const mounted = volumes.filter(({ Labels }) => diskLabel in Labels);
+  const [first] = mounted;
+  if (first === undefined) return;
+  const shell = await openEngineShell(engine, first.Labels, first.Mountpoint);
+  await shell(
+    'for directory; do while mountpoint -q "$directory"; do umount -l "$directory"; done; done',
+    ...mounted.map(({ Mountpoint }) => Mountpoint),
+  );
+}

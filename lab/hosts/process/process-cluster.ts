@@ -1,0 +1,125 @@
+import { randomBytes } from 'node:crypto';
+import { chmod, chown, mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { usage } from '../../support/lab-error.ts';
+import type { Traffic } from '../../network/proxy/toxic.ts';
+import type { NodeId } from '../../formats/history/history.ts';
+import { flowOfProxy } from '../../network/toxiproxy-links.ts';
+import type { ClusterOptions } from '../../cluster/cluster.ts';
+import { runningNodes } from '../supervisor/launch.ts';
+import { SupervisedCluster } from '../supervisor/supervised-cluster.ts';
+import { Watchdog } from '../../os/watchdog/watchdog.ts';
+import { killMarked } from '../../os/kill-all.ts';
+import { environmentFor, sandboxUserOf, runAs } from '../../os/sandbox-user.ts';
+import { makeOutputPipes } from './output-pipe.ts';
+import { processDisks } from './process-disks.ts';
+import { processGroupOf } from '../../os/process-group.ts';
+import { processHost } from './process-host.ts';
+import { createProcessNetwork } from './process-network.ts';
+import { requireOwnHosts } from './spawn-command.ts';
+import { dataDirectoryIn, removeRunDirectory, runDirectoryOf } from '../../os/run-directory.ts';
+
+/**
+ * Creates a cluster of child processes. Each node runs in its own Unix session, and its
+ * links go through a proxy in a separate process.
+ * @throws LabError `usage` if `options.source` is not a command, and `port`, `links` or `environment` if the
+ * cluster cannot be set up
+ */
+export const createProcessCluster = async (options: ClusterOptions): Promise<SupervisedCluster> => {
+  if (options.source.kind !== 'command') {
+    throw usage(
+      `the process cluster needs a command, but was given the image ${options.source.image}; specify a command, or use the docker cluster`,
+    );
+  }
+  const { argv, directory = process.cwd() } = options.source;
+  const user = await sandboxUserOf(directory);
+  if (options.adapter !== undefined) await requireOwnHosts(user);
+  await using building = new AsyncDisposableStack();
+
+  // Start the proxy without waiting for the watchdog. If the lab dies before the watchdog is ready, the
+  // proxy's standard input closes, and the proxy exits by itself.
+  const starts = [
+    Watchdog.start().then((started) => building.use(started)),
+    createProcessNetwork(options, user, building),
+  ] as const;
+  // Wait for both starts, even if one fails. Otherwise the slower process could finish starting after the
+  // cleanup, and would be left running.
+  await Promise.allSettled(starts);
+  const [watchdog, { proxy, addressesOf, namespaces, whyAssigned, ...network }] = await Promise.all(starts);
+  if (proxy !== undefined)
+    building.defer(watchdog.guard({ kind: 'process-group', ...processGroupOf(proxy.pid) }));
+  const runDirectory = runDirectoryOf(options.runId);
+  const token = randomBytes(16).toString('hex');
+  watchdog.guard({ kind: 'directory', path: runDirectory });
+  const variable = `RAFT_CLUSTER_TOKEN=${token}`;
+  const releaseMarked = watchdog.guard({ kind: 'environment', variable });
+  // On disposal, unregister the sandbox user from the watchdog. Otherwise the watchdog would kill the nodes
+  // of other clusters that still run as the same user.
+  if (user !== undefined) building.defer(watchdog.guard({ kind: 'user', uid: user.uid }));
+  building.defer(() => removeRunDirectory(runDirectory));
+  if (user !== undefined) building.use(runAs(user));
+  const dataDirectoryOf = (node: NodeId) => dataDirectoryIn(runDirectory, node);
+  for (const node of options.nodes) {
+    await mkdir(dataDirectoryOf(node), { recursive: true });
+    if (user === undefined) continue;
+    await chown(dataDirectoryOf(node), user.uid, user.gid);
+    await chmod(dataDirectoryOf(node), 0o700);
+  }
+  const outputPipes = await makeOutputPipes(runDirectory, runningNodes(options), user);
+
+  return new SupervisedCluster({
+    kind: 'process',
+    create: createProcessCluster,
+    options,
+    token,
+    ...network,
+    proxy: proxy === undefined ? undefined : { name: 'built-in' },
+    disks: await processDisks(options, runDirectory, user),
+    inherited: environmentFor(user, directory),
+    addressesOf: (id) => ({ ...addressesOf(id), data: dataDirectoryOf(id) }),
+    hostOf(hosted) {
+      if (whyAssigned !== undefined)
+        hosted.log.write(Buffer.from(`[raft-lab] using assigned links. ${whyAssigned}\n`));
+      return processHost({
+        ...hosted,
+        command: argv,
+        directory,
+        user,
+        watchdog,
+        dataDirectory: dataDirectoryOf(hosted.id),
+        clientAddress: addressesOf(hosted.id).listenClient,
+        namespace: namespaces?.get(hosted.id),
+        hostsFile: join(runDirectory, hosted.id, 'hosts'),
+        outputPipe: outputPipes.get(hosted.id),
+      });
+    },
+    peerBytesSent: async () => sentBytes(options.nodes, (await proxy?.traffic()) ?? new Map()),
+    async remove(supervisors) {
+      const kills = await Promise.allSettled(supervisors.map((supervisor) => supervisor.kill()));
+      // Do not throw if a kill failed: that error would hide the node's earlier start error. The watchdog
+      // will try the kill again.
+      if (kills.some(({ status }) => status === 'rejected')) return;
+      // Also kill any other process that has this cluster's token in its environment. If a node asked an
+      // external service to start a process, that process is not among the node's descendants.
+      await killMarked(variable);
+      releaseMarked();
+    },
+    resources: building,
+  });
+};
+
+/**
+ * Returns the bytes that each node has sent to its peers. A node sends upstream on the connections that it
+ * opened, and downstream on those that it accepted.
+ */
+function sentBytes(nodes: readonly NodeId[], traffic: ReadonlyMap<string, Traffic>): Map<NodeId, number> {
+  const sent = new Map(nodes.map((node) => [node, 0]));
+  const add = (node: string, bytes: number) => sent.set(node, (sent.get(node) ?? 0) + bytes);
+  for (const [name, counts] of traffic) {
+    const { from, to } = flowOfProxy(name);
+    if (!sent.has(from) || from === to) continue;
+    add(from, counts.upstream);
+    add(to, counts.downstream);
+  }
+  return sent;
+}

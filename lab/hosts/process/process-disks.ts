@@ -1,0 +1,54 @@
+/** The disks of a process cluster. */
+import { chmod, copyFile, mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { whyNoLinux } from '../../support/linux-facilities.ts';
+import type { ClusterOptions } from '../../cluster/cluster.ts';
+import { mountDisks, noDisks, type NodeDisks } from '../../disks/disk.ts';
+import { LoopDisk, localShell } from '../../disks/loop-disk.ts';
+import { RecordedDisk } from '../../disks/recorded-disk.ts';
+import { workingRecorder } from '../../disks/working-recorder.ts';
+import { runningNodes } from '../supervisor/launch.ts';
+import { dataDirectoryIn, imagesOf, removeOldImages } from '../../os/run-directory.ts';
+import { isRoot, type SandboxUser } from '../../os/sandbox-user.ts';
+
+/** Gives each node a disk that supports power cuts. */
+export async function processDisks(
+  options: ClusterOptions,
+  runDirectory: string,
+  user: SandboxUser | undefined,
+): Promise<NodeDisks> {
+  if (options.powerCuts !== true) return noDisks('no power cut was planned');
+  const noLinux = whyNoLinux();
+  if (noLinux !== undefined)
+    return noDisks(
+      `they need Linux, and ${noLinux}`,
+      'Run the lab on Linux, or the nodes in containers (docs/systems.md).',
+    );
+  const nodes = runningNodes(options);
+  return mountDisks(options, {
+    async loop() {
+      if (!isRoot()) throw new Error('they need root');
+      await removeOldImages();
+      const images = imagesOf(runDirectory);
+      await mkdir(images);
+      return new Map(
+        nodes.map((node) => [node, new LoopDisk(localShell, join(runDirectory, node), join(images, node))]),
+      );
+    },
+    async recorder() {
+      const built = await workingRecorder();
+      // A sandbox user has no access to the lab's cache.
+      const program = user === undefined ? built : join(runDirectory, '.recorder');
+      if (program !== built) await copyFile(built, program).then(() => chmod(program, 0o755));
+      return new Map(
+        nodes.map((node) => {
+          const [directory, channelFolder] = [
+            dataDirectoryIn(runDirectory, node),
+            join(runDirectory, '.channels', node),
+          ];
+          return [node, new RecordedDisk({ program, directory, channelFolder })];
+        }),
+      );
+    },
+  });
+}

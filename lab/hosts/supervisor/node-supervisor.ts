@@ -1,0 +1,279 @@
+import type { LabError } from '../../support/lab-error.ts';
+import type { NodeId } from '../../formats/history/history.ts';
+import type { DiskFailure } from '../../formats/plan/plan.ts';
+import { NodeStartError, type NodeExit } from '../../cluster/cluster.ts';
+import type { Endpoint } from '../../adapters/endpoint.ts';
+import type { Disk } from '../../disks/disk.ts';
+import type { Incarnation, NodeEnd, NodeHost } from './node-host.ts';
+import type { NodeLog } from './node-log.ts';
+import type { NodeStart } from './recorder-control.ts';
+import { untilReady } from './until-ready.ts';
+
+/** A failed first start is a set-up error, which should come soon. A failed restart is an accusation. */
+const adapterStartFactors = { first: 2, restart: 6 };
+
+/** Closes the links to a node while the node is down, and reopens them when it starts. */
+export interface LinkGate {
+  suspend(node: NodeId): Promise<void>;
+  resume(node: NodeId): Promise<void>;
+  whyUnreachable?(node: NodeId): string | undefined;
+}
+
+export interface SupervisorOptions {
+  readonly id: NodeId;
+  readonly host: NodeHost;
+  /** Undefined if the node's disk does not support power cuts. */
+  readonly disk: Disk | undefined;
+  /** Carries out each start, if the node runs under the recorder. */
+  readonly control?: ((start: NodeStart) => Promise<void>) | undefined;
+  readonly log: NodeLog;
+  readonly gate: LinkGate;
+  /** The node's HTTP endpoint for readiness polls. Injected faults never affect it. */
+  readonly endpoint: Endpoint;
+  readonly readyTimeoutMs: number;
+  /** Whether the node is exempt from the contract, including its limit on the time to start. */
+  readonly hasAdapter?: boolean;
+  readonly onExit: (exit: NodeExit) => void;
+  readonly onFailure: (error: LabError) => void;
+}
+
+interface Running {
+  readonly incarnation: Incarnation;
+  /**
+   * Whether the node's exit is expected, usually because the lab has sent or is about to send it a signal.
+   */
+  isEndedByLab: boolean;
+  /** Whether `GET /status` has returned 200 since this start. */
+  wasReady: boolean;
+  /** The resource limit that the node exceeded. Set before the lab kills it. */
+  exceededLimit?: string;
+}
+
+/** Starts, stops and restarts one node, and distinguishes unexpected exits from those that the lab caused. */
+export class NodeSupervisor {
+  readonly #options: SupervisorOptions;
+  #running: Running | undefined;
+  #starting: Promise<void> | undefined;
+  #isDiskFailing = false;
+  #wasEverReady = false;
+  #isEmpty = true;
+  /** Whether the lab has asked for the node's end since its latest start began. */
+  #isEndWanted = false;
+
+  constructor(options: SupervisorOptions) {
+    this.#options = options;
+  }
+
+  /** Settles when the start in progress, if any, has succeeded or failed. */
+  get starting(): Promise<void> | undefined {
+    return this.#starting;
+  }
+
+  /** Whether the node has not been ready since its disk was created or wiped. */
+  get isEmpty(): boolean {
+    return this.#isEmpty;
+  }
+
+  async start(): Promise<void> {
+    if (this.#running !== undefined)
+      throw new Error(`${this.#options.id} is already running; stop or kill it first`);
+    this.#isEndWanted = false;
+    this.#starting = this.#start();
+    try {
+      await this.#starting;
+    } finally {
+      this.#starting = undefined;
+    }
+  }
+
+  async stop(): Promise<void> {
+    this.#isEndWanted = true;
+    await this.#options.disk?.resume();
+    await this.#end((incarnation) => incarnation.stop());
+  }
+
+  async kill(): Promise<void> {
+    this.#isEndWanted = true;
+    await this.#kill();
+  }
+
+  /**
+   * Terminates the node with a dump of its stack traces. Does nothing if this kind of cluster does not
+   * support that.
+   */
+  async quit(): Promise<void> {
+    if (this.#running?.incarnation.quit === undefined) return;
+    this.#isEndWanted = true;
+    await this.#options.disk?.resume();
+    await this.#end(async (incarnation) => incarnation.quit?.());
+  }
+
+  async cutPower(): Promise<void> {
+    await this.kill();
+    await this.#losePower();
+  }
+
+  async stallDisk(): Promise<void> {
+    if (this.#running !== undefined) await this.#options.disk?.stall();
+  }
+
+  async resumeDisk(): Promise<void> {
+    await this.#options.disk?.resume();
+  }
+
+  async failDisk(how: DiskFailure): Promise<void> {
+    if (this.#running === undefined) return;
+    this.expectExit();
+    this.#isDiskFailing = true;
+    await this.#options.disk?.fail(how);
+  }
+
+  /** Pauses the node. Does nothing if the node has already exited, because `onExit` reports the exit. */
+  async pause(): Promise<void> {
+    await this.#running?.incarnation.pause();
+  }
+
+  async resume(): Promise<void> {
+    await this.#running?.incarnation.resume();
+  }
+
+  async wipe(): Promise<void> {
+    const { id, host } = this.#options;
+    if (this.#running !== undefined)
+      throw new Error(`${id} is running; stop or kill it before its disk is wiped`);
+    await host.wipe();
+    this.#isEmpty = true;
+  }
+
+  diskBytes(): Promise<number | undefined> {
+    return this.#options.host.diskBytes();
+  }
+
+  /** Kills the node for exceeding a resource limit, and reports this as an exit. */
+  async killForLimit(limit: string): Promise<void> {
+    const running = this.#running;
+    if (running === undefined || running.isEndedByLab) return;
+    running.exceededLimit = limit;
+    await running.incarnation.kill();
+  }
+
+  /** Marks the next exit of the running node as expected, so that it is not reported. */
+  expectExit(): void {
+    this.#isEndWanted = true;
+    if (this.#running !== undefined) this.#running.isEndedByLab = true;
+  }
+
+  /** Discards unflushed data. This also repairs a failed disk. */
+  async #losePower(): Promise<void> {
+    await this.#options.disk?.losePower();
+    this.#isDiskFailing = false;
+  }
+
+  async #start(): Promise<void> {
+    const { control, log } = this.#options;
+    if (this.#isDiskFailing) await this.#losePower();
+    log.startIncarnation();
+    const start: NodeStart = {
+      isFirst: !this.#wasEverReady,
+      isCancelled: () => this.#isEndWanted,
+      launch: (note) => this.#launchOrFallBack(note),
+      kill: () => this.#kill(),
+    };
+    await (control?.(start) ?? start.launch());
+    this.#wasEverReady = true;
+    this.#isEmpty = false;
+  }
+
+  /** @param note why the node is launched again, for its log */
+  async #launchOrFallBack(note?: string): Promise<void> {
+    const { host, log } = this.#options;
+    if (note !== undefined) {
+      log.note(`[raft-lab] ${note}`);
+      log.clearTail();
+    }
+    try {
+      await this.#launch();
+    } catch (error) {
+      const hasExited = error instanceof NodeStartError && error.reason === 'exited' && !this.#isEndWanted;
+      const change = hasExited && !this.#wasEverReady ? await host.fallBack?.() : undefined;
+      if (change === undefined) throw error;
+      await this.#launchOrFallBack(change);
+    }
+  }
+
+  async #launch(): Promise<void> {
+    const { id, host, log, gate, endpoint, hasAdapter = false } = this.#options;
+    const factor = hasAdapter ? adapterStartFactors[this.#wasEverReady ? 'restart' : 'first'] : 1;
+    const incarnation = await host.start();
+    const running: Running = { incarnation, isEndedByLab: false, wasReady: false };
+    this.#running = running;
+    const giveUp = new AbortController();
+    const ended = incarnation.ended.then((end) => {
+      const whole = { ...end, limit: running.exceededLimit ?? end.limit };
+      giveUp.abort(this.#endedEarly(whole));
+      this.#onEnd(running, whole);
+    });
+    try {
+      // Open the links only now, when the node has an IP address. Toxiproxy's connection attempts are then
+      // refused at once until the node listens. Without an address, those attempts would hang.
+      await gate.resume(id);
+      await untilReady({
+        node: id,
+        endpoint,
+        hasAdapter,
+        readyTimeoutMs: factor * this.#options.readyTimeoutMs,
+        signal: giveUp.signal,
+        output: () => log.tail(),
+        whyUnreachable: () => gate.whyUnreachable?.(id),
+      });
+      await incarnation.onReady?.();
+      // The node may have exited after its first response.
+      giveUp.signal.throwIfAborted();
+      running.wasReady = true;
+    } catch (error) {
+      await this.#kill();
+      await ended;
+      throw error;
+    }
+  }
+
+  async #kill(): Promise<void> {
+    // Also resume the disk, because a process cannot die while it is blocked on a stalled disk. SIGKILL is
+    // sent first, so the node does not continue to run.
+    await this.#end((incarnation) => Promise.all([incarnation.kill(), this.#options.disk?.resume()]));
+  }
+
+  async #end(how: (incarnation: Incarnation) => Promise<unknown>): Promise<void> {
+    const running = this.#running;
+    if (running === undefined) return;
+    running.isEndedByLab = true;
+    await this.#options.gate.suspend(this.#options.id);
+    await how(running.incarnation);
+    await running.incarnation.ended;
+    if (this.#running === running) this.#running = undefined;
+  }
+
+  /**
+   * Reports the exit if it was unexpected. The links to the node stay open. If its container has exited too,
+   * closing them would wait until Toxiproxy's connection attempts have timed out.
+   */
+  #onEnd(running: Running, end: NodeEnd): void {
+    const { id, log, onExit, onFailure } = this.#options;
+    if (end.limit !== undefined) log.write(Buffer.from(`[raft-lab] killed because ${end.limit}\n`));
+    if (this.#running === running) this.#running = undefined;
+    if (running.isEndedByLab || !running.wasReady) return;
+    const { failure, ...exit } = end;
+    if (failure !== undefined) onFailure(failure);
+    else onExit({ node: id, ...exit, output: log.tail() });
+  }
+
+  #endedEarly({ code, signal, limit, failure }: NodeEnd): NodeStartError | LabError {
+    if (failure !== undefined) return failure;
+    const { id, log, hasAdapter } = this.#options;
+    const readiness = hasAdapter === true ? 'it was ready' : 'GET /status returned 200';
+    const how = signal === null ? `exit code ${code}` : `signal ${signal}`;
+    const why = limit === undefined ? '' : `, because ${limit},`;
+    const message = `${id} exited with ${how}${why} before ${readiness}. See its last output for the cause.`;
+    return new NodeStartError(id, 'exited', message, log.tail());
+  }
+}

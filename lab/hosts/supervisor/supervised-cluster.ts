@@ -1,0 +1,355 @@
+import type { LabError } from '../../support/lab-error.ts';
+import type { Links } from '../../network/links.ts';
+import { TransparentLinks } from '../../network/transparent/transparent-links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
+import type { Launch, LaunchSettings } from '../../adapters/adapter.ts';
+import { initialDataOf, type DataEntry } from '../../adapters/data-files.ts';
+import type { Endpoint } from '../../adapters/endpoint.ts';
+import { hasLeaderContact, JoinCoordinator, type ProcessControl } from '../../adapters/join-coordinator.ts';
+import { AdapterEndpoint, createHandle } from '../../adapters/adapter-endpoint.ts';
+import type { DiskFailure } from '../../formats/plan/plan.ts';
+import type {
+  Cluster,
+  ClusterKind,
+  ClusterOptions,
+  AccessPath,
+  CreateCluster,
+  NodeExit,
+} from '../../cluster/cluster.ts';
+import { watchDisks } from '../../disks/disk-limit.ts';
+import { HttpEndpoint } from '../../adapters/http-endpoint.ts';
+import { MonotonicClock } from './monotonic-clock.ts';
+import { hostsOf, launchOf, namesIn, runningNodes, settingsOf } from './launch.ts';
+import type { Disk, NodeDisks } from '../../disks/disk.ts';
+import { RecordedDisk } from '../../disks/recorded-disk.ts';
+import type { Recording } from '../../disks/recording.ts';
+import type { NodeHost } from './node-host.ts';
+import { NodeLog } from './node-log.ts';
+import { loadPerCore, processorWaitMs } from '../../os/proc.ts';
+import { NodeSupervisor, type LinkGate } from './node-supervisor.ts';
+import { OrderedStart, startsInOrder, type StartingNode } from './ordered-start.ts';
+import { RecorderControl } from './recorder-control.ts';
+import { openPeers } from '../../adapters/peers/open-peers.ts';
+import type { NodeAddresses } from '../../adapters/addressing.ts';
+
+/** `peers` and `client-peers` lead to a node's peer port. Only the second is subject to the clients' faults. */
+export type LabAccess = AccessPath | 'peers' | 'client-peers';
+
+export interface SupervisedClusterOptions extends Pick<Cluster, 'proxy' | 'captureSkipped' | 'failure'> {
+  readonly kind: ClusterKind;
+  /** Creates another cluster of this kind. */
+  readonly create: CreateCluster;
+  readonly options: ClusterOptions;
+  readonly token: string;
+  readonly disks: NodeDisks;
+  readonly links: Links & LinkGate;
+  readonly addressesOf: (node: NodeId) => NodeAddresses;
+  /** The lab's environment variables that a node needs to run, such as `PATH`. */
+  readonly inherited: NodeJS.ProcessEnv;
+  readonly hostOf: (hosted: HostedNode) => NodeHost;
+  /** Returns the URL at which the lab reaches a node, such as `http://127.0.0.1:8080`. */
+  readonly originOf: (node: NodeId, via: LabAccess) => string;
+  readonly peerBytesSent: Cluster['peerBytesSent'];
+  /**
+   * Returns the addresses on which a node's fake peers listen. Undefined if the cluster does not support fake
+   * peers.
+   */
+  readonly fakePeersOf?: ((node: NodeId) => ReadonlyMap<NodeId, string>) | undefined;
+  readonly remove: (nodes: readonly NodeSupervisor[]) => Promise<void>;
+  /**
+   * Resources to dispose of after the nodes are removed. The cluster adds its own resources to this stack.
+   */
+  readonly resources: AsyncDisposableStack;
+}
+
+/** What a `NodeHost` needs to know about its node. */
+export interface HostedNode {
+  readonly id: NodeId;
+  /**
+   * Returns the node's arguments and environment. Called at each start, because the membership may have
+   * changed.
+   */
+  readonly launch: () => Required<Launch>;
+  /** Returns what to put into the data directory if the node starts with an empty disk. */
+  readonly initialData: () => Promise<readonly DataEntry[]>;
+  /** The entries for the node's hosts file, if it finds its peers by host name. */
+  readonly hosts: readonly (readonly [node: NodeId, host: string])[] | undefined;
+  /** The disk of the node's directory, if power cuts are supported. */
+  readonly disk: Disk | undefined;
+  readonly log: NodeLog;
+}
+
+type AddressedEndpoint = Endpoint & { readonly origin: string };
+
+interface Member extends Pick<StartingNode, 'settings' | 'handle'> {
+  readonly supervisor: NodeSupervisor;
+  readonly log: NodeLog;
+  readonly endpoints: Readonly<Record<AccessPath, AddressedEndpoint>>;
+}
+
+/** A cluster of processes or containers that runs in real time. */
+export class SupervisedCluster implements Cluster {
+  readonly kind: ClusterKind;
+  readonly nodes: readonly NodeId[];
+  readonly clock = new MonotonicClock();
+  readonly links: Links;
+  readonly proxy: Cluster['proxy'];
+  readonly captureSkipped: Cluster['captureSkipped'];
+  readonly token: string;
+  readonly hasAdapter: boolean;
+  readonly inMemory: boolean;
+  readonly hasTransparentLinks: boolean;
+  readonly promotesLearners: boolean;
+  readonly peerBytesSent: Cluster['peerBytesSent'];
+  readonly playPeers: Cluster['playPeers'];
+  readonly processorWaitMs = processorWaitMs;
+  readonly loadPerCore = loadPerCore;
+  readonly #failure = Promise.withResolvers<LabError>();
+  readonly failure = this.#failure.promise;
+  readonly #members: ReadonlyMap<NodeId, Member>;
+  readonly #disks: NodeDisks;
+  readonly #control: RecorderControl;
+  readonly #exitListeners: ((exit: NodeExit) => void)[] = [];
+  readonly #emptiedListeners: ((node: NodeId) => void)[] = [];
+  readonly #resources: AsyncDisposableStack;
+  /**
+   * Coordinates membership changes. Set only for systems such as etcd, in which a node is added before it
+   * starts.
+   */
+  readonly #joins: JoinCoordinator | undefined;
+  readonly #voters: readonly NodeId[];
+  readonly #orderedStart: OrderedStart | undefined;
+  readonly #hasFakePeers: boolean;
+  readonly #preparation = { isDone: false };
+
+  readonly stop = async (node: NodeId): Promise<void> => this.#goingDown(node).stop();
+  readonly kill = async (node: NodeId): Promise<void> => this.#goingDown(node).kill();
+  readonly quit = async (node: NodeId): Promise<void> => this.#goingDown(node).quit();
+  readonly cutPower = async (node: NodeId): Promise<void> => this.#goingDown(node).cutPower();
+  readonly stallDisk = async (node: NodeId): Promise<void> => this.#supervisor(node).stallDisk();
+  readonly resumeDisk = async (node: NodeId): Promise<void> => this.#supervisor(node).resumeDisk();
+  readonly failDisk = async (node: NodeId, how: DiskFailure): Promise<void> =>
+    this.#supervisor(node).failDisk(how);
+  readonly pause = async (node: NodeId): Promise<void> => this.#supervisor(node).pause();
+  readonly resume = async (node: NodeId): Promise<void> => this.#supervisor(node).resume();
+  readonly wipe = async (node: NodeId): Promise<void> => {
+    await this.#supervisor(node).wipe();
+    this.#orderedStart?.onWiped(node);
+    // Also forget all membership changes. Otherwise a node that was removed earlier would not be started
+    // again.
+    if (this.#hasFakePeers) this.#joins?.reset();
+  };
+  readonly diskBytes = async (node: NodeId): Promise<number | undefined> =>
+    this.#supervisor(node).diskBytes();
+
+  constructor(parts: SupervisedClusterOptions) {
+    const { kind, options, token, links, remove, resources } = parts;
+    const { adapter, voters, alone } = options;
+    const names = namesIn(options.nodes, (node) => parts.addressesOf(node).peers);
+    this.kind = kind;
+    this.hasAdapter = adapter !== undefined;
+    this.inMemory = adapter?.inMemory === true;
+    this.hasTransparentLinks = links instanceof TransparentLinks;
+    this.#hasFakePeers = alone !== undefined;
+    this.nodes = options.nodes;
+    this.#voters = voters;
+    this.token = token;
+    this.#disks = parts.disks;
+    this.#control = new RecorderControl(options, parts.create);
+    this.links = links;
+    void parts.failure?.then(this.#failure.resolve);
+    this.proxy = parts.proxy;
+    this.captureSkipped = parts.captureSkipped;
+    this.peerBytesSent = parts.peerBytesSent;
+    const { originOf, fakePeersOf } = parts;
+    this.playPeers =
+      fakePeersOf &&
+      (async (node, events) => {
+        const peers = fakePeersOf(node);
+        const addresses = { peers, name: node, node: new URL(originOf(node, 'peers')).host };
+        const fakePeers = await openPeers(adapter?.wire, addresses, events, { voters, names, token });
+        // The links to these peers are still closed, because a link normally opens when a real node starts.
+        // Open them now that the fake peers are listening.
+        await Promise.all([...peers.keys()].map((peer) => links.resume(peer)));
+        return fakePeers;
+      });
+    this.#resources = resources.move();
+    this.#resources.defer(() => adapter?.dispose?.(token));
+    if (alone === undefined && adapter !== undefined && startsInOrder(adapter))
+      this.#orderedStart = this.#resources.use(
+        new OrderedStart(adapter, options.readyTimeoutMs + 5 * options.electionMs[1], options.electionMs[1]),
+      );
+    this.#joins =
+      adapter?.members && new JoinCoordinator(adapter.members, voters, this.#controlWith(names, alone));
+    this.promotesLearners = this.#joins !== undefined;
+    this.#members = new Map(
+      runningNodes(options).map((node) => [node, this.#makeMember(node, parts, names)]),
+    );
+    const supervisors = [...this.#members.values()].map(({ supervisor }) => supervisor);
+    // Loop disks are unmounted together with their directory or volume, even if the lab is killed.
+    for (const disk of parts.disks.disks.values())
+      if (disk instanceof RecordedDisk) this.#resources.defer(() => disk.remove());
+    this.#resources.defer(() => remove(supervisors));
+    this.#resources.use(watchDisks(supervisors, options.diskBytesMax));
+  }
+
+  async start(node: NodeId): Promise<void> {
+    const { supervisor, endpoints, settings, handle } = this.#member(node);
+    const start = async (): Promise<void> => {
+      this.#startable(node);
+      await (this.#joins?.start(node) ?? supervisor.start());
+    };
+    const ordered = supervisor.isEmpty ? this.#orderedStart : undefined;
+    if (ordered === undefined || !this.#voters.includes(node)) return start();
+    await ordered.start({ id: node, start, settings, handle, endpoint: endpoints.observer });
+  }
+
+  endpoint(node: NodeId, via: AccessPath): AddressedEndpoint {
+    return this.#member(node).endpoints[via];
+  }
+
+  /** @deprecated Use `endpoint`. */
+  door(node: NodeId, via: AccessPath): AddressedEndpoint {
+    return this.endpoint(node, via);
+  }
+
+  get diskFaultsSkipped(): Cluster['diskFaultsSkipped'] {
+    return this.#disks.diskFaultsSkipped ?? this.#control.skip;
+  }
+
+  get recordingSkipped(): Cluster['recordingSkipped'] {
+    return this.#control.findings.skip;
+  }
+
+  /** @deprecated Use `diskFaultsSkipped`. */
+  get steadyPower(): string | undefined {
+    return this.diskFaultsSkipped?.reason;
+  }
+
+  recording(node: NodeId): Recording | undefined {
+    const disk = this.#disks.disks.get(node);
+    return disk instanceof RecordedDisk && this.#control.skip === undefined ? disk : undefined;
+  }
+
+  onExit(listener: (exit: NodeExit) => void): void {
+    this.#exitListeners.push(listener);
+  }
+
+  onEmptied(listener: (node: NodeId) => void): void {
+    this.#emptiedListeners.push(listener);
+  }
+
+  output(node: NodeId): Promise<string> {
+    return Promise.resolve(this.#member(node).log.tail());
+  }
+
+  log(node: NodeId): Promise<string> {
+    return this.#member(node).log.whole();
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    for (const { supervisor } of this.#members.values()) supervisor.expectExit();
+    await this.#resources.disposeAsync();
+  }
+
+  #makeMember(id: NodeId, parts: SupervisedClusterOptions, names: LaunchSettings['names']): Member {
+    const { options, links, hostOf, originOf, token } = parts;
+    const { adapter, voters } = options;
+    const joins = this.#joins;
+    const httpAt = (via: LabAccess): HttpEndpoint => this.#resources.use(new HttpEndpoint(originOf(id, via)));
+    const portsAt = (via: AccessPath) => ({
+      id,
+      token,
+      client: httpAt(via),
+      peer: httpAt(via === 'clients' ? 'client-peers' : 'peers'),
+    });
+    const endpointAt = (via: AccessPath): AddressedEndpoint =>
+      adapter === undefined
+        ? httpAt(via)
+        : new AdapterEndpoint(adapter, {
+            ...portsAt(via),
+            joins,
+            hasFakePeers: this.#hasFakePeers,
+            preparation: this.#hasFakePeers ? undefined : this.#preparation,
+          });
+    const endpoints = { clients: endpointAt('clients'), observer: endpointAt('observer') };
+    const log = this.#resources.use(new NodeLog(options, id));
+    const addresses = parts.addressesOf(id);
+    const settings = (): LaunchSettings => {
+      const membership = joins?.launchMembershipOf(id) ?? initialMembership(id, voters);
+      return settingsOf(id, options, token, {
+        ...addresses,
+        names,
+        ...membership,
+        isFirstStart: supervisor.isEmpty,
+      });
+    };
+    const launch = (): Required<Launch> => launchOf(options, settings(), parts.inherited);
+    const initialData = (): Promise<readonly DataEntry[]> => initialDataOf(adapter, settings());
+    // Only systems with an adapter need host names. Their nodes send each other addresses, so an address must
+    // be valid on every node.
+    const hosts = adapter && hostsOf(addresses.peers);
+    const disk = parts.disks.disks.get(id);
+    const supervisor: NodeSupervisor = new NodeSupervisor({
+      id,
+      host: hostOf({ id, launch, initialData, hosts, disk, log }),
+      disk,
+      control: disk instanceof RecordedDisk ? (start) => this.#control.start(id, disk, start) : undefined,
+      log,
+      gate: links,
+      endpoint: endpoints.observer,
+      readyTimeoutMs: options.readyTimeoutMs,
+      hasAdapter: adapter !== undefined && !this.#hasFakePeers,
+      onExit: (exit) => this.#exitListeners.forEach((listener) => listener(exit)),
+      onFailure: this.#failure.resolve,
+    });
+    const handle: Member['handle'] = (timeoutMs) => createHandle(portsAt('observer'), timeoutMs);
+    return { supervisor, log, endpoints, settings, handle };
+  }
+
+  /** @param alone the only real node, if its peers are fake. Operations on the fake peers then do nothing. */
+  #controlWith(names: ProcessControl['names'], alone?: NodeId): ProcessControl {
+    const runs = (node: NodeId): boolean => alone === undefined || node === alone;
+    return {
+      names,
+      start: async (node) => (runs(node) ? this.#startable(node).start() : undefined),
+      wipe: async (node) => {
+        if (!runs(node)) return;
+        await this.#supervisor(node).wipe();
+        for (const listener of this.#emptiedListeners) listener(node);
+      },
+      expectExit: (node) => (runs(node) ? this.#supervisor(node).expectExit() : undefined),
+      kill: async (node) => (runs(node) ? this.#supervisor(node).kill() : undefined),
+      isReached: async (node, withinMs) =>
+        alone !== undefined || hasLeaderContact(this.#member(node).endpoints.observer, withinMs),
+    };
+  }
+
+  #supervisor(node: NodeId): NodeSupervisor {
+    return this.#member(node).supervisor;
+  }
+
+  #startable(node: NodeId): NodeSupervisor {
+    if (this.#resources.disposed) throw new Error(`the cluster is disposed of; ${node} cannot be started`);
+    return this.#supervisor(node);
+  }
+
+  #goingDown(node: NodeId): NodeSupervisor {
+    this.#joins?.onNodeDown(node);
+    return this.#supervisor(node);
+  }
+
+  #member(id: NodeId): Member {
+    const member = this.#members.get(id);
+    if (member === undefined) throw new Error(`there is no node ${id}; there are ${this.nodes.join(', ')}`);
+    return member;
+  }
+}
+
+/**
+ * Returns a node's membership settings for its first start. A node outside the initial configuration waits to
+ * be added.
+ */
+function initialMembership(id: NodeId, voters: readonly NodeId[]): Pick<LaunchSettings, 'members' | 'joins'> {
+  return { members: voters.includes(id) ? voters : [], joins: false };
+}

@@ -1,0 +1,93 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { NodeId } from '../../formats/history/history.ts';
+import { NodeStartError } from '../../cluster/cluster.ts';
+import { EndpointError, type Endpoint, type EndpointResponse } from '../../adapters/endpoint.ts';
+import { messageOf } from '../../support/lab-error.ts';
+import { extendedLimitMs, stallMsMin, waitFactorMax } from '../../support/overload.ts';
+import { parseJson } from '../../support/parse-json.ts';
+import { processorWaitMs } from '../../os/proc.ts';
+
+const pollIntervalMs = 50;
+const pollTimeoutMs = 1000;
+
+export interface ReadinessOptions {
+  readonly node: NodeId;
+  /** An endpoint that bypasses all injected faults. */
+  readonly endpoint: Endpoint;
+  readonly readyTimeoutMs: number;
+  /** Aborts when the node exits. Its reason is the error to reject with. */
+  readonly signal: AbortSignal;
+  /** Returns the node's last output, for the error. */
+  readonly output: () => string;
+  readonly hasAdapter?: boolean;
+  readonly whyUnreachable?: () => string | undefined;
+  /** Returns the total time that processes on this machine have waited for a CPU. */
+  readonly processorWaitMs?: () => number;
+}
+
+/**
+ * Waits until `GET /status` returns 200 with a JSON object. Rejects with the signal's reason or with a
+ * `NodeStartError`: `not-ready` on timeout, or `bad-status` as soon as a 200 response has any other body.
+ *
+ * The timeout allows for a busy machine. Time that processes spend waiting for a CPU extends the timeout, and
+ * a stall of the lab's event loop restarts it.
+ */
+export async function untilReady(options: ReadinessOptions): Promise<void> {
+  const { node, endpoint, readyTimeoutMs, signal, output } = options;
+  const waitedMs = options.processorWaitMs ?? processorWaitMs;
+  let [beganMs, waitedBeforeMs] = [performance.now(), waitedMs()];
+  const untilMs = beganMs + waitFactorMax * readyTimeoutMs;
+  let lastProblem: string | undefined;
+  for (;;) {
+    signal.throwIfAborted();
+    const limitMs = extendedLimitMs(readyTimeoutMs, waitedMs() - waitedBeforeMs);
+    const leftMs = Math.ceil(Math.min(beganMs + limitMs, untilMs) - performance.now());
+    if (leftMs <= 0) break;
+    const timeoutMs = Math.min(pollTimeoutMs, leftMs);
+    let response: EndpointResponse | undefined;
+    try {
+      response = await endpoint.send({ method: 'GET', path: '/status', timeoutMs });
+    } catch (error) {
+      // The last poll gets only the time left until the deadline, so its timeout says little about the node.
+      // In that case, report the error of the previous poll.
+      const cutShort =
+        timeoutMs < pollTimeoutMs && error instanceof EndpointError && error.code === 'timeout';
+      if (!cutShort || lastProblem === undefined) lastProblem = messageOf(error);
+    }
+    signal.throwIfAborted();
+    if (response?.status === 200) {
+      if (isJsonObject(response.body)) return;
+      throw new NodeStartError(
+        node,
+        'bad-status',
+        `${node}: GET /status returned 200 with a body that is not a JSON object: ${quote(response.body)}. The contract's last section lists its fields.`,
+        output(),
+      );
+    }
+    if (response !== undefined) lastProblem = `status ${response.status}: ${quote(response.body)}`;
+    const asleepMs = performance.now();
+    await sleep(Math.min(pollIntervalMs, leftMs), undefined, { signal }).catch(() => signal.throwIfAborted());
+    if (performance.now() - asleepMs > pollIntervalMs + stallMsMin)
+      [beganMs, waitedBeforeMs] = [performance.now(), waitedMs()];
+  }
+  const expected =
+    options.hasAdapter === true
+      ? 'it must respond on its client port'
+      : 'GET /status at RAFT_LISTEN_CLIENT must return 200';
+  const why = options.whyUnreachable?.() ?? `${expected}. Last seen: ${lastProblem ?? 'nothing'}.`;
+  throw new NodeStartError(
+    node,
+    'not-ready',
+    `${node} was not ready ${readyTimeoutMs} ms after its start: ${why}`,
+    output(),
+  );
+}
+
+function isJsonObject(text: string): boolean {
+  const value = parseJson(text);
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+function quote(body: string): string {
+  return JSON.stringify(body.length > 200 ? `${body.slice(0, 200)}…` : body);
+}
