@@ -10,7 +10,7 @@ const layers = [
   'disks',
   'cluster',
   'hosts',
-  'course',
+  'raftgo',
   'prepare',
   'run',
   'check',
@@ -30,7 +30,7 @@ const sublayers = {
   hosts: ['supervisor', 'process', 'compose', 'docker'],
   conformance: ['api', 'harness', 'crash', 'cases', 'steps', 'runner', 'reproducer', 'report', 'shrink'],
   results: ['diagram', 'story', 'report', 'run-store', 'serve'],
-  sim: ['world', 'course', 'course-search', 'campaign', 'measure', 'playground'],
+  sim: ['world', 'raftgo', 'raftgo-search', 'campaign', 'measure', 'playground'],
 };
 
 function importsOnlyDownwards(parent, folders) {
@@ -110,7 +110,7 @@ module.exports = {
           '^lab/results/(run-store/run-into|report/write-reports)\\.ts$',
           '^lab/run/run\\.ts$',
           '^lab/conformance/(api/examine|runner/test-node|reproducer/replay)\\.ts$',
-          '^lab/sim/course/(course-cases|simulate-course)\\.ts$',
+          '^lab/sim/raftgo/(course-cases|simulate-course)\\.ts$',
           '^lab/hosts/choose-cluster\\.ts$',
         ],
         dependencyTypesNot: ['type-only'],

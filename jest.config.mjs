@@ -53,7 +53,7 @@ export default {
         'node/core/',
         'node/storage/',
         'lab/check/',
-        'lab/course/',
+        'lab/raftgo/',
         'lab/formats/',
         'lab/results/',
         'lab/sim/',

@@ -5,11 +5,11 @@
  */
 import { Worker } from 'node:worker_threads';
 import { writeSolution } from '../examples/mit/write-solution.ts';
-import { buildCourseWasm } from '../lab/course/build-wasm.ts';
-import { generateCoursePlan } from '../lab/sim/course/course-plan.ts';
-import { loadCourseProgram } from '../lab/sim/course/course-program.ts';
-import { simulateCourse } from '../lab/sim/course/simulate-course.ts';
-import { addPrints } from '../lab/sim/course/testdata/with-prints.ts';
+import { buildCourseWasm } from '../lab/raftgo/build-wasm.ts';
+import { generateCoursePlan } from '../lab/sim/raftgo/course-plan.ts';
+import { loadCourseProgram } from '../lab/sim/raftgo/course-program.ts';
+import { simulateCourse } from '../lab/sim/raftgo/simulate-course.ts';
+import { addPrints } from '../lab/sim/raftgo/testdata/with-prints.ts';
 import { temporaryDirectory } from './session.ts';
 
 const durationMs = 1_000 * Number(process.argv[2] ?? 20);

@@ -7,10 +7,10 @@
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { buildCourseWasm } from '../lab/course/build-wasm.ts';
-import { generateCoursePlan } from '../lab/sim/course/course-plan.ts';
-import { loadCourseProgram } from '../lab/sim/course/course-program.ts';
-import { simulateCourse } from '../lab/sim/course/simulate-course.ts';
+import { buildCourseWasm } from '../lab/raftgo/build-wasm.ts';
+import { generateCoursePlan } from '../lab/sim/raftgo/course-plan.ts';
+import { loadCourseProgram } from '../lab/sim/raftgo/course-program.ts';
+import { simulateCourse } from '../lab/sim/raftgo/simulate-course.ts';
 import { LabError } from '../lab/support/lab-error.ts';
 import { home, machine, median, writeResults } from './session.ts';
 

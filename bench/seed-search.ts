@@ -16,10 +16,10 @@ import { parseArgs } from 'node:util';
 import { leadsToLine, rareBugs, type RareBugName } from '../examples/mit/bugs.ts';
 import { writeSolution } from '../examples/mit/write-solution.ts';
 import { buildForSim } from '../lab/cli/sim-search-run.ts';
-import type { BuiltCourse } from '../lab/sim/course/build-for-simulator.ts';
-import { generateCoursePlan } from '../lab/sim/course/course-plan.ts';
-import { simulateCourse } from '../lab/sim/course/simulate-course.ts';
-import { explainFailure } from '../lab/sim/course-search/explain-failure.ts';
+import type { BuiltCourse } from '../lab/sim/raftgo/build-for-simulator.ts';
+import { generateCoursePlan } from '../lab/sim/raftgo/course-plan.ts';
+import { simulateCourse } from '../lab/sim/raftgo/simulate-course.ts';
+import { explainFailure } from '../lab/sim/raftgo-search/explain-failure.ts';
 import { searchSeeds } from '../lab/sim/campaign/search-seeds.ts';
 import { median } from './session.ts';
 

@@ -10,7 +10,7 @@ import { selectDisks } from '../lab/hosts/testdata/select-disks.ts';
 import { retryIf, retryTest } from '../lab/support/testing/retry-test.ts';
 import { testWith } from '../lab/support/testing/test-with.ts';
 import { isNightly } from '../lab/support/testing/nightly.ts';
-import { goSettings } from '../lab/course/go-tool.ts';
+import { goSettings } from '../lab/raftgo/go-tool.ts';
 
 const root = resolve(import.meta.dirname, '..');
 const ownApi = join(root, 'examples/own-api');

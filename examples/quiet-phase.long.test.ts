@@ -4,11 +4,11 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
-import { buildCourseWasm, canSimulate } from '../lab/course/build-wasm.ts';
+import { buildCourseWasm, canSimulate } from '../lab/raftgo/build-wasm.ts';
 import type { Results } from '../lab/results/report/results.ts';
-import { generateCoursePlan } from '../lab/sim/course/course-plan.ts';
-import { loadCourseProgram } from '../lab/sim/course/course-program.ts';
-import { simulateCourse } from '../lab/sim/course/simulate-course.ts';
+import { generateCoursePlan } from '../lab/sim/raftgo/course-plan.ts';
+import { loadCourseProgram } from '../lab/sim/raftgo/course-program.ts';
+import { simulateCourse } from '../lab/sim/raftgo/simulate-course.ts';
 import { isNightly } from '../lab/support/testing/nightly.ts';
 import { retryIf, retryTest } from '../lab/support/testing/retry-test.ts';
 import { writeSolution } from './mit/write-solution.ts';

@@ -23,7 +23,7 @@ const dataFiles = [
   'disks/recorder',
   'hosts/docker/init',
   'cli/new-adapter.yaml',
-  'course/bridge',
+  'raftgo/bridge',
   'grade/labs/steps.yaml',
   'grade/outputs/page',
   'grade/outputs/page.css',

@@ -6,8 +6,8 @@ import { spawnSync } from 'node:child_process';
 import { cp, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { readCourseFolder } from '../lab/course/course-folder.ts';
-import { writeBridgeInto } from '../lab/course/write-bridge.ts';
+import { readCourseFolder } from '../lab/raftgo/course-folder.ts';
+import { writeBridgeInto } from '../lab/raftgo/write-bridge.ts';
 
 const samples = [
   { sample: 'examples/mit', raftFolder: '.' },
@@ -22,7 +22,7 @@ for (const { sample, raftFolder } of samples) {
     await writeBridgeInto(copy, raftFolder);
     const { status } = spawnSync('go', ['vet', '-trimpath', './...'], { cwd: root, stdio: 'inherit' });
     if (status !== 0) {
-      process.stderr.write(`go vet failed on ${sample} with the files of lab/course/bridge.\n`);
+      process.stderr.write(`go vet failed on ${sample} with the files of lab/raftgo/bridge.\n`);
       process.exitCode = 1;
     }
   } finally {

@@ -91,7 +91,7 @@ export class TrialRunner {
   }
 
   async #writeWasm(mutant: Mutant | undefined): Promise<string> {
-    const { buildCourseWasm } = await importFrom(this.#lab, 'course/build-wasm');
+    const { buildCourseWasm } = await importFrom(this.#lab, 'raftgo/build-wasm');
     this.#joined ??= await buildCourseWasm(
       await writeJoinedSolution(join(this.#work, 'joined'), mutantsOf('course')),
     );

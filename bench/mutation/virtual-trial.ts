@@ -11,7 +11,7 @@ const { signal } = new AbortController();
 const program =
   wasm === undefined
     ? undefined
-    : (await importFrom(lab, 'sim/course/course-program')).loadCourseProgram(readFileSync(wasm));
+    : (await importFrom(lab, 'sim/raftgo/course-program')).loadCourseProgram(readFileSync(wasm));
 
 function cpuSeconds(): number {
   const { user, system } = process.cpuUsage();
@@ -26,7 +26,7 @@ function outcomeOf(verdict: string | undefined): Outcome['outcome'] {
 async function* caseResults(): AsyncGenerator<TestResult> {
   const { casesWithoutCrashPoints: cases } = await importFrom(lab, 'conformance/cases/all-cases');
   if (program !== undefined) {
-    yield* (await importFrom(lab, 'sim/course/course-cases')).testCourseProgram(program, cases, signal);
+    yield* (await importFrom(lab, 'sim/raftgo/course-cases')).testCourseProgram(program, cases, signal);
     return;
   }
   const { runCasesInVirtualTime } = await importFrom(lab, 'sim/conformance');
@@ -50,7 +50,7 @@ async function conformance(): Promise<Outcome> {
 /** Older commits search only course code, and their stage passes these options. */
 async function formerSearchOptions(): Promise<Partial<SearchOptions> | undefined> {
   if (existsSync(join(lab, 'lab/sim/search'))) return undefined;
-  const { courseDefaults, courseKinds } = await importFrom(lab, 'sim/course/course-plan');
+  const { courseDefaults, courseKinds } = await importFrom(lab, 'sim/raftgo/course-plan');
   return { ...courseDefaults, kinds: courseKinds, stalls: 'all', seeds: 1e6 };
 }
 

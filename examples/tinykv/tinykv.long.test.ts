@@ -4,12 +4,12 @@ import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { buildCourse } from '../../lab/course/build-course.ts';
-import { buildCourseWasm, canSimulate } from '../../lab/course/build-wasm.ts';
+import { buildCourse } from '../../lab/raftgo/build-course.ts';
+import { buildCourseWasm, canSimulate } from '../../lab/raftgo/build-wasm.ts';
 import { runConformanceTests, runWorkload, startCluster } from '../../lab/jest/index.ts';
-import { generateCoursePlan } from '../../lab/sim/course/course-plan.ts';
-import { loadCourseProgram } from '../../lab/sim/course/course-program.ts';
-import { simulateCourse } from '../../lab/sim/course/simulate-course.ts';
+import { generateCoursePlan } from '../../lab/sim/raftgo/course-plan.ts';
+import { loadCourseProgram } from '../../lab/sim/raftgo/course-program.ts';
+import { simulateCourse } from '../../lab/sim/raftgo/simulate-course.ts';
 import { isNightly, sample } from '../../lab/support/testing/nightly.ts';
 
 const [, goMinor] = /go1\.(\d+)/.exec(String(spawnSync('go', ['version']).stdout)) ?? [];

@@ -1,6 +1,6 @@
 /** `raft-lab sim --course DIR --go-test PATTERN`: runs the course's own tests in virtual time, by seed. */
 import { worstExitCode } from '../check/exit-code.ts';
-import { describeCourseCode } from '../course/later-labs.ts';
+import { describeCourseCode } from '../raftgo/later-labs.ts';
 import { describeRuns } from '../stages/course-tests/conclude-tests.ts';
 import { courseTestsStage } from '../stages/course-tests-stage.ts';
 import { exitCodeOf } from '../stages/result.ts';

@@ -1,4 +1,4 @@
-/** Tests `sim --go-test` and the stage `course-tests` on the sample solution, with the testers in lab/course/go-test/testdata. */
+/** Tests `sim --go-test` and the stage `course-tests` on the sample solution, with the testers in lab/raftgo/go-test/testdata. */
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { cp, readdir, readFile, writeFile } from 'node:fs/promises';
@@ -7,10 +7,10 @@ import { beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { writeSolution } from '../../examples/mit/write-solution.ts';
 import { livingProcesses } from '../os/proc.ts';
 import { eventually } from '../support/testing/eventually.ts';
-import { buildTests } from '../course/go-test/build-tests.ts';
-import { runTest } from '../course/go-test/run-test.ts';
-import { testLimits } from '../course/go-test/test-limits.ts';
-import { readTestSuite } from '../course/go-test/test-suite.ts';
+import { buildTests } from '../raftgo/go-test/build-tests.ts';
+import { runTest } from '../raftgo/go-test/run-test.ts';
+import { testLimits } from '../raftgo/go-test/test-limits.ts';
+import { readTestSuite } from '../raftgo/go-test/test-suite.ts';
 import type { CourseTestsEvidence } from '../stages/course-tests/conclude-tests.ts';
 import { courseTestsStage } from '../stages/course-tests-stage.ts';
 import { folder, raftLab } from './testdata/command-line.ts';
@@ -20,7 +20,7 @@ if (!hasGo) process.stderr.write('\nSKIPPED: the tests of --go-test did not run.
 // The first build compiles Go's standard library.
 jest.setTimeout(600_000);
 
-const course = join(import.meta.dirname, '../course');
+const course = join(import.meta.dirname, '../raftgo');
 
 /** Writes the sample solution in the layout of 2018, which has no go.mod, and adds the tester. */
 async function writeSolutionWithTester(): Promise<string> {

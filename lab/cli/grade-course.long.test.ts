@@ -192,7 +192,7 @@ async function writeSnapshotBug(...solution: Parameters<typeof writeSolution>): 
 /** Writes a solution that passes its tests, but does not compile with the lab's replacement for labrpc. */
 async function writeUnusualSolution(folder: string): Promise<void> {
   const raft = await writeSolution(folder, { year: 2018 });
-  const course = join(import.meta.dirname, '../course');
+  const course = join(import.meta.dirname, '../raftgo');
   await cp(join(course, 'go-test/testdata/one-process'), join(raft, '..'), { recursive: true });
   await cp(join(course, 'bridge/labgob'), join(raft, '../labgob'), { recursive: true });
   await appendFile(join(raft, 'raft.go'), '\nvar _ = labrpc.ClientEnd{}.Receiver\n');

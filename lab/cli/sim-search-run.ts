@@ -2,11 +2,11 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { CannotSimulate } from '../course/not-simulated.ts';
+import { CannotSimulate } from '../raftgo/not-simulated.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { readStoredPlan } from '../formats/plan/read-plan-file.ts';
 import { changedNode } from '../sim/changed-node.ts';
-import { buildForSimulator, type BuiltCourse, type CourseChoice } from '../sim/course/build-for-simulator.ts';
+import { buildForSimulator, type BuiltCourse, type CourseChoice } from '../sim/raftgo/build-for-simulator.ts';
 import type { Reference, SearchSubject } from '../sim/search/subject.ts';
 import { simulatedRunStage, type SimulatedRunOptions } from '../stages/search/simulated-run.ts';
 import type { StageContext } from '../stages/stage.ts';

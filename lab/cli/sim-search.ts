@@ -2,7 +2,7 @@
 import { readPlanFile } from '../formats/plan/read-plan-file.ts';
 import { generatedKinds } from '../formats/plan/plan.ts';
 import { openStore } from '../prepare/own-folders.ts';
-import { courseKinds } from '../sim/course/course-plan.ts';
+import { courseKinds } from '../sim/raftgo/course-plan.ts';
 import { searchPlan } from '../sim/search/search-seed.ts';
 import { programOf, type SearchSubject } from '../sim/search/subject.ts';
 import { exitCodeOf, inconclusiveStage } from '../stages/result.ts';

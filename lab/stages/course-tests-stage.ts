@@ -1,9 +1,9 @@
 /** The stage `course-tests`: the course's own Go tests, for Raft or a later lab, by seed and in virtual time. */
 import { availableParallelism } from 'node:os';
 import { nodeSpec } from '../cluster/node-spec.ts';
-import { listTests, type RunOptions } from '../course/go-test/run-test.ts';
-import { searchSeeds, type Problem, type Tally } from '../course/go-test/search-seeds.ts';
-import { readTestSuite, whyOptional } from '../course/go-test/test-suite.ts';
+import { listTests, type RunOptions } from '../raftgo/go-test/run-test.ts';
+import { searchSeeds, type Problem, type Tally } from '../raftgo/go-test/search-seeds.ts';
+import { readTestSuite, whyOptional } from '../raftgo/go-test/test-suite.ts';
 import { seedMax } from '../formats/plan/generate/generate-plan.ts';
 import type { Skip } from '../support/check-outcome.ts';
 import { usage } from '../support/lab-error.ts';

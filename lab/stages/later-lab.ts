@@ -1,7 +1,7 @@
 /** What `verify` does about the labs after Raft. Their only stage is `course-tests`. */
 import { join } from 'node:path';
 import type { NodeSpec } from '../cluster/node-spec.ts';
-import { describeCourseCode, laterLabAt, laterLabsIn } from '../course/later-labs.ts';
+import { describeCourseCode, laterLabAt, laterLabsIn } from '../raftgo/later-labs.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
 import { shellWord } from '../support/shell-word.ts';

@@ -81,8 +81,8 @@ export async function* inVirtualTime(
   const possible = cases.filter(({ crashPlan }) => crashPlan === undefined);
   if (virtual === undefined || possible.length === 0) return;
   // Loaded lazily, because the simulator is slow to load.
-  const { testCourseProgram } = await import('../sim/course/course-cases.ts');
-  const { locateCaseFailure } = await import('../sim/course-search/locate-case.ts');
+  const { testCourseProgram } = await import('../sim/raftgo/course-cases.ts');
+  const { locateCaseFailure } = await import('../sim/raftgo-search/locate-case.ts');
   try {
     for await (const result of testCourseProgram(virtual, possible, signal, locateCaseFailure))
       if (isDecided(result)) yield result;

@@ -4,7 +4,7 @@ import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { describeNode } from '../cluster/node-spec.ts';
 import type { Starter } from '../conformance/runner/test-node.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
-import type { CourseProgram } from '../sim/course/course-program.ts';
+import type { CourseProgram } from '../sim/raftgo/course-program.ts';
 import type { Skip } from '../support/check-outcome.ts';
 import { flag } from '../support/lab-command.ts';
 import { firstCause, LabError, messageOf } from '../support/lab-error.ts';

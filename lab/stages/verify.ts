@@ -4,7 +4,7 @@ import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { describeNode, type NodeSpec } from '../cluster/node-spec.ts';
 import { buildNode, type BuildOptions } from '../prepare/build-node.ts';
 import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
-import type { BuiltCourse } from '../sim/course/build-for-simulator.ts';
+import type { BuiltCourse } from '../sim/raftgo/build-for-simulator.ts';
 import type { Skip } from '../support/check-outcome.ts';
 import { runStages, type StageObserver, type StageSource, type Verdict } from './run-stages.ts';
 import { findingsFile, removeStageReports, writeStageReports } from './stage-reports.ts';
@@ -34,7 +34,7 @@ export async function buildForBothClocks(spec: NodeSpec, options: BuildOptions):
   const { program, env } = spec;
   if (program.kind !== 'course') return { node: await buildNode(spec, options), course: notSimulated };
   // Loaded lazily, because the simulator is slow to load.
-  const { buildForSimulator } = await import('../sim/course/build-for-simulator.ts');
+  const { buildForSimulator } = await import('../sim/raftgo/build-for-simulator.ts');
   const choice = { course: program.folder, hint: program.hint, env };
   const [node, course] = await Promise.allSettled([
     buildNode(spec, options),

@@ -23,7 +23,7 @@ afterEach(() => rmSync(checkout, { recursive: true }));
 test.each([
   ['lab/index.ts', 'new'],
   ['checker/index.ts', 'new'],
-  ['lab/course/bridge/main.go', ''],
+  ['lab/raftgo/bridge/main.go', ''],
   ['lab/disks/recorder/main.c', ''],
   ['lab/grade/rubric/default/rubric.yaml', ''],
   ['package.json', '{ "dependencies": { "yaml": "2.0.1" } }'],

@@ -56,7 +56,7 @@ async function virtualProgram({ spec }: BuiltNode, context: StageContext): Promi
   const { program, env } = spec;
   if (program.kind !== 'course') return undefined;
   // Loaded lazily, because the simulator is slow to load.
-  const { buildForSimulator } = await import('../../sim/course/build-for-simulator.ts');
+  const { buildForSimulator } = await import('../../sim/raftgo/build-for-simulator.ts');
   const course = await buildForSimulator({ course: program.folder, hint: program.hint, env }, context);
   if ('program' in course) return course.program;
   context.logLine?.(`Fuzzing runs in real time, because ${course.reason}.`);

@@ -2,9 +2,9 @@
 import { lstat, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { BuildEnd, BuildLimits } from '../../hosts/build-watch.ts';
-import { notCompiled } from '../../course/not-simulated.ts';
-import { courseProgram, writeBridgeInto } from '../../course/write-bridge.ts';
-import { loadCourseProgram } from '../../sim/course/course-program.ts';
+import { notCompiled } from '../../raftgo/not-simulated.ts';
+import { courseProgram, writeBridgeInto } from '../../raftgo/write-bridge.ts';
+import { loadCourseProgram } from '../../sim/raftgo/course-program.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { copySubmission, removeLinks } from '../submission/copy-submission.ts';
 import { makeFoldersWritable } from '../../support/make-folder.ts';

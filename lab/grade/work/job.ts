@@ -8,7 +8,7 @@ import { severities } from '../../check/rules/impacts.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { Row } from '../../results/report/failure-screen.ts';
 import { reproducerInfo } from '../../results/report/run-info.ts';
-import type { CourseProgram } from '../../sim/course/course-program.ts';
+import type { CourseProgram } from '../../sim/raftgo/course-program.ts';
 
 export type Job =
   /** Copies the submission and builds it. */

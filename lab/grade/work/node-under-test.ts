@@ -1,7 +1,7 @@
 /** Describes a submission's built copy as a node. */
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import type { Program } from '../../cluster/node-spec.ts';
-import { courseProgram } from '../../course/write-bridge.ts';
+import { courseProgram } from '../../raftgo/write-bridge.ts';
 import type { Manifest } from '../../formats/manifest.ts';
 import { buildNode } from '../../prepare/build-node.ts';
 import { manifestProgram } from '../../prepare/build-project.ts';

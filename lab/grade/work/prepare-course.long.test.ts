@@ -4,7 +4,7 @@ import { cp, mkdir, mkdtemp, readFile, rm, stat, symlink, writeFile } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
-import { courseProgram } from '../../course/write-bridge.ts';
+import { courseProgram } from '../../raftgo/write-bridge.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { readFolder } from '../../support/read-folder.ts';
 import { contentDigest } from '../submission/content-digest.ts';

@@ -3,7 +3,7 @@ import { rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { checksIn, contractSections } from '../../conformance/api/doctor.ts';
-import { loadCourseProgram } from '../../sim/course/course-program.ts';
+import { loadCourseProgram } from '../../sim/raftgo/course-program.ts';
 import { withReproducer } from '../../stages/cluster-stage.ts';
 import type { StageResult } from '../../stages/result.ts';
 import { judgedPlan } from '../../stages/selection/selected-plan.ts';

@@ -1,7 +1,7 @@
 /** Simulates consecutive seeds on all worker threads, until a run fails. The defaults are those of `verify`. */
 import { seedMax } from '../../formats/plan/generate/generate-plan.ts';
 import type { SearchInfo } from '../../results/report/search-info.ts';
-import type { CoursePlanOptions } from '../course/course-plan.ts';
+import type { CoursePlanOptions } from '../raftgo/course-plan.ts';
 import { searchPlan, type SeedResult, type SearchTask } from '../search/search-seed.ts';
 import { isReference, type SearchProgram } from '../search/subject.ts';
 import { Workers, type CampaignOptions } from './workers.ts';

@@ -1,8 +1,8 @@
 /** The nodes that the search can test: course code, and the reference node with its mutants and variants. */
 import type { NodeSpec, Program } from '../../cluster/node-spec.ts';
 import { nodeRecord, type NodeRecord } from '../../results/run-store/node-record.ts';
-import type { BuiltCourse } from '../course/build-for-simulator.ts';
-import type { CourseProgram } from '../course/course-program.ts';
+import type { BuiltCourse } from '../raftgo/build-for-simulator.ts';
+import type { CourseProgram } from '../raftgo/course-program.ts';
 
 export type Reference = Extract<Program, { kind: 'reference' }>;
 export type SearchSubject = BuiltCourse | Reference;

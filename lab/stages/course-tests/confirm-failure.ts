@@ -1,6 +1,6 @@
 /** Decides whether a failed test is the code's failure, or could be due to stalls, virtual time or a busy machine. */
-import { runTest, type TestProgram } from '../../course/go-test/run-test.ts';
-import { searchSeeds, type Problem, type Tally } from '../../course/go-test/search-seeds.ts';
+import { runTest, type TestProgram } from '../../raftgo/go-test/run-test.ts';
+import { searchSeeds, type Problem, type Tally } from '../../raftgo/go-test/search-seeds.ts';
 import { seedMax } from '../../formats/plan/generate/generate-plan.ts';
 import { wasOverloaded } from '../../support/overload.ts';
 import { startLoadMeter } from '../overload.ts';

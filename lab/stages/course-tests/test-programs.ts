@@ -2,10 +2,10 @@
 import { buildLimits } from '../../hosts/build-watch.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { giveToSandboxUser, isRoot } from '../../os/sandbox-user.ts';
-import { CompileError } from '../../course/go-build.ts';
-import { buildTests } from '../../course/go-test/build-tests.ts';
-import { listTests, type RunOptions, type TestProgram } from '../../course/go-test/run-test.ts';
-import type { TestSuite } from '../../course/go-test/test-suite.ts';
+import { CompileError } from '../../raftgo/go-build.ts';
+import { buildTests } from '../../raftgo/go-test/build-tests.ts';
+import { listTests, type RunOptions, type TestProgram } from '../../raftgo/go-test/run-test.ts';
+import type { TestSuite } from '../../raftgo/go-test/test-suite.ts';
 import { runBuild } from '../../prepare/run-build.ts';
 import { LabError, usage } from '../../support/lab-error.ts';
 

@@ -1,7 +1,7 @@
 /** The stage `search`: runs one generated plan after another, until a run fails or the time is up. */
 import { compareFailures } from '../../check/expected/expected-failures.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
-import { readCourseFolder } from '../../course/course-folder.ts';
+import { readCourseFolder } from '../../raftgo/course-folder.ts';
 import type { SearchSubject } from '../../sim/search/subject.ts';
 import { exitCodeOf } from '../result.ts';
 import type { StageContext } from '../stage.ts';

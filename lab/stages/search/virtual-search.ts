@@ -4,7 +4,7 @@ import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
 import { commandFor } from '../../cluster/node-spec.ts';
 import { describeUnreached, type SearchInfo } from '../../results/report/search-info.ts';
 import { searchSeeds } from '../../sim/campaign/search-seeds.ts';
-import type { CoursePlanOptions } from '../../sim/course/course-plan.ts';
+import type { CoursePlanOptions } from '../../sim/raftgo/course-plan.ts';
 import { searchPlan } from '../../sim/search/search-seed.ts';
 import { programOf, specOf, type SearchSubject } from '../../sim/search/subject.ts';
 import { countOf, skippedStage } from '../result.ts';

@@ -99,9 +99,9 @@ async function simulate(
     .kind;
   if (unsupported !== undefined) return `the fault ${unsupported} is not simulated`;
   // Loaded lazily, because the simulator is slow to load.
-  const { simulateCourse } = await import('../../sim/course/simulate-course.ts');
-  const { reliableConditions: conditions } = await import('../../sim/course/reliable-conditions.ts');
-  const { storeCourseRun } = await import('../../sim/course/store-course-run.ts');
+  const { simulateCourse } = await import('../../sim/raftgo/simulate-course.ts');
+  const { reliableConditions: conditions } = await import('../../sim/raftgo/reliable-conditions.ts');
+  const { storeCourseRun } = await import('../../sim/raftgo/store-course-run.ts');
   const run = await simulateCourse(virtual, { plan, conditions, stalls: 'none', signal });
   if (signal.aborted) throw interrupted('during a simulated run');
   const record = nodeRecord({ spec, program: { ...spec.program, image: undefined }, kind: 'process' });
@@ -109,8 +109,8 @@ async function simulate(
   const runId = await createFolder(out, options, 'sim-course', { ...record, simulated });
   const directory = join(out, runId);
   await storeCourseRun(directory, run);
-  const { identifyFailure } = await import('../../sim/course-search/identify-failure.ts');
-  const { explainFailure } = await import('../../sim/course-search/explain-failure.ts');
+  const { identifyFailure } = await import('../../sim/raftgo-search/identify-failure.ts');
+  const { explainFailure } = await import('../../sim/raftgo-search/explain-failure.ts');
   // Stacks are slow to record, so only a failure that points to a node is repeated with them.
   const traced =
     identifyFailure(run)?.node === undefined

@@ -1,0 +1,83 @@
+/** Selects the event that best explains a failed run of a student's code. */
+import type { NodeId } from '../../formats/history/history.ts';
+import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
+import type { Judgement } from '../../check/verdict.ts';
+import type { CourseRun, Crash, Deadlock } from '../raftgo/course-run.ts';
+import { detailsOf } from '../../check/violation-formats.ts';
+
+export type JudgedRun = CourseRun & { readonly judgement: Judgement };
+
+/** A message or a response to a client that broke a rule. */
+export interface RuleViolation {
+  readonly node: NodeId;
+  readonly atNs: number;
+  readonly rule: RaftRuleName;
+}
+
+/** A leader kept sending the same append. `atNs` is the time of the last one, and `id` is its message ID. */
+export interface RepeatedAppend {
+  readonly node: NodeId;
+  readonly atNs: number;
+  readonly id: number;
+  readonly to: NodeId;
+  readonly prevLogIndex: number;
+  readonly rejections: number;
+}
+
+/** `signature` is equal for two runs that fail in the same way. It contains no times, terms or indexes. */
+export type Failure = { readonly signature: string } & (
+  | ({ readonly kind: 'violation' } & RuleViolation)
+  | ({ readonly kind: 'crash' } & Crash)
+  | ({ readonly kind: 'deadlock' } & Deadlock)
+  | ({ readonly kind: 'repeated-append' } & RepeatedAppend)
+  | { readonly kind: 'property'; readonly node: undefined; readonly atNs: number }
+);
+
+/** A leader that gets this many rejections in a row for one `prevLogIndex` is not searching for a match. */
+const rejectionsMin = 20;
+
+/** Returns undefined if the run did not fail. Needs no recorded stacks. */
+export function identifyFailure({ judgement, crashes, deadlocks, messages }: JudgedRun): Failure | undefined {
+  const { verdict, exitCode, cause, properties, facts } = judgement;
+  if (verdict !== 'fail') return undefined;
+  const failed = properties.filter((property) => property.verdict === 'fail');
+  const evidence = failed.flatMap((property) => property.evidence);
+  const located = [cause, ...evidence].find((each) => detailsOf(each) !== undefined);
+  const rule = located?.rule;
+  const details = detailsOf(located);
+  if (rule !== undefined && details?.atNs !== undefined)
+    return { kind: 'violation', signature: rule, rule, node: details.node, atNs: details.atNs };
+  const [crash] = crashes;
+  if (crash !== undefined)
+    return { kind: 'crash', signature: crash.message.replaceAll(/-?\d+/g, 'N'), ...crash };
+  // A deadlock or a repeated append explains only why the cluster stopped serving.
+  const [deadlock] = deadlocks.toSorted((a, b) => a.atNs - b.atNs);
+  const isLiveness = exitCode === 2;
+  if (isLiveness && deadlock !== undefined)
+    return { kind: 'deadlock', signature: `deadlock ${deadlock.lockedAt?.line}`, ...deadlock };
+  const repeated = isLiveness ? repeatedAppend(messages) : undefined;
+  if (repeated !== undefined) return { kind: 'repeated-append', signature: 'repeated append', ...repeated };
+  const atNs = facts.history[evidence[0]?.events.at(-1) ?? -1]?.time ?? facts.endNs;
+  return { kind: 'property', signature: failed[0]?.name ?? '', node: undefined, atNs };
+}
+
+/** Returns the longest series of rejected appends that no successful append to the same follower ended. */
+function repeatedAppend(messages: CourseRun['messages']): RepeatedAppend | undefined {
+  const appends = new Map<number, Omit<RepeatedAppend, 'rejections'> & { readonly term: number }>();
+  const byFollower = new Map<NodeId, RepeatedAppend>();
+  for (const line of messages) {
+    if ('call' in line && line.call.type === 'AppendEntries') {
+      const { id, from: node, to, time: atNs, call } = line;
+      appends.set(id, { id, node, to, atNs, prevLogIndex: call.prevLogIndex, term: call.term });
+    }
+    if (!('answer' in line)) continue;
+    const append = appends.get(line.re);
+    if (append === undefined || line.answer.term > append.term) continue;
+    const last = byFollower.get(append.to);
+    const before = last?.prevLogIndex === append.prevLogIndex ? last.rejections : 0;
+    if (line.answer.success === true) byFollower.delete(append.to);
+    else byFollower.set(append.to, { ...append, rejections: before + 1 });
+  }
+  const [longest] = [...byFollower.values()].toSorted((a, b) => b.rejections - a.rejections);
+  return longest !== undefined && longest.rejections >= rejectionsMin ? longest : undefined;
+}

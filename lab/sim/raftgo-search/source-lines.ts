@@ -1,0 +1,87 @@
+/** Looks up lines in a student's source files. */
+import { basename } from 'node:path';
+import type { SourceFile } from '../../raftgo/course-folder.ts';
+import type { SourceStep } from '../../results/story/source-story.ts';
+import type { SourceLine } from '../raftgo/course-run.ts';
+
+/** The lines of each file, by the file's name. */
+export type Sources = ReadonlyMap<string, readonly string[]>;
+
+/** How many lines an excerpt has above and below its line. */
+const excerptRadius = 4;
+const charactersMax = 200;
+
+export function sourcesOf(files: readonly SourceFile[]): Sources {
+  return new Map(files.map(({ path, text }) => [basename(path), text.trimEnd().split(/\r?\n/)]));
+}
+
+export const nameOf = ({ file, line }: SourceLine): string => `${file}:${line}`;
+
+export function excerptOf(sources: Sources, { file, line }: SourceLine): SourceStep['excerpt'] {
+  return (sources.get(file) ?? [])
+    .map((text, at) => ({ line: at + 1, text: text.slice(0, charactersMax) }))
+    .filter((each) => Math.abs(each.line - line) <= excerptRadius);
+}
+
+/** Returns a line without its comment and its indentation. */
+export function codeAt(sources: Sources, { file, line }: SourceLine): string {
+  return (sources.get(file)?.[line - 1] ?? '')
+    .slice(0, charactersMax)
+    .replace(/\/\/.*/, '')
+    .trim();
+}
+
+interface DeclaredFunction {
+  readonly name: string;
+  /** The lines of its body for which `isSignificant` holds. */
+  readonly code: readonly string[];
+}
+
+/** Returns the function that contains a line. A function literal counts as part of the function around it. */
+export function functionAt(sources: Sources, { file, line }: SourceLine): DeclaredFunction | undefined {
+  const lines = sources.get(file) ?? [];
+  const from = lines.slice(0, line).findLastIndex((text) => declaration.test(text));
+  const name = declaration.exec(lines[from] ?? '')?.[1];
+  if (name === undefined) return undefined;
+  const to = lines.findIndex((text, at) => at > from && (text.startsWith('}') || declaration.test(text)));
+  const body = lines.slice(from + 1, to < 0 ? undefined : to);
+  return {
+    name,
+    code: body.map((_, at) => codeAt(sources, { file, line: from + at + 2 })).filter(isSignificant),
+  };
+}
+
+const declaration = /^func ?(?:\([^)]*\) ?)?([\p{L}\p{N}_]+)/u;
+
+/** Whether a line does more than print, lock or close a block. */
+export function isSignificant(code: string): boolean {
+  return /\w/.test(code) && !/^defer |lock\(\)$|"[^"]*[ %][^"]*"/i.test(code);
+}
+
+/**
+ * Returns the line to show for a response, which has no stack because its handler has returned. If the
+ * handler accepted the request and only one of its lines does that, this is the line. Otherwise it is the
+ * handler's first line.
+ */
+export function responseLine(sources: Sources, method: string, isAccepted: boolean): SourceLine | undefined {
+  for (const [file, lines] of sources) {
+    const from = lines.findIndex((text) => text.startsWith('func (') && text.includes(`) ${method}(`));
+    if (from < 0) continue;
+    const to = lines.findIndex((text, at) => at > from && text.startsWith('}'));
+    const accepting = lines.flatMap((text, at) => (at > from && at < to && acceptance.test(text) ? at : []));
+    return { file, line: 1 + ((isAccepted && accepting.length === 1 ? accepting[0] : undefined) ?? from) };
+  }
+  return undefined;
+}
+
+export const acceptance = /^[^/]*\.(?:VoteGranted|Success)\b[^/=]*=[^/=]*\btrue\b/i;
+
+/** Returns the `select` case that sends on applyCh, if there is only one. Such a send has no recorded stack. */
+export function applyCaseLine(sources: Sources): SourceLine | undefined {
+  const cases = [...sources].flatMap(([file, lines]) =>
+    lines.flatMap((text, at) => (applyCase.test(text) ? { file, line: at + 1 } : [])),
+  );
+  return cases.length === 1 ? cases[0] : undefined;
+}
+
+const applyCase = /^\s*case\s+[\w.]*applyCh\w*\s*<-/i;
