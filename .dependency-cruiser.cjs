@@ -18,6 +18,7 @@ const layers = [
   'conformance',
   'sim',
   'stages',
+  'tutorial',
   'grade',
   'testkit',
   'jest',
@@ -104,7 +105,7 @@ module.exports = {
     },
     {
       name: 'entry-points-test-only-through-stages',
-      from: { path: '^lab/(cli|grade|testkit|jest)/', pathNot: '\\.test\\.ts$' },
+      from: { path: '^lab/(cli|tutorial|grade|testkit|jest)/', pathNot: '\\.test\\.ts$' },
       to: {
         path: [
           '^lab/results/(run-store/run-into|report/write-reports)\\.ts$',

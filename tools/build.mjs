@@ -24,7 +24,7 @@ const dataFiles = [
   'hosts/docker/init',
   'cli/new-adapter.yaml',
   'raftgo/bridge',
-  'grade/labs/steps.yaml',
+  'tutorial/steps.yaml',
   'grade/outputs/page',
   'grade/outputs/page.css',
   'grade/rubric/course',

@@ -124,8 +124,8 @@ function sourceFolder({ program }: NodeSpec): string {
 }
 
 async function linkToSteps(): Promise<Subject['explain']> {
-  const { readSteps } = await import('../grade/labs/steps.ts');
-  const { withTeachingStep } = await import('../grade/labs/teaching-step.ts');
+  const { readSteps } = await import('../tutorial/steps.ts');
+  const { withTeachingStep } = await import('../tutorial/teaching-step.ts');
   const steps = await readSteps();
   return (verdict) => withTeachingStep(steps, verdict);
 }

@@ -2,8 +2,8 @@
 import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { commandFor, describeNode, nodeArguments, type NodeSpec } from '../cluster/node-spec.ts';
 import { diskFaultItems, diskFaultNotice } from '../grade/disk-fault-items.ts';
-import { readSteps } from '../grade/labs/steps.ts';
-import { withTeachingStep } from '../grade/labs/teaching-step.ts';
+import { readSteps } from '../tutorial/steps.ts';
+import { withTeachingStep } from '../tutorial/teaching-step.ts';
 import { partsLeft, partsNamed, partStages, rubricFor } from '../grade/rubric/part-stages.ts';
 import type { Part } from '../grade/rubric/rubric.ts';
 import { withSavedReproducers } from '../stages/last-failure.ts';

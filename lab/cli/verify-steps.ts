@@ -1,9 +1,9 @@
 /** `raft-lab verify` in a starter, and `verify --step`: runs checkpoints of the tutorial, and shows the progress. */
 import { commandFor, describeNode, type NodeSpec } from '../cluster/node-spec.ts';
-import { checkpointRunner } from '../grade/labs/checkpoint.ts';
+import { checkpointRunner } from '../tutorial/checkpoint.ts';
 import { readProgress } from '../stages/progress.ts';
-import { describeSteps, StepStages } from '../grade/labs/step-stages.ts';
-import { readSteps, stepsNamed } from '../grade/labs/steps.ts';
+import { describeSteps, StepStages } from '../tutorial/step-stages.ts';
+import { readSteps, stepsNamed } from '../tutorial/steps.ts';
 import type { Verdict } from '../stages/run-stages.ts';
 import type { StageContext } from '../stages/stage.ts';
 import { buildForBothClocks } from '../stages/verify.ts';

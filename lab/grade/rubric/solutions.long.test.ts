@@ -5,7 +5,7 @@ import { expect, test } from '@jest/globals';
 import { folder, raftLab } from '../../cli/testdata/command-line.ts';
 import { sample } from '../../support/testing/nightly.ts';
 import { retryIf, retryTest } from '../../support/testing/retry-test.ts';
-import { writePythonSolution } from '../labs/testing/python-solution.ts';
+import { writePythonSolution } from '../../tutorial/testing/python-solution.ts';
 
 const parts = [
   'contract',

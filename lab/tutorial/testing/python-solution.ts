@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { cp, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { labRoot } from '../../../support/lab-root.ts';
+import { labRoot } from '../../support/lab-root.ts';
 import { readSteps } from '../steps.ts';
 
 /** Writes the Python starter into `folder`, solved up to and including a step. Returns the student's file. */

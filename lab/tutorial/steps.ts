@@ -1,16 +1,16 @@
 /** Reads the steps of the tutorial and their checkpoints from `steps.yaml`. */
 import { join, parse } from 'node:path';
 import * as z from 'zod';
-import { propertyNames } from '../../check/verdict.ts';
-import { catalogue } from '../../conformance/api/catalogue.ts';
-import { allCases } from '../../conformance/cases/all-cases.ts';
-import { features } from '../../formats/history/features.ts';
-import { documentMebibytesMax, FileError, LocatedDocument } from '../../formats/plan/located-document.ts';
-import { judgedPlan, propertySchema, readSelectedPlan } from '../../stages/selection/selected-plan.ts';
-import type { Selection } from '../../stages/selection/selection.ts';
-import { anchorOf } from '../../support/anchor.ts';
-import { usage } from '../../support/lab-error.ts';
-import { readText } from '../../support/read-text.ts';
+import { propertyNames } from '../check/verdict.ts';
+import { catalogue } from '../conformance/api/catalogue.ts';
+import { allCases } from '../conformance/cases/all-cases.ts';
+import { features } from '../formats/history/features.ts';
+import { documentMebibytesMax, FileError, LocatedDocument } from '../formats/plan/located-document.ts';
+import { judgedPlan, propertySchema, readSelectedPlan } from '../stages/selection/selected-plan.ts';
+import type { Selection } from '../stages/selection/selection.ts';
+import { anchorOf } from '../support/anchor.ts';
+import { usage } from '../support/lab-error.ts';
+import { readText } from '../support/read-text.ts';
 
 function namesOf<T extends { readonly name: string }>(known: readonly T[], noun: string) {
   const element = z.string().transform((text, context): T => {
@@ -52,7 +52,7 @@ export async function readSteps(file = join(import.meta.dirname, 'steps.yaml')):
   const text = await readText(file, 'the steps of the tutorial', documentMebibytesMax);
   const parsed = new LocatedDocument(text).parse(tutorialSchema);
   if ('problems' in parsed)
-    throw new FileError(file, parsed.problems, 'The fields are described in lab/grade/labs/steps.ts.');
+    throw new FileError(file, parsed.problems, 'The fields are described in lab/tutorial/steps.ts.');
   return parsed.data.labs.flatMap(({ page, steps }, labAt) =>
     steps.map((step, at) => {
       const id = `${labAt + 1}.${at + 1}`;
@@ -72,7 +72,7 @@ export async function readSteps(file = join(import.meta.dirname, 'steps.yaml')):
 export async function stepSelection({ api, cases, plan: file, judgedBy, needs }: Step): Promise<Selection> {
   const selection = { api, cases, needs: cases.length > 0 ? [...needs, 'rpc'] : needs, plans: [] };
   if (file === undefined) return selection;
-  const plan = await readSelectedPlan(join(import.meta.dirname, '../rubric/default', file));
+  const plan = await readSelectedPlan(join(import.meta.dirname, '../grade/rubric/default', file));
   const { name } = parse(file);
   return {
     ...selection,

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { propertyNames } from '../../check/verdict.ts';
-import { catalogue } from '../../conformance/api/catalogue.ts';
-import { allCases } from '../../conformance/cases/all-cases.ts';
+import { propertyNames } from '../check/verdict.ts';
+import { catalogue } from '../conformance/api/catalogue.ts';
+import { allCases } from '../conformance/cases/all-cases.ts';
 import { readSteps } from './steps.ts';
 import { teachingStep } from './teaching-step.ts';
 

@@ -1,17 +1,17 @@
 /** Runs the test cases of a checkpoint in parallel, and reports them as if they had run in turn. */
 import { join } from 'node:path';
-import { describeRule } from '../../check/invariants/catalogue.ts';
-import type { BuiltNode } from '../../hosts/choose-cluster.ts';
-import type { TestCase } from '../../conformance/harness/test-case.ts';
-import { outputFile, withCaseOutput } from '../../conformance/report/case-output.ts';
-import { failureHeadline } from '../../conformance/report/describe-failure.ts';
-import { evidenceOf } from '../../conformance/report/failure-evidence.ts';
-import type { TestResult } from '../../conformance/runner/test-result.ts';
-import type { FailureScreen, Row } from '../../results/report/failure-screen.ts';
-import { concludeCases, type ConformanceEvidence } from '../../stages/conformance-stage.ts';
-import { outcomeOf, type CheckResult, type StageResult } from '../../stages/result.ts';
-import { runCases } from '../../stages/run-cases.ts';
-import type { StageContext } from '../../stages/stage.ts';
+import { describeRule } from '../check/invariants/catalogue.ts';
+import type { BuiltNode } from '../hosts/choose-cluster.ts';
+import type { TestCase } from '../conformance/harness/test-case.ts';
+import { outputFile, withCaseOutput } from '../conformance/report/case-output.ts';
+import { failureHeadline } from '../conformance/report/describe-failure.ts';
+import { evidenceOf } from '../conformance/report/failure-evidence.ts';
+import type { TestResult } from '../conformance/runner/test-result.ts';
+import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
+import { concludeCases, type ConformanceEvidence } from '../stages/conformance-stage.ts';
+import { outcomeOf, type CheckResult, type StageResult } from '../stages/result.ts';
+import { runCases } from '../stages/run-cases.ts';
+import type { StageContext } from '../stages/stage.ts';
 
 type Unmet = Extract<TestResult, { readonly outcome: 'failed' | 'inconclusive' }>;
 

@@ -1,10 +1,10 @@
 /** Finds the step of the tutorial that teaches what a node got wrong. */
-import { isRaftRule, raftRules, type RaftRuleName } from '../../check/rules/rules.ts';
-import { catalogue } from '../../conformance/api/catalogue.ts';
-import { allCases } from '../../conformance/cases/all-cases.ts';
-import type { FailureScreen } from '../../results/report/failure-screen.ts';
-import { exitCodeOf, failedName, type StageResult } from '../../stages/result.ts';
-import type { Verdict } from '../../stages/run-stages.ts';
+import { isRaftRule, raftRules, type RaftRuleName } from '../check/rules/rules.ts';
+import { catalogue } from '../conformance/api/catalogue.ts';
+import { allCases } from '../conformance/cases/all-cases.ts';
+import type { FailureScreen } from '../results/report/failure-screen.ts';
+import { exitCodeOf, failedName, type StageResult } from '../stages/result.ts';
+import type { Verdict } from '../stages/run-stages.ts';
 import type { Step } from './steps.ts';
 
 interface Failure {

@@ -1,14 +1,14 @@
 /** Presents a selection as a checkpoint: what the node does not do yet is unfinished work, not a skipped test. */
-import { listed } from '../../check/format.ts';
-import type { BuiltNode } from '../../hosts/choose-cluster.ts';
-import { catalogue } from '../../conformance/api/catalogue.ts';
-import type { FailureScreen } from '../../results/report/failure-screen.ts';
-import { inconclusiveStage, type StageResult } from '../../stages/result.ts';
-import { selectionStage, type SelectionOptions } from '../../stages/selection/selection-stage.ts';
-import type { Selection } from '../../stages/selection/selection.ts';
-import type { StageContext } from '../../stages/stage.ts';
-import { isStarter } from '../../stages/verify.ts';
-import { jobAttemptsMax } from '../../support/overload.ts';
+import { listed } from '../check/format.ts';
+import type { BuiltNode } from '../hosts/choose-cluster.ts';
+import { catalogue } from '../conformance/api/catalogue.ts';
+import type { FailureScreen } from '../results/report/failure-screen.ts';
+import { inconclusiveStage, type StageResult } from '../stages/result.ts';
+import { selectionStage, type SelectionOptions } from '../stages/selection/selection-stage.ts';
+import type { Selection } from '../stages/selection/selection.ts';
+import type { StageContext } from '../stages/stage.ts';
+import { isStarter } from '../stages/verify.ts';
+import { jobAttemptsMax } from '../support/overload.ts';
 import { checkpointCases } from './checkpoint-cases.ts';
 
 export interface CheckpointResult extends StageResult {

@@ -3,10 +3,10 @@ import { mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { inconclusiveStage, skippedStage } from '../../stages/result.ts';
-import { runStages } from '../../stages/run-stages.ts';
+import { inconclusiveStage, skippedStage } from '../stages/result.ts';
+import { runStages } from '../stages/run-stages.ts';
 import type { CheckpointResult } from './checkpoint.ts';
-import { readProgress, type Progress } from '../../stages/progress.ts';
+import { readProgress, type Progress } from '../stages/progress.ts';
 import { describeSteps, StepStages } from './step-stages.ts';
 import { readSteps, stepsNamed } from './steps.ts';
 

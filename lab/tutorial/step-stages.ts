@@ -1,11 +1,11 @@
 /** Decides which checkpoints `verify` runs, and which step the student works on next. */
-import type { FailureScreen, Row } from '../../results/report/failure-screen.ts';
-import type { Progress } from '../../stages/progress.ts';
-import { asRequired, exitCodeOf, outcomeOf, skippedStage, type StageResult } from '../../stages/result.ts';
-import type { Verdict } from '../../stages/run-stages.ts';
-import { isUnmet } from '../../stages/selection/selection-stage.ts';
-import type { Selection } from '../../stages/selection/selection.ts';
-import type { Stage } from '../../stages/stage.ts';
+import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
+import type { Progress } from '../stages/progress.ts';
+import { asRequired, exitCodeOf, outcomeOf, skippedStage, type StageResult } from '../stages/result.ts';
+import type { Verdict } from '../stages/run-stages.ts';
+import { isUnmet } from '../stages/selection/selection-stage.ts';
+import type { Selection } from '../stages/selection/selection.ts';
+import type { Stage } from '../stages/stage.ts';
 import type { CheckpointResult, RunCheckpoint } from './checkpoint.ts';
 import { stepSelection, type Step } from './steps.ts';
 import { failureOf, stepListing, stepsTeaching } from './teaching-step.ts';
