@@ -23,7 +23,7 @@ import { pagesOf } from '../lab/results/serve/pages.ts';
 import { reproducerSchema } from '../lab/conformance/reproducer/reproducer.ts';
 import { stepSchema } from '../lab/conformance/steps/steps.ts';
 import { nodeRecordSchema } from '../lab/results/run-store/node-record.ts';
-import { raftRuleNames } from '../lab/check/invariants/catalogue.ts';
+import { raftRuleNames } from '../lab/check/rules/rules.ts';
 import { propertyNames } from '../lab/check/verdict.ts';
 import { recheckRun } from './recheck-run.ts';
 import { rulesJson } from './rules-json.ts';

@@ -207,7 +207,7 @@ if (isNightly)
     writeFileSync(file, reproducer);
     const args = ['replay', file, '--adapter', './adapter.ts', '--cmd', service];
     expect(spawnSync(join(root, 'raft-lab'), args, { cwd: ownApi, encoding: 'utf8' })).toMatchObject({
-      status: 1,
+      status: 2,
       stdout: expect.stringMatching(/^FAIL [^]*\bn1\b[^]*\bentry\s+\d+/m),
     });
   });

@@ -13,7 +13,7 @@ import {
 import { exceededLimit } from '../formats/history/delays.ts';
 import type { Facts } from './facts/facts.ts';
 import type { Span } from './facts/periods.ts';
-import type { RaftRuleName } from './invariants/catalogue.ts';
+import type { RaftRuleName } from './rules/rules.ts';
 import type { HasDetails } from './violation-formats.ts';
 import { nsPerMs, seconds } from './format.ts';
 

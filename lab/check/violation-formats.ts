@@ -5,7 +5,7 @@
 import type { NodeId } from '../formats/history/history.ts';
 import type { Operation } from '../formats/history/operations.ts';
 import type { TraceLine } from '../formats/history/trace.ts';
-import { describeRule, type RaftRuleName } from './invariants/catalogue.ts';
+import { describeRule, type RaftRuleName } from './rules/rules.ts';
 import type { SimViolation, Violation } from './invariants/violation.ts';
 
 /** Limits the trace lines that a report quotes as proof. */

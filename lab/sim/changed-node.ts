@@ -1,6 +1,6 @@
 /** Turns the names of a mutant or of variants into a node for the simulator. */
 import { combine, withNeeded } from '@raft-lab/node/variants/variants.ts';
-import type { RaftRuleName } from '../check/invariants/catalogue.ts';
+import type { RaftRuleName } from '../check/rules/rules.ts';
 import { usage } from '../support/lab-error.ts';
 import { mutantNamed } from '../support/mutants.ts';
 import { variantsNamed } from '../support/variants.ts';

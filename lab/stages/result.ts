@@ -1,7 +1,7 @@
 /** The result of a stage, and the exit code that follows from it. Every entry point gets its verdict from here. */
 import { failureCodes, worstExitCode, type ExitCode } from '../check/exit-code.ts';
 import type { Comparison } from '../check/expected/expected-failures.ts';
-import type { RaftRuleName } from '../check/invariants/catalogue.ts';
+import type { RaftRuleName } from '../check/rules/rules.ts';
 import type { Failure } from '../check/rules/group-failures.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 import type { SourceLocation } from '../results/story/source-story.ts';

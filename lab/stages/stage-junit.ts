@@ -59,7 +59,7 @@ function failureText(name: string, details: readonly string[], { findings, scree
 }
 
 function junitCase(check: CheckResult, stage: EndedStage, format: JunitFormat): JunitCase {
-  const { name } = check;
+  const name = storedStageName(check.name);
   switch (check.outcome) {
     case 'passed':
       return check.hint === undefined

@@ -78,8 +78,12 @@ export function verdictToJson(node: string, { exitCode, stages, findings, screen
     summary: stage.summary,
     failed: failedName(stage),
     expectedFailures: countExpected(stage),
-    items: Object.fromEntries(stage.checks.map(({ name, outcome }) => [name, outcome])),
-    notTested: skippedChecks(stage).map(({ name: what, reason, remedy }) => ({ what, reason, remedy })),
+    items: Object.fromEntries(stage.checks.map(({ name, outcome }) => [storedStageName(name), outcome])),
+    notTested: skippedChecks(stage).map(({ name, reason, remedy }) => ({
+      what: storedStageName(name),
+      reason,
+      remedy,
+    })),
   }));
   const bugs = findings.map((finding) => ({
     ...findingToJson(finding),

@@ -1,6 +1,6 @@
 /** Runs the test cases of a checkpoint in parallel, and reports them as if they had run in turn. */
 import { join } from 'node:path';
-import { describeRule } from '../check/invariants/catalogue.ts';
+import { describeRule } from '../check/rules/rules.ts';
 import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import type { TestCase } from '../conformance/harness/test-case.ts';
 import { outputFile, withCaseOutput } from '../conformance/report/case-output.ts';

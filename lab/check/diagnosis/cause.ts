@@ -1,6 +1,6 @@
 /** Finds the cause of a failure: the Raft rule that was violated first. */
 import type { Facts } from '../facts/facts.ts';
-import { raftRuleNames } from '../invariants/catalogue.ts';
+import { raftRuleNames } from '../rules/rules.ts';
 import type { Evidence, PropertyResult } from '../property.ts';
 import {
   formatDetails,

@@ -1,7 +1,7 @@
 /** Names the rule that explains different state hashes: a lost log, diverging logs, or a faulty snapshot. */
 import type { Facts } from '../facts/facts.ts';
 import type { Poll } from '../facts/polls.ts';
-import type { RaftRuleName } from '../invariants/catalogue.ts';
+import type { RaftRuleName } from '../rules/rules.ts';
 
 /**
  * Returns the index of the snapshot that the node's state is based on, or 0 if there is none. The node either

@@ -8,7 +8,7 @@ import { attemptsOf, nodeOf } from '../describe-operation.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Poll } from '../facts/polls.ts';
 import { isServedWithoutQuorum } from '../properties/quorum.ts';
-import type { RaftRuleName } from '../invariants/catalogue.ts';
+import type { RaftRuleName } from '../rules/rules.ts';
 import { differentHashes } from '../properties/status/equal-hashes.ts';
 import { restoredUpTo } from './different-hashes.ts';
 

@@ -12,7 +12,7 @@ import type { NodeLogs } from '../../formats/history/free-form-lines.ts';
 import { setupOf, type RunSetup } from '../../formats/history/setup.ts';
 import type { Traces } from '../../formats/history/trace.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
-import type { RaftRuleName } from '../invariants/catalogue.ts';
+import type { RaftRuleName } from '../rules/rules.ts';
 import { faultFreeIntervals, stableIntervals, type StableInterval } from './fault-free.ts';
 import {
   committedChanges,

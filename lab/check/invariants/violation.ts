@@ -2,7 +2,7 @@
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Operation } from '../../formats/history/operations.ts';
 import type { TraceEvent } from '../../formats/history/trace.ts';
-import type { RaftRuleName } from './catalogue.ts';
+import type { RaftRuleName } from '../rules/rules.ts';
 
 /** A trace line together with the node that printed it. */
 export interface NodeTraceEvent {

@@ -13,7 +13,10 @@ type BadResponse = Extract<HistoryEvent, { f: 'bad-status' | 'bad-answer' }>;
 
 export const responseFormat = property('answers', 'safety', (facts) => {
   const responses = facts.operations.filter(({ outcome }) => outcome === 'ok').length;
-  const nothing = (reason: string) => ({ reason, remedy: 'Check the node with "raft-lab verify --stage api".' });
+  const nothing = (reason: string) => ({
+    reason,
+    remedy: 'Check the node with "raft-lab verify --stage api".',
+  });
   return allOf(
     {
       status: {

@@ -1,7 +1,7 @@
 /** Sums up the runs of fuzzing for the reports of `rules`. */
 import { failuresOf } from '../../check/expected/compare-run.ts';
 import type { ExpectedFailures, Failure } from '../../check/expected/expected-failures.ts';
-import { describeRule, type RaftRuleName } from '../../check/invariants/catalogue.ts';
+import { describeRule, type RaftRuleName } from '../../check/rules/rules.ts';
 import { MessageIndex } from '../../check/invariants/messages/message-index.ts';
 import type { SkippedCheck } from '../../check/property.ts';
 import type { Judgement } from '../../check/verdict.ts';

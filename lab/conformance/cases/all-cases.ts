@@ -2,7 +2,7 @@
 import { formerRulesOfCases } from '../../support/former-names.ts';
 import { usage } from '../../support/lab-error.ts';
 import { similarNames } from '../../support/similar-names.ts';
-import { raftRules } from '../../check/invariants/catalogue.ts';
+import { raftRules } from '../../check/rules/rules.ts';
 import { crashPoints } from '../crash/cases.ts';
 import { learnCommands } from '../harness/learn.ts';
 import type { CaseDefinitions, HandwrittenCase, TestCase } from '../harness/test-case.ts';

@@ -1,6 +1,6 @@
 /** Actions that several test cases share. */
 import { checkElectionRestriction } from '../../check/invariants/rules/elections.ts';
-import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
+import type { RaftRuleName } from '../../check/rules/rules.ts';
 import type { Call, RpcResponse, RequestVote } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { isUpToDate, type Position } from '../../check/invariants/term-log.ts';

@@ -3,7 +3,7 @@
  * case runs in such a harness.
  */
 import type { ViolationError } from '../../check/invariants/violation.ts';
-import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
+import type { RaftRuleName } from '../../check/rules/rules.ts';
 import { isUpToDate } from '../../check/invariants/term-log.ts';
 import { parseExitOutput } from '../../check/properties/exit-output.ts';
 import { NodeStartError, type Cluster, type NodeExit } from '../../cluster/cluster.ts';

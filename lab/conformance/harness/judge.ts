@@ -2,7 +2,7 @@
  * Records every message of a test case as evidence, and passes it to the monitor
  * (`check/invariants/messages`).
  */
-import { describeRule, type RaftRuleName } from '../../check/invariants/catalogue.ts';
+import { describeRule, type RaftRuleName } from '../../check/rules/rules.ts';
 import { checkMessage } from '../../check/invariants/messages/check-message.ts';
 import { checkCandidateLog } from '../../check/invariants/messages/check-request.ts';
 import { MessageIndex, type IndexedMessage } from '../../check/invariants/messages/message-index.ts';

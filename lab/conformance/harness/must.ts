@@ -7,7 +7,7 @@ import type { RpcResponse, Call } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { hasSameVoters, type VoterConfig } from '../../check/invariants/quorums.ts';
 import type { Outcome } from '../../run/client/outcome.ts';
-import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
+import type { RaftRuleName } from '../../check/rules/rules.ts';
 import { isUpToDate, type Position } from '../../check/invariants/term-log.ts';
 import { carriesEntries, isAppend, isCampaign } from './calls.ts';
 import { valueShown } from './commands.ts';

@@ -3,7 +3,7 @@ import { EndpointError } from '../../adapters/endpoint.ts';
 import { NodeStartError } from '../../cluster/cluster.ts';
 import { isUnmapped, Undecodable } from '../../adapters/protocols/peer-protocol.ts';
 import { UnsupportedDesign } from '../../cluster/unsupported-design.ts';
-import { raftRuleNames, type RaftRuleName } from '../../check/invariants/catalogue.ts';
+import { raftRuleNames, type RaftRuleName } from '../../check/rules/rules.ts';
 import { ViolationError, type ViolatedCheck, type Violation } from '../../check/invariants/violation.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { realNode } from './settings.ts';

@@ -1,5 +1,5 @@
 /** A test case is a function of a `Harness`, plus the metadata that the runner and the reports need. */
-import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
+import type { RaftRuleName } from '../../check/rules/rules.ts';
 import type { Feature } from '../../formats/history/features.ts';
 import type { CrashPlan } from './crash-plan.ts';
 import type { Harness } from './harness.ts';

@@ -6,7 +6,7 @@ import { setMaxListeners } from 'node:events';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { nsPerMs } from '../../check/format.ts';
 import { HarnessStopped, Inconclusive } from './outcome.ts';
-import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
+import type { RaftRuleName } from '../../check/rules/rules.ts';
 import { measureLoad, type StallDetector } from '../../support/load-meter.ts';
 import { wasOverloaded, type Load } from '../../support/overload.ts';
 import { heartbeatMs } from './settings.ts';

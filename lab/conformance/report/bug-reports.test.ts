@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { raftRules } from '../../check/invariants/catalogue.ts';
+import { raftRules } from '../../check/rules/rules.ts';
 import { selectCases, allCases } from '../cases/all-cases.ts';
 import { renderCaseList } from './render-results.ts';
 import { reportsInMarkdown, describeReports, reportsOf, reportsOfRule } from './bug-reports.ts';

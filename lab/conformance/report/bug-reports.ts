@@ -1,5 +1,5 @@
 /** Public bug reports of other Raft implementations, each in the form "etcd-io/etcd#13951, 2022". */
-import { raftRules, type RaftRuleName } from '../../check/invariants/catalogue.ts';
+import { raftRules, type RaftRuleName } from '../../check/rules/rules.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import { allCases } from '../cases/all-cases.ts';
 

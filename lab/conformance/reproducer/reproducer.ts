@@ -10,7 +10,7 @@ import { FileError, LocatedDocument } from '../../formats/plan/located-document.
 import { readText } from '../../support/read-text.ts';
 import { replaceFile } from '../../support/replace-file.ts';
 import { nodeRecordSchema } from '../../results/run-store/node-record.ts';
-import { raftRuleNames } from '../../check/invariants/catalogue.ts';
+import { raftRuleNames } from '../../check/rules/rules.ts';
 import type { CrashPoint } from '../harness/crash-plan.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import { defaultHarnessSettings } from '../harness/settings.ts';

@@ -2,7 +2,7 @@
  * Runs a crash-point test case (docs/crash-points.md). The recording and each restart run as test cases of
  * their own, so they are confirmed and protected from overload like any other.
  */
-import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
+import type { RaftRuleName } from '../../check/rules/rules.ts';
 import { nsPerMs } from '../../check/format.ts';
 import { conclude } from '../../support/check-outcome.ts';
 import { checkRecovery } from '../crash/check-recovery.ts';

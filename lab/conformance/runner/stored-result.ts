@@ -2,7 +2,7 @@
  * Converts results to the format of `rules.json` and the Jest API. That format keeps the field names and
  * values of earlier releases.
  */
-import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
+import type { RaftRuleName } from '../../check/rules/rules.ts';
 import type { SourceLocation } from '../../results/story/source-story.ts';
 import type { Examined, Skip } from '../../support/check-outcome.ts';
 import type { SkipCause } from '../harness/outcome.ts';

@@ -1,5 +1,5 @@
 /** The result of a test case. Handwritten test cases and sequences of steps share this type. */
-import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
+import type { RaftRuleName } from '../../check/rules/rules.ts';
 import type { SourceLocation } from '../../results/story/source-story.ts';
 import type { Examined, Skip } from '../../support/check-outcome.ts';
 import type { DescribedCalls } from '../crash/describe-calls.ts';

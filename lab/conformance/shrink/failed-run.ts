@@ -1,6 +1,6 @@
 /** Extracts the data that the search for a reproducer needs from a failed run. */
 import type { Facts } from '../../check/facts/facts.ts';
-import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
+import type { RaftRuleName } from '../../check/rules/rules.ts';
 import { MessageIndex } from '../../check/invariants/messages/message-index.ts';
 import { isLinearizability } from '../../check/properties/linearizable-writes.ts';
 import type { Judgement } from '../../check/verdict.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
+import type { RaftRuleName } from '../../check/rules/rules.ts';
 import type { PropertyResult } from '../../check/property.ts';
 import { sameViolations } from './same-violation.ts';
 

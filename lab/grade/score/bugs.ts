@@ -5,7 +5,7 @@
  * bug that absorbed two others would raise it. Here the possible causes of a failure are fixed, whatever else fails,
  * so more failures never have a cheaper explanation.
  */
-import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
+import type { RaftRuleName } from '../../check/rules/rules.ts';
 import { allCases } from '../../conformance/cases/all-cases.ts';
 import { needsDiskFaults } from '../../conformance/harness/test-case.ts';
 import { severities, worstFirst, type Severity } from '../../check/rules/impacts.ts';

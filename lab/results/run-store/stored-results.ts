@@ -10,7 +10,7 @@ import { reproducerInfo } from '../report/run-info.ts';
 import { searchInfo } from '../report/search-info.ts';
 import { sourceStory } from '../story/source-story.ts';
 import type { SimViolation } from '../../check/invariants/violation.ts';
-import { raftRuleNames } from '../../check/invariants/catalogue.ts';
+import { raftRuleNames } from '../../check/rules/rules.ts';
 
 const invariants = [...raftRuleNames, 'core'] as const;
 

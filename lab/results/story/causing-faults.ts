@@ -1,7 +1,7 @@
 /** Selects the faults that led directly to a failure, as opposed to those that only changed the leader. */
 import { nodeOf } from '../../check/describe-operation.ts';
 import type { Facts } from '../../check/facts/facts.ts';
-import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
+import type { RaftRuleName } from '../../check/rules/rules.ts';
 import { isServedWithoutQuorum } from '../../check/properties/quorum.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { LocatedViolation } from './locate-violation.ts';

@@ -6,7 +6,7 @@ import { detailsOf, type Cause, type ViolationDetails } from '../../check/violat
 import { attemptsOf, nodeOf } from '../../check/describe-operation.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import type { PropertyResult } from '../../check/property.ts';
-import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
+import type { RaftRuleName } from '../../check/rules/rules.ts';
 import { describeViolationOf } from './describe-rule.ts';
 import type { Text } from './text.ts';
 

@@ -1,7 +1,7 @@
 /**
  * Maps a Raft rule to the playground scenario (`docs/playground.md`) that shows correct nodes following it.
  */
-import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
+import type { RaftRuleName } from '../../check/rules/rules.ts';
 
 export const scenarioFor: Readonly<Partial<Record<RaftRuleName, string>>> = {
   'one-vote-a-term': 'split-vote',

@@ -4,7 +4,7 @@
  */
 import type { Moment } from '../diagram/moment.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
+import type { RaftRuleName } from '../../check/rules/rules.ts';
 import type { StepText } from './step-text.ts';
 import type { Text } from './text.ts';
 import type { LogPart } from './watched-cluster.ts';

@@ -7,12 +7,7 @@ import { faultTemplates } from '../../formats/plan/generate/fault-templates.ts';
 import { failedCases } from '../../conformance/runner/suite-result.ts';
 import { allCases } from '../../conformance/cases/all-cases.ts';
 import { reportsInMarkdown } from '../../conformance/report/bug-reports.ts';
-import {
-  raftRuleNames,
-  raftRules,
-  describeRule,
-  type RaftRuleName,
-} from '../../check/invariants/catalogue.ts';
+import { raftRuleNames, raftRules, describeRule, type RaftRuleName } from '../../check/rules/rules.ts';
 import { runCasesInVirtualTime } from '../conformance.ts';
 import { markdownPage, markdownTable, type Block } from './markdown-table.ts';
 import { unobservableMutants } from './out-of-reach.ts';

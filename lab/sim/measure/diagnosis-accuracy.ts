@@ -5,7 +5,7 @@
  */
 import { mutants, type NamedMutant } from '../../support/mutants.ts';
 import type { Judgement } from '../../check/verdict.ts';
-import { describeRule, raftRules } from '../../check/invariants/catalogue.ts';
+import { describeRule, raftRules } from '../../check/rules/rules.ts';
 import { markdownTable, type Block } from './markdown-table.ts';
 import { unobservableMutants } from './out-of-reach.ts';
 import type { SeedSummary } from '../campaign/seed-summary.ts';

@@ -23,7 +23,7 @@ import { nsPerMs } from '../world/virtual-time.ts';
 import type { ChangedNode } from '../world/world.ts';
 import { factsOf } from '../../check/facts/facts.ts';
 import { linearizable } from '../../check/properties/linearizable.ts';
-import { raftRules } from '../../check/invariants/catalogue.ts';
+import { raftRules } from '../../check/rules/rules.ts';
 import type { Action, Setup, TimedAction } from './actions.ts';
 
 /** The first violation of a Raft rule, or the first violation of linearizability. */

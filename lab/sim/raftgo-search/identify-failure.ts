@@ -1,6 +1,6 @@
 /** Selects the event that best explains a failed run of a student's code. */
 import type { NodeId } from '../../formats/history/history.ts';
-import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
+import type { RaftRuleName } from '../../check/rules/rules.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import type { CourseRun, Crash, Deadlock } from '../raftgo/course-run.ts';
 import { detailsOf } from '../../check/violation-formats.ts';

@@ -1,5 +1,5 @@
 /** Finds the source line at which the failure of a conformance test case shows. */
-import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
+import type { RaftRuleName } from '../../check/rules/rules.ts';
 import { realNode } from '../../conformance/harness/settings.ts';
 import type { FailedResult } from '../../conformance/runner/test-result.ts';
 import type { SourceMap } from '../../raftgo/source-map.ts';

@@ -1,6 +1,6 @@
 /** Finds the source line of a failure in a run with recorded stacks, and describes what happened there. */
 import type { Call, RpcResponse } from '../../formats/history/rpc.ts';
-import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
+import type { RaftRuleName } from '../../check/rules/rules.ts';
 import type { CourseRun, Crash, Deadlock, SourceTrace } from '../raftgo/course-run.ts';
 import { actionAt, type Action } from './action.ts';
 import type { Failure, RuleViolation } from './identify-failure.ts';

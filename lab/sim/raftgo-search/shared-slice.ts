@@ -1,5 +1,5 @@
 /** Recognizes a request whose entries are a slice of the log, and were overwritten before `Call` encoded them. */
-import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
+import type { RaftRuleName } from '../../check/rules/rules.ts';
 import type { NodeStep, SourceLine, Stall } from '../raftgo/course-run.ts';
 import { actionAt, type Action } from './action.ts';
 import type { RuleViolation } from './identify-failure.ts';

@@ -1,5 +1,5 @@
 /** Finds the assignment that led to a violation. The message that proves a violation often comes much later. */
-import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
+import type { RaftRuleName } from '../../check/rules/rules.ts';
 import type { NodeStep, StateChange } from '../raftgo/course-run.ts';
 import { actionAt, type Action } from './action.ts';
 import { codeAt, functionAt, type Sources } from './source-lines.ts';

@@ -1,5 +1,5 @@
 /** The inputs and results of one run of course code in virtual time. The results can be sent between threads. */
-import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
+import type { RaftRuleName } from '../../check/rules/rules.ts';
 import type { HistoryEvent, NodeId } from '../../formats/history/history.ts';
 import type { MessageLine } from '../../formats/history/messages.ts';
 import type { Call, RpcResponse } from '../../formats/history/rpc.ts';

@@ -11,7 +11,7 @@ import { LabError } from '../../support/lab-error.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { MessageLine } from '../../formats/history/messages.ts';
 import type { DiskFailure } from '../../formats/plan/plan.ts';
-import { raftRuleNames } from '../../check/invariants/catalogue.ts';
+import { raftRuleNames } from '../../check/rules/rules.ts';
 import type { Leader, ReportViolation } from '../../check/invariants/full-view/cluster-checker.ts';
 import { ViolationError, type SimViolation } from '../../check/invariants/violation.ts';
 import { Churn } from './churn.ts';

@@ -3,7 +3,7 @@ import type { Rules } from '@raft-lab/node/core/rules.ts';
 import type { NodeOptions } from '@raft-lab/node/runtime/node.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Leader, ReportViolation } from '../../check/invariants/full-view/cluster-checker.ts';
-import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
+import type { RaftRuleName } from '../../check/rules/rules.ts';
 import type { SimInvariants } from '../invariants/sim-invariants.ts';
 import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
 import type { PeerNetwork } from './peer-network.ts';

@@ -1,6 +1,6 @@
 /** The search in virtual time. */
 import { availableParallelism } from 'node:os';
-import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
+import type { RaftRuleName } from '../../check/rules/rules.ts';
 import { commandFor } from '../../cluster/node-spec.ts';
 import { describeUnreached, type SearchInfo } from '../../results/report/search-info.ts';
 import { searchSeeds } from '../../sim/campaign/search-seeds.ts';

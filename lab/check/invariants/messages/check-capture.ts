@@ -1,7 +1,7 @@
 /** Checks all captured messages and statuses of a run against the invariants. */
 import type { NodeId, Status } from '../../../formats/history/history.ts';
 import type { MessageLine } from '../../../formats/history/messages.ts';
-import type { RaftRuleName } from '../catalogue.ts';
+import type { RaftRuleName } from '../../rules/rules.ts';
 import type { VoterConfig } from '../quorums.ts';
 import type { Violation } from '../violation.ts';
 import { checkMessage } from './check-message.ts';

@@ -1,6 +1,6 @@
 /** Tests that each invariant is checked by only one function, and that this function is in this folder. */
 import { expect, test } from '@jest/globals';
-import { raftRuleNames } from '../catalogue.ts';
+import { raftRuleNames } from '../../rules/rules.ts';
 import { deciders, sourcesOf } from '../testdata/deciders.ts';
 
 /**

@@ -5,7 +5,7 @@
  * one `kind` per type of observation.
  */
 import type { NodeId } from '../../../formats/history/history.ts';
-import type { RaftRuleName } from '../catalogue.ts';
+import type { RaftRuleName } from '../../rules/rules.ts';
 import type { Position } from '../term-log.ts';
 import type { Violation } from '../violation.ts';
 

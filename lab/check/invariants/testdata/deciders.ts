@@ -1,6 +1,6 @@
 /** Reads from the source code which function checks which Raft rule. */
 import { globSync, readFileSync } from 'node:fs';
-import { raftRuleNames, type RaftRuleName } from '../catalogue.ts';
+import { raftRuleNames, type RaftRuleName } from '../../rules/rules.ts';
 
 const lab = new URL('../../../', import.meta.url);
 

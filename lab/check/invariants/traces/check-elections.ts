@@ -1,6 +1,6 @@
 /** Compares the votes and leaderships in the traces of all nodes (Raft §5.2, §5.4.1). */
 import type { NodeId } from '../../../formats/history/history.ts';
-import type { RaftRuleName } from '../catalogue.ts';
+import type { RaftRuleName } from '../../rules/rules.ts';
 import { isQuorum } from '../quorums.ts';
 import { checkPersistedBeforeSent } from '../rules/durability.ts';
 import { checkElectionQuorum, checkElectionRestriction, checkOneLeaderPerTerm } from '../rules/elections.ts';

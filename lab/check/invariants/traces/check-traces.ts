@@ -4,7 +4,7 @@
  */
 import type { Operation } from '../../../formats/history/operations.ts';
 import type { Traces } from '../../../formats/history/trace.ts';
-import { raftRuleNames } from '../catalogue.ts';
+import { raftRuleNames } from '../../rules/rules.ts';
 import type { VoterConfig } from '../quorums.ts';
 import { TracedNode } from './traced-node.ts';
 import type { Violation } from '../violation.ts';

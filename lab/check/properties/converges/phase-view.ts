@@ -5,7 +5,7 @@ import type { NodeId } from '../../../formats/history/history.ts';
 import { configurationsBetween, type Facts } from '../../facts/facts.ts';
 import type { Span } from '../../facts/periods.ts';
 import { listed, nsPerMs, seconds } from '../../format.ts';
-import type { RaftRuleName } from '../../invariants/catalogue.ts';
+import type { RaftRuleName } from '../../rules/rules.ts';
 import { MessageIndex, type Exchange } from '../../invariants/messages/message-index.ts';
 import type { Evidence } from '../../property.ts';
 
