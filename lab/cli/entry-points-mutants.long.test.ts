@@ -35,6 +35,7 @@ beforeEach(() => void jest.spyOn(process.stderr, 'write').mockReturnValue(true))
 afterEach(() => void jest.restoreAllMocks());
 const { buildProgram } = await import('./program.ts');
 const { runConformanceTests } = await import('../testkit/run-conformance-tests.ts');
+const { toCheckResult } = await import('../grade/work/rules-job.ts');
 const { verify } = await import('../testkit/verify.ts');
 
 interface Listed {
@@ -94,6 +95,11 @@ test.each(sample(mutants, ({ name }) => name in sampled))('$name', async (mutant
       .toSorted(),
   );
   if (mutant.name in sampled) expect(listed.exitCode).toBe(sampled[mutant.name]);
+
+  const graded = results.map((result) => toCheckResult(result, {})).filter(({ diagnosis }) => diagnosis);
+  expect(graded.map(({ check }) => check).toSorted()).toEqual(covered.toSorted());
+  for (const { name, severity } of listed.findings)
+    expect(graded.find(({ check }) => check === name)?.diagnosis).toMatchObject({ severity });
 
   const lines = [
     ['rules'],

@@ -36,7 +36,7 @@ export function findingOfRun(
 }
 
 /** @param diagnosed may describe the consequence more exactly, but never changes the severity */
-function impactsOf({ name, concern, evidence }: PropertyResult, diagnosed: Impact | undefined): Impact[] {
+export function impactsOf({ name, concern, evidence }: PropertyResult, diagnosed?: Impact): Impact[] {
   // `core` is an assertion in a simulated node. The simulator's other invariants have the names of their rules.
   if (name === 'alive' || name === 'core') return [crashed];
   if (name === bypassedLinks) return [untestable];

@@ -31,13 +31,17 @@ const harmless: Readonly<Record<Setting, Readonly<Partial<Record<string, string>
   },
 };
 
-type FailedCase = Pick<FailedResult, 'rule' | 'isCrash' | 'isTimeout'> & {
+type FailedCase = Pick<FailedResult, 'rule' | 'isCrash' | 'isTimeout' | 'isRefusedVote'> & {
   readonly testCase: Pick<FailedResult['testCase'], 'name' | 'rule'>;
 };
 
-/** A crash or a timeout is no evidence of damaged data, whichever rule it is reported under. */
-export function impactOf({ rule, testCase, isCrash, isTimeout }: FailedCase, setting: Setting): Impact {
+/** A crash, a timeout or a refused vote is no evidence of damaged data, whichever rule it is reported under. */
+export function impactOf(
+  { rule, testCase, isCrash, isTimeout, isRefusedVote }: FailedCase,
+  setting: Setting,
+): Impact {
   if (isCrash === true) return crashed;
+  if (isRefusedVote === true) return noLeader;
   const impact = (rule === testCase.rule ? caseImpacts[testCase.name] : undefined) ?? raftRules[rule].impact;
   if (isTimeout === true) return impact.severity === 'progress' ? impact : stuck;
   const consequence = rule === testCase.rule ? harmless[setting][testCase.name] : undefined;
@@ -49,12 +53,12 @@ export function failureOfCase(
   result: FailedResult<CheckName>,
   setting: Setting,
 ): Failure & Pick<FailedResult, 'location'> {
-  const { isCrash, isTimeout, isRefusedVote, location } = result;
+  const { isCrash, isTimeout, location } = result;
   const rule = raftRuleOf(result.rule);
   if (isCrash === true) return { ...crashed, location, symptom: 'crash' };
   if (rule === undefined) return { ...(isTimeout === true ? stuck : divergence), location };
   const testCase = { name: result.testCase.name, rule: raftRuleOf(result.testCase.rule) ?? rule };
-  const impact = isRefusedVote === true ? noLeader : impactOf({ ...result, rule, testCase }, setting);
+  const impact = impactOf({ ...result, rule, testCase }, setting);
   return { ...impact, location, symptom: rule };
 }
 

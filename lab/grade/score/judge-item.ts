@@ -2,9 +2,9 @@
 import { bypassedLinks, isViolated } from '../../check/judged-by.ts';
 import { linearizableWithoutReads } from '../../check/properties/linearizable-writes.ts';
 import type { PropertyResult } from '../../check/property.ts';
-import { crashed, stuck as noProgress, type Impact } from '../../check/rules/impacts.ts';
-import { raftRules } from '../../check/rules/rules.ts';
+import { stuck, worstFirst } from '../../check/rules/impacts.ts';
 import type { Judgement } from '../../check/verdict.ts';
+import { impactsOf } from '../../stages/run-finding.ts';
 import { planOutcome } from '../../stages/selection/plan-outcome.ts';
 import { describeSkip } from '../../support/check-outcome.ts';
 import type { JobEvidence, JobFinding, JobOutcome } from '../work/job.ts';
@@ -63,17 +63,6 @@ function explained([first, ...others]: readonly JobFinding[], { cause }: Judgeme
   return [{ ...first, ...why }, ...others];
 }
 
-function impactOf({ name, verdict, concern, evidence }: PropertyResult): Impact {
-  if (name === 'alive') return crashed;
-  if (verdict !== 'fail' || concern !== 'safety') return noProgress;
-  const rule = evidence[0]?.rule;
-  return rule !== undefined && raftRules[rule].impact.severity === 'data'
-    ? raftRules[rule].impact
-    : wrongResponse;
-}
-
-const wrongResponse: Impact = { severity: 'data', consequence: 'Clients can get wrong responses.' };
-
 function findingOf(result: PropertyResult): JobFinding {
   const { name, verdict, concern, evidence } = result;
   const [first, ...others] = evidence;
@@ -81,6 +70,8 @@ function findingOf(result: PropertyResult): JobFinding {
     property: name,
     summary: first?.summary ?? verdict,
     details: [...(first?.details ?? []), ...others.map(({ summary }) => summary)],
-    ...(concern !== 'lab' && name !== bypassedLinks && impactOf(result)),
+    ...(concern !== 'lab' &&
+      name !== bypassedLinks &&
+      (verdict === 'fail' ? impactsOf(result).toSorted(worstFirst)[0] : stuck)),
   };
 }
