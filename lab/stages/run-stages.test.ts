@@ -240,3 +240,13 @@ test('JSON and JUnit keep the released name of the stage search', async () => {
   });
   expect(toJunit(verdict)).toContain('classname="simulation"');
 });
+
+test('with --keep-going, the stages beside a failed one finish, but no further one starts', async () => {
+  const groups = [[returning(stuck), returning(unsafe)], [returning(passed)]];
+  const { exitCode, stages } = await runStages(groups, {
+    out,
+    signal: interrupt.signal,
+    stopsAtFailure: false,
+  });
+  expect([exitCode, stages.length]).toEqual([1, 2]);
+});

@@ -83,13 +83,12 @@ async function runGroup(
 ): Promise<EndedStage[]> {
   const stop = new AbortController();
   const signal = AbortSignal.any([context.signal, stop.signal]);
+  const endsGroup = (result: EndedStage | undefined): boolean =>
+    result !== undefined && (context.stopsAtFailure === false ? result.blocks === true : endsAll(result));
   const running = group.map((stage) => {
     const onProgress = (text: string): void => observer.onProgress?.(stage, text);
     const ending = runStage(stage, { ...context, signal, onProgress });
-    const stopsOthers = ending.then(
-      (result) => result !== undefined && endsAll(result),
-      () => true,
-    );
+    const stopsOthers = ending.then(endsGroup, () => true);
     return { stage, ending, settled: stopsOthers.then((stops) => stops && stop.abort()) };
   });
   const ended: EndedStage[] = [];
@@ -99,7 +98,7 @@ async function runGroup(
       const result = await ending;
       observer.onEnd?.(stage, result);
       if (result !== undefined) ended.push(result);
-      if (result !== undefined && endsAll(result)) break;
+      if (endsGroup(result)) break;
     }
   } finally {
     await Promise.all(running.map(({ settled }) => settled));
