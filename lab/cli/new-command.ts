@@ -77,7 +77,7 @@ async function createProject(language: string, folder: string | undefined): Prom
     `  cd ${shellWord(folder)}`,
     `  ${labFrom(folder)} verify`,
     '',
-    `That shows the first step of the course. Add --watch to run it on every save. ${readme} describes the files.`,
+    `That shows the first step of the tutorial. Add --watch to run it on every save. ${readme} describes the files.`,
   ].join('\n');
 }
 

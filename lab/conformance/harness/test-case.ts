@@ -84,7 +84,7 @@ export function needsDiskFaults({ cluster, failsDisk }: TestCase, labSyncsWrites
   return failsDisk === true || (cluster?.powerCuts === true && !labSyncsWrites);
 }
 
-/** The parts of the course, in the order in which they are taught. */
+/** The parts of the tutorial, in the order in which they are taught. */
 export const courseParts = [
   'election',
   'replication',
@@ -97,7 +97,7 @@ export const courseParts = [
 export type CoursePart = (typeof courseParts)[number];
 
 export interface HandwrittenCase extends TestCase {
-  /** The latest part of the course that a node needs to pass. The built-in rubrics grade the test case there. */
+  /** The latest part of the tutorial that a node needs to pass. The built-in rubrics grade the test case there. */
   readonly part: CoursePart;
 }
 

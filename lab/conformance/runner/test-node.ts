@@ -12,7 +12,7 @@ import { endsSuite, runSuite, type SuiteOptions } from './run-suite.ts';
 import type { TestResult } from './test-result.ts';
 import { TestRunner } from './test-runner.ts';
 
-/** A starter of the course, which may not implement yet what a test case waits for. Its log starts empty. */
+/** A starter of the tutorial, which may not implement yet what a test case waits for. Its log starts empty. */
 export interface Starter {
   readonly features: readonly Feature[];
 }
