@@ -49,6 +49,11 @@ export interface SkippedCheck extends Skip {
   readonly name: string;
 }
 
+/** Stored results have only the name to tell this by. */
+export function isSubCheck({ name }: Pick<SkippedCheck, 'name'>): boolean {
+  return name.includes('/');
+}
+
 interface ResultFields {
   readonly name: string;
   readonly concern: Concern;

@@ -51,6 +51,7 @@ test.each([
   const recipe = make('--dry-run', target, 'ROUNDS=2');
   expect(recipe).toContain('.ts');
   expect(make('--dry-run', oldTarget, 'ROUNDS=2')).toBe(recipe);
-  expect(make('help')).toContain(target);
-  expect(make('help')).not.toContain(oldTarget);
+  const help = make('help', 'ALL=1') + make('bench');
+  expect(help).toContain(target.replace('bench-', ''));
+  expect(help).not.toContain(oldTarget.replace('bench-', ''));
 });

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { Command } from 'commander';
 import { nodeSpec } from '../cluster/node-spec.ts';
 import { catalogue } from '../conformance/api/catalogue.ts';
-import { selectCases } from '../conformance/cases/all-cases.ts';
+import { allCases } from '../conformance/cases/all-cases.ts';
 import { resolveStages } from '../stages/standard-stages.ts';
 import { addVerifyOptions, rejectUnusedFlags, selectingFlags, type VerifyOptions } from './verify-options.ts';
 
@@ -44,6 +44,8 @@ test.each([
 });
 
 test('no name for --only means both an API check and a test case', () => {
-  for (const text of catalogue.flatMap(({ name, section }) => [name, section]))
-    expect(() => selectCases(text)).toThrow(text);
+  const ofApi = catalogue.flatMap(({ name, section }) => [name, section]);
+  expect(allCases.flatMap(({ name, rule }) => [name, rule]).filter((name) => ofApi.includes(name))).toEqual(
+    [],
+  );
 });

@@ -1,7 +1,7 @@
 /** Describes a failed run for the terminal. */
 import { reportedJudgement } from '../../check/expected/compare-run.ts';
 import { isLinearizability } from '../../check/properties/linearizable-writes.ts';
-import type { PropertyResult } from '../../check/property.ts';
+import { isSubCheck, type PropertyResult } from '../../check/property.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { buildStory, failureToExplain } from '../story/build-story.ts';
 import { describeLocation, excerptLines, logTimeOf, type SourceStory } from '../story/source-story.ts';
@@ -114,10 +114,9 @@ function sourceSteps(story: Story, source: SourceStory, language: Language): Scr
 function countRows({ properties, skipped, notJudged }: Judgement): Row[] {
   const having = (verdict: PropertyResult['verdict']): string[] =>
     properties.filter((each) => each.verdict === verdict).map(({ name }) => name);
-  const subChecks = new Set(properties.flatMap((property) => property.skipped ?? []).map(({ name }) => name));
   // A requirement of the plan, such as a fault, keeps its reason, because the user can enable it.
   const skippedNames = skipped
-    .filter(({ name }) => !subChecks.has(name))
+    .filter((check) => !isSubCheck(check))
     .map(({ name, reason }) =>
       notJudged.some((property) => property.name === name) ? name : `${name} (${reason})`,
     );

@@ -1,4 +1,5 @@
 /** Renders the outcome of a stored run as HTML, in the same colours as the terminal. */
+import { isSubCheck } from '../../check/property.ts';
 import { join } from 'node:path';
 import { labCommand } from '../../support/lab-command.ts';
 import { markup, nothing, type Markup } from '../../support/escape.ts';
@@ -44,7 +45,7 @@ export function skipsHtml(state: RunState): Markup {
   const skipped = state.kind === 'judged' ? skipsOf(state.results) : [];
   if (skipped.length === 0) return nothing;
   const lines = skipLines(skipped).map((line) => markup`<p>${line}</p>`);
-  const names = skipped.map(({ name }) => name).filter((name) => !name.includes('/'));
+  const names = skipped.filter((check) => !isSubCheck(check)).map(({ name }) => name);
   const more = skipped.length - names.length;
   const summary = [...names, ...(more > 0 ? [`${more} of the sub-checks`] : [])].join(', ');
   return markup`<details class="soft"><summary>skipped: ${summary}</summary>${lines}</details>`;
