@@ -6,7 +6,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { chmod, mkdir, readFile, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { text as textOf } from 'node:stream/consumers';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { writeReproducer } from '../conformance/reproducer/reproducer.ts';
@@ -108,8 +108,11 @@ const command =
     shell(`lab ${line.replace('NODE', node)} --cluster process`, cwd);
 const inTest =
   (call: (settings: testkit.NodeSettings) => Promise<Seen>): EntryPoint =>
-  (node, cwd) =>
-    call({ folder: node, cluster: 'process', out: join(cwd, 'store') });
+  async (node, cwd) => {
+    const seen = await call({ folder: node, cluster: 'process', out: join(cwd, 'store') });
+    // The testkit may print paths relative to this process, but the replay runs in `cwd`.
+    return { ...seen, output: seen.output.replaceAll(` ${relative('.', directory)}`, ` ${directory}`) };
+  };
 
 const entryPoints: Record<string, EntryPoint> = {
   verify: command(`verify NODE ${isNightly ? '' : '--stage crash-points'}`),

@@ -141,6 +141,7 @@ const context = { signal: new AbortController().signal };
       { name: 'TestPanics9Z', outcome: 'failed', concern: 'safety' },
     ]);
     expect(findings).toMatchObject([
+      { name: 'TestSlow5A', severity: 'progress' },
       { symptom: 'crash', location: { file: 'raft.go', function: 'GetState' } },
     ]);
   });
