@@ -24,13 +24,13 @@ const [plan, rubric, reproducer] = ['restart.yaml', 'rubric.yaml', 'reproducer.j
 ) as [string, string, string];
 
 const inFolder = 'test, in the folder of the node';
-/** Outside the nightly run, only the node that fails at once goes through every entry point. */
+/** Outside the nightly run, each entry point gets one or two of the nodes. */
 const nodes = [
   {
     id: 'correct',
     verdict: 'passed',
     manifest: { reference: true },
-    sampled: ['verify', 'replay', 'runScenario'],
+    sampled: ['replay', 'runScenario'],
   },
   {
     id: 'faulty',
@@ -38,7 +38,22 @@ const nodes = [
     manifest: { mutant: 'forgets-log' },
     sampled: ['rules', 'test', 'replay'],
   },
-  { id: 'broken', verdict: 'failed', manifest: { command: 'python3 node.py' }, quotes: 'node.py:2' },
+  {
+    id: 'broken',
+    verdict: 'failed',
+    manifest: { command: 'python3 node.py' },
+    quotes: 'node.py:2',
+    sampled: [
+      'verify',
+      'doctor',
+      inFolder,
+      'drill',
+      'verify()',
+      'runConformanceTests',
+      'replayReproducer',
+      'runPlan',
+    ],
+  },
 ];
 
 beforeAll(async () => {
@@ -136,7 +151,7 @@ const entryPoints: Record<string, EntryPoint> = {
 };
 
 describe.each(nodes)('the $id node has $verdict', ({ id, verdict, quotes, sampled }) => {
-  test.each(sample(Object.entries(entryPoints), ([name]) => sampled?.includes(name) ?? true))(
+  test.each(sample(Object.entries(entryPoints), ([name]) => sampled.includes(name)))(
     '%s',
     async (_name, entryPoint) => {
       const cwd = await folder();

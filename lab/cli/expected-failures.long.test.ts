@@ -19,7 +19,7 @@ const entriesIn = async (cwd: string) => (await readExpectedFailures(join(cwd, f
 const oneVote = { case: 'one-vote', rule: 'one-vote-a-term' };
 const attemptsMax = 3;
 
-test('rules writes the file, accepts its failure, and removes the entry after the fix', async () => {
+test('rules writes the file and accepts its failure, and verify removes the entry after the fix', async () => {
   const cwd = await folder();
   const rules = (...more: string[]) => raftLab(['rules', '--only', 'one-vote', ...more], cwd);
   const mutant = ['--mutant', 'votes-twice'];
@@ -38,7 +38,9 @@ test('rules writes the file, accepts its failure, and removes the entry after th
   expect((await replayReproducer(join(cwd, 'bug.json'), settings)).outcome).toBe('passed');
   expect((await runConformanceTests({ ...settings, only: 'one-vote' })).outcome).toBe('passed');
 
-  expect(await rules(...update)).toMatchObject({ exitCode: 0 });
+  expect(await raftLab(['verify', '--reference', '--only', 'one-vote', ...update], cwd)).toMatchObject({
+    exitCode: 0,
+  });
   expect(await entriesIn(cwd)).toEqual([]);
 });
 

@@ -131,7 +131,7 @@ test('doctor names the node, explains its first failure, and gives a command tha
 test('a failed test case prints the command that reruns it on the same node', async () => {
   const node = ['--mutant', 'votes-twice', '--env', 'GOGC=50'];
   const { exitCode, stdout } = await raftLab(['rules', '--only', 'one-vote', ...node], await folder());
-  expect(stdout).toContain('rules --mutant votes-twice --env GOGC=50 --only one-vote\n');
+  expect(stdout).toContain('verify --mutant votes-twice --env GOGC=50 --only one-vote\n');
   expect(exitCode).toBe(1);
 });
 
