@@ -138,7 +138,7 @@ describe('grading a class', () => {
     expect(await page('lost')).toMatch(/start[\s\S]*nothing-here/);
     expect(await page('dead')).toContain('starts');
     expect(await page('nameless')).toContain('raft-lab.json');
-    expect(await page('unlike')).toMatch(/gremlin.*docs\/mutants\.md/);
+    expect(await page('unlike')).toMatch(/gremlin.*bench\/results\/mutants\.md/);
   });
 
   test.each([
