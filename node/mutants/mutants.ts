@@ -7,6 +7,7 @@ import type { Mutant, Mutations } from './mutant.ts';
 import { quorums } from './quorums.ts';
 import { reads } from './reads.ts';
 import { replication } from './replication.ts';
+import { retention } from './retention.ts';
 import { runtime } from './runtime.ts';
 import { snapshots } from './snapshots.ts';
 import { storage } from './storage.ts';
@@ -29,6 +30,7 @@ export const mutationsByTheme = {
   runtime,
   students,
   unseen,
+  retention,
 } as const satisfies Readonly<Record<string, Mutations>>;
 
 export const mutants: readonly Mutant[] = Object.values(mutationsByTheme).flatMap((mutations: Mutations) =>

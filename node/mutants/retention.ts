@@ -1,0 +1,198 @@
+/**
+ * Mutants that replicate correctly, but later lose or corrupt old data. Each transfers a publicly reported bug to
+ * this node. Sizes are scaled to a store of some hundreds of keys and a few hundred kB.
+ */
+import type { Entry } from '../core/entry.ts';
+import { crc32c } from '../encoding/crc32c.ts';
+import { decodeCommand, encodeCommand } from '../registers/command.ts';
+import { Registers, type AppliedCommand } from '../registers/registers.ts';
+import { rewriteEffects } from './interceptors.ts';
+import type { ChangeParts, Mutations } from './mutant.ts';
+import {
+  countWithin,
+  rewriteValues,
+  valuesIn,
+  type ChangeValues,
+  type StoredValue,
+} from './snapshot-values.ts';
+
+/** microsoft/garnet#1756: a key is loaded on its first use, and a checkpoint has only the loaded keys. */
+class LazyRegisters extends Registers {
+  #unloaded = new Set<string>();
+  #restoredIndex = 0;
+
+  override restore(bytes: Uint8Array): void {
+    super.restore(bytes);
+    this.#restoredIndex = this.appliedIndex;
+    this.#unloaded = new Set(valuesIn(bytes).map(({ key }) => key));
+  }
+
+  override read(key: string): string | null {
+    // The simulator's monitor reads every key right after a restore, which must not load them.
+    if (this.appliedIndex > this.#restoredIndex) this.#unloaded.delete(key);
+    return super.read(key);
+  }
+
+  override apply(entry: Entry): AppliedCommand | null {
+    const applied = super.apply(entry);
+    if (applied !== null) this.#unloaded.delete(applied.command.operation.key);
+    return applied;
+  }
+
+  override snapshot(): Uint8Array {
+    if (this.#unloaded.size === 0) return super.snapshot();
+    const bytes = rewriteValues(super.snapshot(), (values) =>
+      values.filter(({ key }) => !this.#unloaded.has(key)),
+    );
+    // The previous snapshot is deleted, and with it the only copy of the other keys.
+    super.restore(bytes);
+    this.#unloaded.clear();
+    return bytes;
+  }
+}
+
+const compactedBytesMax = 192 * 1_024;
+
+/** vmware/splinterdb#454: a compaction discards what exceeds its maximum output, there with 20 million keys. */
+class CappedRegisters extends Registers {
+  override snapshot(): Uint8Array {
+    return rewriteValues(super.snapshot(), (values) => {
+      const sorted = values.toSorted((a, b) => (a.key < b.key ? -1 : 1));
+      return sorted.slice(0, countWithin(sorted, compactedBytesMax));
+    });
+  }
+}
+
+const plausibleLengthMax = 4_096;
+
+/** pmcfadin/cqlite#2436: the file is intact, but its reader omits a row above 1 MB as implausible. */
+class DistrustfulRegisters extends Registers {
+  override restore(bytes: Uint8Array): void {
+    super.restore(
+      rewriteValues(bytes, (values) => values.filter(({ value }) => value.length <= plausibleLengthMax)),
+    );
+  }
+}
+
+/**
+ * rqlite/rqlite#1905: snapshots are incremental. The increment of one that directly follows a membership change
+ * is consumed but not saved, so later snapshots lack it too.
+ */
+class IncrementalRegisters extends Registers {
+  #saved = new Map<string, StoredValue>();
+  readonly #changed = new Set<string>();
+  #followsConfiguration = false;
+
+  override restore(bytes: Uint8Array): void {
+    super.restore(bytes);
+    this.#saved = new Map(valuesIn(bytes).map((stored) => [stored.key, stored]));
+    this.#changed.clear();
+    this.#followsConfiguration = false;
+  }
+
+  override apply(entry: Entry): AppliedCommand | null {
+    const applied = super.apply(entry);
+    if (applied !== null) this.#changed.add(applied.command.operation.key);
+    this.#followsConfiguration = entry.payload.kind === 'configuration';
+    return applied;
+  }
+
+  override snapshot(): Uint8Array {
+    if (this.#followsConfiguration) this.#changed.clear();
+    return rewriteValues(super.snapshot(), (values) => {
+      for (const stored of values) if (this.#changed.delete(stored.key)) this.#saved.set(stored.key, stored);
+      return [...this.#saved.values()];
+    });
+  }
+}
+
+/** A prime, because the low bits of a CRC collide far less often than random ones for similar keys. */
+const slots = 16_381;
+const utf8 = new TextEncoder();
+
+/** A slot maps to itself, because a compare-and-set reads the key that `apply` has already replaced. */
+const slotOf = (key: string): string =>
+  key.startsWith('\0') ? key : `\0${crc32c(utf8.encode(key)) % slots}`;
+
+/** scalaris-team/scalaris#53: a value is stored under the hash of its key, there an MD5, without the key. */
+class HashedRegisters extends Registers {
+  override read(key: string): string | null {
+    return super.read(slotOf(key));
+  }
+
+  override apply(entry: Entry): AppliedCommand | null {
+    if (entry.payload.kind !== 'command') return super.apply(entry);
+    const command = decodeCommand(entry.payload.command);
+    const operation = { ...command.operation, key: slotOf(command.operation.key) };
+    const applied = super.apply({
+      ...entry,
+      payload: { kind: 'command', command: encodeCommand({ ...command, operation }) },
+    });
+    return applied && { ...applied, command };
+  }
+}
+
+const segmentEntries = 64;
+
+/** surrealdb/surrealkv#264: recovery replays the newest log segment, instead of all since the last flush. */
+const replaysOneSegment: ChangeParts = ({ createRaft }) => {
+  let lastSkipped = 0;
+  let flushed: readonly StoredValue[] = [];
+  class PartlyReplayed extends Registers {
+    override apply(entry: Entry): AppliedCommand | null {
+      const applied = super.apply(entry);
+      // The older segments are undone instead of skipped, so that the applied index and hash stay correct.
+      if (entry.index === lastSkipped) this.restore(rewriteValues(this.snapshot(), () => flushed));
+      return applied;
+    }
+  }
+  return {
+    createRaft(options) {
+      const { hardState, snapshot } = options.recovered;
+      lastSkipped = Math.floor((hardState.commit - 1) / segmentEntries) * segmentEntries;
+      flushed = snapshot === null ? [] : valuesIn(snapshot.data);
+      return createRaft(options);
+    },
+    createRegisters: () => new PartlyReplayed(),
+  };
+};
+
+const batchKeys = 250;
+
+/** TIBCOSoftware/snappydata#1292: fetching a peer's next 1,000 keys frees the last value of the previous batch. */
+const withoutBatchEnds: ChangeValues = (values) =>
+  values.filter((_, at) => (at + 1) % batchKeys !== 0 || at === values.length - 1);
+
+const chunkBytes = 2 ** 17;
+
+/**
+ * RedisBloom/RedisBloom#1014: only the first chunk of a restored filter reaches a replica, which then has the
+ * correct counts and blank contents. Here the chunks are those of a snapshot.
+ */
+const blankAfterFirstChunk: ChangeValues = (values) => {
+  const intact = countWithin(values, chunkBytes);
+  return values.map(({ key, value }, at) => ({
+    key,
+    value: at < intact ? value : '\0'.repeat(value.length),
+  }));
+};
+
+/** Changes the snapshots that the node receives from a leader, but not its own. */
+const installs = (change: ChangeValues): ChangeParts =>
+  rewriteEffects((effects) => {
+    const { install } = effects;
+    return install === null
+      ? effects
+      : { ...effects, install: { ...install, data: rewriteValues(install.data, change) } };
+  });
+
+export const retention: Mutations = {
+  'restores-lazily': { parts: () => ({ createRegisters: () => new LazyRegisters() }) },
+  'overflows-compaction': { parts: () => ({ createRegisters: () => new CappedRegisters() }) },
+  'distrusts-records': { parts: () => ({ createRegisters: () => new DistrustfulRegisters() }) },
+  'drops-an-increment': { parts: () => ({ createRegisters: () => new IncrementalRegisters() }) },
+  'confuses-keys': { parts: () => ({ createRegisters: () => new HashedRegisters() }) },
+  'replays-in-part': { parts: replaysOneSegment },
+  'frees-batches-early': { parts: installs(withoutBatchEnds) },
+  'installs-blanks': { parts: installs(blankAfterFirstChunk) },
+};
