@@ -1,4 +1,4 @@
-/** Skips the properties that a correct node can fail because of what the simulator, a limit of the lab or a client program did to it. */
+/** Skips the properties that a correct node can fail because of the simulator, a limit of the lab, a client program or an early stop. */
 import type { Facts } from './facts/facts.ts';
 import { skippedProperty, type PropertyResult, type UnjudgedProperty } from './property.ts';
 
@@ -12,13 +12,27 @@ const stoppedByLimit = {
   remedy: 'Fix the cause of that first.',
 };
 
-export function withoutUnfairTiming({ timingSkipped, history }: Facts, results: readonly Result[]): Result[] {
+/** These bounds hold for a whole run, but not at every moment of it. */
+const boundWholeRun = ['budget', 'compaction'];
+
+const stoppedByViolation = {
+  reason: 'the run was stopped at a violation of another property',
+  remedy: 'Fix that first, or pass --keep-going.',
+};
+
+export function withoutUnfairTiming(
+  { timingSkipped, stoppedAt, history }: Facts,
+  results: readonly Result[],
+): Result[] {
   const hasLimit = history.some(({ f }) => f === 'limit');
   const stall = history.find((event) => event.f === 'client-stall');
   return results.map((result) => {
     if (timingSkipped !== undefined && boundTimesOrData.includes(result.name))
       return skippedProperty(result.name, timingSkipped, 'not-applicable');
-    const isLate = 'verdict' in result && result.verdict === 'fail' && result.concern === 'liveness';
+    if (!('verdict' in result) || result.verdict !== 'fail') return result;
+    const isLate = result.concern === 'liveness';
+    if (stoppedAt !== undefined && (isLate || boundWholeRun.includes(result.name)))
+      return skippedProperty(result.name, stoppedByViolation, 'not-checked');
     if (isLate && stall !== undefined) {
       const excuse = { summary: stall.value.message, events: [stall.index] };
       return { ...result, verdict: 'undecided', evidence: [excuse, ...result.evidence] };

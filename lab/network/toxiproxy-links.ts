@@ -45,6 +45,7 @@ export class ToxiproxyLinks implements Links {
   readonly #capture: Toxiproxy | undefined;
   readonly #messageFaults: MessageFaults;
   readonly #imposed = new Map<string, readonly Placement[]>();
+  readonly #messageListeners: MessageListener[] = [];
   #impositions = 0;
 
   private constructor(servers: readonly ProxyServer[]) {
@@ -93,8 +94,10 @@ export class ToxiproxyLinks implements Links {
   }
 
   async onMessage(listener: MessageListener): Promise<void> {
-    if (this.#capture !== undefined)
-      await streamJson(`${this.#capture.host}/messages`, (line) => listener(line as MessageLine));
+    if (this.#capture === undefined || this.#messageListeners.push(listener) > 1) return;
+    await streamJson(`${this.#capture.host}/messages`, (line) => {
+      for (const each of this.#messageListeners) each(line as MessageLine);
+    });
   }
 
   async move(name: string, rules: readonly LinkRule[]): Promise<void> {

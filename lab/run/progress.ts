@@ -113,6 +113,7 @@ export class Progress {
       case 'bad-status':
       case 'bad-answer':
       case 'lag':
+      case 'violation':
       case 'client-stall':
       case 'processor-wait':
       case 'emptied':

@@ -5,12 +5,13 @@
 import { registersMonitor, type LiveViolation } from '@raft-lab/workloads';
 import type { Clock, Cluster, ClusterOptions } from '../cluster/cluster.ts';
 import { withFallbacks, type CreateCustomCluster } from '../cluster/custom-cluster.ts';
-import type { HistoryEvent } from '../formats/history/history.ts';
+import type { CertainViolation, HistoryEvent } from '../formats/history/history.ts';
 import type { HistoryTail, StoredHistory } from '../formats/history/read-history.ts';
 import { isClientEvent } from '../formats/history/operations.ts';
 import { LabError } from '../support/lab-error.ts';
 import { affectsDisks, isTriggered, type Plan } from '../formats/plan/plan.ts';
 import { isDoneBefore } from './is-done-before.ts';
+import { startLiveCheck, type LiveCheck } from './live-check.ts';
 import { StallDetector } from '../support/load-meter.ts';
 import { runPhases, type PhaseSettings } from './phases.ts';
 import { Recorder, type HistorySink } from './recorder.ts';
@@ -41,10 +42,12 @@ export interface RunSettings extends PhaseSettings {
   /** Aborts on Ctrl-C. The run then heals its faults and stops, and the partial history is checked. */
   readonly signal: AbortSignal;
   /**
-   * Whether to continue after a linearizability violation. By default, the run heals its faults and stops at
+   * Whether to continue after a violation. By default, the run heals its faults and stops at
    * the first violation.
    */
   readonly keepGoing?: boolean;
+  /** Finds the violations of other properties. Without it, only linearizability stops the run. */
+  readonly liveCheck?: LiveCheck | undefined;
   /**
    * Whether the run can still pass if the cluster does not support the plan's disk faults. By default, such a
    * run is inconclusive.
@@ -81,8 +84,8 @@ export interface RunOutcome {
   /** The linearizability violation that stopped the run. */
   readonly stoppedBy: LiveViolation | undefined;
   /**
-   * Why the run stopped early, if the cause was not a violation or a lab failure. For example, too many nodes
-   * crashed or the cluster is stuck.
+   * Why the run stopped early, if neither `stoppedBy` nor `failure` says so. For example, another property was
+   * violated, too many nodes crashed or the cluster is stuck.
    */
   readonly endedSince: string | undefined;
   /** Resolves when the cluster has been removed completely. */
@@ -99,11 +102,20 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
   const sink = settings.openHistory(stopWith);
   const { recorder, originNs } = startRecorder(sink, virtualClock);
   if (settings.onEvent !== undefined) recorder.onEvent(settings.onEvent);
+  const liveCheck = settings.keepGoing === true ? undefined : settings.liveCheck;
   let stoppedBy: LiveViolation | undefined;
+  let stoppedAt: CertainViolation | undefined;
+  const stopAt = (violation: CertainViolation, reason: string): void => {
+    if (!signal.aborted) stoppedAt = violation;
+    stopWith(reason);
+  };
   if (settings.keepGoing !== true && settings.plan.judgedBy?.includes('linearizable') !== false) {
     watchForViolation(recorder, (violation) => {
-      stoppedBy = violation;
-      stopWith(`the operations on key ${violation.key} up to line ${violation.event} are not linearizable`);
+      if (stoppedAt === undefined) stoppedBy = violation;
+      stopAt(
+        { property: 'linearizable', until: recorder.timeNs() },
+        `the operations on key ${violation.key} up to line ${violation.event} are not linearizable`,
+      );
     });
   }
   const durationsMs = { start: 0, run: 0 };
@@ -143,6 +155,10 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
       const { cluster } = context;
       const { diskFaultsSkipped } = cluster;
       recordSetup(recorder, cluster, settings);
+      if (liveCheck !== undefined)
+        await startLiveCheck(context, liveCheck, (found) =>
+          stopAt(found, `the property ${found.property} was violated`),
+        );
       await runPhases(context, durationsMs, settings, () => {
         if (cluster.diskFaultsSkipped !== diskFaultsSkipped) recordSetup(recorder, cluster, settings);
       });
@@ -165,6 +181,9 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
   }
   const reason: unknown = stopping.signal.reason;
   const failure = reason instanceof LabError ? reason : undefined;
+  // This event excuses failures that the stop may have caused. A graded run has no live check, and keeps them all.
+  if (stoppedAt !== undefined && liveCheck !== undefined)
+    recorder.observe({ f: 'violation', value: stoppedAt });
   if (failure !== undefined) recorder.observe({ f: 'lab-failure', value: { message: failure.message } });
   const unwritten = await sink.close().then(
     () => undefined,

@@ -9,6 +9,8 @@ import type { MessageLine } from '../formats/history/messages.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { isClientEvent } from '../formats/history/operations.ts';
 import { run } from '../run/run.ts';
+import type { LiveCheck } from '../run/live-check.ts';
+import { certainViolation } from '../check/certain-violation.ts';
 import { judge, type ExitCode, type Judgement, type OverallVerdict } from '../check/verdict.ts';
 import type { PropertyResult } from '../check/property.ts';
 import type { Counts } from './counters.ts';
@@ -59,6 +61,8 @@ interface Observers {
   readonly captured?: boolean | undefined;
   /** Whether an exception in a node is seen only as an exit, like that of a process, and ends the run. */
   readonly stopsAtExit?: boolean;
+  /** Whether the run stops at its first certain violation, as a real run does. */
+  readonly checksLive?: boolean;
   /** Called before the run starts. It can observe or drive the cluster, and end the run with `stop`. */
   readonly onCluster?: ((cluster: SimCluster, stop: () => void) => void) | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -75,13 +79,28 @@ export function simulate(
   const { blackBox, keepGoing, traced, captured } = options;
   const usual = blackBox === true ? undefined : 'fail';
   const invariants = keepGoing === true ? 'emit' : usual;
-  return simulateReference(mutant, generateSimRun(options), { invariants, traced, captured, onCluster });
+  const checksLive = invariants === undefined;
+  return simulateReference(mutant, generateSimRun(options), {
+    invariants,
+    traced,
+    captured,
+    checksLive,
+    onCluster,
+  });
 }
 
 export async function simulateReference(
   mutant: Mutant | undefined,
   { plan, ...machines }: SimSetup,
-  { invariants, traced = false, captured = false, stopsAtExit = false, onCluster, signal }: Observers = {},
+  {
+    invariants,
+    traced = false,
+    captured = false,
+    stopsAtExit = false,
+    checksLive = false,
+    onCluster,
+    signal,
+  }: Observers = {},
 ): Promise<SimOutcome> {
   const { seed } = plan;
   await using cluster = new SimCluster({
@@ -99,6 +118,7 @@ export async function simulateReference(
   if (traced) cluster.onEvent(traceRecorder(traces));
   const capture = new SimMessageCapture();
   if (captured) cluster.onEvent((event, atNs) => capture.see(event, atNs));
+  const messages = machines.usesRpc === true ? cluster.messages : capture.passed;
   const stopping = new AbortController();
   onCluster?.(cluster, () => stopping.abort());
   const { history, failure } = await run({
@@ -111,13 +131,13 @@ export async function simulateReference(
       count(event, counts);
       if (stopsAtExit && event.f === 'exit') stopping.abort();
     },
+    liveCheck: checksLive ? liveCheckOf(plan, messages) : undefined,
     virtualClock: cluster.clock,
   });
   const violation = stopsAtExit ? undefined : cluster.violation;
   // Report an invariant violation in preference to an error of the test runner. The runner may have failed
   // only because the violation crashed a node.
   if (failure !== undefined && violation === undefined) throw failure;
-  const messages = machines.usesRpc === true ? cluster.messages : capture.passed;
   const judgement = judge({ plan, history, traces, messages, simViolation: violation });
   const { verdict, exitCode } = judgement;
   const virtualSeconds = cluster.clock.nowNs() / nsPerSecond;
@@ -140,6 +160,15 @@ export async function simulateReference(
     plan,
     history,
     messages,
+  };
+}
+
+/** @param messages grows during the run */
+function liveCheckOf(plan: Plan, messages: readonly MessageLine[]): LiveCheck {
+  let history: readonly HistoryEvent[] = [];
+  return ({ events }) => {
+    history = history.concat(events);
+    return Promise.resolve(certainViolation({ plan, history, messages }));
   };
 }
 

@@ -28,7 +28,7 @@ export interface RunOptions {
   readonly name?: string | undefined;
   /** A fixed folder instead of a new one, relative to `out`, and the command that replays the run there. */
   readonly fixed?: { readonly runId: string; readonly replay?: string } | undefined;
-  /** Whether the run continues after a linearizability violation. */
+  /** Whether the run continues after a violation. */
   readonly keepGoing?: boolean | undefined;
   /** Whether the run can pass without its disk faults, because the user did not ask for them. */
   readonly diskFaultsOptional?: boolean | undefined;
@@ -84,6 +84,8 @@ export async function openRun(node: BuiltNode, context: StageContext, options: R
           ...(firstPort !== undefined && { firstPort }),
         },
         keepGoing: options.keepGoing === true || needsWholeRun(context.expected),
+        // A test that chooses its own faults also chooses which properties it asserts.
+        checksLive: driver === undefined && context.stopsAtFailure !== false,
         diskFaultsOptional,
         ...(driver && { conductor: driver }),
         ...(replayed && { pins: replayed.pins }),
@@ -163,12 +165,14 @@ function notesOf({ replayed, notes = [] }: RunOptions, outcome: RunOutcome): str
   ];
 }
 
-function earlyEndNotes({ interrupted, stoppedBy, endedSince }: RunOutcome): string[] {
+function earlyEndNotes({ interrupted, stoppedBy, endedSince, history }: RunOutcome): string[] {
   if (stoppedBy !== undefined) {
     return [
       `The run was stopped at line ${stoppedBy.event} of its history, at a linearizability violation on key ${stoppedBy.key}. Use --keep-going to continue after a violation.`,
     ];
   }
+  if (history.some(({ f }) => f === 'violation'))
+    return [`The run was stopped because ${endedSince}. Use --keep-going to continue after a violation.`];
   if (endedSince !== undefined) return [`The run ended early because ${endedSince}.`];
   return interrupted ? ['The run was interrupted. The verdict covers the history up to that point.'] : [];
 }

@@ -3,7 +3,13 @@
  * and history.
  */
 import { certainVoters, possibleVoters } from '../../formats/history/configurations.ts';
-import type { HistoryEvent, Membership, NodeId, Phase } from '../../formats/history/history.ts';
+import type {
+  CertainViolation,
+  HistoryEvent,
+  Membership,
+  NodeId,
+  Phase,
+} from '../../formats/history/history.ts';
 import { delaysOf, type Delays } from '../../formats/history/delays.ts';
 import type { HistoryTail } from '../../formats/history/read-history.ts';
 import { pairOperations, type Operation } from '../../formats/history/operations.ts';
@@ -53,6 +59,8 @@ export interface Run extends HasSimViolation {
 export interface Facts extends Run, Delays, RunSetup {
   /** The time of the last history event. */
   readonly endNs: number;
+  /** Set if the run was stopped at a violation. */
+  readonly stoppedAt?: CertainViolation | undefined;
   readonly operations: readonly Operation[];
   /** The phases that the run reached, in order. The last one lasts until the end of the run. */
   readonly phases: ReadonlyMap<Phase, PhaseSpan>;
@@ -110,6 +118,7 @@ export function factsOf(run: Run): Facts {
     ...run,
     ...setup,
     endNs,
+    stoppedAt: history.findLast((event) => event.f === 'violation')?.value,
     operations: pairOperations(history),
     phases,
     lives,

@@ -7,7 +7,7 @@ import { conclude, type Skip } from '../../support/check-outcome.ts';
 import { messagesFile } from '../../formats/history/messages.ts';
 import { hasWritten, valueToWrite } from '../../formats/history/operations.ts';
 import { nodeOf } from '../describe-operation.ts';
-import { configurationsBetween, type Facts } from '../facts/facts.ts';
+import { configurationsBetween, factsOf, type Facts } from '../facts/facts.ts';
 import { successivePolls, type Poll } from '../facts/polls.ts';
 import { checkCapture, type NodeEvent } from '../invariants/messages/check-capture.ts';
 import {
@@ -25,7 +25,8 @@ import { withoutFeature } from './skips.ts';
 import { formatDetails, withDetails } from '../violation-formats.ts';
 import { seconds } from '../format.ts';
 
-export const messages = property('messages', 'safety', (facts) => {
+export const messages = property('messages', 'safety', (whole) => {
+  const facts = checkedPart(whole);
   const { messages: captured = [], features, plan, played: fakePeers = [] } = facts;
   if (!features.has('rpc')) return notApplicable({ ...withoutFeature('rpc'), remedy: useRpc });
   if (facts.captureSkipped !== undefined) return { skipped: facts.captureSkipped };
@@ -76,6 +77,20 @@ export const messages = property('messages', 'safety', (facts) => {
   if (gap !== undefined) return { findings: checks.findings, skipped: gap };
   return { ...checks, skipKind: plan.nodes.length === 1 ? 'not-applicable' : 'not-checked' };
 });
+
+/**
+ * If the messages have stopped the run, only those that did so count. The checks give up some evidence when a value
+ * or a configuration appears later, so the last moments of the run could hide the violation again.
+ */
+function checkedPart(facts: Facts): Facts {
+  const { stoppedAt, history, messages: lines = [] } = facts;
+  if (stoppedAt?.property !== 'messages' || lines.length === 0) return facts;
+  const isBefore = ({ time }: { readonly time: number }): boolean => time < stoppedAt.until;
+  return {
+    ...factsOf({ ...facts, history: history.filter(isBefore), messages: lines.filter(isBefore) }),
+    stoppedAt,
+  };
+}
 
 /** If a configuration takes effect when it is committed, a new leader can still be in the previous one. */
 function outdatedVoters({ history }: Facts): VoterSets {
@@ -138,13 +153,15 @@ function writeResponses({ operations }: Facts): readonly WriteResponse[] {
 }
 
 /** Returns the successful responses to membership changes and leadership transfers. */
-function operatorResponses({ history }: Facts): readonly OperatorResponse[] {
+function operatorResponses({ history, stoppedAt }: Facts): readonly OperatorResponse[] {
   const sentNs = new Map<number, number>();
   return history.flatMap((event): OperatorResponse[] => {
     if (event.f !== 'change-membership' && event.f !== 'transfer-leadership') return [];
     const { f, node, time: timeNs, type, value } = event;
     if (type === 'invoke') sentNs.set(value.request, timeNs);
     if (type !== 'ok') return [];
+    // The successor may have been about to start its election.
+    if (f === 'transfer-leadership' && stoppedAt !== undefined) return [];
     // A request for the present configuration needs no entry, and other voters may have committed that one.
     if (f === 'change-membership' && isSameMembership(value.from, value.to)) return [];
     const response = { node, sentNs: sentNs.get(value.request) ?? timeNs, timeNs };
@@ -172,12 +189,14 @@ function restartsOf({ lives, history }: Facts): readonly NodeEvent[] {
 }
 
 /** Finds the reasons, other than the captured messages, for which a correct node's log can change. */
-function exemptions({ plan, history, polls, messages: lines = [] }: Facts): readonly NodeEvent[] {
-  const hasFailingDisk = history.some(
-    (event) => event.process === 'nemesis' && event.value.fault.kind === 'failing-disk',
-  );
+function exemptions({ plan, history, polls, messages: lines = [], stoppedAt }: Facts): readonly NodeEvent[] {
+  // Before the messages stop a run, allow for the reasons that the rest of it could have shown.
+  const isPrefix = stoppedAt?.property === 'messages';
+  const hasFailingDisk =
+    (isPrefix && plan.schedule.some(({ fault }) => fault.kind === 'failing-disk')) ||
+    history.some((event) => event.process === 'nemesis' && event.value.fault.kind === 'failing-disk');
   const hasUnseenSnapshots =
-    polls.some(({ status }) => (status.snapshotsInstalled ?? status.snapshotIndex ?? 0) > 0) &&
+    (isPrefix || polls.some(({ status }) => (status.snapshotsInstalled ?? status.snapshotIndex ?? 0) > 0)) &&
     !lines.some((line) => 'call' in line && line.call.type === 'InstallSnapshot');
   const forAll = (kind: 'failing-disk' | 'unseen-snapshots'): NodeEvent[] =>
     plan.nodes.map((node) => ({ kind, node, timeNs: 0 }));

@@ -266,6 +266,8 @@ export const observerEventSchema = z.discriminatedUnion('f', [
   aboutRun('processor-wait', { ms: z.number(), loadPerCore: z.number().optional() }),
   /** The lab or its environment failed. This never counts against a node. */
   aboutRun('lab-failure', { message: z.string() }),
+  /** The run was stopped because what it had recorded up to the time `until` violates `property`. */
+  aboutRun('violation', { property: z.string(), until: z.number() }),
   /** An adapter's client program was late or crashed, for the first time at this node. */
   aboutNode('client-stall', { message: z.string() }),
   /** A simulated node used more work, messages or memory than the simulator allows. */
@@ -289,3 +291,5 @@ export const historyEventSchema = z.union([
   observerEventSchema,
 ]);
 export type HistoryEvent = z.infer<typeof historyEventSchema>;
+
+export type CertainViolation = Extract<HistoryEvent, { f: 'violation' }>['value'];

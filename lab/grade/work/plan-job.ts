@@ -14,8 +14,10 @@ export async function runPlanJob(
   context: StageContext,
   run: SelectedPlan,
 ): Promise<{ readonly outcome: JobOutcome; readonly stage: StageResult<PlanEvidence> }> {
+  // A deduction depends on all properties that the run violates.
+  const toTheEnd = { ...context, stopsAtFailure: false };
   const { run: stage } = (
-    await selectionStage(node)(context, selectionOf({ plans: [run] }), { name: 'plan' })
+    await selectionStage(node)(toTheEnd, selectionOf({ plans: [run] }), { name: 'plan' })
   ).evidence;
   // A part of a run is never graded, even if it has a verdict.
   if (stage === undefined || context.signal.aborted) throw interrupted('during a run');

@@ -75,8 +75,13 @@ export function createApi(collection: ProxyCollection): Express {
     response.status(204).end();
   });
   app.get('/messages', (_request, response) => {
+    let hasGap = false;
     captureOf(collection).follow((line) => {
       if (response.writableLength < unreadBytesMax) response.write(`${JSON.stringify(line)}\n`);
+      else if (!hasGap) {
+        hasGap = true;
+        response.write(`${JSON.stringify({ time: line.time, unheard: 'the reader is too slow' })}\n`);
+      }
     });
     response.type('application/jsonl').flushHeaders();
   });

@@ -8,26 +8,32 @@ import { requireValidPlan } from '../../formats/plan/read-plan.ts';
 import { historyFile } from '../../run/history-file.ts';
 import { run, type RunOutcome, type RunSettings } from '../../run/run.ts';
 import { checkNeeds } from './check-needs.ts';
+import { CheckThread } from './check-thread/check-thread.ts';
 
-type OwnSettings = 'createCluster' | 'clusterOptions' | 'lacking' | 'isStuck' | 'checkNeeds' | 'openHistory';
+type OwnSettings =
+  'createCluster' | 'clusterOptions' | 'lacking' | 'isStuck' | 'checkNeeds' | 'liveCheck' | 'openHistory';
 
 interface StoredRunSettings extends Omit<RunSettings, OwnSettings> {
   /** Overrides of the default cluster options. */
   readonly clusterOptions?: Partial<RunSettings['clusterOptions']>;
+  /** Whether a certain violation of any property stops the run, and not only one of linearizability. */
+  readonly checksLive?: boolean;
 }
 
 /** Runs a plan on the chosen cluster, and writes the history and the node logs to `directory`. */
 export async function runInto(
   directory: string,
   { create, source }: Pick<BuiltNode, 'create' | 'source'>,
-  { clusterOptions, ...settings }: StoredRunSettings,
+  { clusterOptions, checksLive = false, ...settings }: StoredRunSettings,
 ): Promise<RunOutcome> {
   const { plan } = settings;
   // Do not validate the plan of a replay, for which `pins` is set. That plan may come from the simulator, or
   // from an earlier release that validated less strictly.
   if (settings.pins === undefined) requireValidPlan(plan);
-  return run({
+  using thread = checksLive ? new CheckThread(plan) : undefined;
+  return await run({
     ...settings,
+    liveCheck: thread?.check,
     createCluster: create,
     clusterOptions: {
       // Append the process id, because runs in different output folders on one host can have the same name.

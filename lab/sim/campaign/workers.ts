@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { LabError } from '../../support/lab-error.ts';
-import { siblingModule } from '../../support/sibling-module.ts';
+import { siblingModule, threadArguments } from '../../support/sibling-module.ts';
 import { mutantNamed, mutants, type NamedMutant } from '../../support/mutants.ts';
 import type { SeedResult, SearchTask } from '../search/search-seed.ts';
 import { simDefaults, type SimRunOptions } from '../sim-plan.ts';
@@ -11,7 +11,6 @@ import type { SeedSummary, SeedTask } from './seed-summary.ts';
 
 /** Heap limit per thread. A run that captures all messages can need half a gigabyte. */
 const heapMbMax = 2_048;
-const sourceCondition = '--conditions=raft-lab:source';
 
 /** The options of a campaign, which is a batch of simulated runs with different seeds. */
 export interface CampaignOptions extends Pick<SimRunOptions, 'nodes' | 'durationMs' | 'rate'> {
@@ -64,10 +63,7 @@ export class Workers implements AsyncDisposable {
   constructor(runs: PoolOptions, tasksMax = Infinity) {
     this.#runs = runs;
     const file = siblingModule(import.meta.url, 'main');
-    // When the lab runs from TypeScript source, a worker must load the workspace packages from source too.
-    // The Node option `sourceCondition` makes it do so. Add that option explicitly, because this process's
-    // `execArgv` does not always contain it.
-    const execArgv = file.endsWith('.ts') ? [...process.execArgv, sourceCondition] : process.execArgv;
+    const execArgv = threadArguments(file);
     this.#workers = Array.from(
       { length: Math.min(runs.workers, tasksMax) },
       () => new Worker(file, { execArgv, resourceLimits: { maxOldGenerationSizeMb: heapMbMax } }),

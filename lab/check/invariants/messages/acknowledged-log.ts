@@ -83,7 +83,13 @@ export class AcknowledgedLog {
     for (const { index, term } of positions) this.#terms.set(index, term);
     const position = positions[lastIndex - request.prevLogIndex];
     if (position === undefined) return undefined;
-    const entry = { ...position, leaderTerm: request.term, incarnation, wasLeader };
+    const entry = {
+      index: position.index,
+      term: position.term,
+      leaderTerm: request.term,
+      incarnation,
+      wasLeader,
+    };
     this.#last = later(this.#last, entry);
     return entry;
   }

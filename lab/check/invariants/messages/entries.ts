@@ -37,7 +37,8 @@ export class Entries {
       if (existing === undefined) {
         const isSendersOwn = entry.term === request.term;
         const sent = {
-          ...position,
+          index: position.index,
+          term: position.term,
           entry,
           previous,
           sender,

@@ -274,7 +274,8 @@ export class NodeState {
     }
     const isNewCandidacy = isBindingVoteRequest(request) && term > (this.#requestedTerms.get(peer) ?? 0);
     if (isNewCandidacy) this.#requestedTerms.set(peer, term);
-    return { ...this.snapshot, isRepeat: !this.received.add(request) && !isNewCandidacy };
+    // Spreading the snapshot would be several times slower.
+    return Object.assign(this.snapshot, { isRepeat: !this.received.add(request) && !isNewCandidacy });
   }
 
   /** @param before the node's state when it received the request, as returned by `receivesRequest` */

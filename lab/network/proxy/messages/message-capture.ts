@@ -139,12 +139,16 @@ export class MessageCapture implements Disposable {
 
   /** Passes each further message to `listener` before it is forwarded. Repeated heartbeats are only counted. */
   follow(listener: (line: MessageLine) => void): void {
-    const read: Reader = this.#readerInto(
-      new MessageRecord((line) => this.#liveReader === read && listener(line)),
-    );
+    let isLive = false;
+    const record = new MessageRecord((line) => isLive && listener(line));
+    const read = this.#readerInto(record);
     // A connection can be parsed only from its beginning.
     for (const chunk of this.#spool.read()) read(chunk);
-    this.#liveReader = read;
+    isLive = true;
+    this.#liveReader = (chunk) => {
+      if (this.#spool.end !== undefined) record.gap(chunk.time, this.#spool.end);
+      read(chunk);
+    };
   }
 
   [Symbol.dispose](): void {
@@ -152,8 +156,12 @@ export class MessageCapture implements Disposable {
     using file = new MessageFile(this.#path);
     const record = new MessageRecord((line) => file.append(line));
     const read = this.#readerInto(record);
-    for (const chunk of spool.read()) read(chunk);
-    if (spool.end !== undefined) record.gap(this.#timeNs(), spool.end);
+    let lastNs = 0;
+    for (const chunk of spool.read()) {
+      read(chunk);
+      lastNs = chunk.time;
+    }
+    if (spool.end !== undefined) record.gap(lastNs, spool.end);
   }
 
   /** Returns a parser for the chunks of all connections. */

@@ -1,0 +1,69 @@
+/** Decides when a run in progress is checked for violations. */
+import type { CertainViolation, HistoryEvent } from '../formats/history/history.ts';
+import type { MessageLine } from '../formats/history/messages.ts';
+import type { RunContext } from './run-context.ts';
+
+/** What a run has recorded since the previous check. A simulator supplies its messages itself. */
+export interface NewRecords {
+  readonly events: readonly HistoryEvent[];
+  readonly messages: readonly MessageLine[];
+}
+
+/** Adds the records to the earlier ones, and checks them all. Calls never overlap. */
+export type LiveCheck = (records: NewRecords) => Promise<CertainViolation | undefined>;
+
+/** A plan of at most this length would hardly end sooner. */
+const shortPlanMs = 10_000;
+const intervalNsMin = 1e9;
+/**
+ * Each check starts from the beginning, so the interval is this share of the time since the faults began. All checks
+ * together then cost at most five times as much as the last one.
+ */
+const intervalShare = 1 / 4;
+/** Bounds the memory. A default run has this many events and messages after a few minutes. */
+const recordsMax = 600_000;
+
+/** Checks the run from time to time, until its faults end. Call this before the nodes start. */
+export async function startLiveCheck(
+  context: RunContext,
+  check: LiveCheck,
+  onViolation: (violation: CertainViolation) => void,
+): Promise<void> {
+  const { plan, cluster, recorder, signal } = context;
+  if (plan.durationMs <= shortPlanMs) return;
+  const events = [...recorder.events];
+  const messages: MessageLine[] = [];
+  let [records, beganNs, dueNs] = [0, 0, Infinity];
+  let [isHealing, isChecking, hasGap] = [false, false, false];
+  const isOver = (): boolean => isHealing || signal.aborted || records > recordsMax;
+
+  recorder.onEvent((event) => {
+    const { f, time, value } = event;
+    isHealing ||= f === 'phase' && value === 'heal';
+    if (isOver()) return;
+    events.push(event);
+    records += 1;
+    if (f === 'phase' && value === 'faults') [beganNs, dueNs] = [time, time + intervalNsMin];
+    if (f === 'exit' || f === 'start-failed') dueNs = time;
+    if (isChecking || time < dueNs) return;
+    isChecking = true;
+    dueNs = time + Math.max(intervalNsMin, (time - beganNs) * intervalShare);
+    check({ events: events.splice(0), messages: messages.splice(0) }).then(
+      (violation) => {
+        isChecking = false;
+        if (violation !== undefined && !isOver()) onViolation(violation);
+      },
+      (error: unknown) => context.fail(error),
+    );
+  });
+
+  if (context.isSimulated || plan.judgedBy?.includes('messages') === false) return;
+  await cluster.links.onMessage?.((line) => {
+    // After a gap, these messages may differ from the stored ones.
+    hasGap ||= 'unheard' in line;
+    if (hasGap || isOver()) return false;
+    messages.push(line);
+    records += 1;
+    return false;
+  });
+}
