@@ -16,6 +16,9 @@ import { findingsOf } from '../../conformance/runner/findings.ts';
 
 const seed = 1;
 
+const needsMoreData = 'the test cases read back too little data';
+const needsOldKeys = 'no test case reads an old key after the sequence of events that loses it';
+
 /**
  * Mutants that pass the conformance suite although they violate a safety rule. Each value explains why the
  * suite misses the mutant.
@@ -31,6 +34,14 @@ const missedAndUnsafe: Readonly<Record<string, string>> = {
   'keeps-torn-writes': 'a power cut must leave a partial write that parses as whole entries',
   'saves-entries-before-term': 'the power must fail between two consecutive writes',
   'trusts-torn-snapshots': 'the power must fail between two consecutive writes',
+  'overflows-compaction': needsMoreData,
+  'distrusts-records': needsMoreData,
+  'confuses-keys': needsMoreData,
+  'frees-batches-early': needsMoreData,
+  'installs-blanks': needsMoreData,
+  'restores-lazily': needsOldKeys,
+  'drops-an-increment': needsOldKeys,
+  'replays-in-part': needsOldKeys,
 };
 
 /**

@@ -1,13 +1,20 @@
+const needsMoreData = 'it needs more data than the two to five short registers of these runs';
+
 /**
  * Mutants that the simulator never or rarely catches, with the reason. `sim --mutants` fails if it misses a
  * mutant that is not listed here. Each listed mutant is covered by a scripted test in
- * `node/core/rules.test.ts`.
+ * `node/core/rules.test.ts` or `node/mutants/retention.test.ts`.
  */
 export const outOfReach: Readonly<Record<string, string>> = {
   'validates-nothing':
     'with one membership change at a time, every proposed configuration is still a valid successor of the active one when it commits',
   'commits-across-terms':
     'a leader must lose an entry in a power cut, be elected again, and get a read request from the only follower that has the entry and has not seen the new term; this happens in a few runs per thousand',
+  'overflows-compaction': needsMoreData,
+  'distrusts-records': needsMoreData,
+  'confuses-keys': needsMoreData,
+  'frees-batches-early': needsMoreData,
+  'installs-blanks': needsMoreData,
 };
 
 /**
