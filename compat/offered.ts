@@ -24,7 +24,7 @@ import { reproducerSchema } from '../lab/conformance/reproducer/reproducer.ts';
 import { stepSchema } from '../lab/conformance/steps/steps.ts';
 import { nodeRecordSchema } from '../lab/results/run-store/node-record.ts';
 import { raftRuleNames } from '../lab/check/rules/rules.ts';
-import { propertyNames } from '../lab/check/verdict.ts';
+import { propertyNames, workloadPropertyNames } from '../lab/check/verdict.ts';
 import { recheckRun } from './recheck-run.ts';
 import { rulesJson } from './rules-json.ts';
 
@@ -80,7 +80,7 @@ export async function currentNames(): Promise<readonly string[]> {
     ...of('rubric', fieldsOf(rubricFileSchema)),
     ...of('section of the contract', [...contractSections, ...formerSections.keys()]),
     ...of('feature', features),
-    ...of('property', propertyNames),
+    ...of('property', [...propertyNames, ...workloadPropertyNames]),
     ...of('rule', raftRuleNames),
     ...of(
       'test case',

@@ -47,3 +47,12 @@ export function forkSeed(seed: number, name: string): number {
   for (let i = 0; i < name.length; i += 1) hash = Math.imul(hash ^ name.charCodeAt(i), 0x01000193);
   return hash >>> 0;
 }
+
+/** No store or adapter needs to escape these. */
+const alphabet = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXY0123456789';
+
+/** Returns random letters and digits, which a store can compress by only a quarter. */
+export function randomText(random: Random, length: number): string {
+  const codes = new Uint8Array(length).map(() => alphabet.charCodeAt(random.int(0, alphabet.length - 1)));
+  return new TextDecoder().decode(codes);
+}

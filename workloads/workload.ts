@@ -1,4 +1,44 @@
-/** The types of the register workload: requests, client roles and the generator. */
+/** The interface of a workload, and the types of its requests and clients. */
+import type { CasRegisterInput, Operation, RegisterOutput } from 'porcupine-ts';
+
+/** Decides what the clients send, what is read at the end, and what must hold besides linearizability. */
+export interface Workload {
+  readonly name: string;
+  /** Returns the workload's state for one run. */
+  start(options: WorkloadOptions): WorkloadRun;
+}
+
+export interface WorkloadOptions extends GeneratorOptions {
+  /** The initial number of voters. */
+  readonly voters: number;
+  /** The length of the longest value that the store is known to accept. */
+  readonly valueBytesMax: number;
+  /** Returns the time since the workload started, on the run's clock. */
+  readonly elapsedMs: () => number;
+}
+
+export interface WorkloadRun {
+  /** Returns the next request of a client. Clients are numbered from 0. */
+  next(client: number): RegisterRequest;
+  /** Called when any operation ends, including those that the runner sends itself. */
+  completed?(request: RegisterRequest, completion: Completion): void;
+  /** Returns the keys to read through every voter at the end. */
+  finalReads?(): readonly string[];
+  /** Checks the operations on those keys, in order of invocation. Linearizability is always checked too. */
+  check?(operations: readonly RegisterOperation[]): readonly WorkloadViolation[];
+}
+
+/** `fail` had no effect, and the outcome of `info` is unknown. `value` is the register's value after the operation. */
+export type Completion =
+  { readonly type: 'ok'; readonly value: string | null } | { readonly type: 'fail' | 'info' };
+
+export interface WorkloadViolation {
+  readonly message: string;
+  /** The ids of the operations that show it. */
+  readonly operations?: readonly number[];
+}
+
+export type RegisterOperation = Operation<CasRegisterInput<string | null>, RegisterOutput<string | null>>;
 
 export type RegisterRequest =
   | { readonly f: 'read'; readonly key: string }
@@ -23,7 +63,7 @@ export interface ClientRole {
   readonly isPatient: boolean;
 }
 
-/** Generates the requests of one run from a seed. */
+/** Generates the requests for the contended registers. */
 export interface Generator {
   /** Returns the next request of a client. Clients are numbered from 0. */
   next(client: number): RegisterRequest;

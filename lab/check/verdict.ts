@@ -1,5 +1,7 @@
 /** Checks all properties of a run, and derives the overall verdict and the exit code. */
 import { alive } from './properties/alive.ts';
+import { allData } from './properties/all-data.ts';
+import { workload } from './properties/workload.ts';
 import { responseFormat } from './properties/response-format.ts';
 import { available } from './properties/available.ts';
 import { budget } from './properties/budget.ts';
@@ -96,10 +98,27 @@ const properties: Readonly<Record<string, readonly [property: Property, descript
   lab: [labFailure, 'The lab itself carried out the plan without an error.'],
 };
 
+/** The properties that only some workloads have. The digest of a rubric covers `propertyNames`, which omits them. */
+const workloadProperties: Readonly<
+  Record<string, readonly [Property, description: string, applies: (facts: Facts) => boolean]>
+> = {
+  'all-data': [
+    allData,
+    'At the end, all keys of the workload are read through every voter.',
+    ({ plan }) => plan.workload.name !== 'registers',
+  ],
+  workload: [
+    workload,
+    'The check of a custom workload finds no violation.',
+    ({ history }) => history.some(({ f }) => f === 'workload-check'),
+  ],
+};
+
+export const workloadPropertyNames: readonly string[] = Object.keys(workloadProperties);
 export const propertyNames: readonly string[] = Object.keys(properties);
 
 export function describeProperty(name: string): string {
-  return properties[name]?.[1] ?? optionalProperties[name] ?? '';
+  return (properties[name] ?? workloadProperties[name])?.[1] ?? optionalProperties[name] ?? '';
 }
 
 /** Checks a run. This is a pure function: the same run always gets the same judgement. */
@@ -108,7 +127,10 @@ export function judge(run: Run): Judgement {
   const simViolation = simViolationOf(run);
   const checked = withoutUnfairTiming(
     facts,
-    Object.values(properties)
+    [
+      ...Object.values(properties),
+      ...Object.values(workloadProperties).filter(([, , applies]) => applies(facts)),
+    ]
       .filter(([property]) => property !== converges || hasQuietSteps(facts))
       .map(([property]) => property(facts)),
   );

@@ -1,6 +1,7 @@
 /** `raft-lab test --manual`, and its hidden alias `play`. */
 import type { Command } from 'commander';
 import { ManualDriver } from '../run/manual-driver.ts';
+import { selectWorkload } from '../run/workload/custom-workload.ts';
 import { manualPlan } from '../formats/plan/generate/manual-plan.ts';
 import { randomSeed } from '../formats/plan/generate/generate-plan.ts';
 import { planOptionsForAdapter } from '../adapters/load-adapter.ts';
@@ -13,6 +14,7 @@ import { addFolderArgument, addRunOptions, type RunOptions } from './run-options
 
 interface PlayOptions extends RunOptions {
   readonly nodes?: number;
+  readonly workload?: string;
   readonly rate: number | undefined;
 }
 
@@ -49,6 +51,7 @@ export async function testManually(options: PlayOptions): Promise<number> {
     rate,
     ...(await planOptionsForAdapter(options.adapter)),
   });
+  if (options.workload !== undefined) plan.workload = selectWorkload(plan.workload, options.workload);
   const driver = new ManualDriver(plan);
   void driver.work(plan.workload);
   return executeRun(spec, { ...options, plan, driver });

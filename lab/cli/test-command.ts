@@ -2,9 +2,10 @@ import { Option, type Command } from 'commander';
 import type { NodeSpec } from '../cluster/node-spec.ts';
 import { generatePlan, randomSeed, seedMax } from '../formats/plan/generate/generate-plan.ts';
 import { requestedPlan } from '../formats/plan/generate/requested-plan.ts';
-import { generatedKinds, type FaultKind } from '../formats/plan/plan.ts';
+import { defaultWorkload, workloadNames, generatedKinds, type FaultKind } from '../formats/plan/plan.ts';
 import { readPlanFile } from '../formats/plan/read-plan-file.ts';
 import { findNode } from '../prepare/find-node.ts';
+import { selectWorkload } from '../run/workload/custom-workload.ts';
 import { defaultRun, planRequest } from '../stages/random-runs.ts';
 import type { ClusterEvidence } from '../stages/cluster-stage.ts';
 import { exitCodeOf, type StageResult } from '../stages/result.ts';
@@ -28,6 +29,7 @@ interface TestOptions extends RunOptions {
   readonly nemesis: readonly FaultKind[];
   readonly seed?: number;
   readonly plan?: string;
+  readonly workload?: string;
   readonly thorough: boolean;
   /** The duration of the search, in milliseconds. */
   readonly for?: number;
@@ -63,7 +65,13 @@ export function defineTest(command: Command, finish: (exitCode: number) => void)
       ),
     )
     .addOption(
-      new Option('--workload <name>', 'the client workload').choices(['registers']).default('registers'),
+      new Option(
+        '--workload <name>',
+        `the client workload, or the path of your own; ${defaultWorkload} by default`,
+      )
+        .choices(workloadNames)
+        // A path is valid too.
+        .argParser(String),
     )
     .addOption(
       new Option('--nemesis <kinds>', `all, none, or a comma-separated list of: ${generatedKinds.join(', ')}`)
@@ -167,6 +175,7 @@ async function testOnce(
     file === undefined
       ? requestedPlan(wanted, { hasNemesisOption: !isDefaultPlan, hasTimeOption: options.hasTimeOption })
       : { plan: await readPlanFile(file, generatePlan({ ...wanted, requiredKinds: [] })), notes: [] };
+  if (options.workload !== undefined) plan.workload = selectWorkload(plan.workload, options.workload);
   // Print the notes before the run too, so that the user can restart with another --time.
   for (const note of notes) logLine(note);
   for (const { kinds, reason, remedy } of isDefaultPlan ? leftOut : [])

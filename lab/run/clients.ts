@@ -3,10 +3,8 @@ import {
   clientRoles,
   forkSeed,
   registerKeys,
-  registersGenerator,
   seededRandom,
   type ClientRole,
-  type Generator,
   type Random,
   type RegisterRequest,
   type Route,
@@ -22,6 +20,7 @@ import type { NodeId } from '../formats/history/history.ts';
 import type { ClientControl } from './nemesis/nemesis.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import type { RunContext } from './run-context.ts';
+import { ActiveWorkload } from './workload/active-workload.ts';
 
 /** How long a client waits before trying again if no suitable node is running. */
 const noNodeMs = 50;
@@ -57,6 +56,7 @@ const slowStoreLatencies = 3;
 
 /** Runs the clients, assigns their process numbers, and records their operations in the history. */
 export class Clients implements ClientControl {
+  readonly workload: ActiveWorkload;
   readonly #context: RunContext;
   readonly #client: RegisterClient;
   /** Bursts and scripted operations. The run waits for them when the workload ends. */
@@ -69,40 +69,31 @@ export class Clients implements ClientControl {
    * the node is listed once per plan step.
    */
   readonly #avoided: NodeId[] = [];
-  #workload: Plan['workload'];
-  /**
-   * Generates the requests, and is informed of every value that a client observes. Undefined until the
-   * workload starts.
-   */
-  #generator: Generator | undefined;
+  #settings: Plan['workload'];
   #processes = 0;
   #hasCompareAndSet = true;
 
   constructor(context: RunContext) {
     const { plan, cluster, recorder } = context;
-    this.#workload = plan.workload;
+    this.#settings = plan.workload;
     this.#context = context;
+    this.workload = new ActiveWorkload(context);
     this.#client = registerClient({
       endpoint: (node) => cluster.endpoint(node, 'clients'),
       timeNs: () => recorder.timeNs(),
     });
   }
 
-  /** The names of all registers. */
+  /** The contended registers, and the keys of scripted operations. */
   get keys(): readonly string[] {
-    return [...new Set([...registerKeys(this.#workload.keys), ...this.#scriptedKeys])];
+    return [...new Set([...registerKeys(this.#settings.keys), ...this.#scriptedKeys])];
   }
 
   /** Runs the workload until the signal is aborted and all pending operations have completed. */
-  async work(workload: Plan['workload'], signal: AbortSignal): Promise<void> {
-    const { plan, cluster } = this.#context;
-    const { concurrency, keys } = workload;
-    const roles = clientRoles(concurrency, plan.nodes);
-    // Many stores do not distinguish an empty value from a missing key.
-    const writesEmpty = cluster.hasAdapter !== true;
-    const generator = registersGenerator({ seed: forkSeed(plan.seed, 'workload'), roles, keys, writesEmpty });
-    this.#workload = workload;
-    this.#generator = generator;
+  async work(settings: Plan['workload'], signal: AbortSignal): Promise<void> {
+    const roles = clientRoles(settings.concurrency, this.#context.plan.nodes);
+    const generator = this.workload.start(settings, roles);
+    this.#settings = settings;
     await Promise.all(
       roles.map((role, client) => this.#workAs(role, client, () => generator.next(client), signal)),
     );
@@ -112,6 +103,11 @@ export class Clients implements ClientControl {
   /** Sends a write to each node. Its key is never read, so the history omits it. */
   async probe(nodes: readonly NodeId[]): Promise<void> {
     await Promise.all(nodes.map((node) => this.#send(registerOperations.probe, this.#once(node))));
+  }
+
+  /** Sends a request that the history omits, so no recorded operation may use its key. */
+  async sendUnrecorded(request: RegisterRequest, node: NodeId): Promise<Outcome> {
+    return (await this.#send(request, this.#once(node))).outcome;
   }
 
   sendBurst(node: NodeId, f: 'read' | 'write', count: number, name: string): void {
@@ -164,7 +160,7 @@ export class Clients implements ClientControl {
   }
 
   #once(first: NodeId): RetryPolicy {
-    const timeoutMs = this.#timeoutMs(true);
+    const timeoutMs = this.#timeoutMs(!this.#context.signal.aborted);
     return { first, next: () => undefined, idempotencyKey: undefined, timeoutMs };
   }
 
@@ -174,7 +170,7 @@ export class Clients implements ClientControl {
     next: () => RegisterRequest,
     signal: AbortSignal,
   ): Promise<void> {
-    const { rate, concurrency } = this.#workload;
+    const { rate, concurrency } = this.#settings;
     const { clock, plan } = this.#context;
     const everyNs = (concurrency / rate) * 1e9;
     const { route } = role;
@@ -195,9 +191,10 @@ export class Clients implements ClientControl {
         continue;
       }
       dueNs = Math.max(dueNs + everyNs, clock.nowNs());
-      const request = this.#hasCompareAndSet
-        ? next()
-        : registerOperations.withoutCompareAndSet(next(), hasFailed, random);
+      const request =
+        this.#hasCompareAndSet || this.#settings.name === 'custom'
+          ? next()
+          : registerOperations.withoutCompareAndSet(next(), hasFailed, random);
       const performed = await this.#perform(process, request, this.#policy(node, role, process, n, random));
       hasFailed = performed.outcome.type !== 'ok';
       if (route.kind === 'leader' && route.isLoyal)
@@ -229,7 +226,7 @@ export class Clients implements ClientControl {
   ): RetryPolicy {
     const { observer, keeper } = this.#context;
     const hasIdempotency = (): boolean => observer.everyNodeLists('idempotency');
-    const keyed = this.#workload.retries !== false && hasIdempotency();
+    const keyed = this.#settings.retries !== false && hasIdempotency();
     const retries = random.chance(retryShare);
     return {
       first,
@@ -277,10 +274,9 @@ export class Clients implements ClientControl {
       const value = { request: `${request.f} ${key}`, ...outcome.broken };
       recorder.observe({ f: 'bad-answer', node, value });
     }
-    if (outcome.type === 'ok') {
-      recorder.record({ ...about, type: 'ok', ...outcome.answer });
-      this.#generator?.saw(key, registerOperations.valueAfter(request, outcome.answer));
-    } else recorder.record({ ...about, type: outcome.type, ...invoked, error: outcome.error });
+    if (outcome.type === 'ok') recorder.record({ ...about, type: 'ok', ...outcome.answer });
+    else recorder.record({ ...about, type: outcome.type, ...invoked, error: outcome.error });
+    this.workload.completed(request, outcome);
     return performed;
   }
 

@@ -2,7 +2,7 @@
  * Lets a test or a user send operations, and inject and heal faults, while a run is in progress. The faults are recorded as the
  * run's plan, so that the run can be replayed.
  */
-import type { RegisterRequest } from '@raft-lab/workloads';
+import type { RegisterRequest, Workload } from '@raft-lab/workloads';
 import { describeSkip } from '../support/check-outcome.ts';
 import { LabError, usage } from '../support/lab-error.ts';
 import type { NodeId } from '../formats/history/history.ts';
@@ -97,7 +97,8 @@ export class ManualDriver implements RunDriver {
   }
 
   /** Starts the workload. Resolves when the clients are running. */
-  async work(workload: Plan['workload']): Promise<void> {
+  async work(workload: Plan['workload'], custom?: Workload): Promise<void> {
+    if (custom !== undefined) this.#requireActors().clients.workload.custom = custom;
     this.#chosen = workload;
     this.#wanted.resolve(undefined);
     await this.#working.promise;

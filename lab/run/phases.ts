@@ -1,4 +1,5 @@
 /** Takes a run through its phases: workload and faults, healing, recovery, and the final reads. */
+import type { Workload } from '@raft-lab/workloads';
 import { waitFactorMax } from '../support/overload.ts';
 import { possibleVoters } from '../formats/history/configurations.ts';
 import type { HistoryEvent } from '../formats/history/history.ts';
@@ -8,11 +9,12 @@ import { isTriggered, type Plan } from '../formats/plan/plan.ts';
 import { Clients } from './clients.ts';
 import { completeChecks, type CheckNeeds } from './complete-checks.ts';
 import { forceFailovers } from './failovers.ts';
-import { finalReads } from './final-reads.ts';
+import { finalReads } from './final-reads/final-reads.ts';
 import { NemesisRunner } from './nemesis-runner.ts';
 import { Operator } from './operator.ts';
 import type { RunContext } from './run-context.ts';
 import { stalledNodes } from './stalled-nodes.ts';
+import { probeValueLength, writeBallast } from './workload/unchecked-writes.ts';
 
 /**
  * How long to wait for the first leader. If none is elected in time, no faults are injected and the missing
@@ -50,6 +52,8 @@ export interface RunDriver {
 
 /** The settings that affect the phases of a run. */
 export interface PhaseSettings {
+  /** The workload of a plan whose workload is `custom`. */
+  readonly customWorkload?: Workload | undefined;
   /** For a replay, the nodes that each plan step targeted in the original run. */
   readonly pins?: Pins;
   /**
@@ -72,13 +76,14 @@ export interface PhaseSettings {
 export async function runPhases(
   context: RunContext,
   durationsMs: { start: number; run: number },
-  { pins, conductor: driver, lacking, isStuck, checkNeeds }: PhaseSettings,
+  { pins, conductor: driver, lacking, isStuck, checkNeeds, customWorkload }: PhaseSettings,
   onStarted: () => void,
 ): Promise<void> {
   const { plan, recorder, observer, signal } = context;
   const hasAdapter = context.cluster.hasAdapter === true;
   const operator = new Operator(context);
   const clients = new Clients(context);
+  clients.workload.custom = customWorkload;
   const nemesis = new NemesisRunner(context, { operator, clients }, pins);
   await context.start();
   onStarted();
@@ -96,12 +101,15 @@ export async function runPhases(
     else await context.until(() => observer.leader !== null, firstLeaderWithinMs);
     const hasLeader = observer.leader !== null;
     const workload = (await driver?.begin(nemesis, clients)) ?? plan.workload;
+    if (hasAdapter && hasLeader && workload.name !== 'registers')
+      clients.workload.valueBytesMax = await probeValueLength(context, clients);
     if (isStuck !== undefined && driver === undefined)
       stopWhenStuck(context, isStuck, workloadStop.signal).catch(fail);
     const working = clients.work(workload, AbortSignal.any([signal, workloadStop.signal]));
     working.catch(fail);
     try {
       if (hasLeader) {
+        if (workload.ballastBytes !== undefined) await writeBallast(context, clients, workload.ballastBytes);
         recorder.enter('faults');
         const leastMs = plan.schedule.some(isTriggered) ? 0 : plan.durationMs;
         await (driver?.drive() ?? Promise.all([nemesis.run(signal), context.sleep(leastMs)]));
@@ -121,7 +129,8 @@ export async function runPhases(
       if (context.failure === undefined) await context.unlessFailed(heal(context));
       if (!isOver(context)) {
         recorder.enter('recover');
-        const isSparse = workload.rate < denseRateMin || plan.schedule.some(isTriggered);
+        const isSparse =
+          workload.rate < denseRateMin || workload.name === 'custom' || plan.schedule.some(isTriggered);
         await awaitRecovery(context, isSparse ? clients : undefined);
       }
       if (!isOver(context)) {
@@ -137,6 +146,7 @@ export async function runPhases(
       recorder.enter('final-reads');
       await finalReads(context, operator, clients);
     }
+    if (!isOver(context)) clients.workload.check();
   } finally {
     recorder.enter('stop');
     durationsMs.run = Math.round(recorder.timeNs() / 1e6) - durationsMs.start;

@@ -8,7 +8,7 @@ import { QuietPhases, type Convergence } from '../formats/history/convergence.ts
 import type { NemesisEvent, NodeId } from '../formats/history/history.ts';
 import type { Step } from '../formats/plan/plan.ts';
 import { waitFactorMax } from '../support/overload.ts';
-import { isolating } from './final-reads.ts';
+import { isolating } from './final-reads/isolated-reads.ts';
 import type { ClientControl, ResolvedFault } from './nemesis/nemesis.ts';
 import type { Pins } from './nemesis/pins.ts';
 import type { RunContext } from './run-context.ts';

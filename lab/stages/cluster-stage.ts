@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Workload } from '@raft-lab/workloads';
 import { needsWholeRun } from '../check/expected/compare-run.ts';
 import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { commandFor, describeNode, unrecordedArguments } from '../cluster/node-spec.ts';
@@ -15,6 +16,7 @@ import { runInto } from '../results/run-store/run-into.ts';
 import { hasReplayableFaults, pinsOf, type Pins } from '../run/nemesis/pins.ts';
 import type { RunDriver } from '../run/phases.ts';
 import type { RunOutcome, RunSettings } from '../run/run.ts';
+import { loadWorkload } from '../run/workload/custom-workload.ts';
 import { flag, labCommand, replayCommand } from '../support/lab-command.ts';
 import { withAdapterCheck } from './adapter-check/with-adapter-check.ts';
 import { checkRun, reportRun, type CheckedRun } from './check-run.ts';
@@ -24,6 +26,8 @@ import { expectedFlag, readyTimeoutMs, warnAboutCleanup, type StageContext } fro
 
 export interface RunOptions {
   readonly plan: Plan;
+  /** The workload that a test chose for the plan. */
+  readonly workload?: string | Workload | undefined;
   /** The end of the name of the run's new folder. By default, the name of the node. */
   readonly name?: string | undefined;
   /** A fixed folder instead of a new one, relative to `out`, and the command that replays the run there. */
@@ -66,6 +70,7 @@ export async function clusterStage(
 
 export async function openRun(node: BuiltNode, context: StageContext, options: RunOptions): Promise<OpenRun> {
   const { plan, firstPort, replayed, diskFaultsOptional = false } = options;
+  const customWorkload = await loadWorkload(plan.workload, options.workload);
   const record = nodeRecord(node);
   const runId = await createFolder(context.out, options, node.name, record);
   const directory = join(context.out, runId);
@@ -87,6 +92,7 @@ export async function openRun(node: BuiltNode, context: StageContext, options: R
         // A test that chooses its own faults also chooses which properties it asserts.
         checksLive: driver === undefined && context.stopsAtFailure !== false,
         diskFaultsOptional,
+        customWorkload,
         ...(driver && { conductor: driver }),
         ...(replayed && { pins: replayed.pins }),
         ...(onEvent && { onEvent }),
@@ -100,7 +106,9 @@ export async function openRun(node: BuiltNode, context: StageContext, options: R
       if (executed !== plan) await writePlanFile(directory, executed);
       // A command that cannot be started or a wrong adapter is a usage error, and there is no run to report.
       if (failure?.code === 'usage') throw failure;
-      const replay = options.fixed?.replay ?? rerunCommand(node, context, options, directory, outcome);
+      const replay =
+        options.fixed?.replay ??
+        rerunCommand(node, context, { ...options, plan: executed }, directory, outcome);
       const info = {
         runId,
         directory,
@@ -139,16 +147,17 @@ async function waitForRemoval({ removed }: RunOutcome): Promise<void> {
 
 /**
  * Returns the command that runs the same plan on the same node, with the same targets if any were recorded. There is
- * none if a test chose operations from the nodes' responses.
+ * none if a test chose operations from the nodes' responses, or passed its workload as an object.
  */
 function rerunCommand(
   node: BuiltNode,
   context: StageContext,
-  { keepGoing }: RunOptions,
+  { keepGoing, plan: { workload } }: RunOptions,
   directory: string,
   { history }: RunOutcome,
 ): string | undefined {
-  if (history.some(isScripted)) return undefined;
+  if (history.some(isScripted) || (workload.name === 'custom' && workload.file === undefined))
+    return undefined;
   const flags = [...(keepGoing === true ? ['--keep-going'] : []), ...expectedFlag(context)];
   if (hasReplayableFaults(pinsOf(history)))
     return [replayCommand(directory), ...unrecordedArguments(node.spec), ...flags].join(' ');

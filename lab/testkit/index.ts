@@ -37,3 +37,4 @@ export type { NodeSettings } from './settings.ts';
 export type { ClusterSettings } from './start-cluster.ts';
 export type { PartitionOptions, Targets, TestCluster } from './test-cluster.ts';
 export type { VerifyResult, VerifySettings } from './verify.ts';
+export type { Workload, WorkloadOptions, WorkloadRun, WorkloadViolation } from '@raft-lab/workloads';

@@ -5,7 +5,7 @@ import type { Plan } from '../formats/plan/plan.ts';
 import { buildNode } from '../prepare/build-node.ts';
 import type { RunDriver } from '../run/phases.ts';
 import type { RunOutcome } from '../run/run.ts';
-import { openRun as openStage } from '../stages/cluster-stage.ts';
+import { openRun as openStage, type RunOptions } from '../stages/cluster-stage.ts';
 import { printComparison } from './print-comparison.ts';
 import { RunHistory } from './run-history.ts';
 import { runningTest } from './running-test.ts';
@@ -19,13 +19,22 @@ export interface OpenRun {
   finish(outcome: RunOutcome, plan: Plan): Promise<RunHistory>;
 }
 
-export async function openRun(settings: NodeSettings, plan: Plan): Promise<OpenRun> {
+export async function openRun(
+  settings: NodeSettings,
+  plan: Plan,
+  workload?: RunOptions['workload'],
+): Promise<OpenRun> {
   const spec = await specFrom(settings);
   await requireSize(spec, plan.nodes.length);
   const given = await contextFrom(settings, new AbortController().signal);
   const context = { ...given, out: relative(process.cwd(), given.out) || '.' };
   const node = await buildNode(spec, { ...context, prefersContainers: true });
-  const run = await openStage(node, context, { plan, name: nameOfTest(), keepGoing: settings.keepGoing });
+  const run = await openStage(node, context, {
+    plan,
+    workload,
+    name: nameOfTest(),
+    keepGoing: settings.keepGoing,
+  });
   return {
     directory: run.directory,
     start: (signal, driver) => run.start(signal, driver),

@@ -11,7 +11,13 @@ import { describeFault } from '../formats/plan/describe-fault.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import type { Run } from '../check/facts/facts.ts';
 import type { PropertyResult, SkippedCheck } from '../check/property.ts';
-import { overall, propertyNames, type Judgement, type OverallVerdict } from '../check/verdict.ts';
+import {
+  overall,
+  propertyNames,
+  workloadPropertyNames,
+  type Judgement,
+  type OverallVerdict,
+} from '../check/verdict.ts';
 import { noArguments } from './check-arguments.ts';
 import { guardMethods } from './guard.ts';
 
@@ -29,7 +35,11 @@ export class RunHistory implements Run {
     this.judgement = judgement;
     this.info = info;
     guardMethods<RunHistory>(this, {
-      property: { parameters: { name: z.enum(propertyNames) }, example: "'linearizable'", isSync: true },
+      property: {
+        parameters: { name: z.enum([...propertyNames, ...workloadPropertyNames]) },
+        example: "'linearizable'",
+        isSync: true,
+      },
       withoutExpectedFailures: { ...noArguments, isSync: true },
     });
   }

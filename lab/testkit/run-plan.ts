@@ -1,6 +1,8 @@
+import type { Workload } from '@raft-lab/workloads';
 import { planOptionsForAdapter } from '../adapters/load-adapter.ts';
 import { generatePlan, randomSeed } from '../formats/plan/generate/generate-plan.ts';
 import { readPlanFile } from '../formats/plan/read-plan-file.ts';
+import { selectWorkload } from '../run/workload/custom-workload.ts';
 import { openRun } from './open-run.ts';
 import { watchTimers } from './real-timers.ts';
 import { ReportNotice } from './report-notice.ts';
@@ -13,6 +15,8 @@ export interface PlanSettings extends NodeSettings {
   readonly nodes?: number;
   /** Operations per second, if the plan does not specify a rate. Default 200. */
   readonly rate?: number;
+  /** Replaces the plan's workload. See `WorkloadSettings`. */
+  readonly workload?: string | Workload;
 }
 
 const rateDefault = 200;
@@ -28,9 +32,10 @@ export async function runPlan(file: string, settings: PlanSettings = {}): Promis
   const suited = await planOptionsForAdapter(adapterOf(settings));
   const base = generatePlan({ seed, nodes, durationMs: durationMsDefault, kinds: [], rate, ...suited });
   const plan = await readPlanFile(file, base);
+  if (settings.workload !== undefined) plan.workload = selectWorkload(plan.workload, settings.workload);
   requireTime(plan.durationMs);
   using time = outOfTime();
-  const opened = await openRun(settings, plan);
+  const opened = await openRun(settings, plan, settings.workload);
   const notice = new ReportNotice();
   notice.watchTest();
   // Times that were measured with fake timers must not get a verdict.

@@ -1,10 +1,14 @@
-import type { Plan } from '../formats/plan/plan.ts';
+import type { Workload } from '@raft-lab/workloads';
+import { defaultWorkload, type Plan } from '../formats/plan/plan.ts';
+import { loadWorkload, selectWorkload } from '../run/workload/custom-workload.ts';
 import type { RunHistory } from './run-history.ts';
 import { runOf } from './start-cluster.ts';
 import type { TestCluster } from './test-cluster.ts';
 import { requireTime } from './test-time.ts';
 
 export interface WorkloadSettings {
+  /** `mixed` (the default), `registers`, the path of a module, or a workload (docs/workloads.md). */
+  readonly workload?: string | Workload;
   /**
    * How long the clients run, in milliseconds. If `during` is set, the clients also keep running until
    * `during` finishes. Default: 5,000, or 0 if `during` is set.
@@ -16,15 +20,15 @@ export interface WorkloadSettings {
   readonly rate?: number;
   /** The number of concurrent clients, each with one operation in flight. Default: ten per node. */
   readonly concurrency?: number;
-  /** The number of registers. Fewer keys mean more operations per key. Default 5. */
+  /** The number of contended registers. Fewer keys mean more operations per key. Default 5. */
   readonly keys?: number;
 }
 
 const durationMsDefault = 5_000;
 
 /**
- * Runs clients against a cluster, then heals all faults and waits for recovery. Finally reads every key
- * several times, each time with a different voter isolated. Resolves with the history even if the cluster
+ * Runs clients against a cluster, then heals all faults and waits for recovery. Finally reads the keys
+ * through every voter. Resolves with the history even if the cluster
  * failed. Rejects with the error of `during`, or with a `LabError` `usage` if the test's timeout is too
  * short.
  */
@@ -33,13 +37,12 @@ export async function runWorkload(
   settings: WorkloadSettings = {},
 ): Promise<RunHistory> {
   const run = runOf(cluster);
-  const { during } = settings;
+  const { during, workload = defaultWorkload } = settings;
   const durationMs = settings.durationMs ?? (during === undefined ? durationMsDefault : 0);
   requireTime(durationMs);
-  return run.work(workloadOf(settings, run.plan), () => [
-    cluster.sleep(durationMs),
-    Promise.resolve().then(during),
-  ]);
+  const selected = selectWorkload(workloadOf(settings, run.plan), workload);
+  const custom = selected.name === 'custom' ? await loadWorkload(selected, workload) : undefined;
+  return run.work(selected, custom, () => [cluster.sleep(durationMs), Promise.resolve().then(during)]);
 }
 
 function workloadOf({ rate, concurrency, keys }: WorkloadSettings, { workload }: Plan): Plan['workload'] {

@@ -15,10 +15,9 @@ type Fields<Settings> = Record<keyof Settings, z.ZodType>;
 
 const { rate, concurrency, keys } = planSchema.shape.workload.shape;
 const nodeCount = z.int().min(1).max(15);
-const adapter = matching(
-  'the name or the file of an adapter, or an adapter',
-  (value) => isText(value) || plainObject.safeParse(value).success,
-);
+const isTextOrObject = (value: unknown): boolean => isText(value) || plainObject.safeParse(value).success;
+const adapter = matching('the name or the file of an adapter, or an adapter', isTextOrObject);
+const workload = matching('the name or the file of a workload, or a workload', isTextOrObject);
 
 const clusterFields = {
   cluster: z.enum(['process', 'docker', 'auto']),
@@ -73,13 +72,14 @@ export function nodeSettings(ownFields: Readonly<Record<string, z.ZodType>>): z.
 }
 
 /** The settings that only `runPlan` or `runConformanceTests` uses. A shared object may contain them. */
-export const specialFields = { rate, only: z.string(), thorough: z.boolean() } satisfies Fields<
+export const specialFields = { rate, workload, only: z.string(), thorough: z.boolean() } satisfies Fields<
   Omit<PlanSettings & ConformanceSettings, keyof ClusterSettings>
 >;
 
 export const workloadSettings = options({
   durationMs: z.number().min(0).max(durationMsMax),
   during: callback,
+  workload,
   rate,
   concurrency,
   keys,

@@ -1,4 +1,5 @@
 /** The run behind a `TestCluster`, from the start of the nodes to the checked history. */
+import type { Workload } from '@raft-lab/workloads';
 import type { Plan } from '../formats/plan/plan.ts';
 import { ManualDriver } from '../run/manual-driver.ts';
 import type { RunOutcome } from '../run/run.ts';
@@ -103,7 +104,11 @@ export class TestRun {
   }
 
   /** Runs random clients until the test's `actions` have finished, and then ends the run. */
-  work(workload: Plan['workload'], actions: () => Promise<unknown>[]): Promise<RunHistory> {
+  work(
+    workload: Plan['workload'],
+    custom: Workload | undefined,
+    actions: () => Promise<unknown>[],
+  ): Promise<RunHistory> {
     this.#use();
     if (this.#history !== undefined)
       throw usage(
@@ -112,7 +117,7 @@ export class TestRun {
     this.#isInWorkload = true;
     this.#overrides = {};
     return (this.#history = this.#end(async () => {
-      const ended = (await this.#beforeEnd(this.driver.work(workload)))
+      const ended = (await this.#beforeEnd(this.driver.work(workload, custom)))
         ? await Promise.allSettled(actions())
         : [];
       this.#isInWorkload = false;

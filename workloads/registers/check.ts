@@ -5,9 +5,9 @@ import {
   type CasRegisterInput,
   type CheckOptions,
   type CheckResult,
-  type Operation,
   type RegisterOutput,
 } from 'porcupine-ts';
+import type { RegisterOperation } from '../workload.ts';
 
 /**
  * The fields of a client event that the checker needs. Events in the lab's history files have further fields.
@@ -31,8 +31,6 @@ export type RegisterEvent = {
       readonly value: { readonly swapped: boolean; readonly value?: string | null | undefined };
     }
 );
-
-export type RegisterOperation = Operation<CasRegisterInput<string | null>, RegisterOutput<string | null>>;
 
 /** The checker's model of the workload: registers that hold `null` until they are written. */
 export const registersModel = casRegister({ initial: null });

@@ -1,8 +1,10 @@
 /**
- * At the end of a run the lab isolates each voter in turn and reads all keys from the others, which shows
+ * At the end of a run the lab isolates each voter in turn and reads the contended keys from the others, which shows
  * that the cluster can do without any one voter. This property checks that those reads succeeded. The
  * property `linearizable` checks their values.
  */
+import { registerKeys } from '@raft-lab/workloads';
+import { isScripted } from '../../formats/history/operations.ts';
 import { conclude } from '../../support/check-outcome.ts';
 import { isQuorum, possibleVoters } from '../../formats/history/configurations.ts';
 import type { NodeId } from '../../formats/history/history.ts';
@@ -24,13 +26,13 @@ interface Round extends Span {
 }
 
 export const everyVoterCounts = property('every-voter-counts', 'liveness', (facts) => {
-  const { finalVoters: voters, operations } = facts;
+  const { finalVoters: voters } = facts;
   if ((voters.length - 1) * 2 <= voters.length)
     return notApplicable({
       reason: `with ${voters.length} voters, isolating one leaves no majority`,
       remedy: 'Run with three voters or more.',
     });
-  const keys = [...new Set(operations.map(({ key }) => key))].toSorted();
+  const keys = contendedKeys(facts);
   if (keys.length === 0) return [inconclusive('liveness', 'No key was ever written or read.')];
   const rounds = roundsOf(facts);
   const uncut = voters.filter((voter) => !rounds.some(({ cut }) => cut.includes(voter)));
@@ -46,6 +48,15 @@ export const everyVoterCounts = property('every-voter-counts', 'liveness', (fact
   const unread = { reason: 'the run had no final reads', remedy: runToTheEnd };
   return { findings, ...conclude({ 'final reads': rounds.length * keys.length }, unread) };
 });
+
+/** The other keys of a workload are read through each voter instead, which `all-data` checks. */
+function contendedKeys({ operations, plan: { workload } }: Facts): string[] {
+  const registers = new Set(registerKeys(workload.keys));
+  const contended = operations.filter(
+    ({ key, invoke }) => workload.name === 'registers' || registers.has(key) || isScripted(invoke),
+  );
+  return [...new Set(contended.map(({ key }) => key))].toSorted();
+}
 
 function roundsOf({ history, phases, endNs }: Facts): Round[] {
   const lines = history.filter((event) => event.f === 'cut-off');

@@ -5,11 +5,12 @@ import { checkRegisters, registersModel, toOperations } from '@raft-lab/workload
 import { checkOperations, type PartitionResult, type Wording } from 'porcupine-ts';
 import { conclude } from '../../support/check-outcome.ts';
 import { hasWritten, isClientEvent, type Operation } from '../../formats/history/operations.ts';
+import { describeDataLoss } from '../diagnosis/data-loss.ts';
 import { ruleOfResponses } from '../diagnosis/non-linearizable.ts';
-import { attemptsOf, describeOperation, nodeOf } from '../describe-operation.ts';
+import { attemptsOf, describeOperation, lastLineOf, nodeOf } from '../describe-operation.ts';
 import type { Facts } from '../facts/facts.ts';
 import { operationTimes, type TimeText } from '../operation-times.ts';
-import { inconclusive, requiredProperty, violation, type Evidence } from '../property.ts';
+import { evidenceMax, inconclusive, requiredProperty, violation, type Evidence } from '../property.ts';
 
 export const linearizable = requiredProperty('linearizable', 'safety', (facts) => {
   const operations = new Map(facts.operations.map((operation) => [operation.invoke.index, operation]));
@@ -25,11 +26,7 @@ export const linearizable = requiredProperty('linearizable', 'safety', (facts) =
       }),
     ];
   const findings = [
-    // Report the earliest violation first.
-    ...partitions
-      .flatMap((partition) => violationEvidence(partition, operations, facts))
-      .toSorted((a, b) => (a.events.at(-1) ?? 0) - (b.events.at(-1) ?? 0))
-      .map(violation),
+    ...earliestFirst(partitions, operations, facts).map(violation),
     ...partitions.flatMap(({ key, reason }) =>
       reason === undefined
         ? []
@@ -62,6 +59,24 @@ function missingEvidence(succeeded: readonly Operation[]): string | undefined {
 }
 
 type Operations = ReadonlyMap<number, Operation>;
+
+/** Thousands of keys can be lost at once, so only those that a report shows get a diagnosis. */
+function earliestFirst(
+  partitions: readonly PartitionResult[],
+  operations: Operations,
+  facts: Facts,
+): Evidence[] {
+  const endOf = ({ violation: found }: PartitionResult): number =>
+    Math.max(0, ...(found?.core ?? []).flatMap((id) => operations.get(id) ?? []).map(lastLineOf));
+  const [first, ...others] = partitions
+    .filter((partition) => partition.violation !== undefined)
+    .toSorted((a, b) => endOf(a) - endOf(b))
+    .flatMap((partition, at) =>
+      violationEvidence(partition, operations, at < evidenceMax || facts.accepts ? facts : undefined),
+    );
+  if (first === undefined) return [];
+  return [{ ...first, details: [...(first.details ?? []), ...describeDataLoss(facts)] }, ...others];
+}
 
 /** The number of accepted violations on one key after which the check of that key gives up. */
 const acceptedMax = 500;
@@ -101,10 +116,11 @@ function offenderIn(core: readonly Operation[]): number | undefined {
   return offender?.invoke.index;
 }
 
+/** @param facts if given, the evidence names the violated rule */
 function violationEvidence(
   { key, violation: found }: PartitionResult,
   operations: Operations,
-  facts: Facts,
+  facts: Facts | undefined,
 ): Evidence[] {
   if (found === undefined) return [];
   const core = found.core.flatMap((id) => operations.get(id) ?? []);
@@ -114,7 +130,7 @@ function violationEvidence(
   // involves a retry, so list the attempts of the operations.
   const isAborted = found.anomaly === 'aborted read';
   const sent = isAborted ? core.flatMap(describeRetries) : [];
-  const rule = ruleOfResponses(facts, core, isAborted);
+  const rule = facts && ruleOfResponses(facts, core, isAborted);
   return [
     {
       summary: [explanation, ...sent].join(' '),

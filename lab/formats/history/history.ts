@@ -277,6 +277,22 @@ export const observerEventSchema = z.discriminatedUnion('f', [
    * nodes must serve reads. An empty list ends the isolation.
    */
   aboutRun('cut-off', { cut: z.array(node) }),
+  /**
+   * The lab has tried to read all `keys` of the workload through a voter, from the time `since` on. `asLeader` is
+   * whether the voter reported itself as the leader during those reads, and so served them from its own state.
+   */
+  aboutNode('read-back', {
+    since: time,
+    keys: z.int().min(0),
+    unread: z.int().min(0),
+    asLeader: z.boolean(),
+  }),
+  /** The result of a custom workload's own check. It is recorded, so that checking a stored run executes no code. */
+  aboutRun('workload-check', {
+    name: z.string(),
+    examined: z.int().min(0),
+    violations: z.array(z.strictObject({ message: z.string(), operations: z.array(index) })),
+  }),
   /** The bytes that each node has sent to its peers so far, and the bytes on its disk. */
   aboutRun('usage', {
     peerBytesSent: z.record(z.string(), z.number()),

@@ -75,8 +75,15 @@ export function isTriggered(step: Step): step is Step & { on: NonNullable<Step['
   return step.on !== undefined;
 }
 
+export const workloadNames = ['mixed', 'registers'] as const;
+export type WorkloadName = (typeof workloadNames)[number];
+/** The workload of `test`, `verify` and `runWorkload`. A plan file that names none has `registers`. */
+export const defaultWorkload: WorkloadName = 'mixed';
+
 const workloadSchema = z.strictObject({
-  name: z.enum(['registers']),
+  name: z.enum([...workloadNames, 'custom']),
+  /** The module that exports a custom workload. There is none if a test passed the workload as an object. */
+  file: z.string().min(1).optional(),
   /** The target number of operations per second, across all clients. */
   rate: z.number().positive().max(100_000),
   /** The number of concurrent clients. Each has at most one operation in flight. */
@@ -87,6 +94,12 @@ const workloadSchema = z.strictObject({
    * `idempotency` feature. Default true.
    */
   retries: z.boolean().optional(),
+  /** Random bytes that are written to an unchecked key before the faults begin, so that the log spans files. */
+  ballastBytes: z
+    .int()
+    .min(0)
+    .max(2 ** 28)
+    .optional(),
 });
 
 /**

@@ -1,3 +1,4 @@
+import { dirname, resolve } from 'node:path';
 import { usage } from '../../support/lab-error.ts';
 import { parseJson } from '../../support/parse-json.ts';
 import { readText } from '../../support/read-text.ts';
@@ -7,7 +8,11 @@ import { readPlan } from './read-plan.ts';
 
 /** @throws LabError `usage` if the file cannot be read or is not a valid plan */
 export async function readPlanFile(path: string, base: Plan): Promise<Plan> {
-  return readPlan(await planText(path), path, base);
+  const plan = readPlan(await planText(path), path, base);
+  const { file } = plan.workload;
+  return file === undefined
+    ? plan
+    : { ...plan, workload: { ...plan.workload, file: resolve(dirname(path), file) } };
 }
 
 /** Reads a complete plan, as stored with a run. */

@@ -101,6 +101,8 @@ export function contradictions(plan: Plan): { path: Path; message: string }[] {
     report(['heartbeatMs'], `must be shorter than the shortest election timeout (${electionMin})`);
   if (plan.recoverWithinMs < 10 * electionMax)
     report(['recoverWithinMs'], `must be at least 10 × the longest election timeout (${10 * electionMax})`);
+  if (plan.workload.file !== undefined && plan.workload.name !== 'custom')
+    report(['workload', 'file'], 'only applies to a workload whose name is custom');
   const ids = new Set<string>();
   let previousMs = 0;
   plan.schedule.forEach((step, i) => {

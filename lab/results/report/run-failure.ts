@@ -1,4 +1,5 @@
 /** Describes a failed run for the terminal. */
+import { describeDataLoss } from '../../check/diagnosis/data-loss.ts';
 import { reportedJudgement } from '../../check/expected/compare-run.ts';
 import { isLinearizability } from '../../check/properties/linearizable-writes.ts';
 import { isSubCheck, type PropertyResult } from '../../check/property.ts';
@@ -42,6 +43,7 @@ export function runFailure(
   const atExit = evidence && exitIn(evidence, facts.history);
   // The details of a linearizability violation are client operations, which the steps already show.
   const details = isLinearizability(explained.name) ? [] : (evidence?.details ?? []);
+  const [extent = '', timing = ''] = isLinearizability(explained.name) ? describeDataLoss(facts) : [];
   const screen: FailureScreen = {
     headline: (language === 'en' ? source?.headline : undefined) ?? story.headline[language],
     steps,
@@ -49,6 +51,8 @@ export function runFailure(
     output: atExit === undefined ? details : linesWithoutException(atExit.output),
     facts: [
       ['shows at', source?.location === undefined ? '' : describeLocation(source.location)],
+      ['lost', extent],
+      ['when', timing],
       [labels.observed[language], cause !== '' && observed.includes(cause) ? '' : observed],
       [
         labels.cause[language],

@@ -4,7 +4,7 @@
  */
 import { partialStatusSchema, type NodeId } from '../../formats/history/history.ts';
 import { adapterLimitMs } from '../../formats/history/limits.ts';
-import { isolating } from '../../run/final-reads.ts';
+import { isolating } from '../../run/final-reads/isolated-reads.ts';
 import { Probe, type Call, type ProbedCluster, type Setback } from './probe.ts';
 import type { SetupProblem } from './setup-error.ts';
 

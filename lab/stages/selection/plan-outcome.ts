@@ -2,7 +2,7 @@
 import { judgesByAll, labProperties } from '../../check/judged-by.ts';
 import { isUnmet } from '../../check/properties/coverage.ts';
 import type { Concern, PropertyResult, SkippedCheck } from '../../check/property.ts';
-import { propertyNames, type Judgement } from '../../check/verdict.ts';
+import { propertyNames, workloadPropertyNames, type Judgement } from '../../check/verdict.ts';
 import { loadDuring } from '../../formats/history/delays.ts';
 import { unsupportedDesign } from '../../formats/history/limits.ts';
 import { conclude, type Examined, type Skip } from '../../support/check-outcome.ts';
@@ -32,7 +32,7 @@ export function planOutcome(judgement: Judgement): PlanOutcome {
     const { reason, remedy } = facts.skippedDiskFaults;
     return { outcome: 'skipped', cause: 'disk-faults', reason, remedy };
   }
-  const { judgedBy = propertyNames } = facts.plan;
+  const { judgedBy = [...propertyNames, ...workloadPropertyNames] } = facts.plan;
   const open = properties.filter(
     (result) => result.verdict !== 'pass' && [...judgedBy, ...labProperties].includes(result.name),
   );

@@ -2,12 +2,12 @@
 import * as z from 'zod';
 import { bypassedLinks } from '../../check/judged-by.ts';
 import { linearizableWrites } from '../../check/properties/linearizable-writes.ts';
-import { propertyNames } from '../../check/verdict.ts';
+import { propertyNames, workloadPropertyNames } from '../../check/verdict.ts';
 import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import { readPlanFile } from '../../formats/plan/read-plan-file.ts';
 
-const judgedNames = [...propertyNames, linearizableWrites];
+const judgedNames = [...propertyNames, ...workloadPropertyNames, linearizableWrites];
 export const propertySchema = z.string().refine((text) => judgedNames.includes(text), {
   error: `must be one of the properties ${judgedNames.join(', ')}`,
 });

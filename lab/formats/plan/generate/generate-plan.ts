@@ -4,7 +4,7 @@ import { faultTemplates } from './fault-templates.ts';
 import { scheduleTemplates, type ScheduledTemplate } from './schedule-templates.ts';
 import { staggeredKills } from './staggered-kills.ts';
 import { changesOf } from '../needs-of-fault.ts';
-import type { CoverageNeed, Fault, FaultKind, Plan, Step } from '../plan.ts';
+import type { CoverageNeed, Fault, FaultKind, Plan, Step, WorkloadName } from '../plan.ts';
 
 export { shiftedBy } from './schedule-templates.ts';
 
@@ -18,6 +18,8 @@ export interface PlanOptions {
   readonly rate: number;
   readonly concurrency?: number;
   readonly keys?: number;
+  /** Default: `registers`. */
+  readonly workload?: WorkloadName;
   /**
    * The nodes' heartbeat interval and election timeout. The default follows the Raft paper. The durations of
    * faults scale with the election timeout.
@@ -84,7 +86,7 @@ export function generatePlan(options: PlanOptions): Plan {
     requestTimeoutMs,
     recoverWithinMs: Math.max(recoverWithinMs, recoverWithinElections * longestMs),
     workload: {
-      name: 'registers',
+      name: options.workload ?? 'registers',
       rate: options.rate,
       concurrency: options.concurrency ?? clientsPerNode * nodes.length,
       keys: options.keys ?? keysByDefault,

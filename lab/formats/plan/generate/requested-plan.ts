@@ -5,7 +5,7 @@
 import { usage } from '../../../support/lab-error.ts';
 import { votersMax } from './fault-template.ts';
 import { generatePlan, possibleKinds, type PlanOptions } from './generate-plan.ts';
-import type { Plan } from '../plan.ts';
+import { defaultWorkload, type Plan } from '../plan.ts';
 import { withQuietSteps } from './quiet-steps.ts';
 import { defaultDurationMs, shortPlanRemark } from './short-plan.ts';
 
@@ -27,7 +27,11 @@ export function requestedPlan(
   { hasNemesisOption, hasTimeOption }: Request,
 ): { readonly plan: Plan; readonly notes: string[] } {
   if (hasNemesisOption) rejectImpossible(wanted);
-  const options = { ...wanted, durationMs: hasTimeOption ? wanted.durationMs : defaultDurationMs(wanted) };
+  const options = {
+    workload: defaultWorkload,
+    ...wanted,
+    durationMs: hasTimeOption ? wanted.durationMs : defaultDurationMs(wanted),
+  };
   const bestEffort = generatePlan({ ...options, requiredKinds: [] });
   const isRequired = hasNemesisOption || bestEffort.schedule.length === 0;
   const plan = isRequired ? generatePlan({ ...options, requiredKinds: possibleKinds(options) }) : bestEffort;

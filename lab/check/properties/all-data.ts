@@ -1,0 +1,53 @@
+/** Checks that the workload's keys were read through every voter at the end. `linearizable` checks their values. */
+import { conclude } from '../../support/check-outcome.ts';
+import { dataLossIn } from '../diagnosis/data-loss.ts';
+import { listed } from '../format.ts';
+import { inconclusive, notApplicable, property } from '../property.ts';
+import { runToTheEnd } from './skips.ts';
+
+export const allData = property('all-data', 'coverage', (facts) => {
+  const { history, phases, finalVoters } = facts;
+  if (!phases.has('final-reads'))
+    return { skipped: { reason: 'the run had no final reads', remedy: runToTheEnd } };
+  const all = history.filter((event) => event.f === 'read-back');
+  if (all.length === 0)
+    return notApplicable({
+      reason: 'the workload left no keys to read',
+      remedy: 'Run longer, or with a higher --rate.',
+    });
+  if (dataLossIn(facts) !== undefined)
+    return {
+      skipped: { reason: 'writes were lost, which linearizable reports', remedy: 'Fix that failure first.' },
+    };
+  const complete = all.filter(({ value }) => value.unread === 0);
+  // A follower may refuse reads, but a leader must serve them.
+  const findings = all
+    .filter(({ value }) => value.unread > 0 && (value.asLeader || complete.length === 0))
+    .map(({ node, index, value: { unread, keys } }) =>
+      inconclusive(
+        'coverage',
+        `${unread} of ${keys} keys could not be read through ${node} at the end of the run. See the errors of those reads in the history.`,
+        [index],
+      ),
+    );
+  const skippedChecks = finalVoters.flatMap((voter) => {
+    const reads = complete.find(({ node }) => node === voter);
+    if (reads?.value.asLeader === true) return [];
+    const consequence = reads === undefined ? 'did not serve the keys' : 'may have forwarded them';
+    return {
+      name: voter,
+      reason: `${voter} was not seen to lead during the final reads, and ${consequence}`,
+      remedy: 'The lab can make each voter lead if the nodes report their roles and support transfer.',
+    };
+  });
+  const keys = complete[0]?.value.keys ?? 0;
+  return {
+    findings,
+    skippedChecks,
+    ...conclude(
+      { keys, voters: complete.length },
+      { reason: 'no voter served all keys', remedy: runToTheEnd },
+    ),
+    holds: `${keys} keys were read through ${listed(complete.map(({ node }) => node).toSorted())}.`,
+  };
+});

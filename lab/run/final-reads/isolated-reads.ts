@@ -1,0 +1,67 @@
+import type { NodeId } from '../../formats/history/history.ts';
+import type { LinkRule } from '../../network/links.ts';
+import { limitFactorMax } from '../../support/overload.ts';
+import type { Clients } from '../clients.ts';
+import type { RunContext } from '../run-context.ts';
+
+const cutName = 'final-cut';
+const retryEveryMs = 50;
+
+/**
+ * Reads the contended keys while the nodes in `cut` are isolated. Returns whether all reads succeeded.
+ * @param beforeHeal is awaited after successful reads
+ */
+export async function readWithout(
+  cut: readonly NodeId[],
+  through: readonly NodeId[],
+  context: RunContext,
+  clients: Clients,
+  beforeHeal?: () => Promise<void>,
+): Promise<boolean> {
+  const { cluster, keeper, recorder, signal } = context;
+  if (signal.aborted) return false;
+  const rest = keeper.started.filter((node) => !cut.includes(node));
+  await cluster.links.impose(
+    cutName,
+    cut.flatMap((node) => isolating(node, rest)),
+  );
+  recorder.observe({ f: 'cut-off', value: { cut: [...cut] } });
+  const isRead = await readAll(through, context, clients);
+  if (isRead && beforeHeal !== undefined) await beforeHeal();
+  await cluster.links.lift(cutName);
+  recorder.observe({ f: 'cut-off', value: { cut: [] } });
+  return isRead;
+}
+
+export function isolating(node: NodeId, rest: readonly NodeId[]): LinkRule[] {
+  return rest.flatMap((other): LinkRule[] => [
+    { flow: { from: node, to: other }, effect: { kind: 'black-hole' } },
+    { flow: { from: other, to: node }, effect: { kind: 'black-hole' } },
+  ]);
+}
+
+/**
+ * Reads every key. A failed read is retried at the next of `nodes`, until it succeeds or the time
+ * limit for recovery has passed. Returns whether all reads succeeded.
+ */
+async function readAll(nodes: readonly NodeId[], context: RunContext, clients: Clients): Promise<boolean> {
+  const { plan, cluster, clock, recoveryLimitMs, signal } = context;
+  const hasTime = context.fairTime(recoveryLimitMs, limitFactorMax * recoveryLimitMs);
+  const overdueNs = clock.nowNs() + plan.recoverWithinMs * 1e6;
+  const areRead = await Promise.all(
+    clients.keys.map(async (key, i) => {
+      const perform = clients.visitor();
+      for (let turn = i; hasTime() && !signal.aborted; turn += 1) {
+        const node = nodes[turn % nodes.length];
+        if (node === undefined) break;
+        const { outcome } = await perform({ f: 'read', key }, node);
+        if (outcome.type === 'ok') return true;
+        // A new leader that appends no no-op entry can serve reads only after a write.
+        if (cluster.hasAdapter === true && clock.nowNs() > overdueNs) await clients.probe([node]);
+        await context.sleep(retryEveryMs);
+      }
+      return false;
+    }),
+  );
+  return areRead.every(Boolean);
+}

@@ -1,0 +1,97 @@
+/** Writes that prepare or steer a run. The history omits them, and they are never evidence. */
+import { forkSeed, randomText, seededRandom } from '@raft-lab/workloads';
+import type { NodeId } from '../../formats/history/history.ts';
+import type { Clients } from '../clients.ts';
+import type { RunContext } from '../run-context.ts';
+import { contractValueBytesMax } from './active-workload.ts';
+
+const retryEveryMs = 50;
+/** How often a node is asked for a value that has just been written. */
+const readsMax = 6;
+/** The lengths that are tried on a store with an adapter. The first is assumed to work. */
+const valueLengths = [8, 32, 200, 800, 3_000, 16_384] as const;
+const ballastClients = 4;
+/** The ballast is spread over at least this time, so that the workload's keys lie between its values. */
+const ballastMsMin = 4_000;
+const ballastMsMax = 60_000;
+
+/** Returns the longest value that a store returns unchanged. Its API or its adapter may have a limit, which is no bug. */
+export async function probeValueLength(context: RunContext, clients: Clients): Promise<number> {
+  const random = seededRandom(forkSeed(context.plan.seed, 'value-length'));
+  let accepted: number = valueLengths[0];
+  for (const length of valueLengths.slice(1)) {
+    const entry = { key: `raft-lab-${length}`, value: randomText(random, length) };
+    const hasTime = context.fairTime(context.plan.requestTimeoutMs, context.plan.recoverWithinMs);
+    const node = await writeUnchecked(context, clients, entry, () => hasTime() && !context.signal.aborted);
+    if (
+      node === undefined ||
+      !(await isVisible(context, clients, entry, node, () => !context.signal.aborted))
+    )
+      break;
+    accepted = length;
+  }
+  return accepted;
+}
+
+export async function writeBallast(context: RunContext, clients: Clients, bytes: number): Promise<void> {
+  const random = seededRandom(forkSeed(context.plan.seed, 'ballast'));
+  const hasTime = context.fairTime(ballastMsMax, ballastMsMax);
+  const mayGoOn = (): boolean => hasTime() && !context.signal.aborted;
+  const length = Math.min(clients.workload.valueBytesMax, contractValueBytesMax / 4);
+  let left = bytes;
+  await Promise.all(
+    Array.from({ length: ballastClients }, async () => {
+      while (left > 0 && mayGoOn()) {
+        left -= length;
+        await Promise.all([
+          writeUnchecked(
+            context,
+            clients,
+            { key: 'raft-lab-ballast', value: randomText(random, length) },
+            mayGoOn,
+          ),
+          context.sleep((ballastMsMin * ballastClients * length) / Math.max(bytes, ballastClients * length)),
+        ]);
+      }
+    }),
+  );
+}
+
+export interface Entry {
+  readonly key: string;
+  readonly value: string;
+}
+
+/** Retries a write, at the leader and at the other nodes in turn. Returns the node that acknowledged it. */
+export async function writeUnchecked(
+  context: RunContext,
+  clients: Clients,
+  entry: Entry,
+  mayGoOn: () => boolean,
+): Promise<NodeId | undefined> {
+  const { observer, keeper, clock } = context;
+  for (let turn = 0; mayGoOn(); turn += 1) {
+    const node =
+      (turn % 2 === 0 ? observer.leader : null) ?? keeper.running[(turn >> 1) % keeper.running.length];
+    if (node === undefined) break;
+    if ((await clients.sendUnrecorded({ f: 'write', ...entry }, node)).type === 'ok') return node;
+    await clock.sleep(retryEveryMs);
+  }
+  return undefined;
+}
+
+/** Returns whether a read through the node soon returns the value. */
+export async function isVisible(
+  { clock }: RunContext,
+  clients: Clients,
+  { key, value }: Entry,
+  node: NodeId,
+  mayGoOn: () => boolean,
+): Promise<boolean> {
+  for (let reads = 0; reads < readsMax && mayGoOn(); reads += 1) {
+    const outcome = await clients.sendUnrecorded({ f: 'read', key }, node);
+    if (outcome.type === 'ok' && outcome.answer.value === value) return true;
+    await clock.sleep(retryEveryMs);
+  }
+  return false;
+}
