@@ -108,6 +108,13 @@ export class AdapterEndpoint implements Endpoint {
         if (adapter.snapshot === undefined) break;
         await adapter.snapshot(node);
         return {};
+      case 'POST maintenance':
+        if (adapter.maintain === undefined) break;
+        await adapter.maintain(node);
+        return {};
+      case 'POST digest':
+        if (adapter.digest !== undefined) return { ...(await adapter.digest(node)) };
+        break;
       case 'GET membership':
         if (joins !== undefined) return joins.configuration(node);
         break;

@@ -4,7 +4,7 @@
  * an adapter translates the requests. Nodes that implement the contract need no adapter, and are launched by
  * `contract.ts`.
  */
-import type { Membership, Status, NodeId } from '../formats/history/history.ts';
+import type { Digest, Membership, Status, NodeId } from '../formats/history/history.ts';
 import type { Times } from '../formats/plan/generate/generate-plan.ts';
 import type { KnownProtocol } from './protocols/known-protocols.ts';
 import type { EndpointRequest } from './endpoint.ts';
@@ -195,6 +195,16 @@ export interface Adapter {
   readonly members?: Members;
   /** Compacts the log now. */
   snapshot?(node: NodeHandle): Promise<void>;
+  /**
+   * Runs the node's own storage maintenance, such as a defragmentation, and resolves when it is done. It must not
+   * change any value. Default runs kill nodes during this call.
+   */
+  maintain?(node: NodeHandle): Promise<void>;
+  /**
+   * Returns a hash of the node's local state, and the log index of exactly that state. Correct replicas must have
+   * equal hashes at equal indexes. Throw if the state changed during the call: the lab then calls again.
+   */
+  digest?(node: NodeHandle): Promise<Digest>;
   /**
    * The protocol that the nodes use among themselves, if the lab supports it. The test cases need this
    * field to run the conformance tests.

@@ -69,6 +69,8 @@ const optionalFields = z.object({
   prepareCluster: method.optional(),
   transfer: method.optional(),
   snapshot: method.optional(),
+  maintain: method.optional(),
+  digest: method.optional(),
   members: z
     .object({ list: method, add: method, promote: method, remove: method }, '{ list, add, promote, remove }')
     .optional(),

@@ -2,6 +2,7 @@
  * The adapter for etcd 3.4 and later. It uses the HTTP gateway, which encodes keys, values and numbers as
  * strings.
  */
+import { createHash } from 'node:crypto';
 import type { Membership, NodeId } from '../formats/history/history.ts';
 import type { Adapter, NodeHandle, AdapterStatus } from './adapter.ts';
 
@@ -13,6 +14,18 @@ interface Member {
 
 interface Range {
   readonly kvs?: readonly { readonly value?: string }[];
+}
+
+interface Indexes {
+  /** The commit index. */
+  readonly raftIndex: string;
+  readonly raftAppliedIndex: string;
+}
+
+interface KeyPage {
+  readonly header: { readonly revision: string };
+  readonly kvs?: readonly Readonly<Record<'key' | 'mod_revision' | 'version', string>>[];
+  readonly more?: boolean;
 }
 
 interface RaftStatus {
@@ -43,6 +56,7 @@ const changeRefusals = /can only promote|unhealthy cluster|re-configuration fail
  * port, so a longer wait would be wasted.
  */
 const statusMs = 300;
+const keysPerPage = 2_000;
 
 export const etcd: Adapter = {
   wire: 'etcd',
@@ -120,6 +134,20 @@ export const etcd: Adapter = {
   /** etcd takes snapshots automatically, so there is nothing to trigger. */
   snapshot: () => Promise.resolve(),
 
+  async maintain(node) {
+    await request(node, 'maintenance/defragment', {});
+  },
+
+  async digest(node) {
+    // After a restart, the database may be ahead of the reported indexes. A linearizable read waits for them.
+    await request(node, 'kv/range', { key: base64('digest') });
+    const { raftAppliedIndex } = await request<Indexes>(node, 'maintenance/status', {});
+    const appliedHash = await hashOfKeys(node);
+    const { raftIndex } = await request<Indexes>(node, 'maintenance/status', {});
+    if (raftIndex !== raftAppliedIndex) throw new Error('the member applied entries during the digest');
+    return { appliedIndex: Number(raftIndex), appliedHash };
+  },
+
   members: {
     async list(node) {
       const all = await members(node);
@@ -147,6 +175,21 @@ async function request<Body = unknown>(node: NodeHandle, call: string, body: obj
   if (refusals.test(message)) node.refuse('out-of-space', message);
   if (changeRefusals.test(message)) node.refuse('change-in-progress', message);
   throw new Error(`${status} ${message}`);
+}
+
+/**
+ * Hashes the revision and version of every key. Before 3.6, the gateway does not serve etcd's own `HashKV`. The
+ * values are left to the final reads.
+ */
+async function hashOfKeys(node: NodeHandle): Promise<string> {
+  const hash = createHash('sha256');
+  const page = { range_end: base64('\0'), keys_only: true, limit: keysPerPage };
+  for (let from = '\0'; ;) {
+    const { header, kvs = [], more } = await request<KeyPage>(node, 'kv/range', { ...page, key: btoa(from) });
+    for (const { key, mod_revision, version } of kvs) hash.update(`${key} ${mod_revision} ${version}\n`);
+    if (more !== true) return `revision ${header.revision} with hash ${hash.digest('hex').slice(0, 12)}`;
+    from = `${atob(kvs.at(-1)?.key ?? '')}\0`;
+  }
 }
 
 async function members(node: NodeHandle): Promise<readonly Member[]> {

@@ -40,10 +40,16 @@ export async function unsupportedFaultsOf(
 ): Promise<readonly FaultKind[]> {
   const { acknowledgesUnflushed, inMemory } = source === undefined ? {} : await adapterFor(source);
   if (inMemory === true)
-    return kindsWhere(({ affects, ending }) => affects === 'disks' || ending === 'restart');
+    return kindsWhere(
+      ({ affects, ending, isGenerated }) => isGenerated && (affects === 'disks' || ending === 'restart'),
+    );
   return acknowledgesUnflushed === true
     ? kindsWhere(({ affects, ending }) => affects === 'disks' && ending === 'restart')
     : [];
+}
+
+export async function hasMaintenance(source: string | Adapter | undefined): Promise<boolean> {
+  return source !== undefined && (await adapterFor(source)).maintain !== undefined;
 }
 
 /** Returns the error for an adapter that names no peer protocol, which the fake peers need. */

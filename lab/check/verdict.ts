@@ -8,6 +8,7 @@ import { budget } from './properties/budget.ts';
 import { bypassed, findBypass, withBypass } from './bypass.ts';
 import { causeOfSimViolation, withSimViolation } from './sim-violation.ts';
 import { simViolationOf, type Cause } from './violation-formats.ts';
+import { damageBefore, withDamage } from './damage.ts';
 import { causeOf } from './diagnosis/cause.ts';
 import { compaction } from './properties/compaction.ts';
 import { converges, hasQuietSteps } from './properties/converges/converges.ts';
@@ -135,7 +136,7 @@ export function judge(run: Run): Judgement {
       .map(([property]) => property(facts)),
   );
   const bypass = findBypass(facts);
-  const linked = bypass === undefined ? checked : withBypass(bypass, checked);
+  const linked = withDamage(facts, bypass === undefined ? checked : withBypass(bypass, checked));
   const { results: selected, ignored } = selectResults(facts, linked, bypass);
   const results =
     simViolation === undefined ? selected : withSimViolation(simViolation, selected, run.history);
@@ -175,7 +176,9 @@ function selectedCause(
   judged: readonly PropertyResult[],
   ignored: readonly PropertyResult[],
 ): Cause | undefined {
-  if (facts.plan.judgedBy !== undefined && !judged.some(isViolated)) return undefined;
+  const failed = judged.find(isViolated);
+  if ((facts.plan.judgedBy !== undefined || facts.damaged.size > 0) && failed === undefined) return undefined;
+  if (damageBefore(failed?.evidence[0], facts).length > 0) return undefined;
   return causeOf(facts, [...judged, ...ignored.filter(({ name }) => name === 'messages')]);
 }
 

@@ -6,12 +6,13 @@
 import type { Skip } from '../support/check-outcome.ts';
 import type { LabError } from '../support/lab-error.ts';
 import type { Links } from '../network/links.ts';
-import type { NodeId } from '../formats/history/history.ts';
+import type { Damage, NodeId } from '../formats/history/history.ts';
 import type { DiskFailure } from '../formats/plan/plan.ts';
 import type { Adapter } from '../adapters/adapter.ts';
 import type { Endpoint } from '../adapters/endpoint.ts';
 import type { Recording } from '../disks/recording.ts';
 import type { PeerEvents, PeerSimulator } from '../adapters/peers/peer-simulator.ts';
+import type { StoredData } from '../disks/file-damage.ts';
 
 export type ClusterKind = 'docker' | 'process' | 'sim';
 
@@ -120,12 +121,17 @@ export interface ProxyInfo {
   readonly reason?: string | undefined;
 }
 
+/** Damages a node's data, or returns the reason why it could not. */
+export type DamageData = (data: StoredData) => Promise<Damage | string>;
+
 export interface Cluster extends AsyncDisposable {
   readonly kind: ClusterKind;
   /** Whether the nodes run through an adapter, instead of implementing `docs/contract.md`. */
   readonly hasAdapter?: boolean;
   /** Whether the adapter declares that the nodes keep no data across restarts. */
   readonly inMemory?: boolean;
+  /** Whether the adapter has `digest`. */
+  readonly hasDigests?: boolean;
   /** Whether all network traffic between the nodes passes the links, whatever address they dial. */
   readonly hasTransparentLinks?: boolean;
   readonly nodes: readonly NodeId[];
@@ -199,6 +205,8 @@ export interface Cluster extends AsyncDisposable {
   resume(node: NodeId): Promise<void>;
   /** Empties the disk of a node that is down. */
   wipe(node: NodeId): Promise<void>;
+  /** Lets `damage` change the files of a node that is down, and makes the change durable. */
+  damage?(node: NodeId, damage: DamageData): ReturnType<DamageData>;
 
   /** The HTTP endpoint of a node. Usable whether the node runs or not. */
   endpoint(node: NodeId, via: AccessPath): Endpoint;

@@ -19,7 +19,8 @@ export async function forceFailovers(
   nemesis: NemesisRunner,
   lacking: () => readonly string[],
 ): Promise<void> {
-  const { observer, configurations } = nemesis.context;
+  const { observer, configurations, keeper } = nemesis.context;
+  if (keeper.damaged.size > 0) return;
   for (let round = 1; round <= roundsMax; round += 1) {
     const isNeeded =
       (round === 1 && !observer.hasSeen.leaderTerm) || lacking().some((name) => helped.includes(name));

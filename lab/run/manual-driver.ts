@@ -14,6 +14,7 @@ import {
   type Plan,
   type Step,
 } from '../formats/plan/plan.ts';
+import { whyIncompatible } from '../formats/plan/fits-cluster.ts';
 import { contradictions, stepNeeds } from '../formats/plan/read-plan.ts';
 import type { Outcome } from './client/outcome.ts';
 import type { Clients } from './clients.ts';
@@ -57,7 +58,11 @@ export class ManualDriver implements RunDriver {
   /**
    * Every fault injection that was started, including injections that are still waiting for a target node.
    */
-  readonly #steps: { readonly ending: AbortController; readonly over: Promise<void> }[] = [];
+  readonly #steps: {
+    readonly fault: Fault;
+    readonly ending: AbortController;
+    readonly over: Promise<void>;
+  }[] = [];
   #actors: Actors | undefined;
   #hasWorkload = false;
   #chosen: Plan['workload'];
@@ -171,7 +176,7 @@ export class ManualDriver implements RunDriver {
       AbortSignal.any([signal, ending.signal]),
       this.#hasWorkload,
     );
-    this.#steps.push({ ending, over });
+    this.#steps.push({ fault: step.fault, ending, over });
     // If the plan step finishes before its fault became active, the whole run must have ended. Once the fault
     // is active, `injected` has already resolved, and rejecting it has no effect.
     over.then(
@@ -227,6 +232,8 @@ export class ManualDriver implements RunDriver {
   #validate(step: Step): void {
     const [problem] = contradictions({ ...this.#plan, durationMs: forMsMax, schedule: [step] });
     if (problem !== undefined) throw usage(problem.message);
+    const conflict = whyIncompatible([...this.#steps, step].map(({ fault }) => fault.kind));
+    if (conflict !== undefined) throw usage(conflict);
     const { diskFaultsSkipped } = this.context.cluster;
     if (diskFaultsSkipped !== undefined && affectsDisks(step.fault))
       throw new LabError('environment', `${step.fault.kind} was skipped: ${describeSkip(diskFaultsSkipped)}`);

@@ -10,10 +10,12 @@ import {
   affectsDisks,
   impairsNodes,
   isTriggered,
+  runsAlone,
   stepNamed,
   type Fault,
   type Step,
 } from '../formats/plan/plan.ts';
+import { guardedDamage } from './damage-guard.ts';
 import { viewOf } from './nemesis-view.ts';
 import { QuietRunner, type QuietStep } from './quiet-phase.ts';
 import type { RunContext } from './run-context.ts';
@@ -95,11 +97,10 @@ export class NemesisRunner {
     this.#clock.startSchedule(beganNs);
     const running: Promise<void>[] = [];
     for (const step of plan.schedule.filter((each): boolean => !isTriggered(each))) {
-      if (step.fault.kind !== 'quiet') {
+      if (!runsAlone(step.fault)) {
         running.push(this.runStep(step, beganNs, signal));
         continue;
       }
-      // A quiet phase waits for all earlier steps, and the schedule is paused until it is over.
       await this.#awaitSteps(running.splice(0));
       await this.runStep(step, beganNs, signal);
       beganNs = clock.nowNs() - step.afterMs * 1e6;
@@ -258,6 +259,7 @@ export class NemesisRunner {
       control: keeper,
       ...this.#actors,
       view: () => this.#view(),
+      damage: (resolved) => guardedDamage(this.context, resolved, tools, signal),
       snapshotEntries: plan.snapshotEntries,
       isTriggered: isTriggered(step),
       random,

@@ -1,4 +1,4 @@
-import { NodeStartError, type Cluster } from '../cluster/cluster.ts';
+import { NodeStartError, type Cluster, type DamageData } from '../cluster/cluster.ts';
 import { unsupportedDesignIn } from '../cluster/unsupported-design.ts';
 import { unsupportedDesign } from '../formats/history/limits.ts';
 import type { NodeId } from '../formats/history/history.ts';
@@ -27,6 +27,8 @@ interface NodeRecord {
  */
 export class NodeController implements NodeControl {
   readonly nodes: readonly NodeId[];
+  /** The nodes whose files the lab has damaged. They need not start, keep running or catch up. */
+  readonly damaged = new Set<NodeId>();
   readonly #cluster: Cluster;
   readonly #recorder: Recorder;
   readonly #nodes: ReadonlyMap<NodeId, NodeRecord>;
@@ -49,6 +51,7 @@ export class NodeController implements NodeControl {
     this.#onLost = onLost;
     this.#nodes = new Map(nodes.map((node) => [node, { state: 'down', life: 0, ending: Promise.resolve() }]));
     cluster.onExit(({ node, code, signal, limit, output }) => {
+      if (this.damaged.has(node)) return this.#staysDown(node, output);
       this.#of(node).state = 'lost';
       if (this.#recordIfUnsupported(node, output)) return;
       const value = { code, signal, ...(limit === undefined ? {} : { limit }), output };
@@ -101,11 +104,14 @@ export class NodeController implements NodeControl {
       entry.state = 'lost';
       if (!(error instanceof NodeStartError)) throw error;
       const { reason, message, output } = error;
+      if (this.damaged.has(node)) return this.#staysDown(node, output);
       if (this.#recordIfUnsupported(node, output)) return;
       this.#recorder.observe({ f: 'start-failed', node, value: { reason, message, output } });
       this.#onLost(node);
       return;
     }
+    // The simulator reports a failed start as an exit.
+    if (this.damaged.has(node) && this.state(node) === 'lost') return;
     entry.state = 'up';
     this.#recorder.observe({ f: 'life', node, value: { life, state: 'up' } });
   }
@@ -128,6 +134,32 @@ export class NodeController implements NodeControl {
 
   async failDisk(node: NodeId, how: DiskFailure): Promise<void> {
     if (this.isThere(node)) await this.#cluster.failDisk(node, how);
+  }
+
+  /** Damages a node that is down, or returns the reason why it could not. A restart waits for the damage. */
+  async damage(node: NodeId, damage: DamageData): Promise<string | undefined> {
+    const entry = this.#of(node);
+    let reason: string | undefined;
+    entry.ending = entry.ending.then(async () => {
+      const value = (await this.#cluster.damage?.(node, damage)) ?? 'this cluster has no access to its files';
+      if (typeof value === 'string') {
+        reason = `${node} was not damaged, because ${value}`;
+        return;
+      }
+      this.damaged.add(node);
+      this.#recorder.observe({ f: 'damaged', node, value });
+      this.#recorder.observe({ f: 'emptied', node, value: {} });
+    });
+    await entry.ending;
+    return reason;
+  }
+
+  #staysDown(node: NodeId, output: string): void {
+    const entry = this.#of(node);
+    this.#recorder.observe({ f: 'stays-down', node, value: { output } });
+    if (this.isThere(node))
+      this.#recorder.observe({ f: 'life', node, value: { life: entry.life, state: 'down' } });
+    entry.state = 'lost';
   }
 
   async #end(node: NodeId, end: () => Promise<void>): Promise<void> {

@@ -102,6 +102,16 @@ export class Operator implements ClusterOperator {
     );
   }
 
+  async maintain(step: string, node: NodeId): ReturnType<ClusterOperator['maintain']> {
+    const { cluster, clock } = this.#context;
+    const beganNs = clock.nowNs();
+    const value = this.#requestFor(step, this.#newGoal());
+    const outcome = await this.#recorded({ f: 'maintain', node, value }, () =>
+      this.#client.maintain(cluster.endpoint(node, 'observer')),
+    );
+    return outcome.type === 'ok' ? { tookMs: Math.ceil((clock.nowNs() - beganNs) / 1e6) } : outcome;
+  }
+
   async transferLeadership(step: string, to: NodeId): Promise<RequestOutcome> {
     const goal = this.#newGoal();
     return this.#retryAtLeader(transferTimeoutMs, async (leader) => {

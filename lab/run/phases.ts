@@ -8,6 +8,7 @@ import type { Pins } from './nemesis/pins.ts';
 import { isTriggered, type Plan } from '../formats/plan/plan.ts';
 import { Clients } from './clients.ts';
 import { completeChecks, type CheckNeeds } from './complete-checks.ts';
+import { recordDigests } from './digests.ts';
 import { forceFailovers } from './failovers.ts';
 import { finalReads } from './final-reads/final-reads.ts';
 import { NemesisRunner } from './nemesis-runner.ts';
@@ -144,6 +145,7 @@ export async function runPhases(
     if (!isOver(context)) {
       await awaitApplied(context);
       recorder.enter('final-reads');
+      await recordDigests(context);
       await finalReads(context, operator, clients);
     }
     if (!isOver(context)) clients.workload.check();
@@ -276,7 +278,7 @@ async function awaitApplied(context: RunContext): Promise<void> {
   const restNs = context.recorder.timeNs();
   await context.until(() => {
     const statuses = possibleVoters(configurations.possible)
-      .filter((voter) => keeper.isThere(voter))
+      .filter((voter) => keeper.isThere(voter) && !keeper.damaged.has(voter))
       .map((voter) => observer.statusSince(voter, restNs));
     const highest = Math.max(...statuses.map((status) => status?.commitIndex ?? 0));
     // A node that does not report `appliedIndex` counts as caught up.

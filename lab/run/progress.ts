@@ -117,6 +117,9 @@ export class Progress {
       case 'client-stall':
       case 'processor-wait':
       case 'emptied':
+      case 'damaged':
+      case 'stays-down':
+      case 'digest':
       case 'cut-off':
       case 'usage':
     }

@@ -94,6 +94,7 @@ export class QuietRunner {
     const members = keeper.started.filter(
       (node) =>
         keeper.state(node) !== 'lost' &&
+        !keeper.damaged.has(node) &&
         possible.some(({ voters, learners }) => voters.includes(node) || learners.includes(node)),
     );
     if (fault.target === 'all') return members;

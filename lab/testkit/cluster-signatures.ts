@@ -1,7 +1,7 @@
 /** The parameters of the methods of a cluster and of its clients. */
 import * as z from 'zod';
 import type { NodeId } from '../formats/history/history.ts';
-import { faultSchema } from '../formats/plan/plan.ts';
+import { damageKind, faultSchema } from '../formats/plan/plan.ts';
 import { anyMs, callback, matching, options, targets, timeoutMs } from './argument-schemas.ts';
 import { noArguments } from './check-arguments.ts';
 
@@ -52,6 +52,10 @@ export function clusterSignatures(nodes: readonly NodeId[]) {
     },
     kill: ofTarget,
     cutPower: ofTarget,
+    corrupt: {
+      parameters: { target, options: options({ how: damageKind, file: z.string(), at: z.number() }) },
+      example: "'n2', { how: 'truncate' }",
+    },
     pause: ofTarget,
     changeMembers: {
       parameters: { change: z.enum(['remove', 'replace', 'demote', 'add']), target: target.optional() },

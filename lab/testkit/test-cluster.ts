@@ -1,6 +1,13 @@
 import type { CutKind } from '../network/links.ts';
 import type { NodeId, Status } from '../formats/history/history.ts';
-import { affectsLinks, killsNodes, pausesNodes, durationMsMax, type Fault } from '../formats/plan/plan.ts';
+import {
+  affectsLinks,
+  killsNodes,
+  pausesNodes,
+  durationMsMax,
+  type CorruptFault,
+  type Fault,
+} from '../formats/plan/plan.ts';
 import type { ActiveFault } from '../run/manual-driver.ts';
 import { usage } from '../support/lab-error.ts';
 import { noArguments } from './check-arguments.ts';
@@ -33,6 +40,7 @@ interface LeaderOptions {
   readonly except?: NodeId | undefined;
 }
 
+type DamageOptions = Partial<Pick<CorruptFault, 'how' | 'file' | 'at'>>;
 type MemberChange = Extract<Fault, { kind: 'membership' }>['change'];
 
 /** A cluster that a test controls directly. The history records its operations and faults, as in any other run. */
@@ -157,6 +165,14 @@ export class TestCluster implements AsyncDisposable {
    */
   cutPower(target: Targets): Promise<ActiveFault> {
     return this.#inject({ kind: 'power-cut', target: targetOf(target) });
+  }
+
+  /**
+   * Kills the target, and damages its files once the other nodes have served without it (docs/damage.md). `restart`
+   * starts it again, unless it refuses.
+   */
+  corrupt(target: Targets, { how = 'flip', ...where }: DamageOptions = {}): Promise<ActiveFault> {
+    return this.#inject({ kind: 'corrupt', target: targetOf(target), how, ...where });
   }
 
   /** Pauses the target with SIGSTOP, until `resume` is called. */

@@ -3,6 +3,7 @@
  * retains only the last message of each subject. That message's sequence number serves as the key's version.
  */
 import type { NodeId } from '../../formats/history/history.ts';
+import { parseJson } from '../../support/parse-json.ts';
 import type { FullAdapter, NodeHandle, StatusWithRole } from '../adapter.ts';
 import { NatsConnection, type NatsReply } from './connection.ts';
 
@@ -82,6 +83,14 @@ export const nats: FullAdapter = {
     return found === from || { found };
   },
 
+  /** Before NATS 2.11, the leader chooses its successor itself. */
+  async transfer(node, to) {
+    if (to === node.id) return;
+    const wanted = JSON.stringify({ placement: { preferred: to } });
+    const { error } = await request(node, `$JS.API.STREAM.LEADER.STEPDOWN.${stream}`, wanted);
+    if (error !== undefined) throw new Error(error.description);
+  },
+
   async status(node) {
     const connection = await connected(node);
     const info = await connection
@@ -136,8 +145,10 @@ async function last(
   // not know the stream yet.
   if (error?.err_code === noMessage) return { value: null, sequence: 0 };
   if (message === undefined) throw new Error(error?.description ?? 'the response contains no message');
-  const value = JSON.parse(Buffer.from(message.data, 'base64').toString()) as string | null;
-  return { value, sequence: message.seq };
+  const text = Buffer.from(message.data, 'base64').toString();
+  const value = parseJson(text);
+  // A damaged message is a wrong value, not an unknown outcome.
+  return { value: typeof value === 'string' || value === null ? value : text, sequence: message.seq };
 }
 
 /**

@@ -18,11 +18,19 @@ function encodeValue(value: string): string {
 }
 
 /** Returns undefined if the lab cannot have written this text. */
-export function decodeValue(stored: string): string | undefined {
+function decodeValue(stored: string): string | undefined {
   const value = stored
     .slice(2, -2)
     .replaceAll(/(?:Z[0-9a-f]{2})+/g, (run) => Buffer.from(run.replaceAll('Z', ''), 'hex').toString());
   return encodeValue(value) === stored ? value : undefined;
+}
+
+/** An encoded value, even if it has lost its end or one character has changed. */
+const valuePattern = /^(vq[^\W_]*(\0*|[\W_][^\W_]*qv|q.|.v)|(v.|.q)[^\W_]*qv)$/s;
+
+/** Whether the text is a value, possibly a damaged one, as opposed to an error message. */
+export function isValue(stored: string): boolean {
+  return valuePattern.test(stored);
 }
 
 /** @param prefixOf returns the start of all keys in the node's cluster */
@@ -38,7 +46,13 @@ export function withEncoding(raw: Operations, prefixOf: (node: NodeHandle) => st
   const compareAndSet = raw.compareAndSet?.bind(raw);
   return {
     ...raw,
-    read: async (node, key) => decoded(keyOf(node, key), await raw.read(node, keyOf(node, key))),
+    async read(node, key) {
+      const stored = await raw.read(node, keyOf(node, key));
+      const isDamaged = stored !== null && decodeValue(stored) === undefined && isValue(stored);
+      // A network fault can cut a response short, so a second read must confirm the damage.
+      if (isDamaged && (await raw.read(node, keyOf(node, key))) === stored) return stored;
+      return decoded(keyOf(node, key), stored);
+    },
     write: (node, key, value) => raw.write(node, keyOf(node, key), encodeValue(value)),
     ...(compareAndSet && {
       async compareAndSet(node, key, from, to) {

@@ -1,7 +1,7 @@
 /** The operations of a YAML adapter with HTTP requests. Only a recognised response has a definite outcome. */
 import type { NodeId } from '../../formats/history/history.ts';
 import type { AdapterStatus, NodeHandle } from '../adapter.ts';
-import { decodeValue, type Operations } from './encoding.ts';
+import { isValue, type Operations } from './encoding.ts';
 import { exchange, type Exchange } from './exchange.ts';
 import { isSuccess } from './responses.ts';
 import type { AcknowledgedRequest, RequestTemplate, Store } from './schema.ts';
@@ -29,7 +29,7 @@ export function httpOperations(store: Store, scopeOf: (node: NodeHandle) => Scop
       if (sent.matches(read.missing ?? plainMissing, [404])) return null;
       const text = sent.select(read.value ?? '.') ?? '';
       const value = read.base64 === true ? Buffer.from(text, 'base64').toString() : text;
-      if (isSuccess(sent.status) && decodeValue(value) !== undefined) return value;
+      if (isSuccess(sent.status) && isValue(value)) return value;
       throw sent.unrecognised('Describe it with read.value, read.missing or refused');
     },
     async write(node, key, value) {

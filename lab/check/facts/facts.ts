@@ -92,6 +92,8 @@ export interface Facts extends Run, Delays, RunSetup {
   readonly finalConfigurations: readonly Membership[];
   /** The nodes that are voters in every one of `finalConfigurations`. */
   readonly finalVoters: readonly NodeId[];
+  /** The nodes whose files the lab damaged at any time. */
+  readonly damaged: ReadonlySet<NodeId>;
 }
 
 export interface PhaseSpan extends Span {
@@ -136,6 +138,7 @@ export function factsOf(run: Run): Facts {
     ...delaysOf(history),
     finalConfigurations,
     finalVoters: certainVoters(finalConfigurations),
+    damaged: periods.at(-1)?.damaged ?? new Set(),
   };
 }
 

@@ -33,9 +33,9 @@ export function stableIntervals(periods: readonly Period[]): StableInterval[] {
 }
 
 /** The heal phase is not fault-free, because the lab is still removing the remaining faults. */
-function isFaultFree({ phase, isCutOff, faults, down }: Period): boolean {
+function isFaultFree({ phase, isCutOff, faults, down, damaged }: Period): boolean {
   const isWorking = phase === 'faults' || phase === 'recover' || phase === 'final-reads';
-  return isWorking && !isCutOff && faults.size === 0 && down.size === 0;
+  return isWorking && !isCutOff && faults.size === 0 && down.size === 0 && damaged.size === 0;
 }
 
 const electionsInGrace = 10;

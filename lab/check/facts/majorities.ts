@@ -1,6 +1,6 @@
 /**
  * Finds the intervals in which Raft guarantees availability. In such an interval, a group of running nodes:
- * - is a majority of every configuration that may be in effect,
+ * - is a majority of every configuration that may be in effect, even without its damaged nodes,
  * - is fully connected, free of faults, and reachable by clients, and
  * - is partitioned in both directions from all other running nodes.
  * Ambiguous intervals are excluded: while a fault is being injected or healed, and during one-way or bridge
@@ -52,7 +52,7 @@ export function servingMajority(period: Period): Majority | undefined {
 
   const { possible } = period;
   const majority = groups([...period.up], apart).find((group) =>
-    isQuorum(possible, (node) => group.includes(node)),
+    isQuorum(possible, (node) => group.includes(node) && !period.damaged.has(node)),
   );
   if (majority === undefined || majority.some((node) => impaired.has(node))) return undefined;
   const isConnected = majority.every((a) => majority.every((b) => a === b || between(a, b) === 'clean'));

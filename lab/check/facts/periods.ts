@@ -30,6 +30,8 @@ interface Conditions {
   readonly starting: ReadonlySet<NodeId>;
   /** The nodes that were paused with SIGSTOP, and had not been resumed or restarted yet. */
   readonly paused: ReadonlySet<NodeId>;
+  /** The nodes whose files the lab had damaged. They are exempt from all liveness checks. */
+  readonly damaged: ReadonlySet<NodeId>;
   /** The nodes that had sent no bytes to any peer since the start of the run. */
   readonly silent: ReadonlySet<NodeId>;
   /** Whether the lab had isolated a voter from its peers for the reads at the end of the run. */
@@ -63,6 +65,7 @@ export function periodsOf(plan: Plan, history: readonly HistoryEvent[]): Period[
     down: none,
     starting: none,
     paused: none,
+    damaged: none,
     silent: silentAfter(0),
     isCutOff: false,
     requests: none,
@@ -132,6 +135,8 @@ function after(conditions: Conditions, event: HistoryEvent, nodes: readonly Node
       };
     case 'start-failed':
       return { ...conditions, down: withItem(down, event.node) };
+    case 'damaged':
+      return { ...conditions, damaged: withItem(conditions.damaged, event.node) };
     case 'cut-off':
       return { ...conditions, isCutOff: event.value.cut.length > 0 };
     case 'change-membership':
@@ -156,6 +161,9 @@ function afterStage(conditions: Conditions, value: NemesisEvent['value']): Condi
   const faults = new Map(conditions.faults);
   if (stage === 'over' || stage === 'skipped') faults.delete(step);
   else faults.set(step, value);
+  // A skipped `corrupt` restarts its targets after this event.
+  if (stage === 'skipped' && fault.kind === 'corrupt')
+    return { ...conditions, faults, starting: conditions.starting.union(new Set(nodes)) };
   if (!pausesNodes(fault)) return { ...conditions, faults };
   const targets = new Set(nodes);
   const { paused } = conditions;

@@ -88,7 +88,9 @@ interface BytesSent {
  * after a restart are added up.
  */
 export function peerBytesSent({ history, periods }: Facts): BytesSent | undefined {
-  const faulty = periods.filter(({ faults, down, isCutOff }) => faults.size > 0 || down.size > 0 || isCutOff);
+  const faulty = periods.filter(
+    ({ faults, down, damaged, isCutOff }) => faults.size + down.size + damaged.size > 0 || isCutOff,
+  );
   const [bytes, withoutFaults] = [new Map<NodeId, number>(), new Map<NodeId, number>()];
   let previousNs = 0;
   const counters = new Map<NodeId, number>();

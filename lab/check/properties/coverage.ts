@@ -125,7 +125,8 @@ export function coverageCounts(facts: Facts): CoverageCount[] {
     const skip = isUnmet(count) ? skipOfRequirement(facts, name) : undefined;
     return skip === undefined ? count : { ...count, notJudged: skip.reason, remedy: skip.remedy };
   });
-  const needsFailovers = lacksTerms(facts) && failoverFault(facts.plan, 'leader') !== undefined;
+  const needsFailovers =
+    lacksTerms(facts) && facts.damaged.size === 0 && failoverFault(facts.plan, 'leader') !== undefined;
   return needsFailovers ? [...planned, failovers(facts)] : planned;
 }
 

@@ -4,7 +4,13 @@
  * history and the plan.
  */
 import * as z from 'zod';
-import { faultKinds, faultSchema, messageEffectSchema, protocolEventSchema } from '../plan/plan.ts';
+import {
+  damageKind,
+  faultKinds,
+  faultSchema,
+  messageEffectSchema,
+  protocolEventSchema,
+} from '../plan/plan.ts';
 
 const index = z.int().min(0);
 /** Nanoseconds since the start of the run, on one monotonic clock. */
@@ -144,6 +150,7 @@ export const operatorEventSchema = z.discriminatedUnion('f', [
       answer: membershipResponseSchema.optional(),
     }),
   }),
+  z.strictObject({ ...operator, f: z.literal('maintain'), value: z.strictObject(aboutRequest) }),
   z.strictObject({ ...operator, f: z.literal('take-snapshot'), value: z.strictObject(aboutRequest) }),
   z.strictObject({
     ...operator,
@@ -188,6 +195,14 @@ export type PartialStatus = z.infer<typeof partialStatusSchema>;
  */
 export const phaseNames = ['start', 'faults', 'heal', 'recover', 'final-reads', 'stop'] as const;
 export type Phase = (typeof phaseNames)[number];
+
+/** What the lab did to a node's files. A wipe has neither `file` nor `offset`. */
+const damage = z.strictObject({ how: damageKind, file: z.string().optional(), offset: index.optional() });
+export type Damage = z.infer<typeof damage>;
+
+/** A hash of a replica's state after it has applied exactly the entries up to `appliedIndex`. */
+export const digestSchema = z.object({ appliedIndex: index, appliedHash: z.string() });
+export type Digest = z.infer<typeof digestSchema>;
 
 const observer = { index, time, process: z.literal('observer'), type: z.literal('info') };
 const aboutRun = <F extends string, Value extends z.ZodRawShape>(f: F, value: Value) =>
@@ -240,10 +255,16 @@ export const observerEventSchema = z.discriminatedUnion('f', [
    */
   aboutNode('life', { life: z.int(), state: z.enum(['up', 'down']) }),
   /**
-   * The lab wiped a node's disk before adding the node to the cluster. The node is no longer bound by its
-   * earlier votes and acknowledgements.
+   * The lab wiped a node's disk before adding the node to the cluster, or damaged its files. The node is no
+   * longer bound by its earlier votes and acknowledgements.
    */
   aboutNode('emptied', {}),
+  /** The lab damaged a node's files. From now on, the node need not start, keep running or catch up. */
+  aboutNode('damaged', damage.shape),
+  /** A damaged node exited or did not start, which is allowed. The lab does not start it again. */
+  aboutNode('stays-down', { output: z.string() }),
+  /** The result of the adapter's `digest`, after the clients have stopped. */
+  aboutNode('digest', { ...digestSchema.partial().shape, error: z.string().optional() }),
   /**
    * A node exited unexpectedly, or the lab killed it for exceeding the resource limit that `limit` describes.
    */

@@ -55,6 +55,10 @@ export function describeFault(fault: Fault, nodes: readonly string[]): string {
       return `disk of ${targets} stalls`;
     case 'failing-disk':
       return `disk of ${targets} is ${fault.how}`;
+    case 'corrupt':
+      return `file damage at ${targets} (${fault.how})`;
+    case 'maintenance-kill':
+      return `kill ${targets} during maintenance`;
     case 'membership':
       return describeChange(fault, nodes);
     case 'transfer':

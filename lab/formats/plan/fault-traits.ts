@@ -51,6 +51,8 @@ const table = {
   'failing-disk':  { affects: 'disks',        targets: 'blocked',     ending: 'restart', nodesMin: 1, feature: null,         isGenerated: true,  simulation: 'none' },
   quiet:           { affects: 'peer-links',   targets: 'running',     ending: 'heal',    nodesMin: 1, feature: null,         isGenerated: false, simulation: 'exact' },
   message:         { affects: 'peer-links',   targets: 'running',     ending: 'heal',    nodesMin: 2, feature: 'rpc',        isGenerated: false, simulation: 'approximate' },
+  corrupt:         { affects: 'processes',    targets: 'killed',      ending: 'restart', nodesMin: 3, feature: null,         isGenerated: false, simulation: 'none' },
+  'maintenance-kill': { affects: 'processes', targets: 'killed',      ending: 'restart', nodesMin: 1, feature: null,         isGenerated: false, simulation: 'none' },
 } as const satisfies Record<FaultKind, FaultTraits>;
 
 export const faultTraits: Readonly<Record<FaultKind, FaultTraits>> = table;
@@ -67,6 +69,17 @@ export function kindsWhere(matches: (traits: FaultTraits) => boolean): FaultKind
 
 /** The kinds in generated plans with fixed times. Only a triggered step can choose a meaningful message. */
 export const generatedKinds = kindsWhere(({ isGenerated }) => isGenerated);
+
+/** The kinds that `generate/storage-steps.ts` adds to a generated plan. */
+export const storageKinds: readonly FaultKind[] = ['corrupt', 'maintenance-kill'];
+
+/** The kinds that `--nemesis` can name. */
+export const selectableKinds = [...generatedKinds, ...storageKinds];
+
+/** Returns whether a step waits for all earlier steps, and pauses the schedule until it is over. */
+export function runsAlone({ kind }: Fault): boolean {
+  return kind === 'quiet' || kind === 'corrupt';
+}
 
 export function affectsDisks(
   fault: Fault,

@@ -68,6 +68,8 @@ export const messageEffectSchema = z.strictObject({
   how: z.enum(['lose', 'hold', 'repeat']),
 });
 
+export const damageKind = z.enum(['flip', 'truncate', 'wipe']);
+
 export const faultSchema = z.discriminatedUnion(
   'kind',
   [
@@ -156,6 +158,19 @@ export const faultSchema = z.discriminatedUnion(
     }),
     /** A fault on one message that the target sends to one of `others`. */
     messageEffectSchema.extend({ target: targetSchema, others }),
+    /**
+     * Kills the target, damages its files once that cannot fail a correct Raft (`lab/run/damage-guard.ts`), and
+     * restarts it when the step ends. Only a minority of the voters is damaged in one run.
+     */
+    fault('corrupt', {
+      how: damageKind,
+      /** Restricts the choice to the files whose path in the data directory contains this text. */
+      file: z.string().min(1).optional(),
+      /** The position, as a fraction of the file's data. Default: random. */
+      at: z.number().min(0).max(1).optional(),
+    }),
+    /** Like `kill`, but during a call of the adapter's `maintain`. */
+    fault('maintenance-kill', {}),
   ],
   {
     error: ({ input }) => adviceForUnknownFault((input as { kind?: unknown } | null | undefined)?.kind),
@@ -170,6 +185,7 @@ export function adviceForUnknownFault(kind: unknown): string | undefined {
 }
 export type Fault = z.infer<typeof faultSchema>;
 export type FaultKind = Fault['kind'];
+export type CorruptFault = Extract<Fault, { kind: 'corrupt' }>;
 export const faultKinds: readonly FaultKind[] = faultSchema.options.map(({ shape }) => shape.kind.value);
 
 export type Target = z.infer<typeof targetSchema>;

@@ -1,5 +1,5 @@
 /** Checks that a fault is meaningful for a given cluster size, which the plan schema cannot express. */
-import { faultTraits, type Fault } from './plan.ts';
+import { faultTraits, namedNodes, type CorruptFault, type Fault, type FaultKind } from './plan.ts';
 
 /** Returns why the fault is invalid in a cluster of `size` nodes, or undefined if it is valid. */
 export function whyUnfit(fault: Fault, size: number): string | undefined {
@@ -7,7 +7,24 @@ export function whyUnfit(fault: Fault, size: number): string | undefined {
   if (size < nodesMin) return `${fault.kind} needs at least ${nodesMin} nodes, but the cluster has ${size}`;
   if (fault.kind === 'partition') return whyNoPartition(fault, size);
   if (fault.kind === 'membership') return whyNoChange(fault, size);
+  if (fault.kind === 'corrupt') return whyNoDamage(fault, size);
   return fault.kind === 'message' ? whyNoMessage(fault) : undefined;
+}
+
+/** Returns why one run cannot have all these kinds, or undefined if it can. */
+export function whyIncompatible(kinds: readonly FaultKind[]): string | undefined {
+  return kinds.includes('corrupt') && kinds.includes('membership')
+    ? 'corrupt and membership cannot be in one run, because a damaged node may return to an old configuration, which fails a correct Raft; remove one of them'
+    : undefined;
+}
+
+function whyNoDamage({ target, how, file, at }: CorruptFault, size: number): string | undefined {
+  const count = Number(/^(?:followers|voters):(\d+)$/.exec(target)?.[1] ?? namedNodes(target).length);
+  if (['all', 'majority', 'spare'].includes(target) || 2 * count >= size)
+    return `corrupt may only target a minority of the voters, such as followers:1, not ${target}`;
+  return how === 'wipe' && (file ?? at) !== undefined
+    ? 'wipe removes all files; remove the fields file and at'
+    : undefined;
 }
 
 function whyNoPartition(

@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import { usage } from '../../support/lab-error.ts';
-import { whyUnfit } from './fits-cluster.ts';
+import { whyIncompatible, whyUnfit } from './fits-cluster.ts';
 import { FileError, LocatedDocument, type Path, type Problem } from './located-document.ts';
 import { faultTraits, isTriggered, namedNodes, planSchema, stepNamed, targetsOf, type Plan } from './plan.ts';
 
@@ -103,6 +103,9 @@ export function contradictions(plan: Plan): { path: Path; message: string }[] {
     report(['recoverWithinMs'], `must be at least 10 × the longest election timeout (${10 * electionMax})`);
   if (plan.workload.file !== undefined && plan.workload.name !== 'custom')
     report(['workload', 'file'], 'only applies to a workload whose name is custom');
+  const kinds = plan.schedule.map(({ fault }) => fault.kind);
+  const conflict = whyIncompatible(plan.othersChangeVoters === true ? [...kinds, 'membership'] : kinds);
+  if (conflict !== undefined) report(['schedule', kinds.indexOf('corrupt'), 'fault'], conflict);
   const ids = new Set<string>();
   let previousMs = 0;
   plan.schedule.forEach((step, i) => {

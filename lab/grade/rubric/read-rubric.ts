@@ -13,6 +13,7 @@ import {
   type Rubric,
   type RubricFile,
 } from './rubric.ts';
+import { usage } from '../../support/lab-error.ts';
 
 /** The rubric that comes with the lab. */
 export const defaultRubric = join(import.meta.dirname, 'default/rubric.yaml');
@@ -71,6 +72,10 @@ async function readItem(
     plan === undefined
       ? undefined
       : { kind: 'plan', ...about, plan: await readSelectedPlan(resolve(directory, plan)), seeds };
+  if (planItem?.plan.schedule.some(({ fault }) => fault.kind === 'corrupt') === true)
+    throw usage(
+      `The plan ${plan} of the item ${name} has the fault corrupt, which cannot count in a grade: Raft assumes stable storage. Remove that fault.`,
+    );
   if (planItem !== undefined && rules === undefined) return planItem;
   return {
     kind: 'rules',

@@ -3,6 +3,7 @@ import type Docker from 'dockerode';
 import type { MountSettings } from 'dockerode';
 import { LabError, messageOf, usage } from '../../support/lab-error.ts';
 import { NodeStartError } from '../../cluster/cluster.ts';
+import type { StoredFile } from '../../disks/file-damage.ts';
 import { LoopDisk } from '../../disks/loop-disk.ts';
 import { RecordedDisk } from '../../disks/recorded-disk.ts';
 import type { Incarnation, NodeHost } from '../supervisor/node-host.ts';
@@ -12,7 +13,7 @@ import { engineStatus, tolerate } from './engine.ts';
 import { InitOutput } from './init-output.ts';
 import type { LabContainer } from './lab-container.ts';
 import { commandOf, containerOfInit, containerOfNode, type NodeContainerOptions } from './node-container.ts';
-import { imageVolumesOf, makeDataDirectory, type Volume } from './node-volume.ts';
+import { imageVolumesOf, makeDataDirectory, volumeFiles, type Volume } from './node-volume.ts';
 import type { VolumeSizes } from './volume-sizes.ts';
 
 export interface ContainerHostOptions extends NodeContainerOptions {
@@ -95,6 +96,10 @@ export class ContainerHost implements NodeHost {
     this.#hasInitialData = false;
     if (disk !== undefined) await disk.renew();
     else await tolerate(engine.getVolume(volume).remove(), 404);
+  }
+
+  async files(): Promise<readonly StoredFile[]> {
+    return this.#container === undefined ? [] : volumeFiles(this.#container);
   }
 
   async diskBytes(): Promise<number | undefined> {

@@ -1,7 +1,10 @@
 /** A node's disk: a volume with a data directory that any user in the container can write to. */
+import { buffer } from 'node:stream/consumers';
 import type Docker from 'dockerode';
 import type { MountSettings } from 'dockerode';
 import type { DataEntry } from '../../adapters/data-files.ts';
+import type { StoredFile } from '../../disks/file-damage.ts';
+import { filesInTar, tarArchive, tarMember } from './tar.ts';
 
 const mountPoint = '/data';
 
@@ -37,8 +40,20 @@ export async function makeDataDirectory(
     tarMember('node'),
     ...entries.map(({ path, content }) => tarMember(`node/${path}`, content)),
   ];
-  // Two empty blocks end every tar archive.
-  await container.putArchive(Buffer.concat([...members, Buffer.alloc(2 * blockBytes)]), { path: mountPoint });
+  await container.putArchive(tarArchive(members), { path: mountPoint });
+}
+
+/** Reads the files in `dataDirectory` through the engine, which needs neither root nor a program in the image. */
+export async function volumeFiles(container: Docker.Container): Promise<StoredFile[]> {
+  const archive = await buffer(await container.getArchive({ path: dataDirectory }));
+  return filesInTar(archive).map(({ name, modifiedMs, content, withContent }) => ({
+    path: name.slice(name.indexOf('/') + 1),
+    modifiedMs,
+    content,
+    async replace(changed) {
+      await container.putArchive(tarArchive([withContent(changed)]), { path: mountPoint });
+    },
+  }));
 }
 
 /**
@@ -59,26 +74,4 @@ export async function imageVolumesOf(container: Docker.Container): Promise<Volum
   return mounts.flatMap(({ Type, Name: name, Source: directory, Destination }) =>
     Type === 'volume' && name !== undefined && Destination !== mountPoint ? [{ name, directory }] : [],
   );
-}
-
-const blockBytes = 512;
-
-/** Returns the tar blocks for a file or, without `content`, a directory. Every user may write to it. */
-function tarMember(name: string, content?: Buffer): Buffer {
-  const size = content?.length ?? 0;
-  const blocks = Buffer.alloc((1 + Math.ceil(size / blockBytes)) * blockBytes);
-  const put = (offset: number, text: string): number => blocks.write(text, offset);
-  content?.copy(blocks, blockBytes);
-  put(0, name);
-  put(100, content === undefined ? '0000777\0' : '0000666\0');
-  put(108, '0000000\0');
-  put(116, '0000000\0');
-  put(124, `${size.toString(8).padStart(11, '0')}\0`);
-  put(136, '00000000000\0');
-  put(148, ' '.repeat(8));
-  put(156, content === undefined ? '5' : '0');
-  put(257, 'ustar\x0000');
-  const sum = blocks.subarray(0, blockBytes).reduce((total, byte) => total + byte, 0);
-  put(148, `${sum.toString(8).padStart(6, '0')}\0 `);
-  return blocks;
 }

@@ -19,6 +19,7 @@ import { ProcessTree, type NodeProcesses } from '../../os/process-tree.ts';
 import { portOf, requireControl } from './require-control.ts';
 import { spawnCommand, type Command, type SpawnedCommand } from './spawn-command.ts';
 import { whyNotEnterable, whyNotRunnable } from './why-not-runnable.ts';
+import { storedFiles } from './stored-files.ts';
 
 /** How long to wait for stack traces after SIGQUIT. Go exits after printing them; Java keeps running. */
 const stacksTimeoutMs = 2_000;
@@ -66,6 +67,7 @@ export function processHost(options: ProcessHostOptions): NodeHost {
       for (const name of await readdir(dataDirectory))
         await rm(join(dataDirectory, name), { recursive: true, force: true });
     },
+    files: () => storedFiles(dataDirectory),
     diskBytes: async () => (await diskUseOf(dataDirectory)).bytes,
   };
 }

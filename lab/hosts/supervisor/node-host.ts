@@ -4,6 +4,7 @@
  */
 import type { LabError } from '../../support/lab-error.ts';
 import type { NodeExit } from '../../cluster/cluster.ts';
+import type { StoredFile } from '../../disks/file-damage.ts';
 
 /** How long a node may take to exit after SIGTERM before it gets SIGKILL, as `docs/contract.md` specifies. */
 export const stopLimitMs = 5_000;
@@ -44,6 +45,8 @@ export interface NodeHost {
   fallBack?(): Promise<string | undefined>;
   /** Empties the disk of a node that is down. */
   wipe(): Promise<void>;
+  /** Reads the files of a node that is down. Absent if the lab has not created its data directory. */
+  files?(): Promise<readonly StoredFile[]>;
   /** Returns the node's current disk usage, or undefined if it is unknown. */
   diskBytes(): Promise<number | undefined>;
 }

@@ -1,7 +1,7 @@
 import type { LabError } from '../../support/lab-error.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { DiskFailure } from '../../formats/plan/plan.ts';
-import { NodeStartError, type NodeExit } from '../../cluster/cluster.ts';
+import { NodeStartError, type DamageData, type NodeExit } from '../../cluster/cluster.ts';
 import type { Endpoint } from '../../adapters/endpoint.ts';
 import type { Disk } from '../../disks/disk.ts';
 import type { Incarnation, NodeEnd, NodeHost } from './node-host.ts';
@@ -57,6 +57,7 @@ export class NodeSupervisor {
   #isDiskFailing = false;
   #wasEverReady = false;
   #isEmpty = true;
+  #isDamaged = false;
   /** Whether the lab has asked for the node's end since its latest start began. */
   #isEndWanted = false;
 
@@ -145,6 +146,24 @@ export class NodeSupervisor {
     this.#isEmpty = true;
   }
 
+  /**
+   * After a wipe, the node restarts with its usual arguments. Those of a first start could create a second cluster.
+   * @param spared the paths of the files that the lab itself has written
+   */
+  async damage(damage: DamageData, spared: readonly string[]): ReturnType<DamageData> {
+    const { id, host, disk } = this.#options;
+    if (this.#running !== undefined)
+      throw new Error(`${id} is running; kill it before its files are damaged`);
+    if (host.files === undefined) return 'the lab does not know where it keeps its data';
+    await disk?.flush();
+    const files = (await host.files()).filter(({ path }) => !spared.includes(path));
+    const result = await damage({ files, wipe: () => host.wipe() });
+    // A later power cut must not undo the damage.
+    await disk?.flush();
+    this.#isDamaged ||= typeof result !== 'string';
+    return result;
+  }
+
   diskBytes(): Promise<number | undefined> {
     return this.#options.host.diskBytes();
   }
@@ -179,7 +198,8 @@ export class NodeSupervisor {
       launch: (note) => this.#launchOrFallBack(note),
       kill: () => this.#kill(),
     };
-    await (control?.(start) ?? start.launch());
+    // A damaged node may refuse to start, which says nothing about the recorder.
+    await (control === undefined || this.#isDamaged ? start.launch() : control(start));
     this.#wasEverReady = true;
     this.#isEmpty = false;
   }

@@ -14,6 +14,7 @@ import type {
   ClusterOptions,
   AccessPath,
   CreateCluster,
+  DamageData,
   NodeExit,
 } from '../../cluster/cluster.ts';
 import { watchDisks } from '../../disks/disk-limit.ts';
@@ -81,7 +82,7 @@ export interface HostedNode {
 
 type AddressedEndpoint = Endpoint & { readonly origin: string };
 
-interface Member extends Pick<StartingNode, 'settings' | 'handle'> {
+interface Member extends Pick<StartingNode, 'settings' | 'handle'>, Pick<HostedNode, 'initialData'> {
   readonly supervisor: NodeSupervisor;
   readonly log: NodeLog;
   readonly endpoints: Readonly<Record<AccessPath, AddressedEndpoint>>;
@@ -98,6 +99,7 @@ export class SupervisedCluster implements Cluster {
   readonly token: string;
   readonly hasAdapter: boolean;
   readonly inMemory: boolean;
+  readonly hasDigests: boolean;
   readonly hasTransparentLinks: boolean;
   readonly promotesLearners: boolean;
   readonly peerBytesSent: Cluster['peerBytesSent'];
@@ -149,6 +151,7 @@ export class SupervisedCluster implements Cluster {
     this.kind = kind;
     this.hasAdapter = adapter !== undefined;
     this.inMemory = adapter?.inMemory === true;
+    this.hasDigests = adapter?.digest !== undefined;
     this.hasTransparentLinks = links instanceof TransparentLinks;
     this.#hasFakePeers = alone !== undefined;
     this.nodes = options.nodes;
@@ -202,6 +205,12 @@ export class SupervisedCluster implements Cluster {
     const ordered = supervisor.isEmpty ? this.#orderedStart : undefined;
     if (ordered === undefined || !this.#voters.includes(node)) return start();
     await ordered.start({ id: node, start, settings, handle, endpoint: endpoints.observer });
+  }
+
+  async damage(node: NodeId, damage: DamageData): ReturnType<DamageData> {
+    const { supervisor, initialData } = this.#member(node);
+    const spared = (await initialData()).map(({ path }) => path);
+    return supervisor.damage(damage, spared);
   }
 
   endpoint(node: NodeId, via: AccessPath): AddressedEndpoint {
@@ -304,7 +313,7 @@ export class SupervisedCluster implements Cluster {
       onFailure: this.#failure.resolve,
     });
     const handle: Member['handle'] = (timeoutMs) => createHandle(portsAt('observer'), timeoutMs);
-    return { supervisor, log, endpoints, settings, handle };
+    return { supervisor, log, endpoints, settings, handle, initialData };
   }
 
   /** @param alone the only real node, if its peers are fake. Operations on the fake peers then do nothing. */

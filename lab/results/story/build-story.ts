@@ -7,6 +7,7 @@ import type { HistoryEvent, NodeId } from '../../formats/history/history.ts';
 import { valueToWrite, type Operation } from '../../formats/history/operations.ts';
 import { printedAt } from '../../formats/history/free-form-lines.ts';
 import type { Traces } from '../../formats/history/trace.ts';
+import { damageBefore, intolerance } from '../../check/damage.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import type { Evidence, PropertyResult } from '../../check/property.ts';
 import { stallsIn } from '../../check/stalled-nodes.ts';
@@ -56,8 +57,16 @@ export function buildStory({ facts, verdict, properties, cause }: Judgement): St
   const core = facts.operations.filter(({ invoke }) => evidence.events.includes(invoke.index));
   const violation = locateViolation(cause, core, facts, properties);
   const key = core[0]?.key;
+  const damage = damageBefore(evidence, facts)
+    .slice(-linesMax)
+    .map(({ node, time }): StoryEvent => ({
+      atNs: time,
+      describe: () => wording.nodeChange('damaged', [node]),
+    }));
+  const symptom =
+    damage.length > 0 ? { en: intolerance, zh: '集群不能容忍文件损坏' } : wording.headline(failed.name, key);
   const events = withContext(
-    requiredEvents(failed, evidence, core, violation, facts),
+    [...damage, ...requiredEvents(failed, evidence, core, violation, facts)],
     violation,
     facts,
     traces,
@@ -68,9 +77,7 @@ export function buildStory({ facts, verdict, properties, cause }: Judgement): St
   const isFound = failed.name === cause?.rule || failed.evidence.some(({ rule }) => rule === cause?.rule);
   return {
     headline:
-      violation && isFound
-        ? describeViolationOf(violation.rule, violation.node, violation.role)
-        : wording.headline(failed.name, key),
+      violation && isFound ? describeViolationOf(violation.rule, violation.node, violation.role) : symptom,
     rule: cause?.rule,
     steps: events.map((event): StoryStep => {
       const { atNs, describe, mark } = event;

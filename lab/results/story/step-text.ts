@@ -118,6 +118,7 @@ export type NodeStateChange =
   | 'start-failed'
   | 'paused'
   | 'resumed'
+  | 'damaged'
   | 'disk-stalled'
   | 'disk-failed';
 const changes: Readonly<
@@ -140,6 +141,12 @@ const changes: Readonly<
     'The lab kills {} after the disk failure. Writes that were not flushed to disk are lost.',
     '{} 被终止',
     '磁盘故障之后，Raft Lab 终止 {}。尚未刷盘的写入丢失。',
+  ],
+  damaged: [
+    '{}: files damaged',
+    'The lab damages the files of {} while it is down.',
+    '{} 的文件损坏',
+    'Raft Lab 在 {} 停机期间损坏它的文件。',
   ],
   'disk-stalled': [
     '{}: disk stalls',

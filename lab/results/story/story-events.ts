@@ -82,7 +82,11 @@ const togetherNs = 3e8;
 /** Returns the partitions, crashes and pauses, and the healing of each, in chronological order. */
 export function disruptionsIn({ periods, history }: Facts): readonly Disruption[] {
   const ended = new Set(
-    history.flatMap((event) => (event.f === 'exit' || event.f === 'start-failed' ? [event.index] : [])),
+    history.flatMap((event) => {
+      // The exit of a damaged node takes effect with the `life` event that follows.
+      if (event.f === 'stays-down') return [event.index + 1];
+      return event.f === 'exit' || event.f === 'start-failed' ? [event.index] : [];
+    }),
   );
   const found: Disruption[] = [];
   const nodesChange = (change: wording.NodeStateChange, nodes: ReadonlySet<NodeId>, atNs: number): void => {

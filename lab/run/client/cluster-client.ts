@@ -6,7 +6,9 @@ import {
   type EndpointRequest,
 } from '../../adapters/endpoint.ts';
 import {
+  digestSchema,
   membershipResponseSchema,
+  type Digest,
   type Membership,
   type MembershipResponse,
 } from '../../formats/history/history.ts';
@@ -34,9 +36,13 @@ export interface ClusterClient {
   change(endpoint: Endpoint, to: Membership, etag: string): Promise<ClusterOutcome>;
   takeSnapshot(endpoint: Endpoint): Promise<ClusterOutcome>;
   transfer(endpoint: Endpoint, to: string): Promise<ClusterOutcome>;
+  /** Only the endpoint of an adapter has `maintain` and `digest`. */
+  maintain(endpoint: Endpoint): Promise<ClusterOutcome>;
+  digest(endpoint: Endpoint): Promise<Digest | { readonly error: string }>;
 }
 
 const getTimeoutMs = 1_000;
+const bodyShownMax = 200;
 
 /**
  * @param changeTimeoutMs how long a PUT or POST request waits for a response before its outcome counts as
@@ -68,6 +74,15 @@ export function clusterClient(token: string, changeTimeoutMs: number): ClusterCl
     },
     async takeSnapshot(endpoint) {
       return outcomeOf(await sent(endpoint, json('POST', '/snapshot', {})));
+    },
+    async maintain(endpoint) {
+      return outcomeOf(await sent(endpoint, json('POST', '/maintenance', {})));
+    },
+    async digest(endpoint) {
+      const response = await sent(endpoint, json('POST', '/digest', {}));
+      if ('type' in response) return { error: response.error };
+      const error = `expected { appliedIndex, appliedHash }, found ${response.body.slice(0, bodyShownMax)}`;
+      return digestSchema.safeParse(parseJson(response.body)).data ?? { error };
     },
     async transfer(endpoint, to) {
       return outcomeOf(await sent(endpoint, json('POST', '/leader', { to })));

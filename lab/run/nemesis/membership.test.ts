@@ -116,6 +116,7 @@ function granting(leaders: readonly string[] = ['n1'], refusals = 0) {
       resume: unused,
       start: (node) => Promise.resolve(void started.push(node)),
     },
+    damage: unused,
     operator: {
       change(_step, choose) {
         for (let attempt = 0; attempt <= refusals; attempt += 1) {
@@ -126,6 +127,7 @@ function granting(leaders: readonly string[] = ['n1'], refusals = 0) {
         return Promise.resolve({ kind: 'done' });
       },
       takeSnapshot: unused,
+      maintain: unused,
       transferLeadership: unused,
     },
     clients: { sendBurst: unusedSync, write: unusedSync, avoid: unusedSync, stopAvoiding: unusedSync },

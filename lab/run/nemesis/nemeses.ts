@@ -10,6 +10,7 @@ import { snapshot, transfer } from './operations.ts';
 import { partition } from './partition.ts';
 import { burst, pause, rest } from './node-fault.ts';
 import { slowLinks } from './slow-links.ts';
+import { corrupt, maintenanceKill } from './storage.ts';
 
 /** The nemesis for each fault kind. */
 const nemeses: { readonly [Kind in Exclude<FaultKind, 'quiet'>]: Nemesis<Extract<Fault, { kind: Kind }>> } = {
@@ -32,6 +33,8 @@ const nemeses: { readonly [Kind in Exclude<FaultKind, 'quiet'>]: Nemesis<Extract
   burst,
   rest,
   message,
+  corrupt,
+  'maintenance-kill': maintenanceKill,
 };
 
 export function nemesisFor(fault: Fault): Nemesis {

@@ -5,7 +5,7 @@
 import type { Random } from '@raft-lab/workloads';
 import type { Membership, Status, NodeId } from '../../formats/history/history.ts';
 import type { LinkRule, Links } from '../../network/links.ts';
-import type { DiskFailure, Fault, ProtocolEvent } from '../../formats/plan/plan.ts';
+import type { CorruptFault, DiskFailure, Fault, ProtocolEvent } from '../../formats/plan/plan.ts';
 import type { Edit } from './edit.ts';
 
 /** The state of the cluster, from which a nemesis chooses its target nodes. */
@@ -74,6 +74,8 @@ export interface ClusterOperator {
     owed?: Edit,
   ): Promise<RequestOutcome>;
   takeSnapshot(step: string, node: NodeId): Promise<void>;
+  /** Calls the adapter's `maintain` once. */
+  maintain(step: string, node: NodeId): Promise<{ readonly tookMs: number } | { readonly error: string }>;
   transferLeadership(step: string, to: NodeId): Promise<RequestOutcome>;
 }
 
@@ -97,6 +99,8 @@ export interface Context {
   readonly operator: ClusterOperator;
   readonly clients: ClientControl;
   readonly view: () => View;
+  /** Kills the targets, and damages their files once that is safe. Returns the reason if it did not. */
+  readonly damage: (resolved: ResolvedFault<CorruptFault>) => Promise<string | undefined>;
   /** The approximate number of entries after which nodes compact their logs. */
   readonly snapshotEntries: number;
   /** Whether the step must act at once, because the next steps wait for its effect. */

@@ -4,7 +4,7 @@
  */
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 import { raftRules, type Rules } from '@raft-lab/node/core/rules.ts';
-import type { Cluster, ClusterOptions, AccessPath, NodeExit } from '../../cluster/cluster.ts';
+import type { Cluster, ClusterOptions, AccessPath, DamageData, NodeExit } from '../../cluster/cluster.ts';
 import type { Endpoint } from '../../adapters/endpoint.ts';
 import type { PeerEvents, PeerSimulator } from '../../adapters/peers/peer-simulator.ts';
 import { LabError } from '../../support/lab-error.ts';
@@ -99,6 +99,7 @@ export class SimCluster implements Cluster {
   readonly #exitListeners: ((exit: NodeExit) => void)[] = [];
   readonly #listeners: WorldListener[] = [];
   readonly #churn: Churn | null;
+  readonly #damaged = new Set<NodeId>();
   #violation: SimViolation | undefined;
 
   constructor(options: SimOptions) {
@@ -198,6 +199,12 @@ export class SimCluster implements Cluster {
       return misuse(`Cannot wipe the disk of ${node} while it is running. Kill it first.`);
     found.disk.wipe();
     return Promise.resolve();
+  }
+
+  async damage(node: NodeId, damage: DamageData): ReturnType<DamageData> {
+    const result = await damage(this.#node(node).disk.stored);
+    if (typeof result !== 'string') this.#damaged.add(node);
+    return result;
   }
 
   endpoint(node: NodeId, via: AccessPath): Endpoint {
@@ -302,7 +309,8 @@ export class SimCluster implements Cluster {
     const { voters, heartbeatMs, electionMs, snapshotEntries } = this.#options;
     const tickMs = heartbeatMs / ticksPerHeartbeat;
     const report: ReportViolation = (violation) => {
-      if (violation === undefined) return;
+      // These invariants assume stable storage.
+      if (violation === undefined || this.#damaged.size > 0) return;
       const { rule, node, message } = violation;
       this.#emit({ kind: 'violation', node, rule, message: `${message}.` });
       if (this.#options.keepGoing !== true) throw new ViolationError(violation);
@@ -362,7 +370,8 @@ export class SimCluster implements Cluster {
     const message = error instanceof Error ? error.message : String(error);
     const violated = error instanceof ViolationError ? error.violation.rule : undefined;
     const rule = raftRuleNames.find((name) => name === violated) ?? 'core';
-    this.#violation ??= { invariant: rule, node, message, atNs: this.clock.nowNs() };
+    if (!this.#damaged.has(node))
+      this.#violation ??= { invariant: rule, node, message, atNs: this.clock.nowNs() };
     // Do not report an exit of the spare machine to the test runner, which knows only the nodes of the plan.
     // The violation recorded above still fails the run.
     if (!this.nodes.includes(node)) return;

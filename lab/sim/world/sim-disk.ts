@@ -12,6 +12,7 @@ import { DurableLog } from './durable-log.ts';
 import { SimDirectory, SimFile } from './sim-files.ts';
 import type { SimContext } from './sim-context.ts';
 import { nsPerMs } from './virtual-time.ts';
+import type { StoredData } from '../../disks/file-damage.ts';
 
 /** Writes in this directory take up to `snapshotMsMax` longer. */
 const snapshotDirectory = '/snapshots/';
@@ -113,6 +114,21 @@ export class SimDisk {
       if (left === 'nothing' || left === 'part') this.#world.counts.unsyncedWritesLost += 1;
       if (left === 'part' && name.endsWith('.log')) this.#world.counts.restartsWithTornTail += 1;
     });
+  }
+
+  get stored(): StoredData {
+    const files = this.#root.files().map(([path, file]) => ({
+      path,
+      modifiedMs: 0,
+      content: file.read(),
+      replace(content: Uint8Array) {
+        file.truncate(0);
+        file.write(content, 0);
+        file.flush();
+        return Promise.resolve();
+      },
+    }));
+    return { files, wipe: () => Promise.resolve().then(() => this.wipe()) };
   }
 
   wipe(): void {

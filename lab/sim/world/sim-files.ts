@@ -151,6 +151,13 @@ export class SimDirectory {
       .reduce((sum, entry) => sum + (entry instanceof SimFile ? entry.length : entry.bytes), 0);
   }
 
+  /** Returns the files in this directory and its subdirectories, with their paths. */
+  files(prefix = ''): (readonly [path: string, file: SimFile])[] {
+    return [...this.#visible].flatMap(([name, entry]) =>
+      entry instanceof SimFile ? [[`${prefix}${name}`, entry] as const] : entry.files(`${prefix}${name}/`),
+    );
+  }
+
   /** @param path relative to this directory */
   directory(path: string): SimDirectory {
     return path.split('/').reduce<SimDirectory>((directory, name) => {

@@ -2,6 +2,11 @@
 import type { Status } from '../../../formats/history/history.ts';
 import type { Poll } from '../../facts/polls.ts';
 
+/** A status or a digest of a node. */
+export interface Report extends Pick<Poll, 'index' | 'node' | 'answeredNs'> {
+  readonly status: Pick<Status, 'appliedIndex' | 'appliedHash'>;
+}
+
 /** What a status reports about one log index, such as the hash or the configuration there. */
 export interface StatusClaim {
   readonly index: number;
@@ -14,12 +19,12 @@ export interface StatusClaim {
  * @param statementIn returns what a status reports about a committed entry, or undefined if it reports
  * nothing
  */
-export function contradictions(
-  polls: readonly Poll[],
-  statementIn: (status: Status) => StatusClaim | undefined,
-): (readonly [Poll, Poll])[] {
-  const firstStatements = new Map<number, { readonly poll: Poll; readonly content: string }>();
-  const found = new Map<string, readonly [Poll, Poll]>();
+export function contradictions<P extends Report>(
+  polls: readonly P[],
+  statementIn: (status: P['status']) => StatusClaim | undefined,
+): (readonly [P, P])[] {
+  const firstStatements = new Map<number, { readonly poll: P; readonly content: string }>();
+  const found = new Map<string, readonly [P, P]>();
   for (const poll of polls) {
     const statement = statementIn(poll.status);
     if (statement === undefined) continue;
@@ -38,9 +43,9 @@ export function contradictions(
  * Counts the log indexes that at least two nodes reported something about. Index 0 (the empty log) is
  * excluded.
  */
-export function comparedIndexes(
-  polls: readonly Poll[],
-  indexIn: (status: Status) => number | undefined,
+export function comparedIndexes<P extends Report>(
+  polls: readonly P[],
+  indexIn: (status: P['status']) => number | undefined,
 ): number {
   return [...Map.groupBy(polls, ({ status }) => indexIn(status) ?? 0)].filter(
     ([index, same]) => index > 0 && same.some(({ node }) => node !== same[0]?.node),

@@ -2,13 +2,13 @@
  * Checks that nodes with the same applied index have the same state hash (Raft §5.4.3, State Machine Safety).
  */
 import { conclude } from '../../../support/check-outcome.ts';
-import type { Status } from '../../../formats/history/history.ts';
 import { ruleOfDifferentHashes } from '../../diagnosis/different-hashes.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { violation, type Check, type Finding } from '../../property.ts';
 import { withoutStatusFields } from '../skips.ts';
 import { seconds } from '../../format.ts';
-import { comparedIndexes, contradictions, type StatusClaim } from './contradictions.ts';
+import { comparedIndexes, contradictions, type Report, type StatusClaim } from './contradictions.ts';
+import type { RaftRuleName } from '../../rules/rules.ts';
 
 export function differentHashes(facts: Facts): Check {
   const uncompared = facts.polls.some(({ status }) => applied(status) !== undefined)
@@ -18,17 +18,41 @@ export function differentHashes(facts: Facts): Check {
       }
     : withoutStatusFields('appliedHash with appliedIndex');
   return {
-    findings: mismatches(facts),
+    findings: mismatches(facts.polls, (pair) => ruleOfDifferentHashes(facts, pair)),
     ...conclude({ hashes: comparedIndexes(facts.polls, (status) => applied(status)?.index) }, uncompared),
   };
 }
 
-function mismatches(facts: Facts): Finding[] {
-  const found = contradictions(facts.polls, applied);
+/** Compares the digests of an adapter. Returns undefined if the run requested none. */
+export function differentDigests({ history, finalVoters, damaged }: Facts): Check | undefined {
+  const digests = history
+    .filter((event) => event.f === 'digest')
+    .map(({ index, node, time, value }) => ({ index, node, answeredNs: time, status: value }));
+  if (digests.length === 0) return undefined;
+  const required = finalVoters.filter((voter) => !damaged.has(voter));
+  const complete = [...Map.groupBy(digests, ({ status }) => status.appliedIndex).values()].filter((same) =>
+    required.every((voter) => same.some(({ node }) => node === voter)),
+  );
+  const failed = digests.findLast(({ status }) => status.error !== undefined);
+  const uncompared = {
+    reason: `the voters returned no digests of one appliedIndex${failed ? ` (${failed.node}: ${failed.status.error})` : ''}`,
+    remedy: "Check the adapter's digest (docs/damage.md), and run with two nodes or more.",
+  };
+  return {
+    findings: mismatches(digests, () => 'equal-applied-hash'),
+    ...conclude({ digests: comparedIndexes(complete.flat(), (status) => status.appliedIndex) }, uncompared),
+  };
+}
+
+function mismatches<P extends Report>(
+  reports: readonly P[],
+  ruleOf: (pair: readonly [P, P]) => RaftRuleName,
+): Finding[] {
+  const found = contradictions(reports, applied);
   const [first] = found;
   if (first === undefined) return [];
   // Diagnose only the first mismatch, which may have caused the later ones.
-  const rule = ruleOfDifferentHashes(facts, first);
+  const rule = ruleOf(first);
   return found.map(([one, other]) =>
     violation({
       summary:
@@ -41,7 +65,7 @@ function mismatches(facts: Facts): Finding[] {
   );
 }
 
-function applied({ appliedIndex, appliedHash }: Status): StatusClaim | undefined {
+function applied({ appliedIndex, appliedHash }: Report['status']): StatusClaim | undefined {
   return appliedIndex === undefined || appliedHash === undefined
     ? undefined
     : { index: appliedIndex, content: appliedHash };

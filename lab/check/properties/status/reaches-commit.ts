@@ -31,7 +31,7 @@ export function behindCommit(facts: Facts): Check {
   const findings = finalVoters.flatMap((voter) => {
     const nodePolls = (pollsByNode.get(voter) ?? []).filter(({ askedNs }) => askedNs >= recover.fromNs);
     const last = nodePolls.at(-1);
-    if (last?.status.appliedIndex === undefined) return [];
+    if (last?.status.appliedIndex === undefined || facts.damaged.has(voter)) return [];
     if (nodePolls.some(({ status }) => (status.appliedIndex ?? 0) >= commitIndex)) {
       reached.add(voter);
       return [];

@@ -1,21 +1,39 @@
 /**
  * Checks the invariants that the node contract (docs/contract.md) specifies for responses to `GET /status`.
  */
-import { allOf, requiredProperty, skippedProperty, type Property } from '../../property.ts';
+import {
+  allOf,
+  notApplicable,
+  property,
+  requiredProperty,
+  type Check,
+  type Property,
+} from '../../property.ts';
 import { differentConfigurations } from './equal-configurations.ts';
-import { differentHashes } from './equal-hashes.ts';
+import { differentDigests, differentHashes } from './equal-hashes.ts';
 import { decreasedFields } from './monotonic.ts';
 import { forgottenConfigurations } from './known-configuration.ts';
 import { twoLeaders } from './one-leader.ts';
 import { behindCommit } from './reaches-commit.ts';
 import { removedLeaders } from './removed-leader.ts';
-import { lacksTerms } from '../../facts/facts.ts';
+import { lacksTerms, type Facts } from '../../facts/facts.ts';
 import { withoutTerms } from '../skips.ts';
 
 const name = 'status-promises';
 
 export const statusInvariantsIfReported: Property = (facts) =>
-  lacksTerms(facts) ? skippedProperty(name, withoutTerms, 'not-applicable') : statusInvariants(facts);
+  lacksTerms(facts) ? digestsOnly(facts) : statusInvariants(facts);
+
+const digestsOnly = property(name, 'safety', (facts) => {
+  const check = differentDigests(facts);
+  if (check === undefined) return notApplicable(withoutTerms);
+  return { ...check, skippedChecks: [{ name: 'statuses', ...withoutTerms }] };
+});
+
+function digestChecks(facts: Facts): Record<string, Check> {
+  const check = differentDigests(facts);
+  return check === undefined ? {} : { 'equal-digests': check };
+}
 
 export const statusInvariants = requiredProperty(name, 'safety', (facts) =>
   allOf(
@@ -24,6 +42,7 @@ export const statusInvariants = requiredProperty(name, 'safety', (facts) =>
       'removed-leader': removedLeaders(facts),
       monotonic: decreasedFields(facts),
       'equal-hashes': differentHashes(facts),
+      ...digestChecks(facts),
       'equal-configurations': differentConfigurations(facts),
       'known-configuration': forgottenConfigurations(facts),
       'reaches-commit': behindCommit(facts),

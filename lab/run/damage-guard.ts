@@ -1,0 +1,79 @@
+/**
+ * Damages files only when a correct Raft survives it. Raft assumes stable storage, and a damaged node may forget
+ * its entries and its votes. So only a minority is damaged in a run, and each target is first kept down until:
+ * - the others have acknowledged a write that began after the kill. A majority without the target then holds every
+ *   committed entry.
+ * - two election timeouts have passed without another fault. Every election that the target voted in is then over.
+ * The damage follows the wait, so that no other fault can restart a damaged node too early.
+ */
+import { damageFiles } from '../disks/file-damage.ts';
+import type { HistoryEvent } from '../formats/history/history.ts';
+import { hasWritten, isClientEvent } from '../formats/history/operations.ts';
+import { impairsNodes, type CorruptFault } from '../formats/plan/plan.ts';
+import { waitFactorMax } from '../support/overload.ts';
+import type { Context, ResolvedFault } from './nemesis/nemesis.ts';
+import { largestMinority } from './nemesis/targets.ts';
+import type { RunContext } from './run-context.ts';
+
+const electionsWaited = 2;
+const pollIntervalMs = 100;
+
+/** Kills and damages the targets. Returns the reason if it damaged none of them. */
+export async function guardedDamage(
+  context: RunContext,
+  { step, fault, nodes }: ResolvedFault<CorruptFault>,
+  { clients, random }: Pick<Context, 'clients' | 'random'>,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const { plan, keeper, observer, recoveryLimitMs } = context;
+  const damaged = [...new Set([...keeper.damaged, ...nodes])];
+  if (damaged.length > largestMinority(plan.voters.length))
+    return `${damaged.join(', ')} would be damaged, which is not a minority of the voters`;
+  if (!nodes.every((node) => keeper.isThere(node))) return 'a target is not running';
+  const lives = nodes.map((node) => keeper.life(node));
+  await Promise.all(nodes.map((node) => keeper.kill(node)));
+
+  const since = watchFromNow(context, step);
+  const calmMs = electionsWaited * plan.electionMs[1];
+  const hasTime = context.fairTime(calmMs + recoveryLimitMs, calmMs + waitFactorMax * recoveryLimitMs);
+  for (let n = 0; !since.hasWrite() || since.calmMs() < calmMs; n += 1) {
+    if (signal.aborted) return 'the run is stopping';
+    if (!hasTime())
+      return since.hasWrite() ? 'another fault was active' : 'the other nodes acknowledged no write';
+    // A test may have no random clients.
+    const writer = observer.leader ?? keeper.running[n % keeper.running.length];
+    if (!since.hasWrite() && writer !== undefined) await clients.write(writer, `${step}-${writer}-${n}`);
+    await context.sleep(pollIntervalMs, signal);
+  }
+  if (nodes.some((node, at) => keeper.life(node) !== lives[at])) return 'another fault restarted a target';
+  const reasons = await Promise.all(
+    nodes.map((node) => keeper.damage(node, (data) => damageFiles(data, fault, random))),
+  );
+  return reasons.includes(undefined) ? undefined : reasons[0];
+}
+
+/** Tracks whether a new write has succeeded, and for how long `own` has been the only fault. */
+function watchFromNow({ recorder }: RunContext, own: string): { hasWrite(): boolean; calmMs(): number } {
+  const faults = new Set<string>();
+  const invoked = new Set<number>();
+  let hasWrite = false;
+  let changedNs = recorder.timeNs();
+  const seeFault = (event: HistoryEvent): void => {
+    if (event.process !== 'nemesis' || event.value.step === own || !impairsNodes(event.value.fault)) return;
+    const { step, stage } = event.value;
+    if (stage === 'over' || stage === 'skipped') faults.delete(step);
+    else faults.add(step);
+    changedNs = recorder.timeNs();
+  };
+  recorder.events.forEach(seeFault);
+  recorder.onEvent((event) => {
+    seeFault(event);
+    if (hasWrite || !isClientEvent(event)) return;
+    if (event.type === 'invoke') invoked.add(event.process);
+    hasWrite = invoked.has(event.process) && hasWritten(event);
+  });
+  return {
+    hasWrite: () => hasWrite,
+    calmMs: () => (faults.size > 0 ? 0 : (recorder.timeNs() - changedNs) / 1e6),
+  };
+}

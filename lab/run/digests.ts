@@ -1,0 +1,30 @@
+import { certainVoters } from '../formats/history/configurations.ts';
+import { clusterClient } from './client/cluster-client.ts';
+import type { RunContext } from './run-context.ts';
+
+const requestTimeoutMs = 5_000;
+const withinMs = 10_000;
+const retryEveryMs = 250;
+
+/**
+ * Records the digest of every running voter, if the adapter has digests. Only those of one log index can be
+ * compared, and a write of unknown outcome may still commit. So the voters are asked until their indexes agree.
+ */
+export async function recordDigests(context: RunContext): Promise<void> {
+  const { cluster, configurations, keeper, recorder, signal } = context;
+  if (cluster.hasDigests !== true) return;
+  const client = clusterClient(cluster.token, requestTimeoutMs);
+  const hasTime = context.fairTime(withinMs, 2 * withinMs);
+  while (hasTime() && !signal.aborted) {
+    const voters = certainVoters(configurations.possible).filter((node) => keeper.isThere(node));
+    const indexes = await Promise.all(
+      voters.map(async (node) => {
+        const value = await client.digest(cluster.endpoint(node, 'observer'));
+        recorder.observe({ f: 'digest', node, value });
+        return 'error' in value ? undefined : value.appliedIndex;
+      }),
+    );
+    if (indexes.every((index) => index !== undefined && index === indexes[0])) return;
+    await context.sleep(retryEveryMs);
+  }
+}
