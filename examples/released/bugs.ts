@@ -17,6 +17,10 @@ export interface Variant {
   readonly install: Install;
   /** The value of `--adapter`, for a system with its own API. */
   readonly adapter?: string;
+  /** Further arguments of the node's command. */
+  readonly arguments?: string;
+  /** Replaces the bug's plan, for a control where no version or setting avoids the bug. */
+  readonly plan?: string;
   /** Environment variables for the node, documented in its README. */
   readonly env?: Readonly<Record<string, string>>;
 }
@@ -55,6 +59,13 @@ export interface BugWithTestCase extends Bug {
 }
 
 export type ReleasedBug = BugWithPlan | BugWithTestCase | BugWithProgram;
+
+const flushingNats: Variant = {
+  label: 'NATS JetStream 2.12.1 with sync_interval: always',
+  install: natsServer('v2.12.1'),
+  adapter: 'nats',
+  arguments: '--config examples/released/nats/sync-always.conf',
+};
 
 export const releasedBugs: readonly ReleasedBug[] = [
   {
@@ -116,6 +127,34 @@ export const releasedBugs: readonly ReleasedBug[] = [
     breaks: ['linearizable'],
     buggy: { label: 'NATS JetStream 2.9.10', install: natsServer('v2.9.10'), adapter: 'nats' },
     fixed: { label: 'NATS JetStream 2.10.29', install: natsServer('v2.10.29'), adapter: 'nats' },
+  },
+  {
+    name: 'nats-damaged-block',
+    summary: 'one flipped bit on one follower loses acknowledged writes',
+    plan: 'nats/damaged-block.yaml',
+    breaks: ['linearizable'],
+    buggy: flushingNats,
+    fixed: {
+      ...flushingNats,
+      label: 'NATS JetStream 2.12.1 without the damage',
+      plan: 'nats/intact-block.yaml',
+    },
+  },
+  {
+    name: 'nats-lazy-fsync',
+    summary: 'a power cut loses acknowledged writes',
+    plan: 'nats/power-cut.yaml',
+    breaks: ['linearizable'],
+    buggy: { label: 'NATS JetStream 2.12.1', install: natsServer('v2.12.1'), adapter: 'nats' },
+    fixed: flushingNats,
+  },
+  {
+    name: 'etcd-applied-twice',
+    summary: 'the replicas diverge after a kill during defragmentation',
+    plan: 'etcd/defragment.yaml',
+    breaks: ['status-promises'],
+    buggy: { label: 'etcd 3.5.1', install: etcd, adapter: 'etcd' },
+    fixed: { label: 'etcd 3.4', install: etcd34, adapter: 'etcd' },
   },
   {
     name: 'etcd-empty-after-snapshot',

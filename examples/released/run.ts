@@ -94,7 +94,7 @@ function runProgram(bug: BugWithProgram, version: 'buggy' | 'fixed'): Outcome {
 function test(bug: BugWithPlan, version: 'buggy' | 'fixed'): Outcome {
   const latest = join(outOf(bug), 'latest');
   rmSync(latest, { force: true }); // never read the results of an earlier run
-  runLab(['test', '--plan', join('examples/released', bug.plan)], bug, version);
+  runLab(['test', '--plan', join('examples/released', bug[version].plan ?? bug.plan)], bug, version);
   const { verdict, properties } = JSON.parse(readFileSync(join(latest, 'results.json'), 'utf8')) as Results;
   const failed = properties.find((found) => found.verdict === 'fail' && bug.breaks.includes(found.name));
   return { verdict, evidence: failed?.evidence[0]?.summary ?? failed?.name };
@@ -112,13 +112,13 @@ function outOf({ name }: ReleasedBug): string {
 
 /** Runs a command of the lab against the variant, with its output on the terminal. Returns its exit code. */
 function runLab(command: readonly string[], bug: ReleasedBug, version: 'buggy' | 'fixed'): number | null {
-  const { install, env, adapter } = bug[version];
+  const { install, env, adapter, arguments: more } = bug[version];
   const node = install();
   const settings = Object.entries({ ...node.env, ...env }).map(([key, value]) => `${key}=${value}`);
   const args = [
     ...command,
     ...['--cluster', 'process', '--out', outOf(bug)],
-    ...['--cmd', node.command],
+    ...['--cmd', more === undefined ? node.command : `${node.command} ${more}`],
     ...(adapter === undefined ? [] : ['--adapter', adapter]),
     ...settings.flatMap((setting) => ['--env', setting]),
   ];

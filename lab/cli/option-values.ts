@@ -1,7 +1,12 @@
 /** Parsers of option values. An invalid value is a usage error that names the flag and its allowed values. */
 import { Option } from 'commander';
 import { usage } from '../support/lab-error.ts';
-import { generatedKinds, adviceForUnknownFault, type FaultKind } from '../formats/plan/plan.ts';
+import {
+  generatedKinds,
+  selectableKinds,
+  adviceForUnknownFault,
+  type FaultKind,
+} from '../formats/plan/plan.ts';
 
 /** An option that takes a whole number in [low, high]. */
 export function numberOption(
@@ -46,11 +51,11 @@ export function nemesisList(text: string): readonly FaultKind[] {
   if (text === 'all') return generatedKinds;
   if (text === 'none') return [];
   return text.split(',').map((name) => {
-    const kind = generatedKinds.find((known) => known === name.trim());
+    const kind = selectableKinds.find((known) => known === name.trim());
     const why = adviceForUnknownFault(name);
     if (kind === undefined)
       throw usage(
-        `Unknown fault "${name.trim()}"${why === undefined ? '' : `: ${why}`}. --nemesis takes all, none, or a list of: ${generatedKinds.join(', ')}.`,
+        `Unknown fault "${name.trim()}"${why === undefined ? '' : `: ${why}`}. --nemesis takes all, none, or a list of: ${selectableKinds.join(', ')}.`,
       );
     return kind;
   });

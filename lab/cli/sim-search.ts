@@ -1,6 +1,6 @@
 /** The alias `sim` on a raft.go, or with `--black-box`: the stage `search`, or one of its runs. */
 import { readPlanFile } from '../formats/plan/read-plan-file.ts';
-import { generatedKinds } from '../formats/plan/plan.ts';
+import { generatedKinds, storageKinds } from '../formats/plan/plan.ts';
 import { openStore } from '../prepare/own-folders.ts';
 import { courseKinds } from '../sim/raftgo/course-plan.ts';
 import { searchPlan } from '../sim/search/search-seed.ts';
@@ -69,6 +69,9 @@ function rejectUnusedFlags(given: GivenFlags): void {
 /** Returns the options of the plans. The seed chooses those that the user has omitted. */
 function planShape({ nodes, time, rate, nemesis, course }: SimCommandOptions, given: GivenFlags) {
   const kinds = nemesis === generatedKinds ? undefined : nemesis;
+  const real = kinds?.find((kind) => storageKinds.includes(kind));
+  if (real !== undefined)
+    throw usage(`The search has no fault "${real}". Use raft-lab test --nemesis ${real}.`);
   const unsupported = kinds?.find((kind) => course !== undefined && !courseKinds.includes(kind));
   if (unsupported !== undefined)
     throw usage(

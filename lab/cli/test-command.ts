@@ -2,7 +2,13 @@ import { Option, type Command } from 'commander';
 import type { NodeSpec } from '../cluster/node-spec.ts';
 import { generatePlan, randomSeed, seedMax } from '../formats/plan/generate/generate-plan.ts';
 import { requestedPlan } from '../formats/plan/generate/requested-plan.ts';
-import { defaultWorkload, workloadNames, generatedKinds, type FaultKind } from '../formats/plan/plan.ts';
+import {
+  defaultWorkload,
+  workloadNames,
+  generatedKinds,
+  selectableKinds,
+  type FaultKind,
+} from '../formats/plan/plan.ts';
 import { readPlanFile } from '../formats/plan/read-plan-file.ts';
 import { findNode } from '../prepare/find-node.ts';
 import { selectWorkload } from '../run/workload/custom-workload.ts';
@@ -74,7 +80,10 @@ export function defineTest(command: Command, finish: (exitCode: number) => void)
         .argParser(String),
     )
     .addOption(
-      new Option('--nemesis <kinds>', `all, none, or a comma-separated list of: ${generatedKinds.join(', ')}`)
+      new Option(
+        '--nemesis <kinds>',
+        `all, none, or a comma-separated list of: ${selectableKinds.join(', ')}`,
+      )
         .argParser(nemesisList)
         .default(generatedKinds, 'all'),
     )

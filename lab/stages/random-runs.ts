@@ -1,5 +1,10 @@
 /** Generates the plans of `raft-lab test`, and runs the default one as the last stage of `verify`. */
-import { isYamlAdapter, planOptionsForAdapter, unsupportedFaultsOf } from '../adapters/load-adapter.ts';
+import {
+  hasMaintenance,
+  isYamlAdapter,
+  planOptionsForAdapter,
+  unsupportedFaultsOf,
+} from '../adapters/load-adapter.ts';
 import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { allowsSpares, defaultSizeOf } from '../hosts/cluster-size.ts';
 import type { NodeSpec } from '../cluster/node-spec.ts';
@@ -22,6 +27,11 @@ interface Omission extends Skip {
   readonly kinds: readonly FaultKind[];
 }
 
+const withoutMaintenance: Omit<Omission, 'remedy'> = {
+  kinds: ['maintenance-kill'],
+  reason: 'it needs an adapter with the method maintain (docs/damage.md)',
+};
+
 export interface PlanRequest {
   readonly options: PlanOptions;
   readonly leftOut: readonly Omission[];
@@ -35,14 +45,16 @@ interface WantedPlan extends Omit<PlanOptions, 'kinds' | 'nodes'> {
 /** Adapts the options of a plan to the node. Without `kinds`, the plan has all faults that the node should survive. */
 export async function planRequest(spec: NodeSpec, wanted: WantedPlan): Promise<PlanRequest> {
   const impossible = await impossibleFaults(spec);
-  for (const { kinds, reason } of impossible) {
+  const maintains = await hasMaintenance(spec.adapter);
+  for (const { kinds, reason } of [...impossible, ...(maintains ? [] : [withoutMaintenance])]) {
     const kind = kinds.find((each) => wanted.kinds?.includes(each));
     if (kind !== undefined)
       throw usage(`The fault ${kind} cannot run, because ${reason}. Remove it from --nemesis.`);
   }
   const leftOut = wanted.kinds === undefined ? [...(await lossyFaults(spec)), ...impossible] : [];
-  const kinds =
-    wanted.kinds ?? generatedKinds.filter((kind) => !leftOut.some((each) => each.kinds.includes(kind)));
+  const usual = generatedKinds.filter((kind) => !leftOut.some((each) => each.kinds.includes(kind)));
+  if (maintains && usual.includes('kill')) usual.push('maintenance-kill');
+  const kinds = wanted.kinds ?? usual;
   const nodes = wanted.nodes ?? (await defaultSizeOf(spec, defaultRun.nodes));
   return { options: { ...wanted, nodes, kinds, ...(await planOptionsForAdapter(spec.adapter)) }, leftOut };
 }

@@ -22,7 +22,10 @@ export const allData = property('all-data', 'coverage', (facts) => {
   const complete = all.filter(({ value }) => value.unread === 0);
   // A follower may refuse reads, but a leader must serve them.
   const findings = all
-    .filter(({ value }) => value.unread > 0 && (value.asLeader || complete.length === 0))
+    .filter(
+      ({ node, value }) =>
+        value.unread > 0 && ((value.asLeader && !facts.damaged.has(node)) || complete.length === 0),
+    )
     .map(({ node, index, value: { unread, keys } }) =>
       inconclusive(
         'coverage',
@@ -33,6 +36,12 @@ export const allData = property('all-data', 'coverage', (facts) => {
   const skippedChecks = finalVoters.flatMap((voter) => {
     const reads = complete.find(({ node }) => node === voter);
     if (reads?.value.asLeader === true) return [];
+    if (facts.damaged.has(voter))
+      return {
+        name: voter,
+        reason: `${voter} was damaged, and did not serve the keys as the leader`,
+        remedy: 'There is nothing to fix: a damaged node may stay down or behind.',
+      };
     const consequence = reads === undefined ? 'did not serve the keys' : 'may have forwarded them';
     return {
       name: voter,

@@ -6,7 +6,7 @@
 import { registerKeys } from '@raft-lab/workloads';
 import { isScripted } from '../../formats/history/operations.ts';
 import { conclude } from '../../support/check-outcome.ts';
-import { isQuorum, possibleVoters } from '../../formats/history/configurations.ts';
+import { isQuorum, needsDamaged, possibleVoters } from '../../formats/history/configurations.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { describeResult, lastLineOf, requestTargets } from '../describe-operation.ts';
 import { lostElections } from '../diagnosis/lost-elections.ts';
@@ -34,8 +34,15 @@ export const everyVoterCounts = property('every-voter-counts', 'liveness', (fact
     });
   const keys = contendedKeys(facts);
   if (keys.length === 0) return [inconclusive('liveness', 'No key was ever written or read.')];
-  const rounds = roundsOf(facts);
-  const uncut = voters.filter((voter) => !rounds.some(({ cut }) => cut.includes(voter)));
+  const { finalConfigurations, damaged } = facts;
+  if (voters.some((voter) => needsDamaged(finalConfigurations, damaged, [voter])))
+    return notApplicable({
+      reason: 'isolating a voter leaves no majority of undamaged nodes',
+      remedy: 'Run without the fault corrupt.',
+    });
+  const rounds = roundsOf(facts).filter(({ cut }) => !needsDamaged(finalConfigurations, damaged, cut));
+  const isolated = roundsOf(facts).flatMap(({ cut }) => cut);
+  const uncut = voters.filter((voter) => !damaged.has(voter) && !isolated.includes(voter));
   const findings = [
     ...uncut.map((voter) =>
       inconclusive(

@@ -134,3 +134,12 @@ function sorted({ voters, learners }: Membership): Membership {
 function nameOf({ voters, learners }: Membership): string {
   return `${voters.join('+')}/${learners.join('+')}`;
 }
+
+/** Whether a quorum without the nodes in `cut` needs a damaged node, which is not required to serve. */
+export function needsDamaged(
+  possible: readonly Membership[],
+  damaged: ReadonlySet<NodeId>,
+  cut: readonly NodeId[],
+): boolean {
+  return damaged.size > 0 && !isQuorum(possible, (node) => !damaged.has(node) && !cut.includes(node));
+}

@@ -78,7 +78,7 @@ export const selectableKinds = [...generatedKinds, ...storageKinds];
 
 /** Returns whether a step waits for all earlier steps, and pauses the schedule until it is over. */
 export function runsAlone({ kind }: Fault): boolean {
-  return kind === 'quiet' || kind === 'corrupt';
+  return kind === 'quiet' || storageKinds.includes(kind);
 }
 
 export function affectsDisks(

@@ -1,4 +1,4 @@
-import { possibleVoters } from '../../formats/history/configurations.ts';
+import { needsDamaged, possibleVoters } from '../../formats/history/configurations.ts';
 import type { Clients } from '../clients.ts';
 import { largestMinority } from '../nemesis/targets.ts';
 import type { Operator } from '../operator.ts';
@@ -31,6 +31,7 @@ export async function finalReads(context: RunContext, operator: Operator, client
     return;
   }
   for (const voter of voters.filter((node) => !rotation.isolated.has(node))) {
+    if (needsDamaged(configurations.possible, keeper.damaged, [voter])) continue;
     const others = voters.filter((node) => node !== voter);
     const isRead = await readWithout([voter], others, context, clients);
     // With an adapter's long limit, further rounds would take minutes to show the same failure.

@@ -1,3 +1,4 @@
+import { needsDamaged } from '../../formats/history/configurations.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { LinkRule } from '../../network/links.ts';
 import { limitFactorMax } from '../../support/overload.ts';
@@ -6,9 +7,11 @@ import type { RunContext } from '../run-context.ts';
 
 const cutName = 'final-cut';
 const retryEveryMs = 50;
+/** How many election timeouts a quorum with a damaged node gets. It is allowed not to serve. */
+const damagedElections = 3;
 
 /**
- * Reads the contended keys while the nodes in `cut` are isolated. Returns whether all reads succeeded.
+ * Reads the contended keys while the nodes in `cut` are isolated. Returns false if a required read failed.
  * @param beforeHeal is awaited after successful reads
  */
 export async function readWithout(
@@ -18,7 +21,7 @@ export async function readWithout(
   clients: Clients,
   beforeHeal?: () => Promise<void>,
 ): Promise<boolean> {
-  const { cluster, keeper, recorder, signal } = context;
+  const { cluster, configurations, keeper, plan, recorder, signal } = context;
   if (signal.aborted) return false;
   const rest = keeper.started.filter((node) => !cut.includes(node));
   await cluster.links.impose(
@@ -26,11 +29,13 @@ export async function readWithout(
     cut.flatMap((node) => isolating(node, rest)),
   );
   recorder.observe({ f: 'cut-off', value: { cut: [...cut] } });
-  const isRead = await readAll(through, context, clients);
+  const isOptional = needsDamaged(configurations.possible, keeper.damaged, cut);
+  const limitMs = isOptional ? damagedElections * plan.electionMs[1] : context.recoveryLimitMs;
+  const isRead = await readAll(through, limitMs, context, clients);
   if (isRead && beforeHeal !== undefined) await beforeHeal();
   await cluster.links.lift(cutName);
   recorder.observe({ f: 'cut-off', value: { cut: [] } });
-  return isRead;
+  return isRead || isOptional;
 }
 
 export function isolating(node: NodeId, rest: readonly NodeId[]): LinkRule[] {
@@ -41,12 +46,17 @@ export function isolating(node: NodeId, rest: readonly NodeId[]): LinkRule[] {
 }
 
 /**
- * Reads every key. A failed read is retried at the next of `nodes`, until it succeeds or the time
- * limit for recovery has passed. Returns whether all reads succeeded.
+ * Reads every key. A failed read is retried at the next of `nodes`, until it succeeds or `limitMs`
+ * has passed. Returns whether all reads succeeded.
  */
-async function readAll(nodes: readonly NodeId[], context: RunContext, clients: Clients): Promise<boolean> {
-  const { plan, cluster, clock, recoveryLimitMs, signal } = context;
-  const hasTime = context.fairTime(recoveryLimitMs, limitFactorMax * recoveryLimitMs);
+async function readAll(
+  nodes: readonly NodeId[],
+  limitMs: number,
+  context: RunContext,
+  clients: Clients,
+): Promise<boolean> {
+  const { plan, cluster, clock, signal } = context;
+  const hasTime = context.fairTime(limitMs, limitFactorMax * limitMs);
   const overdueNs = clock.nowNs() + plan.recoverWithinMs * 1e6;
   const areRead = await Promise.all(
     clients.keys.map(async (key, i) => {

@@ -65,16 +65,20 @@ export class LeaderRotation {
 
   /** Returns the one of the nodes that leads, or undefined if the lab has to give up. */
   async #electOneOf(wanted: readonly NodeId[]): Promise<NodeId | undefined> {
-    const { observer, clock, plan, signal } = this.#context;
+    const { observer, keeper, clock, plan, signal } = this.#context;
+    const damaged = wanted.filter((node) => keeper.damaged.has(node));
     while (!signal.aborted && this.#isAvailable) {
       const beganNs = clock.nowNs();
       await this.#awaitLeader(this.#voters, plan.recoverWithinMs);
       const { leader } = observer;
+      // Damaged nodes go first, because an adapter that writes back what it reads would repair them.
+      const hasDamaged = leader !== null && damaged.length > 0 && !damaged.includes(leader);
+      if (hasDamaged && (await this.#transfer(leader, damaged))) continue;
       if (leader !== null && wanted.includes(leader)) return leader;
       const isSpent =
         this.#spent.elections >= electionsPerVoter * this.#voters.length ||
         this.#spent.ns >= electionTimeFactor * plan.recoverWithinMs * 1e6;
-      if (leader === null || isSpent) break;
+      if (leader === null || isSpent || !wanted.some((node) => keeper.isThere(node))) break;
       if (!(await this.#transfer(leader, wanted)) && !(await this.#depose(leader, wanted))) break;
       this.#spent.elections += 1;
       this.#spent.ns += clock.nowNs() - beganNs;

@@ -1,0 +1,73 @@
+/** Adds file damage and kills during maintenance to a generated plan. Each pauses the schedule of the other faults. */
+import { forkSeed, seededRandom } from '@raft-lab/workloads';
+import { usage } from '../../../support/lab-error.ts';
+import { whyIncompatible } from '../fits-cluster.ts';
+import { faultTraits, type FaultKind, type Plan, type Step } from '../plan.ts';
+
+/** Enough for a store to close its first files and compact its log, from which it could otherwise repair them. */
+const ballastBytes = 14 * 2 ** 20;
+/** The times of the damage, as fractions of the duration. They are late, because a damaged node may stay down. */
+const damageTimes = [0.7, 0.85];
+const maintenanceEveryMs = { alone: 1_000, withOthers: 7_500 };
+/** A shorter gap between two faults may be part of a combined fault. */
+const gapMsMin = 200;
+
+/** @throws LabError `usage` if the plan cannot have file damage */
+export function withStorageSteps(plan: Plan, kinds: readonly FaultKind[]): Plan {
+  const hasDamage = kinds.includes('corrupt');
+  const everyMs = maintenanceEveryMs[kinds.length === 1 ? 'alone' : 'withOthers'];
+  const added = [
+    ...(kinds.includes('maintenance-kill') ? maintenanceSteps(plan, everyMs) : []),
+    ...(hasDamage ? damageSteps(plan, kinds) : []),
+  ].map((step) => ({ ...step, afterMs: nextGap(plan, Math.floor(step.afterMs)) }));
+  if (added.length === 0) return plan;
+  const needs = new Set(added.map(({ fault }) => `fault:${fault.kind}`));
+  return {
+    ...plan,
+    workload: { ...plan.workload, ...(hasDamage && { ballastBytes }) },
+    schedule: [...plan.schedule, ...added].toSorted((a, b) => a.afterMs - b.afterMs),
+    coverage: [...plan.coverage, ...[...needs].map((name) => ({ name, atLeast: 1 }))],
+  };
+}
+
+function maintenanceSteps({ durationMs }: Plan, everyMs: number): Step[] {
+  const count = Math.ceil(durationMs / everyMs);
+  return Array.from({ length: count }, (_, at) => ({
+    id: `m${at + 1}`,
+    afterMs: ((at + 0.5) * durationMs) / count,
+    forMs: 1,
+    fault: { kind: 'maintenance-kill', target: 'voters:1' },
+  }));
+}
+
+/** Each node of a largest minority gets one kind of damage. A flip or a truncation is repeated if the node survives. */
+function damageSteps({ seed, voters, durationMs }: Plan, kinds: readonly FaultKind[]): Step[] {
+  const conflict = whyIncompatible(kinds);
+  if (conflict !== undefined) throw usage(`The faults ${conflict} from --nemesis.`);
+  const { nodesMin } = faultTraits.corrupt;
+  if (voters.length < nodesMin)
+    throw usage(
+      `The fault corrupt needs at least ${nodesMin} nodes, but the run has ${voters.length}. Change --nodes, or remove it from --nemesis.`,
+    );
+  const random = seededRandom(forkSeed(seed, 'damage'));
+  const targets = random.sample(voters, (voters.length - 1) >> 1);
+  const hows = random.sample(['flip', 'flip', 'truncate', 'wipe'] as const, targets.length);
+  return targets.flatMap((node, at) => {
+    const how = hows[at] ?? 'flip';
+    return damageTimes.slice(0, how === 'wipe' ? 1 : undefined).map((share, round): Step => ({
+      id: `d${round + 1}-${node}`,
+      afterMs: share * durationMs,
+      forMs: 1,
+      fault: { kind: 'corrupt', target: round === 0 ? node : `like:d1-${node}`, how },
+    }));
+  });
+}
+
+/** Returns the first time from `fromMs` on that lies between two faults, or else the end of the plan. */
+function nextGap({ schedule, durationMs }: Plan, fromMs: number): number {
+  const freeMs = schedule.reduce(
+    (atMs, { afterMs, forMs }) => (afterMs < atMs + gapMsMin ? Math.max(atMs, afterMs + forMs) : atMs),
+    fromMs,
+  );
+  return Math.min(freeMs, durationMs - 1);
+}
