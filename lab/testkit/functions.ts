@@ -21,7 +21,7 @@ const exampleSettings = "{ command: './my-node' }";
 
 export const startCluster = guard('startCluster', start, {
   parameters: { settings },
-  ignores: ['rate', 'only', 'thorough'],
+  ignores: ['rate', 'workload', 'only', 'thorough'],
   example: "{ nodes: 3, command: './my-node' }",
 });
 
@@ -35,7 +35,7 @@ export const runWorkload = guard('runWorkload', workload, {
 
 export const runScenario = guard('runScenario', scripted, {
   parameters: { scenario, settings },
-  ignores: ['rate', 'only', 'thorough'],
+  ignores: ['rate', 'workload', 'only', 'thorough'],
   example: `scenarios.isolatedLeader, ${exampleSettings}`,
 });
 
@@ -47,13 +47,13 @@ export const runPlan = guard('runPlan', plan, {
 
 export const runConformanceTests = guard('runConformanceTests', conformance, {
   parameters: { settings },
-  ignores: ['rate'],
+  ignores: ['rate', 'workload'],
   example: "{ command: './my-node', only: '5.4' }",
 });
 
 export const replayReproducer = guard('replayReproducer', replay, {
   parameters: { file: text, settings },
-  ignores: ['rate', 'only', 'thorough'],
+  ignores: ['rate', 'workload', 'only', 'thorough'],
   example: `'bug.json', ${exampleSettings}`,
 });
 

@@ -35,7 +35,7 @@ const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
  * ASCII strings up to this length are converted by simple loops, which is faster than calling
  * `TextEncoder`.
  */
-const shortTextMax = 24;
+const shortTextMax = 32;
 
 /** Scratch space for converting between a float64 and its bytes. */
 const float = new Float64Array(1);
@@ -88,7 +88,11 @@ export class ByteWriter {
 
   text(value: string): void {
     if (!isShortAscii(value)) {
-      this.bytes(encoder.encode(value));
+      // Encoding in place saves a copy. A UTF-16 unit takes at most three bytes.
+      const lengthAt = this.reserve(4 + 3 * value.length);
+      const { written } = encoder.encodeInto(value, this.#bytes.subarray(lengthAt + 4));
+      this.patchU32(lengthAt, written);
+      this.#length = lengthAt + 4 + written;
       return;
     }
     this.u32(value.length);

@@ -2,6 +2,9 @@
 import { joined, markup, type Markup } from '../../support/escape.ts';
 import type { ClientEvent } from '../../formats/history/history.ts';
 
+/** The longest written value that a label shows whole. */
+const valueMax = 16;
+
 /** The number of rows that fit next to the cluster diagram. */
 const shownMax = 8;
 
@@ -58,7 +61,7 @@ function row({ invocation, completion }: Request, translate: Translate): Markup 
 /** Formats a request compactly, such as `x ← 7`. */
 function formatRequest({ f, key, value }: ClientEvent): string {
   if (f === 'read') return `${key}?`;
-  if (f === 'write') return `${key} ← ${value}`;
+  if (f === 'write') return `${key} ← ${value.length > valueMax ? `${value.slice(0, valueMax)}…` : value}`;
   return 'to' in value ? `${key}: ${value.from ?? '∅'} → ${value.to}` : key;
 }
 

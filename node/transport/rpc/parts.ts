@@ -40,7 +40,8 @@ const charactersAtOnce = 2 ** 13;
 export function textOf(bytes: Uint8Array): string {
   let text = '';
   for (let at = 0; at < bytes.length; at += charactersAtOnce) {
-    text += String.fromCharCode(...bytes.subarray(at, at + charactersAtOnce));
+    // Spreading a typed array is many times slower.
+    text += Reflect.apply(String.fromCharCode, null, bytes.subarray(at, at + charactersAtOnce)) as string;
   }
   return text;
 }
