@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import type { MessageLine } from '../../../formats/history/messages.ts';
 import { RunBuilder } from '../../testdata/run-builder.ts';
 import { membership } from './membership.ts';
 import { expectWording, mentioning, summaryOf } from '../../testdata/evidence.ts';
@@ -195,17 +196,42 @@ describe('a removed node', () => {
   const removed = () => run().change(200, 300, { from: five, to: four });
   const climbing = (ms: number) => 1 + Math.floor(ms / 300);
 
-  /** Makes the voters' term rise steadily, while the removed node n5 reports the given election counts. */
-  function disrupted(built: RunBuilder, campaigns: (ms: number) => number): RunBuilder {
-    reporting(built, four, 400, 3_500, (ms) => ({ ...withFeature, term: climbing(ms) }));
+  /**
+   * Makes the voters' term rise every 300 ms, while the removed node n5 reports the given election counts. At the end
+   * of each term, n1 has the given role.
+   */
+  function disrupted(
+    built: RunBuilder,
+    campaigns: (ms: number) => number,
+    role: 'leader' | 'follower' = 'leader',
+  ): RunBuilder {
+    reporting(built, ['n1'], 400, 3_500, (ms) => ({
+      ...withFeature,
+      term: climbing(ms),
+      role: ms % 300 === 200 ? role : 'follower',
+    }));
+    reporting(built, followers, 400, 3_500, (ms) => ({ ...withFeature, term: climbing(ms) }));
     return reporting(built, ['n5'], 400, 3_500, (ms) => ({
       ...withFeature,
       electionsStarted: campaigns(ms),
     })).phase(3_500, 'stop');
   }
 
-  test('fails if it causes repeated elections', () => {
-    const result = membership(disrupted(removed(), climbing).build());
+  /** Returns a heartbeat of term 7, which ends at 2,100 ms, and its response. */
+  function heartbeat(to: string, ms = 2_050, term = 7): MessageLine[] {
+    const [time, id] = [ms * 1e6, five.indexOf(to)];
+    const log = { prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 };
+    return [
+      { time, from: 'n1', to, id, call: { type: 'AppendEntries', term: 7, ...log } },
+      { time, re: id, answer: { term, success: term === 7 } },
+    ];
+  }
+
+  const followers = four.slice(1);
+  const inContact = followers.flatMap((node) => heartbeat(node));
+
+  test('fails if it deposes a leader with which every member is in contact', () => {
+    const result = membership({ ...disrupted(removed(), climbing).build(), messages: inContact });
     expect(result).toMatchObject({ verdict: 'fail', concern: 'liveness' });
     expect(result).toMatchObject({
       evidence: [{ rule: 'removed-ignored', summary: expect.stringMatching(mentioning('n5')) }],
@@ -230,14 +256,17 @@ describe('a removed node', () => {
     expect(membership(built.phase(3_500, 'stop').build())).toMatchObject({ verdict: 'pass' });
   });
 
-  test('fails on an overloaded machine too, unless the overload explains the elections', () => {
-    const busy = (times: number) => {
-      const run = removed();
-      for (let n = 1; n <= times; n += 1) run.observe(1_000 + n, { f: 'processor-wait', value: { ms: 500 } });
-      return membership(disrupted(run, climbing).build());
-    };
-    expect(busy(2)).toMatchObject({ verdict: 'fail' });
-    expect(busy(9)).toMatchObject({ verdict: 'undecided' });
+  test.each([
+    ['one member may have timed out', [...heartbeat('n2', 1_900), ...heartbeat('n3'), ...heartbeat('n4')]],
+    ['the leader got the term in a response', [...inContact, ...heartbeat('n5', 2_060, 8)]],
+    ['nothing shows the contact', []],
+  ])('is inconclusive if %s', (_, messages) => {
+    const result = membership({ ...disrupted(removed(), climbing).build(), messages });
+    expect(result).toMatchObject({ verdict: 'undecided' });
+  });
+
+  test('may raise the term of voters that have no leader', () => {
+    expect(membership(disrupted(removed(), climbing, 'follower').build())).toMatchObject({ verdict: 'pass' });
   });
 
   test('is not blamed for elections that it did not start', () => {

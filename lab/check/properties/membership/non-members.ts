@@ -5,14 +5,15 @@ import type { StableInterval } from '../../facts/fault-free.ts';
 import type { Facts } from '../../facts/facts.ts';
 import type { Poll } from '../../facts/polls.ts';
 import { delaysWithin } from '../../../formats/history/delays.ts';
-import { late, overloaded, type Check, type Evidence, type Finding } from '../../property.ts';
+import { inconclusive, late, overloaded, type Check, type Evidence, type Finding } from '../../property.ts';
 import { withoutChange } from '../skips.ts';
 import { nsPerMs, seconds } from '../../format.ts';
+import { deposedLeaders, wasInContact } from './deposed-leaders.ts';
 
 /** The time allowed for the effects of an earlier fault or membership change to wear off. */
 const settleNs = 1_000 * nsPerMs;
 const watchNsMin = 1_000 * nsPerMs;
-/** The number of elections that counts as disruption. Fewer could be caused by an overloaded machine. */
+/** The number of elections that raises a suspicion. A failure also needs a witness. */
 const electionsMin = 3;
 
 export function nonMemberViolations(facts: Facts): Check {
@@ -67,20 +68,35 @@ function disruption(node: NodeId, interval: StableInterval, facts: Facts): Findi
   const climbed = last.status.term - first.status.term - reportedElections(members);
   const campaigns = campaignsBetween(firstOwn, lastOwn);
   if (climbed < electionsMin || campaigns < electionsMin) return undefined;
+  const { voters, learners } = interval.configuration;
+  // The leader that has removed the node may still contact it, and learn its term from a response.
+  const removedInTerm = polls.findLast(
+    ({ status, answeredNs }) => status.role === 'leader' && answeredNs <= interval.fromNs - settleNs,
+  )?.status.term;
+  const deposed = deposedLeaders(members).filter(({ led }) => led.status.term !== removedInTerm);
+  // Nothing protects a cluster without a leader. The property `available` limits how long that may last.
+  if (deposed.length === 0) return undefined;
+  const seen =
+    `Expected ${node}, which is not a member, not to disrupt the cluster, but from ${seconds(interval.fromNs)} to ${seconds(interval.toNs)}, with no fault ` +
+    `active, it started ${campaigns} elections and the voters' term rose from ${first.status.term} to ${last.status.term}.`;
+  const eventsOf = (...some: Poll[]): number[] =>
+    [firstOwn, lastOwn, ...some].map(({ index }) => index).toSorted((a, b) => a - b);
+  const witness = deposed.find(
+    (each) => each.next.status.role === 'follower' && wasInContact(facts, [...voters, ...learners], each),
+  );
+  if (witness === undefined) {
+    const why =
+      'However, a member may have lost contact with the leader first. To tell, capture the messages (docs/rpc.md) on an idle machine.';
+    const finding = delaysWithin(facts, interval) > 0 ? overloaded : inconclusive;
+    return finding('liveness', `${seen} ${why}`, eventsOf(first, last));
+  }
+  const { led, next } = witness;
   const evidence: Evidence = {
-    summary:
-      `Expected ${node}, which is not a member, not to disrupt the cluster, but from ${seconds(interval.fromNs)} to ${seconds(interval.toNs)}, with no fault ` +
-      `active, it started ${campaigns} elections and the voters' term rose from ${first.status.term} to ${last.status.term}.`,
+    summary: `${seen} ${next.node} had adopted term ${next.status.term} at ${seconds(next.answeredNs)}, although every member was in contact with the leader ${led.node}.`,
     rule: 'removed-ignored',
-    events: [first, firstOwn, lastOwn, last].map(({ index }) => index).toSorted((a, b) => a - b),
+    events: eventsOf(led, next),
   };
-  // An overloaded machine can cause elections too, so subtract one election for each recorded stall or CPU
-  // wait.
-  const delays = delaysWithin(facts, { fromNs: interval.fromNs - settleNs, toNs: interval.toNs });
-  if (Math.min(climbed, campaigns) - delays >= electionsMin)
-    return { verdict: 'fail', concern: 'liveness', evidence };
-  const why = `However, the lab stalled or processes waited for a CPU ${delays} times, which may have caused these elections. Run again on a machine with less load.`;
-  return overloaded('liveness', `${evidence.summary} ${why}`, evidence.events);
+  return { verdict: 'fail', concern: 'liveness', evidence };
 }
 
 function reportedElections(polls: readonly Poll[]): number {
