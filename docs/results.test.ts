@@ -4,7 +4,7 @@ import { describe, expect, test } from '@jest/globals';
 import { generatePlan } from '../lab/formats/plan/generate/generate-plan.ts';
 import { withQuietSteps } from '../lab/formats/plan/generate/quiet-steps.ts';
 import { renderResults } from '../lab/results/report/results.ts';
-import { judge } from '../lab/check/verdict.ts';
+import { judge, workloadPropertyNames } from '../lab/check/verdict.ts';
 
 const page = readFileSync(new URL('results.md', import.meta.url), 'utf8');
 
@@ -23,7 +23,7 @@ const judgement = judge(run);
 describe('the results documentation', () => {
   test('lists the properties', () => {
     const names = [...judgement.properties, ...judgement.notJudged].map(({ name }) => name);
-    expect(firstColumnUnder('Properties').sort()).toEqual(names.sort());
+    expect(firstColumnUnder('Properties').sort()).toEqual([...names, ...workloadPropertyNames].sort());
   });
 
   test('lists the fields of results.json', () => {

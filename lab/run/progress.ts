@@ -8,7 +8,7 @@ export const phaseLabels: Readonly<Record<Phase, string>> = {
   faults: 'running clients and faults',
   heal: 'healing',
   recover: 'waiting for recovery',
-  'final-reads': 'final reads, each voter isolated in turn',
+  'final-reads': 'final reads through each voter',
   stop: 'stopping',
 };
 
