@@ -42,6 +42,8 @@ export interface BugWithPlan extends Bug {
    * least one of them fails.
    */
   readonly breaks: readonly string[];
+  /** Set if one node among fake peers cannot show the bug, so that the search for a reproducer is in vain. */
+  readonly needsCluster?: true;
 }
 
 /** A bug that a Python program reproduces without the lab. */
@@ -153,6 +155,7 @@ export const releasedBugs: readonly ReleasedBug[] = [
     summary: 'the replicas diverge after a kill during defragmentation',
     plan: 'etcd/defragment.yaml',
     breaks: ['status-promises'],
+    needsCluster: true,
     buggy: { label: 'etcd 3.5.1', install: etcd, adapter: 'etcd' },
     fixed: { label: 'etcd 3.4', install: etcd34, adapter: 'etcd' },
   },

@@ -94,7 +94,12 @@ function runProgram(bug: BugWithProgram, version: 'buggy' | 'fixed'): Outcome {
 function test(bug: BugWithPlan, version: 'buggy' | 'fixed'): Outcome {
   const latest = join(outOf(bug), 'latest');
   rmSync(latest, { force: true }); // never read the results of an earlier run
-  runLab(['test', '--plan', join('examples/released', bug[version].plan ?? bug.plan)], bug, version);
+  const shrink = bug.needsCluster === true ? ['--no-shrink'] : [];
+  runLab(
+    ['test', ...shrink, '--plan', join('examples/released', bug[version].plan ?? bug.plan)],
+    bug,
+    version,
+  );
   const { verdict, properties } = JSON.parse(readFileSync(join(latest, 'results.json'), 'utf8')) as Results;
   const failed = properties.find((found) => found.verdict === 'fail' && bug.breaks.includes(found.name));
   return { verdict, evidence: failed?.evidence[0]?.summary ?? failed?.name };

@@ -42,3 +42,12 @@ test('parses gateway errors without the field `error`, as etcd 3.6 sends them', 
   const written = etcd.write(failing({ code: 8, message: 'etcdserver: too many requests' }), 'x', 'one');
   await expect(written).rejects.toBeInstanceOf(Refusal);
 });
+
+test('returns a digest only if nothing was committed beyond its index', async () => {
+  const digest = (raftIndex: string) => {
+    const json = { raftAppliedIndex: '7', raftIndex, header: { revision: '5' } };
+    return etcd.digest?.({ http: () => Promise.resolve({ status: 200, json }) } as unknown as NodeHandle);
+  };
+  expect(await digest('7')).toMatchObject({ appliedIndex: 7 });
+  await expect(digest('8')).rejects.toThrow();
+});

@@ -68,6 +68,19 @@ test('a script runs with processes, and its run can be checked again but not rep
   expect([lab('check'), lab('replay')]).toEqual([0, 64]);
 });
 
+test.each(sample(['flip', 'truncate', 'wipe'] as const, 1))(
+  'the reference node tolerates a %s',
+  async (how) => {
+    await using cluster = await startCluster({ cluster: 'process', nodes: 3, out });
+    await cluster.writeAtLeader('x');
+    const { nodes } = await cluster.corrupt('leader', { how });
+    await cluster.restart();
+    const { judgement } = await cluster.history();
+    expect([...judgement.facts.damaged]).toEqual(nodes);
+    expect(judgement.properties.filter(({ verdict }) => verdict === 'fail')).toEqual([]);
+  },
+);
+
 describeContainers('in containers', () => {
   test('a script runs', async () => {
     await runScript({ cluster: 'docker' }, '/status');
@@ -77,5 +90,16 @@ describeContainers('in containers', () => {
 describeEtcd('with the adapter for etcd', () => {
   test('a script runs', async () => {
     await runScript({ command: 'etcd', adapter: 'etcd' }, '/version');
+  });
+
+  test('the replicas are compared after a kill during maintenance', async () => {
+    await using cluster = await startCluster({ command: 'etcd', adapter: 'etcd', nodes: 3, out });
+    await cluster.writeAtLeader('x');
+    await cluster.injectFault({ kind: 'maintenance-kill', target: 'followers:1' });
+    await cluster.restart();
+    const { judgement } = await cluster.history();
+    expect(judgement.properties.find(({ name }) => name === 'status-promises')).toMatchObject({
+      examined: { digests: 1 },
+    });
   });
 });

@@ -1,7 +1,7 @@
 # The ballast closes the stream's first block, and makes NATS compact its Raft log. One follower then loses a bit
 # of that block. The final reads make it the leader.
 nodes: [n1, n2, n3]
-durationMs: 4000
+durationMs: 9000
 workload: { name: mixed, rate: 150, concurrency: 9, keys: 5, ballastBytes: 14680064 }
 schedule:
   - id: flip

@@ -208,3 +208,19 @@ describe('responses', () => {
     expect(await outcomeOf(adapter.status?.(node))).toEqual(expected);
   });
 });
+
+test.each([
+  ['vqa#cqv', 'vqa#cqv', 'vqa#cqv'],
+  ['wqabcqv', 'wqabcqv', 'wqabcqv'],
+  ['vqab', 'vqab', 'vqab'],
+  ['vqab', 'vqabcqv', 'unknown'],
+  ['bad vqabcqv', 'bad vqabcqv', 'unknown'],
+  ['vqabcqv locked', 'vqabcqv locked', 'unknown'],
+])(
+  'a damaged value counts only if a second read confirms it: %s, then %s',
+  async (first, second, expected) => {
+    const { adapter, node, respond } = await start('command: kv');
+    respond(`200 ${first}`, `200 ${second}`);
+    expect(await outcomeOf(adapter.read(node, 'x'))).toBe(expected);
+  },
+);

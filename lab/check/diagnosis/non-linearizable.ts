@@ -52,6 +52,8 @@ function ruleOfStaleResponse(facts: Facts, core: readonly Operation[]): RaftRule
   // An incomplete snapshot is the likely cause if two conditions hold. First, every node that may have served
   // the read had applied the missed write. Second, one of those nodes had restored a snapshot that covers the
   // write.
+  // Contradictory bounds show that the leader has lost its log instead.
+  if (upTo <= after) return undefined;
   const all = states.flatMap(({ before }) => before ?? []);
   const hadIt = states.every(({ before }) => (before?.status.appliedIndex ?? 0) >= upTo);
   return hadIt && all.some((poll) => restoredUpTo(facts, poll) >= upTo) ? 'snapshots-are-whole' : undefined;

@@ -227,3 +227,12 @@ test('the default rubric has a hundred points', async () => {
   const rubric = await readRubric(join(import.meta.dirname, './default/rubric.yaml'));
   expect(rubricPoints(rubric)).toBe(100);
 });
+
+test('refuses a plan with file damage', async () => {
+  const step = '{ id: a, afterMs: 0, forMs: 1, fault: { kind: corrupt, target: n1, how: flip } }';
+  await writeFile(
+    join(directory, 'damage.yaml'),
+    `nodes: [n1, n2, n3]\ndurationMs: 2000\nschedule: [${step}]\n`,
+  );
+  await expect(read(whole.replace('quiet.yaml', 'damage.yaml'))).rejects.toThrow(/corrupt.*grade/);
+});

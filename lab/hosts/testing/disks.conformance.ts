@@ -28,6 +28,24 @@ export function testDisks(fixture: () => Fixture, hasPowerCuts: boolean): void {
     expect(exits).toEqual([]);
   });
 
+  test('changes the files of a node that is down, and keeps the change across a power cut', async () => {
+    const { cluster, echo } = fixture();
+    await echo.increment('n3', 'observer');
+    await cluster.kill('n3');
+    await cluster.damage?.('n3', async ({ files }) => {
+      await files.find(({ path }) => path === 'counter')?.replace(Buffer.from('70'));
+      return { how: 'flip' };
+    });
+    await cluster.start('n3');
+    await cluster.cutPower('n3');
+    await cluster.start('n3');
+    expect(await echo.counter('n3')).toBe(70);
+    await cluster.kill('n3');
+    await cluster.damage?.('n3', (data) => data.wipe().then(() => ({ how: 'wipe' })));
+    await cluster.start('n3');
+    expect(await echo.counter('n3')).toBe(0);
+  });
+
   test('keeps only flushed data after a power cut', async () => {
     const { cluster, echo, exits } = fixture();
     expect(cluster.diskFaultsSkipped === undefined).toBe(hasPowerCuts);

@@ -1,0 +1,25 @@
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterAll, expect, test } from '@jest/globals';
+import { filesInTar, tarArchive } from './tar.ts';
+
+const cwd = mkdtempSync(join(tmpdir(), 'raft-lab-tar-'));
+afterAll(() => rmSync(cwd, { recursive: true }));
+
+test.each(['ustar', 'pax'])(
+  'replaces a file with a long name in a %s archive, and keeps its mode',
+  (format) => {
+    const name = `${format}/${'d'.repeat(70)}/${'f'.repeat(70)}`;
+    const path = join(cwd, name);
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, 'x'.repeat(600), { mode: 0o600 });
+    symlinkSync('elsewhere', join(cwd, format, 'link'));
+    const files = filesInTar(execFileSync('tar', [`--format=${format}`, '-cf', '-', format], { cwd }));
+    expect(files.map((file) => [file.name, file.content.length])).toEqual([[name, 600]]);
+    const input = tarArchive(files.map(({ withContent }) => withContent(Buffer.from('new'))));
+    execFileSync('tar', ['-xf', '-'], { cwd, input });
+    expect([readFileSync(path, 'utf8'), statSync(path).mode & 0o777]).toEqual(['new', 0o600]);
+  },
+);
