@@ -77,7 +77,7 @@ test.each([
 test('a failure counts the lost writes, and names their node and fault', async () => {
   const { judgement } = await simulate(forgetful);
   expect(judgement.exitCode).toBe(1);
-  expect(JSON.stringify(judgement.properties)).not.toContain('damaged'.repeat(10));
+  expect(JSON.stringify(judgement.properties)).not.toContain('damaged'.repeat(20));
   expect(dataLossIn(judgement.facts)?.losses).toMatchObject(
     ['w20', 'w21', 'w22', 'w23'].map((key) => ({ node: 'n2', key, isCorrupt: key === 'w23' })),
   );

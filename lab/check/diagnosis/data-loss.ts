@@ -126,7 +126,8 @@ function restoresOf(facts: Facts, nodes: readonly NodeId[]): Incident[] {
         return [];
       const index = status.snapshotIndex === undefined ? '' : ` up to index ${status.snapshotIndex}`;
       // The poll that shows the install may come after the read that missed the write.
-      return { atNs: before.askedNs, text: `${node} installed a snapshot${index}` };
+      const upNs = facts.lives.get(node)?.find((uptime) => uptime.life === life)?.fromNs ?? 0;
+      return { atNs: Math.max(before.askedNs, upNs), text: `${node} installed a snapshot${index}` };
     }),
   );
   return [...faultsOf({ steps }), ...installs];

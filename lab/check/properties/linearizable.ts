@@ -1,10 +1,9 @@
 /**
  * Checks linearizability: each operation appears to take effect at one instant between request and response.
  */
-import { checkRegisters, forkSeed, registersModel, toOperations } from '@raft-lab/workloads';
+import { checkRegisters, registersModel, toOperations } from '@raft-lab/workloads';
 import { checkOperations, type PartitionResult, type Wording } from 'porcupine-ts';
 import { conclude } from '../../support/check-outcome.ts';
-import { parseJson } from '../../support/parse-json.ts';
 import { hasWritten, isClientEvent, type Operation } from '../../formats/history/operations.ts';
 import { describeDataLoss } from '../diagnosis/data-loss.ts';
 import { ruleOfResponses } from '../diagnosis/non-linearizable.ts';
@@ -126,7 +125,7 @@ function violationEvidence(
   if (found === undefined) return [];
   const core = found.core.flatMap((id) => operations.get(id) ?? []);
   const timeText = operationTimes(core);
-  const explanation = `${capital(found.anomaly)} on key ${key}: ${withShortValues(found.explain(wordingOf(operations, timeText)))}`;
+  const explanation = `${capital(found.anomaly)} on key ${key}: ${found.explain(wordingOf(operations, timeText))}`;
   // In an "aborted read", a write took effect although its response said that it had not. This usually
   // involves a retry, so list the attempts of the operations.
   const isAborted = found.anomaly === 'aborted read';
@@ -145,18 +144,6 @@ function violationEvidence(
       details: core.map((operation) => describeOperation(operation, timeText)),
     },
   ];
-}
-
-const valueCharactersMax = 60;
-
-/** Shortens the quoted values of an explanation. A damaged value can differ anywhere, so each gets a checksum. */
-function withShortValues(explanation: string): string {
-  return explanation.replaceAll(/"(?:[^"\\]|\\.)*"/g, (quoted) => {
-    const value = parseJson(quoted);
-    if (typeof value !== 'string' || value.length <= valueCharactersMax) return quoted;
-    const start = JSON.stringify(`${value.slice(0, 12)}…`);
-    return `${start} (${value.length} characters, checksum ${forkSeed(0, value).toString(16)})`;
-  });
 }
 
 function describeRetries(operation: Operation): string[] {
