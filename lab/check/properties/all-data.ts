@@ -1,4 +1,5 @@
 /** Checks that the workload's keys were read through every voter at the end. `linearizable` checks their values. */
+import { valueToWrite } from '../../formats/history/operations.ts';
 import { conclude } from '../../support/check-outcome.ts';
 import { dataLossIn } from '../diagnosis/data-loss.ts';
 import { listed } from '../format.ts';
@@ -49,6 +50,9 @@ export const allData = property('all-data', 'coverage', (facts) => {
       remedy: 'The lab can make each voter lead if the nodes report their roles and support transfer.',
     };
   });
+  const longest = facts.operations
+    .filter(({ outcome }) => outcome === 'ok')
+    .reduce((most, operation) => Math.max(most, valueToWrite(operation)?.length ?? 0), 0);
   const keys = complete[0]?.value.keys ?? 0;
   return {
     findings,
@@ -57,6 +61,6 @@ export const allData = property('all-data', 'coverage', (facts) => {
       { keys, voters: complete.length },
       { reason: 'no voter served all keys', remedy: runToTheEnd },
     ),
-    holds: `${keys} keys were read through ${listed(complete.map(({ node }) => node).toSorted())}.`,
+    holds: `${keys} keys were read through ${listed(complete.map(({ node }) => node).toSorted())}. The longest value had ${longest} characters.`,
   };
 });
