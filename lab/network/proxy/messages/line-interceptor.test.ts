@@ -195,15 +195,21 @@ describe('the line interceptor', () => {
     expect(requests.out.text).toBe(textOf([vote(1)]));
   });
 
-  test('stops capturing at the size limit, and records a gap', () => {
-    messageCapture[Symbol.dispose]();
-    messageCapture = new MessageCapture({ path, beganNs: '0', links }, 600_000);
-    const { requests } = connection();
-    for (const id of Array(10).keys()) requests.send(append(id, 'x'.repeat(100_000)));
-    const captured = recorded();
-    expect(captured.length).toBeLessThan(10);
-    expect(captured.at(-1)).toEqual({ unheard: expect.stringContaining('600000 bytes') });
-  });
+  test.each([false, true])(
+    'stops capturing at the size limit, and records a gap (followed: %s)',
+    (isFollowed) => {
+      messageCapture[Symbol.dispose]();
+      messageCapture = new MessageCapture({ path, beganNs: '0', links }, 600_000);
+      const live: object[] = [];
+      if (isFollowed) messageCapture.follow((line) => live.push(line));
+      const { requests } = connection();
+      for (const id of Array(10).keys()) requests.send(append(id, 'x'.repeat(100_000)));
+      const captured = recorded();
+      expect(captured.length).toBeLessThan(10);
+      expect(captured.at(-1)).toEqual({ unheard: expect.stringContaining('600000 bytes') });
+      expect(live.some((line) => 'unheard' in line)).toBe(isFollowed);
+    },
+  );
 });
 
 function impose(effect: Omit<MessageEffect, 'kind'>, name = 'f'): void {

@@ -7,6 +7,7 @@ import { protocolFor } from '../../../adapters/protocols/known-protocols.ts';
 import type { PeerProtocol } from '../../../adapters/protocols/peer-protocol.ts';
 import { requestResponseReaders, etcdReaders, type Reader } from './message-readers.ts';
 import type { NodeLink } from './call-recorder.ts';
+import { MessageDraft } from './message-draft.ts';
 import { MessageFault, type messageFaultSchema } from './message-fault.ts';
 import { MessageFile, MessageRecord } from './message-record.ts';
 import { Spool, type Side } from './spool.ts';
@@ -90,6 +91,8 @@ export class MessageCapture implements Disposable {
   readonly #connections: NodeLink[] = [];
   /** Parses the traffic as it passes, once `follow` has been called. */
   #liveReader: Reader | undefined;
+  /** What `#liveReader` has parsed. If it is complete, the end of the run need not parse the traffic again. */
+  #draft: MessageDraft | undefined;
 
   constructor(settings: z.input<typeof captureSchema>, bytesMax = captureBytesMax) {
     const { path, beganNs, links, voters = [], wire } = settings;
@@ -140,7 +143,12 @@ export class MessageCapture implements Disposable {
   /** Passes each further message to `listener` before it is forwarded. Repeated heartbeats are only counted. */
   follow(listener: (line: MessageLine) => void): void {
     let isLive = false;
-    const record = new MessageRecord((line) => isLive && listener(line));
+    this.#draft?.[Symbol.dispose]();
+    this.#draft = new MessageDraft(this.#path);
+    const record = new MessageRecord((line) => {
+      if (isLive) listener(line);
+      if (this.#spool.end === undefined) this.#draft?.append(line);
+    });
     const read = this.#readerInto(record);
     // A connection can be parsed only from its beginning.
     for (const chunk of this.#spool.read()) read(chunk);
@@ -153,6 +161,8 @@ export class MessageCapture implements Disposable {
 
   [Symbol.dispose](): void {
     using spool = this.#spool;
+    using draft = this.#draft;
+    if (spool.end === undefined && draft?.publish() === true) return;
     using file = new MessageFile(this.#path);
     const record = new MessageRecord((line) => file.append(line));
     const read = this.#readerInto(record);
