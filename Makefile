@@ -228,6 +228,10 @@ bench-containers: $(RUNTIME) ## run one plan in processes and in containers; fai
 bench-logs: $(RUNTIME) ## measure how the time to check a run grows with its nodes' logs; fails if 10 times the size takes over 12 times as long
 	node --conditions=raft-lab:source bench/logs.ts
 
+.PHONY: bench-long-runs
+bench-long-runs: $(RUNTIME) ## measure how the time and memory to check a run grow with its length; fails if 10 times the length costs over 12 times as much
+	node --conditions=raft-lab:source bench/long-runs.ts
+
 .PHONY: bench-student-bugs
 bench-student-bugs: $(RUNTIME) ## time ten typical bugs from the save to the failure under verify --watch; STEPS=
 	node --conditions=raft-lab:source bench/student-bugs/run.ts $(STEPS)

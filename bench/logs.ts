@@ -6,9 +6,9 @@
  */
 import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { largeLogs } from '../lab/formats/history/testdata/large-logs.ts';
-import { home, median, run, temporaryDirectory } from './session.ts';
+import { costOfCheck, printRow } from './cost-of-check.ts';
+import { home, median, temporaryDirectory } from './session.ts';
 
 const [mebibytes = '64', only = ''] = process.argv.slice(2);
 const sizeRatio = 10;
@@ -17,7 +17,6 @@ const repeats = 3;
 const nodes = ['n1', 'n2', 'n3'];
 /** The stored run to check. It is a failed run, because only then does the report quote the node logs. */
 const storedRun = join(home, 'compat/testdata/6d462f2c/runs/sim-stale-read');
-const judge = fileURLToPath(new URL('judge-run.ts', import.meta.url));
 const directory = temporaryDirectory('raft-lab-bench-logs');
 
 function cpuSeconds(logOf: (bytes: number, node: string) => string, bytes: number): number {
@@ -28,18 +27,15 @@ function cpuSeconds(logOf: (bytes: number, node: string) => string, bytes: numbe
   mkdirSync(join(directory, 'nodes'), { recursive: true });
   for (const node of nodes)
     writeFileSync(join(directory, 'nodes', `${node}.log`), logOf(bytes / nodes.length, node));
-  const measure = (): number => Number(run(process.execPath, [...process.execArgv, judge, directory]));
+  const measure = (): number => costOfCheck(directory).seconds;
   return median(Array.from({ length: repeats }, measure));
 }
 
-const row = (shape: string, ...figures: string[]): void =>
-  void process.stdout.write(`${shape.padEnd(40)}${figures.map((figure) => figure.padStart(10)).join('')}\n`);
-
 const bytes = Number(mebibytes) * 2 ** 20;
-row('CPU seconds', `${Number(mebibytes) / sizeRatio} MiB`, `${mebibytes} MiB`, 'ratio');
+printRow('CPU seconds', `${Number(mebibytes) / sizeRatio} MiB`, `${mebibytes} MiB`, 'ratio');
 for (const [shape, logOf] of Object.entries(largeLogs).filter(([name]) => name.includes(only))) {
   const small = cpuSeconds(logOf, bytes / sizeRatio);
   const large = cpuSeconds(logOf, bytes);
-  row(shape, small.toFixed(2), large.toFixed(2), (large / small).toFixed(1));
+  printRow(shape, small.toFixed(2), large.toFixed(2), (large / small).toFixed(1));
   if (!(large / small <= timeRatioMax)) process.exitCode = 1;
 }

@@ -2,6 +2,7 @@
  * Reconstructs the state of a simulated cluster at any time, by replaying events from the nearest earlier
  * checkpoint.
  */
+import { firstIndex } from '../support/first-index.ts';
 import type { Entry } from '@raft-lab/node/core/entry.ts';
 import { decodeCommand } from '@raft-lab/node/registers/command.ts';
 import type { Message } from '@raft-lab/node/core/messages.ts';
@@ -337,12 +338,5 @@ function valuesOf({ payload }: Entry): readonly string[] {
 
 /** Returns the index of the first item after `atNs`, by binary search. The items must be sorted by time. */
 function firstAfter<T>(sorted: readonly T[], atNs: number, timeOf: (item: T) => number): number {
-  let [low, high] = [0, sorted.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    const item = sorted[middle];
-    if (item !== undefined && timeOf(item) <= atNs) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return firstIndex(sorted, (item) => timeOf(item) > atNs);
 }

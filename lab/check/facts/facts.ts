@@ -18,6 +18,7 @@ import type { NodeLogs } from '../../formats/history/free-form-lines.ts';
 import { setupOf, type RunSetup } from '../../formats/history/setup.ts';
 import type { Traces } from '../../formats/history/trace.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
+import { firstIndex } from '../../support/first-index.ts';
 import type { RaftRuleName } from '../rules/rules.ts';
 import { faultFreeIntervals, stableIntervals, type StableInterval } from './fault-free.ts';
 import {
@@ -180,10 +181,14 @@ export function configurationsBetween(
   fromNs: number,
   toNs: number,
 ): readonly Membership[] {
-  const later = periods.filter((period) => period.fromNs > fromNs && period.fromNs <= toNs);
+  const later = periods.slice(firstAfter(periods, fromNs), firstAfter(periods, toNs));
   return [...possibleAt(periods, fromNs), ...later.flatMap(({ possible }) => possible)];
 }
 
 function possibleAt(periods: readonly Period[], atNs: number): readonly Membership[] {
-  return periods.findLast(({ fromNs }) => fromNs <= atNs)?.possible ?? [];
+  return periods[firstAfter(periods, atNs) - 1]?.possible ?? [];
+}
+
+function firstAfter(periods: readonly Period[], atNs: number): number {
+  return firstIndex(periods, ({ fromNs }) => fromNs > atNs);
 }

@@ -17,11 +17,13 @@
  * inject.
  */
 import { conclude, describeSkip } from '../../support/check-outcome.ts';
+import { firstIndex } from '../../support/first-index.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { hasWritten, isScripted, type Operation } from '../../formats/history/operations.ts';
 import { needsOfFault } from '../../formats/plan/needs-of-fault.ts';
 import { faultTraits, type Fault } from '../../formats/plan/plan.ts';
 import { factsOf, lacksTerms, type Facts, type Run } from '../facts/facts.ts';
+import { overlapsAny } from '../facts/overlaps.ts';
 import type { Span } from '../facts/periods.ts';
 import { injectedSteps, type StepTimes } from '../facts/steps.ts';
 import {
@@ -152,6 +154,15 @@ function failovers(facts: Facts): CoverageCount {
 /** Returns the observed counts by requirement name, including those that the plan does not require. */
 export function seenCounts(facts: Facts): ReadonlyMap<string, number> {
   const { plan, operations, committed, steps } = facts;
+  const hasLoad = openDuring(operations);
+  const hasLoadAt = new Map(
+    [...Map.groupBy(operations, ({ invoke }) => invoke.node)].map(([node, own]) => [node, openDuring(own)]),
+  );
+  // For a fault on client links, only operations that were sent to an affected node count.
+  const affectsOperation = (step: StepTimes & Span): boolean =>
+    faultTraits[step.fault.kind].affects === 'client-links'
+      ? step.nodes.some((node) => hasLoadAt.get(node)?.(step) === true)
+      : hasLoad(step);
   const installs = snapshotInstalls(facts);
   const ofJoiners = installs.filter(({ node }) => !plan.voters.includes(node));
   const counts = new Map<string, number>([
@@ -160,17 +171,15 @@ export function seenCounts(facts: Facts): ReadonlyMap<string, number> {
       'scripted-writes',
       operations.filter(({ invoke, completion }) => isScripted(invoke) && hasWritten(completion)).length,
     ],
-    ['elections', electionsUnderLoad(facts)],
+    ['elections', electionsUnderLoad(facts, hasLoad)],
     ['deposed-leaders', deposedLeaders(facts)],
     ['snapshot-installs', sum(installs.map(({ count }) => count))],
     ['snapshot-installs:joiner', sum(ofJoiners.map(({ count }) => count))],
   ]);
   const occurrences = [
-    ...committed
-      .filter((change) => operations.some((operation) => isOpenDuring(operation, change)))
-      .flatMap(({ kinds }) => kinds.map((kind) => `change:${kind}`)),
+    ...committed.filter(hasLoad).flatMap(({ kinds }) => kinds.map((kind) => `change:${kind}`)),
     ...injectedSteps(steps)
-      .filter((step) => affectedOperation(step, operations))
+      .filter(affectsOperation)
       .flatMap(({ fault }) => needsOfFault(fault).filter((name) => name.startsWith('fault:'))),
   ];
   for (const name of occurrences) counts.set(name, (counts.get(name) ?? 0) + 1);
@@ -181,22 +190,19 @@ function times(count: number): string {
   return count === 1 ? 'once' : `${count} times`;
 }
 
-function isOpenDuring({ startNs, endNs }: Operation, { fromNs, toNs }: Span): boolean {
-  return startNs <= toNs && endNs >= fromNs;
+/** Returns a test of whether any of the operations was in flight during a span. */
+function openDuring(operations: readonly Operation[]): (span: Span) => boolean {
+  return overlapsAny(operations.map(({ startNs, endNs }) => ({ fromNs: startNs, toNs: endNs })));
 }
 
-function electionsUnderLoad({ polls, operations }: Facts): number {
+function electionsUnderLoad({ polls }: Facts, hasLoad: (span: Span) => boolean): number {
   let changes = 0;
   let lastLeader: { readonly term: number; readonly seenNs: number } | undefined;
   for (const { status, answeredNs } of polls) {
     const { role, term } = status;
     if (role !== 'leader' || (lastLeader !== undefined && term < lastLeader.term)) continue;
     const since = lastLeader !== undefined && term > lastLeader.term ? lastLeader.seenNs : undefined;
-    if (
-      since !== undefined &&
-      operations.some((operation) => isOpenDuring(operation, { fromNs: since, toNs: answeredNs }))
-    )
-      changes += 1;
+    if (since !== undefined && hasLoad({ fromNs: since, toNs: answeredNs })) changes += 1;
     lastLeader = { term, seenNs: answeredNs };
   }
   return changes;
@@ -204,10 +210,15 @@ function electionsUnderLoad({ polls, operations }: Facts): number {
 
 function deposedLeaders({ polls, operations }: Facts): number {
   const leaders = polls.filter(({ status }) => status.role === 'leader');
+  let highest = 0;
+  const highestTerms = leaders.map(({ status }) => (highest = Math.max(highest, status.term)));
   const unaware = leaders.filter(({ node, askedNs, status }) => {
-    const successor = leaders.find((other) => other.status.term > status.term);
+    const successor = leaders[firstIndex(highestTerms, (term) => term > status.term)];
     if (successor === undefined || successor.answeredNs > askedNs) return false;
-    const meanwhile = operations.filter(({ startNs }) => startNs > successor.answeredNs && startNs < askedNs);
+    const meanwhile = operations.slice(
+      firstIndex(operations, ({ startNs }) => startNs > successor.answeredNs),
+      firstIndex(operations, ({ startNs }) => startNs >= askedNs),
+    );
     const writes = meanwhile.filter(({ completion }) => hasWritten(completion));
     return meanwhile.some(
       ({ f, key, invoke, startNs }) =>
@@ -243,16 +254,4 @@ function snapshotInstalls({
 
 function sum(counts: readonly number[]): number {
   return counts.reduce((total, count) => total + count, 0);
-}
-
-/**
- * Returns whether an operation was in flight while the step's fault was active. For a fault on client links,
- * only operations that were sent to an affected node count.
- */
-function affectedOperation(step: StepTimes & Span, operations: readonly Operation[]): boolean {
-  const isAtClients = faultTraits[step.fault.kind].affects === 'client-links';
-  return operations.some(
-    (operation) =>
-      isOpenDuring(operation, step) && (!isAtClients || step.nodes.includes(operation.invoke.node)),
-  );
 }

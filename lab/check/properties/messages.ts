@@ -84,6 +84,9 @@ export const messages = property('messages', 'safety', (whole) => {
  */
 function checkedPart(facts: Facts): Facts {
   const { stoppedAt, history, messages: lines = [] } = facts;
+  // Later messages cannot be checked without the restarts in the rest of the history.
+  if (facts.rest !== undefined)
+    return { ...facts, messages: lines.filter(({ time }) => time <= facts.endNs) };
   if (stoppedAt?.property !== 'messages' || lines.length === 0) return facts;
   const isBefore = ({ time }: { readonly time: number }): boolean => time < stoppedAt.until;
   return {

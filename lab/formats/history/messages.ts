@@ -113,10 +113,11 @@ export function readMessages(text: string): {
   readonly problem?: string;
 } {
   const lines = text.split('\n');
+  const schema = z.compile(messageLine);
   const read: MessageLine[] = [];
   // The text after the last newline is empty, or was still being written when the lab exited.
   for (const [at, line] of lines.slice(0, -1).entries()) {
-    const { data } = messageLine.safeParse(parseJson(line));
+    const { data } = schema.safeParse(parseJson(line));
     if (data === undefined)
       return { passed: read, problem: `${messagesFile}, line ${at + 1}, is not a valid captured message` };
     read.push(data);

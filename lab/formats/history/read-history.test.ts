@@ -120,6 +120,26 @@ describe('reading a history', () => {
     }
   });
 
+  test('finds a write-once key that a final read misses, although it is not loaded', async () => {
+    const directory = await mkdtemp(join(tmpdir(), 'raft-lab-history-'));
+    try {
+      const file = join(directory, 'history.jsonl');
+      const writes = Array.from({ length: 1_000 }, (_, n) => ({
+        f: 'write',
+        key: `w${n}`,
+        value: 'v'.repeat(9_000),
+      }));
+      const lines = [...writes, { f: 'read', key: 'w0', value: null }]
+        .flatMap((operation) => ['invoke', 'ok'].map((type) => ({ type, ...operation })))
+        .map((event, index) => JSON.stringify({ index, time: index, process: 1, node: 'n1', ...event }));
+      await writeFile(file, `${lines.join('\n')}\n`);
+      const { rest } = await readHistory(file, 1_000_000);
+      expect(rest?.violation).toMatchObject({ key: 'w0', event: 2_001 });
+    } finally {
+      await rm(directory, { recursive: true });
+    }
+  });
+
   test('handles a missing file, a torn character, other encodings and a non-object line', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'raft-lab-history-'));
     try {

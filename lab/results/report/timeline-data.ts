@@ -116,13 +116,13 @@ function processLanes(operations: readonly Operation[], endNs: number): Map<numb
  * `outcomes`.
  */
 function columnsOf({ plan, operations, endNs }: Facts, lanes: ReadonlyMap<number, number>) {
-  const keys = keysOf(operations);
+  const keys = new Map(keysOf(operations).map((key, at) => [key, at]));
   const column = <T>(of: (operation: Operation) => T): T[] => operations.map(of);
   return {
     lane: column(({ process }) => lanes.get(process) ?? 0),
     process: column(({ process }) => process),
     f: column(({ f }) => kinds.indexOf(f)),
-    key: column(({ key }) => keys.indexOf(key)),
+    key: column(({ key }) => keys.get(key) ?? 0),
     node: column((operation) => Math.max(0, plan.nodes.indexOf(nodeOf(operation)))),
     from: column(({ startNs }) => microseconds(startNs)),
     length: column(

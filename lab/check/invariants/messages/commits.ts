@@ -10,6 +10,8 @@ interface SentLog {
   readonly firstLeader: NodeId;
   /** The terms of the entries, by index. */
   readonly terms: Map<number, number>;
+  /** The lowest index in `terms`. */
+  firstIndex: number;
   commitIndex: number;
 }
 
@@ -73,13 +75,15 @@ export class Commits {
     const log = this.#logsByTerm.get(term) ?? {
       firstLeader: from,
       terms: new Map<number, number>(),
+      firstIndex: Infinity,
       commitIndex: 0,
     };
     this.#logsByTerm.set(term, log);
     // Some nodes send term 0 for an entry that they have compacted.
     for (const entry of positionsIn(request))
       if (entry.index > 0 && entry.term > 0) log.terms.set(entry.index, entry.term);
-    for (let index = log.commitIndex + 1; index <= leaderCommit; index += 1) {
+    log.firstIndex = Math.min(log.firstIndex, request.prevLogIndex);
+    for (let index = Math.max(log.firstIndex, log.commitIndex + 1); index <= leaderCommit; index += 1) {
       const entryTerm = log.terms.get(index);
       if (entryTerm !== undefined && !this.#entries.has(index))
         this.#entries.set(index, { node: from, term, index, entryTerm });

@@ -1,6 +1,7 @@
 /** When terms started, and when entries were acknowledged and committed. Used to check the timing of client responses. */
 import type { NodeId } from '../../../formats/history/history.ts';
 import type { RpcResponse, Call } from '../../../formats/history/rpc.ts';
+import { firstIndex } from '../../../support/first-index.ts';
 import type { SentEntry } from './entries.ts';
 import { commitIndexIn, isBindingVoteRequest, matchIndexIn } from './rpc-facts.ts';
 
@@ -12,15 +13,9 @@ class HighWaterMark {
     if (value > (this.#steps.at(-1)?.value ?? 0)) this.#steps.push({ value, timeNs });
   }
 
-  /** Returns when the number first reached `value`, or Infinity. Uses binary search, since a run has thousands of entries. */
+  /** Returns when the number first reached `value`, or Infinity. */
   reachedNs(value: number): number {
-    let [low, high] = [0, this.#steps.length];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((this.#steps[middle]?.value ?? 0) < value) low = middle + 1;
-      else high = middle;
-    }
-    return this.#steps[low]?.timeNs ?? Infinity;
+    return this.#steps[firstIndex(this.#steps, (step) => step.value >= value)]?.timeNs ?? Infinity;
   }
 }
 
@@ -87,8 +82,7 @@ export class Timeline {
 
   /** Returns whether, by `byNs`, a leader had reported the entry as committed or a majority had acknowledged it. */
   mayBeCommitted({ index, term, timeNs }: SentEntry, byNs: number, voterSets: VoterSets): boolean {
-    return [...this.#leaderships].some(([leaderTerm, { leader, commitIndex, matchIndexes }]) => {
-      if (leaderTerm < term) return false;
+    const mayHaveCommitted = ({ leader, commitIndex, matchIndexes }: Leadership): boolean => {
       if (commitIndex.reachedNs(index) <= byNs) return true;
       const hasEntry = (node: NodeId): boolean =>
         node === leader || reachedNs(matchIndexes.get(node), index) <= byNs;
@@ -97,7 +91,11 @@ export class Timeline {
           voters.filter(hasEntry).length * 2 > voters.length &&
           (untilIndex === undefined || (untilIndex < index && commitIndex.reachedNs(untilIndex) > timeNs)),
       );
-    });
+    };
+    // A long run has many terms, but most entries are committed in their own.
+    const own = this.#leaderships.get(term);
+    if (own !== undefined && mayHaveCommitted(own)) return true;
+    return [...this.#leaderships].some(([later, leadership]) => later > term && mayHaveCommitted(leadership));
   }
 
   /**

@@ -5,7 +5,7 @@
 import { conclude } from '../../../support/check-outcome.ts';
 import type { Status } from '../../../formats/history/history.ts';
 import type { Facts } from '../../facts/facts.ts';
-import type { Span } from '../../facts/periods.ts';
+import { overlapsAny } from '../../facts/overlaps.ts';
 import { committedConfiguration, type Poll } from '../../facts/polls.ts';
 import { violation, type Check, type Finding } from '../../property.ts';
 import { withoutChange } from '../skips.ts';
@@ -79,13 +79,13 @@ function idlePolls({ polls, phases, operations, periods }: Facts): Poll[] {
   const healedNs = phases.get('recover')?.fromNs;
   if (healedNs === undefined) return [];
   const untilNs = phases.get('stop')?.fromNs ?? Infinity;
-  const busy: Span[] = [
+  const isBusy = overlapsAny([
     ...operations
       .filter(({ endNs }) => endNs > healedNs)
       .map(({ startNs, endNs }) => ({ fromNs: startNs, toNs: endNs })),
     ...periods.filter(({ isCutOff }) => isCutOff),
-  ];
+  ]);
   return polls
     .filter(({ askedNs, answeredNs }) => askedNs >= healedNs && answeredNs <= untilNs)
-    .filter((poll) => !busy.some(({ fromNs, toNs }) => fromNs <= poll.answeredNs && toNs >= poll.askedNs));
+    .filter((poll) => !isBusy({ fromNs: poll.askedNs, toNs: poll.answeredNs }));
 }
