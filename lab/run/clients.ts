@@ -74,12 +74,12 @@ export class Clients implements ClientControl {
   #hasCompareAndSet = true;
 
   constructor(context: RunContext) {
-    const { plan, cluster, recorder } = context;
+    const { plan, recorder } = context;
     this.#settings = plan.workload;
     this.#context = context;
     this.workload = new ActiveWorkload(context);
     this.#client = registerClient({
-      endpoint: (node) => cluster.endpoint(node, 'clients'),
+      endpoint: (node) => context.endpoint(node, 'clients'),
       timeNs: () => recorder.timeNs(),
     });
   }

@@ -12,14 +12,11 @@ export interface NewRecords {
 /** Adds the records to the earlier ones, and checks them all. Calls never overlap. */
 export type LiveCheck = (records: NewRecords) => Promise<CertainViolation | undefined>;
 
-/** A plan of at most this length would hardly end sooner. */
-const shortPlanMs = 10_000;
+/** A shorter plan would end only seconds sooner, which is not worth the CPU time. */
+const durationMsMin = 20_000;
 const intervalNsMin = 1e9;
-/**
- * Each check starts from the beginning, so the interval is this share of the time since the faults began. All checks
- * together then cost at most five times as much as the last one.
- */
-const intervalShare = 1 / 4;
+/** Most bugs show within this time. */
+const earlyNs = 15e9;
 /** Bounds the memory. A default run has this many events and messages after a few minutes. */
 const recordsMax = 600_000;
 
@@ -30,7 +27,7 @@ export async function startLiveCheck(
   onViolation: (violation: CertainViolation) => void,
 ): Promise<void> {
   const { plan, cluster, recorder, signal } = context;
-  if (plan.durationMs <= shortPlanMs) return;
+  if (plan.durationMs < durationMsMin) return;
   const events = [...recorder.events];
   const messages: MessageLine[] = [];
   let [records, beganNs, dueNs] = [0, 0, Infinity];
@@ -47,7 +44,7 @@ export async function startLiveCheck(
     if (f === 'exit' || f === 'start-failed') dueNs = time;
     if (isChecking || time < dueNs) return;
     isChecking = true;
-    dueNs = time + Math.max(intervalNsMin, (time - beganNs) * intervalShare);
+    dueNs = time + intervalNs(time - beganNs);
     check({ events: events.splice(0), messages: messages.splice(0) }).then(
       (violation) => {
         isChecking = false;
@@ -66,4 +63,12 @@ export async function startLiveCheck(
     records += 1;
     return false;
   });
+}
+
+/**
+ * Each check starts from the beginning, so the interval grows with the run. All checks together then cost about three
+ * times as much as the last one.
+ */
+function intervalNs(elapsedNs: number): number {
+  return Math.max(intervalNsMin, elapsedNs / (elapsedNs < earlyNs ? 4 : 2));
 }

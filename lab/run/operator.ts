@@ -87,7 +87,7 @@ export class Operator implements ClusterOperator {
     const wasRejected = recorder.events.some(({ f, type }) => f === 'change-membership' && type === 'fail');
     const [leader, etag] = [observer.leader, this.#firstEtag];
     if (wasRejected || leader === null || etag === undefined || cluster.hasAdapter === true) return;
-    const now = await this.#client.membership(cluster.endpoint(leader, 'observer'));
+    const now = await this.#client.membership(this.#context.endpoint(leader, 'observer'));
     if (typeof now === 'string' || now.etag === etag) return;
     const follower = now.voters.filter((node) => node !== leader).slice(0, 1);
     const to = edited(now, editOf(follower, 'outside'));
@@ -98,16 +98,16 @@ export class Operator implements ClusterOperator {
   async takeSnapshot(step: string, node: NodeId): Promise<void> {
     const request = this.#requestFor(step, this.#newGoal());
     await this.#recorded({ f: 'take-snapshot', node, value: request }, () =>
-      this.#client.takeSnapshot(this.#context.cluster.endpoint(node, 'observer')),
+      this.#client.takeSnapshot(this.#context.endpoint(node, 'observer')),
     );
   }
 
   async maintain(step: string, node: NodeId): ReturnType<ClusterOperator['maintain']> {
-    const { cluster, clock } = this.#context;
+    const { clock } = this.#context;
     const beganNs = clock.nowNs();
     const value = this.#requestFor(step, this.#newGoal());
     const outcome = await this.#recorded({ f: 'maintain', node, value }, () =>
-      this.#client.maintain(cluster.endpoint(node, 'observer')),
+      this.#client.maintain(this.#context.endpoint(node, 'observer')),
     );
     return outcome.type === 'ok' ? { tookMs: Math.ceil((clock.nowNs() - beganNs) / 1e6) } : outcome;
   }
@@ -116,7 +116,7 @@ export class Operator implements ClusterOperator {
     const goal = this.#newGoal();
     return this.#retryAtLeader(transferTimeoutMs, async (leader) => {
       const value = { ...this.#requestFor(step, goal), to };
-      const endpoint = this.#context.cluster.endpoint(leader, 'observer');
+      const endpoint = this.#context.endpoint(leader, 'observer');
       const outcome = await this.#recorded({ f: 'transfer-leadership', node: leader, value }, () =>
         this.#client.transfer(endpoint, to),
       );
@@ -138,7 +138,7 @@ export class Operator implements ClusterOperator {
     const outcome = await this.#retryAtLeader(
       forMs,
       async (leader) => {
-        const endpoint = this.#context.cluster.endpoint(leader, 'observer');
+        const endpoint = this.#context.endpoint(leader, 'observer');
         const now = await this.#client.membership(endpoint);
         if (typeof now === 'string') return { type: 'fail', error: now };
         // Choose the change again for each attempt. The exception is if an earlier attempt with an unknown
@@ -167,7 +167,7 @@ export class Operator implements ClusterOperator {
     const value = { ...this.#requestFor(step, goal), onTopOf, from, to };
     this.#firstEtag ??= etag;
     return this.#recorded({ f: 'change-membership', node, value }, () =>
-      this.#client.change(this.#context.cluster.endpoint(node, 'observer'), to, etag),
+      this.#client.change(this.#context.endpoint(node, 'observer'), to, etag),
     );
   }
 

@@ -2,6 +2,7 @@
  * The state that the clients, the nemesis and the observer of a run share: the plan, the cluster, the history
  * recorder and the latest known state of the nodes.
  */
+import type { Endpoint } from '../adapters/endpoint.ts';
 import type { Clock, Cluster } from '../cluster/cluster.ts';
 import { Configurations, isQuorum } from '../formats/history/configurations.ts';
 import {
@@ -16,6 +17,7 @@ import type { Plan } from '../formats/plan/plan.ts';
 import { isDoneBefore } from './is-done-before.ts';
 import { NodeController } from './node-controller.ts';
 import { Observer } from './observer.ts';
+import type { OpenRequests } from './open-requests.ts';
 import type { Recorder } from './recorder.ts';
 import { adapterLimitMs } from '../formats/history/limits.ts';
 import { limitFactorMax } from '../support/overload.ts';
@@ -30,6 +32,7 @@ interface Parts {
   readonly signal: AbortSignal;
   /** Stops the run early. The reason is a `LabError` if the lab or its environment is the cause. */
   readonly stopWith: (reason: LabError | string) => void;
+  readonly requests?: OpenRequests | undefined;
 }
 
 export class RunContext implements Parts {
@@ -46,9 +49,11 @@ export class RunContext implements Parts {
   readonly #delays = { lags: [] as Lag[], processorWaits: [] as Delays['processorWaits'][number][] };
   /** Aborts when the run stops because the lab has failed. */
   readonly #failed = new AbortController();
+  readonly requests: Parts['requests'];
   #isUp = false;
 
-  constructor({ plan, cluster, recorder, signal, stopWith }: Parts) {
+  constructor({ plan, cluster, recorder, signal, stopWith, requests }: Parts) {
+    this.requests = requests;
     this.plan = plan;
     this.cluster = cluster;
     this.clock = cluster.clock;
@@ -76,6 +81,12 @@ export class RunContext implements Parts {
   /** Node never frees a combined signal that has a listener, so the listener would keep the whole run in memory. */
   release(): void {
     this.signal.removeEventListener('abort', this.#onAbort);
+  }
+
+  /** Returns an endpoint whose requests end soon after a violation has stopped the run. */
+  endpoint(...to: Parameters<Cluster['endpoint']>): Endpoint {
+    const endpoint = this.cluster.endpoint(...to);
+    return this.requests?.track(endpoint) ?? endpoint;
   }
 
   get isSimulated(): boolean {

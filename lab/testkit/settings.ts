@@ -57,7 +57,7 @@ export interface NodeSettings {
   /** The folder for runs. Default `store`. */
   readonly out?: string;
   /**
-   * Whether the run continues after a linearizability violation. By default it heals all faults and stops.
+   * Whether the run continues after a violation. By default it heals all faults and stops.
    */
   readonly keepGoing?: boolean;
   /** A file that lists accepted failures, which then fail no assertion (docs/expected-failures.md). */

@@ -1,0 +1,33 @@
+import { EndpointError, type Endpoint } from '../adapters/endpoint.ts';
+
+/** Lets a run that has found a violation give up its requests, whose timeouts and retries could take seconds. */
+export class OpenRequests {
+  readonly #rejections = new Set<(error: EndpointError) => void>();
+  #state: 'open' | 'abandoned' | 'reopened' = 'open';
+
+  track(endpoint: Endpoint): Endpoint {
+    return {
+      send: (request) =>
+        new Promise((resolve, reject) => {
+          if (this.#state === 'abandoned') throw new EndpointError('not-sent', 'the run has stopped');
+          this.#rejections.add(reject);
+          void endpoint
+            .send(request)
+            .then(resolve, reject)
+            .then(() => this.#rejections.delete(reject));
+        }),
+    };
+  }
+
+  /** Lets all further requests complete. */
+  reopen(): void {
+    this.#state = 'reopened';
+  }
+
+  /** Ends the open requests with an unknown outcome, and sends no more. */
+  abandon(): void {
+    if (this.#state !== 'open') return;
+    this.#state = 'abandoned';
+    for (const reject of this.#rejections) reject(new EndpointError('timeout', 'the run has stopped'));
+  }
+}
