@@ -58,8 +58,8 @@ function chooseFile(
       (total += Math.ceil(Math.sqrt(dataBytes)) * (2 * age < candidates.length ? olderWeight : 1)),
   );
   if (total === 0) return undefined;
-  const drawn = random.int(1, total);
-  return candidates[bounds.findIndex((bound) => drawn <= bound)];
+  const choice = random.int(1, total);
+  return candidates[bounds.findIndex((bound) => choice <= bound)];
 }
 
 /** Zeros do not count, because most of a preallocated file is never read. */

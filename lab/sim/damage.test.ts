@@ -40,19 +40,19 @@ async function scripted(
   script: (driver: ManualDriver, cluster: SimCluster) => Promise<void>,
 ): Promise<ReturnType<typeof judge>> {
   await using cluster = new SimCluster({ ...base, conditions });
-  const conductor = new ManualDriver(base);
+  const driver = new ManualDriver(base);
   const running = run({
     plan: base,
-    conductor,
+    conductor: driver,
     createCluster: () => Promise.resolve(cluster),
     clusterOptions: simClusterOptions,
     openHistory: () => ({ append: () => undefined, close: () => Promise.resolve() }),
     signal: new AbortController().signal,
     virtualClock: cluster.clock,
   });
-  await conductor.started;
-  await conductor.work(base.workload);
-  await script(conductor, cluster).finally(() => conductor.finish());
+  await driver.started;
+  await driver.work(base.workload);
+  await script(driver, cluster).finally(() => driver.finish());
   return judge({ plan: base, history: (await running).history });
 }
 

@@ -23,7 +23,7 @@ export class LeaderRotation {
   readonly #operator: Operator;
   readonly #clients: Clients;
   readonly #voters: readonly NodeId[];
-  readonly #transferred = new Set<NodeId>();
+  readonly #transfers = new Map<NodeId, number>();
   readonly #spent = { elections: 0, ns: 0 };
   #isAvailable = true;
 
@@ -86,12 +86,16 @@ export class LeaderRotation {
     return undefined;
   }
 
-  /** Requests one transfer to each node. Returns whether it sent a request. */
+  /**
+   * Requests one transfer to each node, and two to a damaged one, which the run has not given time to catch up.
+   * Returns whether it sent a request.
+   */
   async #transfer(leader: NodeId, wanted: readonly NodeId[]): Promise<boolean> {
-    const { observer, plan } = this.#context;
-    const to = wanted.find((node) => !this.#transferred.has(node));
+    const { observer, keeper, plan } = this.#context;
+    const sent = (node: NodeId): number => this.#transfers.get(node) ?? 0;
+    const to = wanted.find((node) => sent(node) < (keeper.damaged.has(node) ? 2 : 1));
     if (to === undefined || observer.status(leader)?.features.includes('transfer') !== true) return false;
-    this.#transferred.add(to);
+    this.#transfers.set(to, sent(to) + 1);
     await this.#operator.transferLeadership('final-reads', to);
     await this.#awaitLeader(wanted, 2 * plan.electionMs[1]);
     return true;
