@@ -3,11 +3,12 @@ import type { NemesisEvent, NodeId } from '../formats/history/history.ts';
 import { LabError, messageOf } from '../support/lab-error.ts';
 import { fallbackFor, fallbackId } from './nemesis/disks.ts';
 import { nemesisFor } from './nemesis/nemeses.ts';
-import type { Context, Resolution, ResolvedFault, View } from './nemesis/nemesis.ts';
+import { skipped, type Context, type Resolution, type ResolvedFault, type View } from './nemesis/nemesis.ts';
 import { pinnedFault, pinnedRemark, resolvePinned, turnOf, type Pins } from './nemesis/pins.ts';
 import { needsOfFault } from '../formats/plan/needs-of-fault.ts';
 import {
   affectsDisks,
+  followsEvents,
   impairsNodes,
   isTriggered,
   runsAlone,
@@ -18,6 +19,7 @@ import {
 import { guardedDamage } from './damage-guard.ts';
 import { viewOf } from './nemesis-view.ts';
 import { QuietRunner, type QuietStep } from './quiet-phase.ts';
+import { Rounds } from './rounds.ts';
 import type { RunContext } from './run-context.ts';
 import { StepClock } from './step-clock.ts';
 import { Triggers, withNamedOthers, type Trigger } from './triggers.ts';
@@ -69,6 +71,7 @@ export class NemesisRunner {
   readonly #clock: StepClock;
   readonly #quiet: QuietRunner;
   readonly #triggers: Triggers;
+  readonly #rounds: Rounds;
 
   /** @param pins for a replay, the nodes that each plan step targeted in the original run */
   constructor(context: RunContext, actors: Pick<Context, 'operator' | 'clients'>, pins: Pins = new Map()) {
@@ -78,6 +81,9 @@ export class NemesisRunner {
     this.#clock = new StepClock(context);
     this.#quiet = new QuietRunner(context, actors.clients, pins, (...stage) => this.#record(...stage));
     this.#triggers = new Triggers(context);
+    this.#rounds = new Rounds(context, actors.clients, this.#triggers, (...args) =>
+      this.runTriggered(...args),
+    );
   }
 
   /**
@@ -96,7 +102,17 @@ export class NemesisRunner {
     let beganNs = clock.nowNs();
     this.#clock.startSchedule(beganNs);
     const running: Promise<void>[] = [];
+    const rounds = Map.groupBy(plan.schedule, ({ round }) => round);
     for (const step of plan.schedule.filter((each): boolean => !isTriggered(each))) {
+      if (step.round !== undefined) {
+        const steps = rounds.get(step.round) ?? [];
+        if (step !== steps[0]) continue;
+        await this.#awaitSteps(running.splice(0));
+        await this.#rounds.run(steps, signal);
+        beganNs = clock.nowNs() - Math.max(...steps.map(({ afterMs, forMs }) => afterMs + forMs)) * 1e6;
+        this.#clock.startSchedule(beganNs);
+        continue;
+      }
       if (!runsAlone(step.fault)) {
         running.push(this.runStep(step, beganNs, signal));
         continue;
@@ -188,7 +204,11 @@ export class NemesisRunner {
   /** A triggered step does not wait for its target. In a replay, it follows its event and not the recorded nodes. */
   runTriggered(step: Step, { event, view }: Trigger, signal: AbortSignal): Promise<void> {
     const random = this.#randomOf(step);
-    const resolution = nemesisFor(step.fault).resolve(step.fault, { ...this.#view(), ...view }, random);
+    const isUncaptured =
+      step.round !== undefined && step.fault.kind === 'message' && !this.#triggers.seesMessages;
+    const resolution = isUncaptured
+      ? skipped('missing-feature', 'the messages are not captured')
+      : nemesisFor(step.fault).resolve(step.fault, { ...this.#view(), ...view }, random);
     return this.#carryOut(
       { ...step, fault: withNamedOthers(step.fault, view) },
       resolution,
@@ -211,7 +231,7 @@ export class NemesisRunner {
     trigger?: Trigger['event'],
   ): Promise<void> {
     const { cluster } = this.context;
-    const pin = isTriggered(step) ? undefined : this.#pins.get(step.id);
+    const pin = followsEvents(step) ? undefined : this.#pins.get(step.id);
     const fault = pin === undefined ? step.fault : pinnedFault(step.fault, pin);
     if (resolution.kind === 'skipped') {
       this.#record('skipped', { step: step.id, fault, trigger, nodes: [], rules: [] }, resolution.reason);

@@ -139,7 +139,10 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
       // Prepare the disks for power cuts if the plan has a disk fault, or if a user could inject one
       // manually.
       powerCuts: settings.conductor !== undefined || plan.schedule.some(({ fault }) => affectsDisks(fault)),
-      strikesMessages: plan.schedule.some((step) => step.fault.kind === 'message' || isTriggered(step)),
+      // A round uses captured messages if there are any, but leaves a node its own protocol.
+      strikesMessages: plan.schedule.some(
+        (step) => (step.fault.kind === 'message' && step.round === undefined) || isTriggered(step),
+      ),
     });
     // A busy container engine may need a minute to create the cluster, and Ctrl-C must not wait for that.
     if (await isDoneBefore(signal, creating)) {

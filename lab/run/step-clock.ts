@@ -9,7 +9,7 @@ const dueWithinMs = 0.001;
  * How long the schedule waits for one kill or start. A node may be unable to start until another fault ends, so
  * this must be well below the time that a node is allowed for starting.
  */
-const nodeWaitMsMax = 3_000;
+export const nodeWaitMsMax = 3_000;
 
 /**
  * Decides when plan steps begin and end. Changing links, and killing or starting nodes, can take longer than the

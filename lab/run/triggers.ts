@@ -18,7 +18,7 @@ export interface Trigger {
   /** Undefined if the step's time ran out, or if it waited for no event. */
   readonly event: ProtocolEvent | undefined;
   /** What the messages add to the statuses, which can be a poll behind. */
-  readonly view: Pick<View, 'event' | 'leader'>;
+  readonly view: Pick<View, 'event' | 'leader'> & Partial<Pick<View, 'voters'>>;
 }
 
 /** The methods of `NemesisRunner` that carry out a step. */
@@ -53,9 +53,23 @@ export class Triggers {
   readonly #events = new ProtocolEvents();
   readonly #waiters = new Set<Waiter>();
   readonly #active = new Set<ActiveStep>();
+  #listening: Promise<void> | undefined;
+  #seesMessages = false;
 
   constructor(context: RunContext) {
     this.#context = context;
+  }
+
+  /** Whether a message was captured since `listen`. */
+  get seesMessages(): boolean {
+    return this.#seesMessages;
+  }
+
+  listen(): Promise<void> | undefined {
+    return (this.#listening ??= this.#context.cluster.links.onMessage?.((line) => {
+      this.#seesMessages ||= 'call' in line;
+      return this.#wake(this.#events.see(line));
+    }));
   }
 
   /** Runs the plan's triggered steps, each after the previous one has begun. Resolves when all are healed. */
@@ -63,13 +77,13 @@ export class Triggers {
     const { plan, clock, cluster, isSimulated } = this.#context;
     const steps = plan.schedule.filter(isTriggered);
     const endNs = clock.nowNs() + plan.durationMs * 1e6;
-    await cluster.links.onMessage?.((line) => this.#wake(this.#events.see(line)));
+    await this.listen();
     let ends: View['event'];
     for (const step of steps) {
       const { events = [], withinMs, heals } = step.on;
       const isQuiet = step.fault.kind === 'quiet';
       if (clock.nowNs() >= endNs && !(isQuiet && step === steps.at(-1))) continue;
-      const event = await this.#next(events, undefined, withinMs, signal);
+      const event = await this.next(events, undefined, withinMs, signal);
       if (signal.aborted) break;
       // A quiet phase must know the voters, and a store may refuse overlapping changes. Reverting a change can
       // need every link.
@@ -84,7 +98,7 @@ export class Triggers {
         break;
       }
       if (heals === true) void this.#heal((fault) => fault.kind !== 'message');
-      ends = event ?? (events.length === 0 ? ends : undefined) ?? this.#defaultEnds(step);
+      ends = event ?? (events.length === 0 ? ends : undefined) ?? this.defaultEnds(step);
       const trigger = { event, view: { event: ends, leader: this.#leader() } };
       const healing = new AbortController();
       const over = injector
@@ -114,11 +128,11 @@ export class Triggers {
     signal: AbortSignal,
   ): Promise<void> {
     const nodes = fault.kind === 'message' ? rules.map(({ flow }) => flow.to) : undefined;
-    await this.#next(until, nodes, forMs, signal);
+    await this.next(until, nodes, forMs, signal);
   }
 
   /** Resolves with the next of these events, or without one after `withinMs`. */
-  async #next(
+  async next(
     names: Waiter['names'],
     nodes: Waiter['nodes'],
     withinMs: number,
@@ -150,7 +164,7 @@ export class Triggers {
   }
 
   /** Without an event, the leader and a random peer take the places of its nodes. */
-  #defaultEnds({ id }: Step): View['event'] {
+  defaultEnds({ id }: Step): View['event'] {
     const { keeper, plan } = this.#context;
     const order = seededRandom(forkSeed(plan.seed, `ends-${id}`)).sample(keeper.started, plan.nodes.length);
     const node = this.#leader() ?? order[0];

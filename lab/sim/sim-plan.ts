@@ -4,6 +4,7 @@
  */
 import { forkSeed, seededRandom } from '@raft-lab/workloads';
 import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
+import { requestedPlan } from '../formats/plan/generate/requested-plan.ts';
 import { generatedKinds, type Plan } from '../formats/plan/plan.ts';
 import { generateConditions, realConditions } from './world/conditions.ts';
 import type { SimOptions } from './world/sim-cluster.ts';
@@ -23,10 +24,12 @@ export interface SimRunOptions {
    */
   readonly rate: number;
   /**
-   * Whether the run imitates `raft-lab test`. If so, it uses that command's plan, has a reliable network and
+   * Whether the run imitates `raft-lab test`. If so, it has random faults of every kind, a reliable network and
    * reliable disks, and checks only what is observable from outside the nodes.
    */
   readonly blackBox?: boolean | undefined;
+  /** With `blackBox`, whether the run has exactly the plan, the workload and the RPCs of `make jepsen`. */
+  readonly isDefaultRun?: boolean | undefined;
   /** Whether a node keeps running after it violates an invariant. Violations then do not fail the run. */
   readonly keepGoing?: boolean | undefined;
   /** Whether the nodes print trace lines, which are then checked too (`docs/trace.md`). */
@@ -62,8 +65,14 @@ export function generateSimRun({
   durationMs,
   rate,
   blackBox,
+  isDefaultRun,
   schedule,
 }: SimRunOptions): SimSetup {
+  if (isDefaultRun === true) {
+    const options = { seed, nodes, durationMs, kinds: generatedKinds, rate };
+    const { plan } = requestedPlan(options, { hasNemesisOption: false, hasTimeOption: true });
+    return { conditions: realConditions, plan, usesRpc: true };
+  }
   if (blackBox === true) {
     const plan = generatePlan({ seed, nodes, durationMs, kinds: generatedKinds, rate });
     return {

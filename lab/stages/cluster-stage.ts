@@ -166,10 +166,12 @@ function rerunCommand(
 }
 
 /** Returns the notes for the report, including how a replay differed and why the run ended early. */
-function notesOf({ replayed, notes = [] }: RunOptions, outcome: RunOutcome): string[] {
+function notesOf({ plan, replayed, notes = [] }: RunOptions, outcome: RunOutcome): string[] {
   return [
     ...notes,
-    ...(replayed === undefined ? [] : replayNotes(replayed.run, replayed.pins, outcome.history)),
+    ...(replayed === undefined
+      ? []
+      : replayNotes(replayed.run, replayed.pins, outcome.history, plan.schedule)),
     ...earlyEndNotes(outcome),
   ];
 }

@@ -2,7 +2,7 @@ import type { HistoryEvent } from '../formats/history/history.ts';
 import { setupOf } from '../formats/history/setup.ts';
 import { fallbackId } from '../run/nemesis/disks.ts';
 import type { Pins } from '../run/nemesis/pins.ts';
-import { affectsDisks } from '../formats/plan/plan.ts';
+import { affectsDisks, followsEvents, type Step } from '../formats/plan/plan.ts';
 
 /** Maximum number of differences from the recorded run that the report lists. */
 const remarksMax = 5;
@@ -11,7 +11,15 @@ const remarksMax = 5;
  * Returns notes for the report on how closely a replay matched the recorded run: how many faults hit the same
  * nodes, and which plan steps differed.
  */
-export function replayNotes(run: string, pins: Pins, history: readonly HistoryEvent[]): string[] {
+export function replayNotes(
+  run: string,
+  pins: Pins,
+  history: readonly HistoryEvent[],
+  schedule: readonly Step[] = [],
+): string[] {
+  const targets = schedule.some(followsEvents)
+    ? 'targets or, if they follow events, on the nodes in the same roles'
+    : 'targets';
   const { skippedDiskFaults } = setupOf(history);
   const remarks: string[] = [];
   let pinned = 0;
@@ -35,7 +43,7 @@ export function replayNotes(run: string, pins: Pins, history: readonly HistoryEv
   }
   const recorded = [...pins].filter(([step, { kind }]) => kind === 'resolved' && !uncounted.has(step)).length;
   return [
-    `Replay of ${run}: ${pinned} of its ${recorded} faults were injected again, with the same targets${uncounted.size > 0 ? ' (not counting disk faults)' : ''}.`,
+    `Replay of ${run}: ${pinned} of its ${recorded} faults were injected again, with the same ${targets}${uncounted.size > 0 ? ' (not counting disk faults)' : ''}.`,
     ...(remarks.length === 0 ? [] : [`${sentenceOf(firstOf(remarks))}.`]),
   ];
 }

@@ -16,9 +16,12 @@ export function stepOrder({ plan, history }: Pick<Facts, 'plan' | 'history'>): {
     .filter((event) => event.process === 'nemesis')
     .filter(({ value }) => value.stage === 'begins');
   const byStep = Map.groupBy(beginnings, ({ value }) => value.step);
-  const begun = plan.schedule.flatMap(({ id, afterMs }) => {
+  const begun = plan.schedule.flatMap(({ id, afterMs, round }) => {
     const first = byStep.get(id)?.[0];
-    return first === undefined ? [] : [{ plannedMs: afterMs, begunMs: first.time / nsPerMs }];
+    // A round keeps its order, however soon its events come.
+    return first === undefined || round !== undefined
+      ? []
+      : [{ plannedMs: afterMs, begunMs: first.time / nsPerMs }];
   });
   const overtaken = begun.filter((step) =>
     begun.some(

@@ -1,7 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { features } from '../../formats/history/features.ts';
 import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
-import { faultKinds } from '../../formats/plan/plan.ts';
+import { requestedPlan } from '../../formats/plan/generate/requested-plan.ts';
+import { faultKinds, generatedKinds, planSchema } from '../../formats/plan/plan.ts';
 import { RunBuilder } from '../testdata/run-builder.ts';
 import { powerEstimate } from './power-estimate.ts';
 import { expectWording } from '../testdata/evidence.ts';
@@ -33,6 +34,15 @@ test('a run that went as planned gets no note, nor does a slow one with other fa
     runOf(short, ['snapshot'], 30),
   ];
   for (const run of runs) expect(powerEstimate(run.build())).toBeUndefined();
+});
+
+test('the plan of a default run is recognized after it was stored', () => {
+  const { plan } = requestedPlan(
+    { ...defaults, kinds: generatedKinds },
+    { hasNemesisOption: false, hasTimeOption: false },
+  );
+  const stored = planSchema.parse(JSON.parse(JSON.stringify(plan)));
+  expect(powerEstimate({ ...runOf({}, features, 30).build(), plan: stored })).toMatch(/weaker/);
 });
 
 test('a run whose faults lost their order, or that ended early, gets a warning', () => {

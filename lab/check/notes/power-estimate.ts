@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { features, type Feature } from '../../formats/history/features.ts';
 import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
-import { faultKinds, type Plan } from '../../formats/plan/plan.ts';
+import { generatedKinds, type Plan } from '../../formats/plan/plan.ts';
 import type { Facts } from '../facts/facts.ts';
 import { stepOrder } from '../facts/step-order.ts';
 import { responseTimesDuringFaults, starvation } from '../starvation.ts';
@@ -46,13 +46,10 @@ function weaknessOf(facts: Facts): string | undefined {
 function isDefaultPlan(plan: Plan): boolean {
   const { seed, durationMs, workload, voters } = plan;
   if (voters.length !== defaultVoters) return false;
-  const generated = generatePlan({
-    seed,
-    nodes: defaultVoters,
-    durationMs,
-    kinds: faultKinds,
-    rate: workload.rate,
-  });
+  const options = { seed, nodes: defaultVoters, durationMs, kinds: generatedKinds, rate: workload.rate };
   const schedule = plan.schedule.filter(({ fault }) => fault.kind !== 'quiet');
-  return isDeepStrictEqual(generated, { ...plan, schedule });
+  // The stored runs of earlier releases have no rounds.
+  return [true, false].some((hasRounds) =>
+    isDeepStrictEqual(generatePlan({ ...options, hasRounds }).schedule, schedule),
+  );
 }

@@ -1,7 +1,7 @@
 /** Shrinks the plan of a failed run to the steps that its violation needs, in virtual or in real time. */
 import { reportedJudgement } from '../../check/expected/compare-run.ts';
 import type { Judgement } from '../../check/verdict.ts';
-import { stepNamed, targetsOf, type Plan, type Step } from '../../formats/plan/plan.ts';
+import { endedBy, stepNamed, targetsOf, type Plan, type Step } from '../../formats/plan/plan.ts';
 import { stepsBeforeFailure } from '../../results/report/failure-faults.ts';
 import { failureToExplain } from '../../results/story/build-story.ts';
 import { removeChunks } from '../../support/remove-chunks.ts';
@@ -73,9 +73,9 @@ export function shrinkNotes(first: Judged, smallest: Judged): string[] {
   return before === after ? [] : [`The plan of seed ${seed} was shrunk from ${before} steps to ${after}.`];
 }
 
-/** Returns whether the schedule contains every step that one of its targets refers to. */
+/** Returns whether the schedule contains every step that another one refers to. */
 export function isSelfContained(schedule: readonly Step[]): boolean {
   const ids = new Set(schedule.map(({ id }) => id));
   const named = schedule.flatMap(({ fault }) => targetsOf(fault)).map(([, target]) => stepNamed(target));
-  return named.every((id) => id === undefined || ids.has(id));
+  return [...named, ...schedule.flatMap(endedBy)].every((id) => id === undefined || ids.has(id));
 }

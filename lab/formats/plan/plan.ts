@@ -37,6 +37,20 @@ export const protocolEventSchema = z.strictObject({
 });
 export type ProtocolEvent = z.infer<typeof protocolEventSchema>;
 
+/** What a round can wait for. Only the protocol events need captured messages. */
+const roundWait = z.enum([...eventNames, 'write', 'leader', 'no-leader', 'done']);
+export type RoundWait = z.infer<typeof roundWait>;
+/** A round waits at most this multiple of the time that something usually takes. */
+export const roundPatience = 4;
+
+const roundActionSchema = z.union([
+  /** Waits for `ms`, or until something happens that usually takes that long. */
+  z.strictObject({ until: roundWait.optional(), ms: positiveMs }),
+  /** Heals these steps of the round. */
+  z.strictObject({ ends: z.array(z.string()).min(1) }),
+]);
+export type RoundAction = z.infer<typeof roundActionSchema>;
+
 const stepSchema = z.strictObject({
   /** Identifies the step in the history. Unique within the plan. */
   id: z.string().min(1).max(64),
@@ -61,7 +75,14 @@ const stepSchema = z.strictObject({
   on: z
     .strictObject({ events, withinMs: z.int().min(0).max(durationMsMax), heals: z.literal(true).optional() })
     .optional(),
+  /**
+   * The steps with this name run one after another, while no other step does. Each lasts until the round ends it, so
+   * `afterMs` and `forMs` are only estimates.
+   */
+  round: z.string().min(1).max(64).optional(),
   fault: faultSchema,
+  /** What the round does between this step and its next one. */
+  next: z.array(roundActionSchema).max(100).optional(),
   /** Ends a triggered step at the next of these events, even if `forMs` has not passed. */
   until: events,
   /** For a partition only: how often the nodes on each side are chosen again. */
@@ -73,6 +94,16 @@ export type Step = z.infer<typeof stepSchema>;
 
 export function isTriggered(step: Step): step is Step & { on: NonNullable<Step['on']> } {
   return step.on !== undefined;
+}
+
+/** Whether the step chooses its moment and its nodes anew in a replay. */
+export function followsEvents({ on, round }: Step): boolean {
+  return on !== undefined || round !== undefined;
+}
+
+/** Returns the ids of the steps that a round heals after this step. */
+export function endedBy({ next = [] }: Step): string[] {
+  return next.flatMap((action) => ('ends' in action ? action.ends : []));
 }
 
 export const workloadNames = ['mixed', 'registers'] as const;

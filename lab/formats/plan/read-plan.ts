@@ -2,7 +2,18 @@ import type { z } from 'zod';
 import { usage } from '../../support/lab-error.ts';
 import { whyIncompatible, whyUnfit } from './fits-cluster.ts';
 import { FileError, LocatedDocument, type Path, type Problem } from './located-document.ts';
-import { faultTraits, isTriggered, namedNodes, planSchema, stepNamed, targetsOf, type Plan } from './plan.ts';
+import {
+  faultTraits,
+  endedBy,
+  followsEvents,
+  isTriggered,
+  namedNodes,
+  planSchema,
+  runsAlone,
+  stepNamed,
+  targetsOf,
+  type Plan,
+} from './plan.ts';
 
 /**
  * Every field of a plan file is optional. A field that is present overrides the value from the generated
@@ -107,6 +118,7 @@ export function contradictions(plan: Plan): { path: Path; message: string }[] {
   const conflict = whyIncompatible(plan.othersChangeVoters === true ? [...kinds, 'membership'] : kinds);
   if (conflict !== undefined) report(['schedule', kinds.indexOf('corrupt'), 'fault'], conflict);
   const ids = new Set<string>();
+  const roundOf = new Map<string, string | undefined>();
   let previousMs = 0;
   plan.schedule.forEach((step, i) => {
     const at: Path = ['schedule', i];
@@ -115,12 +127,22 @@ export function contradictions(plan: Plan): { path: Path; message: string }[] {
       const like = stepNamed(target);
       if (like !== undefined && !ids.has(like))
         report([...at, 'fault', field], `no earlier step has the id "${like}"`);
-      if (target.startsWith('event:') && !isTriggered(step))
+      if (target.startsWith('event:') && !followsEvents(step))
         report([...at, 'fault', field], `${target} only applies to a triggered step; add the field on`);
       for (const name of namedNodes(target).filter((node) => !plan.nodes.includes(node)))
         report([...at, 'fault', field], `${name} is not one of the nodes ${plan.nodes.join(', ')}`);
     }
     ids.add(step.id);
+    roundOf.set(step.id, step.round);
+    if (step.round === undefined && step.next !== undefined)
+      report([...at, 'next'], 'only applies to a step of a round; add the field round');
+    if (
+      step.round !== undefined &&
+      ((step.on ?? step.when ?? step.anewEveryMs) !== undefined || runsAlone(step.fault))
+    )
+      report([...at, 'round'], 'a round cannot have on, when, anewEveryMs, or a fault that must run alone');
+    for (const id of endedBy(step).filter((ended) => roundOf.get(ended) !== step.round))
+      report([...at, 'next'], `no step of this round so far has the id "${id}"`);
     if (isTriggered(step) && (step.afterMs > 0 || step.when !== undefined || step.anewEveryMs !== undefined))
       report([...at, 'on'], 'a triggered step must have afterMs 0, and neither when nor anewEveryMs');
     if (step.until !== undefined && !isTriggered(step))

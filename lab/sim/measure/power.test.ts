@@ -36,7 +36,7 @@ function summaryOf(text: string): string[][] {
   return rows.map((row) =>
     row
       .split('|')
-      .slice(2, -1)
+      .slice(2, -2)
       .map((cell) => cell.trim()),
   );
 }
@@ -67,6 +67,15 @@ test('reports a failure of the reference node as a false alarm, and counts a cau
   }));
   expect(summaryOf(page(caught)).map(([count]) => count)).toEqual(['2', '2', '2', '2']);
   expectGolden(page(caught), new URL('testdata/false-alarm.golden.txt', import.meta.url));
+});
+
+test('counts the mutants that lose old data separately', () => {
+  const listed = [{ ...mutant('one'), theme: 'retention' } as const, mutant('leads-alone')];
+  const summary = summaryOf(powerTable(listed, powers, 1));
+  expect([summary[0], summary.at(-1)]).toEqual([
+    ['1', '0 %', '0 %'],
+    ['1', '67 %', '100 %'],
+  ]);
 });
 
 test('writes the seconds until each catch as JSON', () => {

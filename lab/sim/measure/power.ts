@@ -14,12 +14,11 @@ import {
   logMutantResult,
   Workers,
   type CampaignOptions,
+  type FinishedRun,
   type ResultFile,
   type RunRequest,
 } from '../campaign/workers.ts';
 
-/** The reference node gets this many times as many runs as each mutant, to check for false alarms. */
-const referenceRunsPerSeed = 20;
 /**
  * The number of runs that a careful user is assumed to make. The table shows the probability that at least
  * one of these runs catches the mutant.
@@ -34,7 +33,7 @@ export interface PowerRun {
   readonly finding: FirstFinding | null;
   /** True if the run did not fail, but the nodes' trace lines showed that a Raft rule was violated. */
   readonly isTold: boolean;
-  /** True if only the captured messages revealed the bug. */
+  /** True if only the captured messages had revealed the bug when the run stopped. */
   readonly needsCapture?: boolean;
 }
 
@@ -55,22 +54,30 @@ export async function measurePower(
 ): Promise<readonly Power[]> {
   const { firstSeed, seeds } = runs;
   const nodes = [...mutantsOf(runs).map(({ name }) => name), null];
+  const results = [...file.earlier];
+  // A run that finds nothing costs the most.
+  const isHopeless = (mutant: string | null): boolean =>
+    unobservableMutants[mutant ?? ''] !== undefined &&
+    !results.some((run) => run.mutant === mutant && run.seed === firstSeed && run.finding !== null);
   const tasksOf = (mutant: string | null) => {
     const task = {
       seed: firstSeed,
       mutant: mutant ?? undefined,
       blackBox: true,
       traced: true,
-      captured: true,
+      isDefaultRun: true,
     };
-    return [...withConsecutiveSeeds(task, mutant === null ? seeds * referenceRunsPerSeed : seeds)];
+    return [...withConsecutiveSeeds(task, isHopeless(mutant) ? 1 : seeds)];
   };
-  const results = [...file.earlier];
   const resultOf = ({ seed, mutant }: RunRequest) =>
     results.find((run) => run.seed === seed && run.mutant === (mutant ?? null));
-  const left = nodes.flatMap(tasksOf).filter((task) => resultOf(task) === undefined);
-  await using workers = new Workers(runs, left.length);
-  await workers.run(left, async (run) => {
+  const left = (): RunRequest[] =>
+    nodes
+      .flatMap(tasksOf)
+      .filter((task) => resultOf(task) === undefined)
+      .toSorted((a, b) => a.seed - b.seed);
+  await using workers = new Workers(runs, left().length);
+  const keep = async (run: FinishedRun): Promise<void> => {
     const { seed, mutant = null } = run.task;
     const finding = hasFailed(run) ? (run.finding ?? null) : null;
     const isTold = !hasFailed(run) && run.cause !== undefined;
@@ -79,7 +86,8 @@ export async function measurePower(
     const how = finding?.property ?? (isTold ? 'not caught, but visible in the traces' : 'not caught');
     logMutantResult(runs, mutant ?? 'reference node', `seed ${seed}: ${how}`);
     await file.keep(results);
-  });
+  };
+  while (left().length > 0 && !runs.signal.aborted) await workers.run(left(), keep);
   return nodes.flatMap((mutant) => {
     const completed = tasksOf(mutant).map(resultOf);
     return completed.every((run) => run !== undefined) ? { mutant, runs: completed } : [];
@@ -106,30 +114,42 @@ export function powerTable(
   const visible = rows.filter(
     ({ mutant, caught }) => caught > 0 || unobservableMutants[mutant.name] === undefined,
   );
-  const seeds = rows[0]?.runs ?? 0;
+  const seeds = Math.max(0, ...rows.map(({ runs }) => runs));
+  const retention = rows.filter(({ mutant }) => mutant.theme === 'retention');
+  const protocol = rows.filter((row) => !retention.includes(row));
+  const observable = visible.filter((row) => protocol.includes(row));
   const reference = powers.find((power) => power.mutant === null) ?? { runs: [] };
   const alarms = findingsOf(reference).length;
   return markdownPage(
     '# Detection power of a default run',
     [
-      'This page shows how many mutants a run found when it was last measured. Each mutant runs in the simulator for one minute under the random faults of `raft-lab test`, without its quiet phases.',
+      'This page shows how many mutants a run found when it was last measured. Each mutant runs in the simulator with the plan and the workload of `make jepsen`, until the first violation. A simulated fault takes effect at the instant of its event, so a real run catches fewer of the bugs that need exact timing.',
       'The mutant is tested as a black box, like a real node. The simulated network and disks are as reliable as real ones. The invariant checks of the simulator and the assertions of the reference node are turned off.',
       'Only the mutant’s responses to clients, its status and its messages to other nodes can reveal the bug.',
       `\`make power FIRST_SEED=${firstSeed} POWER_SEEDS=${seeds}\` runs the mutants and writes this page. It used seeds ${firstSeed} to ${firstSeed + seeds - 1}, which were not used to tune the plans.`,
     ],
     markdownTable(
-      ['', 'mutants', 'caught by one run', `caught within ${Math.min(repeatedRuns, seeds)} runs`],
       [
-        ['all', ...sharesOf(rows)],
+        '',
+        'mutants',
+        'caught by one run',
+        `caught within ${Math.min(repeatedRuns, seeds)} runs`,
+        'median seconds',
+      ],
+      [
+        ['protocol bugs', ...summaryOf(protocol)],
         [
-          'all, without [message capture](../../docs/rpc.md)',
-          ...sharesOf(rows.map((row) => ({ ...row, caught: row.caught - row.captureOnly }))),
+          'of these, not counting runs that only [the messages](../../docs/rpc.md) stopped',
+          ...sharesOf(protocol.map((row) => ({ ...row, caught: row.caught - row.captureOnly }))),
+          '',
         ],
-        ['externally observable', ...sharesOf(visible)],
+        ['of these, externally observable', ...summaryOf(observable)],
         [
           'externally observable, counting [trace lines](../../docs/trace.md)',
-          ...sharesOf(visible.map((row) => ({ ...row, caught: row.caught + row.tracesOnly }))),
+          ...sharesOf(observable.map((row) => ({ ...row, caught: row.caught + row.tracesOnly }))),
+          '',
         ],
+        ...(retention.length > 0 ? [['bugs that lose or corrupt old data', ...summaryOf(retention)]] : []),
       ],
     ),
     [
@@ -148,10 +168,11 @@ export function powerTable(
       ]),
     ),
     [
-      '“Seconds” is the median time from the start of the nodes until the run ended with a violation. A violation in the nodes’ status responses is detected only at the end of the run.',
+      '“Seconds” is the median time from the start of the nodes until the run ended with a violation.',
       'The column “traces only” counts the runs that passed, although the nodes’ trace output showed that a Raft rule was violated.',
     ],
     '## Not externally observable',
+    'These mutants get further seeds only if the first one catches them.',
     markdownTable(
       ['mutant', 'what it does', 'why'],
       rows
@@ -161,7 +182,12 @@ export function powerTable(
   );
 }
 
-function sharesOf(rows: readonly { readonly caught: number; readonly runs: number }[]): string[] {
+interface Tally {
+  readonly caught: number;
+  readonly runs: number;
+}
+
+function sharesOf(rows: readonly Tally[]): string[] {
   const mean = (among: number): string => {
     const sum = rows.reduce((all, { caught, runs }) => all + chanceWithin(among, caught, runs), 0);
     return `${Math.round((100 * sum) / Math.max(1, rows.length))} %`;
@@ -173,9 +199,13 @@ export function findingsOf({ runs }: Pick<Power, 'runs'>): readonly FirstFinding
   return runs.flatMap(({ finding }) => finding ?? []);
 }
 
+function summaryOf(rows: readonly (Tally & { readonly findings: readonly FirstFinding[] })[]): string[] {
+  return [...sharesOf(rows), medianSeconds(rows.flatMap(({ findings }) => findings))];
+}
+
 function medianSeconds(findings: readonly FirstFinding[]): string {
   const times = findings.map(({ atSeconds }) => atSeconds).toSorted((a, b) => a - b);
-  return times[Math.floor(times.length / 2)]?.toFixed(0) ?? '';
+  return times[Math.floor(times.length / 2)]?.toFixed(1) ?? '';
 }
 
 /**

@@ -30,7 +30,8 @@ import {
   unflushedSnapshots,
   unflushedVotes,
 } from './combinations.ts';
-import { staggeredKills } from './staggered-kills.ts';
+import { templateOf } from './rounds/round.ts';
+import * as scenarios from './rounds/scenarios.ts';
 
 const bytesLost: readonly Cut[] = ['black-hole', 'hold'];
 
@@ -106,11 +107,31 @@ const lost = (kind: 'lost-answers' | 'lost-requests', generateFault = someNode):
  * exceeds the time limit for recovery. A shorter isolation would not show whether the next leader completes
  * the change.
  */
-const longCutMs = 6_500;
+export const longCutMs = 6_500;
+export const longIsolation = single(
+  'partition',
+  3,
+  [longCutMs, longCutMs],
+  (random) => isolate('leader', random.pick(cuts)),
+  true,
+);
 export const longCuts: readonly FaultTemplate[] = [
   deposedDuringChange('demote', 'followers:2', longCutMs),
-  single('partition', 3, [longCutMs, longCutMs], (random) => isolate('leader', random.pick(cuts)), true),
+  longIsolation,
 ];
+
+export const removedLeader: FaultTemplate = {
+  ...changed('remove', 'leader', 3),
+  lane: 'hard',
+  deposes: true,
+};
+
+/** The round for three nodes needs no partition, and suits larger clusters too. */
+export const staggeredKills: FaultTemplate = {
+  ...templateOf(scenarios.staggeredKills(3)),
+  combination: { name: 'staggered kills', reports: ['jgroups-extras/jgroups-raft#251, 2024'] },
+  gapMs: 400,
+};
 
 /**
  * All fault templates, in order of priority. A plan that is too short for all of them gets the first ones.
@@ -135,7 +156,7 @@ export const faultTemplates: readonly FaultTemplate[] = [
     (random) => ({ kind: 'failing-disk', target: 'all', how: random.pick(['full', 'read-only']) }),
     true,
   ),
-  { ...changed('remove', 'leader', 3), lane: 'hard', deposes: true },
+  removedLeader,
   single('fall-behind', 3, untilCompacted, (random) => ({
     kind: 'fall-behind',
     target: 'followers:1',

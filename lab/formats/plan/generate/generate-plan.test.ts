@@ -107,7 +107,7 @@ describe('a generated plan', () => {
     for (let seed = 0; seed < 20; seed += 1) {
       const { schedule } = generatePlan({ ...base, seed, kinds: ['kill'], durationMs: 15_000 });
       const targets = schedule.map(({ fault }) => fault.target).join(' ');
-      expect(targets).toContain('followers:1 followers:1 all');
+      expect(targets).toContain('followers:1 leader all');
       expect(generatePlan({ ...base, seed })).toEqual(generatePlan({ ...base, seed, staggersKills: false }));
     }
   });

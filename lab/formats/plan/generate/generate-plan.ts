@@ -1,8 +1,8 @@
 import { seededRandom } from '@raft-lab/workloads';
 import { votersMax, type FaultTemplate, type TemplateStep } from './fault-template.ts';
-import { faultTemplates } from './fault-templates.ts';
+import { faultTemplates, staggeredKills } from './fault-templates.ts';
 import { scheduleTemplates, type ScheduledTemplate } from './schedule-templates.ts';
-import { staggeredKills } from './staggered-kills.ts';
+import { defaultSchedule } from './default-schedule.ts';
 import { changesOf } from '../needs-of-fault.ts';
 import type { CoverageNeed, Fault, FaultKind, Plan, Step, WorkloadName } from '../plan.ts';
 
@@ -31,6 +31,8 @@ export interface PlanOptions {
   readonly operationsPerSecondMin?: number;
   /** Whether the plan may kill the nodes one after another, which leaves logs of different lengths. Default true. */
   readonly staggersKills?: boolean;
+  /** Whether a long plan has the rounds of a default run, instead of only random faults. Default false. */
+  readonly hasRounds?: boolean;
   /**
    * The fault kinds that must occur for the run to pass, even if the schedule has no time for them. The
    * default depends on the election timeout. With the default timeout, the list is empty. With any other
@@ -42,7 +44,7 @@ export interface PlanOptions {
 export type Times = Pick<Plan, 'heartbeatMs' | 'electionMs'>;
 
 /** The election timeout that Raft §9.3 suggests, and a heartbeat interval of a third of its minimum. */
-const defaultTimes: Times = { heartbeatMs: 50, electionMs: [150, 300] };
+export const defaultTimes: Times = { heartbeatMs: 50, electionMs: [150, 300] };
 const requestTimeoutMs = 2_000;
 const recoverWithinMs = 5_000;
 /**
@@ -67,12 +69,14 @@ export function generatePlan(options: PlanOptions): Plan {
   const nodes = hasSpare(options) ? names : voters;
   const { requiredKinds = slowdownOf(options) === 1 ? [] : possibleKinds(options) } = options;
   const [, longestMs] = times.electionMs;
-  const scheduled = scheduleTemplates({
+  const timing = {
     seed,
     durationMs,
     isApplicable: applicableWith(options),
     slowdown: slowdownOf(options),
-  });
+  };
+  const scheduled =
+    options.hasRounds === true ? defaultSchedule(timing, options.nodes) : scheduleTemplates(timing);
   const schedule = scheduleOf(scheduled.map(({ steps }) => steps));
   return {
     version: 1,
@@ -139,7 +143,10 @@ export function scheduleOf(scheduled: readonly (readonly TemplateStep[])[], idPr
       const inIds = (target: string) => target.replace(/(?<=^(?:un)?like:).+/, idOf);
       const fault = { ...step.fault, target: inIds(step.fault.target) };
       if ('others' in fault && fault.others !== undefined) fault.others = inIds(fault.others);
-      return { ...step, fault };
+      if (step.round === undefined) return { ...step, fault };
+      const isRepeated = all.some((other) => other.round === step.round && other.group < group);
+      const next = step.next?.map((action) => ('ends' in action ? { ends: action.ends.map(idOf) } : action));
+      return { ...step, fault, round: isRepeated ? `${step.round}-${group}` : step.round, next };
     });
 }
 
@@ -162,7 +169,10 @@ function coverageNeeds(
 ): CoverageNeed[] {
   const deposed = scheduled.filter(({ template }) => template.deposes).length;
   const kinds = new Set(
-    [...schedule.map(({ fault }) => fault.kind), ...requiredKinds].map((kind) => `fault:${kind}`),
+    [...schedule.map(({ fault }) => fault.kind), ...requiredKinds]
+      // Messages may not be captured.
+      .filter((kind) => kind !== 'message')
+      .map((kind) => `fault:${kind}`),
   );
   // Require a membership change to succeed only if it runs alone. Other faults at the same time can prevent
   // the change.

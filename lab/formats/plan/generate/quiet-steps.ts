@@ -27,7 +27,9 @@ export function withQuietSteps(plan: Plan): Plan {
   };
   let healedMs = 0;
   for (const step of plan.schedule) {
-    if (healedMs >= (count + 1) * everyMs && step.afterMs - healedMs >= gapMsMin) addQuiet(healedMs);
+    const isInRound = step.round !== undefined && step.round === schedule.at(-1)?.round;
+    if (!isInRound && healedMs >= (count + 1) * everyMs && step.afterMs - healedMs >= gapMsMin)
+      addQuiet(healedMs);
     schedule.push(step);
     healedMs = Math.max(healedMs, step.afterMs + step.forMs);
   }

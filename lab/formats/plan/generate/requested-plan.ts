@@ -5,9 +5,10 @@
 import { usage } from '../../../support/lab-error.ts';
 import { votersMax } from './fault-template.ts';
 import { generatePlan, possibleKinds, type PlanOptions } from './generate-plan.ts';
-import { defaultWorkload, type Plan } from '../plan.ts';
+import { defaultWorkload, storageKinds, type Plan } from '../plan.ts';
 import { withQuietSteps } from './quiet-steps.ts';
 import { defaultDurationMs, shortPlanRemark } from './short-plan.ts';
+import { withStorageSteps } from './storage-steps.ts';
 
 interface Request {
   /** Whether the user listed fault kinds explicitly instead of using `all`. */
@@ -27,10 +28,12 @@ export function requestedPlan(
   { hasNemesisOption, hasTimeOption }: Request,
 ): { readonly plan: Plan; readonly notes: string[] } {
   if (hasNemesisOption) rejectImpossible(wanted);
+  const hasRounds = !hasNemesisOption;
   const options = {
     workload: defaultWorkload,
+    hasRounds,
     ...wanted,
-    durationMs: hasTimeOption ? wanted.durationMs : defaultDurationMs(wanted),
+    durationMs: hasTimeOption ? wanted.durationMs : defaultDurationMs({ ...wanted, hasRounds }),
   };
   const bestEffort = generatePlan({ ...options, requiredKinds: [] });
   const isRequired = hasNemesisOption || bestEffort.schedule.length === 0;
@@ -43,12 +46,12 @@ export function requestedPlan(
   const remark = shortPlanRemark(options);
   if (remark !== undefined)
     notes.push(isRequired ? `${remark} This run can only fail or be inconclusive.` : remark);
-  return { plan: withQuietSteps(plan), notes };
+  return { plan: withStorageSteps(withQuietSteps(plan), wanted.kinds), notes };
 }
 
 function rejectImpossible(options: PlanOptions): void {
   const possible = possibleKinds(options);
-  const kind = options.kinds.find((named) => !possible.includes(named));
+  const kind = options.kinds.find((named) => !possible.includes(named) && !storageKinds.includes(named));
   if (kind === undefined) return;
   const sizes = Array.from({ length: votersMax }, (_, i) => i + 1).filter((nodes) =>
     possibleKinds({ ...options, nodes }).includes(kind),

@@ -23,21 +23,25 @@ const longFromMs = 40_000;
  */
 const moderateSlowdown = 2;
 
-interface ScheduleOptions {
+export interface ScheduleOptions {
   readonly seed: number;
   readonly durationMs: number;
   readonly isApplicable: (template: FaultTemplate) => boolean;
   /** The factor by which all times in the templates are multiplied. */
   readonly slowdown: number;
+  /** When the first template may start. */
+  readonly fromMs?: number;
+  /** Whether a long run ends with a permanent change and a long isolation. Default true. */
+  readonly hasEnding?: boolean;
 }
 
 /** Returns the scheduled templates. All of them end within the duration. */
 export function scheduleTemplates(options: ScheduleOptions): ScheduledTemplate[] {
-  const { seed, durationMs, isApplicable, slowdown } = options;
+  const { seed, durationMs, isApplicable, slowdown, hasEnding = true } = options;
   const applicable = faultTemplates.filter(isApplicable);
   // A long run ends with a permanent membership change and a long isolation of the leader. On a slow system
   // these take longer, so the run must be longer too, to leave time for other faults.
-  const isLong = durationMs >= longFromMs * Math.max(1, slowdown / moderateSlowdown);
+  const isLong = hasEnding && durationMs >= longFromMs * Math.max(1, slowdown / moderateSlowdown);
   const usual = scheduleLanes(applicable, isLong, options);
   if (slowdown <= moderateSlowdown) return usual;
   // On a slow system, just a few combined faults would fill the whole run. So also build a schedule with
@@ -57,7 +61,7 @@ function kindCount(scheduled: readonly ScheduledTemplate[]): number {
 }
 
 /** Returns the first template of each fault kind, shortest first. */
-function oneOfEachKind(singles: readonly FaultTemplate[], seed: number): FaultTemplate[] {
+export function oneOfEachKind(singles: readonly FaultTemplate[], seed: number): FaultTemplate[] {
   const byKind = new Map<FaultKind, FaultTemplate>();
   for (const template of singles) if (!byKind.has(template.kinds[0])) byKind.set(template.kinds[0], template);
   const lengthMs = (template: FaultTemplate): number =>
@@ -71,7 +75,7 @@ function scheduleLanes(
   isLong: boolean,
   options: ScheduleOptions,
 ): ScheduledTemplate[] {
-  const { seed, durationMs, isApplicable, slowdown } = options;
+  const { seed, durationMs, isApplicable, slowdown, fromMs: firstMs = quietMs } = options;
   const random = seededRandom(forkSeed(seed, 'schedule'));
   const slowed = slowedBy(slowdown);
   const applicable = candidates.map(slowed);
@@ -80,12 +84,12 @@ function scheduleLanes(
   const lasting = isLong && isApplicable(lastChange);
   const untilMs = Math.min(durationMs, ...ending.map(({ fromMs }) => fromMs - hardGapMs[1]));
   const changesUntilMs = untilMs - (lasting ? Math.ceil(lastChangeMs * slowdown) : 0);
-  const hard = fillLane(applicable, 'hard', hardGapMs, changesUntilMs, random);
+  const hard = fillLane(applicable, 'hard', hardGapMs, [firstMs, changesUntilMs], random);
   const reserved = hard.filter(({ template }) => template.combination !== undefined);
   return [
     ...hard,
-    ...fillLane(applicable, 'soft', softGapMs, untilMs, random, reserved),
-    ...fillLane(applicable, 'membership', changeGapMs, changesUntilMs, random, reserved),
+    ...fillLane(applicable, 'soft', softGapMs, [firstMs, untilMs], random, reserved),
+    ...fillLane(applicable, 'membership', changeGapMs, [firstMs, changesUntilMs], random, reserved),
     ...(lasting ? [startingAt(changesUntilMs, slowed(lastChange), random)] : []),
     ...ending,
   ];
@@ -94,7 +98,7 @@ function scheduleLanes(
 /**
  * Returns a function that multiplies all times of a template by `factor`, within the limits of a valid plan.
  */
-function slowedBy(factor: number): (template: FaultTemplate) => FaultTemplate {
+export function slowedBy(factor: number): (template: FaultTemplate) => FaultTemplate {
   const slow = (ms: number): number => Math.round(ms * factor);
   const slowStep = (templateStep: TemplateStep): TemplateStep => ({
     ...templateStep,
@@ -103,6 +107,11 @@ function slowedBy(factor: number): (template: FaultTemplate) => FaultTemplate {
       Math.max(1, slow(templateStep.forMs)),
       faultTraits[templateStep.fault.kind].forMsMax ?? Infinity,
     ),
+    ...(templateStep.next && {
+      next: templateStep.next.map((action) =>
+        'ms' in action ? { ...action, ms: Math.max(1, slow(action.ms)) } : action,
+      ),
+    }),
     ...(templateStep.anewEveryMs !== undefined && {
       anewEveryMs: Math.max(1, slow(templateStep.anewEveryMs)),
     }),
@@ -122,7 +131,7 @@ export interface ScheduledTemplate {
   readonly toMs: number;
 }
 
-function startingAt(
+export function startingAt(
   atMs: number,
   template: FaultTemplate,
   random: Random,
@@ -150,13 +159,13 @@ function fillLane(
   applicable: readonly FaultTemplate[],
   name: FaultTemplate['lane'],
   gapMs: readonly [number, number],
-  untilMs: number,
+  [firstMs, untilMs]: readonly [number, number],
   random: Random,
   reserved: readonly ScheduledTemplate[] = [],
 ): ScheduledTemplate[] {
   const candidates = applicable.filter((template) => template.lane === name);
   const scheduled: ScheduledTemplate[] = [];
-  let atMs = quietMs;
+  let atMs = firstMs;
   for (;;) {
     let leftMs = untilMs - atMs - reservedBetween(atMs, untilMs, reserved);
     const fitting = candidates

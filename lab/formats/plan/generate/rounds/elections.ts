@@ -1,0 +1,98 @@
+/** Rounds that test votes, and what a node carries over from an earlier term. */
+import {
+  burst,
+  cut,
+  dispensableFollowers,
+  end,
+  messages,
+  named,
+  oneWay,
+  rest,
+  sleep,
+  step,
+  until,
+  untilNewLeaderWrites,
+  type Round,
+} from './round.ts';
+
+/**
+ * A voter loses power just after its vote, and must refuse the next candidate of that term. The other followers miss
+ * the first election, and nothing that the voter sends arrives, so they do not learn of the term.
+ */
+export const restartedVoter: Round = {
+  name: 'restarted-voter',
+  nodesMin: 5,
+  deposes: true,
+  steps: [
+    named('voter', oneWay('followers:1', 'outbound')),
+    step(messages('lose', 'RequestVote', { others: 'unlike:voter' })),
+    named('old', cut('leader'), until('votes', 250)),
+    step(cut('event:peer')),
+    named(
+      'down',
+      { kind: 'power-cut', target: 'like:voter' },
+      end('down'),
+      sleep(120),
+      end('old'),
+      until('campaigns', 150),
+      sleep(50),
+    ),
+  ],
+};
+
+/**
+ * Only the old leader can win, because the two followers that it reaches lack its last entry. One votes in two
+ * terms, and its second vote arrives when the other votes in a third. These votes must not add up to a majority.
+ */
+export const votesOfSeveralTerms = (nodes: number): Round => ({
+  name: 'votes-of-several-terms',
+  nodesMin: 5,
+  deposes: true,
+  steps: [
+    step(cut(dispensableFollowers(nodes))),
+    named('one', burst('read', 'followers:1', 1)),
+    named('other', burst('read', 'followers:1', 1)),
+    named('unasked', messages('lose', 'RequestVote', { others: 'like:other' })),
+    named('old', cut('leader')),
+    step(burst('write', 'like:old', 1), until('no-leader', 500), end('old'), until('votes', 150), sleep(20)),
+    named(
+      'late',
+      messages('hold', 'RequestVote', { target: 'like:one', answer: true }),
+      until('votes', 200),
+      sleep(20),
+    ),
+    step(
+      messages('lose', 'RequestVote', { others: 'like:one' }),
+      end('unasked'),
+      until('votes', 200),
+      end('late'),
+      sleep(50),
+    ),
+  ],
+});
+
+/**
+ * A leader is elected again after its uncommitted entries were replaced. What one follower acknowledged in the
+ * earlier term must not count for the new entries at those indexes, even if the acknowledgement arrives only now.
+ */
+export const reelectedLeader: Round = {
+  name: 'reelected-leader',
+  nodesMin: 5,
+  deposes: true,
+  steps: [
+    step(rest),
+    named('near', burst('read', 'followers:1', 1)),
+    named('starved', burst('read', 'followers:2', 1)),
+    named('far', cut('unlike:near')),
+    named('old', burst('write', 'leader', 30), sleep(40)),
+    named(
+      'late',
+      messages('hold', 'AppendEntries', { target: 'like:near', answer: true, entries: true, upTo: 1 }),
+    ),
+    step(burst('write', 'like:old', 1), untilNewLeaderWrites, end('far'), sleep(150)),
+    step(cut('like:near')),
+    step(messages('lose', 'AppendEntries', { target: 'like:old', others: 'like:starved', entries: true })),
+    step({ kind: 'transfer', target: 'like:old' }, until('is-elected', 50), sleep(20)),
+    step(burst('write', 'like:old', 40), sleep(40), end('late'), sleep(100)),
+  ],
+};
