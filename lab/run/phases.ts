@@ -74,11 +74,17 @@ export interface PhaseSettings {
   readonly checkNeeds?: (history: readonly HistoryEvent[]) => CheckNeeds;
 }
 
+interface PhaseHooks {
+  readonly onStarted: () => void;
+  /** Called last, even if the run has stopped early. The nodes are still observed. */
+  readonly onClientsEnded: (clients: Clients) => Promise<void>;
+}
+
 export async function runPhases(
   context: RunContext,
   durationsMs: { start: number; run: number },
   { pins, conductor: driver, lacking, isStuck, checkNeeds, customWorkload }: PhaseSettings,
-  onStarted: () => void,
+  { onStarted, onClientsEnded }: PhaseHooks,
 ): Promise<void> {
   const { plan, recorder, observer, signal } = context;
   const hasAdapter = context.cluster.hasAdapter === true;
@@ -148,6 +154,7 @@ export async function runPhases(
       await recordDigests(context);
       await finalReads(context, operator, clients);
     }
+    await onClientsEnded(clients);
     if (!isOver(context)) clients.workload.check();
   } finally {
     recorder.enter('stop');

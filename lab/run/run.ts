@@ -10,8 +10,10 @@ import type { HistoryTail, StoredHistory } from '../formats/history/read-history
 import { isClientEvent } from '../formats/history/operations.ts';
 import { LabError } from '../support/lab-error.ts';
 import { affectsDisks, isTriggered, type Plan } from '../formats/plan/plan.ts';
+import { readAfterViolation } from './final-reads/read-back.ts';
 import { isDoneBefore } from './is-done-before.ts';
 import { startLiveCheck, type LiveCheck } from './live-check.ts';
+import { OpenRequests } from './open-requests.ts';
 import { StallDetector } from '../support/load-meter.ts';
 import { runPhases, type PhaseSettings } from './phases.ts';
 import { Recorder, type HistorySink } from './recorder.ts';
@@ -92,6 +94,11 @@ export interface RunOutcome {
   readonly removed: Promise<void>;
 }
 
+/** After a violation, the responses of this long are still recorded, because they help to explain it. */
+const lastResponsesMs = 250;
+/** After a violation of these properties, all keys are read to count the lost writes. */
+const showingDataLoss = new Set<string | undefined>(['linearizable', 'status-promises']);
+
 export async function run(settings: RunSettings): Promise<RunOutcome> {
   const { plan, virtualClock } = settings;
   // Aborts when the run must stop early. The reason is a `LabError` if the lab is the cause, and a string
@@ -105,9 +112,13 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
   const liveCheck = settings.keepGoing === true ? undefined : settings.liveCheck;
   let stoppedBy: LiveViolation | undefined;
   let stoppedAt: CertainViolation | undefined;
+  let context: RunContext | undefined;
+  const requests = liveCheck && new OpenRequests();
   const stopAt = (violation: CertainViolation, reason: string): void => {
     if (!signal.aborted) stoppedAt = violation;
     stopWith(reason);
+    if (requests !== undefined)
+      void context?.sleep(lastResponsesMs, settings.signal).then(() => requests.abandon());
   };
   if (settings.keepGoing !== true && settings.plan.judgedBy?.includes('linearizable') !== false) {
     watchForViolation(recorder, (violation) => {
@@ -119,7 +130,6 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
     });
   }
   const durationsMs = { start: 0, run: 0 };
-  let context: RunContext | undefined;
   let removed: Promise<void> = Promise.resolve();
   const stalls =
     virtualClock === undefined
@@ -154,7 +164,7 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
       void own.exceededLimit?.then(({ node, kind, message }) => {
         recorder.observe({ f: 'limit', node, value: { kind, message } });
       });
-      context = new RunContext({ plan, cluster: withFallbacks(own), recorder, signal, stopWith });
+      context = new RunContext({ plan, cluster: withFallbacks(own), recorder, signal, stopWith, requests });
       const { cluster } = context;
       const { diskFaultsSkipped } = cluster;
       recordSetup(recorder, cluster, settings);
@@ -162,8 +172,15 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
         await startLiveCheck(context, liveCheck, (found) =>
           stopAt(found, `the property ${found.property} was violated`),
         );
-      await runPhases(context, durationsMs, settings, () => {
-        if (cluster.diskFaultsSkipped !== diskFaultsSkipped) recordSetup(recorder, cluster, settings);
+      await runPhases(context, durationsMs, settings, {
+        onStarted() {
+          if (cluster.diskFaultsSkipped !== diskFaultsSkipped) recordSetup(recorder, cluster, settings);
+        },
+        async onClientsEnded(clients) {
+          if (context === undefined || !showingDataLoss.has(stoppedAt?.property)) return;
+          requests?.reopen();
+          await readAfterViolation(context, clients, settings.signal);
+        },
       });
     } else {
       removed = creating.then(

@@ -37,13 +37,13 @@ export function wasInContact(
   const lines = messages.filter((line) => ('call' in line ? line.call.term === term : 'answer' in line));
   const { exchanges } = MessageIndex.of(lines);
   // Stickiness does not apply to responses, and a leader may still replicate to a removed node.
-  const hasAskedOutsider = exchanges.some(
+  const hasCalledOutsider = exchanges.some(
     ({ from, to, responses }) =>
       members.includes(from) &&
       !members.includes(to) &&
       responses.some(({ response }) => response.term > term),
   );
-  if (hasAskedOutsider) return false;
+  if (hasCalledOutsider) return false;
   const accepted = exchanges.filter((exchange) => exchange.timeNs > sinceNs && isAccepted(exchange));
   const hasCommitted = ([before, after]: readonly [Poll, Poll]): boolean =>
     before.askedNs > sinceNs &&

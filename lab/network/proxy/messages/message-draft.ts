@@ -4,7 +4,7 @@ import { MessageFile } from './message-record.ts';
 
 /**
  * Writes the captured messages during a run. The file gets its name only when it is complete, because a missing
- * message could look like a violation. A failed write discards the draft, and never disturbs the traffic.
+ * message could look like a violation. A failed write discards the draft, and never affects the traffic.
  */
 export class MessageDraft implements Disposable {
   readonly #path: string;
