@@ -42,8 +42,8 @@ export interface BugWithPlan extends Bug {
    * least one of them fails.
    */
   readonly breaks: readonly string[];
-  /** Set if one node among fake peers cannot show the bug, so that the search for a reproducer is in vain. */
-  readonly needsCluster?: true;
+  /** Further options of `raft-lab test`, such as `--keep-going` if another property may fail first. */
+  readonly options?: readonly string[];
 }
 
 /** A bug that a Python program reproduces without the lab. */
@@ -94,6 +94,7 @@ export const releasedBugs: readonly ReleasedBug[] = [
     name: 'raft-stale-reads',
     summary: 'reads confirmed by VerifyLeader are stale',
     plan: 'hashicorp-raft/stale-reads.yaml',
+    options: ['--keep-going'],
     breaks: ['linearizable'],
     buggy: {
       label: 'hashicorp/raft 1.7.3 with VerifyLeader',
@@ -110,6 +111,7 @@ export const releasedBugs: readonly ReleasedBug[] = [
     name: 'raft-two-values',
     summary: 'nodes keep different entries at the same log index',
     plan: 'hashicorp-raft/two-values.yaml',
+    options: ['--keep-going'],
     breaks: ['linearizable', 'status-promises'],
     buggy: {
       label: 'hashicorp/raft 1.7.3 with a leader lease of 1 s',
@@ -155,7 +157,7 @@ export const releasedBugs: readonly ReleasedBug[] = [
     summary: 'the replicas diverge after a kill during defragmentation',
     plan: 'etcd/defragment.yaml',
     breaks: ['status-promises'],
-    needsCluster: true,
+    options: ['--no-shrink'],
     buggy: { label: 'etcd 3.5.1', install: etcd, adapter: 'etcd' },
     fixed: { label: 'etcd 3.4', install: etcd34, adapter: 'etcd' },
   },

@@ -94,9 +94,9 @@ function runProgram(bug: BugWithProgram, version: 'buggy' | 'fixed'): Outcome {
 function test(bug: BugWithPlan, version: 'buggy' | 'fixed'): Outcome {
   const latest = join(outOf(bug), 'latest');
   rmSync(latest, { force: true }); // never read the results of an earlier run
-  const shrink = bug.needsCluster === true ? ['--no-shrink'] : [];
+  const { options = [] } = bug;
   runLab(
-    ['test', ...shrink, '--plan', join('examples/released', bug[version].plan ?? bug.plan)],
+    ['test', ...options, '--plan', join('examples/released', bug[version].plan ?? bug.plan)],
     bug,
     version,
   );

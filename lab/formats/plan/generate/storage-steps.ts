@@ -65,9 +65,11 @@ function damageSteps({ seed, voters, durationMs }: Plan, kinds: readonly FaultKi
 
 /** Returns the first time from `fromMs` on that lies between two faults, or else the end of the plan. */
 function nextGap({ schedule, durationMs }: Plan, fromMs: number): number {
-  const freeMs = schedule.reduce(
-    (atMs, { afterMs, forMs }) => (afterMs < atMs + gapMsMin ? Math.max(atMs, afterMs + forMs) : atMs),
-    fromMs,
-  );
+  let freeMs = fromMs;
+  for (const [at, { afterMs, forMs, round }] of schedule.entries()) {
+    const isInRound = round !== undefined && round === schedule[at - 1]?.round;
+    if (afterMs >= freeMs + gapMsMin && !isInRound) break;
+    freeMs = Math.max(freeMs, afterMs + forMs);
+  }
   return Math.min(freeMs, durationMs - 1);
 }
