@@ -9,8 +9,8 @@ import { simDefaults, type SimRunOptions } from '../sim-plan.ts';
 import type { CombinationResult, CombinationTask } from './check-combination.ts';
 import type { SeedSummary, SeedTask } from './seed-summary.ts';
 
-/** Heap limit per thread. A run that captures all messages can need half a gigabyte. */
-const heapMbMax = 2_048;
+/** Heap limit per thread. A run that captures all messages needs half a gigabyte for each minute. */
+const heapMbMax = 4_096;
 
 /** The options of a campaign, which is a batch of simulated runs with different seeds. */
 export interface CampaignOptions extends Pick<SimRunOptions, 'nodes' | 'durationMs' | 'rate'> {

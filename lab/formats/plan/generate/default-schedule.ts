@@ -11,7 +11,7 @@ import {
 } from './combinations.ts';
 import type { FaultTemplate } from './fault-template.ts';
 import { faultTemplates, lastChange, longCutMs, longIsolation, removedLeader } from './fault-templates.ts';
-import { reelectedLeader, restartedVoter, votesOfSeveralTerms } from './rounds/elections.ts';
+import { reelectedLeader, restartedVoter, singleVoter, votesOfSeveralTerms } from './rounds/elections.ts';
 import {
   changeBeforeCommit,
   inheritedChange,
@@ -49,6 +49,7 @@ function fixedOrder(nodes: number, random: Random): FaultTemplate[] {
     scenarios.isolatedLeader,
     duplicates,
     scenarios.minorityWrite,
+    singleVoter,
     restartedVoter,
     leaderLosesPower(nodes),
     scenarios.restartAll,

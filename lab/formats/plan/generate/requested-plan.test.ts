@@ -47,7 +47,7 @@ test('the default duration is extended only for a slow system, and gives the sam
     notes: [],
   });
   const { plan, notes } = requestedPlan({ ...base, times: slow }, { ...all, hasTimeOption: false });
-  expect(kindsIn(plan)).toEqual(new Set([...generatedKinds, 'quiet']));
+  expect(kindsIn(plan)).toEqual(new Set([...generatedKinds, 'message', 'quiet']));
   expect(notes).toEqual([expect.stringContaining(`${plan.durationMs / 1_000} s`)]);
   expect(requestedPlan({ ...base, times: slow, durationMs: plan.durationMs }, all).plan).toEqual(plan);
 });
@@ -64,4 +64,26 @@ test('plan validation names the invalid or inconsistent field', () => {
   const schedule = plan.schedule.map((step) => ({ ...step, afterMs: -1 }));
   expect(() => requireValidPlan({ ...plan, schedule })).toThrow('schedule.0.afterMs');
   expect(() => requireValidPlan({ ...plan, heartbeatMs: 500 })).toThrow('heartbeatMs');
+});
+
+test.each([3, 4, 5, 7])(
+  'a default plan for %i nodes is valid, begins with a round, and has every kind',
+  (nodes) => {
+    const withoutRequests = generatedKinds.filter(
+      (kind) => !['membership', 'snapshot', 'transfer'].includes(kind),
+    );
+    for (const kinds of [generatedKinds, withoutRequests])
+      for (let seed = 0; seed < 10; seed += 1) {
+        const { plan, notes } = requestedPlan({ ...base, nodes, kinds, seed }, all);
+        requireValidPlan(plan);
+        expect([plan.schedule[0]?.round, notes]).toEqual(['isolated-leader', []]);
+        expect(needsOf(plan)).not.toContain('fault:message');
+      }
+  },
+);
+
+test('a round can end only its own steps', () => {
+  const { plan } = requestedPlan(base, all);
+  const schedule = plan.schedule.map((step, i) => (i === 0 ? { ...step, round: 'other' } : step));
+  expect(() => requireValidPlan({ ...plan, schedule })).toThrow('schedule.2.next');
 });

@@ -1,4 +1,5 @@
 /** Rounds that test votes, and what a node carries over from an earlier term. */
+import { slow } from '../fault-template.ts';
 import {
   burst,
   cut,
@@ -37,6 +38,18 @@ export const restartedVoter: Round = {
       until('campaigns', 150),
       sleep(50),
     ),
+  ],
+};
+
+/** Every follower grants pre-votes, some of them late, but only one gets requests for its vote. No candidate may win. */
+export const singleVoter: Round = {
+  name: 'single-voter',
+  nodesMin: 5,
+  deposes: true,
+  steps: [
+    named('unasked', slow('followers:3', 15, 12)),
+    step(messages('lose', 'RequestVote', { others: 'like:unasked' })),
+    step(cut('leader'), until('votes', 250), until('votes', 250), sleep(30)),
   ],
 };
 
@@ -89,7 +102,9 @@ export const reelectedLeader: Round = {
       'late',
       messages('hold', 'AppendEntries', { target: 'like:near', answer: true, entries: true, upTo: 1 }),
     ),
-    step(burst('write', 'like:old', 1), untilNewLeaderWrites, end('far'), sleep(150)),
+    step(burst('write', 'like:old', 1), untilNewLeaderWrites),
+    // The old leader has the longest log in this election, but must not win it.
+    named('new', cut('leader'), end('far'), untilNewLeaderWrites, end('new'), sleep(150)),
     step(cut('like:near')),
     step(messages('lose', 'AppendEntries', { target: 'like:old', others: 'like:starved', entries: true })),
     step({ kind: 'transfer', target: 'like:old' }, until('is-elected', 50), sleep(20)),

@@ -1,0 +1,43 @@
+/**
+ * Looks for false accusations by the default plan and workload, in virtual time. Each seed runs a few seconds of its
+ * plan at a low request rate, on a random combination of variants. Consecutive seeds take consecutive excerpts.
+ *
+ *     node --conditions=raft-lab:source bench/default-plan-variants.ts [FIRST_SEED] [SEEDS]
+ */
+import type { Step } from '../lab/formats/plan/plan.ts';
+import { withVariants } from '../lab/sim/changed-node.ts';
+import { generateSimRun, simDefaults } from '../lab/sim/sim-plan.ts';
+import { simulateReference } from '../lab/sim/sim-run.ts';
+import { randomVariants } from '../lab/support/variants.ts';
+
+const rate = 30;
+const roundsPerRun = 2;
+
+/** Returns consecutive rounds, with the timed faults that follow each. */
+function excerpt(schedule: readonly Step[], seed: number): Step[] {
+  const starts = schedule.flatMap(({ round }, i) =>
+    round === undefined || round === schedule[i - 1]?.round ? [] : [i],
+  );
+  const first = seed % starts.length;
+  const steps = schedule.slice(starts[first], starts[first + roundsPerRun]);
+  return steps.map((step) => ({ ...step, afterMs: step.afterMs - (steps[0]?.afterMs ?? 0) }));
+}
+
+const [firstSeed = 1, seeds = 1_000] = process.argv.slice(2).map(Number);
+const verdicts = { pass: 0, fail: 0, undecided: 0, error: 0 };
+for (let seed = firstSeed; seed < firstSeed + seeds; seed += 1) {
+  const setup = generateSimRun({ ...simDefaults, seed, rate, isDefaultRun: true });
+  const schedule = excerpt(setup.plan.schedule, seed);
+  const durationMs = Math.max(...schedule.map(({ afterMs, forMs }) => afterMs + forMs));
+  // At this rate, the default threshold would give no snapshots.
+  const plan = { ...setup.plan, schedule, durationMs, snapshotEntries: 10, coverage: [] };
+  const variants = randomVariants(seed);
+  const { verdict, finding } = await simulateReference(withVariants(variants), { ...setup, plan });
+  verdicts[verdict] += 1;
+  if (finding !== undefined)
+    console.log(
+      `seed ${seed}, from ${schedule[0]?.round}, ${variants.join()}: ${verdict}, ${finding.property}: ${finding.message}`,
+    );
+}
+console.log(verdicts);
+process.exitCode = verdicts.fail > 0 ? 1 : 0;
