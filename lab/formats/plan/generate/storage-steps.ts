@@ -8,7 +8,7 @@ import { faultTraits, type FaultKind, type Plan, type Step } from '../plan.ts';
 const ballastBytes = 14 * 2 ** 20;
 /** The times of the damage, as fractions of the duration. They are late, because a damaged node may stay down. */
 const damageTimes = [0.7, 0.85];
-const maintenanceEveryMs = { alone: 1_000, withOthers: 7_500 };
+const maintenanceEveryMs = { alone: 1_000, withOthers: 15_000 };
 /** A shorter gap between two faults may be part of a combined fault. */
 const gapMsMin = 200;
 
