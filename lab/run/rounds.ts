@@ -6,7 +6,7 @@ import {
   durationMsMax,
   faultTraits,
   restartsNodes,
-  roundPatience,
+  roundTimeoutFactor,
   type RoundWait,
   type Step,
 } from '../formats/plan/plan.ts';
@@ -21,7 +21,7 @@ type Inject = (step: Step, trigger: Trigger, signal: AbortSignal) => Promise<voi
 interface RoundFault {
   readonly step: Step;
   readonly healing: AbortController;
-  readonly inForce: PromiseWithResolvers<undefined>;
+  readonly injected: PromiseWithResolvers<undefined>;
   over: Promise<void>;
   state: 'begun' | 'in-force' | 'over';
   nodes: readonly NodeId[];
@@ -39,14 +39,14 @@ export class Rounds {
   #probe: { readonly prefix: string; readonly acceptedBy: Set<NodeId> } | undefined;
   #probes = 0;
   /** How much longer the rounds may wait for writes in all, so that a very slow store cannot prolong the run for ever. */
-  #patienceMs: number;
+  #writeBudgetMs: number;
 
   constructor(context: RunContext, clients: ClientControl, triggers: Triggers, inject: Inject) {
     this.#context = context;
     this.#clients = clients;
     this.#triggers = triggers;
     this.#inject = inject;
-    this.#patienceMs = context.plan.durationMs;
+    this.#writeBudgetMs = context.plan.durationMs;
     context.recorder.onEvent((event) => this.#see(event));
   }
 
@@ -67,7 +67,7 @@ export class Rounds {
       if (signal.aborted) return;
       const fault = this.#begin(step, signal);
       // A request may not succeed until a later action has healed something.
-      if (faultTraits[step.fault.kind].affects !== 'requests') await fault.inForce.promise;
+      if (faultTraits[step.fault.kind].affects !== 'requests') await fault.injected.promise;
       for (const action of step.next ?? []) {
         if ('ms' in action) await this.#wait(action.until, action.ms, fault, signal);
         else if (!(await this.#end(action.ends, signal))) return;
@@ -81,7 +81,7 @@ export class Rounds {
     const fault: RoundFault = {
       step,
       healing: new AbortController(),
-      inForce: Promise.withResolvers(),
+      injected: Promise.withResolvers(),
       over: Promise.resolve(),
       state: 'begun',
       nodes: [],
@@ -92,7 +92,7 @@ export class Rounds {
       .catch((error: unknown) => this.#context.fail(error))
       .finally(() => {
         fault.state = 'over';
-        fault.inForce.resolve(undefined);
+        fault.injected.resolve(undefined);
       });
     return fault;
   }
@@ -126,7 +126,8 @@ export class Rounds {
     signal: AbortSignal,
   ): Promise<void> {
     const context = this.#context;
-    const until = (holds: () => boolean): Promise<void> => context.until(holds, roundPatience * ms, signal);
+    const until = (holds: () => boolean): Promise<void> =>
+      context.until(holds, roundTimeoutFactor * ms, signal);
     const { kind } = fault.step.fault;
     this.#event = undefined;
     switch (what) {
@@ -143,7 +144,7 @@ export class Rounds {
         return until(() => fault.state === 'over' || (fault.state === 'in-force' && kind !== 'fall-behind'));
       default:
         if (!this.#triggers.seesMessages) return context.sleep(ms, signal);
-        this.#event = await this.#triggers.next([what], undefined, roundPatience * ms, signal);
+        this.#event = await this.#triggers.next([what], undefined, roundTimeoutFactor * ms, signal);
     }
   }
 
@@ -168,7 +169,7 @@ export class Rounds {
     this.#probe = probe;
     const isWritten = (): boolean =>
       observer.hasSeen.leader ? probe.acceptedBy.has(observer.leader ?? '') : probe.acceptedBy.size > 0;
-    const limitMs = Math.max(usualMs, Math.min(recoveryLimitMs, this.#patienceMs));
+    const limitMs = Math.max(usualMs, Math.min(recoveryLimitMs, this.#writeBudgetMs));
     const beganNs = clock.nowNs();
     const waitedMs = (): number => (clock.nowNs() - beganNs) / 1e6;
     for (let n = 0; !isWritten() && waitedMs() < limitMs && !signal.aborted; n += 1) {
@@ -177,7 +178,7 @@ export class Rounds {
         this.#clients.sendBurst(node, 'write', 1, `${probe.prefix}${n}`);
       await context.until(() => isWritten() || observer.leader !== leader, plan.electionMs[1], signal);
     }
-    this.#patienceMs -= waitedMs();
+    this.#writeBudgetMs -= waitedMs();
     this.#probe = undefined;
   }
 
@@ -189,7 +190,7 @@ export class Rounds {
       fault.nodes = nodes;
       if (stage !== 'in-force') return;
       fault.state = 'in-force';
-      fault.inForce.resolve(undefined);
+      fault.injected.resolve(undefined);
     } else if (
       this.#probe !== undefined &&
       isClientEvent(event) &&

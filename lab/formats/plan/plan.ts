@@ -41,7 +41,7 @@ export type ProtocolEvent = z.infer<typeof protocolEventSchema>;
 const roundWait = z.enum([...eventNames, 'write', 'leader', 'no-leader', 'done']);
 export type RoundWait = z.infer<typeof roundWait>;
 /** A round waits at most this multiple of the time that something usually takes. */
-export const roundPatience = 4;
+export const roundTimeoutFactor = 4;
 
 const roundActionSchema = z.union([
   /** Waits for `ms`, or until something happens that usually takes that long. */

@@ -4,7 +4,7 @@ import { defaultTimes } from '../../formats/plan/generate/generate-plan.ts';
 import type { Round } from '../../formats/plan/generate/rounds/round.ts';
 import {
   restartsNodes,
-  roundPatience,
+  roundTimeoutFactor,
   stepNamed,
   type Fault,
   type RoundWait,
@@ -112,7 +112,7 @@ export class RoundPlayer {
     if (what === 'done' && this.#request !== undefined)
       return Promise.race([
         this.#request,
-        cluster.sleep(roundPatience * Math.max(ms, cluster.electionTimeoutMs)),
+        cluster.sleep(roundTimeoutFactor * Math.max(ms, cluster.electionTimeoutMs)),
       ]);
     return (what && this.#waits[what]?.(this.#latest)) ?? cluster.sleep(ms);
   }
