@@ -96,7 +96,7 @@ export function isTriggered(step: Step): step is Step & { on: NonNullable<Step['
   return step.on !== undefined;
 }
 
-/** Whether the step chooses its moment and its nodes anew in a replay. */
+/** Whether the step chooses its moment and its nodes again in a replay. */
 export function followsEvents({ on, round }: Step): boolean {
   return on !== undefined || round !== undefined;
 }

@@ -22,7 +22,7 @@ export const duplicates: Round = {
   deposes: false,
   steps: [
     named('copy', messages('repeat', 'AppendEntries', { entries: true, upTo: 8 })),
-    // In each short loss, enough clients remain to see what the unanswered requests did.
+    // In each short loss, enough clients remain to see what those requests did.
     ...['a', 'b', 'c', 'd'].map((name) =>
       named(
         name,
