@@ -65,7 +65,7 @@ test.each([
   ['completed', crash],
   ['finalReads', () => 'k'],
   ['check', () => Promise.resolve([])],
-])('a mistake in %s is no failure of the node', async (name, method) => {
+])('an error in %s is no failure of the node', async (name, method) => {
   const history = await historyOf({ workload: own({ [name]: method }) });
   expect(history.verdict).toBe('error');
   expect(history.property('lab')?.evidence[0]?.summary).toContain(`${name}()`);

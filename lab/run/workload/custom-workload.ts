@@ -1,4 +1,4 @@
-/** Selects a workload, and loads and validates a user's own. A mistake in it is a usage error, never a verdict. */
+/** Selects a workload, and loads and validates a user's own. An error in it is a usage error, never a verdict. */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
