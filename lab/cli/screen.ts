@@ -93,7 +93,10 @@ function timeLeft(plan: Plan, progress: Progress, nowNs: number): string {
   // The schedule waits for slow restarts, so count from the latest step that has begun.
   const latest = plan.schedule.findLast(({ id, on }) => on === undefined && progress.beganNs.has(id));
   const sinceNs = (latest && progress.beganNs.get(latest.id)) ?? progress.phaseBeganNs;
-  const leftMs = plan.durationMs - (latest?.afterMs ?? 0) - (nowNs - sinceNs) / 1e6;
+  const next = latest && plan.schedule[plan.schedule.indexOf(latest) + 1];
+  // A round may take longer than its estimate, and the countdown must not jump back.
+  const untilMs = next !== undefined && (latest?.round ?? next.round) !== undefined ? next.afterMs : Infinity;
+  const leftMs = plan.durationMs - Math.min(untilMs, (latest?.afterMs ?? 0) + (nowNs - sinceNs) / 1e6);
   if (leftMs > 0) return `, ${Math.ceil(leftMs / 1_000)} s left`;
   const awaited = plan.schedule.flatMap((step) => awaitedOf(step, progress));
   return awaited.length === 0 ? ', 0 s left' : `; time is up, waiting for ${awaited.join(', ')}`;

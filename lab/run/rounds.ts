@@ -38,6 +38,8 @@ export class Rounds {
   /** The values of the writes that the latest wait sent start with `prefix`. */
   #probe: { readonly prefix: string; readonly acceptedBy: Set<NodeId> } | undefined;
   #probes = 0;
+  /** Whether there has been no fault since the wait that ended the previous round. */
+  #isRecovered = false;
   /** How much longer the rounds may wait for writes in all, so that a very slow store cannot prolong the run for ever. */
   #writeBudgetMs: number;
 
@@ -53,13 +55,14 @@ export class Rounds {
   /** Resolves when all faults of the round are healed, and the cluster has had time to recover. */
   async run(steps: readonly Step[], signal: AbortSignal): Promise<void> {
     await this.#triggers.listen();
-    await this.#untilRecovered(signal);
+    if (!this.#isRecovered) await this.#untilRecovered(signal);
     await this.#runSteps(steps, signal);
     for (const { healing } of this.#faults) healing.abort('healed');
     await Promise.all(this.#faults.map(({ over }) => over));
     this.#faults = [];
     this.#event = undefined;
     await this.#untilRecovered(signal);
+    this.#isRecovered = true;
   }
 
   async #runSteps(steps: readonly Step[], signal: AbortSignal): Promise<void> {
@@ -184,6 +187,7 @@ export class Rounds {
 
   #see(event: HistoryEvent): void {
     if (event.process === 'nemesis') {
+      this.#isRecovered = false;
       const { step: id, stage, nodes } = event.value;
       const fault = this.#faults.find(({ step }) => id === step.id || id === fallbackId(step.id));
       if (fault === undefined) return;

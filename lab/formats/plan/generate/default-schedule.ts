@@ -38,7 +38,14 @@ const durationMsMin = 45_000;
 const openingShare = 1 / 4;
 const gapMs = 200;
 /** Real rounds take longer than their estimates, so this much of a plan stays empty. */
-const reserveMs = 6_000;
+const reserveMs = 9_000;
+
+/** The quiet phase that follows waits for the change, so it needs no time of its own. */
+const briefLastChange: FaultTemplate = {
+  ...lastChange,
+  beginsWithinMs: 0,
+  generate: (random) => lastChange.generate(random).map((step) => ({ ...step, forMs: gapMs })),
+};
 
 /**
  * Whatever finds the most bugs per second comes first. Membership changes come last, because after one, the checks
@@ -73,7 +80,6 @@ function fixedOrder(nodes: number, random: Random): FaultTemplate[] {
     splitEnteringJoint,
     changeWithoutNewMajority,
     unreachableNewNode,
-    duplicates,
     removedLeader,
     unflushedSnapshots,
     inheritedChange,
@@ -102,7 +108,7 @@ export function defaultSchedule(options: ScheduleOptions, nodes: number): Schedu
   const longCut = [templateOf(outgoingVotersAhead(longCutMs)), longIsolation]
     .filter(isApplicable)
     .slice(0, 1);
-  const ending = inOrder([...longCut, { ...lastChange, beginsWithinMs: 0 }]);
+  const ending = inOrder([...longCut, briefLastChange]);
   const endingMs = durationMs - endOf(ending);
   if (endOf(opening) > endingMs) {
     const first = opening.filter(({ toMs }) => toMs <= openingShare * durationMs);
