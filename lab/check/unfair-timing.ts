@@ -1,6 +1,7 @@
-/** Skips the properties that a correct node can fail because of the simulator, a limit of the lab, a client program or an early stop. */
+/** Skips the properties that a correct node can fail because of the simulator, a limit of the lab, a client program, a large state or an early stop. */
 import type { Facts } from './facts/facts.ts';
 import { skippedProperty, type PropertyResult, type UnjudgedProperty } from './property.ts';
+import { slowSnapshot } from './slow-snapshots.ts';
 
 type Result = PropertyResult | UnjudgedProperty;
 
@@ -20,10 +21,8 @@ const stoppedByViolation = {
   remedy: 'Fix that first, or pass --keep-going.',
 };
 
-export function withoutUnfairTiming(
-  { timingSkipped, stoppedAt, history }: Facts,
-  results: readonly Result[],
-): Result[] {
+export function withoutUnfairTiming(facts: Facts, results: readonly Result[]): Result[] {
+  const { timingSkipped, stoppedAt, history } = facts;
   const hasLimit = history.some(({ f }) => f === 'limit');
   const stall = history.find((event) => event.f === 'client-stall');
   return results.map((result) => {
@@ -33,10 +32,10 @@ export function withoutUnfairTiming(
     const isLate = result.concern === 'liveness';
     if (stoppedAt !== undefined && (isLate || boundWholeRun.includes(result.name)))
       return skippedProperty(result.name, stoppedByViolation, 'not-checked');
-    if (isLate && stall !== undefined) {
-      const excuse = { summary: stall.value.message, events: [stall.index] };
+    const stalled = stall && { summary: stall.value.message, events: [stall.index] };
+    const excuse = isLate ? (stalled ?? slowSnapshot(facts)) : undefined;
+    if (excuse !== undefined)
       return { ...result, verdict: 'undecided', evidence: [excuse, ...result.evidence] };
-    }
     return hasLimit && isLate ? skippedProperty(result.name, stoppedByLimit, 'not-checked') : result;
   });
 }

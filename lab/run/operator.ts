@@ -14,6 +14,11 @@ import type { RunContext } from './run-context.ts';
 /** How long a membership change is retried while faults are active. */
 const changeTimeoutMs = 12_000;
 /**
+ * Rounds wait for each change, so a cluster that accepts none would prolong the run by minutes. After `timeouts` in
+ * a row, a plan with rounds retries a change only for `ms`.
+ */
+const whileStuck = { timeouts: 2, ms: 500 };
+/**
  * How long the final membership change of a run is retried, after all faults are healed. This exceeds the 30
  * s that a new node is allowed for catching up.
  */
@@ -40,6 +45,7 @@ export class Operator implements ClusterOperator {
   /** The ETag of the configuration before the first change. */
   #firstEtag: TaggedMembership['etag'] | undefined;
   #changes: Promise<unknown> = Promise.resolve();
+  #timeoutsInRow = 0;
   #goals = 0;
   #requests = 0;
 
@@ -56,7 +62,10 @@ export class Operator implements ClusterOperator {
   ): Promise<RequestOutcome> {
     return this.#inTurn(() => {
       if (owed !== undefined) this.#wanted = edited(this.#wanted, owed);
-      return this.#changeWithRetries(step, changeTimeoutMs, choose);
+      const isStuck =
+        this.#timeoutsInRow >= whileStuck.timeouts &&
+        this.#context.plan.schedule.some(({ round }) => round !== undefined);
+      return this.#changeWithRetries(step, isStuck ? whileStuck.ms : changeTimeoutMs, choose);
     });
   }
 
@@ -151,6 +160,7 @@ export class Operator implements ClusterOperator {
       hasTimeLeft,
     );
     this.#wanted = edited(this.#wanted, edit);
+    this.#timeoutsInRow = outcome.kind === 'done' ? 0 : this.#timeoutsInRow + 1;
     return outcome;
   }
 

@@ -11,6 +11,7 @@ import { completeChecks, type CheckNeeds } from './complete-checks.ts';
 import { recordDigests } from './digests.ts';
 import { forceFailovers } from './failovers.ts';
 import { finalReads } from './final-reads/final-reads.ts';
+import { withLightLoad } from './light-load.ts';
 import { NemesisRunner } from './nemesis-runner.ts';
 import { Operator } from './operator.ts';
 import type { RunContext } from './run-context.ts';
@@ -141,7 +142,8 @@ export async function runPhases(
         await awaitRecovery(context, isSparse ? clients : undefined);
       }
       if (!isOver(context)) {
-        await operator.settle();
+        const settling = operator.settle();
+        await (workload.name === 'registers' ? settling : withLightLoad(context, clients, settling));
         await watchOutsiders(context);
       }
     } finally {

@@ -42,7 +42,7 @@ export const unobservableMutants: Readonly<Record<string, string>> = {
     'with one membership change at a time, every proposed configuration is still a valid successor of the active one when it commits',
   'commits-earlier-terms':
     'an entry of the leader’s own term is replicated together with the earlier entries, and commits them at the same time',
-  'takes-chunks-in-any-order': 'a snapshot of a few registers fits into a single chunk',
+  'takes-chunks-in-any-order': 'the leader sends the next chunk only after the previous one is acknowledged',
   'installs-snapshots-of-others':
     'the node is about to be added and needs the snapshot anyway; it merely installs the snapshot early',
 };

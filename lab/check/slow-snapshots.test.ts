@@ -1,0 +1,41 @@
+import { expect, test } from '@jest/globals';
+import type { MessageLine } from '../formats/history/messages.ts';
+import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
+import { factsOf } from './facts/facts.ts';
+import { withoutUnfairTiming } from './unfair-timing.ts';
+
+test.each([
+  ['slow chunks', 'mixed', 'liveness', (n: number) => ({ offset: n }), 'undecided'],
+  ['a transfer that starts again', 'mixed', 'liveness', (n: number) => ({ offset: n % 8 }), 'undecided'],
+  ['one chunk that is resent', 'mixed', 'liveness', () => ({ offset: 7 }), 'fail'],
+  [
+    'endless whole snapshots',
+    'mixed',
+    'liveness',
+    (n: number) => ({ offset: n % 5, done: n % 5 === 4 }),
+    'fail',
+  ],
+  ['slow chunks', 'mixed', 'safety', (n: number) => ({ offset: n }), 'fail'],
+  ['slow chunks', 'registers', 'liveness', (n: number) => ({ offset: n }), 'fail'],
+] as const)('%s, with the workload %s and a failure of %s', (_, workload, concern, chunkOf, verdict) => {
+  const plan = generatePlan({ seed: 1, nodes: 3, durationMs: 1_000, kinds: [], rate: 10, workload });
+  const call = {
+    type: 'InstallSnapshot',
+    term: 1,
+    lastIncludedIndex: 9,
+    lastIncludedTerm: 1,
+    data: 'x',
+    done: false,
+  } as const;
+  const messages = Array.from({ length: 60 }, (__, id): MessageLine => ({
+    time: id * 50e6,
+    id,
+    from: 'n1',
+    to: 'n2',
+    call: { ...call, ...chunkOf(id) },
+  }));
+  const failure = { name: 'membership', verdict: 'fail', concern, evidence: [] } as const;
+  expect(withoutUnfairTiming(factsOf({ plan, history: [], messages }), [failure])).toMatchObject([
+    { verdict },
+  ]);
+});
