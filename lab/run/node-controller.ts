@@ -51,7 +51,10 @@ export class NodeController implements NodeControl {
     this.#onLost = onLost;
     this.#nodes = new Map(nodes.map((node) => [node, { state: 'down', life: 0, ending: Promise.resolve() }]));
     cluster.onExit(({ node, code, signal, limit, output }) => {
-      if (this.damaged.has(node)) return this.#staysDown(node, output);
+      if (this.damaged.has(node)) {
+        this.#staysDown(node, output);
+        return;
+      }
       this.#of(node).state = 'lost';
       if (this.#recordIfUnsupported(node, output)) return;
       const value = { code, signal, ...(limit === undefined ? {} : { limit }), output };
@@ -104,7 +107,10 @@ export class NodeController implements NodeControl {
       entry.state = 'lost';
       if (!(error instanceof NodeStartError)) throw error;
       const { reason, message, output } = error;
-      if (this.damaged.has(node)) return this.#staysDown(node, output);
+      if (this.damaged.has(node)) {
+        this.#staysDown(node, output);
+        return;
+      }
       if (this.#recordIfUnsupported(node, output)) return;
       this.#recorder.observe({ f: 'start-failed', node, value: { reason, message, output } });
       this.#onLost(node);

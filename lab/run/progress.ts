@@ -120,6 +120,8 @@ export class Progress {
       case 'damaged':
       case 'stays-down':
       case 'digest':
+      case 'read-back':
+      case 'workload-check':
       case 'cut-off':
       case 'usage':
     }

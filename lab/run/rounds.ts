@@ -158,7 +158,7 @@ export class Rounds {
     await this.#untilWritten(timeoutMs, signal);
     const hasLeader = (node: NodeId): boolean => {
       const status = observer.status(node);
-      return status !== undefined && (status.leader === undefined || status.leader === observer.leader);
+      return status !== undefined && status.leader === observer.leader;
     };
     await context.until(() => possibleVoters(configurations.possible).every(hasLeader), timeoutMs, signal);
   }

@@ -61,7 +61,7 @@ function lossesOf(
     const isCorrupt = last.output?.value !== null;
     return {
       node,
-      key: write.input.key ?? '',
+      key: write.input.key,
       isCorrupt,
       fromNs: timeOf(seen.call),
       toNs: timeOf(first.return),
