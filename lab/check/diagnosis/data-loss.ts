@@ -40,7 +40,10 @@ export function dataLossIn({ history }: Facts): DataLoss | undefined {
   const { acknowledged, lost } = lostWrites(toOperations(events));
   if (lost.length === 0) return undefined;
   const byIndex = new Map(events.map((event) => [event.index, event]));
-  const losses = lost.flatMap((write) => lossesOf(write, byIndex, sinceNs));
+  const behind = readBacks.filter(({ value }) => value.isBehind === true).map(({ node }) => node);
+  const losses = lost
+    .flatMap((write) => lossesOf(write, byIndex, sinceNs))
+    .filter(({ node }) => !behind.includes(node));
   const isComplete = readBacks.some(
     ({ node, value }) => value.unread === 0 && losses.some((loss) => loss.node === node),
   );

@@ -307,6 +307,8 @@ export const observerEventSchema = z.discriminatedUnion('f', [
     keys: z.int().min(0),
     unread: z.int().min(0),
     asLeader: z.boolean(),
+    /** Set if the voter did not return the latest write, so that its misses may be stale reads. */
+    isBehind: z.boolean().optional(),
   }),
   /** The result of a custom workload's own check. It is recorded, so that checking a stored run executes no code. */
   aboutRun('workload-check', {

@@ -19,6 +19,7 @@ export class ReadBack {
   readonly #keys: number;
   readonly #unread: string[];
   readonly #sinceNs: number;
+  #isBehind = false;
 
   constructor(context: RunContext, clients: Clients, node: NodeId, keys: readonly string[]) {
     this.node = node;
@@ -34,12 +35,17 @@ export class ReadBack {
   }
 
   /**
-   * Reads the remaining keys, unless the node does not return `marker`. A node that returns it has caught up, so
+   * Reads the remaining keys, unless the node refuses reads. A node that returns `marker` has caught up, so
    * an older write that it misses is lost, and not merely late.
    */
   async read(marker: Entry, mayGoOn: () => boolean): Promise<void> {
-    const { clock, plan } = this.#context;
-    if (!(await isVisible(this.#context, this.#clients, marker, this.node, mayGoOn))) return;
+    const { clock, plan, signal } = this.#context;
+    if (!(await isVisible(this.#context, this.#clients, marker, this.node, mayGoOn))) {
+      if (signal.aborted || !mayGoOn()) return;
+      if ((await this.#clients.sendUnrecorded({ f: 'read', key: marker.key }, this.node)).type !== 'ok')
+        return;
+      this.#isBehind = true;
+    }
     let servedNs = clock.nowNs();
     const isServing = (): boolean => clock.nowNs() - servedNs < plan.recoverWithinMs * 1e6;
     const reader = async (): Promise<void> => {
@@ -60,7 +66,13 @@ export class ReadBack {
   }
 
   record(asLeader: boolean): void {
-    const value = { since: this.#sinceNs, keys: this.#keys, unread: this.#unread.length, asLeader };
+    const value = {
+      since: this.#sinceNs,
+      keys: this.#keys,
+      unread: this.#unread.length,
+      asLeader,
+      ...(this.#isBehind && { isBehind: true }),
+    };
     this.#context.recorder.observe({ f: 'read-back', node: this.node, value });
   }
 }
