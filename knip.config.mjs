@@ -25,7 +25,7 @@ export default {
         'docs/.vitepress/{config,make-parts,theme/index}.ts',
         'examples/ci/{jest.config.mjs,tests/*.test.ts}',
         'examples/hostile/**/*.mjs',
-        'examples/{own-api,rqlite}/*.ts',
+        'examples/{own-api,rqlite,workloads}/*.ts',
         'examples/released/{run,etcd/serializable}.ts',
         'examples/starters/typescript/{node,plumbing/index}.ts',
         'lab/cli/{start,start-command}.cjs',

@@ -106,8 +106,8 @@ function timeLeft(plan: Plan, progress: Progress, nowNs: number): string {
  * Describes what an unfinished plan step is waiting for. A step can outlast the plan's duration, for example
  * if there is no leader to target yet, or a membership change is still pending.
  */
-function awaitedOf({ id, on, fault }: Step, progress: Progress): string[] {
-  if (on !== undefined && !progress.steps.has(id)) return [];
+function awaitedOf({ id, on, round, fault }: Step, progress: Progress): string[] {
+  if ((on ?? round) !== undefined && !progress.steps.has(id)) return [];
   const { stage, what } = progress.steps.get(id) ?? { stage: 'waits', what: describeFault(fault, []) };
   const rest = awaited[stage];
   return rest === undefined ? [] : [`${what} ${rest}`];
