@@ -156,10 +156,7 @@ export class Rounds {
     const { observer, configurations, plan } = context;
     const [, timeoutMs] = plan.electionMs;
     await this.#untilWritten(timeoutMs, signal);
-    const hasLeader = (node: NodeId): boolean => {
-      const status = observer.status(node);
-      return status !== undefined && status.leader === observer.leader;
-    };
+    const hasLeader = (node: NodeId): boolean => observer.status(node)?.leader === observer.leader;
     await context.until(() => possibleVoters(configurations.possible).every(hasLeader), timeoutMs, signal);
   }
 
