@@ -6,12 +6,17 @@ import {
   shiftingMajorities,
   unflushedEntries,
   unflushedSnapshots,
-  unflushedVotes,
   unreachableNewNode,
 } from './combinations.ts';
 import type { FaultTemplate } from './fault-template.ts';
 import { faultTemplates, lastChange, longCutMs, longIsolation, removedLeader } from './fault-templates.ts';
-import { reelectedLeader, restartedVoter, singleVoter, votesOfSeveralTerms } from './rounds/elections.ts';
+import {
+  electionsOnStalledDisks,
+  reelectedLeader,
+  restartedVoter,
+  singleVoter,
+  votesOfSeveralTerms,
+} from './rounds/elections.ts';
 import {
   changeBeforeCommit,
   inheritedChange,
@@ -20,7 +25,13 @@ import {
   splitEnteringJoint,
   splitWhileJoint,
 } from './rounds/membership.ts';
-import { duplicates, failingDisks, lateRequests, leaderLosesPower } from './rounds/replication.ts';
+import {
+  duplicates,
+  failingDisks,
+  lateRequests,
+  leaderLosesPower,
+  readBeforeCommit,
+} from './rounds/replication.ts';
 import { templateOf, type Round } from './rounds/round.ts';
 import * as scenarios from './rounds/scenarios.ts';
 import {
@@ -66,7 +77,8 @@ function fixedOrder(nodes: number, random: Random): FaultTemplate[] {
     scenarios.staggeredKills(nodes),
     shiftingMajorities,
     votesOfSeveralTerms(nodes),
-    unflushedVotes,
+    electionsOnStalledDisks,
+    readBeforeCommit,
     concurrentVotes,
     lateRequests,
     scenarios.asymmetricPartition,

@@ -1,8 +1,9 @@
 /** Rounds that test votes, and what a node carries over from an earlier term. */
-import { slow } from '../fault-template.ts';
+import { everyFollower } from '../fault-template.ts';
 import {
   burst,
   cut,
+  delay,
   dispensableFollowers,
   end,
   messages,
@@ -41,15 +42,41 @@ export const restartedVoter: Round = {
   ],
 };
 
+/**
+ * Nodes must flush a vote before they send it. One follower's disk is stalled while it is asked for its vote, and the
+ * others' disks while they campaign. After a power cut, each must know every term that it has sent.
+ */
+export const electionsOnStalledDisks: Round = {
+  name: 'elections-on-stalled-disks',
+  nodesMin: 5,
+  deposes: true,
+  steps: [
+    named('voter', oneWay('followers:1', 'outbound')),
+    named('disk', { kind: 'stalled-disk', target: 'like:voter' }, until('write', 20)),
+    // With a shorter log, the voter has no reason to refuse.
+    step(cut('like:voter', 'leader'), until('write', 20)),
+    named('old', cut('leader'), untilNewLeaderWrites, end('old'), sleep(120)),
+    step(cut('like:voter')),
+    named('disks', { kind: 'stalled-disk', target: everyFollower }, sleep(40)),
+    named('new', cut('leader'), sleep(400)),
+    named('down', { kind: 'power-cut', target: 'unlike:new' }, end('disk', 'disks'), end('down'), sleep(320)),
+  ],
+};
+
 /** Every follower grants pre-votes, some of them late, but only one gets requests for its vote. No candidate may win. */
 export const singleVoter: Round = {
   name: 'single-voter',
   nodesMin: 5,
   deposes: true,
   steps: [
-    named('unasked', slow('followers:3', 15, 12)),
-    step(messages('lose', 'RequestVote', { others: 'like:unasked' })),
-    step(cut('leader'), until('votes', 250), until('votes', 250), sleep(30)),
+    step(rest),
+    // Only the voter misses the last entry, so it does not become a candidate.
+    named('voter', cut('followers:1', 'leader')),
+    step(burst('write', 'leader', 1), sleep(40)),
+    step(delay('followers:1', 'outbound', 20)),
+    step(delay('followers:1', 'outbound', 50)),
+    step(messages('lose', 'RequestVote', { others: 'unlike:voter' })),
+    step(cut('leader'), until('votes', 250), until('votes', 250), sleep(60)),
   ],
 };
 

@@ -4,6 +4,7 @@ import { changeOf } from '../fault-template.ts';
 import {
   burst,
   cut,
+  delay,
   dispensableFollowers,
   end,
   kill,
@@ -18,13 +19,7 @@ import {
 
 const delayMs = 100;
 /** Stretches each stage of a change, so that a real fault can land in it. */
-const slowLeader = (direction: 'inbound' | 'outbound'): Fault => ({
-  kind: 'latency',
-  target: 'leader',
-  direction,
-  latencyMs: delayMs,
-  jitterMs: 0,
-});
+const slowLeader = (direction: 'inbound' | 'outbound'): Fault => delay('leader', direction, delayMs);
 const untilJoint = until('appends-configuration', 40);
 const untilLeavingJoint = until('appends-configuration', delayMs);
 

@@ -1,10 +1,13 @@
 /** Rounds that test logs and client requests under late messages, bad links and bad disks. */
 import {
+  burst,
   cut,
+  delay,
   dispensableFollowers,
   end,
   messages,
   named,
+  oneWay,
   sleep,
   step,
   until,
@@ -37,6 +40,23 @@ export const duplicates: Round = {
       end('copy'),
     ),
     step({ kind: 'reset', target: 'followers:1', afterMs: 100 }, sleep(450)),
+  ],
+};
+
+/**
+ * A leader acknowledges writes, but its followers never learn that they are committed. The next leader cannot commit
+ * an entry of its own term, so it must not serve reads (Raft §8).
+ */
+export const readBeforeCommit: Round = {
+  name: 'read-before-commit',
+  nodesMin: 3,
+  deposes: true,
+  steps: [
+    named('old', delay('leader', 'inbound', 60)),
+    step(burst('write', 'like:old'), sleep(20)),
+    step(oneWay('like:old', 'outbound')),
+    step(messages('lose', 'AppendEntries', { entries: true }), until('is-elected', 250)),
+    step(burst('read', 'all'), until('done', 60)),
   ],
 };
 

@@ -45,6 +45,13 @@ export const oneWay = (target: string, direction: 'inbound' | 'outbound', others
   cut: 'black-hole',
   ...(others !== undefined && { others }),
 });
+export const delay = (target: string, direction: 'inbound' | 'outbound', latencyMs: number): Fault => ({
+  kind: 'latency',
+  target,
+  direction,
+  latencyMs,
+  jitterMs: 0,
+});
 
 type MessageFault = Extract<Fault, { kind: 'message' }>;
 
