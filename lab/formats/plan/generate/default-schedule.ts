@@ -2,7 +2,6 @@
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 import {
   changeWithoutNewMajority,
-  concurrentVotes,
   shiftingMajorities,
   unflushedEntries,
   unflushedSnapshots,
@@ -11,6 +10,7 @@ import {
 import type { FaultTemplate } from './fault-template.ts';
 import { faultTemplates, lastChange, longCutMs, longIsolation, removedLeader } from './fault-templates.ts';
 import {
+  concurrentCandidates,
   electionsOnStalledDisks,
   reelectedLeader,
   restartedVoter,
@@ -79,7 +79,7 @@ function fixedOrder(nodes: number, random: Random): FaultTemplate[] {
     votesOfSeveralTerms(nodes),
     electionsOnStalledDisks,
     readBeforeCommit,
-    concurrentVotes,
+    concurrentCandidates,
     lateRequests,
     scenarios.asymmetricPartition,
     duplicates,

@@ -1,5 +1,5 @@
 /** Rounds that test votes, and what a node carries over from an earlier term. */
-import { everyFollower } from '../fault-template.ts';
+import { everyFollower, slow } from '../fault-template.ts';
 import {
   burst,
   cut,
@@ -61,6 +61,14 @@ export const electionsOnStalledDisks: Round = {
     named('new', cut('leader'), sleep(400)),
     named('down', { kind: 'power-cut', target: 'unlike:new' }, end('disk', 'disks'), end('down'), sleep(320)),
   ],
+};
+
+/** The links are so slow that several candidates request votes in the same term. Each node may vote for one. */
+export const concurrentCandidates: Round = {
+  name: 'concurrent-candidates',
+  nodesMin: 3,
+  deposes: true,
+  steps: [step(rest, sleep(40)), step(cut('leader')), step(slow('all', 65, 5), sleep(800))],
 };
 
 /** Every follower grants pre-votes, some of them late, but only one gets requests for its vote. No candidate may win. */
