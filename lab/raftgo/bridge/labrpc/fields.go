@@ -104,13 +104,13 @@ func (f field) matches(pattern string) bool {
 // isFlag reports whether the field is a boolean or looks like an enumeration.
 func (f field) isFlag() bool {
 	isNamedType := f.kind.PkgPath() != "" && !f.matches(`t(er|re)m|ind|idx|time`)
-	isScalar := isNumber(f.kind) || f.kind.Kind() == reflect.String
-	return isBool(f.kind) || isScalar && (isNamedType || f.matches(`(type|kind|flag|mode|state|status|result|err|code)$`))
+	return isBool(f.kind) || isScalar(f.kind) && (isNamedType || f.matches(`(type|kind|flag|mode|state|status|result|err|code)$`))
 }
 
 func (f field) isList() bool { return f.kind.Kind() == reflect.Slice || f.kind.Kind() == reflect.Map }
 
 func isNumber(t reflect.Type) bool   { return t.Kind() >= reflect.Int && t.Kind() <= reflect.Uint64 }
+func isScalar(t reflect.Type) bool   { return isNumber(t) || t.Kind() == reflect.String }
 func isBool(t reflect.Type) bool     { return t.Kind() == reflect.Bool }
 func isAnything(t reflect.Type) bool { return t.Kind() == reflect.Interface && t.NumMethod() == 0 }
 func isBytes(t reflect.Type) bool {

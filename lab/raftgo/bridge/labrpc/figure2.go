@@ -26,7 +26,7 @@ var figure2 = map[string][]fieldSpec{
 	},
 	"RequestVote response": {
 		{"term", `t(er|re)m`, isNumber, false},
-		{"voteGranted", `^(is|has|get)?vote(d|for|granted|result)?$|grant|` + yes, isBool, false},
+		{"voteGranted", granted, isBool, false},
 	},
 	"AppendEntries": {
 		{"entries", ``, isEntries, false},
@@ -65,6 +65,7 @@ var figure2 = map[string][]fieldSpec{
 const (
 	ownTerm    = `^(curr?|current|my|now|new|reply|resp|response|follower|receiver|peer|server|node|voter|own|local|self|ret)?t(er|re)m(id|no|num|number)?$`
 	yes        = `^(is)?(succ|ok$|accept|agree)`
+	granted    = `^(is|has|get)?vote(d|for|granted|result)?$|grant|` + yes
 	onlyByHint = `^ ` // matches no name
 )
 
@@ -98,7 +99,8 @@ func readShape(structure reflect.Type, call string) shape {
 	for _, part := range missing {
 		var suitable []field
 		for _, f := range s.others {
-			if _, hint := f.hint(); hint == "" && part.hasType(f.kind) && !f.matches(sender) {
+			fits := part.hasType(f.kind) || isOutcome(part.jsonName) && isScalar(f.kind)
+			if _, hint := f.hint(); hint == "" && fits && !f.matches(sender) {
 				suitable = append(suitable, f)
 			}
 		}
@@ -108,8 +110,15 @@ func readShape(structure reflect.Type, call string) shape {
 			continue
 		}
 		gap := problem{fmt.Sprintf("%s has no field that is clearly %s", structure.Name(), part.jsonName), map[string][]string{}}
+		var names []string
 		for _, f := range suitable {
 			gap.Hints[f.name] = append([]string{part.jsonName}, meaningsFor(f, call)...)
+			names = append(names, f.name)
+		}
+		if f, isHinted := hintedCode(s.others); isHinted && isOutcome(part.jsonName) {
+			gap.Text = "--hint names " + f.name + ", but the lab found no fixed values in it for acceptance and rejection"
+		} else if len(names) > 0 && isOutcome(part.jsonName) {
+			gap.Text += " (it may be " + strings.Join(names, " or ") + ")"
 		}
 		s.gaps = append(s.gaps, gap)
 	}
@@ -142,6 +151,9 @@ func (s shape) get(message reflect.Value, jsonName string) int64 {
 // name selects a field, only that one is returned. Otherwise the least deeply nested fields whose names match
 // the pattern are returned.
 func candidates(fields []field, part fieldSpec) (found []field) {
+	if _, isHinted := hintedCode(fields); isHinted && isOutcome(part.jsonName) {
+		return nil // learnOutcome finds out what its values mean
+	}
 	for _, f := range fields {
 		if _, hint := f.hint(); hint == part.jsonName && part.hasType(f.kind) {
 			return []field{f}

@@ -178,7 +178,8 @@ func (all methods) unusedHints() (problems []problem) {
 			}
 			for _, f := range p.others {
 				name, hint := f.hint()
-				isUsed[name] = isUsed[name] || contains(meaningsFor(f, p.call), hint)
+				isCode := strings.HasSuffix(p.call, " response") && isOutcome(hint) && isScalar(f.kind)
+				isUsed[name] = isUsed[name] || isCode || contains(meaningsFor(f, p.call), hint)
 			}
 		}
 	}

@@ -34,7 +34,7 @@ func (l *learner) learnOutcome(m *method) {
 		}
 	}
 	for _, f := range m.possibleOutcomes() {
-		if found, isDistinct := m.outcomeIn(f, accepted, rejected); isDistinct {
+		if found, isDistinct := m.outcomeIn(f, accepted, rejected); isDistinct && m.isFixed(f, d, accepted) {
 			traits.Outcomes[m.name] = found
 			return
 		}
@@ -47,6 +47,34 @@ func (l *learner) learnOutcome(m *method) {
 			traits.Doubts = append(traits.Doubts, problem{Text: "the lab cannot tell whether " + named.name + " or " + f.name + " rejects a request"})
 		}
 	}
+}
+
+func isOutcome(jsonName string) bool { return jsonName == "voteGranted" || jsonName == "success" }
+
+// hintedCode returns the number or string that the --hint file names as the outcome.
+func hintedCode(fields []field) (field, bool) {
+	for _, f := range fields {
+		if _, hint := f.hint(); isOutcome(hint) && isScalar(f.kind) {
+			return f, true
+		}
+	}
+	return field{}, false
+}
+
+// isFixed reports whether a field accepts with a constant, rather than with an index, a term or the candidate's
+// number. Fake peers repeat the model's value.
+func (m *method) isFixed(f field, d model, accepted []exchange) bool {
+	if !isNumber(f.kind) || f.isFlag() {
+		return true
+	}
+	var other exchange
+	if m.call == "RequestVote" {
+		other = d.requestVote(modelRival, laterTerm)
+	} else {
+		other = d.append(modelLast, modelSecondTerm, modelLast+1, laterTerm)
+	}
+	values := m.valuesOf(f, []exchange{other})
+	return len(values) == 0 || contains(m.valuesOf(f, accepted), values[0])
 }
 
 // outcomeIn collects the values of a field, and reports whether they tell the two groups of replies apart.
@@ -62,12 +90,15 @@ func (m *method) outcomeIn(f field, accepted, rejected []exchange) (found outcom
 // possibleOutcomes lists the extra fields of a reply that may hold the outcome. A string without a telling
 // name comes last, because it may be a message for people that varies with the request.
 func (m *method) possibleOutcomes() (fields []field) {
+	if f, isHinted := hintedCode(m.inReply.others); isHinted {
+		return []field{f}
+	}
 	isNamed := m.inReply.has(m.outcomeName())
 	var texts []field
 	for _, f := range m.inReply.others {
 		switch {
 		case isNamed && !isBool(f.kind):
-		case f.isFlag() || f.matches(yes+`|grant`):
+		case f.isFlag() || f.matches(granted):
 			fields = append(fields, f)
 		case f.kind.Kind() == reflect.String:
 			texts = append(texts, f)

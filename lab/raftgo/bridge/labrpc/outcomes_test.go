@@ -62,3 +62,38 @@ func TestTheOutcomeIsLearnedWhateverTheCandidatesFieldIsNamed(t *testing.T) {
 		t.Errorf("got %+v", got)
 	}
 }
+
+type NumberedReply struct{ Term, Vote, Answer, Chosen int }
+
+type numbered struct{ chatty }
+
+func (f *numbered) RequestVote(args *BallotArgs, reply *NumberedReply) {
+	var own BallotReply
+	f.chatty.RequestVote(args, &own)
+	*reply = NumberedReply{own.Term, 0, 2, -1}
+	if own.Verdict == "yes" {
+		*reply = NumberedReply{own.Term, 1, 0, args.CandidateId}
+	}
+}
+
+func TestAnIntegerCanBeTheOutcome(t *testing.T) {
+	for hinted, expected := range map[string]string{"": "NumberedReply.Vote", "Answer": "NumberedReply.Answer", "Chosen": ""} {
+		withState(t, map[string]string{}, Traits{Outcomes: map[string]outcomeField{}})
+		if hinted != "" {
+			hints["NumberedReply."+hinted] = "voteGranted"
+		}
+		s := serverFor(&numbered{})
+		s.Model = func(int, int, FakeHandler) reflect.Value { return reflect.ValueOf(&numbered{}) }
+		m := s.methods["RequestVote"]
+		if offered := m.whyNotRead()[0].Hints["NumberedReply.Answer"]; hinted == "" && !contains(offered, "voteGranted") {
+			t.Errorf("offered %v", offered)
+		}
+		(&learner{Server: s}).learnOutcome(m)
+		if got := traits.Outcomes["RequestVote"].Field; got != expected || len(s.methods.unusedHints()) > 0 {
+			t.Errorf("%q: got %q and %v", hinted, got, s.methods.unusedHints())
+		}
+		if isGranted, _ := m.outcomeOf(reflect.ValueOf(NumberedReply{3, 1, 0, 1})); isGranted != (expected != "") {
+			t.Errorf("%q: granted is %v", hinted, isGranted)
+		}
+	}
+}
