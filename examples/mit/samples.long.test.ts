@@ -38,6 +38,7 @@ if (!hasGo) process.stderr.write('\nSKIPPED: the course samples did not run. The
     ['slow-to-n2', 'followers-learned-anew'],
     ['slow-to-n2', 'hopeless-candidate-keeps-nobody-quiet'],
     ['short-timeouts', 'own-vote-remembered-under-a-leader'],
+    ['erases-snapshot persister-ignores-nil', 'snapshot-survives-restart'],
     ['broadcasts-snapshots', 'other-history-discarded'],
   ])('with %s passes %s', async (names, caseName) => {
     expect(await resultOf(names, caseName)).toMatchObject({ outcome: 'passed' });

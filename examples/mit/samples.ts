@@ -21,6 +21,35 @@ type Peer interface {
 }
 `;
 
+const persister = `package tester
+
+import (
+	"os"
+	"strings"
+	"sync"
+)
+
+type Persister struct {
+	mu                  sync.Mutex
+	raftstate, snapshot []byte
+}
+
+func (ps *Persister) Save(raftstate, snapshot []byte) {
+	ps.mu.Lock()
+	defer ps.mu.Unlock()
+	ps.raftstate = raftstate
+	ps.setSnapshot(snapshot)
+}
+
+func (ps *Persister) setSnapshot(snapshot []byte) {
+	if snapshot != nil || !ignoresNil() {
+		ps.snapshot = snapshot
+	}
+}
+
+func ignoresNil() bool { return strings.Contains(os.Getenv("SAMPLES"), "persister-ignores-nil") }
+`;
+
 /** Inserts a statement before `place`. */
 const before = (place: string, sample: string, statement: string): Patch['changes'][number] => [
   place,
@@ -29,6 +58,7 @@ const before = (place: string, sample: string, statement: string): Patch['change
 
 export const samples: readonly Patch[] = [
   { file: 'samples.go', changes: [['', switches]] },
+  { file: '../tester1/persister.go', changes: [['', persister]] },
   {
     file: 'raft.go',
     changes: [
@@ -62,6 +92,15 @@ export const samples: readonly Patch[] = [
   {
     file: 'election.go',
     changes: [
+      // In every sample, a vote is an integer.
+      ['VoteGranted bool', 'Vote int'],
+      ['reply.VoteGranted = true', 'reply.Vote = 1'],
+      ['!reply.VoteGranted', 'reply.Vote == 0'],
+      before(
+        'time.Sleep(heartbeatEvery)',
+        'sends-when-deposed',
+        'time.AfterFunc(heartbeatEvery/2, func() { rf.replicate((rf.me+1)%len(rf.peers), term) })',
+      ),
       before('rf.currentTerm, rf.votedFor, rf.role =', 'resets-timer', 'rf.resetElectionTimer()'),
       before('if rf.role != candidate', 'counts-old-votes', 'args.Term = rf.currentTerm'),
       before('go rf.sendHeartbeats', 'silent-when-reelected', 'if rf.lastIndex() > 0 { return }'),
@@ -91,6 +130,19 @@ export const samples: readonly Patch[] = [
         'if last := args',
         'commits-to-log-end',
         'rf.commitUpTo(min(args.LeaderCommit, rf.lastIndex()))',
+      ),
+      [
+        'rf.role != leader || rf.currentTerm != term',
+        '(rf.role != leader || rf.currentTerm != term) && (!has("sends-when-deposed") || rf.nextIndex[peer] > rf.lastIndex())',
+      ],
+      before('rf.role = follower', 'heartbeat-clears-vote', 'rf.votedFor = nobody'),
+      before('rf.role = follower', 'loser-clears-vote', 'if rf.role == candidate { rf.votedFor = nobody }'),
+      before('rf.nextIndex[peer] = reply', 'repairs-on-write', 'if len(entries) == 0 { return }'),
+      before('rf.nextIndex[peer] = reply', 'never-repairs', 'return'),
+      before(
+        'if args.PrevLogIndex > rf.lastIndex()',
+        'rejects-below-snapshot',
+        'if args.PrevLogIndex < rf.snapshotIndex { return }',
       ),
       before('rf.followNewerTerm(reply.Term)', 'counts-old-replies', 'term = rf.currentTerm'),
       before('rf.matched(peer, args', 'matches-whole-log', 'rf.matched(peer, rf.lastIndex())'),

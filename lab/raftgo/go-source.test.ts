@@ -5,12 +5,11 @@ import {
   hasEmptyBody,
   onlyPrintedNames,
   packageOf,
-  persisterMethodsIn,
   takesOnlyIntegers,
   withImports,
-  withoutPersister,
   withoutUnusedCode,
 } from './go-source.ts';
+import { withoutPersister } from './own-persister.ts';
 
 const file = `// import "not/this"
 package raft
@@ -143,21 +142,6 @@ func (ps *Persister) SaveRaftState(state []byte) {
     comment,
   ]);
   expect(withoutPersister(file)).toBeUndefined();
-});
-
-test('a method that the student added to Persister is kept on its line, and edits a copy of the data', () => {
-  const text = `package raft
-type Persister struct{}
-func (ps *Persister) Copy() *Persister { return MakePersister() }
-func (ps *Persister) Unused() {}
-func (p *Persister) Put(value interface{}) { p.snapshot = nil }
-`;
-  expect(persisterMethodsIn(text)).toEqual(['Unused', 'Put']);
-  expect(withoutPersister(text, ['Put'])?.split('\n')).toEqual([
-    ...['package raft', '', '', ''],
-    'func (raftLab *Persister) Put(value interface{}) { p, raftLabSave := raftLab.raftLabEdit(); defer raftLabSave(); _ = p; p.snapshot = nil }',
-    '',
-  ]);
 });
 
 test.each([

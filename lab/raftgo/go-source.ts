@@ -67,7 +67,7 @@ interface Declaration {
 const keywords = new Set(['func', 'type', 'var', 'const']);
 
 /** Returns the top-level declarations other than imports. Each one extends to the start of the next. */
-function declarationsOf(text: string): Declaration[] {
+export function declarationsOf(text: string): Declaration[] {
   const starts: number[] = [];
   let depth = 0;
   for (const { name, at } of tokensOf(text)) {
@@ -136,7 +136,7 @@ export function withoutUnusedCode(
   );
 }
 
-function without(text: string, removed: readonly Declaration[]): string {
+export function without(text: string, removed: readonly Declaration[]): string {
   const blank = (rest: string, { start, end }: Declaration): string =>
     rest.slice(0, start) + rest.slice(start, end).replaceAll(/[^\n]+/g, '') + rest.slice(end);
   return withoutUnusedImports(removed.reduceRight(blank, text));
@@ -146,7 +146,7 @@ function without(text: string, removed: readonly Declaration[]): string {
  * Go rejects unused imports, and the imported package may be missing from a submission. So each unused import
  * is replaced by a blank import of a standard package.
  */
-function withoutUnusedImports(text: string): string {
+export function withoutUnusedImports(text: string): string {
   const code = withoutComments(text);
   return importsOf(text).reduceRight((changed, { path, at, alias }) => {
     // The package in the course's folder tester1 is named tester, and so on.
@@ -156,33 +156,6 @@ function withoutUnusedImports(text: string): string {
       ? changed
       : `${changed.slice(0, alias?.at ?? at - 1)}_ "os"${changed.slice(at + path.length + 1)}`;
   }, text);
-}
-
-/** Matches a method of `Persister` up to its body. The groups are the receiver, the signature and the name. */
-const persisterMethod = /^func\s*\(\s*(\w+)\s*\*\s*Persister\s*\)(\s*(\w+)(?:[^{]|\{\})*\{)/gm;
-
-/** Returns the names of the methods of `Persister`, except those that copy it, which only the tester calls. */
-export function persisterMethodsIn(text: string): string[] {
-  return declarationsOf(text)
-    .filter(({ code }) => !code.includes('MakePersister'))
-    .flatMap(({ code }) => [...code.matchAll(persisterMethod)].map(([, , , name = '']) => name));
-}
-
-/**
- * Removes the course's `Persister` from a file, preserving line numbers and any code that the student added.
- * Returns undefined if the file declares neither `Persister` nor an added method.
- * @param added the methods to keep. They are rewritten for the lab's `Persister`, which has other fields (see
- * bridge/tester1/added_methods.go)
- */
-export function withoutPersister(text: string, added: readonly string[] = []): string | undefined {
-  if (!/^type Persister struct/m.test(text) && added.length === 0) return undefined;
-  const removed = declarationsOf(text)
-    .filter(({ names }) => /^(?:Make)?Persister$/.test(names.join()))
-    .filter(({ code }) => !persisterMethodsIn(code).some((name) => added.includes(name)));
-  return without(text, removed).replaceAll(
-    persisterMethod,
-    'func (raftLab *Persister)$2 $1, raftLabSave := raftLab.raftLabEdit(); defer raftLabSave(); _ = $1;',
-  );
 }
 
 /** Returns whether `Start` asserts that its command is an `int`, and so panics for any other command. */

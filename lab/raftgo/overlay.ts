@@ -5,21 +5,20 @@
 import { existsSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
-import { LabError } from '../support/lab-error.ts';
+import { BridgeLimit } from './bridge-limit.ts';
 import { importPath, sourcesIn, type CourseFolder, type SourceFile } from './course-folder.ts';
 import {
   identifiersIn,
   importsOf,
   namesDeclaredIn,
   onlyPrintedNames,
-  persisterMethodsIn,
   takesOnlyIntegers,
   testerCode,
   withImports,
   withoutComments,
-  withoutPersister,
   withoutUnusedCode,
 } from './go-source.ts';
+import { ownPersister, withoutMethods, withoutPersister } from './own-persister.ts';
 
 /** Maps a file's path to the contents that Go compiles in its place. Null hides the file. */
 export type Overlay = Map<string, string | null>;
@@ -30,6 +29,7 @@ export type Overlay = Map<string, string | null>;
  */
 export type Hints = Readonly<Record<string, string>>;
 
+const ownMethodsFile = '-raft-lab-persister.go';
 const bridge = join(import.meta.dirname, 'bridge');
 /**
  * Returns the `go.mod` for a folder that has none. `isNew` means that the code is for the course of 2025 or
@@ -53,7 +53,7 @@ export async function overlayFor(
   hints: Hints,
 ): Promise<{ readonly overlay: Overlay; readonly program: string }> {
   if (course.skeleton === 'tinykv') return overlayForTinyKv(course, hints);
-  const { folder, source, files, packageName } = course;
+  const { folder, source, files } = course;
   const overlay: Overlay = new Map();
   const testers = files.filter(isTester);
   const used = files.flatMap((file) => (isTester(file) ? [] : identifiersIn(file.text)));
@@ -63,26 +63,7 @@ export async function overlayFor(
   await replacePackage(overlay, join(source, 'labrpc'), 'labrpc');
   await keepAdditions(overlay, join(source, 'labrpc'), 'labrpc', files);
   overlay.set(join(source, 'labrpc', 'hints.go'), goHints(hints, onlyPrintedNames(textsOf(files))));
-  const imported = files.flatMap(({ text }) => importsOf(text).map(({ path }) => basename(path)));
-  const tester = imported.find((name) => /^tester\d*$/.test(name));
-  if (tester === undefined) {
-    for (const { path, text } of files) {
-      const rest = withoutPersister(overlay.get(path) ?? text, await addedPersisterMethods(text, files));
-      if (rest !== undefined) overlay.set(path, rest);
-    }
-    for (const name of ['persister.go', 'added_methods.go']) {
-      const text = await readFile(join(bridge, 'tester1', name), 'utf8');
-      overlay.set(join(folder, `raft-lab-${name}`), text.replace('package tester', `package ${packageName}`));
-    }
-  } else {
-    await replacePackage(overlay, join(source, tester), 'tester1');
-    await keepAdditions(overlay, join(source, tester), 'tester', files);
-    for (const { path, text } of await sourcesIn(join(source, tester))) {
-      const added = await addedPersisterMethods(text, files);
-      if (added.length > 0)
-        overlay.set(join(source, tester, `methods-${basename(path)}`), withoutPersister(text, added) ?? null);
-    }
-  }
+  await replacePersister(overlay, course);
   for (const name of ['labgob', 'raftapi'])
     if (!existsSync(join(source, name))) await replacePackage(overlay, join(source, name), name);
 
@@ -158,9 +139,10 @@ async function addNode(
   places: Readonly<Record<string, string>>,
 ): Promise<string> {
   if (course.files.some(({ text }) => takesOnlyIntegers(text)))
-    throw new LabError(
-      'environment',
-      `The lab cannot test ${course.folder}: its Start accepts only commands of type int, as the course's Raft tests once did, but the lab's commands are strings. Store each command as an interface{}.`,
+    throw new BridgeLimit(
+      course.folder,
+      "its Start accepts only commands of type int, as the course's Raft tests once did, but the lab's commands are strings",
+      'Store each command as an interface{}.',
     );
   const program = programFolder(course);
   await replacePackage(overlay, program, 'node');
@@ -220,12 +202,14 @@ const textsOf = (files: readonly SourceFile[]): string[] => files.map(({ text })
  * Restores the declarations that a student has added to a package that the lab replaces, if the Raft uses
  * them.
  * @param name the package's name in the student's code
+ * @param alsoUsed further names whose declarations are needed
  */
 async function keepAdditions(
   overlay: Overlay,
   folder: string,
   name: string,
   raft: readonly SourceFile[],
+  alsoUsed: readonly string[] = [],
 ): Promise<void> {
   const own = [...overlay].flatMap(([path, text]) =>
     dirname(path) === folder ? namesDeclaredIn(text ?? '') : [],
@@ -233,7 +217,9 @@ async function keepAdditions(
   const selectors = raft.flatMap(({ path, text }) => [
     ...withoutComments(overlay.get(path) ?? text).matchAll(new RegExp(String.raw`\b${name}\.(\w+)`, 'g')),
   ]);
-  const missing = selectors.map(([, used = '']) => used).filter((used) => !own.includes(used));
+  const missing = [...selectors.map(([, used = '']) => used), ...alsoUsed].filter(
+    (used) => !own.includes(used),
+  );
   if (missing.length === 0) return;
   const files = await sourcesIn(folder);
   const additions = withoutUnusedCode(textsOf(files), missing, own);
@@ -241,12 +227,34 @@ async function keepAdditions(
     overlay.set(join(folder, `student-${basename(path)}`), additions[at] ?? null);
 }
 
-/** Returns the methods of `Persister` in a student's file that the Raft calls and the lab does not provide. */
-async function addedPersisterMethods(text: string, raft: readonly SourceFile[]): Promise<string[]> {
-  const provided = persisterMethodsIn(await readFile(join(bridge, 'tester1/persister.go'), 'utf8'));
-  const isCalled = (name: string): boolean =>
-    raft.some((file) => !isTester(file) && withoutComments(file.text).includes(`.${name}(`));
-  return persisterMethodsIn(text).filter((name) => !provided.includes(name) && isCalled(name));
+/** `Persister` was in the Raft's package until 2025. Since then it is in the tester's, which is replaced with it. */
+async function replacePersister(overlay: Overlay, course: CourseFolder): Promise<void> {
+  const { files, packageName } = course;
+  const imported = files.flatMap(({ text }) => importsOf(text).map(({ path }) => basename(path)));
+  const tester = imported.find((name) => /^tester\d*$/.test(name));
+  const folder = tester === undefined ? course.folder : join(course.source, tester);
+  const raft = files.map(({ path, text }) => overlay.get(path) ?? text);
+  const own = ownPersister(
+    course.folder,
+    tester === undefined ? raft : textsOf(await sourcesIn(folder)),
+    raft,
+  );
+  if (tester === undefined) {
+    for (const { path, text } of files) {
+      const rest = withoutPersister(overlay.get(path) ?? text);
+      if (rest !== undefined) overlay.set(path, rest);
+    }
+  } else {
+    await replacePackage(overlay, folder, 'tester1');
+    await keepAdditions(overlay, folder, 'tester', files, own.files.flatMap(identifiersIn));
+  }
+  for (const name of ['persister.go', 'own_methods.go']) {
+    const text = withoutMethods(await readFile(join(bridge, 'tester1', name), 'utf8'), own.names);
+    if (tester !== undefined) overlay.set(join(folder, name), text);
+    else
+      overlay.set(join(folder, `raft-lab-${name}`), text.replace('package tester', `package ${packageName}`));
+  }
+  for (const [at, text] of own.files.entries()) overlay.set(join(folder, `own-${at}${ownMethodsFile}`), text);
 }
 
 /** Generates bridge/labrpc/hints.go. */
@@ -261,8 +269,14 @@ async function rewriteGopathImports(overlay: Overlay, course: CourseFolder, test
   const entries = await readdir(source, { withFileTypes: true });
   const folders = entries.filter((entry) => entry.isDirectory()).map(({ name }) => join(source, name));
   const places = new Set([...overlay.keys()].map((path) => dirname(path)));
+  const ownMethods = [...overlay.keys()]
+    .filter((path) => path.endsWith(ownMethodsFile))
+    .map((path) => ({ path, text: '' }));
   for (const folder of new Set([course.folder, ...folders]))
-    for (const { path, text } of await sourcesIn(folder, { withTests: folder === tested })) {
+    for (const { path, text } of [
+      ...(await sourcesIn(folder, { withTests: folder === tested })),
+      ...ownMethods,
+    ]) {
       const content = overlay.has(path) ? overlay.get(path) : text;
       if (content === null || content === undefined) continue;
       const renamed = withImports(content, (name) => {

@@ -2,6 +2,8 @@ import { writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { buildLimits, type BuildEnd } from '../../hosts/build-watch.ts';
+import { BridgeLimit } from '../../raftgo/bridge-limit.ts';
+import { persisterLimitIn } from '../../raftgo/own-persister.ts';
 import { whyGoFailed } from '../../raftgo/go-environment.ts';
 import { writeBridgeInto } from '../../raftgo/write-bridge.ts';
 import { copySubmission, removeLinks } from '../submission/copy-submission.ts';
@@ -77,6 +79,8 @@ async function prepareOnce(
     const toolProblem = cluster === 'process' ? whyToolIsMissing(output, copy) : undefined;
     const machineProblem = goProblem ?? toolProblem ?? (await whyNoSpace([copy, tmpdir()]));
     if (machineProblem !== undefined) return inconclusiveOutcome('build', machineProblem);
+    const limit = course === undefined ? undefined : persisterLimitIn(course, output);
+    if (limit !== undefined) return beyondBridge(limit);
     return failedOutcome('build', describe(problem), lastLines(output));
   };
   let build = manifest.build;
@@ -91,6 +95,7 @@ async function prepareOnce(
       if (cluster === 'process') end = await limitedCommand(build, temporary, limits, signal);
     });
   } catch (error) {
+    if (error instanceof BridgeLimit) return beyondBridge(error);
     if (!(error instanceof LabError && error.code === 'usage')) throw error;
     return failedOutcome('build', error.message);
   }
@@ -126,6 +131,14 @@ async function prepareOnce(
     signal,
   });
   return whyRealTime === undefined ? outcome : { ...outcome, whyRealTime };
+}
+
+/** The submission loses no points, and is marked for review. */
+function beyondBridge({ reason, remedy }: BridgeLimit): JobOutcome {
+  const findings = [
+    { property: 'build', summary: `The lab cannot test this code: ${reason}. ${remedy}`, details: [] },
+  ];
+  return { verdict: 'undecided', cause: 'lab', findings, remarks: [], bridgeFailure: reason };
 }
 
 /**

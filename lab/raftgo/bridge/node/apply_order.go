@@ -66,7 +66,6 @@ func exitOutOfOrder(problem string) {
 	exitWith("apply out of order: " + problem + "; deliver each entry once, in the order of the log")
 }
 
-// Some students change this in their copy of persister.go, which the lab replaces.
 const nilErasesSnapshot = "with the course's own persister.go, Save(state, nil) erases it"
 
 // exitWithoutSnapshot names the usual cause of a gap before the first entry after a restart.

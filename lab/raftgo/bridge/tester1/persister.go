@@ -12,7 +12,7 @@ import (
 
 // Persister implements the course's Persister on a real disk. Saves alternate between two files and are
 // flushed, so a power cut during a save leaves the previous one intact. State and snapshot share a file, so
-// they change atomically.
+// they change atomically. No exported method calls another, because a student's version may replace each.
 type Persister struct {
 	lock     sync.Mutex
 	isOpen   bool
@@ -42,24 +42,29 @@ func (p *Persister) WaitBeforeWrites(await func()) { p.await = await }
 func (p *Persister) Save(state []byte, snapshot []byte) {
 	p.lock.Lock()
 	defer p.lock.Unlock()
-	p.open()
-	p.save(state, snapshot)
+	p.raftLabOpen()
+	p.raftLabSave(state, snapshot)
 }
 
-func (p *Persister) SaveStateAndSnapshot(state []byte, snapshot []byte) { p.Save(state, snapshot) }
+func (p *Persister) SaveStateAndSnapshot(state []byte, snapshot []byte) {
+	p.lock.Lock()
+	defer p.lock.Unlock()
+	p.raftLabOpen()
+	p.raftLabSave(state, snapshot)
+}
 
 func (p *Persister) SaveRaftState(state []byte) {
 	p.lock.Lock()
 	defer p.lock.Unlock()
-	p.open()
-	p.save(state, p.snapshot)
+	p.raftLabOpen()
+	p.raftLabSave(state, p.snapshot)
 }
 
 func (p *Persister) SaveSnapshot(snapshot []byte) {
 	p.lock.Lock()
 	defer p.lock.Unlock()
-	p.open()
-	p.save(p.state, snapshot)
+	p.raftLabOpen()
+	p.raftLabSave(p.state, snapshot)
 }
 
 // ReadRaftState returns the saved state. Like the course's Persister, it returns an empty slice rather than
@@ -67,22 +72,32 @@ func (p *Persister) SaveSnapshot(snapshot []byte) {
 func (p *Persister) ReadRaftState() []byte {
 	p.lock.Lock()
 	defer p.lock.Unlock()
-	p.open()
+	p.raftLabOpen()
 	return append([]byte{}, p.state...)
 }
 
 func (p *Persister) ReadSnapshot() []byte {
 	p.lock.Lock()
 	defer p.lock.Unlock()
-	p.open()
+	p.raftLabOpen()
 	return append([]byte{}, p.snapshot...)
 }
 
-func (p *Persister) RaftStateSize() int { return len(p.ReadRaftState()) }
+func (p *Persister) RaftStateSize() int {
+	p.lock.Lock()
+	defer p.lock.Unlock()
+	p.raftLabOpen()
+	return len(p.state)
+}
 
-func (p *Persister) SnapshotSize() int { return len(p.ReadSnapshot()) }
+func (p *Persister) SnapshotSize() int {
+	p.lock.Lock()
+	defer p.lock.Unlock()
+	p.raftLabOpen()
+	return len(p.snapshot)
+}
 
-func (p *Persister) open() {
+func (p *Persister) raftLabOpen() {
 	if p.isOpen {
 		return
 	}
@@ -115,7 +130,7 @@ func (p *Persister) open() {
 	directory.Close()
 }
 
-func (p *Persister) save(state, snapshot []byte) {
+func (p *Persister) raftLabSave(state, snapshot []byte) {
 	if p.number > 0 && bytes.Equal(state, p.state) && bytes.Equal(snapshot, p.snapshot) {
 		return // many solutions save on every message, even if nothing changed
 	}
