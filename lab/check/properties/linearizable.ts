@@ -1,7 +1,7 @@
 /**
  * Checks linearizability: each operation appears to take effect at one instant between request and response.
  */
-import { checkRegisters, registersModel, toOperations } from '@raft-lab/workloads';
+import { registersModel, toOperations, type RegisterOperation } from '@raft-lab/workloads';
 import { checkOperations, type PartitionResult, type Wording } from 'porcupine-ts';
 import { conclude } from '../../support/check-outcome.ts';
 import { hasWritten, isClientEvent, type Operation } from '../../formats/history/operations.ts';
@@ -10,14 +10,26 @@ import { ruleOfResponses } from '../diagnosis/non-linearizable.ts';
 import { attemptsOf, describeOperation, lastLineOf, nodeOf } from '../describe-operation.ts';
 import type { Facts } from '../facts/facts.ts';
 import { operationTimes, type TimeText } from '../operation-times.ts';
-import { evidenceMax, inconclusive, requiredProperty, violation, type Evidence } from '../property.ts';
+import {
+  evidenceMax,
+  inconclusive,
+  requiredProperty,
+  violation,
+  type Evidence,
+  type PropertyOutcome,
+} from '../property.ts';
 
-export const linearizable = requiredProperty('linearizable', 'safety', (facts) => {
+export const linearizable = requiredProperty('linearizable', 'safety', (facts) =>
+  checkLinearizable(facts, toOperations(facts.history.filter(isClientEvent))),
+);
+
+/** @param checked the operations of `facts`, each with the interval in which it must take effect */
+export function checkLinearizable(facts: Facts, checked: readonly RegisterOperation[]): PropertyOutcome {
   const operations = new Map(facts.operations.map((operation) => [operation.invoke.index, operation]));
   const succeeded = facts.operations.filter(({ outcome }) => outcome === 'ok');
   const later = facts.rest?.violation;
-  const { verdict, partitions: keys } = checkRegisters(facts.history.filter(isClientEvent));
-  const partitions = keys.map((first) => pastAccepted(first, operations, facts));
+  const { verdict, partitions: keys } = checkOperations(registersModel, checked);
+  const partitions = keys.map((first) => pastAccepted(first, checked, operations, facts));
   if (verdict !== 'illegal' && later !== undefined)
     return [
       violation({
@@ -43,7 +55,7 @@ export const linearizable = requiredProperty('linearizable', 'safety', (facts) =
     }),
     holds: `${succeeded.length} successful operations on ${partitions.length} keys are linearizable.`,
   };
-});
+}
 
 /**
  * Returns why the history proves nothing about linearizability, or undefined if it does prove something. A
@@ -86,10 +98,15 @@ const acceptedMax = 500;
  * treats the outcome of the offending operation as unknown, and checks the key again. An unknown outcome
  * cannot make a history non-linearizable, so every further violation is real.
  */
-function pastAccepted(first: PartitionResult, operations: Operations, facts: Facts): PartitionResult {
-  const { accepts, history } = facts;
+function pastAccepted(
+  first: PartitionResult,
+  checked: readonly RegisterOperation[],
+  operations: Operations,
+  facts: Facts,
+): PartitionResult {
+  const { accepts } = facts;
   if (accepts === undefined || first.violation === undefined) return first;
-  let left = toOperations(history.filter(isClientEvent).filter(({ key }) => key === first.key));
+  let left = checked.filter(({ input }) => input.key === first.key);
   let result = first;
   for (let count = 0; count < acceptedMax; count += 1) {
     const [evidence] = violationEvidence(result, operations, facts);
