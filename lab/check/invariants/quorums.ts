@@ -35,9 +35,11 @@ function isMajority(voters: readonly NodeId[], isIn: (voter: NodeId) => boolean)
 }
 
 export function hasSameVoters(one: VoterConfig, other: VoterConfig): boolean {
-  const keyOf = ({ voters, outgoing }: VoterConfig): string =>
-    JSON.stringify([voters.toSorted(), outgoing.toSorted()]);
-  return keyOf(one) === keyOf(other);
+  return hasSameNodes(one.voters, other.voters) && hasSameNodes(one.outgoing, other.outgoing);
+}
+
+function hasSameNodes(some: readonly NodeId[], others: readonly NodeId[]): boolean {
+  return some.length === others.length && some.every((node) => others.includes(node));
 }
 
 /** Returns "n1, n2, n3", or "(n1, n2) and (n2, n3)" for a joint configuration. */

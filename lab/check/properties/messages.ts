@@ -35,7 +35,9 @@ export const messages = property('messages', 'safety', (whole) => {
   const hasMessages = captured.length > 0;
   const events = (
     hasMessages
-      ? [...exemptions(facts), ...restartsOf(facts), ...reportedConfigurations(facts), ...statusesOf(facts)]
+      ? [exemptions, restartsOf, requestedChanges, reportedConfigurations, statusesOf].flatMap((of) =>
+          of(facts),
+        )
       : []
   ).toSorted((a, b) => a.timeNs - b.timeNs);
   const responses = (hasMessages ? [...writeResponses(facts), ...operatorResponses(facts)] : []).filter(
@@ -174,6 +176,16 @@ function operatorResponses({ history, stoppedAt }: Facts): readonly OperatorResp
         : { ...response, successor: value.to },
     ];
   });
+}
+
+function requestedChanges({ tries }: Facts): readonly NodeEvent[] {
+  return tries.map(({ invoke: { node, time, value } }) => ({
+    kind: 'change-requested',
+    node,
+    timeNs: time - estimatedClockErrorNs,
+    from: value.from.voters,
+    to: value.to.voters,
+  }));
 }
 
 /** Returns the times at which nodes went down, came up or had their disks wiped. */

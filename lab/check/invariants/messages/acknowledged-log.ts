@@ -63,7 +63,8 @@ export class AcknowledgedLog {
 
   /** Records that this node, as leader, replicated its entries up to `matchIndex` to a follower. */
   replicates(request: AppendEntries, matchIndex: number, incarnation: number): void {
-    if (request.entries.length > 0) this.#store(request, matchIndex, incarnation, true);
+    if (request.entries.length > 0 && matchIndex > request.prevLogIndex)
+      this.#store(request, matchIndex, incarnation, true);
   }
 
   persisted(entry: StoredEntry): void {

@@ -1,63 +1,18 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Status } from '../../../formats/history/history.ts';
 import type { MessageLine } from '../../../formats/history/messages.ts';
-import type { RpcResponse, Call, LogEntry } from '../../../formats/history/rpc.ts';
-import { checkCapture, type NodeEvent } from './check-capture.ts';
-
-interface Rpc {
-  readonly from: string;
-  readonly to: string;
-  readonly call: Call;
-  readonly answer?: RpcResponse | undefined;
-}
-
-const first = { voters: ['n1', 'n2', 'n3'], outgoing: [] };
-
-/**
- * Returns a message capture of these RPCs. The messages are one nanosecond apart, and each response directly
- * follows its request.
- */
-function captureOf(...rpcs: readonly Rpc[]): readonly MessageLine[] {
-  const messages: MessageLine[] = [];
-  for (const [id, { from, to, call, answer }] of rpcs.entries()) {
-    messages.push({ time: messages.length, id, from, to, call });
-    if (answer !== undefined) messages.push({ time: messages.length, re: id, answer });
-  }
-  return messages;
-}
-
-const vote = (from: string, to: string, term: number, voteGranted: boolean, last = 0): Rpc => ({
-  from,
-  to,
-  call: { type: 'RequestVote', term, lastLogIndex: last, lastLogTerm: last },
-  answer: { term, voteGranted },
-});
-const append = (
-  from: string,
-  to: string,
-  term: number,
-  after: readonly [index: number, term: number],
-  entries: readonly (number | LogEntry)[],
-  leaderCommit: number,
-  answer?: RpcResponse,
-): Rpc => ({
-  from,
-  to,
-  answer,
-  call: {
-    type: 'AppendEntries',
-    term,
-    prevLogIndex: after[0],
-    prevLogTerm: after[1],
-    leaderCommit,
-    entries: entries.map((entry) => (typeof entry === 'number' ? { term: entry, command: 'x' } : entry)),
-  },
-});
-const rulesIn = (
-  messages: readonly MessageLine[],
-  events: readonly NodeEvent[] = [],
-  initialConfig = first,
-) => checkCapture(messages, initialConfig, events).violations.map(({ rule }) => rule);
+import type { RpcResponse, LogEntry } from '../../../formats/history/rpc.ts';
+import {
+  append,
+  campaign,
+  captureOf,
+  first,
+  ok,
+  replicated,
+  rulesIn,
+  vote,
+  type Rpc,
+} from '../testdata/captures.ts';
 
 test('accepts an election followed by a commit on a majority', () => {
   const messages = captureOf(
@@ -370,15 +325,6 @@ test('reports a leader that sends an entry of a later term than its own', () => 
   const won = [vote('n1', 'n2', 1, true), vote('n1', 'n3', 1, true)];
   expect(rulesIn(captureOf(...won, append('n1', 'n2', 1, [0, 0], [1, 2], 0)))).toEqual(['entries-keep-term']);
 });
-
-const ok = (term: number, matchIndex?: number): RpcResponse => ({ term, success: true, matchIndex });
-const campaign = (from: string, term: number, lastLogIndex: number, lastLogTerm: number): Rpc => ({
-  from,
-  to: 'n3',
-  call: { type: 'RequestVote', term, lastLogIndex, lastLogTerm },
-});
-/** n1 leads term 1, and n2 has acknowledged its first entry. */
-const replicated = [vote('n1', 'n2', 1, true), append('n1', 'n2', 1, [0, 0], [1], 0, ok(1))];
 
 describe('after n1 has replicated an entry to n2', () => {
   const n2Leads = vote('n2', 'n3', 2, true, 1);

@@ -14,6 +14,7 @@ export type NodeEvent = { readonly node: NodeId; readonly timeNs: number } & (
   | { readonly kind: 'down' | 'up' | 'wiped' | 'failing-disk' | 'unseen-snapshots' }
   /** The node reported a committed configuration. It cannot go back to an earlier one until it restarts. */
   | { readonly kind: 'configuration'; readonly configIndex: number }
+  | { readonly kind: 'change-requested'; readonly from: readonly NodeId[]; readonly to: readonly NodeId[] }
   | { readonly kind: 'status-requested' | 'status-received'; readonly status: Status }
 );
 
@@ -83,6 +84,7 @@ function applyEvent(
   if (kind === 'status-requested') return checkReportedTerm(state, event.status.term);
   if (kind === 'status-received')
     return checkReportedLog(state, event.status) ?? checkReportedCommit(index, state, event.status);
+  if (kind === 'change-requested') index.addChangeRequest(event.from, event.to);
   if (kind === 'wiped') state.diskWiped();
   if (kind === 'wiped' || kind === 'down') state.restarted();
   if (kind === 'up') state.forgetUnpersisted();

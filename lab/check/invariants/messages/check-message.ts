@@ -14,8 +14,8 @@ import {
   checkAppendConsistency,
   checkStaleTermIgnored,
 } from '../rules/replication.ts';
+import type { Position } from '../term-log.ts';
 import type { Violation } from '../violation.ts';
-import type { StoredEntry } from './acknowledged-log.ts';
 import { checkRequest, type MessageViolation, type Results } from './check-request.ts';
 import type { Exchange, IndexedMessage, MessageIndex } from './message-index.ts';
 import type { Arrival, NodeState } from './node-state.ts';
@@ -52,7 +52,7 @@ function checkResponse(index: MessageIndex, exchange: Exchange, response: RpcRes
   return [
     termResult,
     checkVote(responder, from, request.term),
-    checkVoterLog(responder, from, request, before.lastEntry),
+    checkVoterLog(responder, from, request, before),
   ];
 }
 
@@ -63,9 +63,13 @@ function checkTerm(
   before: Arrival,
 ): Violation | undefined {
   const hasRestarted = before.term.incarnation !== incarnation;
-  const decrease = showsOwnTerm(request, response)
-    ? checkTermNeverDecreases(name, { term: response.term, previousTerm: before.term.value, hasRestarted })
-    : undefined;
+  // The acknowledgement of a retry may have been created for the first attempt, in the term of that time.
+  const mayBeOlder =
+    before.isRepeat && !hasRestarted && request.type === 'AppendEntries' && response.term === request.term;
+  const decrease =
+    showsOwnTerm(request, response) && !mayBeOlder
+      ? checkTermNeverDecreases(name, { term: response.term, previousTerm: before.term.value, hasRestarted })
+      : undefined;
   if (decrease !== undefined || before.isRepeat || !actsOn(request, response)) return decrease;
   // A restart while the request was in flight may have lost a term that the node had not persisted yet.
   const term = before.stateLosses === snapshot.stateLosses ? before.reachedTerm : before.term.value;
@@ -88,8 +92,18 @@ function checkAcknowledgement(
   const { commits } = messages;
   const previous = { index: prevLogIndex, term: prevLogTerm };
   const follower = messages.node(to);
+  // A follower need not compare terms at an index that it has committed, so the leader's real entry will do too.
+  const mayHaveCommitted = (): boolean =>
+    prevLogIndex <= commits.highestIndex &&
+    messages.tracking.isTracked(leader) &&
+    realTermsAt(messages, leader, previous).some((real) => follower.mayMatch({ ...previous, term: real }));
   // Some followers report success for any request without entries, or reject with a lower match index.
-  if (entries.length > 0 && (matchIndex ?? Infinity) >= prevLogIndex && !follower.mayMatch(previous)) {
+  if (
+    entries.length > 0 &&
+    (matchIndex ?? Infinity) >= prevLogIndex &&
+    !follower.mayMatch(previous) &&
+    !mayHaveCommitted()
+  ) {
     const receivedTerms = follower.received.termsAt(prevLogIndex);
     const { lastIndex } = follower.received;
     return checkAppendConsistency(to, {
@@ -110,6 +124,12 @@ function checkAcknowledgement(
   });
 }
 
+/** Returns the terms that a leader's entry can have if `previous` is known to be a wrong guess. */
+function realTermsAt(messages: MessageIndex, leader: NodeId, previous: Position): readonly number[] {
+  const state = messages.node(leader);
+  return state.mayHave(previous) ? [] : state.received.termsAt(previous.index);
+}
+
 function checkVote(voter: NodeState, candidate: NodeId, term: number): Violation | undefined {
   const first = voter.firstVoteIn(term);
   const hasRestarted = first?.incarnation !== voter.incarnation;
@@ -121,17 +141,19 @@ function checkVote(voter: NodeState, candidate: NodeId, term: number): Violation
   });
 }
 
-/** @param voterLast the last entry that the voter was known to have before the request arrived */
+/** Compares the candidate's log with the last entry that the voter was known to have before the request arrived. */
 function checkVoterLog(
   voter: NodeState,
   candidate: NodeId,
   { term, lastLogIndex, lastLogTerm }: RequestVote,
-  voterLast: StoredEntry | undefined,
+  { lastEntry: voterLast, isRepeat }: Arrival,
 ): Violation | undefined {
   // Between the request and the vote, a later leader or a restart may have removed that entry.
   const now = voter.snapshot.lastEntry;
   if (voterLast === undefined || voterLast.leaderTerm !== now?.leaderTerm || now.index < voterLast.index)
     return undefined;
+  // A repeated vote may have been cast before the winner of this term sent the entry.
+  if (isRepeat && voterLast.leaderTerm >= term) return undefined;
   const candidateLast = { index: lastLogIndex, term: lastLogTerm };
   return checkElectionRestriction(voter.name, { term, candidate, candidateLast, voterLast, isGranted: true });
 }

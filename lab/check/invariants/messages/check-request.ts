@@ -23,7 +23,7 @@ import { sortedVoters } from './configurations.ts';
 import { mayHaveSameCommand, type SentEntry } from './entries.ts';
 import type { Exchange, MessageIndex } from './message-index.ts';
 import type { NodeState, RequestNews } from './node-state.ts';
-import { positionsIn } from './rpc-facts.ts';
+import { entriesShownBy, positionsIn } from './rpc-facts.ts';
 
 export interface MessageViolation extends Violation {
   /** Set if the message shows that the sender's log is wrong, but not what made it wrong. */
@@ -80,11 +80,12 @@ function checkAppendEntries(
 ): Results {
   const { name } = leader;
   const { term, leaderCommit } = request;
+  // Even a guessed `prevLogTerm` cannot be later than the term in which the request was built.
   const entry = positionsIn(request).find((position) => position.term > term);
   return [
     entry && checkEntryKeepsTerm(name, { kind: 'sent', leaderTerm: term, entry }),
-    news.advancesCommit === true && !leader.mayBeSoleVoter
-      ? checkNewCommit(leader, term, leaderCommit)
+    news.advancesCommitIn !== undefined && !leader.mayBeSoleVoter
+      ? checkNewCommit(leader, term, leaderCommit, news.advancesCommitIn)
       : undefined,
     // Without a gap, the vote count has already shown that one of two leaders was not elected.
     hasGap ? checkOneLeaderPerTerm(name, term, commits.firstLeaderOf(term) ?? name) : undefined,
@@ -107,10 +108,9 @@ function checkAgainstCommits(commits: Commits, from: NodeId, request: Call): rea
     return violation === undefined ? [] : [violation];
   }
   if (request.type !== 'AppendEntries') return [];
-  return positionsIn(request).flatMap(({ index, term }) => {
+  return entriesShownBy(request).flatMap(({ index, term }) => {
     const committed = commits.entryAt(index);
-    // Some nodes send term 0 for an entry that they have compacted.
-    if (committed === undefined || term === 0 || term === committed.entryTerm) return [];
+    if (committed === undefined || term === committed.entryTerm) return [];
     const log = { base: { index: 0, term: 0 }, termAt: () => term };
     return checkLeaderCompleteness({ node: from, term: request.term, log }, committed) ?? [];
   });
@@ -178,9 +178,13 @@ function configurationBefore(
  * Checks a leader's commit index when the earlier messages do not justify it. Either no quorum has the entry,
  * or the leader committed an entry of an earlier term by counting replicas.
  */
-export function checkNewCommit(leader: NodeState, term: number, index: number): Violation | undefined {
+export function checkNewCommit(
+  leader: NodeState,
+  term: number,
+  index: number,
+  voterConfigs = leader.leaderConfigs,
+): Violation | undefined {
   const hasEntry = (voter: NodeId): boolean => leader.isReplica(voter, term, index);
-  const voterConfigs = leader.voterConfigs.toReversed();
   return (
     checkCommitQuorum(leader.name, { entry: { index }, voterConfigs, hasEntry, observed: 'acknowledged' }) ??
     checkCommitInOwnTerm(leader.name, term, { index })

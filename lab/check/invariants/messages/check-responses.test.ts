@@ -153,6 +153,16 @@ test('reports a leadership transfer that succeeds although its target starts no 
   expect(rulesOf([...messages, election('n2', 45)], response)).toEqual([]);
   expect(rulesOf(messages, response)).toEqual(['done-when-said']);
   expect(rulesOf([...messages, election('n3', 45)], response)).toEqual(['done-when-said']);
+  // The response may be so late that the old leader has been elected again.
+  const heartbeat = {
+    type: 'AppendEntries',
+    term: 4,
+    prevLogIndex: 0,
+    prevLogTerm: 0,
+    leaderCommit: 0,
+  } as const;
+  const leadsAgain = { time: 48 * ms, from: 'n1', to: 'n3', id: 48, call: { ...heartbeat, entries: [] } };
+  expect(rulesOf([...messages, election('n2', 45), leadsAgain], response)).toEqual([]);
   // The transfer target may start its election shortly after the response, provided that no other node does
   // so first.
   expect(rulesOf([...messages, election('n2', 60)], response)).toEqual([]);

@@ -189,14 +189,18 @@ function checkChange(
  */
 function checkTransfer(
   { timeline, errorNs }: Capture,
-  { node, successor: target, timeNs }: TransferResponse,
+  { node, successor: target, sentNs, timeNs }: TransferResponse,
 ): Violation | undefined {
   const term = timeline.lastTermLedBy(node, timeNs);
   if (term === undefined || target === node) return undefined;
-  const hasStartedElection = timeline
-    .candidatesAfter(term)
-    .some(
-      (candidate, rank) => candidate.node === target && (rank === 0 || candidate.timeNs <= timeNs + errorNs),
-    );
+  const hasCampaignedAfter = (ledTerm: number): boolean =>
+    timeline
+      .candidatesAfter(ledTerm)
+      .some(
+        (candidate, rank) =>
+          candidate.node === target && (rank === 0 || candidate.timeNs <= timeNs + errorNs),
+      );
+  // The node may have been elected again before its response arrived.
+  const hasStartedElection = [term, timeline.lastTermLedBy(node, sentNs) ?? term].some(hasCampaignedAfter);
   return checkOperatorRequestCompleted(node, { kind: 'transfer', term, target, hasStartedElection });
 }

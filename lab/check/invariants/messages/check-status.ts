@@ -43,7 +43,7 @@ export function checkReportedCommit(
     });
   }
   // The messages do not show the commits of a sole voter, or those in a configuration that was never sent.
-  if (voterConfigs.some((config) => config.voters.length === 1)) return undefined;
+  if (node.leaderConfigs.some((config) => config.voters.length === 1)) return undefined;
   if (voters !== undefined && !voterConfigs.some((config) => votersKey(config.voters) === votersKey(voters)))
     return undefined;
   return role === 'leader'

@@ -3,7 +3,7 @@ import type { NodeId } from '../../../formats/history/history.ts';
 import type { Call } from '../../../formats/history/rpc.ts';
 import type { CommittedEntry } from '../rules/commits.ts';
 import type { Position } from '../term-log.ts';
-import { lastPositionIn, positionsIn } from './rpc-facts.ts';
+import { entriesShownBy, lastPositionIn } from './rpc-facts.ts';
 
 /** What the leader of one term has sent. */
 interface SentLog {
@@ -79,9 +79,7 @@ export class Commits {
       commitIndex: 0,
     };
     this.#logsByTerm.set(term, log);
-    // Some nodes send term 0 for an entry that they have compacted.
-    for (const entry of positionsIn(request))
-      if (entry.index > 0 && entry.term > 0) log.terms.set(entry.index, entry.term);
+    for (const entry of entriesShownBy(request)) log.terms.set(entry.index, entry.term);
     log.firstIndex = Math.min(log.firstIndex, request.prevLogIndex);
     for (let index = Math.max(log.firstIndex, log.commitIndex + 1); index <= leaderCommit; index += 1) {
       const entryTerm = log.terms.get(index);

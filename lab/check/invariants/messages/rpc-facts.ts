@@ -6,6 +6,7 @@ import type { Position } from '../term-log.ts';
 
 /**
  * Returns the index and term of the entry at `prevLogIndex`, followed by those of each entry in the request.
+ * The receiver compares these with its log. For the sender's log, see `entriesShownBy`.
  */
 export function positionsIn({ prevLogIndex, prevLogTerm, entries }: AppendEntries): readonly Position[] {
   return [prevLogTerm, ...entries.map((entry) => entry.term)].map((term, offset) => ({
@@ -14,7 +15,17 @@ export function positionsIn({ prevLogIndex, prevLogTerm, entries }: AppendEntrie
   }));
 }
 
-/** Returns the last entry of the sender's log that a request mentions. */
+/**
+ * Returns the entries that a leader's request proves to be in its log. `prevLogIndex` and `prevLogTerm` prove
+ * none. They are a condition for the follower to test, and a leader that has compacted the entry may guess.
+ */
+export function entriesShownBy(request: Call): readonly Position[] {
+  if (request.type === 'InstallSnapshot') return [lastPositionIn(request)];
+  if (request.type !== 'AppendEntries') return [];
+  return request.entries.map(({ term }, offset) => ({ index: request.prevLogIndex + 1 + offset, term }));
+}
+
+/** Returns the last log position that a request mentions. */
 export function lastPositionIn(request: Call): Position {
   switch (request.type) {
     case 'RequestVote':

@@ -1,0 +1,56 @@
+/** Tracks the vote that binds one node in each term. */
+import type { NodeId } from '../../../formats/history/history.ts';
+
+interface Vote {
+  readonly candidate: NodeId;
+  readonly incarnation: number;
+}
+
+export class Votes {
+  readonly #first = new Map<number, Vote & { readonly isForLeader: boolean }>();
+  /**
+   * The terms in which the node's vote for itself may not be on disk yet. A candidate may request votes while
+   * it writes that vote, as etcd/raft does with asynchronous storage. It must finish before it leads or
+   * responds to another candidate.
+   */
+  readonly #unpersistedVotes = new Set<number>();
+  /** The sender of the first AppendEntries or InstallSnapshot that the node received in each term. */
+  readonly #leaders = new Map<number, NodeId>();
+
+  firstIn(term: number): Vote | undefined {
+    return this.#first.get(term);
+  }
+
+  leaderIn(term: number): NodeId | undefined {
+    return this.#leaders.get(term);
+  }
+
+  hearsLeader(term: number, leader: NodeId): void {
+    if (!this.#leaders.has(term)) this.#leaders.set(term, leader);
+  }
+
+  add(term: number, vote: Vote): void {
+    // A grant to the term's known leader need not be the real vote, whose message the same process may send later.
+    if (this.#isOpen(term, vote))
+      this.#first.set(term, { ...vote, isForLeader: this.leaderIn(term) === vote.candidate });
+  }
+
+  addOwn(term: number, vote: Vote): void {
+    if (this.#isOpen(term, vote)) this.#unpersistedVotes.add(term);
+    this.add(term, vote);
+  }
+
+  persistedOwn(term: number): void {
+    this.#unpersistedVotes.delete(term);
+  }
+
+  forgetUnpersisted(): void {
+    for (const term of this.#unpersistedVotes) this.#first.delete(term);
+    this.#unpersistedVotes.clear();
+  }
+
+  #isOpen(term: number, { incarnation }: Vote): boolean {
+    const first = this.#first.get(term);
+    return first === undefined || (first.isForLeader && first.incarnation === incarnation);
+  }
+}
