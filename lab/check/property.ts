@@ -13,6 +13,7 @@ import {
 import { exceededLimit } from '../formats/history/delays.ts';
 import type { Facts } from './facts/facts.ts';
 import type { Span } from './facts/periods.ts';
+import type { Impact } from './rules/impacts.ts';
 import type { RaftRuleName } from './rules/rules.ts';
 import type { HasDetails } from './violation-formats.ts';
 import { nsPerMs, seconds } from './format.ts';
@@ -32,6 +33,8 @@ export interface Evidence extends HasDetails {
   readonly details?: readonly string[];
   /** The violated Raft rule, if no other cause could explain the evidence. */
   readonly rule?: RaftRuleName;
+  /** Set if the evidence shows another impact than is usual for the rule. */
+  readonly impact?: Impact;
   /** The kind of violation, if a history is not linearizable. */
   readonly anomaly?: Anomaly;
   /** The result is inconclusive because the machine was overloaded. */

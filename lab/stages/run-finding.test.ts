@@ -14,6 +14,9 @@ test.each<[string, Concern, RaftRuleName, string]>([
   ['one-vote-a-term', 'safety', 'one-vote-a-term', 'data'],
   ['linearizable', 'safety', 'leader-defended', 'data'],
   ['recovers', 'liveness', 'one-vote-a-term', 'progress'],
+  ['answers', 'safety', 'one-vote-a-term', 'progress'],
+  ['budget', 'safety', 'one-vote-a-term', 'progress'],
+  ['compaction', 'safety', 'one-vote-a-term', 'progress'],
   ['alive', 'safety', 'one-vote-a-term', 'progress'],
 ])('a failure of %s (%s) with the diagnosis %s has the severity %s', (name, concern, rule, severity) => {
   const cause = formatCause(rule, { node: 'n1', atNs: 0, says: '' });

@@ -20,6 +20,13 @@ const untestable: Impact = {
   consequence: 'The lab cannot partition these nodes, so it cannot test them.',
 };
 
+/** The consequences of the safety properties whose failure shows no wrong data. */
+const withoutDataLoss: Readonly<Partial<Record<string, string>>> = {
+  answers: 'Clients get responses that they cannot use.',
+  budget: 'Needless traffic can saturate the network.',
+  compaction: 'The log can grow until the disk or the memory is full.',
+};
+
 export function findingOfRun(
   { cause, properties, facts }: Judgement,
   { source }: RunInfo,
@@ -40,8 +47,12 @@ export function impactsOf({ name, concern, evidence }: PropertyResult, diagnosed
   // `core` is an assertion in a simulated node. The simulator's other invariants have the names of their rules.
   if (name === 'alive' || name === 'core') return [crashed];
   if (name === bypassedLinks) return [untestable];
-  const rules = isRaftRule(name) ? [name] : evidence.flatMap(({ rule }) => rule ?? []);
-  if (concern === 'safety' && rules.length > 0) return rules.map((rule) => raftRules[rule].impact);
+  const ofRules = isRaftRule(name)
+    ? [raftRules[name].impact]
+    : evidence.flatMap(({ rule, impact }) => impact ?? (rule === undefined ? [] : raftRules[rule].impact));
+  if (concern === 'safety' && ofRules.length > 0) return ofRules;
+  const consequence = withoutDataLoss[name];
+  if (consequence !== undefined) return [{ severity: 'progress', consequence }];
   const observed = concern === 'safety' ? inconsistent : stuck;
   return [diagnosed?.severity === observed.severity ? diagnosed : observed];
 }

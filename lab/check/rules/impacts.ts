@@ -18,6 +18,7 @@ export interface Impact {
 
 const data = (consequence: string): Impact => ({ severity: 'data', consequence });
 const progress = (consequence: string): Impact => ({ severity: 'progress', consequence });
+const harmless = (consequence: string): Impact => ({ severity: 'harmless', consequence });
 
 export const twoLeaders = data(
   'Two nodes can lead in one term, and commit different entries at the same index.',
@@ -39,6 +40,13 @@ export const crashed = progress('The node exits, and the cluster stops if that h
 export const stuck = progress(
   'The node stops making progress, and so does a cluster that needs it for a majority.',
 );
+export const forgottenOwnVote = harmless(
+  'Here the node forgot only its vote for itself. If it can forget a vote for another node too, two can lead.',
+);
+export const outdatedSender = harmless(
+  'A deposed leader sends its new log in its old term. Here the entries themselves were right.',
+);
+export const lateRepair = harmless('A follower stays behind until the next write.');
 
 export function worstFirst(a: Pick<Impact, 'severity'>, b: Pick<Impact, 'severity'>): number {
   return severities.indexOf(a.severity) - severities.indexOf(b.severity);
