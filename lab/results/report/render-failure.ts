@@ -29,9 +29,10 @@ const paragraphs: readonly (readonly Part[])[] = [
   ['bugs', 'others', 'counts', 'notes'],
 ];
 
+const minimum = { headline: 1, bugs: 1, others: 1, exception: 2, location: 2, counts: 3, facts: 3, steps: 3 };
+
 /** In this order, each part grows to at most this many lines, as long as lines are left. */
 const claims: readonly Partial<Record<Part, number>>[] = [
-  { headline: 1, bugs: 1, others: 1, exception: 2, location: 2, counts: 3, facts: 3, steps: 3 },
   {
     headline: 3,
     location: 5,
@@ -87,9 +88,12 @@ export function renderFailure(
   const used = paragraphs.filter((parts) => parts.some((part) => fit[part](1).length > 0));
   let left = lines - used.length - links.flatMap((link) => rowsOf(link, layout.columns)).length;
   const shown = new Map<Part, readonly string[]>();
-  for (const [part, most] of claims.flatMap((claim) => Object.entries(claim) as [Part, number][])) {
+  // Each finding gets a line before any part gets more than its minimum.
+  const ordered = [minimum, { bugs: screen.bugs?.length ?? 1 }, ...claims];
+  for (const [part, most] of ordered.flatMap((claim) => Object.entries(claim) as [Part, number][])) {
     const before = shown.get(part)?.length ?? 0;
     if (left <= 0) break;
+    if (most <= before) continue;
     const grown = fit[part](Math.min(most, before + left));
     shown.set(part, grown);
     left -= grown.length - before;
