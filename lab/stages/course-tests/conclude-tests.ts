@@ -56,7 +56,8 @@ export function concludeTests(search: EndedSearch): StageResult<CourseTestsEvide
   const [first] = problems;
   const screenOf = (problem: ReportedProblem): FailureScreen => ({
     verdict: problem.outcome === 'failed' ? 'fail' : 'undecided',
-    headline: `The course's ${problemTitle(problem, clock)}`,
+    // A submission may have tests of its own, even in the course's files.
+    headline: `The Go test ${problemTitle(problem, clock)}`,
     output: problem.details?.[0] === undefined ? [] : [problem.reason, ...problem.details],
     facts: [
       ['reason', problem.details?.[0] === undefined ? problem.reason : ''],
@@ -115,7 +116,7 @@ export function concludeTests(search: EndedSearch): StageResult<CourseTestsEvide
 const wrongData: Impact = { severity: 'data', consequence: 'A service or its clients can get wrong data.' };
 const failedTest: Impact = {
   severity: 'progress',
-  consequence: "The same can happen in the course's grading.",
+  consequence: 'The test can fail in the same way under "go test".',
 };
 
 function findingOf(
