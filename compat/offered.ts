@@ -11,7 +11,7 @@ import { catalogue } from '../checker/formats/catalogue.ts';
 import { everyCommand } from '../lab/cli/commands.ts';
 import { contractSections, features } from '../lab/conformance/api/doctor.ts';
 import { formerMutants, formerSections, removedMutants } from '../lab/support/former-names.ts';
-import { rubricFileSchema } from '../lab/grade/rubric/rubric.ts';
+import { rubricFileSchema } from '../lab/grade/rubric/rubric-file.ts';
 import { manifestSchema } from '../lab/formats/manifest.ts';
 import { classLineSchema, jobLineSchema } from '../lab/grade/work/journal-lines.ts';
 import { historyEventSchema } from '../lab/formats/history/history.ts';

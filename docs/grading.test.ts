@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { parse } from 'yaml';
 import { readRubric } from '../lab/grade/rubric/read-rubric.ts';
-import { pointsOf, rubricFileSchema } from '../lab/grade/rubric/rubric.ts';
+import { rubricFileSchema } from '../lab/grade/rubric/rubric-file.ts';
 import { manifestSchema } from '../lab/formats/manifest.ts';
 import { fencesIn } from './testing/markdown.ts';
 
@@ -28,5 +28,5 @@ test('the table of parts and points matches the default rubric', async () => {
     name,
     Number(points),
   ]);
-  expect(rows).toEqual(parts.map(({ name, items }) => [name, pointsOf(items)]));
+  expect(rows).toEqual(parts.map(({ name, points }) => [name, points]));
 });

@@ -4,8 +4,9 @@ import { join, relative, resolve } from 'node:path';
 import { Option, type Command } from 'commander';
 import { parseArgsStringToArgv } from 'string-argv';
 import { isCourse } from '../grade/disk-fault-items.ts';
-import { courseRubric, defaultRubric, readRubric } from '../grade/rubric/read-rubric.ts';
-import { readOverrides } from '../grade/review/read-overrides.ts';
+import { chosenRubric, type RubricChoice } from '../grade/rubric/chosen-rubric.ts';
+import { courseRubric } from '../grade/rubric/read-rubric.ts';
+import { readOverrides, requireSafePlace } from '../grade/review/read-overrides.ts';
 import { rubricPoints } from '../grade/rubric/rubric.ts';
 import { describeClocks } from '../grade/outputs/describe-clock.ts';
 import { isComplete, summaryLines } from '../grade/outputs/summary.ts';
@@ -24,9 +25,8 @@ import { numberOption } from './option-values.ts';
 import { logLine } from './log-line.ts';
 import { defaultJobs, runWorker, workerNameOption, type WorkerOptions } from './worker-command.ts';
 
-interface GradeCommandOptions extends WorkerOptions {
+interface GradeCommandOptions extends WorkerOptions, RubricChoice {
   readonly worker?: true;
-  readonly rubric: string;
   readonly out: string;
   readonly cluster: 'process' | 'docker';
   readonly clock?: GradingClock;
@@ -58,6 +58,9 @@ const classOptions = [
   'list',
   'single',
   'rubric',
+  'step',
+  'part',
+  'skeleton',
   'out',
   'overrides',
   'regrade',
@@ -78,7 +81,17 @@ export function defineGrade(command: Command, finish: (exitCode: number) => void
         'share',
       ]),
     )
-    .addOption(new Option('--rubric <file>', 'the rubric file').default(defaultRubric, 'the built-in rubric'))
+    .addOption(
+      new Option('--step <steps>', 'grade these labs or steps of the tutorial, such as 2 or 1,2.1').conflicts(
+        ['rubric', 'part', 'skeleton'],
+      ),
+    )
+    .option('--part <parts>', 'grade these parts of the rubric, such as reads or 3a,3b')
+    .option(
+      '--skeleton <directory>',
+      "your copy of the course's repository, whose tests then earn the points",
+    )
+    .option('--rubric <file>', 'the rubric file (default: a built-in rubric)')
     .option('--out <directory>', 'output folder; reuse it to resume grading', 'grades')
     .addOption(overridesOption())
     .option('--regrade', 'also run the test cases that were added since this class was first graded', false)
@@ -156,9 +169,11 @@ async function listSubmissions(directory: string, options: GradeCommandOptions):
 }
 
 async function gradeClass(directory: string, options: GradeCommandOptions): Promise<number> {
-  const rubric = await readRubric(options.rubric);
+  const { rubric, skeleton } = await chosenRubric(options);
   const found = await readClass(directory, options);
   const { submissions } = found;
+  if (options.skeleton !== undefined)
+    await requireSafePlace('The skeleton', options.skeleton, { ...found, out: options.out });
   const overrides =
     options.overrides === undefined
       ? undefined
@@ -169,9 +184,9 @@ async function gradeClass(directory: string, options: GradeCommandOptions): Prom
   logLine(
     `${rubric.title}: ${rubricPoints(rubric)} points, ${submissions.length} submissions, ${workers} at a time${options.slurm === undefined ? '' : ' in each job'}, into ${options.out}`,
   );
-  if (options.rubric === defaultRubric && submissions.some(isCourse))
+  if ((options.rubric ?? options.part ?? skeleton) === undefined && submissions.some(isCourse))
     logLine(
-      `This rubric is for the lab's tutorial. For MIT's course or TinyKV, add --rubric ${relative('.', courseRubric)}.`,
+      `This rubric is for the lab's tutorial. For MIT's course or TinyKV, add --skeleton with your copy of the course, or --rubric ${relative('.', courseRubric)}.`,
     );
   if (submissions.length === 0)
     logLine(
@@ -188,6 +203,7 @@ async function gradeClass(directory: string, options: GradeCommandOptions): Prom
       ? await grade({
           submissions,
           rubric,
+          skeleton,
           out,
           workers,
           queue,
@@ -219,7 +235,7 @@ async function gradeClass(directory: string, options: GradeCommandOptions): Prom
  * @param workers the number of submissions that one job grades in parallel
  */
 function slurmJobs(
-  { rubric, out, cluster, slurm, slurmOptions: given = '' }: GradeCommandOptions,
+  { rubric, step, part, skeleton, out, cluster, slurm, slurmOptions: given = '' }: GradeCommandOptions,
   directory: string,
   submissions: number,
   workers: number,
@@ -229,7 +245,18 @@ function slurmJobs(
       `${out} is inside ${directory}, where a grading job would treat the output folder as a submission. Choose another --out.`,
     );
   const lab = [process.execPath, ...process.execArgv, process.argv[1] ?? ''];
-  const sharedFlags = ['--rubric', resolve(rubric), '--cluster', cluster, '--jobs', String(workers)];
+  const absolute = (path?: string): string | undefined => (path === undefined ? undefined : resolve(path));
+  const shared = {
+    rubric: absolute(rubric),
+    step,
+    part,
+    skeleton: absolute(skeleton),
+    cluster,
+    jobs: String(workers),
+  };
+  const sharedFlags = Object.entries(shared).flatMap(([name, value]) =>
+    value === undefined ? [] : [`--${name}`, value],
+  );
   const words = [...lab, 'grade', resolve(directory), ...sharedFlags].map(shellWord).join(' ');
   return {
     jobs: typeof slurm === 'number' ? slurm : Math.min(Math.ceil(submissions / workers), defaultSlurmJobsMax),

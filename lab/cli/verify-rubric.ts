@@ -4,8 +4,8 @@ import { commandFor, describeNode, nodeArguments, type NodeSpec } from '../clust
 import { diskFaultItems, diskFaultNotice } from '../grade/disk-fault-items.ts';
 import { readSteps } from '../tutorial/steps.ts';
 import { withTeachingStep } from '../tutorial/teaching-step.ts';
-import { partsLeft, partsNamed, partStages, rubricFor } from '../grade/rubric/part-stages.ts';
-import type { Part } from '../grade/rubric/rubric.ts';
+import { partsLeft, partStages, rubricFor } from '../grade/rubric/part-stages.ts';
+import { partsNamed, type Part } from '../grade/rubric/rubric.ts';
 import { withSavedReproducers } from '../stages/last-failure.ts';
 import { probeDisks } from '../stages/probe-disks.ts';
 import { readRubricProgress, type Progress } from '../stages/progress.ts';

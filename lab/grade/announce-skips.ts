@@ -1,7 +1,7 @@
 /** Warns, before grading starts, about the rubric items that will be skipped for lack of disk faults. */
 import type { Skip } from '../support/check-outcome.ts';
 import { diskFaultItems, diskFaultNotice, isCourse, type DiskFaultItem } from './disk-fault-items.ts';
-import type { Rubric } from './rubric/rubric.ts';
+import { wholePart, type Rubric } from './rubric/rubric.ts';
 import type { Grade } from './score/grade.ts';
 import type { SubmissionRecord } from './submission/submission.ts';
 import type { GradedClass } from './work/journal-lines.ts';
@@ -49,5 +49,7 @@ function openItems(rubric: Rubric, submission: SubmissionRecord, grade: Grade | 
       .filter(({ status }) => openStates.includes(status.state))
       .map(({ name }) => `${part.name}/${name}`),
   );
-  return diskFaultItems(rubric.parts, isCourse(submission)).filter(({ name }) => open.includes(name));
+  return diskFaultItems(rubric.parts, isCourse(submission)).filter(
+    ({ name }) => open.includes(name) || open.includes(`${name.split('/')[0]}/${wholePart}`),
+  );
 }

@@ -153,14 +153,17 @@ describe.each([
     return rubric;
   }
 
-  test('keeps all-or-nothing items if it began with them, even with --regrade', async () => {
-    const former = await begin(await readRubric(predecessorOf(file)));
-    const current = await readRubric(file);
-    for (const regrade of [false, true])
-      expect(await classRubric(current, { out, logLine, regrade })).toEqual(former);
-    const edited = withDigest({ ...current, deductions: { data: 1, progress: 1, harmless: 0 } });
-    expect(await classRubric(edited, { out, logLine })).toEqual(edited);
-  });
+  test.each(['all-or-nothing', 'deductions'] as const)(
+    'keeps %s if it began so, even with --regrade',
+    async (scoring) => {
+      const former = await begin(await readRubric(predecessorOf(file, scoring)));
+      const current = await readRubric(file);
+      for (const regrade of [false, true])
+        expect(await classRubric(current, { out, logLine, regrade })).toEqual(former);
+      const edited = withDigest({ ...current, caps: { data: 1, progress: 1, harmless: 100 } });
+      expect(await classRubric(edited, { out, logLine })).toEqual(edited);
+    },
+  );
 
   test('gets a new test case of a covered part only with --regrade', async () => {
     const current = await readRubric(file);
@@ -177,9 +180,10 @@ describe.each([
 
 test('a class with the default rubric of 0.6.0 gets the corrected plans only with --regrade', async () => {
   const current = await readRubric(defaultRubric);
-  const rubric = { ...current, digest: '0cd4f6a9d47b0a8a', parts: current.parts.slice(0, 2) };
+  const corrected = await readRubric(predecessorOf(defaultRubric, 'deductions'));
+  const rubric = { ...corrected, digest: '0cd4f6a9d47b0a8a', buildSeconds: 1 };
   await using cleanup = new AsyncDisposableStack();
   await beginGrading(cleanup, out, { cluster: 'process', rubric, submissions: [ada] }, logLine);
   expect(await classRubric(current, { out, logLine })).toEqual(rubric);
-  expect(await classRubric(current, { out, logLine, regrade: true })).toEqual(current);
+  expect(await classRubric(current, { out, logLine, regrade: true })).toEqual(corrected);
 });

@@ -1,5 +1,6 @@
 /** Determines the rubric to use for a class of students, some of whom may already have been graded. */
 import { join } from 'node:path';
+import { usage } from '../support/lab-error.ts';
 import { leftOutBy, pinRubric } from './rubric/pin-rubric.ts';
 import { courseRubric, defaultRubric, predecessorOf, readRubric } from './rubric/read-rubric.ts';
 import type { Rubric } from './rubric/rubric.ts';
@@ -36,7 +37,12 @@ export async function classRubric(
   { out, regrade = false, logLine }: ClassRubricOptions,
 ): Promise<Rubric> {
   const { rubrics } = await gradedSoFar(out);
-  const last = rubrics.at(-1);
+  if (rubrics.at(-1)?.skeleton !== undefined && requested.skeleton === undefined)
+    throw usage(
+      `${out} was graded with the tests of a skeleton. Pass --skeleton again, or choose a new --out.`,
+    );
+  const outline = ({ title, parts }: Rubric): string => [title, ...parts.map(({ name }) => name)].join();
+  const last = rubrics.findLast((earlier) => outline(earlier) === outline(requested));
   if (
     !regrade &&
     last?.digest === restartsInElections &&
@@ -72,15 +78,12 @@ async function formerBuiltIn(
   last: Rubric | undefined,
   logLine: ClassRubricOptions['logLine'],
 ): Promise<Rubric | undefined> {
-  if (last === undefined || last.deductions !== undefined || requested.deductions === undefined)
-    return undefined;
-  const outline = ({ title, parts }: Rubric): string => [title, ...parts.map(({ name }) => name)].join();
-  if (outline(last) !== outline(requested)) return undefined;
+  if (last === undefined || last.caps !== undefined) return undefined;
   for (const builtIn of [defaultRubric, courseRubric]) {
     if ((await readRubric(builtIn)).digest !== requested.digest) continue;
-    const file = predecessorOf(builtIn);
+    const file = predecessorOf(builtIn, last.deductions === undefined ? 'all-or-nothing' : 'deductions');
     logLine(
-      `This class keeps the rubric with which it was first graded, ${file}. The current one has more test cases, and deducts points per bug. To use it, choose another --out.`,
+      `This class keeps the rubric with which it was first graded, ${file}. The current one tests more, and scores whole parts. To use it, choose another --out.`,
     );
     return readRubric(file);
   }

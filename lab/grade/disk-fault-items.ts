@@ -20,7 +20,7 @@ function casesNeedDiskFaults(names: readonly string[], labSyncsWrites: boolean):
   );
 }
 
-/** With deductions, an item is graded if most of its test cases can run. */
+/** With caps or deductions, an item is graded if most of its test cases can run. */
 function isSkippedWithoutDisks({ questions, isWeighted }: RulesItem, labSyncsWrites: boolean): boolean {
   const { length } = questions.filter((name) => casesNeedDiskFaults([name], labSyncsWrites));
   return length > 0 && (isWeighted !== true || 2 * length >= questions.length);
@@ -71,6 +71,7 @@ export function diskFaultItems(parts: readonly Part[], labSyncsWrites: boolean):
 export function diskFaultNotice(items: readonly DiskFaultItem[], skip: Skip): string {
   const lines = items.map(({ name, points, onlyFor }) => {
     const nodes = onlyFor === undefined ? '' : `, for ${onlyFor}`;
+    if (points === 0) return `  ${name}${nodes}`;
     return `  ${name} (${points} ${points === 1 ? 'point' : 'points'}${nodes})`;
   });
   return [

@@ -3,16 +3,14 @@
  * journal.
  */
 import { join } from 'node:path';
-import { runReproducer } from '../stages/cluster-stage.ts';
 import { jobAttemptsMax } from '../support/overload.ts';
 import { describeSkip } from '../support/check-outcome.ts';
-import { labCommand, replayCommand } from '../support/lab-command.ts';
-import { shellWord } from '../support/shell-word.ts';
-import { caseNamesOf, itemFileName, type Rubric } from './rubric/rubric.ts';
+import { taskOf, type TaskSettings } from './job-task.ts';
+import type { Rubric } from './rubric/rubric.ts';
 import { nextRetry } from './retries.ts';
-import { gradeOf, ungradedPoints } from './score/grade.ts';
+import { gradeOf, itemsOf, ungradedPoints } from './score/grade.ts';
 import { hasCachedCopy, markCopy, unmarkCopy } from './submission/copy-cache.ts';
-import { isAttempted, type Submission, type SubmissionRecord } from './submission/submission.ts';
+import type { Submission, SubmissionRecord } from './submission/submission.ts';
 import {
   jobKey,
   inconclusiveOutcome,
@@ -22,26 +20,12 @@ import {
 } from './work/job.ts';
 import { isOpen } from './work/attempts.ts';
 import type { Journal } from './work/journal.ts';
-import {
-  buildLogOf,
-  readsSource,
-  type GradingClock,
-  type GradingCluster,
-  type TaskFolders,
-  type Task,
-} from './work/task.ts';
+import { readsSource, type TaskFolders } from './work/task.ts';
 import type { TaskResult, WorkerPool } from './work/worker-pool.ts';
-import { itemStatus } from './score/item-status.ts';
 import { findBlocker } from './score/blocker.ts';
 import { courseTestsJob } from './review/low-grade.ts';
 
-export interface Grading {
-  readonly rubric: Rubric;
-  readonly cluster: GradingCluster;
-  /** Real time by default. */
-  readonly clock?: GradingClock;
-  /** The output folder. */
-  readonly out: string;
+export interface Grading extends TaskSettings {
   /** The folder for the built copies of the submissions. */
   readonly copies: string;
   readonly journal: Journal;
@@ -50,6 +34,7 @@ export interface Grading {
   readonly hasDiskFaults?: (submission: SubmissionRecord) => boolean;
   readonly signal: AbortSignal;
   readonly logLine: (line: string) => void;
+  readonly onProgress?: (submission: string, text: string) => void;
   /** Rewrites the output files. */
   readonly write: () => Promise<void>;
 }
@@ -69,10 +54,13 @@ export async function gradeSubmission(grading: Grading, submission: Submission, 
   const folders: TaskFolders = { source: directory, copy, outputs: grading.out };
 
   const perform = async (job: Job, attempt: number): Promise<TaskResult> => {
-    const task = taskOf(grading, submission, job, copy);
-    if (job.kind !== 'prepare') return pool.do(task, folders, { attempt, rank });
+    const task = taskOf(grading, submission, journal.progressOf(submission), job, copy);
+    const onProgress = (text: string): void =>
+      grading.onProgress?.(id, `${jobKey(job)}${text === '' ? '' : `: ${text}`}`);
+    onProgress('');
+    if (job.kind !== 'prepare') return pool.do(task, folders, { attempt, rank, onProgress });
     await unmarkCopy(copy);
-    const result = await pool.do(task, folders, { attempt, rank });
+    const result = await pool.do(task, folders, { attempt, rank, onProgress });
     if (outcomeOf(result)?.verdict === 'pass') await markCopy(copy, origin);
     return result;
   };
@@ -127,10 +115,7 @@ export async function gradeSubmission(grading: Grading, submission: Submission, 
   logLine(`${id}  graded: the tests give ${grade.earned} of ${grade.maximum} points${open}`);
 }
 
-/**
- * Returns the next grading job of a submission, or undefined if none is left. A job is left out if its rubric
- * item can no longer earn points.
- */
+/** Returns the next grading job of a submission, or undefined if none is left. */
 export function nextJob(
   rubric: Rubric,
   submission: SubmissionRecord,
@@ -139,72 +124,9 @@ export function nextJob(
   if (findBlocker(submission, progress) !== undefined) return undefined;
   for (const kind of ['prepare', 'contract'] as const)
     if (progress.get(kind)?.settled !== true) return { kind };
-  for (const part of rubric.parts) {
-    if (!isAttempted(submission, part.name)) continue;
-    for (const item of part.items) {
-      const status = itemStatus(part.name, item, progress);
-      if (status.state === 'pending' && status.next !== undefined) return status.next;
-    }
-  }
+  for (const { status } of itemsOf(gradeOf(rubric, submission, progress)))
+    if (status.state === 'pending' && status.next !== undefined) return status.next;
   return undefined;
-}
-
-function taskOf(
-  { out, cluster, clock, rubric, journal }: Grading,
-  submission: Submission,
-  job: Job,
-  copy: string,
-): Task {
-  const { id, digest, manifest } = submission;
-  const progress = journal.progressOf(submission);
-  const about = {
-    submission: { id, digest, manifest },
-    cluster,
-    buildSeconds: rubric.buildSeconds,
-    ...(clock === 'virtual' && simulationOf(submission, progress)),
-  };
-  switch (job.kind) {
-    case 'prepare':
-      return { kind: 'prepare', log: buildLogOf(id), ...about };
-    case 'contract':
-      return { kind: 'contract', ...about };
-    case 'course-tests':
-      return { ...job, ...about };
-    case 'rules':
-      return { kind: 'rules', questions: job.only ?? caseNamesOf(rubric), ...about };
-    case 'plan': {
-      const part = rubric.parts.find(({ name }) => name === job.part);
-      if (part === undefined) throw new TypeError(`${jobKey(job)} is not in the rubric`);
-      const hasFailed = [...progress.values()].some(({ outcome }) => outcome.verdict === 'fail');
-      const folder = `${itemFileName(rubric.parts, job.part, job.item)}-${job.plan.seed}`;
-      const run = join('submissions', id, 'runs', folder);
-      return {
-        kind: 'plan',
-        plan: job.plan,
-        judgedBy: part.judgedBy,
-        run,
-        replay: replayCommand(join(out, run)),
-        replayedFrom: copy,
-        // Only a submission's first failure is shrunk to a reproducer, because shrinking takes half a minute
-        // and the student should fix that failure first.
-        again: hasFailed ? undefined : replayCommand(join(out, run, runReproducer)),
-        ...about,
-      };
-    }
-  }
-}
-
-function simulationOf(
-  { manifest, directory }: Submission,
-  progress: SubmissionProgress,
-): Pick<Task, 'simulation'> {
-  if ('problem' in manifest || manifest.course === undefined) return {};
-  // A submission whose first build fell back to real time stays there, even if it is rebuilt elsewhere.
-  if (progress.get('prepare')?.outcome.whyRealTime !== undefined) return {};
-  const folder = join(directory, manifest.course);
-  return {
-    simulation: { folder, replayCase: `${labCommand} verify --course ${shellWord(folder)} --only` },
-  };
 }
 
 /** Returns undefined if the task was aborted. */
@@ -230,7 +152,7 @@ function describeOutcome(outcome: JobOutcome): string {
       return open === 0 ? found : `${found}, ${open} skipped or inconclusive`;
     }
     case 'fail':
-      return `failed, ${outcome.findings.map(({ property }) => property).join(', ')}`;
+      return `failed, ${[...new Set(outcome.findings.map(({ property }) => property))].join(', ')}`;
     case 'skipped':
       return `skipped, ${describeSkip(outcome.skipped)}`;
     case 'undecided':

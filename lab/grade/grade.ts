@@ -11,6 +11,7 @@ import { startLocalPool } from './work/local-pool.ts';
 import { announceSkips } from './announce-skips.ts';
 import { classClock } from './class-clock.ts';
 import { classDecisions, type DecisionOptions } from './class-decisions.ts';
+import { ClassProgress } from './class-progress.ts';
 import { classRubric } from './class-rubric.ts';
 import { gradeSubmission, type Grading } from './grade-submission.ts';
 import { outputsIn } from './outputs/outputs.ts';
@@ -20,7 +21,8 @@ import { clusterOf } from './work/node-under-test.ts';
 import type { GradingClock, GradingCluster } from './work/task.ts';
 import type { WorkerPool } from './work/worker-pool.ts';
 
-export interface GradeOptions extends DecisionOptions, Pick<Grading, 'rubric' | 'cluster' | 'signal'> {
+export interface GradeOptions
+  extends DecisionOptions, Pick<Grading, 'rubric' | 'skeleton' | 'cluster' | 'signal'> {
   readonly submissions: readonly Submission[];
   /** The clock that the user asked for, if any. */
   readonly clock?: GradingClock | undefined;
@@ -53,11 +55,25 @@ export async function grade(options: GradeOptions): Promise<readonly ReviewedGra
   const waiting = [...submissions.toSorted((a, b) => isResubmission(a) - isResubmission(b)).entries()];
   await write();
   const hasDiskFaults = await announceSkips({ cluster, rubric, submissions }, grades(), pool, logLine);
-  const grading = { ...options, clock, rubric, copies, journal, pool, hasDiskFaults, write };
+  using progress = new ClassProgress(submissions.length, logLine);
+  const grading = {
+    ...options,
+    logLine: progress.logLine,
+    onProgress: progress.onProgress,
+    clock,
+    rubric,
+    copies,
+    journal,
+    pool,
+    hasDiskFaults,
+    write,
+  };
   await Promise.all(
     Array.from({ length: workers }, async () => {
-      for (let next = waiting.shift(); next !== undefined; next = waiting.shift())
+      for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
         await gradeSubmission(grading, next[1], next[0] + 1);
+        progress.finish(next[1].id);
+      }
     }),
   );
   // The final outputs list no workers, even if grading was interrupted.

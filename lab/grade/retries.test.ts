@@ -66,7 +66,7 @@ function outcomeOn({ hasDisks, plans, cases, prepare = pass }: Machine, task: Ta
   if (task.kind === 'contract') return examined({}, ['rpc']);
   if (task.kind === 'plan')
     return plans?.[nameOf(task)]?.() ?? (nameOf(task) === 'dark' && !hasDisks ? skipped : pass);
-  const checks = task.questions.map((check): CheckResult => {
+  const checks = ('questions' in task ? task.questions : []).map((check): CheckResult => {
     const result =
       check === diskCase && !hasDisks ? ({ outcome: 'not-tried', skipped: noDisks } as const) : {};
     return { check, section: '', says: '', text: '', outcome: 'pass', ...result, ...cases?.[check] };

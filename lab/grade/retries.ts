@@ -1,8 +1,10 @@
 /** Chooses the grading jobs to retry for rubric items that were inconclusive or skipped. */
 import { jobAttemptsMax } from '../support/overload.ts';
+import { selectsCheck } from './rubric/item-selection.ts';
 import type { Item, Rubric } from './rubric/rubric.ts';
 import { gradeOf } from './score/grade.ts';
-import { planJobs, testFor } from './score/item-status.ts';
+import { planJobs, testFor } from './score/item-jobs.ts';
+import { searchJobsOf } from './score/required-jobs.ts';
 import type { SubmissionRecord } from './submission/submission.ts';
 import { isOpen } from './work/attempts.ts';
 import { jobKey, type Job, type JobSkip, type SubmissionProgress } from './work/job.ts';
@@ -38,7 +40,7 @@ export function nextRetry(
     return outcome?.verdict === 'undecided' && outcome.cause === 'lab' && shouldRetry(jobKey(job), undefined);
   };
 
-  const openChecks = (key: 'contract' | 'rules') => {
+  const openChecks = (key: 'contract' | 'rules' | 'skeleton-tests') => {
     const outcome = progress.get(key)?.outcome;
     const checks = outcome?.verdict === 'examined' ? outcome.checks : [];
     return checks.filter((check) => isOpen(check) && shouldRetry(key, check.skipped));
@@ -48,22 +50,32 @@ export function nextRetry(
   if (basic !== undefined) return basic;
 
   const tests = ungradedTests(rubric, submission, progress);
-  const sections = tests.flatMap(({ test }) => (test.kind === 'contract' ? test.sections : []));
-  if (openChecks('contract').some(({ section }) => sections.includes(section))) return { kind: 'contract' };
+  if (
+    openChecks('contract').some(({ check, section }) =>
+      tests.some(({ test }) => selectsCheck(test, check, section)),
+    )
+  )
+    return { kind: 'contract' };
 
   const cases = tests.flatMap(({ test }) => (test.kind === 'rules' ? test.questions : []));
   if (cases.length > 0 && isRepeated({ kind: 'rules' })) return { kind: 'rules' };
-  // With deductions, an item may have been graded without the test cases that need disk faults.
+  // With caps or deductions, an item may have been graded without the test cases that need disk faults.
   const only = openChecks('rules')
     .filter(
-      ({ check, skipped }) => cases.includes(check) || (rubric.deductions && skipped?.lacks) !== undefined,
+      ({ check, skipped }) =>
+        cases.includes(check) || ((rubric.caps ?? rubric.deductions) && skipped?.lacks) !== undefined,
     )
     .map(({ check }) => check);
   if (only.length > 0) return { kind: 'rules', only };
 
-  return tests
-    .flatMap(({ part, test }) => (test.kind === 'plan' ? planJobs(part, test) : []))
-    .find(isRepeated);
+  const courseTests = openChecks('skeleton-tests').map(({ check }) => check);
+  if (courseTests.length > 0) return { kind: 'skeleton-tests', only: courseTests };
+
+  const others: Job[] = [{ kind: 'skeleton-tests' }, ...searchJobsOf(rubric, { submission, progress })];
+  return [
+    ...tests.flatMap(({ part, test }) => (test.kind === 'plan' ? planJobs(part, test) : [])),
+    ...others.filter((job) => progress.get(jobKey(job))?.outcome.verdict === 'undecided'),
+  ].find(isRepeated);
 }
 
 /**
@@ -81,7 +93,7 @@ function ungradedTests(
     const ungraded =
       parts[at]?.items.filter(({ maximum, points }) => maximum < points).map((item) => item.name) ?? [];
     const tests = items
-      .filter((item) => ungraded.includes(item.name))
+      .filter((item) => (rubric.caps ? ungraded.length > 0 : ungraded.includes(item.name)))
       .flatMap((item) => testFor(item, progress) ?? []);
     return tests.map((test) => ({ part: name, test }));
   });

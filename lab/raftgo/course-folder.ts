@@ -158,3 +158,10 @@ async function moduleOf(
 export function importPath({ root, module }: Pick<CourseFolder, 'root' | 'module'>, folder: string): string {
   return [module, ...relative(root, folder).split(sep)].filter((part) => part !== '').join('/');
 }
+
+/** Returns the folder that an import in the folder `from` names. For a package of another module, it does not exist. */
+export function importedFolder({ root, module, source }: CourseFolder, from: string, path: string): string {
+  return path.startsWith(`${module}/`)
+    ? join(root, path.slice(module.length))
+    : resolve(path.startsWith('.') ? from : source, path);
+}

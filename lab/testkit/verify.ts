@@ -78,7 +78,8 @@ async function stagesFor(built: BothClocks, out: string, settings: VerifySetting
       `part runs the tests that grade a part of the rubric, so ${other} does not apply. Omit one of them.`,
     );
   // Loaded lazily, because most tests need no rubric.
-  const { partStages, partsNamed, rubricFor } = await import('../grade/rubric/part-stages.ts');
+  const { partStages, rubricFor } = await import('../grade/rubric/part-stages.ts');
+  const { partsNamed } = await import('../grade/rubric/rubric.ts');
   const rubric = await rubricFor(built.node.spec);
   return partStages(built.node, rubric, { only: partsNamed(part, rubric) });
 }

@@ -7,6 +7,7 @@ import {
   type ReviewedPart,
 } from '../review/reviewed-grade.ts';
 import { formatItem, describeGrade, labelOf, openStatusOf } from './describe-grade.ts';
+import { titleOf } from './feedback.ts';
 
 /** Renders `results.json` for Gradescope's autograder. The schema is in `testdata/gradescope.schema.json`. */
 export function renderGradescope(grade: ReviewedGrade): string {
@@ -48,7 +49,7 @@ function testOf(part: ReviewedPart, item: ReviewedItem, number: string) {
   const open = isProvisional || isUngraded(item) || state === 'pending';
   return {
     number,
-    name: `${part.name}: ${item.name}`,
+    name: titleOf(part.name, item),
     score: isProvisional ? 0 : item.earned,
     // A rubric item that could not be graded has a maximum of 0, so that it does not look like lost points.
     max_score: isProvisional ? 0 : item.maximum,
@@ -80,7 +81,7 @@ export function renderPrairieLearn(grade: ReviewedGrade): string {
       part.items
         .filter(({ status }) => status.state !== 'not-graded')
         .map((item) => ({
-          name: `${part.name}: ${item.name}`,
+          name: titleOf(part.name, item),
           description: item.says,
           points: item.isProvisional === true ? 0 : item.earned,
           max_points: item.isProvisional === true ? 0 : item.maximum,
@@ -101,7 +102,7 @@ export function renderPrairieLearn(grade: ReviewedGrade): string {
  */
 export function renderAutolab(grade: ReviewedGrade): string {
   const items = grade.parts.flatMap(({ name, items: some }) =>
-    some.flatMap((item) => ['', `${name}: ${item.name}, ${labelOf(item)}`, formatItem(item)]),
+    some.flatMap((item) => ['', `${titleOf(name, item)}, ${labelOf(item)}`, formatItem(item)]),
   );
   const scores = Object.fromEntries(
     grade.parts.map((part) => [part.name, needsReview(part) ? null : (pointsOfTotal(part) ?? null)]),

@@ -6,6 +6,7 @@ import { readFileSync } from 'node:fs';
 import { joined, markup, nothing, type Markup } from '../../support/escape.ts';
 import { htmlPage, moduleScript } from '../../results/report/html-page.ts';
 import { joinedScript } from '../../results/report/page-script.ts';
+import { wholePart } from '../rubric/rubric.ts';
 import { ungradedPoints, type GradedStatus } from '../score/grade.ts';
 import {
   needsReview,
@@ -16,6 +17,7 @@ import {
 import type { WorkerStatus } from '../work/worker-pool.ts';
 import { describeTimeLimits, describeSkips, openStatusOf } from './describe-grade.ts';
 import { describeClocks } from './describe-clock.ts';
+import { titleOf } from './feedback.ts';
 import { isComplete } from './summary.ts';
 import { progressSection } from './progress.ts';
 import { renderScore, isPending, scoreClass, formatEarned } from './points.ts';
@@ -72,7 +74,7 @@ function reviewSection(marked: readonly ReviewedGrade[]): Markup[] {
     markup`<section class="begin doubt" id="review"><h2>Needs review: ${marked.length} ${marked.length === 1 ? 'grade' : 'grades'}</h2>`,
     notesOn(marked, describeDoubts),
     markup`<details id="settle"><summary>How to settle a review</summary>`,
-    markup`<p>Until then, the gradebook has no score. Add these entries to your <code>overrides.yaml</code>, write a comment after each <code>review</code>, and repeat the command with <code>--overrides overrides.yaml</code>. That accepts the points. To change some, add <code>items: { PART/ITEM: { points: 0, comment: … } }</code>.</p>`,
+    markup`<p>Until then, the gradebook has no score. Add these entries to your <code>overrides.yaml</code>, write a comment after each <code>review</code>, and repeat the command with <code>--overrides overrides.yaml</code>. That accepts the points. To change some, add <code>items: { PART/${marked[0]?.parts[0]?.items[0]?.isWholePart === true ? wholePart : 'ITEM'}: { points: 0, comment: … } }</code>.</p>`,
     markup`<pre>${overridesTemplate(marked)}</pre></details></section>`,
   ];
 }
@@ -136,7 +138,7 @@ function lossLine({ part, item, lostBy, graded }: ReturnType<typeof mostLost>[nu
   // The best-scoring submission is the clearest example, because it has the fewest other bugs.
   const [example] = lostBy.toSorted((a, b) => b.earned - a.earned);
   return joined([
-    markup`<li><a class="filter" href="#lost=${part}.${item.name}">${part}: ${item.name}</a>`,
+    markup`<li><a class="filter" href="#lost=${part}.${item.name}">${titleOf(part, item)}</a>`,
     markup`<b>${lostBy.length} of ${graded}</b> <span>${item.says}</span>`,
     example === undefined
       ? nothing
@@ -195,6 +197,7 @@ function classTable(grades: readonly ReviewedGrade[]): Markup[] {
 /** The form needs JavaScript, and is hidden without it. */
 function filterForm(parts: readonly ReviewedPart[], count: number): Markup {
   const choices = parts.map(({ name, items }) => {
+    if (items[0]?.isWholePart === true) return markup`<option value="${name}">${name}</option>`;
     const each = items.map(
       (item) => markup`<option value="${name}.${item.name}">${name}: ${item.name}</option>`,
     );

@@ -1,5 +1,6 @@
 /** Describes grades and the results of rubric items as plain text. */
 import { describeExamined } from '../../support/check-outcome.ts';
+import { describeCalculation } from '../score/calculation.ts';
 import type { ItemEvidence, ItemFinding } from '../score/item-status.ts';
 import { sumCounts } from '../../support/sum-counts.ts';
 import { describeClock } from './describe-clock.ts';
@@ -21,8 +22,10 @@ export const states = {
   pending: { label: 'not graded yet', mark: '…', outcome: 'skipped' },
 } as const satisfies Readonly<Record<GradedStatus['state'], unknown>>;
 
-export function labelOf({ isProvisional, override, status }: ReviewedItem): string {
+export function labelOf({ isProvisional, isWholePart, earned, override, status }: ReviewedItem): string {
   if (isProvisional === true) return 'provisional';
+  if (override === undefined && isWholePart === true && status.state === 'lost' && earned > 0)
+    return 'partly earned';
   return override === undefined ? states[status.state].label : 'overridden';
 }
 
@@ -36,6 +39,9 @@ export function describeGrade(grade: ReviewedGrade): string[] {
     `${grade.id}: ${earned} of ${maximum} points${needsReview(grade) ? ', provisional' : ''}`,
     ...(needsReview(grade) ? [provisionalNotice] : []),
     ...describeReview(grade),
+    ...grade.parts.flatMap(({ name, items }) =>
+      items.flatMap(calculationLines).map((line) => `${name}: ${line}`),
+    ),
     ...lossesOf(grade).flatMap(lossLines),
     '',
     ...(grade.finished ? [] : ['Grading is not finished; more points may come.']),
@@ -48,6 +54,12 @@ export function describeGrade(grade: ReviewedGrade): string[] {
 }
 
 export const provisionalNotice = 'The points of provisional items count only after the instructor’s review.';
+
+function calculationLines({ calculation }: ReviewedItem): string[] {
+  if (calculation === undefined) return [];
+  const { works, cap, score } = describeCalculation(calculation);
+  return [`${score}. ${works}; cap: ${cap}.`];
+}
 
 function lossLines(loss: Loss): string[] {
   const bugs = loss.bugs.map((facts) => factLines(facts).join('\n')).join('\n\n');
@@ -96,11 +108,11 @@ export function evidenceOf(status: GradedStatus): readonly ItemEvidence[] {
 }
 
 /**
- * Describes what was checked for a rubric item that passed. Returns an empty string for runs graded by an
+ * Describes what was checked for a part, or for an item that passed. Returns an empty string for runs graded by an
  * earlier release, which did not record this.
  */
-export function describeChecked(status: GradedStatus): string {
-  if (status.state !== 'earned') return '';
+export function describeChecked(status: GradedStatus, isWholePart = false): string {
+  if (status.state !== 'earned' && !(isWholePart && status.state === 'lost')) return '';
   const counts = describeExamined(sumCounts(status.shown.map(({ examined }) => examined)));
   const unchecked = new Set(status.shown.flatMap((shown) => shown.unchecked ?? []));
   return counts === '' ? '' : [`Examined ${counts}.`, ...unchecked].join('\n');
@@ -111,7 +123,12 @@ const detailsMax = 40;
 /** Formats a rubric item's description, result and evidence as plain text. */
 export function formatItem(item: ReviewedItem): string {
   const { says, status } = item.override?.lab ?? item;
-  const lines = [says, ...describeOverride(item), reasonOf(status) || describeChecked(status)];
+  const lines = [
+    says,
+    ...describeOverride(item),
+    ...calculationLines(item),
+    reasonOf(status) || describeChecked(status),
+  ];
   for (const { findings, seed, run, reproducer, reproducerError, remarks } of evidenceOf(status)) {
     if (findings.length > 0) {
       lines.push('', ...findings.flatMap((finding) => findingLines(finding, item)));

@@ -29,13 +29,17 @@ export function lossesOf(grade: ReviewedGrade): Loss[] {
   const groups = Map.groupBy(lost.toSorted(worstFirst), ({ bugs }) => JSON.stringify(bugs));
   const losses = [...groups.values()].flatMap((group) =>
     group.slice(0, 1).map(({ part, bugs }) => ({
-      title: group.map((each) => `${each.part}: ${each.item.name}`).join(', '),
+      title: group.map((each) => titleOf(each.part, each.item)).join(', '),
       part,
       points: pointsLost(group.map(({ item }) => item)),
       bugs,
     })),
   );
   return [...blockedLoss(grade), ...losses];
+}
+
+export function titleOf(part: string, { name, isWholePart }: ReviewedItem): string {
+  return isWholePart === true ? part : `${part}: ${name}`;
 }
 
 function blockedLoss(grade: ReviewedGrade): Loss[] {
@@ -62,7 +66,9 @@ function bugsOf(item: ReviewedItem, grade: ReviewedGrade): Fact[][] {
     return [
       known(override ? { instructor: override.comment } : { expected: says, seen: status.why, replay }),
     ];
-  const charged = findings.filter(({ charge }) => charge !== undefined && charge.points > 0);
+  const charged = findings.filter(
+    ({ charge, isDecisive }) => isDecisive ?? (charge !== undefined && charge.points > 0),
+  );
   return (charged.length > 0 ? charged : findings.slice(0, 1)).map((finding) => factsOf(finding, item));
 }
 

@@ -11,6 +11,7 @@ import {
   type ReviewedItem,
   type ReviewedPart,
 } from '../review/reviewed-grade.ts';
+import { calculationSection } from './calculation-table.ts';
 import type { ClassInfo } from './class-page.ts';
 import { renderScore, isPending, scoreClass, formatEarned } from './points.ts';
 import { describeClock } from './describe-clock.ts';
@@ -38,6 +39,7 @@ export function renderSubmissionPage(grade: ReviewedGrade, info: ClassInfo): str
       pageHeader(grade, info),
       markup`<main>`,
       ...reviewSection(grade),
+      ...calculationSection(grade),
       ...lossesOf(grade).map(lossSection),
       ...notGradedSection(grade),
       ...skippedSection(grade),
@@ -140,11 +142,13 @@ function itemBlock(item: ReviewedItem, { blocker }: ReviewedGrade): Markup {
   const state = item.isProvisional === true ? 'not-graded' : item.status.state;
   // A problem that blocks all items, such as a failed build, is shown once at the top of the page instead.
   const why = status.state === 'out-of-reach' && blocker !== undefined ? '' : reasonOf(status);
-  const examined = describeChecked(status);
+  const examined = describeChecked(status, item.isWholePart);
   const score = isUngraded(item) ? '?' : earned;
   return stacked([
     markup`<article class="item ${state}">`,
-    markup`<div class="line"><span class="mark">${states[state].mark}</span><span class="name">${item.name}</span><span class="says">${item.says}</span><span class="word">${labelOf(item)}</span><span class="points">${isPending(item) ? '…' : score} / ${points}</span></div>`,
+    item.isWholePart === true
+      ? nothing
+      : markup`<div class="line"><span class="mark">${states[state].mark}</span><span class="name">${item.name}</span><span class="says">${item.says}</span><span class="word">${labelOf(item)}</span><span class="points">${isPending(item) ? '…' : score} / ${points}</span></div>`,
     ...describeOverride(item).map((line) => markup`<p class="shown">${lines(line)}</p>`),
     ...(why === '' ? [] : [markup`<p class="why">${lines(why)}</p>`]),
     ...(examined === ''
@@ -170,13 +174,16 @@ function evidenceBlock(evidence: ItemEvidence, item: ReviewedItem): Markup[] {
 
 /** One bug can fail dozens of test cases, so all but its first are folded. */
 function findingBlocks(findings: readonly ItemFinding[], item: ReviewedItem): Markup[] {
-  return [...Map.groupBy(findings, ({ charge, property }) => charge?.bug ?? property).values()].map(
-    (ofBug) => {
-      const [first = nothing, ...others] = ofBug.map((finding) => findingBlock(finding, item));
-      if (others.length === 0) return first;
-      return markup`${first}<details><summary>${others.length} more with the same cause</summary>${others}</details>`;
-    },
-  );
+  return [
+    ...Map.groupBy(
+      findings,
+      ({ charge, violated, property }) => charge?.bug ?? violated ?? property,
+    ).values(),
+  ].map((ofBug) => {
+    const [first = nothing, ...others] = ofBug.map((finding) => findingBlock(finding, item));
+    if (others.length === 0) return first;
+    return markup`${first}<details><summary>${others.length} more with the same ${item.isWholePart === true ? 'rule' : 'cause'}</summary>${others}</details>`;
+  });
 }
 
 function findingBlock(finding: ItemFinding, item: ReviewedItem): Markup {

@@ -123,7 +123,7 @@ export async function createQueuePool(
       bundleByFolder.set(folders.copy, Promise.resolve(copy));
     }
     if (outputs === undefined) return true;
-    if (task.kind === 'plan') await rm(join(folders.outputs, task.run), { recursive: true, force: true });
+    if ('run' in task) await rm(join(folders.outputs, task.run), { recursive: true, force: true });
     if (!(await bundles.download(outputs, folders.outputs))) return false;
     await bundles.remove(outputs);
     return true;

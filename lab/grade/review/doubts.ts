@@ -2,13 +2,18 @@
 import { isCourse } from '../disk-fault-items.ts';
 import type { Item, Rubric } from '../rubric/rubric.ts';
 import type { Grade, ItemGrade } from '../score/grade.ts';
-import { planJobs, testFor } from '../score/item-status.ts';
+import { planJobs, testFor } from '../score/item-jobs.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
 import { finalOutcome, jobKey, type CheckResult, type SubmissionProgress } from '../work/job.ts';
 import { isVeryLow } from './low-grade.ts';
 
 export interface Doubt {
-  readonly kind: 'conformance-skipped' | 'bridge-failed' | 'course-tests-pass' | 'outdated-override';
+  readonly kind:
+    | 'conformance-skipped'
+    | 'bridge-failed'
+    | 'course-tests-pass'
+    | 'course-tests-unsure'
+    | 'outdated-override';
   readonly reason: string;
   /** The items whose points are in doubt, as `part/item`. */
   readonly items: readonly string[];
@@ -33,14 +38,15 @@ export function doubtsOf(
   if (!isCourse(submission)) return [];
   const items = rubric.parts.flatMap(({ name: part, items: own }, at) =>
     own.flatMap((item, i) => {
-      const scored = grade.parts[at]?.items[i];
+      const scored = grade.parts[at]?.items[rubric.caps ? 0 : i];
       if (scored === undefined || scored.status.state === 'not-attempted') return [];
-      return { ...scored, key: `${part}/${item.name}`, part, item };
+      return { ...scored, key: `${part}/${scored.name}`, part, item };
     }),
   );
   return [
     ...bridgeFailures(items, progress),
     ...(grade.blocker === undefined ? skippedConformance(items, progress) : []),
+    ...(rubric.skeleton === undefined ? [] : skeletonDoubts(rubric, items, progress)),
     ...(isVeryLow(grade) ? passedCourseTests(items, progress) : []),
   ].filter((doubt) => doubt.items.length > 0);
 }
@@ -72,7 +78,9 @@ function skippedConformance(items: readonly ScoredItem[], progress: SubmissionPr
   const kind = 'conformance-skipped';
   const contract = finalOutcome(progress, 'contract');
   if (contract?.verdict !== 'examined') return [];
-  const atStake = items.filter((scored) => scored.item.kind === 'rules' && dependsOnCases(scored));
+  const atStake = items.filter(
+    (scored) => scored.item.kind === 'rules' && dependsOnCases(scored) && !isSettledByCourse(scored),
+  );
   if (!contract.features.includes('rpc')) {
     const reason = 'No conformance test ran, because the lab cannot read the messages of this Raft.';
     return [{ kind, reason, items: keysOf(atStake) }];
@@ -101,6 +109,58 @@ function dependsOnCases({ earned, maximum, points, status }: ItemGrade): boolean
   return earned > 0 || maximum < points || (status.state === 'lost' && status.shown.length === 0);
 }
 
+/** With the course's tests, a further test case could only lower the cap. */
+function isSettledByCourse({ calculation }: ItemGrade): boolean {
+  return calculation?.source === 'course tests' && calculation.worst?.severity === 'data';
+}
+
+function skeletonDoubts(
+  { parts }: Rubric,
+  items: readonly ScoredItem[],
+  progress: SubmissionProgress,
+): Doubt[] {
+  const outcome = finalOutcome(progress, 'skeleton-tests');
+  const kind = 'course-tests-unsure';
+  const tried = items.filter(({ status }) => status.state !== 'unsupported');
+  if (outcome?.verdict === 'skipped') {
+    const reason = `The skeleton's tests do not build with this code, so the lab's tests replaced them: ${outcome.skipped.reason}`;
+    return [{ kind, reason, items: keysOf(tried.filter(({ status }) => status.state !== 'out-of-reach')) }];
+  }
+  if (outcome?.verdict !== 'examined') return [];
+  const { checks, replacedFiles = [] } = outcome;
+  const about = (some: readonly CheckResult[], reason: string): Doubt => {
+    const affected = parts.filter(({ courseTests }) =>
+      some.some(({ check }) => courseTests?.includes(check)),
+    );
+    return {
+      kind,
+      reason,
+      items: keysOf(tried.filter(({ part }) => affected.some(({ name }) => name === part))),
+    };
+  };
+  const blocked = items.filter(({ status }) => status.state === 'out-of-reach');
+  if (blocked.length > 0 && checks.some((check) => check.outcome === 'pass'))
+    return [
+      {
+        kind: 'course-tests-pass',
+        reason: "The code does not build or start in the lab, but passes some of the course's tests.",
+        items: keysOf(blocked),
+      },
+    ];
+  const open = checks.filter(({ cause }) => cause === 'unexplained');
+  const failed = checks.filter(({ diagnosis }) => diagnosis !== undefined && replacedFiles.length > 0);
+  return [
+    about(
+      open,
+      `${open.map(({ check }) => check).join(', ')} had no result, which counts as not passed (${open[0]?.text}).`,
+    ),
+    about(
+      failed,
+      `Tests of the course failed with the skeleton's ${replacedFiles.join(' and ')}, which the student had changed.`,
+    ),
+  ];
+}
+
 function passedCourseTests(items: readonly ScoredItem[], progress: SubmissionProgress): Doubt[] {
   if (finalOutcome(progress, 'course-tests')?.verdict !== 'pass') return [];
   const reason =
@@ -111,5 +171,5 @@ function passedCourseTests(items: readonly ScoredItem[], progress: SubmissionPro
 }
 
 function keysOf(items: readonly { readonly key: string }[]): string[] {
-  return items.map(({ key }) => key);
+  return [...new Set(items.map(({ key }) => key))];
 }

@@ -1,5 +1,6 @@
 /** Decides when a grade is so low that the course's own tests should give a second opinion. */
 import { isCourse } from '../disk-fault-items.ts';
+import { letterOf } from '../rubric/chosen-rubric.ts';
 import type { Rubric } from '../rubric/rubric.ts';
 import { gradeOf, type Grade, type PartGrade } from '../score/grade.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
@@ -20,6 +21,10 @@ export function courseTestsJob(
 ): Job | undefined {
   if (!isCourse(submission) || finalOutcome(progress, 'course-tests') !== undefined) return undefined;
   const grade = gradeOf(rubric, submission, progress);
+  if (rubric.skeleton !== undefined)
+    return grade.blocker?.cause === 'node' && !progress.has('skeleton-tests')
+      ? { kind: 'skeleton-tests' }
+      : undefined;
   return isVeryLow(grade) ? { kind: 'course-tests', pattern: testPattern(grade) } : undefined;
 }
 
@@ -28,7 +33,7 @@ export function courseTestsJob(
  * tests of other parts are left out, because the student need not have implemented them.
  */
 function testPattern(grade: Grade): string | undefined {
-  const letters = attemptedParts(grade).map(({ name }) => /^[23]([A-D])$/.exec(name.toUpperCase())?.[1]);
+  const letters = attemptedParts(grade).map(({ name }) => letterOf(name));
   return letters.includes(undefined) ? undefined : `[23][${letters.join('')}]`;
 }
 

@@ -11,7 +11,7 @@ import {
 import { usage } from '../../support/lab-error.ts';
 import { readText } from '../../support/read-text.ts';
 import { intendedName, similarNames } from '../../support/similar-names.ts';
-import type { Rubric } from '../rubric/rubric.ts';
+import { scoredItems, wholePart, type Rubric } from '../rubric/rubric.ts';
 import { outputFolders } from '../submission/class-entries.ts';
 import type { FoundClass } from '../submission/find-submissions.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
@@ -55,7 +55,7 @@ type FieldError = readonly [path: Path, message: string];
 export async function readOverrides(file: string, graded: OverriddenClass): Promise<Overrides> {
   const { rubric, submissions, uploads = [] } = graded;
   const text = await readText(file, 'the overrides file', documentMebibytesMax);
-  await requireSafePlace(file, graded);
+  await requireSafePlace('The overrides file', file, graded);
   // Ids such as 007 and digests such as 12e4 must not be read as numbers.
   const document = new LocatedDocument(text, 'overrides file', 'failsafe');
   const parsed = document.parse(fileSchema);
@@ -91,7 +91,9 @@ function* entryErrors({ digest = '', review, items = {} }: Entry, current?: stri
 
 function* itemErrors({ items = {} }: Entry, { parts }: Rubric): Generator<FieldError> {
   const maxima = new Map<string, number>(
-    parts.flatMap((part) => part.items.map((item) => [`${part.name}/${item.name}`, item.points] as const)),
+    parts.flatMap((part) =>
+      scoredItems(part).map((item) => [`${part.name}/${item.name}`, item.points] as const),
+    ),
   );
   for (const [name, override] of Object.entries(items)) {
     const maximum = maxima.get(name);
@@ -103,14 +105,18 @@ function* itemErrors({ items = {} }: Entry, { parts }: Rubric): Generator<FieldE
 }
 
 function suggest(written: string, known: readonly string[]): string {
-  const intended = known.find((name) => name.endsWith(written)) ?? intendedName(written, known);
+  const intended =
+    known.find((name) => name.endsWith(written) || name === `${written.split('/')[0]}/${wholePart}`) ??
+    intendedName(written, known);
   const named = known.map((name) => ({ name }));
   return `Did you mean ${intended ?? similarNames(written, named).join(' or ')}?`;
 }
 
-async function requireSafePlace(
+/** @throws LabError `usage` if a student could have supplied the file or folder */
+export async function requireSafePlace(
+  what: string,
   file: string,
-  { submissions, uploads = [], out }: OverriddenClass,
+  { submissions, uploads = [], out }: Omit<OverriddenClass, 'rubric'>,
 ): Promise<void> {
   const real = (path: string): Promise<string> => realpath(path).catch(() => resolve(path));
   const place = `${await real(file)}/`;
@@ -119,6 +125,6 @@ async function requireSafePlace(
   for (const folder of [...uploads.map(({ path }) => path), ...submitted, ...generated])
     if (place.startsWith(join(await real(folder), '/')))
       throw usage(
-        `The overrides file ${file} is in ${folder}, whose content comes from students. Keep it elsewhere, such as next to your rubric.`,
+        `${what} ${file} is in ${folder}, whose content comes from students. Keep it elsewhere, such as next to your rubric.`,
       );
 }

@@ -4,7 +4,7 @@ import { labCommand } from '../../support/lab-command.ts';
 import { shellWord } from '../../support/shell-word.ts';
 import type { Item } from '../rubric/rubric.ts';
 import type { ItemGrade } from '../score/grade.ts';
-import type { ItemEvidence } from '../score/item-status.ts';
+import type { ItemEvidence, ItemFinding } from '../score/item-status.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
 import type { GradingCluster } from '../work/task.ts';
 
@@ -39,7 +39,11 @@ export function withReplays(
 ): ItemGrade & { readonly replay?: string } {
   const { status } = item;
   if (status.state !== 'lost') return item;
-  const commandFor = ({ seed, replay }: ItemEvidence, check: string): string | undefined => {
+  const commandFor = (
+    { seed, replay }: ItemEvidence,
+    { property: check, replayFlags }: ItemFinding,
+  ): string | undefined => {
+    if (replayFlags !== undefined) return `${verify} ${replayFlags}`;
     if (seed !== undefined) return replay;
     return kind === 'rules' ? `${verify} --only ${check}` : start;
   };
@@ -47,7 +51,7 @@ export function withReplays(
     ...evidence,
     findings: evidence.findings.map((finding) => ({
       ...finding,
-      replay: finding.replay ?? commandFor(evidence, finding.property),
+      replay: finding.replay ?? commandFor(evidence, finding),
     })),
   }));
   return {

@@ -58,7 +58,7 @@ export function reviewedGrade(
 
   const parts = grade.parts.map((part, at): ReviewedPart => {
     const items = part.items.map((scored, i) => {
-      const item = withReplays(scored, rubric.parts[at]?.items[i]?.kind, commands);
+      const item = withReplays(scored, rubric.caps ? undefined : rubric.parts[at]?.items[i]?.kind, commands);
       const key = `${part.name}/${item.name}`;
       return open.includes(key) ? { ...item, isProvisional: true } : overridden(item, decision?.items[key]);
     });

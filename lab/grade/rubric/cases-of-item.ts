@@ -1,7 +1,8 @@
 /** Decides which conformance test cases each item of a rubric file grades. */
 import { allCases, selectCases } from '../../conformance/cases/all-cases.ts';
 import type { HandwrittenCase, TestCase } from '../../conformance/harness/test-case.ts';
-import type { RubricFile, RulesItem } from './rubric.ts';
+import type { RubricFile } from './rubric-file.ts';
+import type { RulesItem } from './rubric.ts';
 
 type FilePart = RubricFile['parts'][number];
 type FileItem = FilePart['items'][number];

@@ -1,4 +1,5 @@
-import { checksIn } from '../../conformance/api/catalogue.ts';
+import { catalogue } from '../../conformance/api/catalogue.ts';
+import type { Check } from '../../conformance/api/check.ts';
 import { judgedPlan } from '../../stages/selection/selected-plan.ts';
 import {
   casesNamed,
@@ -12,7 +13,7 @@ import type { Item, Part, PlanItem } from './rubric.ts';
 export function itemSelection(part: Part, item: Item): Selection {
   switch (item.kind) {
     case 'contract':
-      return selectionOf({ needs: part.needs, api: checksIn(item.sections) });
+      return selectionOf({ needs: part.needs, api: apiChecksOf(item) });
     case 'plan':
       return selectionOf({ needs: item.needs, plans: runsOf(part, item) });
     case 'rules': {
@@ -21,6 +22,14 @@ export function itemSelection(part: Part, item: Item): Selection {
       return selectionOf({ needs: item.needs, cases: casesNamed(item.questions), plans });
     }
   }
+}
+
+export function apiChecksOf(item: Item): Check[] {
+  return catalogue.filter(({ name, section }) => selectsCheck(item, name, section));
+}
+
+export function selectsCheck(item: Item, name: string, section: string): boolean {
+  return item.kind === 'contract' && (item.checks?.includes(name) ?? item.sections.includes(section));
 }
 
 function runsOf(part: Part, { name, plan, seeds }: PlanItem): SelectedPlan[] {

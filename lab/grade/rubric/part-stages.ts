@@ -17,7 +17,6 @@ import { asOneCheck } from '../../stages/selection/one-check.ts';
 import { isUnmet, selectionStage } from '../../stages/selection/selection-stage.ts';
 import type { StageContext } from '../../stages/stage.ts';
 import type { Skip } from '../../support/check-outcome.ts';
-import { usage } from '../../support/lab-error.ts';
 import { jobAttemptsMax } from '../../support/overload.ts';
 import { itemSelection } from './item-selection.ts';
 import { courseRubric, defaultRubric, readRubric } from './read-rubric.ts';
@@ -36,16 +35,6 @@ interface PartOptions {
 export function rubricFor({ program }: NodeSpec, file = 'default'): Promise<Rubric> {
   const builtIn = program.kind === 'course' ? courseRubric : defaultRubric;
   return readRubric(file === 'default' ? builtIn : file);
-}
-
-/** Returns the names of the parts in a list such as `election,reads`, as the rubric spells them. */
-export function partsNamed(list: string | undefined, { parts }: Rubric): string[] | undefined {
-  const names = parts.map(({ name }) => name);
-  return list?.split(',').map((part) => {
-    const found = names.find((name) => name === part.trim().toLowerCase());
-    if (found !== undefined) return found;
-    throw usage(`Unknown part "${part}". --part takes one of: ${names.join(', ')}.`);
-  });
 }
 
 const keyOf = (part: Part, item: Item): string => `${part.name}/${item.name}`;

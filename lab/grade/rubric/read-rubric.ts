@@ -1,18 +1,13 @@
 import { dirname, join, resolve } from 'node:path';
+import type { Rule } from '../../check/rules/rules.ts';
 import { contractSections } from '../../conformance/api/doctor.ts';
 import { documentMebibytesMax, FileError, LocatedDocument } from '../../formats/plan/located-document.ts';
 import { readSelectedPlan } from '../../stages/selection/selected-plan.ts';
 import { readText } from '../../support/read-text.ts';
 import { casesOfItem } from './cases-of-item.ts';
-import {
-  rubricFileSchema,
-  withDigest,
-  type Item,
-  type Part,
-  type PlanItem,
-  type Rubric,
-  type RubricFile,
-} from './rubric.ts';
+import { withDigest, type Item, type Part, type PlanItem, type Rubric } from './rubric.ts';
+import { rubricFileSchema, type RubricFile } from './rubric-file.ts';
+import { withRules } from './rules-of-parts.ts';
 import { usage } from '../../support/lab-error.ts';
 
 /** The rubric that comes with the lab. */
@@ -20,9 +15,9 @@ export const defaultRubric = join(import.meta.dirname, 'default/rubric.yaml');
 /** The rubric for the Raft lab of MIT's 6.5840. */
 export const courseRubric = join(import.meta.dirname, 'course/rubric.yaml');
 
-/** Returns the file with the predecessor of a built-in rubric, which had no deductions. */
-export function predecessorOf(builtIn: string): string {
-  return join(dirname(builtIn), 'all-or-nothing.yaml');
+/** Returns the file with an earlier version of a built-in rubric. */
+export function predecessorOf(builtIn: string, scoring: 'all-or-nothing' | 'deductions'): string {
+  return join(dirname(builtIn), `${scoring}.yaml`);
 }
 
 const advice = 'The fields of a rubric are described in docs/grading.md.';
@@ -32,7 +27,7 @@ export async function readRubric(file: string): Promise<Rubric> {
   const text = await readText(file, 'the rubric', documentMebibytesMax);
   const parsed = new LocatedDocument(text, 'rubric').parse(rubricFileSchema);
   if ('problems' in parsed) throw new FileError(file, parsed.problems, advice);
-  const { parts, title, buildSeconds, deductions } = parsed.data;
+  const { parts, title, buildSeconds, deductions, caps } = parsed.data;
   const namedSections = parts.flatMap(({ items }) =>
     items.flatMap(({ contract }) => (Array.isArray(contract) ? contract : [])),
   );
@@ -41,8 +36,20 @@ export async function readRubric(file: string): Promise<Rubric> {
   for (const part of parts) {
     const items: Item[] = [];
     for (const item of part.items) items.push(await readItem(item, part, parsed.data, rest, dirname(file)));
-    const { name, description = '', says = description, needs, judgedBy } = part;
-    read.push({ name, says, needs, judgedBy, items });
+    const { name, description = '', says = description, needs, judgedBy, points, search } = part;
+    read.push({
+      name,
+      says,
+      needs,
+      judgedBy,
+      items,
+      ...(points !== undefined && { points }),
+      ...(search && { search }),
+    });
+  }
+  if (caps !== undefined) {
+    const covering = (rule: Rule): number => parts.findIndex(({ covers }) => covers?.includes(rule.part));
+    return withDigest({ title, buildSeconds, caps, parts: withRules(read, covering) });
   }
   return withDigest({ title, buildSeconds, ...(deductions && { deductions }), parts: read });
 }
@@ -50,13 +57,13 @@ export async function readRubric(file: string): Promise<Rubric> {
 async function readItem(
   item: RubricFile['parts'][number]['items'][number],
   part: RubricFile['parts'][number],
-  { parts, deductions }: RubricFile,
+  { parts, deductions, caps }: RubricFile,
   rest: readonly string[],
   directory: string,
 ): Promise<Item> {
   const {
     name,
-    points,
+    points = 0,
     description = '',
     says = description,
     needs,
@@ -81,7 +88,7 @@ async function readItem(
     kind: 'rules',
     ...about,
     ...casesOfItem(parts, part, item),
-    ...(deductions && { isWeighted: true }),
+    ...((deductions ?? caps) && { isWeighted: true }),
     ...(planItem === undefined ? {} : { otherwise: planItem }),
   };
 }

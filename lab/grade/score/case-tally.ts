@@ -11,8 +11,8 @@ export interface CaseTally {
 }
 
 /**
- * A test case may find a violation of another rule than its own. That fails it only in a rubric with deductions,
- * where the bug cannot be charged twice.
+ * A test case may find a violation of another rule than its own. That fails it only in a rubric with caps or
+ * deductions.
  */
 export function checksOfItem(
   { questions, isWeighted }: RulesItem,

@@ -10,7 +10,11 @@ export interface GradeClock {
 
 /** Returns undefined if no plan or test case has run yet. The contract is always checked in real time. */
 export function clockOf(progress: SubmissionProgress): GradeClock | undefined {
-  if ([...progress.keys()].every((job) => ['prepare', 'contract', 'course-tests'].includes(job)))
+  if (
+    [...progress.keys()].every((job) =>
+      ['prepare', 'contract', 'course-tests', 'skeleton-tests'].includes(job),
+    )
+  )
     return undefined;
   const outcomes = [...progress].map(([job, { outcome }]) => ({ job, ...outcome }));
   return {

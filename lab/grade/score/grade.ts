@@ -2,26 +2,29 @@
  * Computes a submission's points from the outcomes of its jobs. Pure: the same journal gives the same grade.
  */
 import type { SubmissionProgress } from '../work/job.ts';
-import { pointsOf, type Item, type Part, type Rubric } from '../rubric/rubric.ts';
+import { pointsOf, type Part, type Rubric } from '../rubric/rubric.ts';
 import { isCourse } from '../disk-fault-items.ts';
 import { isAttempted, nameOf, type SubmissionRecord } from '../submission/submission.ts';
-import { itemStatus, skippedStatus, testFor } from './item-status.ts';
-import { withDeductions } from './deductions.ts';
-import { isUngraded, rounded, type GradedStatus, type ItemScore } from './item-score.ts';
+import { missingFeatures, testFor } from './item-jobs.ts';
+import { isUngraded, rounded, unmapped, type GradedStatus, type ItemGrade } from './item-score.ts';
+import { itemGrades } from './legacy/item-grades.ts';
+import { partScores } from './part-scores.ts';
 import { clockOf } from './clock.ts';
 import { findBlocker, type Blocker } from './blocker.ts';
 
-export { isUngraded, rounded, type GradedStatus };
+export { isUngraded, rounded, type GradedStatus, type ItemGrade };
 
 export type Grade = ReturnType<typeof gradeOf>;
 export type PartGrade = ReturnType<typeof partGrade>;
-export type ItemGrade = PartGrade['items'][number];
 
 export function gradeOf(rubric: Rubric, submission: SubmissionRecord, progress: SubmissionProgress) {
   const blocker = findBlocker(submission, progress);
-  const plain = rubric.parts.map((part) => allOrNothing(part, submission, progress, blocker));
-  const scores = withDeductions(rubric, plain, progress);
-  const parts = rubric.parts.map((part, at) => partGrade(part, scores[at] ?? [], progress));
+  const { caps } = rubric;
+  const items =
+    caps === undefined
+      ? itemGrades(rubric, submission, progress, blocker)
+      : partScores({ ...rubric, caps }, { submission, progress, blocker }).map((score) => [score]);
+  const parts = rubric.parts.map((part, at) => partGrade(part, items[at] ?? []));
   const byClusterRuns = blocker === undefined ? describeFallback(rubric, submission, progress) : [];
   const sum = (of: (part: PartGrade) => number): number =>
     rounded(parts.reduce((all, part) => all + of(part), 0));
@@ -51,8 +54,6 @@ export function gradeOf(rubric: Rubric, submission: SubmissionRecord, progress: 
   };
 }
 
-const unmapped = 'the lab cannot map all messages of this Raft to Figure 2 of the paper';
-
 function describeFallback(
   rubric: Rubric,
   submission: SubmissionRecord,
@@ -63,64 +64,19 @@ function describeFallback(
     .filter(({ name }) => isAttempted(submission, name))
     .flatMap(({ name, items }) =>
       items
-        .filter((item) => item.kind === 'rules' && testFor(item, progress)?.kind === 'plan')
-        .filter((item) => itemStatus(name, item, progress).state !== 'unsupported')
+        .filter((item) => item.kind === 'rules')
+        .filter(
+          (item) => testFor(item, progress)?.kind === 'plan' && missingFeatures(item, progress).length === 0,
+        )
         .map((item) => `${name}/${item.name}`),
     );
   if (names.length === 0) return [];
   return [
-    `Graded from cluster runs instead of test cases: ${names.join(', ')}. Either ${unmapped}, or a test case was inconclusive; "raft-lab verify --stage conformance" shows which.`,
+    `Graded from cluster runs instead of test cases: ${names.join(', ')}. Either ${unmapped.reason}, or a test case was inconclusive; "raft-lab verify --stage conformance" shows which.`,
   ];
 }
 
-function allOrNothing(
-  part: Part,
-  submission: SubmissionRecord,
-  progress: SubmissionProgress,
-  blocker: Blocker | undefined,
-): ItemScore[] {
-  const statusOf = (item: Item): GradedStatus => {
-    if (!isAttempted(submission, part.name))
-      return {
-        state: 'not-attempted',
-        why: 'The submission does not list this part of the rubric in its raft-lab.json.',
-      };
-    if (blocker?.cause === 'lab') return { state: 'not-graded', why: blocker.why };
-    // If an essential contract check failed (the nodes do not start, or elect no leader), the remaining
-    // rubric items cannot run. Items that consist of contract checks have already run, and keep their
-    // results.
-    const isExamined = item.kind === 'contract' && progress.get('contract')?.outcome.verdict === 'examined';
-    if (blocker !== undefined && !isExamined) return { state: 'out-of-reach', why: blocker.why };
-    const status = itemStatus(part.name, item, progress);
-    // A student's raft.go lacks `rpc` only because the lab cannot map its messages. That must cost no points.
-    if (status.state === 'unsupported' && isCourse(submission) && testFor(item, progress) === undefined)
-      return skippedStatus({ reason: unmapped, remedy: 'In the rubric, give the item a plan.' });
-    return status;
-  };
-  return part.items.map((item) => {
-    const status = statusOf(item);
-    const earned = status.state === 'earned' ? item.points : 0;
-    const maximum = isUngraded({ status }) ? 0 : item.points;
-    return { key: `${part.name}/${item.name}`, item, status, earned, maximum };
-  });
-}
-
-function partGrade(part: Part, scores: readonly ItemScore[], progress: SubmissionProgress) {
-  const items = scores.map(({ item, status, earned, maximum }) => {
-    const { name, says, points } = item;
-    const hasRun = status.state === 'earned' || status.state === 'lost';
-    return {
-      name,
-      says,
-      points,
-      earned,
-      /** The points that could be graded. */
-      maximum,
-      /** Whether the item's plan graded it, because its test cases could not run. */
-      isByFallback: hasRun && item.kind === 'rules' && testFor(item, progress)?.kind === 'plan',
-      status,
-    };
-  });
+function partGrade(part: Part, items: ItemGrade[]) {
   return {
     name: part.name,
     says: part.says,

@@ -1,3 +1,5 @@
+import type { Skip } from '../../support/check-outcome.ts';
+import type { Calculation } from './calculation.ts';
 import type { Item } from '../rubric/rubric.ts';
 import type { ItemStatus } from './item-status.ts';
 
@@ -7,6 +9,24 @@ export type GradedStatus =
   | { readonly state: 'not-attempted'; readonly why: string }
   /** An earlier failure, such as a failed build, prevented this item from running. */
   | { readonly state: 'out-of-reach'; readonly why: string };
+
+export const notAttempted: GradedStatus = {
+  state: 'not-attempted',
+  why: 'The submission does not list this part of the rubric in its raft-lab.json.',
+};
+
+export const unmapped: Skip = {
+  reason: 'the lab cannot map all messages of this Raft to Figure 2 of the paper',
+  remedy: 'In the rubric, give the item a plan.',
+};
+
+/** One line of a grade. In a rubric with caps, each part has a single one. */
+export interface ItemGrade extends Pick<Item, 'name' | 'says' | 'points'>, Omit<ItemScore, 'key' | 'item'> {
+  /** Whether the item's plan graded it, because its test cases could not run. */
+  readonly isByFallback?: boolean;
+  readonly isWholePart?: true;
+  readonly calculation?: Calculation;
+}
 
 export interface ItemScore {
   /** `part/item` */

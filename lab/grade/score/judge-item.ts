@@ -3,11 +3,12 @@ import { bypassedLinks, isViolated } from '../../check/judged-by.ts';
 import { linearizableWithoutReads } from '../../check/properties/linearizable-writes.ts';
 import type { PropertyResult } from '../../check/property.ts';
 import { stuck, worstFirst } from '../../check/rules/impacts.ts';
+import { isRaftRule } from '../../check/rules/rules.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { impactsOf } from '../../stages/run-finding.ts';
 import { planOutcome } from '../../stages/selection/plan-outcome.ts';
 import { describeSkip } from '../../support/check-outcome.ts';
-import type { JobEvidence, JobFinding, JobOutcome } from '../work/job.ts';
+import { noEvidence, type JobEvidence, type JobFinding, type JobOutcome } from '../work/job.ts';
 
 export function judgeItem(judgement: Judgement, location: Pick<JobEvidence, 'run' | 'replay'>): JobOutcome {
   const result = planOutcome(judgement);
@@ -45,6 +46,25 @@ export function judgeItem(judgement: Judgement, location: Pick<JobEvidence, 'run
   }
 }
 
+/** A search only looks for failures, so a run that tested less than it planned withholds no points. */
+export function judgeSearchRun(...run: Parameters<typeof judgeItem>): JobOutcome {
+  const outcome = judgeItem(...run);
+  if (outcome.verdict !== 'undecided' || outcome.cause === 'lab') return outcome;
+  const reason = outcome.findings[0]?.summary ?? 'the run was inconclusive';
+  return {
+    verdict: 'skipped',
+    skipped: { reason, remedy: 'Its report has the details.' },
+    ...noEvidence,
+    ...run[1],
+  };
+}
+
+/** Returns all violations of a run. */
+export function violationsOf(judgement: Judgement): JobFinding[] {
+  const result = planOutcome(judgement);
+  return result.outcome === 'failed' ? explained(result.properties.map(findingOf), judgement) : [];
+}
+
 /**
  * A hint for a student who failed a rubric item about reads. It is shown if the history is not linearizable
  * even without the reads.
@@ -66,8 +86,11 @@ function explained([first, ...others]: readonly JobFinding[], { cause }: Judgeme
 function findingOf(result: PropertyResult): JobFinding {
   const { name, verdict, concern, evidence } = result;
   const [first, ...others] = evidence;
+  // Later violations of a run are often consequences of its first.
+  const violated = isRaftRule(name) ? name : first?.rule;
   return {
     property: name,
+    ...(concern === 'safety' && violated !== undefined && { violated }),
     summary: first?.summary ?? verdict,
     details: [...(first?.details ?? []), ...others.map(({ summary }) => summary)],
     ...(concern !== 'lab' &&

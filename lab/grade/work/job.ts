@@ -9,6 +9,7 @@ import type { Plan } from '../../formats/plan/plan.ts';
 import type { Row } from '../../results/report/failure-screen.ts';
 import { reproducerInfo } from '../../results/report/run-info.ts';
 import type { CourseProgram } from '../../sim/raftgo/course-program.ts';
+import type { Part, Search } from '../rubric/rubric.ts';
 
 export type Job =
   /** Copies the submission and builds it. */
@@ -19,11 +20,28 @@ export type Job =
   | { readonly kind: 'rules'; readonly only?: readonly string[] }
   /** Runs the submitted tests of the course that match `pattern`. They only ever mark a grade for review. */
   | { readonly kind: 'course-tests'; readonly pattern: string | undefined }
+  /** Runs the tests of the instructor's skeleton. On a retry, `only` lists the ones that were inconclusive. */
+  | { readonly kind: 'skeleton-tests'; readonly only?: readonly string[] }
+  /** Runs the stage `search` in virtual time. */
+  | { readonly kind: 'search'; readonly part: string; readonly search: Search }
+  /** Runs the stage `cluster` with one seed. */
+  | { readonly kind: 'cluster'; readonly part: string; readonly search: Search; readonly seed: number }
   /** Runs a plan of the rubric with one seed. */
   | { readonly kind: 'plan'; readonly part: string; readonly item: string; readonly plan: Plan };
 
 export function jobKey(job: Job): string {
+  if (job.kind === 'search') return `${job.part}/search`;
+  if (job.kind === 'cluster') return `${job.part}/cluster-${job.seed}`;
   return job.kind === 'plan' ? `${job.part}/${job.item}/${job.plan.seed}` : job.kind;
+}
+
+export function searchJobs({ name: part, search }: Part): Extract<Job, { search: Search }>[] {
+  if (search === undefined) return [];
+  const runs = Array.from(
+    { length: search.clusterRuns },
+    (_, at) => ({ kind: 'cluster', part, search, seed: at + 1 }) as const,
+  );
+  return search.seeds === 0 ? runs : [{ kind: 'search', part, search }, ...runs];
 }
 
 /** What a failure shows about the node's bug. Missing in the journals of earlier releases. */
@@ -50,6 +68,10 @@ const findingSchema = z.strictObject({
   /** Operations with their times, or a node's output. */
   details: z.array(z.string()),
   ...diagnosisSchema.shape,
+  /** The rule whose violation the failure proves. For a run, `rule` is only the probable cause. */
+  violated: z.string().optional(),
+  /** In a search: the first seed with this failure. Its run is in the job's folder, as `seed-N`. */
+  seed: z.number().optional(),
 });
 export type JobFinding = z.infer<typeof findingSchema>;
 
@@ -92,6 +114,8 @@ const checkSchema = z.strictObject({
   output: z.array(z.string()).optional(),
   /** The command that replays the check, if it is a test case that failed in virtual time. */
   replay: z.string().optional(),
+  /** The flags of `verify` that repeat a test of the course. */
+  replayFlags: z.string().optional(),
   /** The details of the failure, if this is a failed check of the stage `api`. */
   failure: failureSchema.optional(),
 });
@@ -99,6 +123,8 @@ export type CheckResult = z.infer<typeof checkSchema>;
 
 /** How the job ran for a student's raft.go, if its class is graded in virtual time. */
 const clock = {
+  /** Set by a build whose submission is graded in virtual time. */
+  isSimulated: z.literal(true).optional(),
   /** The version of Go that compiled the simulated code. Another version gives other runs. */
   simulatedWith: z.string().optional(),
   /** Why the job, or some of its test cases, ran in real time instead. */
@@ -136,6 +162,8 @@ const evidence = {
   smallTest: reproducerInfo.strict().optional(),
   /** Why the lab's bridge could not run a student's raft.go, if that ended the job. */
   bridgeFailure: z.string().optional(),
+  /** Set by the build of a raft.go that lacks even the skeleton's empty method `Snapshot`. */
+  predatesSnapshots: z.literal(true).optional(),
   /** The error that stopped the search for a reproducer. */
   reproducerError: z.string().optional(),
   /** For a passed run: counts of what the graded checks examined, such as operations. */
@@ -159,6 +187,10 @@ export const outcomeSchema = z.discriminatedUnion('verdict', [
     checks: z.array(checkSchema),
     /** The features that all nodes list in their status. */
     features: z.array(z.string()),
+    /** The files that the student had changed, and whose originals the course's tests used. */
+    replacedFiles: z.array(z.string()).optional(),
+    /** The rules that the node violates without harm, so that a search must go on past them. */
+    harmlessRules: z.array(z.string()).optional(),
     ...clock,
   }),
 ]);

@@ -16,7 +16,7 @@ import { contentOf, type GradedClass, type JobLine } from './journal-lines.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
 import { openSignedLines, type SignedLines } from './signed-lines.ts';
 import { progressAfter } from './attempts.ts';
-import { jobKey, type JobOutcome, type SubmissionProgress, type Job } from './job.ts';
+import { jobKey, searchJobs, type JobOutcome, type SubmissionProgress, type Job } from './job.ts';
 import { importUnsigned } from './unsigned-journal.ts';
 import type { TaskResult } from './worker-pool.ts';
 import { formerDigest } from '../rubric/former-digest.ts';
@@ -37,20 +37,41 @@ export interface Circumstances {
   readonly formerRubric?: string;
 }
 
+const digestOf = (content: unknown): string => hash('sha256', JSON.stringify(content)).slice(0, 16);
+/** Earlier releases ran all API checks, whichever the rubric needed. */
+const wholeContract = digestOf('contract');
+
 /**
  * Returns a digest of each job's definition, by job key. After a rubric change, only the jobs whose digest
  * changed are rerun. Points and descriptions are not part of these digests.
  */
-export function jobContents({ parts, buildSeconds, deductions }: Rubric): ReadonlyMap<string, string> {
+export function jobContents({
+  parts,
+  buildSeconds,
+  deductions,
+  caps,
+  skeleton,
+}: Rubric): ReadonlyMap<string, string> {
   const contents = new Map<string, string>();
-  const add = (job: Job, content: unknown): void =>
-    void contents.set(jobKey(job), hash('sha256', JSON.stringify(content)).slice(0, 16));
-  add({ kind: 'prepare' }, buildSeconds);
-  add({ kind: 'contract' }, 'contract');
+  const add = (job: Job, content: unknown): void => void contents.set(jobKey(job), digestOf(content));
+  add({ kind: 'prepare' }, caps ? { capped: buildSeconds } : buildSeconds);
+  add({ kind: 'contract' }, [
+    caps !== undefined,
+    parts
+      .flatMap(({ items }) =>
+        items.flatMap((item) => (item.kind === 'contract' ? (item.checks ?? item.sections) : [])),
+      )
+      .toSorted(),
+  ]);
+  if (skeleton !== undefined)
+    add({ kind: 'skeleton-tests' }, [skeleton, parts.map(({ courseTests }) => courseTests)]);
+  for (const job of parts.flatMap(searchJobs))
+    add(job, job.kind === 'search' ? job.search : job.search.without);
   contents.set('course-tests', parts.map(({ name }) => name).join());
   const caseNames = caseNamesOf({ parts });
   // Deductions need the diagnosis of each failure, which earlier releases did not store.
-  if (caseNames.length > 0) add({ kind: 'rules' }, deductions ? { diagnosed: caseNames } : caseNames);
+  const cases = deductions ? { diagnosed: caseNames } : caseNames;
+  if (caseNames.length > 0) add({ kind: 'rules' }, caps ? { capped: cases } : cases);
   for (const { name, judgedBy, items } of parts)
     for (const item of items) {
       const planned = item.kind === 'rules' ? item.otherwise : item;
@@ -60,6 +81,8 @@ export function jobContents({ parts, buildSeconds, deductions }: Rubric): Readon
           planned.plan,
           judgedBy,
           seed,
+          // Caps need the violated rule of each failure.
+          ...(caps ? ['capped'] : []),
         ]);
     }
   return contents;
@@ -186,8 +209,9 @@ export class Journal implements AsyncDisposable {
    */
   counts({ id, digest }: SubmissionRecord, line: JobLine): boolean {
     const { cluster, jobs, formerRubric } = this.#circumstances;
-    const isOfRubric =
-      line.content === formerRubric ? jobs.has(line.job) : line.content === jobs.get(line.job);
+    const isOfRubric = [formerRubric, wholeContract].includes(line.content)
+      ? jobs.has(line.job)
+      : line.content === jobs.get(line.job);
     return isOfRubric && line.cluster === cluster && line.submission === id && line.digest === digest;
   }
 

@@ -99,7 +99,10 @@ export function startLocalPool({ name, processes: count, folder, shutdown, logLi
     async do(
       task: Task,
       folders: TaskFolders,
-      { signal = shutdown }: Partial<TaskScheduling> & { readonly signal?: AbortSignal | undefined },
+      {
+        signal = shutdown,
+        onProgress,
+      }: Partial<TaskScheduling> & { readonly signal?: AbortSignal | undefined },
     ): Promise<TaskResult> {
       const widening = await wideningIn(task.cluster);
       const by = { worker: name, widening: widening?.factor ?? 1 };
@@ -108,7 +111,7 @@ export function startLocalPool({ name, processes: count, folder, shutdown, logLi
       try {
         if (widening === undefined || stop.aborted) return { response: { kind: 'stopped' }, ms: 0, by };
         const beganMs = performance.now();
-        const response = await worker.do({ kind: 'task', task, folders, widening }, stop);
+        const response = await worker.do({ kind: 'task', task, folders, widening }, stop, onProgress);
         const ms = performance.now() - beganMs;
         if (response.kind === 'calibration') throw new TypeError('a task returned a calibration result');
         // During shutdown the result is discarded. The shutdown signal may have killed the worker or the

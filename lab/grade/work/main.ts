@@ -11,6 +11,7 @@ import { calibrationOf, calibrationPlan, type Calibration } from './calibration.
 import type { JobOutcome } from './job.ts';
 import { gradedNode, nodeUnderTest } from './node-under-test.ts';
 import { ownImage, prepare } from './prepare.ts';
+import { runSkeletonTests } from './skeleton-tests-job.ts';
 import { runTask } from './run-task.ts';
 import type { WorkerRequest, WorkerResponse } from './task.ts';
 import { runCourseTests } from './course-tests-job.ts';
@@ -29,6 +30,16 @@ process.on('message', (message) => {
   stop = new AbortController();
   void handleRequest(message as WorkerRequest, stop.signal).then((response) => process.send?.(response));
 });
+
+/** A run reports each of its operations, so most reports are dropped. */
+const progressEveryMs = 100;
+let reportedMs = 0;
+
+function onProgress(text: string): void {
+  if (performance.now() - reportedMs < progressEveryMs) return;
+  reportedMs = performance.now();
+  process.send?.(text, () => undefined);
+}
 
 async function handleRequest(request: WorkerRequest, signal: AbortSignal): Promise<WorkerResponse> {
   try {
@@ -52,6 +63,7 @@ async function outcomeOf(
 ): Promise<JobOutcome> {
   if (task.kind === 'prepare') return prepare(task, folders, signal);
   if (task.kind === 'course-tests') return runCourseTests(task, folders, signal);
+  if (task.kind === 'skeleton-tests') return runSkeletonTests(task, folders, { signal, onProgress });
   // Build the submission's container image if this machine does not have it. The image may have been built on
   // another machine, or removed since.
   const image = await ownImage(task, folders.copy, signal);
@@ -60,7 +72,7 @@ async function outcomeOf(
       'image',
       `the submission's image built successfully before, but the rebuild failed: ${image.problem}`,
     );
-  return runTask(await nodeUnderTest(task, folders.copy), task, folders, widening, signal);
+  return runTask(await nodeUnderTest(task, folders.copy), task, folders, widening, { signal, onProgress });
 }
 
 const readyFactor = 4;

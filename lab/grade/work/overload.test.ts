@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
 import { NodeStartError, type Cluster } from '../../cluster/cluster.ts';
 import { FaultyCluster, type Fault } from '../../conformance/api/testdata/faulty-cluster.ts';
-import { itemStatus } from '../score/item-status.ts';
+import { itemStatus } from '../score/legacy/status-of-item.ts';
 import { examined, progress } from '../testdata/small-class.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { checksIn } from '../../conformance/api/doctor.ts';

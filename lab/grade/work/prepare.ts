@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { buildLimits, type BuildEnd } from '../../hosts/build-watch.ts';
 import { BridgeLimit } from '../../raftgo/bridge-limit.ts';
 import { persisterLimitIn } from '../../raftgo/own-persister.ts';
+import { sourcesIn } from '../../raftgo/course-folder.ts';
 import { whyGoFailed } from '../../raftgo/go-environment.ts';
 import { writeBridgeInto } from '../../raftgo/write-bridge.ts';
 import { copySubmission, removeLinks } from '../submission/copy-submission.ts';
@@ -21,6 +22,8 @@ import type { TaskFolders, Task } from './task.ts';
 
 /** `spawn` errors that indicate a shortage of resources, not a problem with the command. */
 const shortages = /\b(EAGAIN|ENOMEM|EMFILE|ENFILE)$/;
+
+const snapshotMethod = /^func\s*\(\w+ \*Raft\)\s*(?:handle)?Snapshot\(/m;
 
 type PrepareTask = Extract<Task, { kind: 'prepare' }>;
 
@@ -119,8 +122,11 @@ async function prepareOnce(
       (problem) => `Its image does not build (builds have no network access): ${problem}`,
     ));
   if (failure !== undefined) return failure;
-  const outcome = await tryCommand(task, copy);
-  if (outcome.verdict !== 'pass' || course === undefined || task.simulation === undefined) return outcome;
+  const started = await tryCommand(task, copy);
+  if (started.verdict !== 'pass' || course === undefined) return started;
+  const hasStub = (await sourcesIn(join(copy, course))).some(({ text }) => snapshotMethod.test(text));
+  const outcome: JobOutcome = hasStub ? started : { ...started, predatesSnapshots: true };
+  if (task.simulation === undefined) return outcome;
   const whyRealTime = await buildModule({
     source,
     copy,
@@ -130,7 +136,7 @@ async function prepareOnce(
     limits,
     signal,
   });
-  return whyRealTime === undefined ? outcome : { ...outcome, whyRealTime };
+  return whyRealTime === undefined ? { ...outcome, isSimulated: true } : { ...outcome, whyRealTime };
 }
 
 /** The submission loses no points, and is marked for review. */

@@ -18,6 +18,7 @@ import { describeLocation } from '../../results/story/source-story.ts';
 import type { ConformanceEvidence } from '../../stages/conformance-stage.ts';
 import type { StageResult } from '../../stages/result.ts';
 import { requireFakePeers } from '../../stages/run-cases.ts';
+import { harmlessRules } from '../../stages/search/virtual-search.ts';
 import { selectionStage } from '../../stages/selection/selection-stage.ts';
 import { casesNamed, selectionOf } from '../../stages/selection/selection.ts';
 import type { StageContext } from '../../stages/stage.ts';
@@ -59,9 +60,16 @@ export async function runRulesJob(
   const real = results.map(({ testCase }) => testCase.name).filter((name) => !simulated.has(name));
   const whyRealTime =
     context.virtual && real.length > 0 ? `the simulator cannot decide ${real.join(', ')}` : undefined;
+  const harmless = harmlessRules(stage);
   return {
     stage,
-    outcome: { verdict: 'examined', checks, features: [], ...clockFields(context.virtual, whyRealTime) },
+    outcome: {
+      verdict: 'examined',
+      checks,
+      features: [],
+      ...(harmless.length > 0 && { harmlessRules: harmless }),
+      ...clockFields(context.virtual, whyRealTime),
+    },
   };
 }
 

@@ -36,7 +36,7 @@ test('a failure records the error that stopped the search for its reproducer', a
     task,
     { source: out, copy: out, outputs: out },
     wideningFor([]),
-    new AbortController().signal,
+    { signal: new AbortController().signal },
   );
   expect(outcome).toMatchObject({
     verdict: 'fail',

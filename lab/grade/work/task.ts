@@ -1,10 +1,13 @@
 /** Grading tasks and their responses. They are plain data, so they can be sent to another machine. */
 import { join } from 'node:path';
 import type { ClusterKind } from '../../cluster/cluster.ts';
+import type { Starter } from '../../conformance/runner/test-node.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
+import type { Skeleton } from '../../raftgo/go-test/skeleton.ts';
+import type { Search } from '../rubric/rubric.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
 import type { Calibration, Widening } from './calibration.ts';
-import type { JobOutcome } from './job.ts';
+import type { Job, JobOutcome } from './job.ts';
 
 export type GradingCluster = Exclude<ClusterKind, 'sim'>;
 
@@ -32,7 +35,8 @@ interface TaskBase {
 export interface PlanTask extends TaskBase {
   readonly kind: 'plan';
   readonly plan: Plan;
-  readonly judgedBy: readonly string[];
+  /** Undefined for the stage `cluster`, which is judged as in `verify`. */
+  readonly judgedBy: readonly string[] | undefined;
   /** The run's folder, relative to the output folder. */
   readonly run: string;
   /** The command that replays the run. */
@@ -43,17 +47,30 @@ export interface PlanTask extends TaskBase {
   readonly again: string | undefined;
 }
 
+export interface SearchTask extends TaskBase, Pick<PlanTask, 'run' | 'replay'> {
+  readonly kind: 'search';
+  readonly search: Search;
+  readonly ignoredRules: readonly string[];
+}
+
 export type Task =
   /** `log` is the path of the build log, relative to the output folder. */
   | ({ readonly kind: 'prepare'; readonly log: string } & TaskBase)
-  | ({ readonly kind: 'contract' } & TaskBase)
-  | ({ readonly kind: 'rules'; readonly questions: readonly string[] } & TaskBase)
+  | ({ readonly kind: 'contract'; readonly checks: readonly string[] } & TaskBase)
+  | ({ readonly kind: 'rules'; readonly questions: readonly string[]; readonly starter?: Starter } & TaskBase)
   | ({ readonly kind: 'course-tests'; readonly pattern: string | undefined } & TaskBase)
-  | PlanTask;
+  | ({
+      readonly kind: 'skeleton-tests';
+      readonly skeleton: Skeleton;
+      readonly clock: GradingClock;
+      readonly tests: readonly string[];
+    } & TaskBase)
+  | PlanTask
+  | SearchTask;
 
 /** Returns whether a task starts from the submitted files. All others need the built copy. */
-export function readsSource({ kind }: Pick<Task, 'kind'>): boolean {
-  return kind === 'prepare' || kind === 'course-tests';
+export function readsSource({ kind }: Pick<Task | Job, 'kind'>): boolean {
+  return kind === 'prepare' || kind === 'course-tests' || kind === 'skeleton-tests';
 }
 
 /** Returns the path of a submission's build log, relative to the output folder. */

@@ -28,6 +28,8 @@ export interface TaskScheduling {
   readonly attempt: number;
   /** The priority among waiting tasks, starting at 1. A lower rank goes first. */
   readonly rank: number;
+  /** Receives what the task is doing, if it runs on this machine. */
+  readonly onProgress?: (text: string) => void;
 }
 
 export interface TaskResult {

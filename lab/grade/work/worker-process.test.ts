@@ -15,7 +15,7 @@ const request = (task: Task): WorkerRequest => ({
   widening: { factor: 1, says: '' },
 });
 const crashes = request({ kind: 'prepare', log: 'none', ...about });
-const responds = request({ kind: 'contract', ...about });
+const responds = request({ kind: 'contract', checks: [], ...about });
 const hangs: WorkerRequest = { kind: 'calibrate', cluster: 'process', runDirectory: '/none' };
 
 test('a crashed worker fails its task, and the next task gets a new process', async () => {

@@ -1,5 +1,5 @@
 import { fork, type ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
+import { on, once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { limitFactorMax } from '../../support/overload.ts';
 import { messageOf } from '../../support/lab-error.ts';
@@ -32,7 +32,11 @@ export class WorkerProcess implements AsyncDisposable {
    * Never rejects. A crash or timeout of the worker is returned as a `failed` response.
    * @param stop aborts the request
    */
-  async do(request: WorkerRequest, stop?: AbortSignal): Promise<WorkerResponse> {
+  async do(
+    request: WorkerRequest,
+    stop?: AbortSignal,
+    onProgress?: (text: string) => void,
+  ): Promise<WorkerResponse> {
     const child = this.#child ?? this.#start();
     const limitMs = limitOf(request);
     const finished = new AbortController();
@@ -48,11 +52,18 @@ export class WorkerProcess implements AsyncDisposable {
       child.kill('SIGKILL');
       throw new Error(`the task did not finish within ${Math.ceil(limitMs / 60_000)} minutes`);
     };
+    const responded = async (): Promise<WorkerResponse> => {
+      for await (const [message] of on(child, 'message', { signal }) as AsyncIterable<
+        [WorkerResponse | string]
+      >) {
+        if (typeof message !== 'string') return message;
+        onProgress?.(message);
+      }
+      return { kind: 'stopped' };
+    };
     try {
-      const message = once(child, 'message', { signal }) as Promise<[WorkerResponse]>;
       child.send(request);
-      const [response] = await Promise.race([message, ended(), late()]);
-      return response;
+      return await Promise.race([responded(), ended(), late()]);
     } catch (error) {
       return { kind: 'failed', message: messageOf(error) };
     } finally {
@@ -96,6 +107,8 @@ function limitOf(request: WorkerRequest): number {
   if (task.kind === 'prepare') return withRepeat * 3_000 * task.buildSeconds + backstopMs;
   if (task.kind === 'contract' || task.kind === 'course-tests')
     return withRepeat * widening.factor * backstopMs;
+  if (task.kind === 'skeleton-tests') return (1 + task.tests.length) * backstopMs;
+  if (task.kind === 'search') return (1 + task.search.seeds) * backstopMs;
   if (task.kind === 'rules') return widening.factor * (backstopMs + task.questions.length * caseBackstopMs);
   return task.plan.durationMs + widening.factor * backstopMs;
 }

@@ -1,8 +1,14 @@
 /** Finds the course's tests in a folder, and separates the student's code from the tester's. */
 import { existsSync } from 'node:fs';
-import { basename, dirname, join, relative, resolve } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { usage } from '../../support/lab-error.ts';
-import { readCourseFolder, sourcesIn, type CourseFolder, type SourceFile } from '../course-folder.ts';
+import {
+  importedFolder,
+  readCourseFolder,
+  sourcesIn,
+  type CourseFolder,
+  type SourceFile,
+} from '../course-folder.ts';
 import { importsOf } from '../go-source.ts';
 import { laterLabAt } from '../later-labs.ts';
 import { isTester } from '../overlay.ts';
@@ -50,17 +56,15 @@ function isServiceServer({ path }: SourceFile): boolean {
 }
 
 /** Returns the files of a lab, and of the other labs' packages that it imports, directly or not. */
-async function servicesUsedBy(lab: string, { root, module, source }: CourseFolder): Promise<SourceFile[]> {
+async function servicesUsedBy(lab: string, course: CourseFolder): Promise<SourceFile[]> {
   const files: SourceFile[] = [];
   const folders = new Set([lab]);
   for (const folder of folders)
     for (const file of await sourcesIn(folder)) {
       files.push(file);
       for (const { path } of importsOf(file.text)) {
-        const imported = path.startsWith(`${module}/`)
-          ? join(root, path.slice(module.length))
-          : resolve(path.startsWith('.') ? folder : source, path);
-        if (/^(?:rsm|kvraft|kvsrv|shard)/.test(relative(source, imported))) folders.add(imported);
+        const imported = importedFolder(course, folder, path);
+        if (/^(?:rsm|kvraft|kvsrv|shard)/.test(relative(course.source, imported))) folders.add(imported);
       }
     }
   return files;

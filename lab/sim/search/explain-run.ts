@@ -35,6 +35,8 @@ export interface ExplainRunOptions extends Pick<SimulateOptions, 'ignoredRules' 
   readonly onProgress?: ((text: string) => void) | undefined;
   readonly notes?: readonly string[];
   readonly search?: SearchInfo;
+  /** The run of the plan, if the caller has it already. */
+  readonly whole?: SimulatedRun;
   /** The result that the search got for the same plan. */
   readonly first?: Pick<SeedResult, 'verdict' | 'digest'>;
 }
@@ -57,7 +59,7 @@ export async function explainRun(
     ignoredRules = [],
     notes = [],
   } = options;
-  const whole = await runWhole(subject, plan, options);
+  const whole = options.whole ?? (await runWhole(subject, plan, options));
   const run = await shrunk(subject, whole, options);
   const spec = specOf(subject);
   const record = recordOf(subject, {

@@ -47,7 +47,10 @@ export function concludeTests(search: EndedSearch): StageResult<CourseTestsEvide
   const { program, tests, omitted, tally, judged } = search;
   const { clock, whyRealTime } = program;
   const problems = judged
-    .map((problem) => ({ ...problem, replay: replayCommand(search, problem) }))
+    .map((problem) => ({
+      ...problem,
+      replay: commandFor('verify', search.spec, replayFlags(problem, search.stalls)),
+    }))
     .toSorted((a, b) => Number(b.outcome === 'failed') - Number(a.outcome === 'failed'));
   const runsOf = (outcome: Problem['outcome']): number =>
     problems.filter((problem) => problem.outcome === outcome).flatMap(({ seeds }) => seeds).length;
@@ -119,13 +122,14 @@ const failedTest: Impact = {
   consequence: 'The test can fail in the same way under "go test".',
 };
 
-function findingOf(
-  { test: name, kind, panic }: Problem,
-  plain: FailureScreen,
-  { ownFiles }: TestSuite,
-): Finding {
-  const reported = kind === 'safety' ? wrongData : failedTest;
-  const impact = panic === undefined ? reported : crashed;
+export function impactOfProblem({ kind, panic }: Problem): Impact {
+  if (panic !== undefined) return crashed;
+  return kind === 'safety' ? wrongData : failedTest;
+}
+
+function findingOf(problem: Problem, plain: FailureScreen, { ownFiles }: TestSuite): Finding {
+  const { test: name, panic } = problem;
+  const impact = impactOfProblem(problem);
   const screen = { ...plain, facts: [...(plain.facts ?? []), severityRow(impact)] };
   if (panic === undefined) return { name, ...impact, screen };
   const sources = sourcesOf(ownFiles.filter(({ path }) => path === panic.path));
@@ -160,17 +164,9 @@ function checkOf(name: string, problems: readonly ReportedProblem[], search: End
     : { ...skipped, reason: 'the stage ran out of time', remedy };
 }
 
-function replayCommand(
-  { spec, stalls }: EndedSearch,
-  { test, seeds, seedWithoutStalls }: JudgedProblem,
-): string {
+export function replayFlags({ test, seeds, seedWithoutStalls }: JudgedProblem, stalls: boolean): string {
   const flags = `--stage course-tests --only ${shellWord(`^${test}$`)} --seed ${seedWithoutStalls ?? seeds[0]}`;
-  return commandFor(
-    'verify',
-    spec,
-    flags,
-    ...(stalls && seedWithoutStalls === undefined ? [] : ['--no-stalls']),
-  );
+  return stalls && seedWithoutStalls === undefined ? flags : `${flags} --no-stalls`;
 }
 
 export function describeProblem(problem: JudgedProblem, clock: ListedProgram['clock']): string {

@@ -1,6 +1,7 @@
 /** Decides whether a failed test is the code's failure, or could be due to stalls, virtual time or a busy machine. */
 import { runTest, type TestProgram } from '../../raftgo/go-test/run-test.ts';
 import { searchSeeds, type Problem, type Tally } from '../../raftgo/go-test/search-seeds.ts';
+import type { TestEnd } from '../../raftgo/go-test/test-output.ts';
 import { seedMax } from '../../formats/plan/generate/generate-plan.ts';
 import { wasOverloaded } from '../../support/overload.ts';
 import { startLoadMeter } from '../overload.ts';
@@ -10,6 +11,8 @@ import { isObstacle, type TestPrograms } from './test-programs.ts';
 export interface JudgedProblem extends Problem {
   /** What the control runs showed. */
   readonly control?: string;
+  /** Set if the test was repeated in real time. */
+  readonly inRealTime?: TestEnd['outcome'] | 'overloaded';
   /** A seed with which the test also fails without stalls. */
   readonly seedWithoutStalls?: number | undefined;
 }
@@ -55,7 +58,10 @@ export async function confirmFailure(problem: Problem, control: Control): Promis
   return { ...problem, control: `it fails without stalls, with seed ${seed}`, seedWithoutStalls: seed };
 }
 
-async function confirmInRealTime(problem: Problem, { programs, signal }: Control): Promise<JudgedProblem> {
+export async function confirmInRealTime(
+  problem: Problem,
+  { programs, signal }: Control,
+): Promise<JudgedProblem> {
   if (signal.aborted) return unconfirmed(problem, notRepeated);
   const real = await programs.real().catch((error: unknown) => {
     if (isObstacle(error)) return undefined;
@@ -66,17 +72,18 @@ async function confirmInRealTime(problem: Problem, { programs, signal }: Control
   const end = await runTest(real, problem.test, 1, { ...programs.runOptions, signal });
   if (end === undefined) return unconfirmed(problem, notRepeated);
   const repeated = 'when it was repeated in real time';
+  const rerun = { ...problem, inRealTime: end.outcome };
   if (end.outcome !== 'failed')
-    return unconfirmed(problem, `it ${end.outcome === 'passed' ? 'passed' : 'had no result'} ${repeated}`);
+    return unconfirmed(rerun, `it ${end.outcome === 'passed' ? 'passed' : 'had no result'} ${repeated}`);
   // A test that fails at once has not waited for anything.
   const load = meter.lap();
   if (end.kind !== 'safety' && load.ms >= shortestWaitMs && wasOverloaded(load))
-    return unconfirmed(problem, `the machine was overloaded ${repeated}`);
-  return { ...problem, control: `it also failed ${repeated}` };
+    return unconfirmed({ ...problem, inRealTime: 'overloaded' }, `the machine was overloaded ${repeated}`);
+  return { ...rerun, ...(problem.outcome !== 'failed' && end), control: `it also failed ${repeated}` };
 }
 
 const shortestWaitMs = 1_000;
 
-function unconfirmed(problem: Problem, control: string): JudgedProblem {
+function unconfirmed(problem: JudgedProblem, control: string): JudgedProblem {
   return { ...problem, outcome: 'inconclusive', control };
 }

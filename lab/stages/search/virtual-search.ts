@@ -78,7 +78,7 @@ export async function searchInVirtualTime(
 }
 
 /** Returns the rules that the search goes on past, because an earlier stage has shown their violation to be harmless. */
-function harmlessRules({ findings = [] }: StageContext): RaftRuleName[] {
+export function harmlessRules({ findings = [] }: Pick<StageContext, 'findings'>): RaftRuleName[] {
   const rules = findings.flatMap(({ harmlessRule }) => harmlessRule ?? []);
   // A second vote is reported under the other rule if the node has restarted since the first.
   return rules.includes('one-vote-a-term') ? [...rules, 'votes-remembered'] : rules;

@@ -2,7 +2,7 @@
 import { catalogue } from '../../conformance/api/catalogue.ts';
 import type { Check } from '../../conformance/api/check.ts';
 import { allCases, selectCases } from '../../conformance/cases/all-cases.ts';
-import type { TestCase } from '../../conformance/harness/test-case.ts';
+import type { HandwrittenCase, TestCase } from '../../conformance/harness/test-case.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { RunOptions } from '../cluster-stage.ts';
 
@@ -28,7 +28,7 @@ export function selectionOf(given: Partial<Selection>): Selection {
   return { api: [], cases: [], plans: [], needs: [], ...given };
 }
 
-export function casesNamed(names: readonly string[]): TestCase[] {
+export function casesNamed(names: readonly string[]): HandwrittenCase[] {
   return allCases.filter(({ name }) => names.includes(name));
 }
 

@@ -1,4 +1,4 @@
-# The predecessor of rubric.yaml, which classes that were graded with it still use. It has fewer test cases,
+# The predecessor of deductions.yaml, which classes that were graded with it still use. It has fewer test cases,
 # and a failed item loses all its points. Do not edit it or its plans: that would change their grades.
 version: 1
 title: Raft

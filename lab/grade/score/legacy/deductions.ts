@@ -1,14 +1,14 @@
 /** Scores the failed items of a rubric with `deductions`, in which each bug costs points once. */
-import { listed } from '../../check/format.ts';
-import { countOf } from '../../stages/result.ts';
-import { severityLabels, worstFirst } from '../../check/rules/impacts.ts';
-import type { Item, Rubric } from '../rubric/rubric.ts';
-import type { SubmissionProgress } from '../work/job.ts';
+import { listed } from '../../../check/format.ts';
+import { countOf } from '../../../stages/result.ts';
+import { severityLabels, worstFirst } from '../../../check/rules/impacts.ts';
+import type { Item, Rubric } from '../../rubric/rubric.ts';
+import type { SubmissionProgress } from '../../work/job.ts';
 import { bugsOf, type Bug, type Failure } from './bugs.ts';
-import { checksOfItem, tallyOf } from './case-tally.ts';
-import type { ItemFinding } from './item-status.ts';
-import { isUngraded, rounded, type ItemScore } from './item-score.ts';
-import { bypassedLinks } from '../../check/judged-by.ts';
+import { checksOfItem, tallyOf } from '../case-tally.ts';
+import type { ItemFinding } from '../item-status.ts';
+import { isUngraded, rounded, type ItemScore } from '../item-score.ts';
+import { bypassedLinks } from '../../../check/judged-by.ts';
 
 interface ItemFailure extends Failure {
   readonly finding: ItemFinding;

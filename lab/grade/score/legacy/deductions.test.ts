@@ -1,21 +1,21 @@
 import { describe, expect, test } from '@jest/globals';
 import { seededRandom } from '@raft-lab/workloads';
-import { allCases } from '../../conformance/cases/all-cases.ts';
-import { needsDiskFaults, type HandwrittenCase } from '../../conformance/harness/test-case.ts';
-import type { FailedResult } from '../../conformance/runner/test-result.ts';
-import { conclude } from '../../support/check-outcome.ts';
-import { nextRetry } from '../retries.ts';
-import { courseRubric, defaultRubric, predecessorOf, readRubric } from '../rubric/read-rubric.ts';
-import { gradeWith, lossesOf, progressWith, type Results } from '../testdata/built-in-grade.ts';
-import { fail, noDisks, submission } from '../testdata/small-class.ts';
-import { failedOutcome, type CheckResult } from '../work/job.ts';
-import { toCheckResult } from '../work/rules-job.ts';
+import { allCases } from '../../../conformance/cases/all-cases.ts';
+import { needsDiskFaults, type HandwrittenCase } from '../../../conformance/harness/test-case.ts';
+import type { FailedResult } from '../../../conformance/runner/test-result.ts';
+import { conclude } from '../../../support/check-outcome.ts';
+import { nextRetry } from '../../retries.ts';
+import { courseRubric, defaultRubric, predecessorOf, readRubric } from '../../rubric/read-rubric.ts';
+import { gradeWith, lossesOf, progressWith, type Results } from '../../testdata/built-in-grade.ts';
+import { fail, noDisks, submission } from '../../testdata/small-class.ts';
+import { failedOutcome, type CheckResult } from '../../work/job.ts';
+import { toCheckResult } from '../../work/rules-job.ts';
 import { mechanisms } from './bugs.ts';
-import { itemsOf, pointsOfTotal } from './grade.ts';
-import { bypassedLinks } from '../../check/judged-by.ts';
+import { itemsOf, pointsOfTotal } from '../grade.ts';
+import { bypassedLinks } from '../../../check/judged-by.ts';
 
-const rubric = await readRubric(defaultRubric);
-const course = await readRubric(courseRubric);
+const rubric = await readRubric(predecessorOf(defaultRubric, 'deductions'));
+const course = await readRubric(predecessorOf(courseRubric, 'deductions'));
 const losses = (results: Results): Record<string, number> => lossesOf(gradeWith(rubric, results));
 const named = (isChosen: (testCase: HandwrittenCase) => boolean): string[] =>
   allCases.filter((testCase) => testCase.isAdvice !== true && isChosen(testCase)).map(({ name }) => name);
@@ -203,7 +203,7 @@ describe('test cases without a result', () => {
 });
 
 test('without deductions, a bug costs whole items, but only in the test cases of its own rule', async () => {
-  const former = await readRubric(predecessorOf(defaultRubric));
+  const former = await readRubric(predecessorOf(defaultRubric, 'all-or-nothing'));
   const cases = [failed('one-vote'), failed('vote-survives-restart', { isCrash: true })];
   expect(gradeWith(former, { cases }).earned).toBe(92);
   const evidence = conclude({ messages: 1 }, noDisks);

@@ -5,13 +5,13 @@
  * bug that absorbed two others would raise it. Here the possible causes of a failure are fixed, whatever else fails,
  * so more failures never have a cheaper explanation.
  */
-import type { RaftRuleName } from '../../check/rules/rules.ts';
-import { allCases } from '../../conformance/cases/all-cases.ts';
-import { needsDiskFaults } from '../../conformance/harness/test-case.ts';
-import { severities, worstFirst, type Severity } from '../../check/rules/impacts.ts';
-import { caseNamesOf, type Deductions, type Part } from '../rubric/rubric.ts';
+import type { RaftRuleName } from '../../../check/rules/rules.ts';
+import { allCases } from '../../../conformance/cases/all-cases.ts';
+import { needsDiskFaults } from '../../../conformance/harness/test-case.ts';
+import { severities, worstFirst, type Severity } from '../../../check/rules/impacts.ts';
+import { caseNamesOf, type Deductions, type Part } from '../../rubric/rubric.ts';
 import { cheapestCover } from './cheapest-cover.ts';
-import type { ItemScore } from './item-score.ts';
+import type { ItemScore } from '../item-score.ts';
 
 export interface Failure {
   readonly kind: 'case' | 'contract' | 'run';

@@ -3,11 +3,11 @@
  * other nodes run its fallback plan.
  */
 import { describe, expect, test } from '@jest/globals';
-import type { RulesItem, Rubric } from '../rubric/rubric.ts';
-import { examined, fail, pass, progress, smallRubric, submission } from '../testdata/small-class.ts';
-import { jobKey, type CheckResult, type JobOutcome } from '../work/job.ts';
-import { nextJob } from '../grade-submission.ts';
-import { gradeOf } from './grade.ts';
+import type { RulesItem, Rubric } from '../../rubric/rubric.ts';
+import { examined, fail, pass, progress, smallRubric, submission } from '../../testdata/small-class.ts';
+import { jobKey, type CheckResult, type JobOutcome } from '../../work/job.ts';
+import { nextJob } from '../../grade-submission.ts';
+import { gradeOf } from '../grade.ts';
 
 type Outcomes = Parameters<typeof progress>[0];
 

@@ -1,0 +1,53 @@
+/** Derives the rubric of a class from the options of `grade`. */
+import { readSkeleton, type Skeleton } from '../../raftgo/go-test/skeleton.ts';
+import { usage } from '../../support/lab-error.ts';
+import { courseRubric, defaultRubric, readRubric } from './read-rubric.ts';
+import { partsNamed, withDigest, type Rubric } from './rubric.ts';
+import { stepsRubric } from './steps-rubric.ts';
+
+export type RubricChoice = Readonly<
+  Partial<Record<'rubric' | 'step' | 'part' | 'skeleton', string | undefined>>
+>;
+
+/** Returns the letter of a part of MIT's lab, which had the number 2 before 2024. */
+export function letterOf(part: string): string | undefined {
+  return /^[23]([A-D])$/.exec(part.trim().toUpperCase())?.[1];
+}
+
+/** The submissions have no influence on the choice, or a student could pick the rubric of an autograder. */
+export async function chosenRubric(
+  choice: RubricChoice,
+): Promise<{ readonly rubric: Rubric; readonly skeleton?: Skeleton | undefined }> {
+  if (choice.step !== undefined) return { rubric: await stepsRubric(choice.step) };
+  const skeleton = choice.skeleton === undefined ? undefined : await readSkeleton(choice.skeleton);
+  const isForCourse = (skeleton ?? letterOf(choice.part?.split(',')[0] ?? '')) !== undefined;
+  const read = await readRubric(choice.rubric ?? (isForCourse ? courseRubric : defaultRubric));
+  const rubric = skeleton === undefined ? read : withCourseTests(read, skeleton);
+  const names = partsNamed(choice.part, rubric);
+  return {
+    rubric: withDigest({
+      ...rubric,
+      parts: rubric.parts.filter(({ name }) => names?.includes(name) ?? true),
+    }),
+    skeleton,
+  };
+}
+
+/** A part for which the skeleton has no tests is left out, because that year's course did not have it. */
+function withCourseTests(rubric: Rubric, { tests, digest }: Skeleton): Rubric {
+  if (rubric.caps === undefined)
+    throw usage(
+      '--skeleton needs a rubric with caps (docs/grading.md). Omit --rubric to use the built-in one.',
+    );
+  const parts = rubric.parts.flatMap((part) => {
+    const letter = letterOf(part.name);
+    if (letter === undefined) return part;
+    const courseTests = tests.filter((test) => test.part === letter).map(({ name }) => name);
+    return courseTests.length === 0 ? [] : { ...part, courseTests };
+  });
+  if (parts.every(({ courseTests }) => courseTests === undefined))
+    throw usage(
+      "No part of the rubric has tests in the skeleton. Name the parts like the course's, such as 3a.",
+    );
+  return { ...rubric, skeleton: digest, parts };
+}

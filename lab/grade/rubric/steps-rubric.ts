@@ -1,0 +1,43 @@
+/** The rubric of `grade --step`: a part for each lab of the tutorial, whose tests are the checkpoints. */
+import { readSteps, stepSelection, stepsNamed, type Step } from '../../tutorial/steps.ts';
+import { defaultRubric, readRubric } from './read-rubric.ts';
+import { withDigest, type Item, type Part, type Rubric } from './rubric.ts';
+import { withRules } from './rules-of-parts.ts';
+
+const pointsPerStep = 5;
+
+/** @param list labs or steps, such as `1,2.3`. An optional step counts only if it is named itself. */
+export async function stepsRubric(list: string): Promise<Rubric> {
+  const named = list.split(',').map((name) => name.trim());
+  const steps = stepsNamed(list, await readSteps()).filter(
+    ({ id, optional }) => !optional || named.includes(id),
+  );
+  const labs = [...Map.groupBy(steps, ({ lab }) => lab)];
+  const parts = await Promise.all(
+    labs.map(async ([lab, own]): Promise<Part> => ({
+      name: `lab-${lab}`,
+      says: own.map(({ id, title }) => `${id} ${title}.`).join(' '),
+      needs: [],
+      judgedBy: own.find(({ plan }) => plan !== undefined)?.judgedBy ?? [],
+      items: (await Promise.all(own.map(itemsOf))).flat(),
+      points: pointsPerStep * own.length,
+    })),
+  );
+  return withDigest({
+    ...(await readRubric(defaultRubric)),
+    title: 'The Raft tutorial',
+    parts: withRules(parts, ({ step }) => labs.findIndex(([, own]) => own.some(({ id }) => id === step))),
+  });
+}
+
+async function itemsOf(step: Step): Promise<Item[]> {
+  const { api, cases, plans, needs } = await stepSelection(step);
+  const about = { name: `step-${step.id}`, points: 0, says: step.title, checkpoint: `step ${step.id}` };
+  const [checks, questions] = [api.map(({ name }) => name), cases.map(({ name }) => name)];
+  const items: Item[] = [];
+  if (api.length > 0) items.push({ kind: 'contract', ...about, sections: [], checks });
+  if (cases.length > 0)
+    items.push({ kind: 'rules', ...about, needs, questions, selectors: [], isWeighted: true });
+  for (const { plan } of plans) items.push({ kind: 'plan', ...about, needs, plan, seeds: [plan.seed] });
+  return items;
+}

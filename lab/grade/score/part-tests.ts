@@ -1,0 +1,83 @@
+/** Collects the results of a part's tests, and decides which of them are its functional tests. */
+import { isCourse } from '../disk-fault-items.ts';
+import type { Item, Part, Rubric } from '../rubric/rubric.ts';
+import type { Calculation } from './calculation.ts';
+import { testFor } from './item-jobs.ts';
+import { unmapped } from './item-score.ts';
+import { gradedItems, implementedParts, searchJobsOf, type Graded } from './required-jobs.ts';
+import {
+  combined,
+  resultOfRun,
+  resultsOfCourseTests,
+  resultsOfItem,
+  type TestResult,
+} from './test-results.ts';
+
+export interface PartTests extends Pick<Calculation, 'source'> {
+  readonly part: Part;
+  /** Every test that ran for the part. */
+  readonly all: readonly TestResult[];
+  /** The functional tests that passed or failed. */
+  readonly functional: readonly TestResult[];
+  /** A test without whose result the part cannot be graded. */
+  readonly gap: TestResult | undefined;
+}
+
+export const isDecided = ({ outcome }: TestResult): boolean => outcome === 'passed' || outcome === 'failed';
+
+export function testsOfParts(rubric: Rubric, graded: Graded): PartTests[] {
+  const { submission, progress } = graded;
+  const searches = searchJobsOf(rubric, graded);
+  let hasFailed = false;
+  return implementedParts(rubric, graded).map((part) => {
+    const ran = gradedItems(part, submission).map((item) => ({
+      item,
+      results: resultsOf(part, item, graded),
+    }));
+    hasFailed ||= ran.some(({ results }) => results.some(({ outcome }) => outcome === 'failed'));
+    // An unusual, correct design can block a test too. So that counts only after a failure, or in a checkpoint.
+    const items = ran.map(({ item: { checkpoint }, results }) => ({
+      checkpoint,
+      results: hasFailed || checkpoint !== undefined ? results.map(blockedAsFailed) : results,
+    }));
+    const own = items.flatMap(({ results }) => results);
+    const course = resultsOfCourseTests(part, progress);
+    const searched = searches
+      .filter((job) => job.part === part.name)
+      .map((job) => resultOfRun(job.kind, job, progress));
+    const all = [...own, ...(course ?? []), ...searched];
+    const spoiled = all.find(({ outcome }) => outcome === 'spoiled');
+    if (course !== undefined) return { part, all, functional: course, source: 'course tests', gap: spoiled };
+    const gap = spoiled ?? items.map(({ results }) => gapIn(results)).find((result) => result !== undefined);
+    const functional = [...Map.groupBy(items, ({ checkpoint }) => checkpoint)].flatMap(
+      ([checkpoint, group]) => {
+        const decided = group.flatMap(({ results }) => results).filter(isDecided);
+        return checkpoint === undefined ? decided : combined(checkpoint, decided);
+      },
+    );
+    return {
+      part,
+      all,
+      functional,
+      source: items[0]?.checkpoint === undefined ? 'tests' : 'checkpoints',
+      gap,
+    };
+  });
+}
+
+/** A raft.go lacks `rpc` only because the lab cannot map its messages. That must cost no points. */
+function resultsOf(part: Part, item: Item, { submission, progress }: Graded): TestResult[] {
+  return isCourse(submission) && testFor(item, progress) === undefined
+    ? [{ name: item.name, outcome: 'skipped', why: unmapped.reason, skipped: unmapped }]
+    : resultsOfItem(part, item, progress);
+}
+
+function blockedAsFailed(result: TestResult): TestResult {
+  return result.outcome === 'blocked' ? { ...result, outcome: 'failed' } : result;
+}
+
+/** As in `verify --part`, an item needs results for more than half of its tests. */
+function gapIn(results: readonly TestResult[]): TestResult | undefined {
+  const open = results.filter((result) => !isDecided(result));
+  return 2 * open.length >= results.length ? open[0] : undefined;
+}

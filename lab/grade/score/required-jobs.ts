@@ -1,0 +1,54 @@
+/** Lists the jobs that grade a submission by a rubric with caps. None is left out because another has failed. */
+import { isCourse } from '../disk-fault-items.ts';
+import type { Item, Part, Rubric } from '../rubric/rubric.ts';
+import { isAttempted, type SubmissionRecord } from '../submission/submission.ts';
+import { searchJobs, type Job, type SubmissionProgress } from '../work/job.ts';
+import { featuresOf, missingFeatures, planJobs, testFor } from './item-jobs.ts';
+
+export interface Graded {
+  readonly submission: SubmissionRecord;
+  readonly progress: SubmissionProgress;
+}
+
+/** The HTTP API of a raft.go is the lab's own code, and its checks need real time. They count only if a part has nothing else. */
+export function gradedItems({ items, points }: Part, submission: SubmissionRecord): readonly Item[] {
+  const others = items.filter(({ kind }) => kind !== 'contract');
+  return points !== undefined && isCourse(submission) && others.length > 0 ? others : items;
+}
+
+export function implementedParts({ parts }: Rubric, { submission, progress }: Graded): Part[] {
+  return parts.filter(
+    (part) => isAttempted(submission, part.name) && missingFeatures(part, progress).length === 0,
+  );
+}
+
+/** Call this once the features of the node are known. */
+export function requiredJobs(rubric: Rubric, graded: Graded): Job[] {
+  const { submission, progress } = graded;
+  const parts = implementedParts(rubric, graded);
+  const hasCases = parts.some(({ items }) =>
+    items.some((item) => item.kind === 'rules' && item.questions.length > 0),
+  );
+  const jobs: Job[] = hasCases && featuresOf(progress).includes('rpc') ? [{ kind: 'rules' }] : [];
+  if (isCourse(submission) && parts.some(({ courseTests }) => courseTests))
+    jobs.push({ kind: 'skeleton-tests' });
+  for (const part of parts)
+    for (const test of part.items.map((item) => testFor(item, progress)))
+      if (test?.kind === 'plan' && missingFeatures(test, progress).length === 0)
+        jobs.push(...planJobs(part.name, test));
+  return [...jobs, ...searchJobsOf(rubric, graded)];
+}
+
+/** A search exercises all parts up to its own. So it is that of the last part before the first that is not attempted. */
+export function searchJobsOf(rubric: Rubric, graded: Graded): ReturnType<typeof searchJobs> {
+  const { submission, progress } = graded;
+  const gap = rubric.parts.findIndex(({ name }) => !isAttempted(submission, name));
+  const part = implementedParts(rubric, graded).findLast(
+    (each) => each.search && (gap < 0 || rubric.parts.indexOf(each) < gap),
+  );
+  const isVirtual = progress.get('prepare')?.outcome.isSimulated === true;
+  const isReference = 'mutant' in submission.manifest || 'reference' in submission.manifest;
+  return (part ? searchJobs(part) : []).filter(({ kind }) =>
+    kind === 'search' ? isVirtual || isReference : !isVirtual,
+  );
+}

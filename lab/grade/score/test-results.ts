@@ -1,0 +1,203 @@
+/** Turns the outcomes of jobs into the results of single tests, whichever stage ran them. */
+import { worstFirst, type Severity } from '../../check/rules/impacts.ts';
+import { describeSkip } from '../../support/check-outcome.ts';
+import { selectsCheck } from '../rubric/item-selection.ts';
+import type { Item, Part } from '../rubric/rubric.ts';
+import {
+  finalOutcome,
+  jobKey,
+  type CheckResult,
+  type Job,
+  type JobFinding,
+  type JobSkip,
+  type SubmissionProgress,
+} from '../work/job.ts';
+import { checksOfItem } from './case-tally.ts';
+import { missingFeatures, planJobs, testFor } from './item-jobs.ts';
+import { findingOf, type ItemEvidence } from './item-status.ts';
+
+export interface Failure {
+  readonly test: string;
+  /** The rule that the failure proves to be violated. A crash or a timeout proves none. */
+  readonly rule: string | undefined;
+  readonly severity: Severity;
+  readonly evidence: ItemEvidence;
+}
+
+/**
+ * Worst first. A test with only a harmless failure has passed.
+ * - `spoiled`: the lab or its machine is at fault, and another attempt may decide it.
+ * - `blocked`: the node did not get as far as the test needs.
+ * - `skipped`: the lab cannot run it here, or on this design.
+ */
+const outcomes = ['failed', 'spoiled', 'blocked', 'skipped', 'passed'] as const;
+
+export interface TestResult {
+  readonly name: string;
+  readonly outcome: (typeof outcomes)[number];
+  readonly failures?: readonly Failure[];
+  /** Why the test did not pass, if no failure shows that. */
+  readonly why?: string;
+  readonly skipped?: JobSkip | undefined;
+  /** The runs without a failure. */
+  readonly runs?: readonly ItemEvidence[];
+}
+
+/** Returns one result that has the worst outcome of all, or none if no test applies. */
+export function combined(name: string, results: readonly TestResult[]): TestResult[] {
+  const failures = results.flatMap((result) => result.failures ?? []);
+  const runs = results.flatMap((result) => result.runs ?? []);
+  return results
+    .toSorted((a, b) => outcomes.indexOf(a.outcome) - outcomes.indexOf(b.outcome))
+    .slice(0, 1)
+    .map((worst) => ({ ...worst, name, failures, runs }));
+}
+
+/** Each test case is a test. The API checks of an item are one test, and so are the runs of its plan. */
+export function resultsOfItem(part: Part, item: Item, progress: SubmissionProgress): TestResult[] {
+  const { name } = item;
+  if (item.kind === 'contract') {
+    const checks = checksOf(progress, 'contract').filter(({ check, section }) =>
+      selectsCheck(item, check, section),
+    );
+    return combined(
+      name,
+      checks.flatMap((check) => resultOfCheck(check, `--only ${check.check}`)),
+    );
+  }
+  const test = testFor(item, progress);
+  const missing = test === undefined ? ['rpc'] : missingFeatures(test, progress);
+  if (missing.length > 0) {
+    const why = `the node does not list ${missing.join(' and ')} among its features`;
+    return (item.kind === 'rules' ? item.questions : [name]).map((each) => ({
+      name: each,
+      outcome: 'failed',
+      why,
+    }));
+  }
+  const jobs = test?.kind === 'plan' ? planJobs(part.name, test) : [];
+  const runs = combined(
+    name,
+    jobs.map((job) => resultOfRun(name, job, progress)),
+  );
+  if (item.kind === 'plan') return runs;
+  const checks = checksOfItem(item, progress);
+  const cases = item.questions.flatMap((each): TestResult[] => {
+    const check = checks.find((result) => result.check === each);
+    if (check === undefined) return [withoutResult(each, progress, 'rules')];
+    // A step can require what is otherwise only advice.
+    if (item.checkpoint !== undefined && check.examined?.hints !== undefined)
+      return [{ name: each, outcome: 'failed', why: `${check.says} ${check.text}` }];
+    return resultOfCheck(check, `--only ${each}`);
+  });
+  return runs.length === 0
+    ? cases
+    : [...cases.filter(({ outcome }) => outcome === 'passed' || outcome === 'failed'), ...runs];
+}
+
+/** Returns undefined if the part has no tests in the skeleton, or if they do not build with this submission. */
+export function resultsOfCourseTests(
+  { courseTests }: Part,
+  progress: SubmissionProgress,
+): TestResult[] | undefined {
+  const verdict = finalOutcome(progress, 'skeleton-tests')?.verdict;
+  if (verdict === undefined || verdict === 'skipped') return undefined;
+  return courseTests?.flatMap((name): TestResult[] => {
+    const check = checksOf(progress, 'skeleton-tests').find((result) => result.check === name);
+    if (check === undefined) return [withoutResult(name, progress, 'skeleton-tests')];
+    // A test that ends on neither clock has not passed. The grade is then marked for review.
+    if (check.cause === 'unexplained') return [{ name, outcome: 'failed', why: check.text }];
+    return resultOfCheck(check, check.replayFlags);
+  });
+}
+
+export function checksOf(progress: SubmissionProgress, job: string): readonly CheckResult[] {
+  const outcome = finalOutcome(progress, job);
+  return outcome?.verdict === 'examined' ? outcome.checks : [];
+}
+
+function withoutResult(name: string, progress: SubmissionProgress, job: string): TestResult {
+  const outcome = finalOutcome(progress, job);
+  const why = outcome?.verdict === 'undecided' ? outcome.findings[0]?.summary : undefined;
+  return {
+    name,
+    outcome: 'spoiled',
+    why: why ?? 'it has no result. If this version of the lab no longer has it, add --regrade.',
+  };
+}
+
+function resultOfCheck(check: CheckResult, replayFlags: string | undefined): TestResult[] {
+  const { check: name, outcome, cause, text: why, skipped, diagnosis } = check;
+  if (outcome === 'not-tried') {
+    if (cause === 'feature') return [];
+    if (cause === 'earlier-failure') return [{ name, outcome: 'blocked', why }];
+    return [{ name, outcome: cause === 'lab' ? 'spoiled' : 'skipped', why, skipped }];
+  }
+  if (outcome === 'pass' && diagnosis === undefined) return [{ name, outcome: 'passed' }];
+  const finding = findingOf(check);
+  const { severity = 'progress', symptom } = finding;
+  const rule = symptom === undefined ? finding.rule : undefined;
+  const evidence = { findings: [{ ...finding, violated: rule, replayFlags }], remarks: [] };
+  const hasPassed = outcome === 'pass' || severity === 'harmless';
+  return [
+    { name, outcome: hasPassed ? 'passed' : 'failed', failures: [{ test: name, rule, severity, evidence }] },
+  ];
+}
+
+export function resultOfRun(
+  name: string,
+  job: Extract<Job, { part: string }>,
+  progress: SubmissionProgress,
+): TestResult {
+  const outcome = finalOutcome(progress, jobKey(job));
+  if (outcome === undefined || outcome.verdict === 'examined')
+    throw new TypeError(`${jobKey(job)} has no run`);
+  const { smallTest: reproducer, ...rest } = outcome;
+  const evidence: ItemEvidence = {
+    ...rest,
+    ...(reproducer && { reproducer }),
+    ...(job.kind !== 'search' && { seed: job.kind === 'plan' ? job.plan.seed : job.seed }),
+  };
+  switch (outcome.verdict) {
+    case 'pass':
+      return { name, outcome: 'passed', runs: [evidence] };
+    case 'skipped':
+      return { name, outcome: 'skipped', why: describeSkip(outcome.skipped), skipped: outcome.skipped };
+    case 'undecided':
+      return outcome.cause === 'lab'
+        ? { name, outcome: 'spoiled', why: outcome.findings[0]?.summary ?? 'reason unknown' }
+        : { name, outcome: 'failed', why: 'the node did too little work for a verdict', runs: [evidence] };
+    case 'fail': {
+      const failures = bySeed(evidence).map((run) => ({
+        test: `${name}, seed ${run.seed}`,
+        ...asOneFailure(run.findings),
+        evidence: run,
+      }));
+      return {
+        name,
+        outcome: failures.every(({ severity }) => severity === 'harmless') ? 'passed' : 'failed',
+        failures,
+      };
+    }
+  }
+}
+
+function bySeed(evidence: ItemEvidence): ItemEvidence[] {
+  if (evidence.seed !== undefined) return [evidence];
+  return [...Map.groupBy(evidence.findings, ({ seed = 1 }) => seed)].map(([seed, findings]) => ({
+    findings,
+    remarks: [],
+    seed,
+    run: `${evidence.run}/seed-${seed}`,
+    replay: `${evidence.replay}/seed-${seed}`,
+  }));
+}
+
+/** As in `verify`, a run is one failure, however many properties it violates. */
+export function asOneFailure(findings: readonly JobFinding[]): Pick<Failure, 'rule' | 'severity'> {
+  const [worst] = findings.map(({ severity = 'data' }) => ({ severity })).toSorted(worstFirst);
+  return {
+    rule: findings.find(({ violated }) => violated !== undefined)?.violated,
+    severity: worst?.severity ?? 'data',
+  };
+}

@@ -1,0 +1,135 @@
+/** Reads the tests in an instructor's copy of the course's skeleton, and combines them with a student's Raft. */
+import { hash } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
+import { basename, dirname, join, relative } from 'node:path';
+import { LabError, usage } from '../../support/lab-error.ts';
+import {
+  importedFolder,
+  importPath,
+  sourcesIn,
+  type CourseFolder,
+  type SourceFile,
+} from '../course-folder.ts';
+import { importsOf, namesDeclaredIn, testerCode, withImports, withoutComments } from '../go-source.ts';
+import { isTester } from '../overlay.ts';
+import { readTestSuite } from './test-suite.ts';
+
+/** The texts of files, by their paths in the module. */
+export type Files = Readonly<Record<string, string>>;
+
+/** Plain data, so that it can be sent to a worker. It has no Raft, even if the instructor's copy does. */
+export interface Skeleton {
+  readonly digest: string;
+  /** `part` is a letter from A to D, as in MIT's lab. */
+  readonly tests: readonly { readonly name: string; readonly part: string }[];
+  readonly files: Files;
+  /** The paths of the Raft's package and of the course's other packages, and the import prefix of the latter. */
+  readonly raft: string;
+  readonly packages: string;
+  readonly prefix: string;
+}
+
+const partsOfTests = {
+  mit: { A: /[23]A$/, B: /[23]B$/, C: /[23]C$/, D: /[23]D$/ },
+  tinykv: { A: /2AA$/, B: /2AB$/, C: /2AC$/, D: /2C$/ },
+};
+
+const isTest = ({ path }: SourceFile): boolean => path.endsWith('_test.go');
+/** The course replaces these files when it grades, but some solutions extend them. */
+const isSupport = (path: string): boolean => /(?:^|\/)(?:persister\.go$|raftapi\/|labgob\/)/.test(path);
+const packagesOf = ({ skeleton, root, source }: CourseFolder): string => (skeleton === 'mit' ? source : root);
+
+/** @throws LabError `usage` if the folder has no tests of the Raft lab */
+export async function readSkeleton(named: string): Promise<Skeleton> {
+  const remedy = "--skeleton takes your own copy of the course's repository, or the folder of its raft.go.";
+  const { course, servers } = await readTestSuite(named).catch((error: unknown) => {
+    if (!(error instanceof LabError)) throw error;
+    throw usage(
+      `${error.message.replace(/ Pass the folder.*/, '').replaceAll('--course', '--skeleton')} ${remedy}`,
+    );
+  });
+  const all = await sourcesIn(course.folder, { withTests: true });
+  const tests = all
+    .filter(isTest)
+    .flatMap(({ text }) => withoutComments(text).match(/(?<=^func )Test\w+/gm) ?? [])
+    .flatMap((name) =>
+      Object.entries(partsOfTests[course.skeleton]).flatMap(([part, suffix]) =>
+        suffix.test(name) ? { name, part } : [],
+      ),
+    );
+  if (tests.length === 0)
+    throw usage(`No test in ${course.folder} ends with its part, such as 3A. ${remedy}`);
+  const programs = (await sourcesIn(join(course.source, 'main'))).filter(({ path }) =>
+    servers.includes(basename(path, '.go')),
+  );
+  const given = all.filter(
+    (file) => isTest(file) || isTester(file) || /\/(?:persister|util)\.go$/.test(file.path),
+  );
+  const labgob = await sourcesIn(join(course.source, 'labgob'));
+  const sources = [...given, ...programs, ...labgob, ...(await importedFiles(course, [...all, ...programs]))];
+  const files = Object.fromEntries(sources.map(({ path, text }) => [relative(course.root, path), text]));
+  if (!course.isGenerated)
+    for (const name of ['go.mod', 'go.sum'])
+      files[name] = await readFile(join(course.root, name), 'utf8').catch(() => '');
+  return {
+    digest: hash('sha256', JSON.stringify(files)).slice(0, 16),
+    tests,
+    files,
+    raft: relative(course.root, course.folder),
+    packages: relative(course.root, packagesOf(course)),
+    prefix: importPath(course, packagesOf(course)),
+  };
+}
+
+/** Returns the files of the module's other packages that `roots` import, directly or not. */
+async function importedFiles(course: CourseFolder, roots: readonly SourceFile[]): Promise<SourceFile[]> {
+  const files = [...roots];
+  const seen = new Set([course.folder]);
+  for (const file of files)
+    for (const { path } of importsOf(file.text)) {
+      const folder = importedFolder(course, dirname(file.path), path);
+      if (seen.has(folder) || relative(packagesOf(course), folder).startsWith('..')) continue;
+      seen.add(folder);
+      files.push(...(await sourcesIn(folder)));
+    }
+  return files.slice(roots.length);
+}
+
+export interface Combination {
+  /** The skeleton with the student's Raft, and with the packages that the student added. */
+  readonly files: Files;
+  /** The student's versions of the persister, `labgob` and `raftapi`, where their code differs from the skeleton's. */
+  readonly changedSupport: Files;
+}
+
+export async function combine(skeleton: Skeleton, student: CourseFolder): Promise<Combination> {
+  const { raft, packages, prefix } = skeleton;
+  const ownPrefix = `${importPath(student, packagesOf(student))}/`;
+  const code = student.files.filter(({ text }) => !testerCode.test(text));
+  const { [join(raft, 'util.go')]: util, ...given } = skeleton.files;
+  const [own, changedSupport] = [new Map<string, string>(), new Map<string, string>()];
+  for (const file of [...code, ...(await importedFiles(student, code))]) {
+    const isInRaft = dirname(file.path) === student.folder;
+    const path = isInRaft
+      ? join(raft, basename(file.path))
+      : join(packages, relative(packagesOf(student), file.path));
+    const text = withImports(file.text, (name) =>
+      name.startsWith(ownPrefix) ? `${prefix}/${name.slice(ownPrefix.length)}` : undefined,
+    );
+    if (isSupport(path) && codeOf(text) !== codeOf(given[path])) changedSupport.set(path, text);
+    if (isInRaft || Object.keys(given).every((other) => dirname(other) !== dirname(path)))
+      own.set(path, text);
+  }
+  // A raft.go that was submitted alone may call DPrintf.
+  const declared = code.flatMap(({ text }) => namesDeclaredIn(text));
+  if (util !== undefined && !namesDeclaredIn(util).some((name) => declared.includes(name)))
+    own.set(join(raft, 'skeleton-util.go'), util);
+  return {
+    files: { ...Object.fromEntries(own), ...given },
+    changedSupport: Object.fromEntries(changedSupport),
+  };
+}
+
+function codeOf(text = ''): string {
+  return withoutComments(text).replaceAll(/^import\s*(?:\([^)]*\)|.*)|\s/gm, '');
+}
