@@ -10,6 +10,7 @@ import { causeOfSimViolation, withSimViolation } from './sim-violation.ts';
 import { simViolationOf, type Cause } from './violation-formats.ts';
 import { damageBefore, withDamage } from './damage.ts';
 import { causeOf } from './diagnosis/cause.ts';
+import { withRepeatedAppend } from './diagnosis/repeated-append.ts';
 import { compaction } from './properties/compaction.ts';
 import { converges, hasQuietSteps } from './properties/converges/converges.ts';
 import { coverage, coverageCounts, skippedRequirements, type CoverageCount } from './properties/coverage.ts';
@@ -142,7 +143,9 @@ export function judge(run: Run): Judgement {
     simViolation === undefined ? selected : withSimViolation(simViolation, selected, run.history);
   const unselected = linked.filter((result) => 'verdict' in result && !selected.includes(result));
   const counts = coverageCounts(facts);
-  const judged = results.filter((result) => 'verdict' in result);
+  const judged = results
+    .filter((result) => 'verdict' in result)
+    .map((result) => withRepeatedAppend(facts, result));
   const notJudged = results.filter((result) => 'notJudged' in result);
   return {
     facts,

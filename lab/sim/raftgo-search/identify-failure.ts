@@ -1,5 +1,7 @@
 /** Selects the event that best explains a failed run of a student's code. */
 import type { NodeId } from '../../formats/history/history.ts';
+import { repeatedAppend, type RepeatedAppend } from '../../check/diagnosis/repeated-append.ts';
+import { failureToExplain } from '../../results/story/build-story.ts';
 import type { RaftRuleName } from '../../check/rules/rules.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import type { CourseRun, Crash, Deadlock } from '../raftgo/course-run.ts';
@@ -14,16 +16,6 @@ export interface RuleViolation {
   readonly rule: RaftRuleName;
 }
 
-/** A leader kept sending the same append. `atNs` is the time of the last one, and `id` is its message ID. */
-export interface RepeatedAppend {
-  readonly node: NodeId;
-  readonly atNs: number;
-  readonly id: number;
-  readonly to: NodeId;
-  readonly prevLogIndex: number;
-  readonly rejections: number;
-}
-
 /** `signature` is equal for two runs that fail in the same way. It contains no times, terms or indexes. */
 export type Failure = { readonly signature: string } & (
   | ({ readonly kind: 'violation' } & RuleViolation)
@@ -32,9 +24,6 @@ export type Failure = { readonly signature: string } & (
   | ({ readonly kind: 'repeated-append' } & RepeatedAppend)
   | { readonly kind: 'property'; readonly node: undefined; readonly atNs: number }
 );
-
-/** A leader that gets this many rejections in a row for one `prevLogIndex` is not searching for a match. */
-const rejectionsMin = 20;
 
 /** Returns undefined if the run did not fail. Needs no recorded stacks. */
 export function identifyFailure({ judgement, crashes, deadlocks, messages }: JudgedRun): Failure | undefined {
@@ -55,29 +44,10 @@ export function identifyFailure({ judgement, crashes, deadlocks, messages }: Jud
   const isLiveness = exitCode === 2;
   if (isLiveness && deadlock !== undefined)
     return { kind: 'deadlock', signature: `deadlock ${deadlock.lockedAt?.line}`, ...deadlock };
-  const repeated = isLiveness ? repeatedAppend(messages) : undefined;
+  const repeated = isLiveness
+    ? repeatedAppend({ ...facts, messages }, failureToExplain(properties)?.evidence[0])
+    : undefined;
   if (repeated !== undefined) return { kind: 'repeated-append', signature: 'repeated append', ...repeated };
   const atNs = facts.history[evidence[0]?.events.at(-1) ?? -1]?.time ?? facts.endNs;
   return { kind: 'property', signature: failed[0]?.name ?? '', node: undefined, atNs };
-}
-
-/** Returns the longest series of rejected appends that no successful append to the same follower ended. */
-function repeatedAppend(messages: CourseRun['messages']): RepeatedAppend | undefined {
-  const appends = new Map<number, Omit<RepeatedAppend, 'rejections'> & { readonly term: number }>();
-  const byFollower = new Map<NodeId, RepeatedAppend>();
-  for (const line of messages) {
-    if ('call' in line && line.call.type === 'AppendEntries') {
-      const { id, from: node, to, time: atNs, call } = line;
-      appends.set(id, { id, node, to, atNs, prevLogIndex: call.prevLogIndex, term: call.term });
-    }
-    if (!('answer' in line)) continue;
-    const append = appends.get(line.re);
-    if (append === undefined || line.answer.term > append.term) continue;
-    const last = byFollower.get(append.to);
-    const before = last?.prevLogIndex === append.prevLogIndex ? last.rejections : 0;
-    if (line.answer.success === true) byFollower.delete(append.to);
-    else byFollower.set(append.to, { ...append, rejections: before + 1 });
-  }
-  const [longest] = [...byFollower.values()].toSorted((a, b) => b.rejections - a.rejections);
-  return longest !== undefined && longest.rejections >= rejectionsMin ? longest : undefined;
 }

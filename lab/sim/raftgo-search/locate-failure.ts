@@ -28,8 +28,8 @@ export function locateFailure(failure: Failure, run: CourseRun, sources: Sources
     case 'deadlock':
       return deadlockActions(failure);
     case 'repeated-append': {
-      const { id, atNs, to, prevLogIndex, rejections } = failure;
-      const did = `kept sending AppendEntries with prevLogIndex ${prevLogIndex}, which ${to} rejected ${rejections} times in a row`;
+      const { id, atNs, to, request, rejections } = failure;
+      const did = `kept sending AppendEntries with prevLogIndex ${request.prevLogIndex}, which ${to} rejected ${rejections} times`;
       return actionAt(run.sent.find((sent) => sent.id === id)?.stack, atNs, did);
     }
     case 'property':

@@ -52,7 +52,9 @@ export class CallRecorder {
     // Ignore responses to RPCs that were not recorded, such as an implementation's custom RPCs.
     const request = this.#calls.get(re);
     if (request === undefined) return;
-    if (request.beat !== undefined && !differsFromLast(request.beat, response)) this.#record.beat();
+    const isRepeat = request.beat !== undefined && !differsFromLast(request.beat, response);
+    // Repeated rejections are kept, because they explain a stalled replication.
+    if (isRepeat && response.success !== false) this.#record.beat();
     else this.#record.response(request.id, response, chunk);
   }
 
