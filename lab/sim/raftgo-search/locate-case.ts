@@ -192,6 +192,17 @@ const wrongLogEnd: Finder = (steps, sources) => {
   return (term === undefined || lastEntry.includes(String(term)) ? lastSend : lastAppend)(steps, sources);
 };
 
+/** An entry of a later term than its request is the sender's fault. Any other wrong entry came from the log. */
+const wrongEntryTerm: Finder = (steps, sources) => {
+  const isOutdated = ({ call }: NodeStep['sent'][number]): boolean =>
+    call.type === 'AppendEntries' &&
+    (call.prevLogTerm > call.term || call.entries.some(({ term }) => term > call.term));
+  const outdated = steps.map((step) => ({ ...step, sent: step.sent.filter(isOutdated) }));
+  return outdated.some(({ sent }) => sent.length > 0)
+    ? lastSend(outdated, sources)
+    : lastLogUpdate(steps, sources);
+};
+
 const lastResponse: Finder = (steps, sources) => {
   const step = steps.findLast(({ request, response }) => request !== undefined && response?.success === true);
   return handled(step, sources);
@@ -224,6 +235,12 @@ const finders: Readonly<Partial<Record<RaftRuleName, Finder>>> = {
   'time-outs-drawn': lastSend,
   'voters-campaign': (steps, sources) => firstOf(timerReset(steps, sources), lastMessage(steps, sources)),
   'goes-back-to-agreement': lastSend,
+  'entries-keep-term': wrongEntryTerm,
+  'followers-catch-up': lastSend,
+  'retries-calls': lastSend,
+  'snapshot-sent': lastSend,
+  'leader-has-quorum': lastSend,
+  'commit-as-acknowledged': lastSend,
   'tells-commits': lastSend,
   'committed-on-quorum': lastSend,
   'commits-own-term': lastSend,
