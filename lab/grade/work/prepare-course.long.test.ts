@@ -121,3 +121,17 @@ testWithGo.each(sample(installations, 1))(
   },
   600_000,
 );
+
+testWithGo("code that keeps further data in its Persister is the lab's limit", async () => {
+  const text = `package tester
+type Persister struct { saves [][]byte }
+func (p *Persister) Save(state, snapshot []byte) { p.saves = append(p.saves, state, snapshot) }
+`;
+  await mkdir(join(folder, 'ada/src/tester1'));
+  await writeFile(join(folder, 'ada/src/tester1/persister.go'), text);
+  expect(await prepared()).toMatchObject({
+    verdict: 'undecided',
+    cause: 'lab',
+    bridgeFailure: expect.stringContaining('saves'),
+  });
+});
