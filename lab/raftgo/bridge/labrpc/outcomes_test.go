@@ -63,7 +63,7 @@ func TestTheOutcomeIsLearnedWhateverTheCandidatesFieldIsNamed(t *testing.T) {
 	}
 }
 
-type NumberedReply struct{ Term, Vote, Answer, Chosen int }
+type NumberedReply struct{ Term, Vote, Ballot, Chosen int }
 
 type numbered struct{ chatty }
 
@@ -77,7 +77,7 @@ func (f *numbered) RequestVote(args *BallotArgs, reply *NumberedReply) {
 }
 
 func TestAnIntegerCanBeTheOutcome(t *testing.T) {
-	for hinted, expected := range map[string]string{"": "NumberedReply.Vote", "Answer": "NumberedReply.Answer", "Chosen": ""} {
+	for hinted, expected := range map[string]string{"": "NumberedReply.Vote", "Ballot": "NumberedReply.Ballot", "Chosen": ""} {
 		withState(t, map[string]string{}, Traits{Outcomes: map[string]outcomeField{}})
 		if hinted != "" {
 			hints["NumberedReply."+hinted] = "voteGranted"
@@ -85,7 +85,7 @@ func TestAnIntegerCanBeTheOutcome(t *testing.T) {
 		s := serverFor(&numbered{})
 		s.Model = func(int, int, FakeHandler) reflect.Value { return reflect.ValueOf(&numbered{}) }
 		m := s.methods["RequestVote"]
-		if offered := m.whyNotRead()[0].Hints["NumberedReply.Answer"]; hinted == "" && !contains(offered, "voteGranted") {
+		if offered := m.whyNotRead()[0].Hints["NumberedReply.Ballot"]; hinted == "" && !contains(offered, "voteGranted") {
 			t.Errorf("offered %v", offered)
 		}
 		(&learner{Server: s}).learnOutcome(m)
