@@ -50,6 +50,7 @@ export default {
         'redis-server',
         'sinfo',
         'umount',
+        'unzip',
       ],
     },
     tools: { entry: ['*.mjs'], ignoreBinaries: ['go'] },

@@ -23,6 +23,7 @@ const dataFiles = [
   'disks/recorder',
   'hosts/docker/init',
   'cli/new-adapter.yaml',
+  'cli/handout/templates',
   'raftgo/bridge',
   'tutorial/steps.yaml',
   'grade/outputs/page',

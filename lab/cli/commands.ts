@@ -51,10 +51,10 @@ const listed: readonly CommandEntry[] = [
   },
   {
     name: 'new',
-    usage: '<language> <folder> | adapter [file]',
-    summary: 'create a starter node, or an adapter for a store',
+    usage: '<language> <folder> | adapter [file] | gradescope [file]',
+    summary: 'create a starter node, an adapter or an autograder',
     description:
-      'create a starter node that serves clients but has no consensus yet, or a YAML adapter for an existing store',
+      'create a starter node that serves clients but has no consensus yet, a YAML adapter for an existing store, or an autograder for Gradescope',
     load: async () => (await import('./new-command.ts')).defineNew,
   },
   {

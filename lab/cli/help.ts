@@ -49,7 +49,10 @@ const examples: Readonly<Record<string, readonly Example[]>> = {
     ['Watch figure 8 of the Raft paper:', 'figure-8'],
     ['Watch a simulated run with a known bug:', '--mutant votes-twice --seed 1'],
   ],
-  new: [['Create a starter node in Go:', 'go my-node']],
+  new: [
+    ['Create a starter node in Go:', 'go my-node'],
+    ['Pack an autograder for lab 1:', 'gradescope --step 1 --languages python'],
+  ],
   grade: [
     ['Grade a class, and write grades/index.html:', 'submissions/'],
     ['Grade in containers, with another rubric:', 'submissions/ --cluster docker --rubric course.yaml'],

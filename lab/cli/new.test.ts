@@ -12,6 +12,9 @@ import {
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
+import { parse } from 'yaml';
+import { labRoot } from '../support/lab-root.ts';
+import { languages, workflowFile, writeStarter } from './handout/starter.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'raft-lab-new-'));
 symlinkSync(join(import.meta.dirname, '../../raft-lab'), join(directory, 'raft-lab'));
@@ -26,15 +29,53 @@ function create(language: string, folder: string) {
   });
 }
 
-test('the commands and the links of a starter work from its folder', () => {
+const read = (...path: string[]): string => readFileSync(join(directory, ...path), 'utf8');
+
+test("the printed commands and those of the README work from a starter's folder", () => {
   const { stdout } = create('python', 'a/b');
-  const verify = ['../../raft-lab', 'verify'].join(' ');
-  expect(stdout.match(/(?<=^ {2}).*/gm)).toEqual(['cd a/b', verify]);
-  const page = readFileSync(join(directory, 'a/b/README.md'), 'utf8');
-  expect(page).toContain(`\n${verify} `);
-  const links = page.match(/(?<=\]\()[^)#]+/g) ?? [];
-  expect(links.length).toBeGreaterThan(2);
-  expect(links.filter((link) => !existsSync(resolve(directory, 'a/b', link)))).toEqual([]);
+  expect(stdout.match(/(?<=^ {2}).*/gm)).toEqual(['cd a/b', '../../raft-lab verify']);
+  const [verify, setup] = read('a/b/README.md').match(/(?<=```sh\n)[^#]*/g) ?? [];
+  const script = `${setup} && cd "$0" && ${verify} --help`;
+  expect(spawnSync('sh', ['-c', script, join(directory, 'a/b')], { cwd: labRoot }).status).toBe(0);
+});
+
+test.each(readdirSync(join(labRoot, 'examples/starters')))(
+  'a %s starter refers to no other folder, and to no solution',
+  async (language) => {
+    expect(languages).toContain(language);
+    const folder = join(directory, 'templates', language);
+    await writeStarter(language, folder, {});
+    const outside = [labRoot, directory, '../../', '../raft-lab', 'examples/solved', 'git apply'];
+    for (const entry of readdirSync(folder, { recursive: true, withFileTypes: true })) {
+      const text = entry.isFile() ? readFileSync(join(entry.parentPath, entry.name), 'utf8') : '';
+      expect([entry.name, outside.filter((path) => text.includes(path))]).toEqual([entry.name, []]);
+    }
+    const links = read('templates', language, 'README.md').match(/(?<=(?<!\[Type)\]\()[^)#]+/g) ?? [];
+    expect(links).toContain(workflowFile);
+    expect(links.filter((link) => !existsSync(resolve(folder, link)))).toEqual([]);
+  },
+);
+
+test('the workflow and the README use the lab that --lab names', () => {
+  create('go', 'pinned --lab school/lab@1234567 --step 1,2');
+  const action = {
+    uses: './raft-lab',
+    with: { 'working-directory': 'submission', run: "verify --step '1,2'" },
+  };
+  expect(parse(read('pinned', workflowFile))).toMatchObject({
+    env: { LAB_REPOSITORY: 'school/lab', LAB_REF: '1234567' },
+    jobs: { verify: { steps: expect.arrayContaining([action]) } },
+  });
+  expect(read('pinned/README.md')).toContain('/school/lab/blob/1234567/docs/course/1-election.md)');
+  expect(read('pinned/README.md')).toContain('git checkout 1234567');
+});
+
+test.each(['--lab', '--step', '--rubric'])('an invalid %s creates no starter', (flag) => {
+  expect(create('go', `invalid ${flag} x`)).toMatchObject({
+    status: 64,
+    stderr: expect.stringContaining(flag),
+  });
+  expect(existsSync(join(directory, 'invalid'))).toBe(false);
 });
 
 test.each([

@@ -1,0 +1,131 @@
+/** Packs an autograder for Gradescope: its scripts, this copy of the lab, and the assignment's files. */
+import { readdir, readFile, stat } from 'node:fs/promises';
+import { basename, dirname, join, relative, resolve } from 'node:path';
+import { parse, stringify } from 'yaml';
+import { documentMebibytesMax } from '../../formats/plan/located-document.ts';
+import { chosenRubric, type RubricChoice } from '../../grade/rubric/chosen-rubric.ts';
+import { readCourseFolder } from '../../raftgo/course-folder.ts';
+import { readSelectedPlan } from '../../stages/selection/selected-plan.ts';
+import { flag } from '../../support/lab-command.ts';
+import { usage } from '../../support/lab-error.ts';
+import { labRoot } from '../../support/lab-root.ts';
+import { readText } from '../../support/read-text.ts';
+import { siblingModule } from '../../support/sibling-module.ts';
+import { languages, requireLanguage } from './starter.ts';
+import { fillTemplate } from './template.ts';
+import { zipArchive, type ZipEntry } from './zip.ts';
+
+export interface AutograderOptions extends RubricChoice {
+  /** The toolchains to install, separated by commas. */
+  readonly languages?: string;
+}
+
+/** Files for the archive, and the flags that pass them to `grade`. */
+interface Packed {
+  readonly entries: readonly ZipEntry[];
+  readonly flags: readonly string[];
+}
+
+const isCheckout = import.meta.url.endsWith('.ts');
+/** What grading needs of the lab. The examples and the tutorial's solutions are not included. */
+const labFiles = isCheckout
+  ? {
+      paths: [
+        'checker',
+        'lab',
+        'node',
+        'workloads',
+        'package-lock.json',
+        'tools/package.json',
+        'tools/runtime/package.json',
+      ],
+      ignored: /^(?:\..*|dist|node_modules|store|testdata|testing|.*\.test\.ts)$/,
+    }
+  : { paths: ['dist'], ignored: /\.(?:d\.ts|map|tsbuildinfo)$/ };
+
+export async function packAutograder(options: AutograderOptions): Promise<Buffer> {
+  const { rubric, skeleton, step, part } = options;
+  const toolchains = toolchainsFor(options);
+  // Rejects now what `grade` would reject for every student.
+  await chosenRubric(options);
+  const inputs = [
+    ...(rubric === undefined ? [] : [await packRubric(rubric)]),
+    ...(skeleton === undefined ? [] : [await packSkeleton(skeleton)]),
+  ];
+  const flags = [...inputs.flatMap((input) => input.flags), ...flag('--step', step), ...flag('--part', part)];
+  const entries = [...(await scripts(toolchains, flags)), ...inputs.flatMap((input) => input.entries)];
+  for (const path of ['LICENSE', 'package.json', ...labFiles.paths])
+    entries.push(...(await entriesOf(join(labRoot, path), join('raft-lab', path), labFiles.ignored)));
+  return zipArchive(entries);
+}
+
+function toolchainsFor({ languages: list, skeleton }: AutograderOptions): readonly string[] {
+  const named = list?.split(',').map((name) => name.trim());
+  for (const name of named ?? []) requireLanguage(name);
+  return skeleton === undefined ? (named ?? languages) : [...new Set(['go', ...(named ?? [])])];
+}
+
+async function scripts(toolchains: readonly string[], flags: readonly string[]): Promise<ZipEntry[]> {
+  const pinned = await readFile(new URL('../pinned-node.json', import.meta.url), 'utf8');
+  const nodes = JSON.parse(pinned) as Record<'linux-x64' | 'linux-arm64', { release: string }>;
+  const main = join('raft-lab', relative(labRoot, siblingModule(import.meta.url, 'main')));
+  const values = {
+    languages: toolchains.join(' '),
+    nodeX64: nodes['linux-x64'].release,
+    nodeArm64: nodes['linux-arm64'].release,
+    program: isCheckout ? `--conditions=raft-lab:source ${main}` : main,
+    flags: flags.join(' '),
+  };
+  return Promise.all(
+    ['setup.sh', 'run_autograder', 'environment.sh'].map(async (path) => ({
+      path,
+      content: Buffer.from(await fillTemplate(path, values)),
+      isExecutable: true,
+    })),
+  );
+}
+
+/** A rubric's plans can be anywhere on this machine, so they get new paths beside it. */
+async function packRubric(file: string): Promise<Packed> {
+  const text = await readText(file, 'the rubric', documentMebibytesMax);
+  const rubric = parse(text, { merge: true }) as { parts: { items?: { plan?: string }[] }[] };
+  const entries: ZipEntry[] = [];
+  // A YAML alias makes an item appear twice.
+  for (const item of new Set(rubric.parts.flatMap(({ items = [] }) => items))) {
+    if (item.plan === undefined) continue;
+    const plan = resolve(dirname(file), item.plan);
+    if ((await readSelectedPlan(plan)).workload.file !== undefined)
+      throw usage(
+        `The plan ${plan} has its own workload, whose code cannot be packed. Use a built-in workload.`,
+      );
+    item.plan = `plans/${entries.length + 1}-${basename(plan)}`;
+    entries.push({ path: item.plan, content: await readFile(plan) });
+  }
+  const path = 'rubric.yaml';
+  return {
+    entries: [{ path, content: Buffer.from(stringify(rubric)) }, ...entries],
+    flags: flag('--rubric', path),
+  };
+}
+
+/** Packs the whole Go module, even if `named` is only the folder of `raft.go`. */
+async function packSkeleton(named: string): Promise<Packed> {
+  const { root, folder } = await readCourseFolder(named);
+  const path = 'skeleton/src';
+  return {
+    entries: await entriesOf(root, path, /^\./),
+    flags: flag('--skeleton', join(path, relative(root, folder))),
+  };
+}
+
+/** Reads a file, or the files in a folder, for `path` in the archive. Links inside a folder are left out. */
+async function entriesOf(source: string, path: string, ignored: RegExp): Promise<ZipEntry[]> {
+  const found = await stat(source);
+  if (found.isFile())
+    return [{ path, content: await readFile(source), isExecutable: (found.mode & 0o100) !== 0 }];
+  const entries: ZipEntry[] = [];
+  for (const child of await readdir(source, { withFileTypes: true }))
+    if ((child.isFile() || child.isDirectory()) && !ignored.test(child.name))
+      entries.push(...(await entriesOf(join(source, child.name), join(path, child.name), ignored)));
+  return entries;
+}

@@ -1,0 +1,63 @@
+#!/usr/bin/env bash
+# Gradescope runs this script once, as root, to build the autograder's image from Ubuntu or Debian.
+# Submissions run as other users, so toolchains go outside /root.
+set -euo pipefail
+umask 022
+cd /autograder/source
+
+languages=(__languages__)
+go_release=go1.26.8
+npm_release=npm@11.19.1
+architecture="$(dpkg --print-architecture)"
+case $architecture in
+  amd64) node_release=__nodeX64__ ;;
+  arm64) node_release=__nodeArm64__ ;;
+  *) echo "setup.sh: expected amd64 or arm64, but this is $architecture." >&2 && exit 1 ;;
+esac
+
+# shellcheck source=/dev/null
+source ./environment.sh
+
+install_packages() {
+  DEBIAN_FRONTEND=noninteractive apt-get install --yes --quiet --no-install-recommends "$@"
+}
+
+install_go() {
+  [[ -x /usr/local/go/bin/go ]] ||
+    curl --fail --location --silent --show-error "https://go.dev/dl/$go_release.linux-$architecture.tar.gz" |
+    tar -xz -C /usr/local
+  # Course code is built without a network.
+  if [[ -f skeleton/src/go.mod ]]; then (cd skeleton/src && go mod download); fi
+}
+
+install_rust() {
+  curl --fail --location --silent --show-error https://sh.rustup.rs |
+    CARGO_HOME=/opt/cargo sh -s -- -y --profile minimal --no-modify-path
+}
+
+apt-get update --quiet
+# The tests that cut a node's power need the C compiler.
+install_packages ca-certificates curl gcc libc6-dev make unzip
+for language in "${languages[@]}"; do
+  case $language in
+    go) install_go ;;
+    java) install_packages openjdk-17-jdk-headless ;;
+    python) install_packages python3 ;;
+    rust) install_rust ;;
+    typescript) ;; # It runs on the lab's Node.
+  esac
+done
+
+# The distribution's Node is too old for the lab, but its npm can fetch a newer one.
+command -v npm >/dev/null || install_packages npm
+npm install --prefix /opt/node --ignore-scripts --no-audit --no-fund --loglevel=error "$node_release" "$npm_release"
+hash -r
+
+cd raft-lab
+if [[ -f package-lock.json ]]; then
+  npm ci --workspaces --include-workspace-root --workspace tools/runtime --omit=dev --ignore-scripts --no-audit --no-fund
+else
+  # The compiled package needs only its libraries.
+  npm pkg delete devDependencies overrides workspaces
+  npm install --ignore-scripts --no-audit --no-fund
+fi

@@ -1,0 +1,44 @@
+name: Raft Lab
+on: [push, workflow_dispatch]
+permissions:
+  contents: read
+concurrency:
+  group: raft-${{ github.ref }}
+  cancel-in-progress: true
+env:
+  # The repository of Raft Lab on GitHub (OWNER/NAME), and its commit or tag.
+  LAB_REPOSITORY: '__repository__'
+  LAB_REF: '__ref__'
+jobs:
+  verify:
+    # GitHub Classroom pushes while it creates a student's repository.
+    if: github.actor != 'github-classroom[bot]'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - if: env.LAB_REPOSITORY == ''
+        run: |
+          echo '::error::Set LAB_REPOSITORY and LAB_REF in .github/workflows/raft.yml.'
+          exit 1
+      - uses: actions/checkout@v5
+        with:
+          path: submission
+          persist-credentials: false
+      - uses: actions/checkout@v5
+        with:
+          repository: ${{ env.LAB_REPOSITORY }}
+          ref: ${{ env.LAB_REF }}
+          # Only a private copy of the lab needs this secret.
+          token: ${{ secrets.LAB_TOKEN || github.token }}
+          path: raft-lab
+          persist-credentials: false
+      # The runner has suitable versions of Java, Node, Python and Rust.
+      - if: hashFiles('submission/go.mod') != ''
+        uses: actions/setup-go@v6
+        with:
+          go-version-file: submission/go.mod
+          cache: false
+      - uses: ./raft-lab
+        with:
+          working-directory: submission
+          run: __command__
