@@ -15,7 +15,7 @@ import {
 import * as must from '../harness/must.ts';
 import { violation, noEvidence } from '../harness/outcome.ts';
 import type { FakeLeader } from '../harness/fake-leader.ts';
-import { positionsIn } from '../../check/invariants/messages/rpc-facts.ts';
+import { entriesShownBy } from '../../check/invariants/messages/rpc-facts.ts';
 import { isGrant } from '../harness/witness.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 import { wasSent } from '../harness/client.ts';
@@ -302,7 +302,7 @@ async function mustHaveLog(harness: Harness, leader: FakeLeader, why: string): P
   );
   const appends = harness.peers.rpcsSince(since).filter(isAppend);
   for (const sent of appends)
-    for (const { index, term } of positionsIn(sent).slice(1)) {
+    for (const { index, term } of entriesShownBy(sent)) {
       const expected = leader.log.termAt(index);
       if (expected === undefined ? term > leader.term : term === expected) continue;
       if (term > leader.term)
@@ -323,7 +323,7 @@ async function mustHaveLog(harness: Harness, leader: FakeLeader, why: string): P
 
 /** Returns the terms of a log up to `lastTerm`, with "?" for an entry that none of the requests mentions. */
 function termsShownBy(appends: readonly AppendEntries[], lastTerm: number): (number | '?')[] {
-  const positions = appends.flatMap(positionsIn).filter(({ term }) => term <= lastTerm);
+  const positions = appends.flatMap(entriesShownBy).filter(({ term }) => term <= lastTerm);
   const terms = new Map(positions.map(({ index, term }) => [index, term]));
   return Array.from(
     { length: Math.min(Math.max(...terms.keys()), termsShownMax) },

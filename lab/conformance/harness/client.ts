@@ -74,6 +74,8 @@ export class HarnessClient {
       timeoutMs,
       claim: { voters },
     };
+    const { index, messages } = this.#harness.judge;
+    for (const known of messages.voterConfigs) index.addChangeRequest(known.voters, voters);
     return (await this.operate('PUT', '/membership', request).catch(ignoreNoResponse))?.status;
   }
 

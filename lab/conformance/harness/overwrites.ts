@@ -1,5 +1,5 @@
 /** Finds the messages with which a fake leader overwrites log entries, so that reports can point them out. */
-import { positionsIn } from '../../check/invariants/messages/rpc-facts.ts';
+import { entriesShownBy } from '../../check/invariants/messages/rpc-facts.ts';
 import type { AppendEntries } from '../../formats/history/rpc.ts';
 
 interface SeenEntry<Message> {
@@ -16,7 +16,7 @@ export class Overwrites<Message> {
   /** Records the entries of a request, and returns the first earlier entry that they conflict with. */
   add(request: AppendEntries, message: Message): SeenEntry<Message> | undefined {
     let conflict: SeenEntry<Message> | undefined;
-    for (const { index, term } of positionsIn(request).slice(1)) {
+    for (const { index, term } of entriesShownBy(request)) {
       const old = this.#entries.get(index);
       if (old?.term === term) continue;
       if (old !== undefined) {

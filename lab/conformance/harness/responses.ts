@@ -38,7 +38,8 @@ export class HarnessResponses {
   }
 
   firstViolation(initialConfig: VoterConfig): Violation | undefined {
-    const configs = [initialConfig, ...this.#index.configurations.sent.map(({ config }) => config)];
+    const sent = [initialConfig, ...this.#index.configurations.sent.map(({ config }) => config)];
+    const configs = [...sent, ...this.#index.unsent.after(sent)];
     const responses = [...this.toClients.filter(this.#isCheckable), ...this.toOperator];
     return checkResponses(this.#index, responses, () => configs).violations[0];
   }
