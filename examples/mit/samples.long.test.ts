@@ -12,6 +12,8 @@ import { testCourseProgram } from '../../lab/sim/raftgo/course-cases.ts';
 import { generateCoursePlan } from '../../lab/sim/raftgo/course-plan.ts';
 import { loadCourseProgram, type CourseProgram } from '../../lab/sim/raftgo/course-program.ts';
 import { simulateCourse } from '../../lab/sim/raftgo/simulate-course.ts';
+import { findingsOf } from '../../lab/conformance/runner/findings.ts';
+import { locateCaseFailure } from '../../lab/sim/raftgo-search/locate-case.ts';
 import { samples } from './samples.ts';
 import { writeSolution } from './write-solution.ts';
 
@@ -27,9 +29,18 @@ if (!hasGo) process.stderr.write('\nSKIPPED: the course samples did not run. The
   });
   const programWith = (names: string): CourseProgram => ({ ...built, env: { SAMPLES: names } });
 
-  async function resultOf(names: string, caseName: string): Promise<Partial<TestResult>> {
+  async function resultOf(
+    names: string,
+    caseName: string,
+    locate?: typeof locateCaseFailure,
+  ): Promise<TestResult> {
     const cases = allCases.filter(({ name }) => name === caseName);
-    for await (const result of testCourseProgram(programWith(names), cases, new AbortController().signal))
+    for await (const result of testCourseProgram(
+      programWith(names),
+      cases,
+      new AbortController().signal,
+      locate,
+    ))
       return { ...result, transcript: [] };
     throw new Error(`${caseName} has no result`);
   }
@@ -61,7 +72,7 @@ if (!hasGo) process.stderr.write('\nSKIPPED: the course samples did not run. The
   ])('with %s fails %s', async (names, caseName, details) => {
     const result = await resultOf(names, caseName);
     expect(result).toMatchObject({ outcome: 'failed', ...details });
-    expect(result.testCase?.isAdvice).toBeUndefined();
+    expect(result.testCase.isAdvice).toBeUndefined();
   });
 
   test.each([
@@ -74,11 +85,31 @@ if (!hasGo) process.stderr.write('\nSKIPPED: the course samples did not run. The
     });
   });
 
+  test.each([
+    ['sends-when-deposed', 'works-after-lost-leadership', 'harmless', 'replicate'],
+    ['repairs-on-write', 'follower-led-back', 'harmless', 'replicate'],
+    ['never-repairs', 'follower-led-back', 'progress', 'replicate'],
+    ['loser-clears-vote', 'own-vote-remembered-under-a-leader', 'harmless', 'AppendEntries'],
+    ['heartbeat-clears-vote', 'own-vote-remembered-under-a-leader', 'data', 'AppendEntries'],
+  ])('with %s has a finding in %s of severity %s, in %s', async (names, caseName, severity, name) => {
+    const result = await resultOf(names, caseName, locateCaseFailure);
+    expect(findingsOf([result], 'course')).toMatchObject([{ severity, location: { function: name } }]);
+  });
+
   test('whose Start returns wrong indexes exits, which explains why no snapshot was recorded', async () => {
     expect(await resultOf('relative-start-index', 'snapshot-brings-state')).toMatchObject({
       outcome: 'inconclusive',
       seen: expect.stringMatching(/\bStart\b/),
     });
+  });
+
+  test('whose followers reject appends below their snapshots is shown the rejected request', async () => {
+    const program = programWith('rejects-below-snapshot probes-from-snapshot leader-keeps-log');
+    const stalling = generateCoursePlan({ seed: 1, nodes: 3, durationMs: 6_000 });
+    const { exitCode, properties } = (await simulateCourse(program, { plan: stalling })).judgement;
+    expect(exitCode).toBe(2);
+    for (const { evidence } of properties.filter(({ verdict }) => verdict === 'fail'))
+      expect(evidence[0]?.details?.join()).toMatch(/AppendEntries.*prevLogIndex.*snapshot/);
   });
 
   const plan = generateCoursePlan({ seed: 1, durationMs: 3_000 });

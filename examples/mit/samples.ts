@@ -104,6 +104,11 @@ export const samples: readonly Patch[] = [
       before('rf.currentTerm, rf.votedFor, rf.role =', 'resets-timer', 'rf.resetElectionTimer()'),
       before('if rf.role != candidate', 'counts-old-votes', 'args.Term = rf.currentTerm'),
       before('go rf.sendHeartbeats', 'silent-when-reelected', 'if rf.lastIndex() > 0 { return }'),
+      before(
+        'go rf.sendHeartbeats',
+        'probes-from-snapshot',
+        'for peer := range rf.peers { rf.nextIndex[peer] = rf.snapshotIndex + 1 }',
+      ),
       before('rf.role = leader', 'leader-clears-vote', 'rf.votedFor = nobody'),
       before(
         'rf.role = leader',
@@ -151,6 +156,7 @@ export const samples: readonly Patch[] = [
   {
     file: 'snapshot.go',
     changes: [
+      before('if index > rf.snapshotIndex', 'leader-keeps-log', 'if rf.role == leader { return }'),
       before('rf.compact(args.', 'loses-snapshot-term', 'args.LastIncludedTerm = 0'),
       ['rf.termAt(index) == term', '(has("keeps-conflicts") || rf.termAt(index) == term)'],
       before(

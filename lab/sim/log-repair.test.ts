@@ -21,4 +21,5 @@ test('a leader that repairs logs only after a write fails only the test case for
   }));
   const results = await runCasesInVirtualTime({ seed: 1, cases });
   expect(results.map(({ outcome }) => outcome)).toEqual(['failed', 'passed', 'passed']);
+  expect(results[0]).toMatchObject({ impact: { severity: 'harmless' } });
 });

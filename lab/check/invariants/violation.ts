@@ -2,6 +2,7 @@
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Operation } from '../../formats/history/operations.ts';
 import type { TraceEvent } from '../../formats/history/trace.ts';
+import type { Impact } from '../rules/impacts.ts';
 import type { RaftRuleName } from '../rules/rules.ts';
 
 /** A trace line together with the node that printed it. */
@@ -36,6 +37,8 @@ export interface Violation<Rule = RaftRuleName> {
   readonly isTimingIndependent?: boolean;
   /** Set if the node refused a vote that it had to grant, which endangers no data. */
   readonly isRefusedVote?: true;
+  /** Set if the evidence shows another impact than is usual for the rule. */
+  readonly impact?: Impact;
 }
 
 /** What the simulator can report: a Raft rule, or `core` for a failed assertion in the node itself. */

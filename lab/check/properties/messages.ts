@@ -75,9 +75,12 @@ export const messages = property('messages', 'safety', (whole) => {
     },
     uncaptured,
   );
+  // Reports explain the first violation, which must not be a harmless one beside a worse one.
+  const rank = ({ evidence }: Finding): number => Number(evidence.impact?.severity === 'harmless');
+  const findings = checks.findings.toSorted((a, b) => rank(a) - rank(b));
   const gap = captureGap(facts);
-  if (gap !== undefined) return { findings: checks.findings, skipped: gap };
-  return { ...checks, skipKind: plan.nodes.length === 1 ? 'not-applicable' : 'not-checked' };
+  if (gap !== undefined) return { findings, skipped: gap };
+  return { ...checks, findings, skipKind: plan.nodes.length === 1 ? 'not-applicable' : 'not-checked' };
 });
 
 /**
@@ -112,11 +115,12 @@ function outdatedVoters({ history }: Facts): VoterSets {
 const useRpc = 'Use the RPCs of docs/rpc.md between the nodes, or an adapter that names their peer protocol.';
 
 function findingOf(found: Violation): Finding {
-  const { rule, atNs = 0, message } = found;
+  const { rule, atNs = 0, message, impact } = found;
   return violation({
     summary: `At ${seconds(atNs)}, ${message}.`,
     events: [],
     rule,
+    ...(impact && { impact }),
     ...withDetails(formatDetails(found)),
   });
 }

@@ -23,7 +23,7 @@ import {
 } from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
 import { probeLogEnd } from '../harness/log-end.ts';
-import { hint, violation, noEvidence, notApplicable } from '../harness/outcome.ts';
+import { hint, ignoreInconclusive, violation, noEvidence, notApplicable } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 import type { Harness } from '../harness/harness.ts';
 
@@ -73,11 +73,7 @@ export const votes: CaseDefinitions = {
       'redpanda-data/redpanda#19, 2020',
       'microsoft/CCF#8094, 2026',
     ],
-    async run(harness) {
-      const begin = async (isHurried: boolean): Promise<number> =>
-        leadThenGoSilent(harness, await getVote(harness, 'n2'), isHurried);
-      await requestVoteIn(harness, begin, candidateSequence, harness.heartbeatMs);
-    },
+    run: keepVoteForLeader,
   },
   'own-vote-remembered-under-a-leader': {
     part: 'election',
@@ -86,6 +82,8 @@ export const votes: CaseDefinitions = {
     reports: ['eliben/raft#27, 2026'],
     withoutWrites: true,
     async run(harness) {
+      // A node that forgets every vote must fail for that, because forgetting only its own is harmless.
+      await keepVoteForLeader(harness).catch(ignoreInconclusive);
       const lose = async (isHurried: boolean): Promise<number> =>
         leadThenGoSilent(harness, (await startCampaign(harness)).term, isHurried);
       await requestVoteIn(harness, lose, candidateSequence, harness.heartbeatMs);
@@ -306,6 +304,13 @@ async function leadThenGoSilent(harness: Harness, term: number, isHurried: boole
     }
   });
   return term;
+}
+
+/** Gets the node's vote for n2, lets n2 lead, and requests further votes in that term. */
+async function keepVoteForLeader(harness: Harness): Promise<void> {
+  const begin = async (isHurried: boolean): Promise<number> =>
+    leadThenGoSilent(harness, await getVote(harness, 'n2'), isHurried);
+  await requestVoteIn(harness, begin, candidateSequence, harness.heartbeatMs);
 }
 
 /** Skips the test case if the node does not use PreVote. */

@@ -3,6 +3,7 @@
  * (`check/invariants/messages`).
  */
 import { describeRule, type RaftRuleName } from '../../check/rules/rules.ts';
+import { withObservedImpact } from '../../check/invariants/messages/harmless-message.ts';
 import { checkMessage } from '../../check/invariants/messages/check-message.ts';
 import { checkCandidateLog } from '../../check/invariants/messages/check-request.ts';
 import { MessageIndex, type IndexedMessage } from '../../check/invariants/messages/message-index.ts';
@@ -202,7 +203,7 @@ export class HarnessJudge {
     this.onMessage?.(message);
     if (this.isLearning) return;
     for (const { symptom, ...found } of checkMessage(this.index, message)) {
-      if (symptom === undefined) this.violation ??= toError(found);
+      if (symptom === undefined) this.violation ??= toError(withObservedImpact(this.index, message, found));
       else if (symptom === 'lost-entry') this.#lostEntry ??= toError(found);
       else if (symptom === 'unknown-entry') this.#unknownEntry ??= toError(found);
       else if (this.hasDurablePeers) this.violation ??= toError({ ...found, isTimingIndependent: true });

@@ -7,6 +7,7 @@ import type { RpcResponse, Call } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { hasSameVoters, type VoterConfig } from '../../check/invariants/quorums.ts';
 import type { Outcome } from '../../run/client/outcome.ts';
+import { lateRepair } from '../../check/rules/impacts.ts';
 import type { RaftRuleName } from '../../check/rules/rules.ts';
 import { isUpToDate, type Position } from '../../check/invariants/term-log.ts';
 import { carriesEntries, isAppend, isCampaign } from './calls.ts';
@@ -16,7 +17,17 @@ import { probeLogEnd, probeLogEndBriefly, requireEntry } from './log-end.ts';
 import { allDelivered, onlyAppendsTo } from './delivery.ts';
 import { pollConfiguration, retryChangeMembers } from './members.ts';
 import { getVote, urgentVoteRequest, tryTransfer, prematureResponse, waitForHeartbeats } from './actions.ts';
-import { hint, violation, isNoResponse, notApplicable, noEvidence, Inconclusive } from './outcome.ts';
+import {
+  CaseViolation,
+  completes,
+  ignoreTestEnd,
+  hint,
+  violation,
+  isNoResponse,
+  notApplicable,
+  noEvidence,
+  Inconclusive,
+} from './outcome.ts';
 import type { FakeLeader } from './fake-leader.ts';
 import { describeOutcome, isServed, valueIn } from './client.ts';
 import type { CallMatcher } from './peers.ts';
@@ -229,6 +240,9 @@ export async function campaignDespite(
   await succeed(harness, hasCampaigned, expected, seen);
 }
 
+/** How long a leader gets to repair a log after a write. */
+const repairMs = 3_000;
+
 /**
  * Asserts that the node replicates its log to `peer` up to `index` within the liveness timeout.
  * @param describe returns the texts for the failure report, given the last index that the peer has received
@@ -242,7 +256,16 @@ export async function bringUpToDate(
   const { log } = harness.peers.follower(peer);
   const lastIndex = (): Promise<number> => Promise.resolve(log.last.index);
   const { result, timeout } = await harness.time.retry(lastIndex, (last) => last >= index);
-  if (timeout !== undefined) throw violation({ timedOut: timeout }, ...describe(result));
+  if (timeout === undefined) return;
+  const [expected, seen] = describe(result);
+  // Some leaders repair a log only when they have a new entry. No write waits for that follower then.
+  void harness.client.write('z', 'one').catch(ignoreTestEnd);
+  const repair = harness.time.until(`${peer} catches up`, () => log.last.index >= index, {
+    withinMs: repairMs,
+  });
+  if (!(await completes(repair))) throw violation({ timedOut: timeout }, expected, seen);
+  const message = `${seen}, and caught up only after the next write`;
+  throw new CaseViolation({ timedOut: timeout }, { rule: undefined, expected, message, impact: lateRepair });
 }
 
 /**

@@ -148,6 +148,7 @@ function failure<Rule extends CheckName>(
     ...(hasSentCommitBeyondEntries && { hasSentCommitBeyondEntries }),
     ...(isHint && { isHint }),
     ...(isTimeout && { isTimeout }),
+    ...(violation.impact && { impact: violation.impact }),
     ...(violation.isRefusedVote && { isRefusedVote: true }),
     ...(error instanceof CaseViolation && violation.rule !== 'runs-on' && { needsExpected: true }),
     ...(ownResult !== undefined && rule !== testCase.rule && { ownResult }),

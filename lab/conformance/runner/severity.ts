@@ -18,29 +18,25 @@ const caseImpacts: Readonly<Partial<Record<string, Impact>>> = {
 };
 
 /** Test cases whose own rule can be violated without harm, with the reason. */
-const harmlessAnywhere = {
-  'own-vote-remembered-under-a-leader':
-    'Here the node forgot only its vote for itself. If it can forget a vote for another node too, two can lead.',
-};
 const harmless: Readonly<Record<Setting, Readonly<Partial<Record<string, string>>>>> = {
-  general: harmlessAnywhere,
+  general: {},
   course: {
-    ...harmlessAnywhere,
     'two-of-four-commit-nothing':
       'The quorum is too small only with an even number of nodes, which the course does not use.',
   },
 };
 
-type FailedCase = Pick<FailedResult, 'rule' | 'isCrash' | 'isTimeout' | 'isRefusedVote'> & {
+type FailedCase = Pick<FailedResult, 'rule' | 'isCrash' | 'isTimeout' | 'isRefusedVote' | 'impact'> & {
   readonly testCase: Pick<FailedResult['testCase'], 'name' | 'rule'>;
 };
 
 /** A crash, a timeout or a refused vote is no evidence of damaged data, whichever rule it is reported under. */
 export function impactOf(
-  { rule, testCase, isCrash, isTimeout, isRefusedVote }: FailedCase,
+  { rule, testCase, isCrash, isTimeout, isRefusedVote, impact: observed }: FailedCase,
   setting: Setting,
 ): Impact {
   if (isCrash === true) return crashed;
+  if (observed !== undefined) return observed;
   if (isRefusedVote === true) return noLeader;
   const impact = (rule === testCase.rule ? caseImpacts[testCase.name] : undefined) ?? raftRules[rule].impact;
   if (isTimeout === true) return impact.severity === 'progress' ? impact : stuck;

@@ -1,4 +1,5 @@
 /** The result of a test case. Handwritten test cases and sequences of steps share this type. */
+import type { Impact } from '../../check/rules/impacts.ts';
 import type { RaftRuleName } from '../../check/rules/rules.ts';
 import type { SourceLocation } from '../../results/story/source-story.ts';
 import type { Examined, Skip } from '../../support/check-outcome.ts';
@@ -45,6 +46,8 @@ interface Failed<Rule> {
   readonly isTimeout?: true;
   /** Set if the evidence is that the node kept refusing a vote that it had to grant. */
   readonly isRefusedVote?: true;
+  /** Set if the evidence shows another impact than is usual for the rule. */
+  readonly impact?: Impact;
   /** Where the violation shows in the node's source, if the lab can tell. */
   readonly location?: SourceLocation | undefined;
   /** Set if the node had restarted before the violation. */

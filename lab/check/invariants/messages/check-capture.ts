@@ -3,6 +3,7 @@ import type { NodeId, Status } from '../../../formats/history/history.ts';
 import type { MessageLine } from '../../../formats/history/messages.ts';
 import type { RaftRuleName } from '../../rules/rules.ts';
 import type { VoterConfig } from '../quorums.ts';
+import { withObservedImpact } from './harmless-message.ts';
 import type { Violation } from '../violation.ts';
 import { checkMessage } from './check-message.ts';
 import { checkReportedCommit, checkReportedLog, checkReportedTerm } from './check-status.ts';
@@ -55,7 +56,7 @@ export function checkCapture(
   const [inMessages, inStatuses] = [new Map<string, Violation>(), new Map<string, Violation>()];
   const keep = (found: Map<string, Violation>, violation: Violation | undefined, atNs: number): void => {
     if (violation === undefined || (index.hasGap && !soundAfterGap.has(violation.rule))) return;
-    const key = `${violation.node} ${violation.rule}`;
+    const key = `${violation.node} ${violation.rule} ${violation.impact?.severity}`;
     if (!found.has(key)) found.set(key, { ...violation, atNs });
   };
   const pendingEvents = events.values();
@@ -68,7 +69,8 @@ export function checkCapture(
         keep(inStatuses, applyEvent(index, usable, event), event.timeNs);
     const message = index.addLine(line);
     if (message === undefined) continue;
-    for (const violation of checkMessage(index, message)) keep(inMessages, violation, line.time);
+    for (const violation of checkMessage(index, message))
+      keep(inMessages, withObservedImpact(index, message, violation), line.time);
   }
   // A message is the better evidence: reports can show it, and find the line that sent it.
   return { violations: [...(inMessages.size > 0 ? inMessages : inStatuses).values()], index };

@@ -1,0 +1,43 @@
+/** Recognizes messages that violate a rule about data, but that by themselves endanger none. */
+import type { NodeId } from '../../../formats/history/history.ts';
+import type { AppendEntries } from '../../../formats/history/rpc.ts';
+import type { IndexedMessage, MessageIndex } from './message-index.ts';
+import type { Violation } from '../violation.ts';
+import { forgottenOwnVote, outdatedSender, type Impact } from '../../rules/impacts.ts';
+
+/** Adds an impact to a violation if the message shows less harm than is usual for its rule. */
+export function withObservedImpact<V extends Violation>(
+  index: MessageIndex,
+  message: IndexedMessage,
+  found: V,
+): V {
+  const impact = harmlessImpact(index, message, found);
+  return impact === undefined ? found : { ...found, impact };
+}
+
+function harmlessImpact(
+  index: MessageIndex,
+  { exchange: { request } }: IndexedMessage,
+  { rule, node }: Violation,
+): Impact | undefined {
+  if (rule === 'entries-keep-term' && request.type === 'AppendEntries')
+    return sendsLaterLog(index, node, request) ? outdatedSender : undefined;
+  if (rule !== 'one-vote-a-term') return undefined;
+  // The vote of a candidate that has lost was never part of a majority.
+  const voter = index.node(node);
+  const hasLost =
+    index.commits.firstLeaderOf(request.term) !== node && voter.leaderIn(request.term) !== undefined;
+  return hasLost && voter.firstVoteIn(request.term)?.candidate === node ? forgottenOwnVote : undefined;
+}
+
+/** Whether the request has an intact part of a later leader's log, so that only its own term is wrong. */
+function sendsLaterLog({ entries, commits }: MessageIndex, sender: NodeId, request: AppendEntries): boolean {
+  let lastTerm = request.prevLogTerm;
+  for (const [offset, { term }] of request.entries.entries()) {
+    const first = entries.at({ index: request.prevLogIndex + 1 + offset, term });
+    const isInvented = first?.sender === sender && commits.firstLeaderOf(term) !== sender;
+    if (term < lastTerm || first?.previous.term !== lastTerm || isInvented) return false;
+    lastTerm = term;
+  }
+  return lastTerm > request.term && commits.firstLeaderOf(lastTerm) !== undefined;
+}
