@@ -15,6 +15,8 @@ const waivedBy: Readonly<Record<string, readonly RaftRuleName[]>> = {
   'no-leader-stickiness': ['leader-defended'],
   'no-check-quorum': ['leader-has-quorum'],
   'waits-for-all-votes': ['learns-from-votes'],
+  'repeats-vote-unchecked': ['votes-for-newer-logs', 'learns-from-votes'],
+  'retries-lost-election': ['no-campaign-while-installing'],
   'refuses-votes-silently': ['votes-answered'],
   'ignores-older-terms': ['votes-answered', 'learns-from-votes'],
   'heartbeats-with-full-commit': ['commit-as-acknowledged'],

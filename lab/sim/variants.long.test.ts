@@ -16,6 +16,7 @@ const seedsMax = 40;
 const testedDirectly = [
   'fixed-timeouts',
   'term-zero-is-local',
+  'repeats-vote-unchecked',
   'drops-duplicate-commands',
   'installs-redundant-snapshots',
 ];
@@ -84,6 +85,25 @@ test.each(sample(seeds(21, 12), 2))(
     expect(checked.filter(({ verdict }) => verdict === 'pass').map(({ name }) => name)).toEqual(
       expect.arrayContaining(['linearizable', 'messages']),
     );
+  },
+  limitMs,
+);
+
+test(
+  'a heartbeat with the term of a snapshot does not accuse its leader of a lost entry',
+  async () => {
+    const node = withVariants(['heartbeats-beside-snapshot', 'snapshots-often']);
+    const { judgement, messages } = await simulate(
+      { seed: 1, ...combined, rate: 20, blackBox: true, isDefaultRun: true },
+      node,
+    );
+    const termsAtOne = messages.flatMap((line) =>
+      'call' in line && line.call.type === 'AppendEntries' && line.call.prevLogIndex === 1
+        ? line.call.prevLogTerm
+        : [],
+    );
+    expect(new Set(termsAtOne).size).toBeGreaterThan(1);
+    expect(judgement.properties.find(({ name }) => name === 'messages')).toMatchObject({ verdict: 'pass' });
   },
   limitMs,
 );

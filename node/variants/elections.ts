@@ -113,6 +113,47 @@ export const elections: Variants = {
       },
     }),
   },
+  'repeats-vote-unchecked': {
+    hooks: (state) => ({
+      step(input, next) {
+        const { term, votedFor, leader } = state;
+        const isRetry =
+          input.kind === 'message' &&
+          input.from === votedFor &&
+          input.message.kind === 'vote-request' &&
+          !input.message.pre &&
+          input.message.term === term;
+        // While it knows no leader, the core handles the retry.
+        if (!isRetry || leader === null || isFromRemoved(state, input.from, input.message)) {
+          next(input);
+          return;
+        }
+        const vote = { kind: 'vote', term, voterTerm: term, pre: false, granted: true } as const;
+        state.outbox.sendWhenDurable(input.from, { ...vote, committed: committedPosition(state) });
+      },
+    }),
+  },
+  'retries-lost-election': {
+    hooks(state) {
+      const requests = new Map<string, Outgoing>();
+      return {
+        step(input, next) {
+          next(input);
+          const { role, term, log } = state;
+          if (input.kind !== 'tick' || role.kind !== 'follower' || log.last.term !== term) return;
+          for (const { to, message } of requests.values()) state.outbox.send(to, message);
+          requests.clear();
+        },
+        send(outgoing) {
+          const { to, message } = outgoing;
+          if (state.role.kind === 'leader') requests.clear();
+          else if (state.role.kind === 'candidate' && message.kind === 'vote-request' && !message.pre)
+            requests.set(to, outgoing);
+          return [outgoing];
+        },
+      };
+    },
+  },
   'repeats-vote-requests': {
     hooks(state) {
       const requests = new Map<string, Outgoing>();

@@ -44,6 +44,14 @@ function acknowledgePart(state: State, { from, message }: ReceivedAppend, matche
   state.outbox.sendWhenDurable(from, ack);
 }
 
+/** @param index where the leader should try next */
+function refuse(state: State, append: ReceivedAppend, index: LogIndex, next: Step): void {
+  followSender(append, next);
+  const hint = { index, term: state.log.termAt(index) ?? 0 };
+  const rejected = append.message.previous.index;
+  state.outbox.send(append.from, { kind: 'append-reject', term: state.term, rejected, hint });
+}
+
 /**
  * Refuses an append that starts below a committed index. The hint of the refusal points forward to that
  * index, and the leader takes such a hint as an acknowledgement.
@@ -55,14 +63,7 @@ function refusesBelow(limitOf: (state: State) => LogIndex): Variant {
         const append = currentAppend(state, input);
         const index = Math.min(limitOf(state), state.durability.index);
         if (append !== undefined && append.message.previous.index < index) {
-          followSender(append, next);
-          const hint = { index, term: state.log.termAt(index) ?? 0 };
-          state.outbox.send(append.from, {
-            kind: 'append-reject',
-            term: state.term,
-            rejected: append.message.previous.index,
-            hint,
-          });
+          refuse(state, append, index, next);
         } else if (
           input.kind === 'message' &&
           input.message.kind === 'append-reject' &&
@@ -169,6 +170,31 @@ export const followers: Variants = {
             ? message.previous.index + message.entries.length
             : (progressOf(state, to)?.match ?? 0);
         return [{ to, message: { ...message, commit: Math.min(message.commit, matching) } }];
+      },
+    }),
+  },
+  'heartbeats-beside-snapshot': {
+    needs: ['keeps-no-trailing-entries'],
+    hooks: (state) => ({
+      step(input, next) {
+        const append = currentAppend(state, input);
+        const { index = 0, term } = append?.message.previous ?? {};
+        const differs = index > state.commit && (state.log.termAt(index) ?? term) !== term;
+        // The term in an empty append may be a guess, so a mismatch must not make the follower delete entries.
+        if (append?.message.entries.length === 0 && differs) {
+          const agreed = state.log.agreesAtMost(append.message.previous);
+          refuse(state, append, agreed, next);
+        } else next(input);
+      },
+      send(outgoing) {
+        const { to, message } = outgoing;
+        if (message.kind !== 'snapshot-chunk' || message.offset > 0) return [outgoing];
+        const index = Math.min(Math.max(1, progressOf(state, to)?.match ?? 0), message.base.index);
+        const previous = { index, term: message.base.term };
+        return [
+          { to, message: { kind: 'append', term: message.term, previous, entries: [], commit: 0 } },
+          outgoing,
+        ];
       },
     }),
   },

@@ -99,7 +99,10 @@ test('drops-duplicate-commands skips a repeated command, even after a snapshot',
   expect(valueAfterRepeat(nodeWith('drops-duplicate-commands'))).toBe('two');
 });
 
-test('records-leader-as-vote grants the delayed request of the leader, after a vote for another candidate', () => {
+test.each([
+  ['records-leader-as-vote', 'n3'],
+  ['repeats-vote-unchecked', 'n2'],
+])('%s grants a late request of %s, after it has voted for n2 and n3 has won', (name, candidate) => {
   const last = { index: 2, term: 3 };
   const request = {
     kind: 'vote-request',
@@ -112,7 +115,8 @@ test('records-leader-as-vote grants the delayed request of the leader, after a v
   const heartbeat = { kind: 'heartbeat', term: 4, round: 1, commit: 0, sent: start } as const;
   const votesOf = (node: Composition): string[] => {
     const raft = followerAfter(node, request);
-    for (const message of [heartbeat, request]) raft.step({ kind: 'message', from: 'n3', message });
+    raft.step({ kind: 'message', from: 'n3', message: heartbeat });
+    raft.step({ kind: 'message', from: candidate, message: request });
     const votes: string[] = [];
     withMessages(raft.takeEffects(), ({ to, message }) => {
       if (message.kind === 'vote' && message.granted) votes.push(to);
@@ -121,5 +125,5 @@ test('records-leader-as-vote grants the delayed request of the leader, after a v
     return votes;
   };
   expect(votesOf(nodeWith())).toEqual(['n2']);
-  expect(votesOf(nodeWith('records-leader-as-vote'))).toEqual(['n2', 'n3']);
+  expect(votesOf(nodeWith(name))).toEqual(['n2', candidate]);
 });
