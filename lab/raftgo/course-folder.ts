@@ -148,9 +148,9 @@ async function moduleOf(
     if (root === top || root === dirname(root)) break;
   }
   // There is no go.mod, so a module is generated. Its root is the parent folder if that contains the course's
-  // `labrpc`, and otherwise the student's folder itself.
+  // `labrpc` or `tester1`, and otherwise the student's folder itself.
   const above = folder === top ? folder : dirname(folder);
-  const source = existsSync(join(above, 'labrpc')) ? above : folder;
+  const source = ['labrpc', 'tester1'].some((name) => existsSync(join(above, name))) ? above : folder;
   return { root: source, module: prefix.startsWith('.') ? 'course' : prefix, isGenerated: true, source };
 }
 
