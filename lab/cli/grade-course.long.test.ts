@@ -116,6 +116,47 @@ schedule:
     );
   });
 
+  test("the skeleton's tests and the search decide a grade, and its failures replay", async () => {
+    const raftgo = join(import.meta.dirname, '../raftgo');
+    const skeleton = await writeSolution(at('skeleton'), { year: 2018 });
+    await cp(join(raftgo, 'go-test/testdata/one-process'), at('skeleton/src'), { recursive: true });
+    await cp(join(raftgo, 'bridge/labgob'), at('skeleton/src/labgob'), { recursive: true });
+    const testFile = (body: string) =>
+      `package raft\nimport "testing"\nfunc TestMore3B(t *testing.T) { ${body} }\n`;
+    await writeFile(join(skeleton, 'more_test.go'), testFile('t.Fatal("apply error")'));
+    const patches = [{ file: 'raft.go', changes: [['rf.persister.Save(', 'func(...[]byte) {}(']] }] as const;
+    const student = await writeSolution(at('week/ada'), { year: 2018, patches });
+    await writeFile(join(student, 'more_test.go'), testFile(''));
+    const part = (name: string, testCase: string) => ({
+      name,
+      points: 10,
+      says: 'Works.',
+      search: { seeds: 2 },
+      items: [{ name: 'some', says: 'Works.', rules: [testCase] }],
+    });
+    const caps = { data: 80, progress: 90, harmless: 100 };
+    await writeFile(
+      at('caps.yaml'),
+      JSON.stringify({
+        version: 1,
+        title: 'Caps',
+        caps,
+        parts: [part('3b', 'gap-refused'), part('last', 'one-vote'), part('3d', 'other-history-discarded')],
+      }),
+    );
+    const flags = ['--rubric', 'caps.yaml', '--skeleton', skeleton];
+    const { scores, outcomes } = await grade('week', 'capped', ...flags);
+    expect(scores).toEqual({ ada: 5 + 8 });
+    const search = outcomes.get('ada last/search');
+    const run = `capped/submissions/ada/runs/last-search/seed-${search?.verdict === 'fail' ? search.findings[0]?.seed : ''}`;
+    expect(await readFile(at('capped/submissions/ada/index.html'), 'utf8')).toContain(`replay ${run}`);
+    expect(await raftLab(['replay', run])).toMatchObject({ exitCode: 1 });
+    expect(await raftLab(['grade', 'week', '--out', 'capped'])).toMatchObject({
+      exitCode: 64,
+      stderr: expect.stringContaining('--skeleton again'),
+    });
+  });
+
   test('doubtful grades are provisional until the instructor decides, and the decision stays', async () => {
     await writeSnapshotBug(at('doubtful/007'), { quirk: 'unreadable' });
     await writeUnusualSolution(at('doubtful/unusual'));

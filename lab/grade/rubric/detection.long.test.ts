@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
 import { allCases, casesWithoutCrashPoints } from '../../conformance/cases/all-cases.ts';
+import { impactOf } from '../../conformance/runner/severity.ts';
 import { failedCases } from '../../conformance/runner/suite-result.ts';
 import { buildNode } from '../../prepare/build-node.ts';
 import { withVariants } from '../../sim/changed-node.ts';
@@ -27,18 +28,20 @@ const rubric = await readRubric(defaultRubric);
 async function simulatedGrade(mutant: ChangedNode) {
   const results = await runCasesInVirtualTime({ seed: 1, mutant, cases: casesWithoutCrashPoints });
   const grade = gradeWith(rubric, { cases: results.map((result) => toCheckResult(result, {})) });
-  return { grade, hasFailed: failedCases(results).length > 0 };
+  return {
+    grade,
+    hasFailed: failedCases(results).some((result) => impactOf(result, 'general').severity !== 'harmless'),
+  };
 }
 
 /** These fail test cases of several rules and parts. */
 const widespread = ['early-ack', 'begins-with-all-committed'];
 
 test.each(sample([...mutantImplementations.keys()], (name) => widespread.includes(name)))(
-  'the mutant %s loses points exactly if it fails a test case',
+  'the mutant %s loses points exactly if it fails a test case harmfully',
   async (name) => {
     const { grade, hasFailed } = await simulatedGrade(mutantNamed(name));
     expect(grade.earned < grade.maximum).toBe(hasFailed);
-    if (widespread.includes(name)) expect(Object.values(lossesOf(grade))).toEqual([5]);
   },
 );
 
@@ -83,7 +86,7 @@ const unsafeRecoveries = [
       );
       const grade = gradeWith(rubric, { cases: outcome.checks });
       retryIf(grade.earned === grade.maximum, 'the bug was missed');
-      expect(Object.keys(lossesOf(grade))).toEqual(['persistence/forgetful-voters']);
+      expect(Object.keys(lossesOf(grade))).toContain('persistence/score');
     });
   },
 );

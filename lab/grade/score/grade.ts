@@ -4,7 +4,7 @@
 import type { SubmissionProgress } from '../work/job.ts';
 import { pointsOf, type Part, type Rubric } from '../rubric/rubric.ts';
 import { isCourse } from '../disk-fault-items.ts';
-import { isAttempted, nameOf, type SubmissionRecord } from '../submission/submission.ts';
+import { isAttempted, isLabNode, nameOf, type SubmissionRecord } from '../submission/submission.ts';
 import { missingFeatures, testFor } from './item-jobs.ts';
 import { isUngraded, rounded, unmapped, type GradedStatus, type ItemGrade } from './item-score.ts';
 import { itemGrades } from './legacy/item-grades.ts';
@@ -33,7 +33,11 @@ export function gradeOf(rubric: Rubric, submission: SubmissionRecord, progress: 
     name: nameOf(submission),
     digest: submission.digest,
     /** Notes on what was graded: which of several Raft implementations, and `byClusterRuns`. */
-    selection: [...(submission.selection ?? []), ...byClusterRuns],
+    selection: [
+      ...(submission.selection ?? []),
+      ...byClusterRuns,
+      ...(caps && isLabNode(submission) ? [labNode] : []),
+    ],
     /** A note if cluster runs replaced the test cases of some items for a student's raft.go. */
     byClusterRuns,
     /** Whether a student's raft.go ran in virtual or real time. Undefined for other nodes, and before any run. */
@@ -53,6 +57,8 @@ export function gradeOf(rubric: Rubric, submission: SubmissionRecord, progress: 
     widening: Math.max(1, ...[...progress.values()].map(({ widening }) => widening)),
   };
 }
+
+const labNode = "Its raft-lab.json names the lab's own node, so no submitted code was tested.";
 
 function describeFallback(
   rubric: Rubric,

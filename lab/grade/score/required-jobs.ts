@@ -1,7 +1,7 @@
 /** Lists the jobs that grade a submission by a rubric with caps. None is left out because another has failed. */
 import { isCourse } from '../disk-fault-items.ts';
 import type { Item, Part, Rubric } from '../rubric/rubric.ts';
-import { isAttempted, type SubmissionRecord } from '../submission/submission.ts';
+import { isAttempted, isLabNode, type SubmissionRecord } from '../submission/submission.ts';
 import { searchJobs, type Job, type SubmissionProgress } from '../work/job.ts';
 import { featuresOf, missingFeatures, planJobs, testFor } from './item-jobs.ts';
 
@@ -47,8 +47,7 @@ export function searchJobsOf(rubric: Rubric, graded: Graded): ReturnType<typeof 
     (each) => each.search && (gap < 0 || rubric.parts.indexOf(each) < gap),
   );
   const isVirtual = progress.get('prepare')?.outcome.isSimulated === true;
-  const isReference = 'mutant' in submission.manifest || 'reference' in submission.manifest;
   return (part ? searchJobs(part) : []).filter(({ kind }) =>
-    kind === 'search' ? isVirtual || isReference : !isVirtual,
+    kind === 'search' ? isVirtual || isLabNode(submission) : !isVirtual,
   );
 }

@@ -43,3 +43,7 @@ export function nameOf({ id, manifest }: SubmissionRecord): string {
 export function isAttempted({ manifest }: SubmissionRecord, part: string): boolean {
   return 'problem' in manifest || (manifest.parts?.includes(part) ?? true);
 }
+
+export function isLabNode({ manifest }: SubmissionRecord): boolean {
+  return 'mutant' in manifest || 'reference' in manifest;
+}

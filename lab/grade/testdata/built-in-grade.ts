@@ -1,5 +1,6 @@
 /** Test fixture: grades a node that passes every test of a rubric, except for the given results. */
-import { contractSections, features } from '../../conformance/api/doctor.ts';
+import { catalogue } from '../../conformance/api/catalogue.ts';
+import { features } from '../../conformance/api/doctor.ts';
 import { caseNamesOf, type Rubric } from '../rubric/rubric.ts';
 import { gradeOf, type Grade } from '../score/grade.ts';
 import type { CheckResult, JobOutcome, SubmissionProgress } from '../work/job.ts';
@@ -15,7 +16,7 @@ export interface Results {
   readonly lacks?: readonly string[];
 }
 
-const passed = (check: string): CheckResult => ({
+export const passed = (check: string): CheckResult => ({
   check,
   section: check,
   says: '',
@@ -32,7 +33,7 @@ export function progressWith(
     ...Object.fromEntries([...jobContents(rubric).keys()].map((job) => [job, pass])),
     contract: {
       verdict: 'examined',
-      checks: [...contractSections.map(passed), ...contract],
+      checks: [...catalogue.map(({ name, section }) => ({ ...passed(name), section })), ...contract],
       features: features.filter((feature) => !lacks.includes(feature)),
     },
     rules: { verdict: 'examined', checks: lacks.includes('rpc') ? [] : checks, features: [] },

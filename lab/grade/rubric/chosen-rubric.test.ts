@@ -1,0 +1,117 @@
+import { cp, mkdtempDisposable, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { writeSolution } from '../../../examples/mit/write-solution.ts';
+import { requestedPlan } from '../../formats/plan/generate/requested-plan.ts';
+import { faultTraits, restartsNodes } from '../../formats/plan/plan.ts';
+import { readCourseFolder } from '../../raftgo/course-folder.ts';
+import { combine } from '../../raftgo/go-test/skeleton.ts';
+import { generateCoursePlan } from '../../sim/raftgo/course-plan.ts';
+import { defaultRun, planRequest } from '../../stages/random-runs.ts';
+import { casesNamed } from '../../stages/selection/selection.ts';
+import { taskOf } from '../job-task.ts';
+import { requiredJobs } from '../score/required-jobs.ts';
+import { progressWith } from '../testdata/built-in-grade.ts';
+import { submission } from '../testdata/small-class.ts';
+import { chosenRubric, type RubricChoice } from './chosen-rubric.ts';
+import { caseNamesOf, rubricPoints, type Search } from './rubric.ts';
+import { clusterPlan, restrictedPlan } from './search-plans.ts';
+
+async function searchOf(part: string): Promise<Search> {
+  const search = (await chosenRubric({ part })).rubric.parts[0]?.search;
+  if (search === undefined) throw new Error(`${part} has no search`);
+  return search;
+}
+
+test.each<[RubricChoice, string | undefined, string[]]>([
+  [{ step: '1' }, undefined, ['starts', 'one-leader']],
+  [{ part: '3A' }, '.', ['starts']],
+])('%j runs nothing that needs a write', async (choice, course, checks) => {
+  const { rubric } = await chosenRubric(choice);
+  const [student, progress] = [submission({ course }), progressWith(rubric, {})];
+  const task = taskOf({ rubric, cluster: 'process', out: '' }, student, progress, { kind: 'contract' }, '');
+  expect(new Set('checks' in task ? task.checks : [])).toEqual(new Set(checks));
+  expect(requiredJobs(rubric, { submission: student, progress })).toEqual([{ kind: 'rules' }]);
+  expect(casesNamed(caseNamesOf(rubric)).filter(({ withoutWrites }) => withoutWrites !== true)).toEqual([]);
+});
+
+test('an optional step counts only if it is named', async () => {
+  expect(rubricPoints((await chosenRubric({ step: '6' })).rubric)).toBe(20);
+  expect(rubricPoints((await chosenRubric({ step: '6,6.5' })).rubric)).toBe(25);
+});
+
+test('the last part searches with the plans of verify', async () => {
+  const seed = 3;
+  expect(restrictedPlan(await searchOf('3d'), (kinds) => generateCoursePlan({ seed, kinds }))).toEqual(
+    generateCoursePlan({ seed }),
+  );
+  const { options } = await planRequest(
+    { program: { kind: 'reference' }, cluster: 'process', env: {} },
+    { ...defaultRun, seed },
+  );
+  expect(clusterPlan(await searchOf('membership'), seed)).toEqual(
+    requestedPlan(options, { hasNemesisOption: false, hasTimeOption: false }).plan,
+  );
+});
+
+test('the search of 3b neither restarts nor compacts', async () => {
+  const search = await searchOf('3b');
+  for (const plan of [
+    clusterPlan(search, 1),
+    restrictedPlan(search, (kinds) => generateCoursePlan({ seed: 1, kinds })),
+  ]) {
+    expect(plan.schedule.length).toBeGreaterThan(20);
+    expect(
+      plan.schedule.filter(
+        ({ fault }) => restartsNodes(fault) || faultTraits[fault.kind].feature === 'snapshot',
+      ),
+    ).toEqual([]);
+    expect(plan.snapshotEntries).toBeGreaterThan(100_000);
+  }
+});
+
+test('a skeleton gives the parts and the tester, and a submission only its Raft', async () => {
+  await using top = await mkdtempDisposable(join(tmpdir(), 'raft-lab-skeleton-'));
+  const write = async (name: string, added: Record<string, string>) => {
+    const raft = await writeSolution(join(top.path, name), { year: 2018 });
+    await cp(join(import.meta.dirname, '../../raftgo/go-test/testdata/one-process'), join(raft, '..'), {
+      recursive: true,
+    });
+    for (const [path, text] of Object.entries(added))
+      await writeFile(join(raft, path), `package raft\n\nvar ${text} int\n`);
+    return raft;
+  };
+  const { rubric, skeleton } = await chosenRubric({
+    skeleton: await write('skeleton', { 'solution.go': 'secret' }),
+  });
+  expect(rubric.parts.map(({ courseTests }) => courseTests)).toEqual([
+    ['TestClockSeeds3A'],
+    ['TestAgreement3B'],
+    ['TestUnlucky3C'],
+  ]);
+  if (skeleton === undefined) throw new Error('no skeleton');
+  const forged = [
+    'tester_test.go',
+    'main_test.go',
+    'persister.go',
+    '../labrpc/labrpc.go',
+    '../labrpc/more.go',
+  ];
+  const student = await write('ada', {
+    ...Object.fromEntries(forged.map((path) => [path, 'forged'])),
+    'own.go': 'own',
+  });
+  const { files, changedSupport } = await combine(skeleton, await readCourseFolder(student));
+  expect(JSON.stringify(files)).not.toMatch(/forged|secret/);
+  expect(Object.keys(files)).toEqual(
+    expect.arrayContaining(['raft/own.go', 'raft/tester_test.go', 'labrpc/labrpc.go']),
+  );
+  expect(Object.keys(changedSupport)).toEqual(['raft/persister.go']);
+  await expect(chosenRubric({ skeleton: join(top.path, 'skeleton'), part: '3d' })).rejects.toThrow(
+    '3a, 3b, 3c.',
+  );
+  await expect(chosenRubric({ skeleton: join(top.path, 'none') })).rejects.toThrow(
+    /no folder .* --skeleton takes/,
+  );
+});

@@ -1,0 +1,189 @@
+import { describe, expect, test } from '@jest/globals';
+import { seededRandom, type Random } from '@raft-lab/workloads';
+import { severities, type Severity } from '../../check/rules/impacts.ts';
+import { raftRuleNames } from '../../check/rules/rules.ts';
+import { renderAll } from '../outputs/outputs.ts';
+import { nextRetry } from '../retries.ts';
+import { reviewedGrade } from '../review/reviewed-grade.ts';
+import { chosenRubric } from '../rubric/chosen-rubric.ts';
+import { caseNamesOf, type Rubric } from '../rubric/rubric.ts';
+import { lossesOf, passed, progressWith, type Results } from '../testdata/built-in-grade.ts';
+import { pass, skipped, submission } from '../testdata/small-class.ts';
+import { jobKey, type CheckResult, type JobFinding, type JobOutcome } from '../work/job.ts';
+import { requiredJobs } from './required-jobs.ts';
+
+const { rubric: general } = await chosenRubric({});
+const { rubric: steps } = await chosenRubric({ step: '1,2,3,4,5,6' });
+const { rubric: course } = await chosenRubric({ part: '3a,3b,3c,3d' });
+const withTests: Rubric = {
+  ...course,
+  skeleton: 'digest',
+  parts: course.parts.map((part) => ({ ...part, courseTests: [1, 2, 3].map((n) => `${part.name}-${n}`) })),
+};
+const testNames = withTests.parts.flatMap(({ courseTests = [] }) => courseTests);
+
+/** `cases` may also name tests of the course. */
+function graded(rubric: Rubric, results: Results) {
+  if (rubric.title !== course.title)
+    return { submission: submission(), progress: progressWith(rubric, results) };
+  const checks = testNames.map((name) => results.cases?.find(({ check }) => check === name) ?? passed(name));
+  const runs: Results['runs'] = {
+    prepare: { ...pass, isSimulated: true },
+    'skeleton-tests': { verdict: 'examined', checks, features: [] },
+    ...results.runs,
+  };
+  return { submission: submission({ course: '.' }), progress: progressWith(rubric, { ...results, runs }) };
+}
+
+function gradeWith(rubric: Rubric, results: Results) {
+  const { submission: student, progress } = graded(rubric, results);
+  return reviewedGrade({ rubric, cluster: 'process' }, student, progress);
+}
+
+const losses = (rubric: Rubric, results: Results) => lossesOf(gradeWith(rubric, results));
+const failing = (name: string, severity: Severity, rule?: string): CheckResult => ({
+  ...passed(name),
+  outcome: 'fail',
+  diagnosis: { rule, severity },
+});
+const untried = (name: string, cause: string): CheckResult => ({
+  ...passed(name),
+  outcome: 'not-tried',
+  cause,
+});
+const failedRun = (...findings: Partial<JobFinding>[]): JobOutcome => ({
+  verdict: 'fail',
+  findings: findings.map((finding) => ({ property: 'messages', summary: '', details: [], ...finding })),
+  remarks: [],
+});
+
+describe.each(Object.entries({ general, steps, course, withTests }))('with the rubric %s', (_, rubric) => {
+  const checks = [...caseNamesOf(rubric), ...(rubric === withTests ? testNames : [])];
+  const runs = requiredJobs(rubric, graded(rubric, {}))
+    .filter((job) => 'part' in job)
+    .map(jobKey);
+
+  function withFailure(results: Results, name: string, severity: Severity, random: Random): Results {
+    const rule = random.chance(1 / 4) ? undefined : random.pick(raftRuleNames);
+    return runs.includes(name)
+      ? { ...results, runs: { ...results.runs, [name]: failedRun({ severity, violated: rule }) } }
+      : { ...results, cases: [...(results.cases ?? []), failing(name, severity, rule)] };
+  }
+
+  test('a further failure raises no part', () => {
+    for (let seed = 1; seed <= 5; seed += 1) {
+      const random = seededRandom(seed);
+      let results: Results = {};
+      let before = gradeWith(rubric, results);
+      expect(before.earned).toBe(before.points);
+      const all = [...checks, ...runs];
+      for (const name of random.sample(all, all.length)) {
+        results = withFailure(results, name, random.pick(severities), random);
+        const after = gradeWith(rubric, results);
+        const { parts } = before;
+        expect(after.parts.filter(({ earned }, at) => earned > (parts[at]?.earned ?? 0))).toEqual([]);
+        before = after;
+      }
+      expect(before.earned).toBeLessThan(0.7 * before.points);
+    }
+  });
+
+  test('any one failure costs points, unless it is harmless', () => {
+    const random = seededRandom(1);
+    for (const severity of severities) {
+      const wrong = [...checks, ...runs].filter((name) => {
+        const { earned, points } = gradeWith(rubric, withFailure({}, name, severity, random));
+        return (earned === points) !== (severity === 'harmless');
+      });
+      expect(wrong).toEqual([]);
+    }
+  });
+
+  test('no rule belongs to two parts', () => {
+    const rules = rubric.parts.flatMap((part) => part.rules ?? []);
+    expect(rules).toEqual([...new Set(rules)]);
+    expect(rules.length).toBeGreaterThan(raftRuleNames.length / 2);
+  });
+});
+
+test('a failure caps the part of its rule, and a crash that of its test', () => {
+  const failure = failing('other-history-discarded', 'data', 'truncates-conflicts-only');
+  expect(losses(withTests, { cases: [failure] })).toEqual({ '3b/score': 6 });
+  const crash = {
+    ...failure,
+    diagnosis: { ...failure.diagnosis, severity: 'progress', symptom: 'crash' },
+  } as const;
+  expect(losses(withTests, { cases: [crash] })).toEqual({ '3d/score': 2.5 });
+});
+
+test('each seed of the search is one failure, and its probable cause decides nothing', () => {
+  const proven = { seed: 2, severity: 'data', violated: 'one-vote-a-term' } as const;
+  const search = failedRun({ seed: 2, severity: 'data' }, proven, {
+    seed: 5,
+    severity: 'progress',
+    rule: 'log-matching',
+  });
+  expect(losses(course, { runs: { '3d/search': search } })).toEqual({ '3a/score': 5, '3d/score': 2.5 });
+});
+
+test('every output for a student shows the calculation', () => {
+  const grade = gradeWith(withTests, { cases: [failing('3a-2', 'progress')] });
+  const files = renderAll([grade], { title: '', cluster: 'process', workers: [] });
+  for (const name of ['index.html', 'results.json', 'prairielearn.json', 'autolab.txt', 'junit.xml'])
+    expect(files.get(`submissions/ada/${name}`)).toContain('25 × min(2/3, 90 %) = 16.66');
+});
+
+test('a checkpoint is one test, and needs its advice and its features', () => {
+  const cases = ['one-vote', 'vote-given-again'].map((name) => failing(name, 'progress'));
+  expect(losses(steps, { cases })).toEqual({ 'lab-1/score': 5 });
+  const hint = { ...passed('leader-without-majority-steps-down'), examined: { hints: 1 } };
+  expect(losses(steps, { cases: [hint] })).toEqual({ 'lab-4/score': 5 });
+  expect(losses(steps, { lacks: ['snapshot', 'joint'] })).toEqual({ 'lab-5/score': 20 });
+});
+
+test('a blocked test case counts only after a failure', () => {
+  const blocked = untried('one-vote', 'earlier-failure');
+  expect(losses(general, { cases: [blocked] })).toEqual({});
+  const { parts } = gradeWith(general, { cases: [blocked, failing('vote-given-again', 'progress')] });
+  const { tests = 0, passed: count } = parts[1]?.items[0]?.calculation ?? {};
+  expect(count).toBe(tests - 2);
+});
+
+test.each([
+  ['one-vote', 'rules'],
+  ['3a-1', 'skeleton-tests'],
+])('overload in %s leaves its part ungraded, and is retried', (name, kind) => {
+  const results = { cases: [untried(name, 'lab')] };
+  expect(gradeWith(withTests, results)).toMatchObject({ earned: 75, maximum: 75 });
+  const { submission: student, progress } = graded(withTests, results);
+  expect(nextRetry(withTests, student, progress, { attemptsMade: new Map(), hasDiskFaults: true })).toEqual({
+    kind,
+    only: [name],
+  });
+});
+
+test('a part whose power cuts could not run is skipped', () => {
+  expect(gradeWith(general, { runs: { 'persistence/power-cut/1': skipped } })).toMatchObject({
+    earned: 85,
+    maximum: 85,
+  });
+});
+
+test('a Raft without snapshots loses that part, unless its skeleton had none', () => {
+  const lacks = ['snapshot'];
+  expect(gradeWith(course, { lacks })).toMatchObject({ earned: 75, maximum: 100 });
+  expect(requiredJobs(course, graded(course, { lacks })).map(jobKey)).toContain('3c/search');
+  const runs = { prepare: { ...pass, predatesSnapshots: true } as JobOutcome };
+  expect(gradeWith(course, { lacks, runs })).toMatchObject({ earned: 75, maximum: 75 });
+  expect(gradeWith(withTests, { lacks, runs })).toMatchObject({ earned: 75, maximum: 100 });
+});
+
+test.each<[string, Results]>([
+  ['do not build', { runs: { 'skeleton-tests': skipped } }],
+  ['have no result', { cases: [untried('3b-1', 'unexplained')] }],
+])('tests of the skeleton that %s mark the grade for review', (_, results) => {
+  expect(gradeWith(withTests, results).review).toMatchObject({
+    state: 'needed',
+    doubts: [{ kind: 'course-tests-unsure' }],
+  });
+});
