@@ -1,5 +1,5 @@
 /** Says what the workers are doing whenever grading has printed nothing for a while. */
-const silenceMs = 5_000;
+const silenceMs = 10_000;
 const listedMax = 4;
 
 export class ClassProgress implements Disposable {
@@ -10,9 +10,15 @@ export class ClassProgress implements Disposable {
 
   constructor(submissions: number, print: (line: string) => void) {
     this.#print = print;
+    const beganMs = performance.now();
     this.#timer = setInterval(() => {
       const jobs = [...this.#running].slice(0, listedMax).map(([id, text]) => `${id} ${text}`);
-      print([`… ${this.#finished} of ${submissions} done`, ...jobs].join('; '));
+      print(
+        [
+          `… ${Math.round((performance.now() - beganMs) / 1_000)} s, ${this.#finished} of ${submissions} done`,
+          ...jobs,
+        ].join('; '),
+      );
     }, silenceMs);
   }
 

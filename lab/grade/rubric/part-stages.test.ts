@@ -13,7 +13,7 @@ const keysOf = (parts: readonly Part[]) =>
   parts.flatMap(({ name, items }) => items.map((item) => `${name}/${item.name}`));
 
 test.each([defaultRubric, courseRubric])(
-  'the parts select the test cases and runs that grade has (%#)',
+  'the parts select the test cases and plans that grade has (%#)',
   async (file) => {
     const rubric = await readRubric(file);
     const selections = rubric.parts.flatMap((part) =>
@@ -23,7 +23,7 @@ test.each([defaultRubric, courseRubric])(
       caseNamesOf(rubric),
     );
     expect(selections.flatMap(({ key, plans }) => plans.map(({ plan }) => `${key}/${plan.seed}`))).toEqual(
-      [...jobContents(rubric).keys()].filter((job) => job.includes('/')),
+      [...jobContents(rubric).keys()].filter((job) => /\/\d+$/.test(job)),
     );
   },
 );

@@ -52,6 +52,7 @@ const contractItemSchema = z.strictObject({
   ...aboutItem,
   sections: texts,
   checks: texts.exactOptional(),
+  needs: texts.exactOptional(),
 });
 const itemSchema = z.discriminatedUnion('kind', [contractItemSchema, planItemSchema, rulesItemSchema]);
 export type Item = z.infer<typeof itemSchema>;

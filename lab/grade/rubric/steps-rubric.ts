@@ -35,7 +35,7 @@ async function itemsOf(step: Step): Promise<Item[]> {
   const about = { name: `step-${step.id}`, points: 0, says: step.title, checkpoint: `step ${step.id}` };
   const [checks, questions] = [api.map(({ name }) => name), cases.map(({ name }) => name)];
   const items: Item[] = [];
-  if (api.length > 0) items.push({ kind: 'contract', ...about, sections: [], checks });
+  if (api.length > 0) items.push({ kind: 'contract', ...about, sections: [], checks, needs });
   if (cases.length > 0)
     items.push({ kind: 'rules', ...about, needs, questions, selectors: [], isWeighted: true });
   for (const { plan } of plans) items.push({ kind: 'plan', ...about, needs, plan, seeds: [plan.seed] });

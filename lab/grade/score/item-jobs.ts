@@ -32,6 +32,9 @@ export function featuresOf(progress: SubmissionProgress): readonly string[] {
   return contract?.verdict === 'examined' ? contract.features : [];
 }
 
-export function missingFeatures({ needs }: Pick<PlanItem, 'needs'>, progress: SubmissionProgress): string[] {
+export function missingFeatures(
+  { needs = [] }: Partial<Pick<PlanItem, 'needs'>>,
+  progress: SubmissionProgress,
+): string[] {
   return needs.filter((feature) => !featuresOf(progress).includes(feature));
 }

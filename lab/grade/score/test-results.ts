@@ -56,15 +56,6 @@ export function combined(name: string, results: readonly TestResult[]): TestResu
 /** Each test case is a test. The API checks of an item are one test, and so are the runs of its plan. */
 export function resultsOfItem(part: Part, item: Item, progress: SubmissionProgress): TestResult[] {
   const { name } = item;
-  if (item.kind === 'contract') {
-    const checks = checksOf(progress, 'contract').filter(({ check, section }) =>
-      selectsCheck(item, check, section),
-    );
-    return combined(
-      name,
-      checks.flatMap((check) => resultOfCheck(check, `--only ${check.check}`)),
-    );
-  }
   const test = testFor(item, progress);
   const missing = test === undefined ? ['rpc'] : missingFeatures(test, progress);
   if (missing.length > 0) {
@@ -74,6 +65,15 @@ export function resultsOfItem(part: Part, item: Item, progress: SubmissionProgre
       outcome: 'failed',
       why,
     }));
+  }
+  if (item.kind === 'contract') {
+    const checks = checksOf(progress, 'contract').filter(({ check, section }) =>
+      selectsCheck(item, check, section),
+    );
+    return combined(
+      name,
+      checks.flatMap((check) => resultOfCheck(check, `--only ${check.check}`)),
+    );
   }
   const jobs = test?.kind === 'plan' ? planJobs(part.name, test) : [];
   const runs = combined(

@@ -7,6 +7,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { hash } from 'node:crypto';
 import { realpath } from 'node:fs/promises';
 import { join } from 'node:path';
+import { contractSections } from '../../conformance/api/catalogue.ts';
 import { LabError, writeError } from '../../support/lab-error.ts';
 import { lockName } from '../../support/lock-name.ts';
 import { requireGradingSystem } from './require-grading-system.ts';
@@ -38,7 +39,7 @@ export interface Circumstances {
 }
 
 const digestOf = (content: unknown): string => hash('sha256', JSON.stringify(content)).slice(0, 16);
-/** Earlier releases ran all API checks, whichever the rubric needed. */
+/** A job that ran all API checks, as earlier releases always did, counts for any rubric. */
 const wholeContract = digestOf('contract');
 
 /**
@@ -55,14 +56,11 @@ export function jobContents({
   const contents = new Map<string, string>();
   const add = (job: Job, content: unknown): void => void contents.set(jobKey(job), digestOf(content));
   add({ kind: 'prepare' }, caps ? { capped: buildSeconds } : buildSeconds);
-  add({ kind: 'contract' }, [
-    caps !== undefined,
-    parts
-      .flatMap(({ items }) =>
-        items.flatMap((item) => (item.kind === 'contract' ? (item.checks ?? item.sections) : [])),
-      )
-      .toSorted(),
-  ]);
+  const selected = parts.flatMap(({ items }) =>
+    items.flatMap((item) => (item.kind === 'contract' ? (item.checks ?? item.sections) : [])),
+  );
+  const isWhole = caps === undefined && contractSections.every((section) => selected.includes(section));
+  contents.set('contract', isWhole ? wholeContract : digestOf([caps !== undefined, selected.toSorted()]));
   if (skeleton !== undefined)
     add({ kind: 'skeleton-tests' }, [skeleton, parts.map(({ courseTests }) => courseTests)]);
   for (const job of parts.flatMap(searchJobs))
