@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { forgottenOwnVote } from '../../../check/rules/impacts.ts';
 import { seededRandom } from '@raft-lab/workloads';
 import { allCases } from '../../../conformance/cases/all-cases.ts';
 import { needsDiskFaults, type HandwrittenCase } from '../../../conformance/harness/test-case.ts';
@@ -22,7 +23,7 @@ const named = (isChosen: (testCase: HandwrittenCase) => boolean): string[] =>
 
 function failed(
   name: string,
-  more: Partial<Pick<FailedResult, 'rule' | 'isCrash' | 'isTimeout' | 'ownResult'>> = {},
+  more: Partial<Pick<FailedResult, 'rule' | 'isCrash' | 'isTimeout' | 'ownResult' | 'impact'>> = {},
   labSyncsWrites = false,
 ): CheckResult {
   const testCase = allCases.find((each) => each.name === name);
@@ -57,7 +58,7 @@ test.each([
   ['one-vote', { isCrash: true }, 3],
   ['one-vote', { isTimeout: true }, 3],
   ['elections-are-repeated', {}, 3],
-  ['own-vote-remembered-under-a-leader', {}, 1],
+  ['own-vote-remembered-under-a-leader', { impact: forgottenOwnVote }, 1],
   ['own-vote-remembered-under-a-leader', { rule: 'terms-grow' }, 5],
 ] as const)('%s with %j costs %i', (name, more, points) => {
   expect(losses({ cases: [failed(name, more)] })).toEqual({ 'election/split-evenly': points });
@@ -101,10 +102,10 @@ describe('one bug costs points once', () => {
   });
 
   test.each([
-    ['harmless', 'own-vote-remembered-under-a-leader'],
-    ['later', 'snapshot-brings-state'],
-  ])('and a %s bug does not excuse a failed run', (_, name) => {
-    const results = { cases: [failed(name)], runs: { 'replication/lonely-leader/1': fail } };
+    ['harmless', 'own-vote-remembered-under-a-leader', { impact: forgottenOwnVote }],
+    ['later', 'snapshot-brings-state', {}],
+  ])('and a %s bug does not excuse a failed run', (_, name, more) => {
+    const results = { cases: [failed(name, more)], runs: { 'replication/lonely-leader/1': fail } };
     expect(losses(results)).toMatchObject({ 'replication/lonely-leader': 5 });
   });
 });
