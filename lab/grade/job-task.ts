@@ -71,8 +71,8 @@ export function taskOf(
       return { kind: job.kind, skeleton, tests, clock, ...about };
     }
     case 'rules': {
-      const questions = job.only ?? caseNamesOf(rubric.caps ? { parts } : rubric);
-      return { kind: 'rules', questions, ...starterOf(rubric, submission, progress), ...about };
+      const names = job.only ?? caseNamesOf(rubric.caps ? { parts } : rubric);
+      return { kind: 'rules', questions: names, ...starterOf(rubric, submission, progress), ...about };
     }
     case 'search': {
       const cases = progress.get('rules')?.outcome;

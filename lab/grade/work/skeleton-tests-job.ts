@@ -5,7 +5,7 @@ import { readCourseFolder } from '../../raftgo/course-folder.ts';
 import { combine, type Files } from '../../raftgo/go-test/skeleton.ts';
 import { readTestSuite } from '../../raftgo/go-test/test-suite.ts';
 import { impactOfProblem, replayFlags } from '../../stages/course-tests/conclude-tests.ts';
-import { decideTest, type DecidedTest } from '../../stages/course-tests/decide-test.ts';
+import { decideTests, type DecidedTest } from '../../stages/course-tests/decide-tests.ts';
 import { isObstacle, TestPrograms } from '../../stages/course-tests/test-programs.ts';
 import type { StageContext } from '../../stages/stage.ts';
 import { makeFoldersWritable } from '../../support/make-folder.ts';
@@ -73,20 +73,17 @@ async function runTests(
   const suite = await readTestSuite(join(top, skeleton.raft), top);
   await using programs = new TestPrograms(suite, { signal }, { top, cluster, image: goImage });
   const program = await (clock === 'virtual' ? programs.preferred() : programs.real());
-  const checks: CheckResult[] = [];
-  const real: string[] = [];
-  for (const test of tests) {
-    onProgress?.(`${test}, ${checks.length + 1} of ${tests.length}`);
-    const decided = await decideTest(programs, program, test);
-    checks.push(checkOf(test, decided));
-    if (decided.usedRealTime && program.clock === 'virtual') real.push(test);
-  }
+  const decided = await decideTests(programs, program, tests, onProgress);
+  const checks = decided.map(checkOf);
+  const real = decided
+    .filter(({ usedRealTime }) => usedRealTime && program.clock === 'virtual')
+    .map(({ test }) => test);
   const why = real.length > 0 ? `virtual time alone cannot decide ${real.join(', ')}` : program.whyRealTime;
   const clause = why?.replace(/^./, (first) => first.toLowerCase()).replace(/\.$/, '');
   return { verdict: 'examined', checks, features: [], ...clockFields(undefined, clause) };
 }
 
-function checkOf(check: string, { outcome, problem }: DecidedTest): CheckResult {
+function checkOf({ test: check, outcome, problem }: DecidedTest): CheckResult {
   const about = { check, section: 'course-tests', says: `The course's ${check} passes.` };
   if (problem === undefined) return { ...about, outcome: 'pass', text: '' };
   const { reason, details = [], control, inRealTime } = problem;

@@ -1,4 +1,5 @@
 /** Runs tests with many seeds in parallel, and counts how they end. */
+import { inParallel } from '../../support/in-parallel.ts';
 import { runTest, type RunOptions, type TestProgram } from './run-test.ts';
 import type { Failure } from './test-output.ts';
 
@@ -62,34 +63,28 @@ export async function searchSeeds(program: TestProgram, search: Search): Promise
         if (inconclusiveRuns(test) < inconclusiveRunsMax) yield [test, seed];
       }
   }
-  const runs = allRuns();
-  const work = async (): Promise<void> => {
-    for (const [test, seed] of runs) {
-      const end = await runTest(program, test, seed, search);
-      if (end === undefined) return;
-      tally.runs[end.outcome] += 1;
-      tally.passes.set(test, (tally.passes.get(test) ?? 0) + Number(end.outcome === 'passed'));
-      search.onRun?.(tally);
-      if (end.outcome === 'passed' && program.clock === 'virtual') tally.virtualSeconds += end.virtualSeconds;
-      if (!('reason' in end)) continue;
-      const kind = withoutNumbers(end.reason);
-      const known = tally.problems.find(
-        (other) => other.test === test && withoutNumbers(other.reason) === kind,
-      );
-      if (known === undefined) {
-        const problem = { test, ...end, seeds: [seed] };
-        tally.problems.push(problem);
-        search.onProblem?.(problem);
-        continue;
-      }
-      const position = known.seeds.findLastIndex((other) => other < seed) + 1;
-      known.seeds.splice(position, 0, seed);
-      if (position === 0) Object.assign(known, end);
+  await inParallel(allRuns(), workers, async ([test, seed]) => {
+    const end = await runTest(program, test, seed, search);
+    if (end === undefined) return;
+    tally.runs[end.outcome] += 1;
+    tally.passes.set(test, (tally.passes.get(test) ?? 0) + Number(end.outcome === 'passed'));
+    search.onRun?.(tally);
+    if (end.outcome === 'passed' && program.clock === 'virtual') tally.virtualSeconds += end.virtualSeconds;
+    if (!('reason' in end)) return;
+    const kind = withoutNumbers(end.reason);
+    const known = tally.problems.find(
+      (other) => other.test === test && withoutNumbers(other.reason) === kind,
+    );
+    if (known === undefined) {
+      const problem = { test, ...end, seeds: [seed] };
+      tally.problems.push(problem);
+      search.onProblem?.(problem);
+      return;
     }
-  };
-  // A worker that throws closes the shared generator, so the others stop after their current run.
-  const ends = await Promise.allSettled(Array.from({ length: workers }, work));
-  for (const end of ends) if (end.status === 'rejected') throw end.reason;
+    const position = known.seeds.findLastIndex((other) => other < seed) + 1;
+    known.seeds.splice(position, 0, seed);
+    if (position === 0) Object.assign(known, end);
+  });
   const order = ({ test }: Problem): number => tests.indexOf(test);
   tally.problems.sort((a, b) => order(a) - order(b) || (a.seeds[0] ?? 0) - (b.seeds[0] ?? 0));
   return tally;

@@ -39,11 +39,17 @@ export function isCertain({ kind }: Problem, { clock }: TestProgram): boolean {
 }
 
 export async function confirmFailure(problem: Problem, control: Control): Promise<JudgedProblem> {
-  const { programs, program, runs, workers, signal } = control;
+  return (await confirmInVirtualTime(problem, control)) ?? confirmInRealTime(problem, control);
+}
+
+/** Resolves with undefined if only real time can decide. */
+export async function confirmInVirtualTime(
+  problem: Problem,
+  { programs, program, runs, workers, signal }: Control,
+): Promise<JudgedProblem | undefined> {
   if (problem.outcome !== 'failed' || isCertain(problem, program)) return problem;
   // The RPCs of a later lab are slower than real ones even without stalls.
-  if (program.clock === 'real' || program.suite.isLaterLab || problem.kind === 'speed')
-    return confirmInRealTime(problem, control);
+  if (program.clock === 'real' || program.suite.isLaterLab || problem.kind === 'speed') return undefined;
   const [firstSeed = 1] = problem.seeds;
   const isDone = ({ runs: { passed, failed } }: Tally): boolean =>
     failed >= (passed > 0 ? 1 : failuresInRowMax);
@@ -51,7 +57,7 @@ export async function confirmFailure(problem: Problem, control: Control): Promis
   const search = { tests: [problem.test], firstSeed, seeds, workers, isDone, signal, stalls: false };
   const tally = await searchSeeds(program, { ...programs.runOptions, ...search });
   const { passed } = tally.runs;
-  if (passed === 0) return confirmInRealTime(problem, control);
+  if (passed === 0) return undefined;
   const again = tally.problems.find(({ outcome, kind }) => outcome === 'failed' && kind !== 'speed');
   if (again === undefined) return unconfirmed(problem, `without the lab's stalls, ${passed} seeds pass`);
   const [seed] = again.seeds;

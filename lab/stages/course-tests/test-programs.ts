@@ -9,7 +9,7 @@ import type { TestSuite } from '../../raftgo/go-test/test-suite.ts';
 import { runBuild } from '../../prepare/run-build.ts';
 import { LabError, usage } from '../../support/lab-error.ts';
 
-/** For code that is not the user's own. Each test runs like a submission's build, and only one at a time. */
+/** For code that is not the user's own. Each test runs like a submission's build. */
 export interface Isolation {
   /** The copy of the submission. It must contain no symlinks, and is not changed. */
   readonly top: string;
@@ -32,6 +32,8 @@ export function isObstacle(error: unknown): error is LabError {
 
 export class TestPrograms implements AsyncDisposable {
   readonly runOptions: RunOptions & { readonly signal: AbortSignal };
+  /** Under root, the end of an isolated process kills all others of the submission's user. */
+  readonly allowsParallelRuns: boolean;
   readonly #suite: TestSuite;
   readonly #cleanup = new AsyncDisposableStack();
   #real: Promise<ListedProgram> | undefined;
@@ -42,6 +44,7 @@ export class TestPrograms implements AsyncDisposable {
       ((line, directory, signal = options.signal) =>
         runBuild({ ...isolation, line, directory, limits: sandboxLimits, signal }));
     this.#suite = suite;
+    this.allowsParallelRuns = isolation === undefined || (isolation.cluster === 'process' && !isRoot());
     this.runOptions = { ...options, sandbox };
   }
 
