@@ -42,3 +42,16 @@ test('reports an exit as the node’s, unless the infrastructure caused it', asy
   expect(await reportsFor({ code: 0, signal: null, failure })).toEqual([failure]);
   expect(await reportsFor({ code: 0, signal: null })).toMatchObject([{ node: 'n1', code: 0 }]);
 });
+
+test('a power cut waits for a wipe of the same disk', async () => {
+  const calls: string[] = [];
+  const slow = (name: string) => async () => {
+    calls.push(name);
+    await new Promise((resolve) => setImmediate(resolve));
+    calls.push(name);
+  };
+  const options = { host: { wipe: slow('wipe') }, disk: { losePower: slow('cut') } };
+  const supervisor = new NodeSupervisor(options as ConstructorParameters<typeof NodeSupervisor>[0]);
+  await Promise.all([supervisor.wipe(), supervisor.cutPower()]);
+  expect(calls).toEqual(['wipe', 'wipe', 'cut', 'cut']);
+});

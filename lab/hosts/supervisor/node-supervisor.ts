@@ -54,6 +54,7 @@ export class NodeSupervisor {
   readonly #options: SupervisorOptions;
   #running: Running | undefined;
   #starting: Promise<void> | undefined;
+  #diskChange: Promise<void> = Promise.resolve();
   #isDiskFailing = false;
   #wasEverReady = false;
   #isEmpty = true;
@@ -142,7 +143,7 @@ export class NodeSupervisor {
     const { id, host } = this.#options;
     if (this.#running !== undefined)
       throw new Error(`${id} is running; stop or kill it before its disk is wiped`);
-    await host.wipe();
+    await this.#changeDisk(() => host.wipe());
     this.#isEmpty = true;
   }
 
@@ -184,8 +185,13 @@ export class NodeSupervisor {
 
   /** Discards unflushed data. This also repairs a failed disk. */
   async #losePower(): Promise<void> {
-    await this.#options.disk?.losePower();
+    await this.#changeDisk(async () => this.#options.disk?.losePower());
     this.#isDiskFailing = false;
+  }
+
+  /** Changes run one at a time, because a power cut can hit a node that is being wiped before it joins again. */
+  #changeDisk(change: () => Promise<void>): Promise<void> {
+    return (this.#diskChange = this.#diskChange.then(change, change));
   }
 
   async #start(): Promise<void> {
