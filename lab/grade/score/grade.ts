@@ -10,7 +10,7 @@ import { isUngraded, rounded, unmapped, type GradedStatus, type ItemGrade } from
 import { itemGrades } from './legacy/item-grades.ts';
 import { partScores } from './part-scores.ts';
 import { clockOf } from './clock.ts';
-import { findBlocker, type Blocker } from './blocker.ts';
+import { findBlocker } from './blocker.ts';
 
 export { isUngraded, rounded, type GradedStatus, type ItemGrade };
 
