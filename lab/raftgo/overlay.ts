@@ -35,8 +35,11 @@ const bridge = join(import.meta.dirname, 'bridge');
  * Returns the `go.mod` for a folder that has none. `isNew` means that the code is for the course of 2025 or
  * later. The Go version matters: 1.21 added `min` and `max`, and 1.22 changed the scope of loop variables.
  */
-const goMod = (module: string, isNew: boolean): string =>
-  `module ${module}\n\ngo ${isNew ? '1.22' : '1.21'}\n`;
+export function generatedGoMod({ module, files }: CourseFolder): string {
+  const isNew = files.some(({ text }) => importsOf(text).some(({ path }) => basename(path) === 'raftapi'));
+  return `module ${module}\n\ngo ${isNew ? '1.22' : '1.21'}\n`;
+}
+
 /** The course's tester files, which are in the same folder as `raft.go`. */
 export const isTester = ({ path, text }: SourceFile): boolean =>
   /^(?:config|server|test|proxy)\.go$/.test(basename(path)) || testerCode.test(text);
@@ -90,8 +93,7 @@ export async function makeBuildable(
       `package ${packageName}\n\nimport detector "${deadlockDetector}"\n\nfunc init() { detector.Opts.Disable = true }\n`,
     );
   if (!course.isGenerated) return;
-  const isNew = imports.some((path) => basename(path) === 'raftapi');
-  overlay.set(join(course.root, 'go.mod'), goMod(course.module, isNew));
+  overlay.set(join(course.root, 'go.mod'), generatedGoMod(course));
   await rewriteGopathImports(overlay, course, tested);
 }
 

@@ -115,3 +115,26 @@ test('a skeleton gives the parts and the tester, and a submission only its Raft'
     /no folder .* --skeleton takes/,
   );
 });
+
+test('the search of course code has only clusters of odd size', () => {
+  const sizes = Array.from({ length: 20 }, (_, seed) => generateCoursePlan({ seed }).voters.length);
+  expect(new Set(sizes)).toEqual(new Set([3, 5]));
+});
+
+test.each(['1.15', '1.23'])(
+  "a student's Go 1.22 raises the skeleton's %s, but does not lower it",
+  async (version) => {
+    await using top = await mkdtempDisposable(join(tmpdir(), 'raft-lab-skeleton-'));
+    const skeleton = {
+      digest: '',
+      tests: [],
+      raft: 'raft',
+      packages: '',
+      prefix: 'mit',
+      files: { 'go.mod': `go ${version}\n` },
+    };
+    const { files } = await combine(skeleton, await readCourseFolder(await writeSolution(top.path)));
+    expect(files['go.mod']).toBe(`go ${version === '1.15' ? '1.22' : version}\n`);
+    expect(files['raft/raft.go']).toContain('"mit/labrpc"');
+  },
+);

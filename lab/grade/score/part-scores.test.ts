@@ -187,3 +187,12 @@ test.each<[string, Results]>([
     doubts: [{ kind: 'course-tests-unsure' }],
   });
 });
+
+test("the course's tests replace the plans, also for code whose messages the lab cannot read", () => {
+  const results = { lacks: ['rpc'] };
+  expect(requiredJobs(withTests, graded(withTests, results)).map(jobKey)).toEqual([
+    'skeleton-tests',
+    '3d/search',
+  ]);
+  expect(gradeWith(withTests, results)).toMatchObject({ earned: 100, review: { state: 'needed' } });
+});

@@ -4,6 +4,7 @@ import type { Item, Part, Rubric } from '../rubric/rubric.ts';
 import { isAttempted, isLabNode, type SubmissionRecord } from '../submission/submission.ts';
 import { searchJobs, type Job, type SubmissionProgress } from '../work/job.ts';
 import { featuresOf, missingFeatures, planJobs, testFor } from './item-jobs.ts';
+import { runsPlans } from './test-results.ts';
 
 export interface Graded {
   readonly submission: SubmissionRecord;
@@ -32,7 +33,7 @@ export function requiredJobs(rubric: Rubric, graded: Graded): Job[] {
   const jobs: Job[] = hasCases && featuresOf(progress).includes('rpc') ? [{ kind: 'rules' }] : [];
   if (isCourse(submission) && parts.some(({ courseTests }) => courseTests))
     jobs.push({ kind: 'skeleton-tests' });
-  for (const part of parts)
+  for (const part of parts.filter((each) => runsPlans(each, progress)))
     for (const test of part.items.map((item) => testFor(item, progress)))
       if (test?.kind === 'plan' && missingFeatures(test, progress).length === 0)
         jobs.push(...planJobs(part.name, test));

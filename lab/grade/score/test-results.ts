@@ -13,7 +13,7 @@ import {
   type SubmissionProgress,
 } from '../work/job.ts';
 import { checksOfItem } from './case-tally.ts';
-import { missingFeatures, planJobs, testFor } from './item-jobs.ts';
+import { featuresOf, missingFeatures, planJobs, testFor } from './item-jobs.ts';
 import { findingOf, type ItemEvidence } from './item-status.ts';
 
 export interface Failure {
@@ -75,12 +75,12 @@ export function resultsOfItem(part: Part, item: Item, progress: SubmissionProgre
       checks.flatMap((check) => resultOfCheck(check, `--only ${check.check}`)),
     );
   }
-  const jobs = test?.kind === 'plan' ? planJobs(part.name, test) : [];
+  const jobs = test?.kind === 'plan' && runsPlans(part, progress) ? planJobs(part.name, test) : [];
   const runs = combined(
     name,
     jobs.map((job) => resultOfRun(name, job, progress)),
   );
-  if (item.kind === 'plan') return runs;
+  if (item.kind === 'plan' || !featuresOf(progress).includes('rpc')) return runs;
   const checks = checksOfItem(item, progress);
   const cases = item.questions.flatMap((each): TestResult[] => {
     const check = checks.find((result) => result.check === each);
@@ -111,7 +111,12 @@ export function resultsOfCourseTests(
   });
 }
 
-export function checksOf(progress: SubmissionProgress, job: string): readonly CheckResult[] {
+/** The plans of a rubric are functional tests, which the course's own replace. */
+export function runsPlans(part: Part, progress: SubmissionProgress): boolean {
+  return resultsOfCourseTests(part, progress) === undefined;
+}
+
+function checksOf(progress: SubmissionProgress, job: string): readonly CheckResult[] {
   const outcome = finalOutcome(progress, job);
   return outcome?.verdict === 'examined' ? outcome.checks : [];
 }

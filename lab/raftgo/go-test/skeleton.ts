@@ -11,7 +11,7 @@ import {
   type SourceFile,
 } from '../course-folder.ts';
 import { importsOf, namesDeclaredIn, testerCode, withImports, withoutComments } from '../go-source.ts';
-import { isTester } from '../overlay.ts';
+import { generatedGoMod, isTester } from '../overlay.ts';
 import { readTestSuite } from './test-suite.ts';
 
 /** The texts of files, by their paths in the module. */
@@ -125,8 +125,29 @@ export async function combine(skeleton: Skeleton, student: CourseFolder): Promis
   if (util !== undefined && !namesDeclaredIn(util).some((name) => declared.includes(name)))
     own.set(join(raft, 'skeleton-util.go'), util);
   return {
-    files: { ...Object.fromEntries(own), ...given },
+    files: { ...Object.fromEntries(own), ...given, ...(await moduleFiles(given, student)) },
     changedSupport: Object.fromEntries(changedSupport),
+  };
+}
+
+/** Adds the student's dependencies and later version of Go. Nothing else is taken, so no module can be replaced. */
+async function moduleFiles(
+  { 'go.mod': goMod, 'go.sum': goSum = '' }: Files,
+  student: CourseFolder,
+): Promise<Files> {
+  if (goMod === undefined) return {};
+  const read = (name: string): Promise<string> => readFile(join(student.root, name), 'utf8').catch(() => '');
+  const own = student.isGenerated ? generatedGoMod(student) : await read('go.mod');
+  const directive = /^go\s+1\.(\d+)\S*/m;
+  const [latest] = [goMod, own]
+    .map((text) => directive.exec(text))
+    .toSorted((a, b) => Number(b?.[1] ?? 0) - Number(a?.[1] ?? 0));
+  const added = [...withoutComments(own).matchAll(/^(?:require)?[ \t]+(\S+) (v\S+)\s*$/gm)]
+    .filter(([, module]) => !goMod.includes(`${module} v`))
+    .map(([, module, version]) => `\nrequire ${module} ${version}\n`);
+  return {
+    'go.mod': goMod.replace(directive, latest?.[0] ?? '') + added.join(''),
+    'go.sum': `${goSum}\n${await read('go.sum')}`,
   };
 }
 

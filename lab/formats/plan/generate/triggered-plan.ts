@@ -14,6 +14,8 @@ export interface TriggeredPlanOptions {
   readonly duplicates?: boolean | undefined;
   /** The initial number of voters. Default: 3 to 5. Plans with membership changes also have one spare node. */
   readonly nodes?: number | undefined;
+  /** The numbers of voters from which the seed chooses. */
+  readonly sizes?: readonly number[];
   /** The number of rounds of about 16 steps. */
   readonly rounds?: number | undefined;
   /** No step begins after this time. Unless `rounds` is set, the plan has enough steps to fill it. */
@@ -32,9 +34,9 @@ const roundsMax = 5_000;
 const stableTimeouts = 3;
 
 export function generateTriggeredPlan(options: TriggeredPlanOptions): Plan {
-  const { seed, times, kinds, durationMs } = options;
+  const { seed, times, kinds, durationMs, sizes = [3, 3, 3, 4, 5] } = options;
   const random = seededRandom(forkSeed(seed, 'triggered'));
-  const chosen = { nodes: random.pick([3, 3, 3, 4, 5]), rate: random.pick([2, 2, 5]) };
+  const chosen = { nodes: random.pick(sizes), rate: random.pick([2, 2, 5]) };
   const { nodes = chosen.nodes, rate = chosen.rate } = options;
   const base = generatePlan({
     seed,
