@@ -1,6 +1,7 @@
 /** The start of a student's feedback: for each loss, what was expected, what was seen, and how to replay it. */
 import { describeProperty } from '../../check/verdict.ts';
 import { severityLabels, worstFirst, type Severity } from '../../check/rules/impacts.ts';
+import { describeRule, isRaftRule } from '../../check/rules/rules.ts';
 import type { ReviewedGrade, ReviewedItem } from '../review/reviewed-grade.ts';
 import { itemsOf, rounded } from '../score/grade.ts';
 import type { ItemFinding } from '../score/item-status.ts';
@@ -85,7 +86,7 @@ function findingsOf({ status }: ReviewedItem): ItemFinding[] {
 
 export function factsOf(finding: ItemFinding, { says }: ReviewedItem): Fact[] {
   const { property, summary, expected, seen, replay, severity, consequence, source } = finding;
-  const meaning = describeProperty(property);
+  const meaning = isRaftRule(finding.violated) ? describeRule(finding.violated) : describeProperty(property);
   return known({
     // The summary of a check is its requirement, and that of a run's property is its violation.
     expected: expected ?? (seen === undefined ? meaning || says : summary),

@@ -111,7 +111,7 @@ function calculate(tests: PartTests, failures: readonly Failure[], caps: Caps): 
   ];
   if (failed.length === 0 && calculation.cap === 100)
     return { calculation, status: { state: 'earned', shown } };
-  const why = failed.length === 0 ? [`${worst?.test} failed.`] : listed('Not passed:', failed);
+  const why = failed.length === 0 ? [`The cap comes from ${worst?.test}.`] : listed('Not passed:', failed);
   return { calculation, status: { state: 'lost', why: why.join('\n'), shown } };
 }
 
