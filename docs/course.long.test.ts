@@ -152,9 +152,9 @@ for (const language of languages)
       }
     }
 
-    test('the output of new and the README of the starter have the commands of the guide', () => {
+    test('the output of new has the commands of the guide, and the README has them without a path', () => {
       expect(created.match(/(?<=^ {2}).*/gm)).toEqual([changeFolder, firstRun]);
-      expect(readFileSync(join(folder, 'README.md'), 'utf8')).toContain(firstRun);
+      expect(readFileSync(join(folder, 'README.md'), 'utf8')).toMatch(/^raft-lab verify /m);
     });
 
     if (stepwiseLanguages.includes(language)) {

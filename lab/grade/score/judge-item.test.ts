@@ -4,7 +4,7 @@ import { judge, overall, propertyNames } from '../../check/verdict.ts';
 import type { JobOutcome } from '../work/job.ts';
 import { noDisks } from '../testdata/small-class.ts';
 import { smallRun } from '../testdata/small-run.ts';
-import { judgeItem, notCausedByReads } from './judge-item.ts';
+import { judgeItem, violationsOf, notCausedByReads } from './judge-item.ts';
 import { linearizableWithoutReads } from '../../check/properties/linearizable-writes.ts';
 import { judgedPlan } from '../../stages/selection/selected-plan.ts';
 import { selectResults } from '../../check/judged-by.ts';
@@ -169,4 +169,14 @@ test('the exit code depends only on the properties that grade the item', () => {
   expect(exitCode({ lost: true }, writes)).toBe(1);
   expect(exitCode({ coverage: [{ name: 'operations-ok', atLeast: 1_000 }] }, writes)).toBe(3);
   expect(exitCode({ labFailure: true }, writes)).toBe(4);
+});
+
+test('a node that forgets its term is charged for that, not for the two leaders that follow', () => {
+  const evidence = [
+    { summary: '', rule: 'one-leader-a-term', events: [54, 771] },
+    { summary: '', rule: 'term-remembered', events: [64, 254] },
+  ];
+  const properties = [{ name: 'status-promises', verdict: 'fail', concern: 'safety', evidence }];
+  const judgement = { exitCode: 1, properties } as unknown as Parameters<typeof violationsOf>[0];
+  expect(violationsOf(judgement)).toMatchObject([{ violated: 'term-remembered' }]);
 });

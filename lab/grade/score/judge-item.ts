@@ -83,10 +83,16 @@ function explained([first, ...others]: readonly JobFinding[], { cause }: Judgeme
   return [{ ...first, ...why }, ...others];
 }
 
+/** Later violations of a run are often consequences of its first. Evidence without events is in order already. */
+function earliestFirst(evidence: PropertyResult['evidence']): PropertyResult['evidence'] {
+  return evidence.toSorted((a, b) => (a.events.at(-1) ?? 0) - (b.events.at(-1) ?? 0));
+}
+
 function findingOf(result: PropertyResult): JobFinding {
   const { name, verdict, concern, evidence } = result;
-  const [first, ...others] = evidence;
-  // Later violations of a run are often consequences of its first.
+  const [first, ...others] = evidence.every(({ rule }) => rule !== undefined)
+    ? earliestFirst(evidence)
+    : evidence;
   const violated = isRaftRule(name) ? name : first?.rule;
   return {
     property: name,

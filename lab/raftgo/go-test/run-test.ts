@@ -8,7 +8,7 @@ import { signalTo } from '../../os/proc.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { shellWord } from '../../support/shell-word.ts';
 import { testLimits, type TestLimits } from './test-limits.ts';
-import { TestOutput, type Exit, type TestEnd } from './test-output.ts';
+import { crash, stackLinesMax, TestOutput, type Exit, type TestEnd } from './test-output.ts';
 import type { TestSuite } from './test-suite.ts';
 
 export interface TestProgram {
@@ -106,14 +106,17 @@ async function runProgram(
   ].join(' && ');
   try {
     if (sandbox === undefined) return await runChild(line, folder, options, onOutput);
-    // A sandbox reports no exit code, and keeps only the end of the output.
-    const { problem, output } = await sandbox(`(${line}); printf '\\nexit %s\\n' $?`, folder, signal);
+    // A sandbox reports no exit code, and keeps only the end of the output. The stacks of a crash would fill that.
+    const untilCrash = `/${crash.source}/ && !at { at = NR } at && NR >= at + ${stackLinesMax} { exit } { print }`;
+    const script = `(${line}) >${run}.out; code=$?; command -p awk '${untilCrash}' ${run}.out; printf '\\nexit %s\\n' $code`;
+    const { problem, output } = await sandbox(script, folder, signal);
     const last = /\nexit (\d+)\n$/.exec(output);
     onOutput(output.slice(0, last?.index));
     const code = Number(last?.[1]);
     return problem === undefined && code < shellErrorsFrom ? code : { stopped: problem ?? 'it was killed' };
   } finally {
-    await rm(join(folder, run), { recursive: true, force: true, maxRetries: 3 });
+    for (const name of [run, `${run}.out`])
+      await rm(join(folder, name), { recursive: true, force: true, maxRetries: 3 });
   }
 }
 

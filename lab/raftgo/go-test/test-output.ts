@@ -28,8 +28,9 @@ export type TestEnd =
 const marker = '\u0016';
 const lineMax = 300;
 const detailLinesMax = 6;
-const stackLinesMax = 60;
-const crash = /^(?:panic: |fatal error: |SIGXCPU: )/;
+export const stackLinesMax = 60;
+/** awk must be able to read this pattern too. */
+export const crash = /^(panic: |fatal error: |SIGXCPU: )/;
 /** Matches a message of `t.Fatalf`, and one of the `Fatalf` that the tester has had since 2025. */
 const testerMessage = /(?<= {4})[\w.-]+\.go:\d+: .*|^Fatal: .*/;
 const outOfMemory = /^fatal error: .*(?:out of memory|cannot allocate memory)/;

@@ -14,7 +14,7 @@ export interface Isolation {
   /** The copy of the submission. It must contain no symlinks, and is not changed. */
   readonly top: string;
   readonly cluster: BuiltNode['kind'];
-  /** Any image with a shell. */
+  /** Any image with a shell and awk. */
   readonly image: string | undefined;
 }
 
