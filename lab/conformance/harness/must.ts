@@ -18,11 +18,11 @@ import { allDelivered, onlyAppendsTo } from './delivery.ts';
 import { pollConfiguration, retryChangeMembers } from './members.ts';
 import { getVote, urgentVoteRequest, tryTransfer, prematureResponse, waitForHeartbeats } from './actions.ts';
 import {
-  CaseViolation,
   completes,
   ignoreTestEnd,
   hint,
   violation,
+  violationWith,
   isNoResponse,
   notApplicable,
   noEvidence,
@@ -265,7 +265,7 @@ export async function bringUpToDate(
   });
   if (!(await completes(repair))) throw violation({ timedOut: timeout }, expected, seen);
   const message = `${seen}, and caught up only after the next write`;
-  throw new CaseViolation({ timedOut: timeout }, { rule: undefined, expected, message, impact: lateRepair });
+  throw violationWith(lateRepair, { timedOut: timeout }, expected, message);
 }
 
 /**

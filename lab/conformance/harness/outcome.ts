@@ -1,4 +1,5 @@
 /** The exceptions that end a test case early. */
+import type { Impact } from '../../check/rules/impacts.ts';
 import { EndpointError } from '../../adapters/endpoint.ts';
 import { NodeStartError } from '../../cluster/cluster.ts';
 import { isUnmapped, Undecodable } from '../../adapters/protocols/peer-protocol.ts';
@@ -44,6 +45,16 @@ export function violation(
   rule?: CheckName,
 ): ViolationError {
   return new CaseViolation(witness, { rule, expected, message: seen });
+}
+
+/** Like `violation`, for evidence that shows another impact than is usual for the rule. */
+export function violationWith(
+  impact: Impact,
+  witness: Witness,
+  expected: string,
+  seen: string,
+): ViolationError {
+  return new CaseViolation(witness, { rule: undefined, expected, message: seen, impact });
 }
 
 /**
