@@ -134,7 +134,8 @@ function withoutResult(name: string, progress: SubmissionProgress, job: string):
 function resultOfCheck(check: CheckResult, replayFlags: string | undefined): TestResult[] {
   const { check: name, outcome, cause, text: why, skipped, diagnosis } = check;
   if (outcome === 'not-tried') {
-    if (cause === 'feature') return [];
+    // Some API checks are about responses that a correct node need never give. They have no remedy.
+    if (cause === 'feature' || (cause === 'no-evidence' && skipped === undefined)) return [];
     if (cause === 'earlier-failure') return [{ name, outcome: 'blocked', why }];
     return [{ name, outcome: cause === 'lab' ? 'spoiled' : 'skipped', why, skipped }];
   }
