@@ -7,6 +7,7 @@ import { mkdtempDisposable, readdir, readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readClass } from '../../grade/submission/find-submissions.ts';
+import { isLabNode } from '../../grade/submission/submission.ts';
 import { replaceFile } from '../../support/replace-file.ts';
 import { siblingModule } from '../../support/sibling-module.ts';
 import { inconclusiveExitCode } from '../exit-codes.ts';
@@ -21,7 +22,7 @@ async function gradeUpload(upload: string, flags: readonly string[]): Promise<st
   const [submission] = (await readClass(upload, { out, single: true })).submissions;
   if (submission === undefined) throw new Error(`found no submission in ${upload}`);
   // `grade` accepts these fields, so that instructors can try out a rubric.
-  if ('reference' in submission.manifest || 'mutant' in submission.manifest)
+  if (isLabNode(submission))
     return rejection(
       'raft-lab.json selects the reference node or a mutant. Set "command" to start your own node.',
     );

@@ -4,7 +4,7 @@ import type { Item, Rubric } from '../rubric/rubric.ts';
 import type { Grade, ItemGrade } from '../score/grade.ts';
 import { planJobs, testFor } from '../score/item-jobs.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
-import { finalOutcome, jobKey, type CheckResult, type SubmissionProgress } from '../work/job.ts';
+import { checksOf, finalOutcome, jobKey, type CheckResult, type SubmissionProgress } from '../work/job.ts';
 import { isVeryLow } from './low-grade.ts';
 
 export interface Doubt {
@@ -85,11 +85,10 @@ function skippedConformance(items: readonly ScoredItem[], progress: SubmissionPr
     const reason = 'No conformance test ran, because the lab cannot read the messages of this Raft.';
     return [{ kind, reason, items: keysOf(atStake) }];
   }
-  const rules = finalOutcome(progress, 'rules');
   const includes = ({ item }: ScoredItem, { check }: CheckResult): boolean =>
     item.kind === 'rules' && item.questions.includes(check);
   const withCause = (cause: string): CheckResult[] =>
-    (rules?.verdict === 'examined' ? rules.checks : []).filter(
+    checksOf(progress, 'rules').filter(
       (check) => check.cause === cause && atStake.some((scored) => includes(scored, check)),
     );
   const inconclusive = withCause('unexplained');

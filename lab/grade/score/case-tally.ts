@@ -1,6 +1,6 @@
 /** Sorts the results of a rubric item's test cases by what they show about the node. */
 import type { RulesItem } from '../rubric/rubric.ts';
-import { finalOutcome, type CheckResult, type SubmissionProgress } from '../work/job.ts';
+import { checksOf, type CheckResult, type SubmissionProgress } from '../work/job.ts';
 
 /** Test cases that do not apply to the node are in none of the lists. */
 export interface CaseTally {
@@ -18,8 +18,7 @@ export function checksOfItem(
   { questions, isWeighted }: RulesItem,
   progress: SubmissionProgress,
 ): CheckResult[] {
-  const outcome = finalOutcome(progress, 'rules');
-  return (outcome?.verdict === 'examined' ? outcome.checks : [])
+  return checksOf(progress, 'rules')
     .filter(({ check }) => questions.includes(check))
     .map((check) => {
       const rule = isWeighted && check.diagnosis?.rule;

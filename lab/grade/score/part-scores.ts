@@ -9,9 +9,9 @@ import { scoreOf, type Calculation } from './calculation.ts';
 import { missingFeatures } from './item-jobs.ts';
 import { isUngraded, notAttempted, type GradedStatus, type ItemGrade } from './item-score.ts';
 import { skippedStatus, unsupported, type ItemEvidence } from './item-status.ts';
-import { isDecided, testsOfParts, type PartTests } from './part-tests.ts';
+import { testsOfParts, type PartTests } from './part-tests.ts';
 import { requiredJobs, type Graded } from './required-jobs.ts';
-import type { Failure, TestResult } from './test-results.ts';
+import { failuresIn, isDecided, type Failure, type TestResult } from './test-results.ts';
 
 type Scored = Pick<ItemGrade, 'status' | 'calculation'>;
 
@@ -61,10 +61,6 @@ function failuresByPart(tested: readonly PartTests[]): ReadonlyMap<Part, readonl
     failures,
     ({ rule = '', part }) => scored.find(({ rules }) => rules?.includes(rule)) ?? part,
   );
-}
-
-function failuresIn(results: readonly TestResult[]): Failure[] {
-  return results.flatMap(({ failures = [] }) => failures);
 }
 
 function notImplemented(part: Part, { submission, progress }: Graded): GradedStatus {

@@ -7,6 +7,7 @@ import { unmapped } from './item-score.ts';
 import { gradedItems, implementedParts, searchJobsOf, type Graded } from './required-jobs.ts';
 import {
   combined,
+  isDecided,
   resultOfRun,
   resultsOfCourseTests,
   resultsOfItem,
@@ -22,8 +23,6 @@ export interface PartTests extends Pick<Calculation, 'source'> {
   /** A test without whose result the part cannot be graded. */
   readonly gap: TestResult | undefined;
 }
-
-export const isDecided = ({ outcome }: TestResult): boolean => outcome === 'passed' || outcome === 'failed';
 
 export function testsOfParts(rubric: Rubric, graded: Graded): PartTests[] {
   const { submission, progress } = graded;

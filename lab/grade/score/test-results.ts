@@ -4,6 +4,7 @@ import { describeSkip } from '../../support/check-outcome.ts';
 import { selectsCheck } from '../rubric/item-selection.ts';
 import type { Item, Part } from '../rubric/rubric.ts';
 import {
+  checksOf,
   finalOutcome,
   jobKey,
   type CheckResult,
@@ -43,9 +44,15 @@ export interface TestResult {
   readonly runs?: readonly ItemEvidence[];
 }
 
+export const isDecided = ({ outcome }: TestResult): boolean => outcome === 'passed' || outcome === 'failed';
+
+export function failuresIn(results: readonly TestResult[]): Failure[] {
+  return results.flatMap(({ failures = [] }) => failures);
+}
+
 /** Returns one result that has the worst outcome of all, or none if no test applies. */
 export function combined(name: string, results: readonly TestResult[]): TestResult[] {
-  const failures = results.flatMap((result) => result.failures ?? []);
+  const failures = failuresIn(results);
   const runs = results.flatMap((result) => result.runs ?? []);
   return results
     .toSorted((a, b) => outcomes.indexOf(a.outcome) - outcomes.indexOf(b.outcome))
@@ -90,9 +97,7 @@ export function resultsOfItem(part: Part, item: Item, progress: SubmissionProgre
       return [{ name: each, outcome: 'failed', why: `${check.says} ${check.text}` }];
     return resultOfCheck(check, `--only ${each}`);
   });
-  return runs.length === 0
-    ? cases
-    : [...cases.filter(({ outcome }) => outcome === 'passed' || outcome === 'failed'), ...runs];
+  return runs.length === 0 ? cases : [...cases.filter(isDecided), ...runs];
 }
 
 /** Returns undefined if the part has no tests in the skeleton, or if they do not build with this submission. */
@@ -114,11 +119,6 @@ export function resultsOfCourseTests(
 /** The plans of a rubric are functional tests, which the course's own replace. */
 export function runsPlans(part: Part, progress: SubmissionProgress): boolean {
   return resultsOfCourseTests(part, progress) === undefined;
-}
-
-function checksOf(progress: SubmissionProgress, job: string): readonly CheckResult[] {
-  const outcome = finalOutcome(progress, job);
-  return outcome?.verdict === 'examined' ? outcome.checks : [];
 }
 
 function withoutResult(name: string, progress: SubmissionProgress, job: string): TestResult {

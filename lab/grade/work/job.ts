@@ -234,3 +234,8 @@ export function finalOutcome(progress: SubmissionProgress, job: string): JobOutc
   const { settled, outcome } = progress.get(job) ?? {};
   return settled === true ? outcome : undefined;
 }
+
+export function checksOf(progress: SubmissionProgress, job: string): readonly CheckResult[] {
+  const outcome = finalOutcome(progress, job);
+  return outcome?.verdict === 'examined' ? outcome.checks : [];
+}
