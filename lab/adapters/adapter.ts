@@ -39,8 +39,10 @@ export interface LaunchSettings {
   readonly hasFakePeers?: boolean;
   /** The node's initial configuration, including the node itself. Empty if the node waits to be added. */
   readonly members: readonly NodeId[];
-  /** Whether the node is joining a running cluster. If so, it has already been added as a member. */
+  /** Whether the node has joined a running cluster, or is joining it. `members` is then the current membership. */
   readonly joins: boolean;
+  /** If `joins` is set: the member, usually the leader, that received the latest membership change. */
+  readonly leader?: NodeId;
   /** A random secret that identifies this cluster. */
   readonly token: string;
   readonly heartbeatMs: number;
@@ -114,17 +116,43 @@ export interface HttpOptions {
   readonly withinMs?: number;
 }
 
-/** Membership changes, for systems that support them. Members are identified by their node names. */
+/** One step of a membership change. `voters` and `learners` are the members after this step. */
+export interface MemberChange extends Membership {
+  /** The node that joins or leaves, for a system in which that node receives the request. */
+  readonly subject: NodeHandle;
+  /** The settings of `subject`, which may not have started yet. */
+  readonly settings: LaunchSettings;
+}
+
+/**
+ * Membership changes, one node at a time. `node` is the leader, as far as the lab knows. Without `list`, a method must
+ * resolve only after its change is committed. The lab repeats a call that fails. `remove` or `set` is required.
+ */
 export interface Members {
-  list(node: NodeHandle): Promise<Membership>;
-  /** Adds a learner. The lab starts the new node afterwards. */
-  add(node: NodeHandle, newNode: NodeId, address: string): Promise<void>;
+  /** Whether a new node starts before `add` is called. It always does if there is no `add`. */
+  readonly startsFirst?: boolean;
   /**
-   * Promotes a learner to voter. The lab calls this method after a leader has contacted the learner, and
-   * retries as long as the method calls `node.refuse`.
+   * How a removed node may be added again under its name: with an `empty` disk (the default), `with-data`, or
+   * `never`. In a cluster of fixed size, it always keeps its data.
    */
-  promote(node: NodeHandle, learner: NodeId): Promise<void>;
+  readonly rejoin?: 'empty' | 'with-data' | 'never';
+  /** Without this method, the lab derives the members from the outcomes of its requests. */
+  list?(node: NodeHandle): Promise<Membership>;
+  /** Adds a learner if there is `promote` or `set`, and otherwise a voter. Omit it if new nodes add themselves. */
+  add?(node: NodeHandle, newNode: NodeId, address: string, change: MemberChange): Promise<void>;
+  /** Promotes a learner to voter, after a leader has contacted it. */
+  promote?(node: NodeHandle, learner: NodeId, change: MemberChange): Promise<void>;
   /** Removes a member. The removed node may exit. */
+  remove?(node: NodeHandle, member: NodeId, change: MemberChange): Promise<void>;
+  /** Replaces the voters with `change.voters`. It stands in for a missing `promote` or `remove`. */
+  set?(node: NodeHandle, change: MemberChange): Promise<void>;
+}
+
+/** The membership changes of a system such as etcd, which lists its members and has learners. */
+export interface FullMembers extends Members {
+  list(node: NodeHandle): Promise<Membership>;
+  add(node: NodeHandle, newNode: NodeId, address: string): Promise<void>;
+  promote(node: NodeHandle, learner: NodeId): Promise<void>;
   remove(node: NodeHandle, member: NodeId): Promise<void>;
 }
 
@@ -190,9 +218,14 @@ export interface Adapter {
   compareAndSet?(node: NodeHandle, key: string, from: string | null, to: string): Promise<boolean | Mismatch>;
   /** Returns the node's role and term from its local state. This must also work while there is no leader. */
   status?(node: NodeHandle): Promise<AdapterStatus>;
-  /** Transfers leadership to the node `to`. */
-  transfer?(node: NodeHandle, to: NodeId): Promise<void>;
+  /** Transfers leadership to the node `to`, whose handle is `subject`. */
+  transfer?(node: NodeHandle, to: NodeId, subject?: NodeHandle): Promise<void>;
   readonly members?: Members;
+  /**
+   * Matches the line that a node prints when it has installed a snapshot from the leader. It must not match when a
+   * node takes a snapshot, or loads its own at a start. Not needed if the status has `snapshotsInstalled`.
+   */
+  readonly snapshotInstallLine?: RegExp;
   /** Compacts the log now. */
   snapshot?(node: NodeHandle): Promise<void>;
   /**
@@ -216,4 +249,5 @@ export interface Adapter {
 export interface FullAdapter extends Adapter {
   compareAndSet(node: NodeHandle, key: string, from: string | null, to: string): Promise<boolean | Mismatch>;
   status(node: NodeHandle): Promise<StatusWithRole>;
+  readonly members?: FullMembers;
 }

@@ -2,7 +2,7 @@
  * Validates a user's adapter before a test run starts, so that invalid settings are never written into the
  * test plan.
  */
-import { inspect } from 'node:util';
+import { inspect, types } from 'node:util';
 import * as z from 'zod';
 import { usage } from '../support/lab-error.ts';
 import { protocolNames } from './protocols/known-protocols.ts';
@@ -51,6 +51,21 @@ const extraPorts = z
     'a list of names',
   )
   .refine((names) => new Set(names).size === names.length, 'distinct names');
+const members = z
+  .object(
+    {
+      startsFirst: flag,
+      rejoin: z.enum(['empty', 'with-data', 'never'], '"empty", "with-data" or "never"'),
+      list: method,
+      add: method,
+      promote: method,
+      remove: method,
+      set: method,
+    },
+    'an object such as { add, remove }',
+  )
+  .partial()
+  .refine(({ remove, set }) => (remove ?? set) !== undefined, { path: ['remove'], error: 'a function' });
 const optionalFields = z.object({
   times: times.optional(),
   acknowledgesUnflushed: flag.optional(),
@@ -71,9 +86,8 @@ const optionalFields = z.object({
   snapshot: method.optional(),
   maintain: method.optional(),
   digest: method.optional(),
-  members: z
-    .object({ list: method, add: method, promote: method, remove: method }, '{ list, add, promote, remove }')
-    .optional(),
+  snapshotInstallLine: z.custom(types.isRegExp, 'a regular expression').optional(),
+  members: members.optional(),
 });
 
 /**

@@ -1,13 +1,13 @@
 import { expect, test } from '@jest/globals';
 import type { Membership } from '../formats/history/history.ts';
-import type { NodeHandle, Members } from './adapter.ts';
+import type { NodeHandle, FullMembers } from './adapter.ts';
 import { JoinCoordinator } from './join-coordinator.ts';
 import { Refusal } from './refusal.ts';
 
 const node = (id: string): NodeHandle => ({ id, leftMs: 60_000 }) as NodeHandle;
 
 /** Returns a fake system of three voters. `done` records the starts, wipes and kills of its nodes. */
-function system(changes: Partial<Members> = {}) {
+function system(changes: Partial<FullMembers> = {}) {
   let now: Membership = { voters: ['n1', 'n2', 'n3'], learners: [] };
   const done: string[] = [];
   const running = new Set<string>();
@@ -17,7 +17,7 @@ function system(changes: Partial<Members> = {}) {
     learners: now.learners.filter((other) => other !== id),
   });
   const become = (next: Membership) => Promise.resolve(void (now = next));
-  const members: Members = {
+  const members: FullMembers = {
     list: () => Promise.resolve(now),
     add: (_node, id) => become({ ...now, learners: [...now.learners, id] }),
     promote: (_node, id) => become({ ...without(id), voters: [...now.voters, id] }),

@@ -8,7 +8,7 @@ import { clearTimeout, setTimeout } from 'node:timers';
 import { isSameMembership } from '../formats/history/configurations.ts';
 import type { Membership, MembershipResponse, Status, NodeId } from '../formats/history/history.ts';
 import { retry } from '../support/retry.ts';
-import type { NodeHandle, Members, AdapterStatus, LaunchSettings } from './adapter.ts';
+import type { NodeHandle, FullMembers, Members, AdapterStatus, LaunchSettings } from './adapter.ts';
 import type { Endpoint } from './endpoint.ts';
 import { Refusal } from './refusal.ts';
 
@@ -30,7 +30,7 @@ const retryIntervalMs = 50;
 const startRetryLimitMs = 5_000;
 
 export class JoinCoordinator {
-  readonly #members: Members;
+  readonly #members: FullMembers;
   readonly #control: ProcessControl;
   /**
    * Every configuration that the lab has requested, oldest first. The "configuration index" in this class is
@@ -66,7 +66,7 @@ export class JoinCoordinator {
   #isChanging = false;
 
   constructor(members: Members, first: readonly NodeId[], control: ProcessControl) {
-    this.#members = members;
+    this.#members = members as FullMembers;
     this.#control = control;
     this.#configurations = [{ voters: first.toSorted(), learners: [] }];
   }
