@@ -20,6 +20,7 @@ const line: Required<TranscriptEntry> = {
   isPreVote: true,
   isLost: true,
   isOverwrite: true,
+  isKey: true,
 };
 const evidence = { expected: '', seen: '', transcript: [line] };
 const passed = { outcome: 'passed', examined: examinedOf({ peerMessages: 1 }) } as const;

@@ -10,15 +10,24 @@ import { labRoot } from '../support/lab-root.ts';
 import { logLine, printLine, rowsPrinted } from './log-line.ts';
 
 /** With fewer lines left than this, the earlier output scrolls away, and the failure gets the whole screen. */
-const linesMin = 20;
+const linesMin = 24;
+/** The rows below a failure: the next prompt, or the message of `--watch`, which may wrap. */
+const rowsBelow = 3;
 
-export function printFailure(screen: FailureScreen): void {
+/** @param isNodeNamed whether the command has printed the node's name already */
+export function printFailure({ node, ...screen }: FailureScreen, isNodeNamed = false): void {
   printLine('');
-  const left = screenLines - rowsPrinted();
-  const lines = process.stdout.isTTY && left >= linesMin ? left : screenLines - 1;
-  printLine(
-    renderFailure({ ...screen, links: screen.links.map(withDocsPath) }, { ...terminalOptions(), lines }),
-  );
+  const { isTTY, rows } = process.stdout;
+  // A terminal without a window reports 0 rows, and a very small one must scroll.
+  const height = isTTY && rows >= linesMin ? Math.min(screenLines, rows - rowsBelow) : screenLines;
+  const left = height - rowsPrinted();
+  const fitsBelow = isTTY && left >= linesMin;
+  const shown = {
+    ...screen,
+    ...(node !== undefined && !(fitsBelow && isNodeNamed) && { node }),
+    links: screen.links.map(withDocsPath),
+  };
+  printLine(renderFailure(shown, { ...terminalOptions(), lines: fitsBelow ? left : height - 1 }));
 }
 
 /** The labels of the links to the lab's documentation. */

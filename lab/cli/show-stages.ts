@@ -50,7 +50,10 @@ export async function showStages(
     for (const line of notTestedLines(verdict.stages)) print(line);
   if (json) printLine(verdictToJson(node, { ...verdict, screen }));
   else if (screen !== undefined)
-    printFailure(explained ? withoutRepeating(explained, screen, verdict.findings) : screen);
+    printFailure(
+      explained ? withoutRepeating(explained, screen, verdict.findings) : screen,
+      title.includes(node),
+    );
   else print(['', ...verdictLines(node, verdict, terminalOptions()), ...afterPass].join('\n'));
   return verdict;
 }

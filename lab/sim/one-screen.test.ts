@@ -20,7 +20,7 @@ function expectOneScreen(failure: FailureScreen | undefined): void {
   expect(lines.length + 2).toBeLessThanOrEqual(40);
   expect(lines.filter((line) => line.length > 100 || line.includes('{"raft"'))).toEqual([]);
   expect(lines.flatMap((line, at) => (/^\S|\bFAIL\b/.test(line) ? at : []))).toEqual([0]);
-  expect(text).toMatch(/^ +\d+\.\d+ s {2}\S[^]*^ {2}rule {2}[^]*^ {2}replay {2}[^]*\.html$/m);
+  expect(text).toMatch(/^ +\d+\.\d+ s {2}\S[^]*^ {2}(?:rule|test) {2}[^]*^ {2}replay {2}[^]*\.html$/m);
 }
 
 test.each([
@@ -39,6 +39,28 @@ test.each([
     cases: selectCases(only),
   });
   expectOneScreen(suiteFailure({ results, command: 'raft-lab rules', report: 'store/rules/rules.html' }));
+});
+
+test.each([
+  [
+    'commits-beyond-what-it-knows',
+    'commits-known-entries-only',
+    [/n3 → n1 .* after 0 .* no entries, commit 2/, /n2 → n1 .*\[x = one, x = two\]/],
+  ],
+  ['votes-twice', 'one-vote', [/n2 → n1 +RequestVote/, /n3 → n1 +RequestVote/]],
+  ['commits-all-that-follows', 'acknowledgement-covers-its-append', [/→ n1 .*\(delayed\)/, /PUT y = two/]],
+])('%s in %s: the messages that caused the failure stay on a small screen', async (name, only, causes) => {
+  const results = await runCasesInVirtualTime({
+    seed: 1,
+    mutant: mutantNamed(name),
+    cases: selectCases(only),
+  });
+  const lines = 15;
+  const screen = suiteFailure({ results, command: 'verify' });
+  const text = screen === undefined ? '' : renderFailure(screen, { lines, columns: 100 });
+  for (const cause of causes) expect(text).toMatch(cause);
+  expect(text.split('\n').length).toBeLessThanOrEqual(lines);
+  expect(text.match(/^ {2}(?:expected|rule|test) /gm)).toHaveLength(1);
 });
 
 test.each([

@@ -123,7 +123,7 @@ export class HarnessClient {
     const countResponse = evidence.clientCalls();
     const recordOutcome = (outcome: Outcome): Outcome => {
       if (isResponse(outcome)) countResponse(outcome.type === 'ok');
-      judge.record(realNode, 'client', 'answer', describeOutcome(outcome));
+      judge.record(realNode, 'client', 'answer', describeOutcome(outcome), outcome);
       return outcome;
     };
     if (request.f === 'read') {

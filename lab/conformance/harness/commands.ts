@@ -62,6 +62,42 @@ export function entryFor(
   );
 }
 
+const contents = new WeakMap<LogEntry, string>();
+
+/**
+ * Serializes an entry with all numbers set to 0. Many implementations put a sequence number into each
+ * command, which would make two entries for the same write look different.
+ */
+function contentOf(entry: LogEntry): string {
+  const content =
+    contents.get(entry) ??
+    JSON.stringify(entry, (_, value: unknown) => (typeof value === 'number' ? 0 : value));
+  contents.set(entry, content);
+  return content;
+}
+
+/** Returns the write that an entry encodes, if it looks like exactly one of the recorded entries. */
+export function writeIn(entry: LogEntry, { writes }: Commands): LearnedWrite | undefined {
+  const [write, ...lookalikes] = writes.filter((known) => contentOf(known.entry) === contentOf(entry));
+  return lookalikes.length === 0 ? write : undefined;
+}
+
+const commandShown = 40;
+const shortened = (text: string, length: number): string =>
+  text.length > length ? `${text.slice(0, length)}…` : text;
+
+/** Describes an entry's command: "x = two". A command that was not recorded is quoted in the node's encoding. */
+export function describeCommand(entry: LogEntry, commands: Commands): string {
+  const { configuration, command = null } = entry;
+  if (configuration !== undefined)
+    return `${configuration.joint ? 'joint ' : ''}voters ${configuration.voters.join(' ')}`;
+  if (command === null) return 'no-op';
+  const write = writeIn(entry, commands);
+  return write === undefined
+    ? shortened(JSON.stringify(command), commandShown)
+    : `${write.key} = ${shortened(write.value, valueShown / 2)}`;
+}
+
 /** Close to the largest value that the node contract allows. */
 export const largeValue = 'x'.repeat(60_000);
 

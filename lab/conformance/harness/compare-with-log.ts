@@ -6,8 +6,7 @@
 import { checkRetryAppliedOnce } from '../../check/invariants/rules/client-responses.ts';
 import { checkCommittedEntryKept } from '../../check/invariants/rules/commits.ts';
 import { checkAppliedInOrder } from '../../check/invariants/rules/state-machine.ts';
-import type { LogEntry } from '../../formats/history/rpc.ts';
-import type { LearnedWrite } from './commands.ts';
+import { writeIn, type LearnedWrite } from './commands.ts';
 import { allDelivered } from './delivery.ts';
 import { completes, throwIfFound } from './outcome.ts';
 import { realNode } from './settings.ts';
@@ -76,23 +75,15 @@ async function leads(harness: Harness): Promise<boolean> {
 function committedWrites({ commands, peers, judge }: Harness): readonly LoggedWrite[] | undefined {
   const entries = judge.index.entries.logUpTo(peers.latestLog.last, commands.first.length);
   if (entries === undefined) return undefined;
-  const byContent = Map.groupBy(commands.writes, ({ entry }) => contentOf(entry));
   const writes: LoggedWrite[] = [];
   for (const { entry, sender, isSendersOwn } of entries) {
     if (entry.configuration !== undefined || (entry.command ?? null) === null) continue;
-    const [write, ...lookalikes] = byContent.get(contentOf(entry)) ?? [];
-    if (write === undefined || lookalikes.length > 0) return undefined;
+    const write = writeIn(entry, commands);
+    if (write === undefined) return undefined;
     writes.push({ ...write, isOwn: sender === realNode && isSendersOwn });
   }
   return writes;
 }
-
-/**
- * Serializes an entry with all numbers set to 0. Many implementations put a sequence number into each
- * command, which would make two entries for the same write look different.
- */
-const contentOf = (entry: LogEntry): string =>
-  JSON.stringify(entry, (_, value: unknown) => (typeof value === 'number' ? 0 : value));
 
 /** Removes retries, since a request takes effect only once. */
 function withoutRetries(log: readonly LoggedWrite[]): readonly LoggedWrite[] {

@@ -158,7 +158,7 @@ export class FakeLeader {
   async tryToReplicate(): Promise<Timeout | undefined> {
     if (this.isReplicated) {
       // Any response will do, because some followers never report success for a request without entries.
-      const response = await this.send(this.lastIndex);
+      const response = await this.send(this.lastIndex, this.lastIndex, this.commitIndex, 'replication');
       this.#harness.judge.throwIfViolated();
       if (response === undefined) this.write(fillerWrite.key, fillerWrite.value);
       else if (response.term > this.term)
@@ -175,7 +175,7 @@ export class FakeLeader {
     const { term } = this;
     const end = this.#endOfBatch(previous, this.lastIndex);
     // Some followers rely on their leader never to send a commit index beyond the entries of the request.
-    const response = await this.send(previous, end, Math.min(this.commitIndex, end));
+    const response = await this.send(previous, end, Math.min(this.commitIndex, end), 'replication');
     if (response?.success === true && response.term <= term)
       this.matchIndex = Math.max(this.matchIndex, Math.min(end, response.matchIndex ?? end));
     return response;
@@ -213,16 +213,18 @@ export class FakeLeader {
   /**
    * Sends one AppendEntries with the entries after `previous` up to `upTo`. Resolves with undefined on a
    * timeout.
+   * @param purpose a `probe` tries to provoke a violation, so a failure always shows it
    */
   send(
     previous: number,
     upTo = this.lastIndex,
     commitIndex = this.commitIndex,
-    isHeartbeat = false,
+    purpose: 'probe' | 'replication' | 'heartbeat' = 'probe',
   ): Promise<RpcResponse | undefined> {
     this.#sentIndex = Math.max(this.#sentIndex, upTo);
     const request = this.log.appendOf(this.term, previous, upTo - previous, commitIndex);
-    return this.#transport.call(this.name, request, undefined, isHeartbeat);
+    if (purpose === 'probe') this.#harness.judge.transcript.markProbe(request);
+    return this.#transport.call(this.name, request, undefined, purpose === 'heartbeat');
   }
 
   /**
@@ -232,7 +234,7 @@ export class FakeLeader {
    */
   sendHeartbeat(): Promise<RpcResponse | undefined> {
     const previous = Math.max(this.#sentIndex, this.matchIndex);
-    return this.send(previous, previous, Math.min(this.commitIndex, this.matchIndex), true);
+    return this.send(previous, previous, Math.min(this.commitIndex, this.matchIndex), 'heartbeat');
   }
 
   async #sendHeartbeats(): Promise<void> {

@@ -103,7 +103,7 @@ export class Harness implements AsyncDisposable {
     this.features = profile.features;
     this.paceMs = profile.paceMs;
     this.time = new HarnessTime(cluster, settings.electionMs[1], () => this.judge.throwIfViolated(), stalls);
-    this.judge = new HarnessJudge(this.time, cluster.nodes.slice(0, settings.voters), commands.first.length);
+    this.judge = new HarnessJudge(this.time, cluster.nodes.slice(0, settings.voters), commands);
     this.peers = new FakePeers(this);
     this.client = new HarnessClient(this);
     this.disk = new HarnessDisk({

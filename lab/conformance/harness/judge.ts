@@ -14,6 +14,7 @@ import type { NodeId } from '../../formats/history/history.ts';
 import type { RpcResponse, Call, RequestVote } from '../../formats/history/rpc.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { isAppend, isCampaign } from './calls.ts';
+import type { Commands } from './commands.ts';
 import { CaseViolation, errorFor } from './outcome.ts';
 import { HarnessResponses } from './responses.ts';
 import { realNode } from './settings.ts';
@@ -75,6 +76,7 @@ export class HarnessJudge {
   /** The state of the node under test, as its messages reveal it. */
   readonly messages: NodeState;
   readonly #time: HarnessTime;
+  readonly #commands: Commands;
   readonly #initialConfigs: readonly VoterConfig[];
   /**
    * The first violation in which the node lost an acknowledged entry. It is held back until the test case
@@ -86,9 +88,10 @@ export class HarnessJudge {
   /** How many of `index.configurations.sent` have been added to the node's possible configurations. */
   #configsAdded = 0;
 
-  /** @param initialEntries the number of entries that every log starts with */
-  constructor(time: HarnessTime, voters: readonly NodeId[], initialEntries: number) {
+  constructor(time: HarnessTime, voters: readonly NodeId[], commands: Commands) {
+    const initialEntries = commands.first.length;
     this.#time = time;
+    this.#commands = commands;
     this.#initialConfigs = [{ voters, outgoing: [] }];
     const isTracked = (node: NodeId): boolean => node === realNode;
     this.index = new MessageIndex({ isTracked, voterConfigs: this.#initialConfigs, initialEntries });
@@ -133,32 +136,41 @@ export class HarnessJudge {
 
   /** Records a request from a fake peer, and returns a function that records the node's response. */
   peerCalls(from: NodeId, request: Call): (response: RpcResponse) => void {
-    this.#add(transcriptEntryOf(from, realNode, request), request);
+    // Most AppendEntries only prepare the node's log. `FakeLeader` marks the others.
+    if (!isAppend(request) && request.type !== 'TimeoutNow') this.transcript.markProbe(request);
+    this.#add(transcriptEntryOf(from, realNode, request, undefined, this.#commands), request);
     const message = this.index.addRequest({ from, to: realNode, request, timeNs: this.#time.nowNs });
     this.onMessage?.(message);
     if (request.type === 'InstallSnapshot') this.hasRestored = true;
     if (this.#carriesReplayedCommand(request)) this.replayedCommands += 1;
     this.#addConfigurations();
     return (response) => {
-      this.#add(transcriptEntryOf(realNode, from, request, response));
+      this.#add(transcriptEntryOf(realNode, from, request, response), undefined, response);
       this.#check(this.index.addResponse(message.exchange, { response, timeNs: this.#time.nowNs }));
     };
   }
 
   /** Records a request from the node, and returns a function that records the fake peer's response. */
-  nodeCalls(to: NodeId, request: Call, isLost: boolean): (response: RpcResponse) => void {
-    this.#add({ ...transcriptEntryOf(realNode, to, request), ...(isLost && { isLost }) }, request);
+  nodeCalls(
+    to: NodeId,
+    request: Call,
+    isLost: boolean,
+  ): (response: RpcResponse, isDelayed?: boolean) => void {
+    const sent = transcriptEntryOf(realNode, to, request, undefined, this.#commands);
+    this.#add({ ...sent, ...(isLost && { isLost }) }, request);
     const message = this.index.addRequest({ from: realNode, to, request, timeNs: this.#time.nowNs, isLost });
     this.#addConfigurations();
     this.#check(message);
-    return (response) => {
+    return (response, isDelayed = false) => {
       this.index.addResponse(message.exchange, { response, timeNs: this.#time.nowNs });
-      this.#add(transcriptEntryOf(to, realNode, request, response));
+      const entry = transcriptEntryOf(to, realNode, request, response);
+      if (isDelayed) this.transcript.markProbe(response);
+      this.#add(isDelayed ? { ...entry, says: `${entry.says} (delayed)` } : entry, undefined, response);
     };
   }
 
-  record(from: string, to: string, kind: TranscriptEntry['kind'], text: string): void {
-    this.#add({ from, to, kind, says: text, topic: 'entries' });
+  record(from: string, to: string, kind: TranscriptEntry['kind'], text: string, outcome?: object): void {
+    this.#add({ from, to, kind, says: text, topic: 'entries' }, undefined, outcome);
   }
 
   /** Adds something other than a message, such as a restart, to the transcript. */
@@ -202,17 +214,22 @@ export class HarnessJudge {
   #check(message: IndexedMessage): void {
     this.onMessage?.(message);
     if (this.isLearning) return;
+    const first = (): ViolationError | undefined => this.violation ?? this.#lostEntry ?? this.#unknownEntry;
+    const before = first();
     for (const { symptom, ...found } of checkMessage(this.index, message)) {
       if (symptom === undefined) this.violation ??= toError(withObservedImpact(this.index, message, found));
       else if (symptom === 'lost-entry') this.#lostEntry ??= toError(found);
       else if (symptom === 'unknown-entry') this.#unknownEntry ??= toError(found);
       else if (this.hasDurablePeers) this.violation ??= toError({ ...found, isTimingIndependent: true });
     }
+    if (first() === before) return;
+    this.transcript.markWitness(message.exchange.request);
+    if (message.response !== undefined) this.transcript.markWitness(message.response);
   }
 
-  #add(entry: Omit<TranscriptEntry, 'atMs'>, call?: Call): void {
+  #add(entry: Omit<TranscriptEntry, 'atMs'>, call?: Call, message?: object): void {
     // The transcript ends with the message that violated a rule.
     if (this.#time.isOver || this.violation !== undefined) return;
-    this.transcript.add({ atMs: this.#time.nowMs, ...entry }, call);
+    this.transcript.add({ atMs: this.#time.nowMs, ...entry }, call, message);
   }
 }

@@ -198,7 +198,7 @@ export class FakePeers {
       const response = follower.respond(realNode, call);
       const send = (): void => {
         if (time.isOver) return;
-        recordResponse(response);
+        recordResponse(response, delivery === 'held');
         evidence.peerResponds();
         reply(response);
       };

@@ -94,7 +94,11 @@ export async function deliverSnapshot(
   leader.resendSnapshot = send;
   // Some nodes respond first and install the snapshot a moment later, as MIT's course prescribed in 2021.
   const endMs = time.nowMs + settings.electionMs[0];
-  while (time.nowMs < endMs && (await time.within(leader.send(index, index), heartbeatMs))?.success !== true)
+  while (
+    time.nowMs < endMs &&
+    (await time.within(leader.send(index, index, leader.commitIndex, 'replication'), heartbeatMs))
+      ?.success !== true
+  )
     await time.wait(heartbeatMs);
   return leader;
 }

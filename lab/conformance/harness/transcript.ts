@@ -2,6 +2,7 @@
 import type { Topic } from '../../results/diagram/moment.ts';
 import type { RpcResponse, Call, LogEntry } from '../../formats/history/rpc.ts';
 import { isHeartbeat, isPreVote } from './calls.ts';
+import { describeCommand, noCommands, type Commands } from './commands.ts';
 import { Overwrites } from './overwrites.ts';
 import { realNode } from './settings.ts';
 
@@ -10,7 +11,7 @@ export interface TranscriptEntry {
   /** The name of a node, or "client". */
   readonly from: string;
   readonly to: string;
-  /** A description: "AppendEntries term 21, after 3 (term 20), 1 entry of term 21, commit 3". */
+  /** A description: "AppendEntries term 21, after 3 (term 20), [x = one] of term 21, commit 3". */
   readonly says: string;
   /** `call` is an RPC, `request` comes from a client, and `'answer'` is the response to either. */
   readonly kind: 'call' | 'answer' | 'request' | 'event';
@@ -21,12 +22,19 @@ export interface TranscriptEntry {
   readonly isLost?: true;
   /** True for a message whose entries are overwritten later, and for the message that overwrites them. */
   readonly isOverwrite?: true;
+  /**
+   * True for a message that causes or shows a failure: a probe, with which the test case tries to provoke a
+   * violation, or the witness. A shortened transcript keeps these.
+   */
+  readonly isKey?: true;
 }
 
 /**
  * The maximum length of a transcript. The oldest heartbeats are discarded first, then the oldest other lines.
  */
 const linesMax = 400;
+/** Of many similar probes, such as retries, this many at each end are key messages. */
+const probesAtEachEnd = 2;
 
 export class Transcript {
   /** Entries after this time are omitted, because they came after the violation. */
@@ -39,8 +47,25 @@ export class Transcript {
   readonly #overwrites = new Overwrites<TranscriptEntry>();
   readonly #overwritten = new WeakSet<TranscriptEntry>();
 
-  /** @param call the RPC, if the entry describes one */
-  add(entry: TranscriptEntry, call?: Call): void {
+  readonly #messages = new WeakMap<TranscriptEntry, object>();
+  readonly #probes = new WeakSet<object>();
+  readonly #witnesses = new WeakSet<object>();
+
+  /** Marks a request or a response as a probe, before or after it is added. */
+  markProbe(message: Call | RpcResponse): void {
+    this.#probes.add(message);
+  }
+
+  /** Marks an RPC, its response or a client's outcome as evidence of the violation. */
+  markWitness(message: object): void {
+    this.#witnesses.add(message);
+  }
+
+  /**
+   * @param call the RPC, if the entry describes one
+   * @param message the object by which the entry can be marked
+   */
+  add(entry: TranscriptEntry, call?: Call, message: object | undefined = call): void {
     const old = call?.type === 'AppendEntries' ? this.#overwrites.add(call, entry) : undefined;
     const isOverwrite = old !== undefined && entry.to === realNode;
     const line: TranscriptEntry = isOverwrite
@@ -52,13 +77,13 @@ export class Transcript {
       : entry;
     if (isOverwrite) this.#overwritten.add(old.message);
     this.#lines.push(line);
+    if (message !== undefined) this.#messages.set(line, message);
     if (this.#isRoutine(line)) this.#routine.add(line);
     if (this.#lines.length <= linesMax) return;
-    const heartbeat = this.#lines.findIndex((other) => this.#routine.has(other));
-    const oldest =
-      heartbeat < 0
-        ? this.#lines.findIndex((other) => !isSetup(other) && !this.#overwritten.has(other))
-        : heartbeat;
+    const heartbeat = this.#lines.findIndex(
+      (other) => this.#routine.has(other) && other !== line && !this.#isIn(this.#probes, other),
+    );
+    const oldest = heartbeat < 0 ? this.#oldestOrdinaryLine() : heartbeat;
     this.#lines.splice(Math.max(0, oldest), 1);
   }
 
@@ -66,7 +91,10 @@ export class Transcript {
     // Omit pre-votes, because the real election is more informative. Keep only those at the end of the
     // transcript, which are followed by nothing but heartbeats.
     const last = this.#lines.findLastIndex((line) => line.topic !== 'heartbeat' && line.isPreVote !== true);
-    const lines = this.#lines.filter((line, index) => index > last || line.isPreVote !== true);
+    const keys = this.#keys();
+    const lines = this.#lines.filter(
+      (line, index) => index > last || line.isPreVote !== true || keys.has(line),
+    );
     // Of the routine heartbeats, keep the last one in each direction. It shows the final state of the two nodes.
     const final = new Map(
       lines.filter(({ topic }) => topic === 'heartbeat').map((line) => [directionOf(line), line]),
@@ -74,9 +102,34 @@ export class Transcript {
     return lines
       .filter(
         (line) =>
-          line.atMs <= this.endMs && (!this.#routine.has(line) || final.get(directionOf(line)) === line),
+          line.atMs <= this.endMs &&
+          (!this.#routine.has(line) || keys.has(line) || final.get(directionOf(line)) === line),
       )
-      .map((line) => (this.#overwritten.has(line) ? { ...line, isOverwrite: true } : line));
+      .map((line) => ({
+        ...line,
+        ...(this.#overwritten.has(line) && { isOverwrite: true }),
+        ...(keys.has(line) && { isKey: true }),
+      }));
+  }
+
+  #oldestOrdinaryLine(): number {
+    const keys = this.#keys();
+    return this.#lines.findIndex((line) => !isSetup(line) && !this.#overwritten.has(line) && !keys.has(line));
+  }
+
+  #isIn(marks: WeakSet<object>, line: TranscriptEntry): boolean {
+    return marks.has(this.#messages.get(line) ?? line);
+  }
+
+  #keys(): ReadonlySet<TranscriptEntry> {
+    const marked = (marks: WeakSet<object>): TranscriptEntry[] =>
+      this.#lines.filter((line) => line.atMs <= this.endMs && this.#isIn(marks, line));
+    const similar = Map.groupBy(marked(this.#probes), ({ kind, topic }) => `${kind} ${topic}`);
+    const probes = [...similar.values()].flatMap((lines) => [
+      ...lines.slice(0, probesAtEachEnd),
+      ...lines.slice(-probesAtEachEnd),
+    ]);
+    return new Set([...probes, ...marked(this.#witnesses)]);
   }
 
   /**
@@ -105,6 +158,7 @@ export function transcriptEntryOf(
   to: string,
   call: Call,
   response?: RpcResponse,
+  commands = noCommands,
 ): Omit<TranscriptEntry, 'atMs'> {
   const about = {
     from,
@@ -112,18 +166,18 @@ export function transcriptEntryOf(
     topic: topicOf(call, response),
     ...(isPreVote(call) && { isPreVote: true as const }),
   };
-  if (response === undefined) return { ...about, kind: 'call', says: describeRequest(call) };
+  if (response === undefined) return { ...about, kind: 'call', says: describeRequest(call, commands) };
   return { ...about, kind: 'answer', says: describeResponse(response, call) };
 }
 
-function describeRequest(call: Call): string {
+function describeRequest(call: Call, commands: Commands): string {
   const { type, term } = call;
   const head = `${type} term ${term}`;
   switch (call.type) {
     case 'RequestVote':
       return `${head}${isPreVote(call) ? ' (pre-vote)' : ''}, log ends at ${call.lastLogIndex} (term ${call.lastLogTerm})`;
     case 'AppendEntries':
-      return `${head}, after ${call.prevLogIndex} (term ${call.prevLogTerm}), ${describeEntries(call.entries)}, commit ${call.leaderCommit}`;
+      return `${head}, after ${call.prevLogIndex} (term ${call.prevLogTerm}), ${describeEntries(call.entries, commands)}, commit ${call.leaderCommit}`;
     case 'InstallSnapshot':
       return `${head}, up to ${call.lastIncludedIndex} (term ${call.lastIncludedTerm}), ${call.data.length} characters at offset ${call.offset}${call.done ? ', last chunk' : ''}`;
     case 'TimeoutNow':
@@ -146,10 +200,18 @@ export function describeResponse(response: RpcResponse, call?: Call): string {
   return [`term ${term}`, ...says].join(', ');
 }
 
-function describeEntries(entries: readonly LogEntry[]): string {
+const commandsShown = 3;
+
+function describeEntries(entries: readonly LogEntry[], commands: Commands): string {
   if (entries.length === 0) return 'no entries';
   const terms = [...new Set(entries.map(({ term }) => term))];
-  return `${entries.length} ${entries.length === 1 ? 'entry' : 'entries'} of term ${terms.join(', ')}`;
+  const describe = (some: readonly LogEntry[]): string[] =>
+    some.map((entry) => describeCommand(entry, commands));
+  const shown =
+    entries.length <= commandsShown
+      ? describe(entries)
+      : [...describe(entries.slice(0, 1)), `${entries.length - 2} more`, ...describe(entries.slice(-1))];
+  return `[${shown.join(', ')}] of term ${terms.join(', ')}`;
 }
 
 function topicOf(call: Call, response?: RpcResponse): Topic {

@@ -52,3 +52,10 @@ export type Witness =
   | { readonly exited: string }
   /** The node made no progress, although its peers tried everything that Raft allows them. */
   | { readonly timedOut: Timeout };
+
+/** Returns the message that a witness consists of, if it is a single one. */
+export function messageOf(witness: Witness): object | undefined {
+  if ('sent' in witness) return witness.sent;
+  if ('granted' in witness) return witness.granted;
+  return 'outcome' in witness ? witness.outcome : undefined;
+}

@@ -74,9 +74,20 @@ export function titleOf({ rule: check, testCase, isCrash, isTimeout }: FailedRes
   return isTimeout === true && !isViolated ? titleOfTimeout : failureTitle(rule, isCrash);
 }
 
-/** Returns a title as a row of a failure screen. The row is empty if the title names no rule. */
-export function ruleRow(title: string): readonly [string, string] {
-  return ['rule', title === titleWithoutRule || title === titleOfTimeout ? '' : title];
+/**
+ * Says once what the node should have done. A test case words its own rule more precisely than the catalogue,
+ * but says nothing about another rule.
+ */
+export function ruleRow(result: FailedResult<CheckName>, isHandwritten = true): readonly [string, string] {
+  const { rule, testCase, isCrash } = result;
+  const title = titleOf(result);
+  const namesRule = title !== titleWithoutRule && title !== titleOfTimeout;
+  if (!isHandwritten) return ['rule', namesRule ? title : ''];
+  if (!namesRule || isCrash === true) return ['test', testCase.says];
+  return [
+    'rule',
+    rule === testCase.rule ? `${testCase.says.replace(/\.$/, '')} (${testCase.source}).` : title,
+  ];
 }
 
 /** @param rule undefined if the failed check is not a Raft rule */

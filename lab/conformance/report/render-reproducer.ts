@@ -5,7 +5,7 @@ import { replayCommand } from '../../support/lab-command.ts';
 import { withCaseOutput } from './case-output.ts';
 import { evidenceOf } from './failure-evidence.ts';
 import { renderSkip } from './render-results.ts';
-import { failureHeadline, ruleRow, titleOf } from './describe-failure.ts';
+import { failureHeadline, ruleRow } from './describe-failure.ts';
 import type { Scenario } from '../steps/steps.ts';
 import { describeInconclusive, type CheckName } from '../harness/outcome.ts';
 import type { TestResult } from '../runner/test-result.ts';
@@ -31,17 +31,13 @@ export function replayFailure(
   outputPath?: string,
 ): FailureScreen | undefined {
   if (result.outcome !== 'failed') return undefined;
-  const { expected, crash, transcript } = result;
+  const { crash, transcript } = result;
   const sentences = describeSteps(steps);
   const isTestCase = steps.length === 1 && steps[0]?.do === 'question';
   const screen: FailureScreen = {
     headline: failureHeadline(result),
     ...evidenceOf({ crash, steps: isTestCase ? undefined : sentences, transcript }),
-    facts: [
-      ['expected', expected],
-      ruleRow(titleOf(result)),
-      ['test', isTestCase ? sentences.join(' ') : ''],
-    ],
+    facts: [ruleRow(result, isTestCase)],
     replay: file && replayCommand(file),
     links: [],
   };

@@ -18,7 +18,7 @@ import type { NodeNotTestable } from '../runner/node-not-testable.ts';
 import { skippedCases } from '../runner/skipped-cases.ts';
 import type { TestResult } from '../runner/test-result.ts';
 import { outputFile, withCaseOutput } from './case-output.ts';
-import { describeFinding, ruleRow, type FailureDescription } from './describe-failure.ts';
+import { describeFinding, ruleRow } from './describe-failure.ts';
 import { evidenceOf } from './failure-evidence.ts';
 import { groupBySection } from './sections.ts';
 
@@ -45,24 +45,21 @@ export function suiteFailure(outcome: SuiteOutcome): FailureScreen | undefined {
   return { ...findingScreen(worst, outcome), bugs };
 }
 
-export function findingScreen(finding: CaseGroup, outcome: SuiteOutcome): FailureScreen {
-  return screenOf(describeFinding(finding, 2), outcome);
-}
-
 function replayOf(name: string, { command, replays }: SuiteOutcome): string {
   return replays?.get(name) ?? `${command} --only ${name}`;
 }
 
-function screenOf(failure: FailureDescription, outcome: SuiteOutcome): FailureScreen {
+export function findingScreen(finding: CaseGroup, outcome: SuiteOutcome): FailureScreen {
+  const failure = describeFinding(finding, 2);
   const { results, report, comparison } = outcome;
-  const { name, title, headline, rows } = failure;
+  const { name, headline, rows } = failure;
   const labelled = (...labels: string[]): Row[] =>
     labels.flatMap((wanted) => rows.filter(([label]) => label === wanted));
   const hints = results.filter((result) => result.outcome === 'failed' && result.testCase.isAdvice === true);
   const screen: FailureScreen = {
     headline,
     ...evidenceOf(failure),
-    facts: [...labelled('expected'), ruleRow(title), ...labelled('severity', 'test')],
+    facts: [ruleRow(finding.evidence), ...labelled('severity')],
     counts: countRows(results),
     notes: [
       ...labelled('also'),

@@ -1,5 +1,6 @@
 /** Formats the messages and events of a test case as text. */
 import type { ScreenStep } from '../../results/report/failure-screen.ts';
+import { realNode } from '../harness/settings.ts';
 import { isSetup, type TranscriptEntry } from '../harness/transcript.ts';
 
 const linesShownDefault = 14;
@@ -28,9 +29,12 @@ export function transcriptSteps(transcript: readonly TranscriptEntry[]): readonl
     if (isClose && (similar.from.has(from) || similar.to.has(to))) {
       similar.from.add(from);
       similar.to.add(to);
+      if (entry.isKey === true) lines[lines.indexOf(similar)] = { ...similar, isKey: true };
     } else lines.push({ ...entry, from: new Set([from]), to: new Set([to]) });
   }
-  return lines.map(({ from, to, kind, says: text, atMs, isLost, isOverwrite }) => ({
+  return lines.map(({ from, to, kind, says: text, atMs, isLost, isOverwrite, isKey, topic }) => ({
+    isKey: isKey === true,
+    isInput: kind === 'request' || (kind === 'call' && to.has(realNode) && topic !== 'heartbeat'),
     isSetup: isSetup({ kind, ...(isOverwrite && { isOverwrite }) }),
     label: `${(atMs / msPerSecond).toFixed(3)} s`,
     text:
@@ -40,7 +44,7 @@ export function transcriptSteps(transcript: readonly TranscriptEntry[]): readonl
   }));
 }
 
-/** Formats the end of a transcript and its earlier faults and overwrites, with one line per message or event. */
+/** Formats the end of a transcript and its earlier key messages, faults and overwrites, with one line per message or event. */
 export function renderTranscript(
   transcript: readonly TranscriptEntry[],
   linesShown = linesShownDefault,
@@ -51,7 +55,9 @@ export function renderTranscript(
     .filter((step) => step.isSetup === true)
     .slice(-setupLinesMax);
   let next = 0;
-  return [...setup, ...steps.slice(-linesShown)].flatMap((step) => {
+  const kept = new Set([...setup, ...steps.slice(-linesShown)]);
+  const shown = steps.filter((step) => step.isKey === true || kept.has(step));
+  return shown.flatMap((step) => {
     const omitted = steps.indexOf(step, next) - next;
     next += omitted + 1;
     const line = `${step.label.padStart(timeWidth)}  ${step.text}`;

@@ -21,7 +21,7 @@ import {
 import { realNode } from '../harness/settings.ts';
 import { explainedBySilence } from '../harness/silent-leader.ts';
 import { asAdvice, type TestCase } from '../harness/test-case.ts';
-import type { Timeout } from '../harness/witness.ts';
+import { messageOf, type Timeout } from '../harness/witness.ts';
 import { interruptedResult, type PassedOrSkipped, type TestOutcome, type TestResult } from './test-result.ts';
 
 export async function runOnce<Rule extends CheckName>(
@@ -92,6 +92,8 @@ async function outcomeOf<Rule extends CheckName>(
     const cause = harness.judge.causeOf(
       explanation ?? (hasFinalChecks ? explainedBySilence(harness, error) : error),
     );
+    const message = cause instanceof CaseViolation ? cause.witness && messageOf(cause.witness) : undefined;
+    if (message !== undefined) harness.judge.transcript.markWitness(message);
     if (cause instanceof ViolationError) return failure(testCase, cause, harness, ownResult);
     if (cause instanceof Inconclusive) return inconclusive(harness, cause);
     if (cause instanceof Skipped) return outcomeFromEvidence(harness);

@@ -152,6 +152,6 @@ export function withSafeCommitIndex(harness: Harness, request: Call, matchIndex:
 export async function sendHeartbeat(peers: ReplicationContext, leader: FakeLeader): Promise<void> {
   if (!peers.isConnected(leader.name)) return;
   const { matchIndex, commitIndex } = leader;
-  const response = await leader.send(matchIndex, matchIndex, commitIndex, true);
+  const response = await leader.send(matchIndex, matchIndex, commitIndex, 'heartbeat');
   if (response !== undefined && response.term > leader.term) peers.stepDown(leader, response.term);
 }

@@ -17,10 +17,12 @@ export interface ScreenStep {
    * lines for which there is room above and below the step's own line.
    */
   readonly quote?: (radius: number) => readonly string[];
-  /** Marks a step that shows the failure itself. Other steps are left out first if room is short. */
+  /** Marks a step that causes or shows the failure. It gets its room before any other detail of the screen. */
   readonly isKey?: boolean;
   /** Marks a step that sets the failure up, such as a restart. It is kept in preference to ordinary steps. */
   readonly isSetup?: boolean;
+  /** Marks a request to the node, which explains more than the responses and broadcasts that follow it. */
+  readonly isInput?: boolean;
 }
 
 /** A finding that is listed below the one that the screen explains. */

@@ -3,11 +3,12 @@
  * number of lines, and `claims` decides how the budget is shared among the parts.
  */
 import { describeLocation, excerptLines, type SourceLocation } from '../story/source-story.ts';
-import { linkRows, type FailureScreen, type Row, type ScreenStep } from './failure-screen.ts';
-import { terminalStyle, type TerminalOptions, type TerminalStyle } from './terminal-style.ts';
+import { linkRows, type FailureScreen, type Row } from './failure-screen.ts';
+import { fitSteps, keyStepLines, quoted, type Layout } from './fit-steps.ts';
+import { terminalStyle, type TerminalOptions } from './terminal-style.ts';
 import { rowsOf, truncated, wrapped } from './wrapped.ts';
 
-/** A screen has 40 lines. The user's command and the next prompt take one each. */
+/** A screen has at most 40 lines. The user's command and the next prompt take one each. */
 export const screenLines = 38;
 
 export interface FailureOptions extends TerminalOptions {
@@ -63,13 +64,6 @@ const claims: readonly Partial<Record<Part, number>>[] = [
 
 const labelWidth = 12;
 const rowIndent = labelWidth + 4;
-const stepLinesMax = 3;
-const setupStepsMax = 5;
-
-interface Layout extends TerminalStyle {
-  /** Describes what was left out, such as "… 5 more steps in the report". */
-  readonly omitted: (count: number, noun: string) => string;
-}
 
 export function renderFailure(
   screen: FailureScreen,
@@ -88,8 +82,13 @@ export function renderFailure(
   const used = paragraphs.filter((parts) => parts.some((part) => fit[part](1).length > 0));
   let left = lines - used.length - links.flatMap((link) => rowsOf(link, layout.columns)).length;
   const shown = new Map<Part, readonly string[]>();
-  // Each finding gets a line before any part gets more than its minimum.
-  const ordered = [minimum, { bugs: screen.bugs?.length ?? 1 }, ...claims];
+  // The key steps and a line for each finding come before any part gets more than its minimum.
+  const essential = {
+    headline: 3,
+    steps: keyStepLines(screen.steps ?? [], layout),
+    bugs: screen.bugs?.length ?? 1,
+  };
+  const ordered = [minimum, essential, ...claims];
   for (const [part, most] of ordered.flatMap((claim) => Object.entries(claim) as [Part, number][])) {
     const before = shown.get(part)?.length ?? 0;
     if (left <= 0) break;
@@ -188,12 +187,6 @@ function fitFindings(
   return rest === 0 ? lines : [...lines, rowHead('', layout) + layout.omitted(rest, 'finding')];
 }
 
-/** `excerptLines` marks a step's own line of source code with ">". */
-function quoted(line: string, indent: string, { columns, paint }: Pick<Layout, 'columns' | 'paint'>): string {
-  const shown = truncated(indent + line, columns);
-  return line.startsWith('>') ? paint('bold', shown) : shown;
-}
-
 function fitList(
   [label, noun]: readonly [string, string],
   items: readonly string[],
@@ -215,53 +208,4 @@ function fitOutput(output: readonly string[], room: number, { columns, paint, om
       ? output.slice(0, room)
       : [...output.slice(0, kept), omitted(output.length - kept - 1, 'line'), ...output.slice(-1)];
   return lines.map((line) => `  ${paint('dim', '│')} ${truncated(line, columns - 4)}`);
-}
-
-/**
- * Shortens the steps until they fit. The quoted source code gets fewer lines, and steps are left out from the
- * middle: the key steps, the last step, the setup and the first step stay longest.
- */
-function fitSteps(steps: readonly ScreenStep[], room: number, layout: Layout): string[] {
-  const keys = steps.filter(({ isKey }) => isKey === true);
-  const setup = steps.filter(({ isSetup }) => isSetup === true).slice(-setupStepsMax);
-  const ends = [...steps.slice(-1), ...setup.toReversed(), ...steps.slice(0, 1)];
-  const byImportance = [...new Set([...keys.toReversed(), ...ends, ...steps.toReversed()])].slice(0, room);
-  const downTo = (fewest: number, radius: number) =>
-    byImportance
-      .map((_, at) => ({ radius, count: at + 1 }))
-      .slice(fewest - 1)
-      .toReversed();
-  const attempts = [...downTo(steps.length, 2), ...downTo(keys.length + 1, 1), ...downTo(1, 0)];
-  let lines: string[] = [];
-  for (const { radius, count } of attempts) {
-    lines = stepLines(steps, new Set(byImportance.slice(0, count)), radius, layout);
-    if (lines.length <= room) break;
-  }
-  return lines.slice(0, room);
-}
-
-function stepLines(
-  steps: readonly ScreenStep[],
-  kept: ReadonlySet<ScreenStep>,
-  radius: number,
-  { columns, paint, omitted }: Layout,
-): string[] {
-  const width = Math.max(...[...kept].map(({ label }) => label.length));
-  const indent = ' '.repeat(width + 4);
-  const lines: string[] = [];
-  let gap = 0;
-  for (const [at, step] of steps.entries()) {
-    if (!kept.has(step)) gap += 1;
-    if (gap > 0 && (kept.has(step) || at === steps.length - 1)) {
-      lines.push(paint('dim', truncated(indent + omitted(gap, 'step'), columns)));
-      gap = 0;
-    }
-    if (!kept.has(step)) continue;
-    const head = `  ${paint(step.isKey === true ? 'red' : 'dim', step.label.padStart(width))}  `;
-    lines.push(
-      ...wrapped(head, step.text, columns, indent.length, stepLinesMax),
-      ...(step.quote?.(radius) ?? []).map((line) => quoted(line, indent, { columns, paint })),
-    );
-  }
-  return lines;
 }

@@ -1,0 +1,79 @@
+/** Fits the steps of a failure into a number of lines. */
+import type { ScreenStep } from './failure-screen.ts';
+import type { TerminalStyle } from './terminal-style.ts';
+import { truncated, wrapped } from './wrapped.ts';
+
+export interface Layout extends TerminalStyle {
+  /** Describes what was left out, such as "… 5 more steps in the report". */
+  readonly omitted: (count: number, noun: string) => string;
+}
+
+const stepLinesMax = 3;
+const setupStepsMax = 5;
+const inputStepsMax = 6;
+const gapMark = '⋮';
+
+/** `excerptLines` marks a step's own line of source code with ">". */
+export function quoted(
+  line: string,
+  indent: string,
+  { columns, paint }: Pick<Layout, 'columns' | 'paint'>,
+): string {
+  const shown = truncated(indent + line, columns);
+  return line.startsWith('>') ? paint('bold', shown) : shown;
+}
+
+/** Returns how many lines the key steps and the last step need. */
+export function keyStepLines(steps: readonly ScreenStep[], layout: Layout): number {
+  const kept = steps.filter((step) => step.isKey === true || step === steps.at(-1));
+  return kept.length === 0 ? 0 : stepLines(steps, new Set(kept), 0, layout).length;
+}
+
+/**
+ * Shortens the steps until they fit. The quoted source code gets fewer lines, and steps are left out from the
+ * middle: the key steps, the last step, the setup, the inputs and the first step stay longest.
+ */
+export function fitSteps(steps: readonly ScreenStep[], room: number, layout: Layout): string[] {
+  const keys = steps.filter(({ isKey }) => isKey === true);
+  const setup = steps.filter(({ isSetup }) => isSetup === true).slice(-setupStepsMax);
+  const inputs = steps.filter(({ isInput }) => isInput === true).slice(-inputStepsMax);
+  const ends = [...steps.slice(-1), ...setup.toReversed(), ...inputs.toReversed(), ...steps.slice(0, 1)];
+  const byImportance = [...new Set([...keys.toReversed(), ...ends, ...steps.toReversed()])].slice(0, room);
+  const downTo = (fewest: number, radius: number) =>
+    byImportance
+      .map((_, at) => ({ radius, count: at + 1 }))
+      .slice(fewest - 1)
+      .toReversed();
+  const attempts = [...downTo(steps.length, 2), ...downTo(keys.length + 1, 1), ...downTo(1, 0)];
+  let lines: string[] = [];
+  for (const { radius, count } of attempts) {
+    lines = stepLines(steps, new Set(byImportance.slice(0, count)), radius, layout);
+    if (lines.length <= room) break;
+  }
+  return lines.slice(0, room);
+}
+
+/** A single gap gets a line in its place. Several gaps are marked in the margin, and share one line at the end. */
+function stepLines(
+  steps: readonly ScreenStep[],
+  kept: ReadonlySet<ScreenStep>,
+  radius: number,
+  { columns, paint, omitted }: Layout,
+): string[] {
+  const width = Math.max(...[...kept].map(({ label }) => label.length));
+  const indent = ' '.repeat(width + 4);
+  const isOmitted = steps.map((step) => !kept.has(step));
+  const gaps = [...steps.keys()].filter((at) => isOmitted[at] === true && isOmitted[at - 1] !== true);
+  const note = (suffix = ''): string =>
+    paint('dim', truncated(indent + omitted(steps.length - kept.size, 'step') + suffix, columns));
+  const lines = steps.flatMap((step, at) => {
+    if (!kept.has(step)) return gaps.length === 1 && gaps[0] === at ? [note()] : [];
+    const margin = gaps.length > 1 && isOmitted[at - 1] === true ? paint('dim', gapMark) : ' ';
+    const head = `${margin} ${paint(step.isKey === true ? 'red' : 'dim', step.label.padStart(width))}  `;
+    return [
+      ...wrapped(head, step.text, columns, indent.length, stepLinesMax),
+      ...(step.quote?.(radius) ?? []).map((line) => quoted(line, indent, { columns, paint })),
+    ];
+  });
+  return gaps.length > 1 ? [...lines, note(` (${gapMark} follows a gap)`)] : lines;
+}
