@@ -19,7 +19,46 @@ export const leaderTrustsLastIndex = [
   'rf.matched(peer, min(reply.LastIndex, rf.lastIndex()))',
 ] as const;
 
+/** On the wire, the first entry has index 0. */
+const appendsFromZero: Patch = {
+  file: 'replication.go',
+  changes: [
+    ['rf.me, next - 1,', 'rf.me, next - 2,'],
+    ['args.PrevLogIndex+len(entries)', 'next-1+len(entries)'],
+    ['\trf.followNewerTerm(args.Term)\n', '\trf.followNewerTerm(args.Term)\n\targs.PrevLogIndex++\n'],
+  ],
+};
+
 export const quirks = {
+  'appends-from-zero': [appendsFromZero],
+  'snapshots-from-zero': [
+    appendsFromZero,
+    { file: 'replication.go', changes: [['rf.me, rf.snapshotIndex,', 'rf.me, rf.snapshotIndex - 1,']] },
+    {
+      file: 'snapshot.go',
+      changes: [
+        ['\treply.Term = ', '\targs.LastIncludedIndex++\n\treply.Term = '],
+        ['(peer, args.LastIncludedIndex)', '(peer, args.LastIncludedIndex+1)'],
+      ],
+    },
+  ],
+  /** An append that follows the snapshot has term 0. A follower rejects it until it has that snapshot too. */
+  'no-term-at-snapshot': [
+    {
+      file: 'replication.go',
+      changes: [
+        [
+          'entries, rf.commitIndex}\n',
+          'entries, rf.commitIndex}\n\tif next-1 == rf.snapshotIndex {\n\t\targs.PrevLogTerm = 0\n\t}\n',
+        ],
+        [
+          '\t} else if rf.nextIndex[peer] == next',
+          '\t} else if next-1 == rf.snapshotIndex {\n\t\tgo rf.sendSnapshot(peer, InstallSnapshotArgs{term, rf.me, rf.snapshotIndex, rf.log[0].Term, rf.snapshot})\n\t} else if rf.nextIndex[peer] == next',
+        ],
+        ['args.PrevLogIndex > rf.snapshotIndex &&', 'args.PrevLogIndex > rf.commitIndex &&'],
+      ],
+    },
+  ],
   /** The lab can map all of these without hints. */
   unusual: [
     // A misspelt sender, and a flag without which the follower ignores the entries.

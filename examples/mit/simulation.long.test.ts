@@ -16,7 +16,7 @@ import { simulateCourse } from '../../lab/sim/raftgo/simulate-course.ts';
 import { explainFailure } from '../../lab/sim/raftgo-search/explain-failure.ts';
 import { leadsToLine, rareBugs, type RareBugName } from './bugs.ts';
 import { writeSolution } from './write-solution.ts';
-import { isNightly } from '../../lab/support/testing/nightly.ts';
+import { isNightly, sample } from '../../lab/support/testing/nightly.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 const directory = mkdtempSync(join(tmpdir(), 'raft-lab-sim-course-'));
@@ -111,16 +111,26 @@ describeWithGo('a rare bug', () => {
   });
 });
 
+const load = async (course: string) => loadCourseProgram(await buildCourseWasm(course));
+
+async function outcomeOf(program: CourseProgram, name: string): Promise<string | undefined> {
+  const cases = allCases.filter((testCase) => testCase.name === name);
+  const { signal } = new AbortController();
+  for await (const result of testCourseProgram(program, cases, signal)) return result.outcome;
+  return undefined;
+}
+
+describeWithGo('snapshots are sent and installed', () => {
+  const quirks = ['snapshots-from-zero', 'appends-from-zero', 'no-term-at-snapshot'] as const;
+  test.each(sample(quirks, 1))('by a solution with %s', async (quirk) => {
+    const program = await load(await writeSolution(join(directory, quirk), { quirk }));
+    for (const name of ['lagging-follower-brought-back', 'log-goes-on-after-snapshot'])
+      expect([name, await outcomeOf(program, name)]).toEqual([name, 'passed']);
+  });
+});
+
 describeWithGo('a gap in applyCh after a restart', () => {
   const quirk = 'persists-last-applied';
-  const load = async (course: string) => loadCourseProgram(await buildCourseWasm(course));
-
-  async function outcomeOf(program: CourseProgram, name: string): Promise<string | undefined> {
-    const cases = allCases.filter((testCase) => testCase.name === name);
-    const { signal } = new AbortController();
-    for await (const result of testCourseProgram(program, cases, signal)) return result.outcome;
-    return undefined;
-  }
 
   test('is a limit of the lab if the tests of its year allow it', async () => {
     const program = await load(await writeSolution(join(directory, 'resumes'), { year: 2021, quirk }));

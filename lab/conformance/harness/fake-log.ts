@@ -48,7 +48,8 @@ export class FakeLog {
    * committed, so they match the log of every leader.
    */
   matches({ prevLogIndex, prevLogTerm }: AppendEntries): boolean {
-    return prevLogIndex < this.#base.index || this.termAt(prevLogIndex) === prevLogTerm;
+    const isInSnapshot = this.#base.index > 0 && prevLogIndex <= this.#base.index;
+    return isInSnapshot || this.termAt(prevLogIndex) === prevLogTerm;
   }
 
   /** Returns an AppendEntries with up to `count` entries after index `previous`. */

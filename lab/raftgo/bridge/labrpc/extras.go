@@ -82,7 +82,7 @@ func (m *method) knownExtra(f field, call string) extra {
 	if learned, isLearned := traits.Extras[m.name+" "+f.name]; isLearned {
 		return learned
 	}
-	// Learn sees no snapshots, but a snapshot's sender and receiver are named like those of an append.
+	// Learn takes no samples of snapshots, but a snapshot's sender and receiver are named like those of an append.
 	if meaning := traits.PeerFields[f.words]; call == "InstallSnapshot" && contains(possible, meaning) {
 		return extra{Meaning: meaning}
 	}

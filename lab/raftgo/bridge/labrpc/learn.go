@@ -15,7 +15,7 @@ const (
 // Learn finds out the Traits of a student's Raft, and saves them in the folder data. It starts an instance
 // with an empty log, lets it win an election and replicate some entries, and compares its messages with what
 // is known to be true. Learn must run in a separate process, because many students' Rafts cannot be stopped.
-func Learn(data string, makeModel MakeModel) error {
+func Learn(data string, makeModel MakeModel, compact Compact) error {
 	traits = Traits{Handlers: map[string]string{}, Extras: map[string]extra{}, PeerFields: map[string]string{}, Outcomes: map[string]outcomeField{}}
 	l := &learner{Server: NewServer("leader", make([]string, modelPeers))}
 	l.Model, l.peers[modelID] = makeModel, l.Me
@@ -32,6 +32,10 @@ func Learn(data string, makeModel MakeModel) error {
 	l.checkTranslation()
 	l.update(func() { traits.Fatal = traits.Doubts })
 	l.learnAcknowledgement()
+	if err := saveTraits(data); err != nil {
+		return err
+	}
+	l.learnSnapshotOrigin(compact)
 	if isSettled {
 		shareTraits()
 	}

@@ -166,8 +166,17 @@ func (l *learner) start(count int) {
 }
 
 // replicate gives the leader commands, accepts all appends, and reports whether the whole log is committed.
-func (l *learner) replicate(count int) bool {
-	l.respondWith(l.accept)
+func (l *learner) replicate(count int) bool { return l.replicateWithout(modelID, count) }
+
+// replicateWithout is like replicate, but loses the appends to one peer.
+func (l *learner) replicateWithout(peer, count int) bool {
+	l.respondWith(func(m *method, args reflect.Value, to int) reflect.Value {
+		if to == peer {
+			time.Sleep(10 * time.Millisecond) // some leaders retry at once
+			return reflect.Value{}
+		}
+		return l.accept(m, args, to)
+	})
 	l.start(count)
 	last := traits.Append.Index + atomic.LoadInt64(&l.commands) + oneIf(l.hasNoOp())
 	return l.waitUntil(stepTimeout, func() bool { return l.commitIndex() >= last })

@@ -96,8 +96,7 @@ func (m *method) whyNotRead() []problem {
 	if _, isLearned := traits.Outcomes[m.name]; !isLearned {
 		problems = append(problems, m.inReply.gaps...)
 	}
-	// Learn sees no snapshots. Their last index may be numbered like the appends, or from 1 like applyCh.
-	if m.call == "InstallSnapshot" && traits.Append.Index != 0 {
+	if m.call == "InstallSnapshot" && traits.Append.Index != 0 && traits.Snapshot == nil {
 		problems = append(problems, problem{Text: "the lab cannot tell how " + m.name + " numbers the log, whose first entry does not have index 1"})
 	}
 	for _, f := range m.inArgs.others {

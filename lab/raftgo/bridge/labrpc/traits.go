@@ -21,6 +21,8 @@ type Traits struct {
 	// may count its committed entries instead.
 	CommitOffset int64
 	Placeholder  *placeholder // nil unless the Raft's heartbeats carry one
+	// The position before the first entry in InstallSnapshot. It is learned only if Append.Index is not 0.
+	Snapshot *position
 	// The method that the Raft calls for each kind of request (see handlerFor), and any others that it calls.
 	Handlers       map[string]string
 	PreVoteHandler string
@@ -90,13 +92,16 @@ func shareTraits() {
 }
 
 // originOf returns the index and term that the student uses for an empty log. They can differ between
-// RequestVote and AppendEntries, so the field name jsonName selects the RPC.
+// the RPCs, so the field name jsonName selects one.
 func originOf(jsonName string) position {
 	if jsonName == "lastLogIndex" || jsonName == "lastLogTerm" {
 		return traits.Vote
 	}
 	if jsonName == "leaderCommit" {
 		return position{Index: traits.Append.Index + traits.CommitOffset}
+	}
+	if jsonName == "lastIncludedIndex" && traits.Snapshot != nil {
+		return *traits.Snapshot
 	}
 	return traits.Append
 }

@@ -59,7 +59,7 @@ func runTrial(data string) {
 		time.Sleep(100 * time.Millisecond) // for the goroutines that Make has started
 		return
 	}
-	orDie(labrpc.Learn(data, modelOf))
+	orDie(labrpc.Learn(data, modelOf, compactModel))
 }
 
 // keepPolling calls GetState for ever. The course's API does not announce a loss of leadership, so the node

@@ -9,6 +9,7 @@ import (
 	"log"
 	"os"
 	"path/filepath"
+	"reflect"
 	"regexp"
 	"strconv"
 
@@ -23,6 +24,16 @@ func pack(registers *contract.Registers) []byte {
 	encoder.Encode(registers.Applied)
 	encoder.Encode([]interface{}{string(contract.TextOf(registers))})
 	return data.Bytes()
+}
+
+// compactModel is a labrpc.Compact.
+func compactModel(raft reflect.Value, index int) bool {
+	model, registers := student{raft: raft, deliversSnapshots: true}, contract.NewRegisters()
+	registers.Applied = index
+	if model.canSnapshot() {
+		model.snapshot(index, pack(registers))
+	}
+	return model.canSnapshot()
 }
 
 // restore loads a snapshot that pack has encoded. The caller holds the lock, or no other goroutine has
