@@ -10,6 +10,7 @@ import { combine } from '../../raftgo/go-test/skeleton.ts';
 import { generateCoursePlan } from '../../sim/raftgo/course-plan.ts';
 import { defaultRun, planRequest } from '../../stages/random-runs.ts';
 import { casesNamed } from '../../stages/selection/selection.ts';
+import { isAttempted, type SubmissionRecord } from '../submission/submission.ts';
 import { taskOf } from '../job-task.ts';
 import { requiredJobs } from '../score/required-jobs.ts';
 import { progressWith } from '../testdata/built-in-grade.ts';
@@ -34,6 +35,16 @@ test.each<[RubricChoice, string | undefined, string[]]>([
   expect(new Set('checks' in task ? task.checks : [])).toEqual(new Set(checks));
   expect(requiredJobs(rubric, { submission: student, progress })).toEqual([{ kind: 'rules' }]);
   expect(casesNamed(caseNamesOf(rubric)).filter(({ withoutWrites }) => withoutWrites !== true)).toEqual([]);
+});
+
+test("a manifest's parts restrict a rubric, but not the steps of the tutorial", async () => {
+  const submission = { manifest: { name: 'node', parts: ['election'] } } as SubmissionRecord;
+  const attempted = async (choice: Parameters<typeof chosenRubric>[0]) =>
+    (await chosenRubric(choice)).rubric.parts
+      .filter((part) => isAttempted(submission, part))
+      .map(({ name }) => name);
+  expect(await attempted({})).toEqual(['election']);
+  expect(await attempted({ step: '1' })).toEqual(['lab-1']);
 });
 
 test('an optional step counts only if it is named', async () => {

@@ -67,7 +67,7 @@ function describeFallback(
 ): string[] {
   if (!isCourse(submission) || progress.get('contract')?.outcome.verdict !== 'examined') return [];
   const names = rubric.parts
-    .filter(({ name }) => isAttempted(submission, name))
+    .filter((part) => isAttempted(submission, part))
     .flatMap(({ name, items }) =>
       items
         .filter((item) => item.kind === 'rules')

@@ -26,7 +26,7 @@ export function partScores(
   const tested = (blocker ?? next) === undefined ? testsOfParts(rubric, graded) : [];
   const failures = failuresByPart(tested);
   const score = (part: Part): Scored => {
-    if (!isAttempted(submission, part.name)) return { status: notAttempted };
+    if (!isAttempted(submission, part)) return { status: notAttempted };
     if (blocker !== undefined)
       return { status: { state: blocker.cause === 'lab' ? 'not-graded' : 'out-of-reach', why: blocker.why } };
     if (next !== undefined) return { status: { state: 'pending', next } };

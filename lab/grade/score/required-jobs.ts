@@ -19,7 +19,7 @@ export function gradedItems({ items, points }: Part, submission: SubmissionRecor
 
 export function implementedParts({ parts }: Rubric, { submission, progress }: Graded): Part[] {
   return parts.filter(
-    (part) => isAttempted(submission, part.name) && missingFeatures(part, progress).length === 0,
+    (part) => isAttempted(submission, part) && missingFeatures(part, progress).length === 0,
   );
 }
 
@@ -43,7 +43,7 @@ export function requiredJobs(rubric: Rubric, graded: Graded): Job[] {
 /** A search exercises all parts up to its own. So it is that of the last part before the first that is not attempted. */
 export function searchJobsOf(rubric: Rubric, graded: Graded): ReturnType<typeof searchJobs> {
   const { submission, progress } = graded;
-  const gap = rubric.parts.findIndex(({ name }) => !isAttempted(submission, name));
+  const gap = rubric.parts.findIndex((part) => !isAttempted(submission, part));
   const part = implementedParts(rubric, graded).findLast(
     (each) => each.search && (gap < 0 || rubric.parts.indexOf(each) < gap),
   );

@@ -4,6 +4,7 @@
  */
 import * as z from 'zod';
 import { manifestSchema } from '../../formats/manifest.ts';
+import type { Part } from '../rubric/rubric.ts';
 
 export const submissionLimits = { entriesMax: 50_000, bytesMax: 2 ** 30 };
 
@@ -40,8 +41,10 @@ export function nameOf({ id, manifest }: SubmissionRecord): string {
   return 'problem' in manifest ? id : manifest.name;
 }
 
-export function isAttempted({ manifest }: SubmissionRecord, part: string): boolean {
-  return 'problem' in manifest || (manifest.parts?.includes(part) ?? true);
+/** A manifest names the parts of a rubric file, so it says nothing about the steps of the tutorial. */
+export function isAttempted({ manifest }: SubmissionRecord, { name, items }: Part): boolean {
+  if ('problem' in manifest || items.some(({ checkpoint }) => checkpoint !== undefined)) return true;
+  return manifest.parts?.includes(name) ?? true;
 }
 
 export function isLabNode({ manifest }: SubmissionRecord): boolean {

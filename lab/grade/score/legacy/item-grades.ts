@@ -45,7 +45,7 @@ function allOrNothing(
   blocker: Blocker | undefined,
 ): ItemScore[] {
   const statusOf = (item: Item): GradedStatus => {
-    if (!isAttempted(submission, part.name)) return notAttempted;
+    if (!isAttempted(submission, part)) return notAttempted;
     if (blocker?.cause === 'lab') return { state: 'not-graded', why: blocker.why };
     // If an essential contract check failed (the nodes do not start, or elect no leader), the remaining
     // rubric items cannot run. Items that consist of contract checks have already run, and keep their
