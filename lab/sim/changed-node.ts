@@ -8,9 +8,10 @@ import type { ChangedNode } from './world/world.ts';
 
 /**
  * The simulator also checks that the reference node follows its own design in every turn. These are the rules
- * of that design from which a variant departs on purpose. The cluster-wide invariants always apply.
+ * of that design from which a variant departs on purpose. The checks of a real run always apply.
  */
 const waivedBy: Readonly<Record<string, readonly RaftRuleName[]>> = {
+  'commits-before-sending-removal': ['committed-on-quorum'],
   'lease-reads': ['reads-need-round', 'votes-answered', 'votes-for-newer-logs'],
   'no-leader-stickiness': ['leader-defended'],
   'no-check-quorum': ['leader-has-quorum'],

@@ -4,7 +4,10 @@ import { expect, test } from '@jest/globals';
 import { withNeeded } from '@raft-lab/node/variants/variants.ts';
 import { randomVariants, variants } from '../support/variants.ts';
 import { withVariants } from './changed-node.ts';
-import { simulate } from './sim-run.ts';
+import { rulesIn } from '../check/invariants/testdata/captures.ts';
+import { readPlan } from '../formats/plan/read-plan.ts';
+import { generateSimRun } from './sim-plan.ts';
+import { simulate, simulateReference } from './sim-run.ts';
 import { sample } from '../support/testing/nightly.ts';
 
 const short = { nodes: 3, durationMs: 6_000, rate: 30 };
@@ -12,13 +15,15 @@ const limitMs = 300_000;
 /** The number of seeds to try. It is generous, because some variants differ only in rare situations. */
 const seedsMax = 40;
 
-/** These rarely or never differ in a simulated cluster. `node/variants/variants.test.ts` shows their effect. */
+/** These rarely or never differ in a simulated cluster. Their tests are below, and in `node/variants/`. */
 const testedDirectly = [
   'fixed-timeouts',
   'term-zero-is-local',
   'repeats-vote-unchecked',
   'drops-duplicate-commands',
   'installs-redundant-snapshots',
+  'commits-before-sending-removal',
+  'confirms-transfers-late',
 ];
 
 const hashes = new Map<string, string>();
@@ -112,4 +117,72 @@ test('a defeated candidate may record the leader as its vote', async () => {
   const node = withVariants(['records-leader-as-vote', 'no-pre-vote']);
   const { finding, judgement } = await simulate({ seed: 1, ...combined, traced: true }, node);
   expect({ finding, cause: judgement.cause }).toEqual({ finding: undefined, cause: undefined });
+});
+
+function simulatePlan(node: Parameters<typeof simulateReference>[0], plan: object, invariants?: 'fail') {
+  const setup = generateSimRun({ seed: 1, ...short, blackBox: true });
+  const parsed = readPlan(JSON.stringify(plan), 'plan.json', setup.plan);
+  return simulateReference(node, { ...setup, plan: parsed }, { captured: true, invariants });
+}
+
+test('a leader may commit in a configuration that it has not sent', async () => {
+  const voters = ['n1', 'n2', 'n3', 'n4'];
+  const slow = { kind: 'latency', direction: 'inbound', latencyMs: 120, jitterMs: 0 };
+  const schedule = [
+    { id: 'lead', afterMs: 0, forMs: 100, fault: { kind: 'transfer', target: 'n1' } },
+    ...['n3', 'n4'].map((target) => ({
+      id: target,
+      afterMs: 1_000,
+      forMs: 3_000,
+      fault: { ...slow, target },
+    })),
+    {
+      id: 'remove',
+      afterMs: 2_000,
+      forMs: 2_000,
+      fault: { kind: 'membership', change: 'remove', target: 'n4' },
+    },
+  ];
+  const node = withVariants(['commits-before-sending-removal']);
+  const { finding, messages } = await simulatePlan(node, { nodes: voters, voters, schedule }, 'fail');
+  // If the leader crashed here, no message would ever show the configuration.
+  const before = messages.slice(
+    0,
+    messages.findIndex((line) => JSON.stringify(line).includes('configuration')),
+  );
+  const request = {
+    kind: 'change-requested',
+    node: 'n1',
+    timeNs: 0,
+    from: voters,
+    to: voters.slice(0, 3),
+  } as const;
+  expect(rulesIn(before, [], { voters, outgoing: [] })).toContain('committed-on-quorum');
+  expect(rulesIn(before, [request], { voters, outgoing: [] })).toEqual([]);
+  expect(finding).toBeUndefined();
+});
+
+test('a transfer may be confirmed after a further election', async () => {
+  const schedule = [
+    { id: 'first', afterMs: 0, forMs: 100, fault: { kind: 'transfer', target: 'n1' } },
+    { id: 'second', afterMs: 2_000, forMs: 100, fault: { kind: 'transfer', target: 'n2' } },
+    { id: 'kill', afterMs: 2_200, forMs: 1_500, fault: { kind: 'kill', target: 'n2' } },
+  ];
+  const { finding, history } = await simulatePlan(withVariants(['confirms-transfers-late']), { schedule });
+  const [request, response] = history.filter(({ f }) => f === 'transfer-leadership').slice(-2);
+  expect(response?.type).toBe('ok');
+  expect(Number(response?.time) - Number(request?.time)).toBeGreaterThan(0.9e9);
+  expect(finding).toBeUndefined();
+});
+
+test.each([
+  ['linearizable', 'fail'],
+  ['linearizable-writes', 'pass'],
+])('with stale reads, the verdict by %s is %s', async (property, verdict) => {
+  const fault = { kind: 'partition', shape: 'isolate', target: 'leader', cut: 'black-hole' };
+  const schedule = [{ id: 'last', afterMs: 3_000, forMs: 3_000, fault }];
+  const node = withVariants(['no-check-quorum']);
+  const rules = { ...node.rules, readsNeedRound: () => false };
+  const stale = { ...node, rules };
+  expect(await simulatePlan(stale, { schedule, judgedBy: [property] })).toMatchObject({ verdict });
 });

@@ -18,12 +18,13 @@ export interface ClusterRequestsOptions {
   readonly status: () => RaftStatus;
   readonly change: (request: number, target: Membership, onTopOf: number) => void;
   readonly transfer: (to: string) => void;
+  readonly transferResponseMs?: number | undefined;
 }
 
 export class ClusterRequests {
   readonly #options: ClusterRequestsOptions;
   readonly #changes = new Map<number, WaitingChange>();
-  #transfers: (WaitingChange & { readonly to: string })[] = [];
+  #transfers: (WaitingChange & { readonly to: string; hasLed?: boolean })[] = [];
   #lastNumber = 0;
 
   constructor(options: ClusterRequestsOptions) {
@@ -68,8 +69,10 @@ export class ClusterRequests {
     if (waited === 0) return false;
     const now = this.#options.nowMs();
     const { leader } = this.#options.status();
-    this.#transfers = this.#transfers.filter(({ to, since, resolve }) => {
-      if (leader === to) resolve('done');
+    this.#transfers = this.#transfers.filter((transfer) => {
+      const { to, since, resolve } = transfer;
+      transfer.hasLed ||= leader === to;
+      if (transfer.hasLed && now - since >= (this.#options.transferResponseMs ?? 0)) resolve('done');
       else if (now - since >= transferLimitMs) resolve('given-up');
       else return true;
       return false;

@@ -19,6 +19,8 @@ export interface Composition {
   readonly tune?: (configured: Tuning) => Tuning;
   /** Features of the contract that the node does not list in its status, because it does not meet them. */
   readonly omittedFeatures?: readonly Feature[];
+  /** The shortest time until a leadership transfer gets its response. */
+  readonly transferResponseMs?: number;
   /** Creates the Raft core. A mutant can return a subclass that intercepts the core's inputs and effects. */
   readonly createRaft: (options: RaftOptions) => Core;
   readonly rules: Rules;

@@ -84,6 +84,7 @@ export class Node {
       status: () => raft.status,
       change: (request, target, onTopOf) => this.#driver.step({ kind: 'change', request, target, onTopOf }),
       transfer: (to) => this.#driver.step({ kind: 'transfer', to }),
+      transferResponseMs: composition.transferResponseMs,
     });
     this.#driver = composition.createDriver({
       raft,

@@ -1,6 +1,7 @@
 /** All variants. `docs/variants.md` lists them. */
 import type { Mutant } from '../mutants/mutant.ts';
 import { clients } from './clients.ts';
+import { delays } from './delays.ts';
 import { elections } from './elections.ts';
 import { followers } from './followers.ts';
 import { heartbeats } from './heartbeats.ts';
@@ -13,6 +14,7 @@ import { merge, type Variants } from './variant.ts';
 /** The order decides which variant wraps which (see `merge`), whatever order the user names them in. */
 export const variants: Variants = {
   ...timing,
+  ...delays,
   ...ownEntries,
   ...clients,
   ...elections,

@@ -90,7 +90,7 @@ export class NodeMonitor {
   }
 
   #watchCore(core: Core, timing: Timing, appliedIndex: () => number): Core {
-    const { invariants, mutant, report } = this.#world;
+    const { invariants, report } = this.#world;
     const checker = new TurnChecker({
       node: this.#node,
       timing,
@@ -100,10 +100,7 @@ export class NodeMonitor {
         payload.kind === 'configuration' ? [index] : [],
       ),
       configurationAt: (index) => invariants.configurationAt(index),
-      report: (violation) => {
-        if (violation !== undefined && mutant?.waivedRules?.includes(violation.rule) !== true)
-          report(violation);
-      },
+      report,
     });
     this.#status = core.status;
     return new WatchedCore(core, {

@@ -90,7 +90,7 @@ export class SimCluster implements Cluster {
    */
   readonly rules: Rules;
   readonly #options: SimOptions;
-  readonly #mutant: Mutant | undefined;
+  readonly #mutant: World['mutant'];
   readonly #random: Random;
   readonly #network: PeerNetwork;
   readonly #rpc: RpcConnections | undefined;
@@ -312,6 +312,7 @@ export class SimCluster implements Cluster {
       // These invariants assume stable storage.
       if (violation === undefined || this.#damaged.size > 0) return;
       const { rule, node, message } = violation;
+      if (this.#mutant?.waivedRules?.includes(rule) === true) return;
       this.#emit({ kind: 'violation', node, rule, message: `${message}.` });
       if (this.#options.keepGoing !== true) throw new ViolationError(violation);
     };

@@ -11,7 +11,7 @@ import type { SimContext } from './sim-context.ts';
 
 /** A mutant, or a combination of variants (`lab/sim/changed-node.ts`). */
 export interface ChangedNode extends Mutant {
-  /** Rules that describe the reference node's own design, and that are not checked turn by turn for this node. */
+  /** Rules that describe the reference node's own design, and that are not checked against this node's state. */
   readonly waivedRules?: readonly RaftRuleName[];
 }
 
