@@ -8,7 +8,7 @@ import type { Membership, PartialStatus, NodeId } from '../formats/history/histo
 import { messageOf } from '../support/lab-error.ts';
 import { parseJson } from '../support/parse-json.ts';
 import { isReadable } from './protocols/known-protocols.ts';
-import type { Adapter, NodeHandle, AdapterStatus } from './adapter.ts';
+import type { Adapter, Exec, NodeHandle, AdapterStatus } from './adapter.ts';
 import {
   EndpointError,
   viaAdapter,
@@ -21,6 +21,7 @@ import { DurableTerm } from './durable-term.ts';
 import { statusOfProblem } from './problem-types.ts';
 import { Refusal } from './refusal.ts';
 import { requireListener } from './require-listener.ts';
+import { Transcript } from './transcript.ts';
 
 export interface AdaptedNode {
   readonly id: NodeId;
@@ -28,6 +29,7 @@ export interface AdaptedNode {
   /** The endpoints for the node's client port and peer port. */
   readonly client: Endpoint & { readonly origin: string };
   readonly peer: Endpoint;
+  readonly exec?: Exec;
   /** Undefined if the adapter does not support membership changes. */
   readonly joins: JoinCoordinator | undefined;
   /** Whether this is the only real node, with all its peers simulated by the lab. */
@@ -203,7 +205,7 @@ export class AdapterEndpoint implements Endpoint {
  * calls.
  */
 export function createHandle(
-  { id, token, client, peer }: Pick<AdaptedNode, 'id' | 'token' | 'client' | 'peer'>,
+  { id, token, client, peer, exec }: Pick<AdaptedNode, 'id' | 'token' | 'client' | 'peer' | 'exec'>,
   timeoutMs: number,
 ): NodeHandle {
   const untilMs = performance.now() + timeoutMs;
@@ -220,6 +222,17 @@ export function createHandle(
     refuse(type, why, leader) {
       throw new Refusal(type, why, leader);
     },
+    ...(exec && {
+      exec(this: NodeHandle, argv) {
+        hasSent = true;
+        const result = exec(argv, this.leftMs);
+        Transcript.current?.add(
+          argv.join(' '),
+          result.then(({ code, stdout, stderr }) => ({ body: `exit code ${code} ${stdout} ${stderr}` })),
+        );
+        return result;
+      },
+    }),
     async http(method, path, body, { headers = {}, port = 'client', withinMs = Infinity } = {}) {
       const isJson = body !== undefined && typeof body !== 'string';
       try {
@@ -231,7 +244,7 @@ export function createHandle(
           ...(body !== undefined && { body: isJson ? JSON.stringify(body) : body }),
         });
         hasSent = true;
-        return { ...response, json: parseJson(response.body) };
+        return { ...response, json: parseJson(response.body.replace(/^\uFEFF/, '')) };
       } catch (error) {
         // Do not report `not-sent` if an earlier HTTP call for this request was sent, because that call may
         // have taken effect.

@@ -7,7 +7,7 @@
 import type { Digest, Membership, Status, NodeId } from '../formats/history/history.ts';
 import type { Times } from '../formats/plan/generate/generate-plan.ts';
 import type { KnownProtocol } from './protocols/known-protocols.ts';
-import type { EndpointRequest } from './endpoint.ts';
+import type { EndpointRequest, TlsOptions } from './endpoint.ts';
 import type { ProblemType } from './problem-types.ts';
 
 /** The addresses, data directory and Raft settings with which a node is started. */
@@ -79,6 +79,16 @@ export interface HttpResponse {
   readonly json: unknown;
 }
 
+export interface CommandResult {
+  /** Null if a signal ended the command. */
+  readonly code: number | null;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+/** Runs a command in a node's container or network. Rejects if it has not exited in time. */
+export type Exec = (argv: readonly [string, ...string[]], timeoutMs: number) => Promise<CommandResult>;
+
 /** An adapter's handle on a node, valid for the duration of one request. */
 export interface NodeHandle {
   readonly id: NodeId;
@@ -99,6 +109,8 @@ export interface NodeHandle {
     body?: unknown,
     options?: HttpOptions,
   ): Promise<HttpResponse>;
+  /** Runs a command in the node's container or network, without a shell. Rejects after `leftMs`. */
+  exec?(argv: readonly [string, ...string[]]): Promise<CommandResult>;
   /**
    * Fails the request, with the guarantee that it has not taken effect and never will. If the request may
    * have taken effect, throw an ordinary error instead. Use the type `unsupported` for an operation that the
@@ -207,6 +219,13 @@ export interface Adapter {
    * fake peers, whose leaders replicate only the entries of writes.
    */
   prepareCluster?(node: NodeHandle): Promise<void>;
+  /**
+   * Prepares a node after each of its starts, for example by unsealing it. The lab repeats the call, with the same
+   * `settings` object, until it succeeds or the node goes down.
+   */
+  afterStart?(node: NodeHandle, settings: LaunchSettings): Promise<void>;
+  /** If set, `node.http` uses HTTPS on the client port. */
+  readonly tls?: TlsOptions;
   launch(settings: LaunchSettings): Launch;
   /** Returns the key's value, or `null` if the key was never written. */
   read(node: NodeHandle, key: string): Promise<string | null>;

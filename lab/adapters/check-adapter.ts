@@ -81,6 +81,8 @@ const optionalFields = z.object({
   status: method.optional(),
   extraPorts: extraPorts.optional(),
   prepareNode: method.optional(),
+  afterStart: method.optional(),
+  tls: z.object({}, '{ ca, cert, key }').optional(),
   prepareCluster: method.optional(),
   transfer: method.optional(),
   snapshot: method.optional(),

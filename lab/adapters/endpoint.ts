@@ -20,6 +20,17 @@ export interface EndpointResponse {
   readonly body: string;
 }
 
+/** Certificates and keys are in PEM format. */
+export interface TlsOptions {
+  /** The authority that must have signed a node's certificate. Without it, any certificate is accepted. */
+  readonly ca?: string | undefined;
+  /** The client certificate and its key. */
+  readonly cert?: string | undefined;
+  readonly key?: string | undefined;
+  /** The server name to send in the handshake (SNI). */
+  readonly servername?: string | undefined;
+}
+
 /** Sends each request at most once. It never retries, not even a request with an idempotency key. */
 export interface Endpoint {
   /** The base URL, such as `http://127.0.0.1:8080`. Undefined in the simulator, which has no real network. */

@@ -8,6 +8,7 @@ import {
   type EndpointResponse,
   type EndpointErrorCode,
   type EndpointRequest,
+  type TlsOptions,
 } from './endpoint.ts';
 import { Transcript } from './transcript.ts';
 
@@ -17,9 +18,17 @@ const connectionsMax = 256;
 const responseBytesMax = 1024 * 1024;
 
 /** undici's types omit that its connector returns the socket. */
-const connect = buildConnector({ timeout: 0, allowH2: false }) as (
-  ...args: Parameters<buildConnector.connector>
-) => Socket;
+type Connect = (...args: Parameters<buildConnector.connector>) => Socket;
+
+function connectorFor(tls: TlsOptions | undefined): Connect {
+  // The lab dials a proxy on loopback, whose address is in no node's certificate.
+  const trust = tls && {
+    ...tls,
+    rejectUnauthorized: tls.ca !== undefined,
+    checkServerIdentity: () => undefined,
+  };
+  return buildConnector({ timeout: 0, allowH2: false, ...trust }) as Connect;
+}
 
 /**
  * HTTP/1.1 over a pool of keep-alive connections. Each request is sent at most once: undici's pool does not
@@ -32,9 +41,10 @@ export class HttpEndpoint implements Endpoint, AsyncDisposable {
   readonly origin: string;
 
   /** @param origin a URL without a path, such as `http://127.0.0.1:8080` */
-  constructor(origin: string) {
-    this.origin = origin;
-    this.#pool = new Pool(origin, {
+  constructor(origin: string, tls?: TlsOptions) {
+    const connect = connectorFor(tls);
+    this.origin = tls === undefined ? origin : origin.replace(/^http:/, 'https:');
+    this.#pool = new Pool(this.origin, {
       connect: (options, callback) => {
         const socket = connect(options, (...result) => {
           this.#connecting.delete(socket);

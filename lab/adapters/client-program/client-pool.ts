@@ -146,7 +146,7 @@ export class ClientPool {
 }
 
 function isWrite({ request: { op } }: Call): boolean {
-  return op === 'write' || op === 'cas';
+  return op !== 'read' && op !== 'status';
 }
 
 function after({ timers }: Call, ms: number, action: () => void): void {

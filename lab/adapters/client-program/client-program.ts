@@ -2,12 +2,12 @@
 import { randomUUID } from 'node:crypto';
 import { LabError, messageOf } from '../../support/lab-error.ts';
 import { Watchdog } from '../../os/watchdog/watchdog.ts';
-import type { Adapter, NodeHandle } from '../adapter.ts';
+import type { Adapter, MemberChange, Members, NodeHandle } from '../adapter.ts';
 import { EndpointError } from '../endpoint.ts';
 import { Transcript } from '../transcript.ts';
 import { clientListeners } from './client-events.ts';
 import { ClientPool, type ClientLimits } from './client-pool.ts';
-import type { ClientOperation, ClientRequest, ClientResponse, ResultOf } from './protocol.ts';
+import type { ChangeRequest, ClientOperation, ClientRequest, ClientResponse, ResultOf } from './protocol.ts';
 
 export interface ClientProgramOptions {
   /** The command, which runs on the lab's machine without a shell. */
@@ -18,7 +18,10 @@ export interface ClientProgramOptions {
   readonly operations?: readonly ClientOperation[] | undefined;
 }
 
-type ClientMethods = Pick<Adapter, 'read' | 'write' | 'compareAndSet' | 'status'> & {
+type ClientMethods = Pick<
+  Adapter,
+  'read' | 'write' | 'compareAndSet' | 'status' | 'members' | 'transfer' | 'snapshot' | 'maintain' | 'digest'
+> & {
   dispose(token: string): Promise<void>;
 };
 
@@ -49,26 +52,69 @@ export function clientProgram(options: ClientProgramOptions, limits = defaultLim
     if (response.isRefused) node.refuse('not-leader', response.error);
     throw new Error(response.error);
   }
+  async function perform(node: NodeHandle, request: ClientRequest): Promise<void> {
+    await call(node, request);
+  }
+  const members: Members = {
+    ...(operations.includes('add') && {
+      add: (node, _id, _address, to) => perform(node, requestFor('add', to)),
+    }),
+    ...(operations.includes('promote') && {
+      promote: (node, _id, to) => perform(node, requestFor('promote', to)),
+    }),
+    ...(operations.includes('remove') && {
+      remove: (node, _id, to) => perform(node, requestFor('remove', to)),
+    }),
+    ...(operations.includes('set') && { set: (node, to) => perform(node, requestFor('set', to)) }),
+    ...(operations.includes('list') && {
+      async list(node) {
+        const { voters, learners } = await call(node, { op: 'list' });
+        if (voters === null || voters.length === 0) throw new Error(`${node.id} lists no voters`);
+        return { voters: voters.toSorted(), learners: learners?.toSorted() ?? [] };
+      },
+    }),
+  };
   return {
     read: async (node, key) => (await call(node, { op: 'read', key })).value,
-    async write(node, key, value) {
-      await call(node, { op: 'write', key, value });
-    },
+    write: (node, key, value) => perform(node, { op: 'write', key, value }),
     ...(operations.includes('cas') && {
       compareAndSet: async (node, key, from, to) => (await call(node, { op: 'cas', key, from, to })).swapped,
     }),
     ...(operations.includes('status') && {
       async status(node) {
-        const { role, leader, term } = await call(node, { op: 'status' });
+        const { role, leader, term, ...counts } = await call(node, { op: 'status' });
         return {
           role,
           leader: leader ?? (role === 'leader' ? node.id : null),
           // No leader has the term 0, but an unset number is often serialized as 0.
           ...(typeof term === 'number' && term > 0 && { term }),
+          ...Object.fromEntries(Object.entries(counts).filter(([, count]) => typeof count === 'number')),
         };
       },
     }),
+    ...(Object.keys(members).length > 0 && { members }),
+    ...(operations.includes('transfer') && {
+      transfer: (node, member) => perform(node, { op: 'transfer', member }),
+    }),
+    ...(operations.includes('snapshot') && { snapshot: (node) => perform(node, { op: 'snapshot' }) }),
+    ...(operations.includes('maintain') && { maintain: (node) => perform(node, { op: 'maintain' }) }),
+    ...(operations.includes('digest') && {
+      async digest(node) {
+        const { hash, index } = await call(node, { op: 'digest' });
+        return { appliedHash: hash, appliedIndex: index };
+      },
+    }),
     dispose: (token) => clientsOf(token).close(),
+  };
+}
+
+function requestFor(op: ChangeRequest['op'], { subject, settings, voters }: MemberChange): ChangeRequest {
+  return {
+    op,
+    member: subject.id,
+    memberIp: settings.ips?.get(subject.id),
+    memberAddress: subject.address,
+    voters,
   };
 }
 

@@ -1,15 +1,49 @@
 /** The lines that the lab and a client program exchange (docs/client-program.md). */
 import * as z from 'zod';
-import { statusSchema } from '../../formats/history/history.ts';
+import { statusSchema, type NodeId } from '../../formats/history/history.ts';
 import { parseJson } from '../../support/parse-json.ts';
 
 export type ClientRequest =
   | { readonly op: 'read'; readonly key: string }
   | { readonly op: 'write'; readonly key: string; readonly value: string }
   | { readonly op: 'cas'; readonly key: string; readonly from: string | null; readonly to: string }
-  | { readonly op: 'status' };
+  | { readonly op: 'status' | 'list' | 'snapshot' | 'maintain' | 'digest' }
+  | { readonly op: 'transfer'; readonly member: NodeId }
+  | ChangeRequest;
 
-export type ClientOperation = ClientRequest['op'];
+export interface ChangeRequest {
+  readonly op: 'add' | 'promote' | 'remove' | 'set';
+  readonly member: NodeId;
+  /** Where the other nodes reach the member. */
+  readonly memberIp: string | undefined;
+  /** Where the program reaches the member's client port. */
+  readonly memberAddress: string;
+  /** The voters after the change. */
+  readonly voters: readonly NodeId[];
+}
+
+export const memberOperations = ['add', 'promote', 'remove', 'set', 'list'] as const;
+export const clientOperations = [
+  'read',
+  'write',
+  'cas',
+  'status',
+  ...memberOperations,
+  'transfer',
+  'snapshot',
+  'maintain',
+  'digest',
+] as const;
+export type ClientOperation = (typeof clientOperations)[number];
+
+/** The optional numbers in a status, besides the term. */
+export const statusCounts = [
+  'commitIndex',
+  'appliedIndex',
+  'lastLogIndex',
+  'snapshotIndex',
+  'snapshotsInstalled',
+] as const;
 
 /** Many languages serialize an unset field as `null` or as an empty string. */
 const optionalText = z
@@ -25,11 +59,32 @@ const envelope = z.object({
   refused: z.boolean().nullish(),
 });
 
+const nothing = z.object({});
+const nodes = z.array(z.string().regex(/^n[1-9]\d*$/, "expected a node's name, such as n1"));
+
 const results = {
   read: z.object({ value: z.string().nullable() }),
-  write: z.object({}),
+  write: nothing,
   cas: z.object({ swapped: z.boolean() }),
-  status: z.object({ role: statusSchema.shape.role, leader: optionalText, term: optionalCount }),
+  status: z.object({
+    role: statusSchema.shape.role,
+    leader: optionalText,
+    term: optionalCount,
+    commitIndex: optionalCount,
+    appliedIndex: optionalCount,
+    lastLogIndex: optionalCount,
+    snapshotIndex: optionalCount,
+    snapshotsInstalled: optionalCount,
+  }),
+  add: nothing,
+  promote: nothing,
+  remove: nothing,
+  set: nothing,
+  list: z.object({ voters: nodes.nullable(), learners: nodes.nullish() }),
+  transfer: nothing,
+  snapshot: nothing,
+  maintain: nothing,
+  digest: z.object({ hash: z.string().min(1), index: z.int().min(0) }),
 };
 
 export type ResultOf<Operation extends ClientOperation> = z.infer<(typeof results)[Operation]>;

@@ -2,6 +2,7 @@
 import type { Path } from '../../formats/plan/located-document.ts';
 import { messageOf, usage } from '../../support/lab-error.ts';
 import { intendedName } from '../../support/similar-names.ts';
+import { memberOperations } from '../client-program/protocol.ts';
 import { partsOfCondition, patternOf } from './responses.ts';
 import type { Store } from './schema.ts';
 import { builtInNames, portOf } from './scope.ts';
@@ -11,7 +12,7 @@ type Field = keyof Store;
 type Found = readonly [path: Path, message: string];
 
 export function problemsOf(store: Store): Found[] {
-  return [...contradictions(store), ...templateProblems(store)];
+  return [...contradictions(store), ...memberProblems(store), ...templateProblems(store)];
 }
 
 const excludes: Partial<Record<Field, readonly Field[]>> = {
@@ -19,7 +20,7 @@ const excludes: Partial<Record<Field, readonly Field[]>> = {
   compose: ['command', 'arguments', 'image', 'bootstrap', 'join'],
   // A node that bootstraps alone would not count its fake peers as voters, and so fail the conformance tests.
   wire: ['bootstrap', 'join', 'joinRequest', 'joinCommand'],
-  client: ['read', 'write', 'cas', 'status', 'refused'],
+  client: ['read', 'write', 'cas', 'status'],
 };
 const requires: Partial<Record<Field, Field>> = { operations: 'client', wire: 'peerPort' };
 
@@ -34,6 +35,12 @@ const dataOf: Partial<Record<Field, readonly string[]>> = {
   joinRequest: [],
   joinCommand: ['address'],
   setup: [],
+  afterStart: [],
+  members: [],
+  transfer: [],
+  snapshot: [],
+  maintain: [],
+  digest: [],
   headers: [],
   read: ['key'],
   write: ['key', 'value'],
@@ -63,17 +70,56 @@ function* contradictions(store: Store): Generator<Found> {
     yield [['startsInOrder'], 'cannot be false, since the lab adds the nodes one by one. Remove it'];
   if (has('wire') && store.durability === 'none')
     yield [['wire'], 'enables tests that restart nodes, but the durability is none. Remove it'];
+  if (has('client') && has('refused') && !has('members'))
+    yield [['refused'], 'cannot be combined with client. Remove one of them'];
   const { status } = store;
-  if (status !== undefined && (status.role ?? status.isLeader ?? status.leader ?? status.term) === undefined)
+  if (
+    status !== undefined &&
+    Object.keys(status).every((name) => ['request', 'headers', 'name'].includes(name))
+  )
     yield [['status'], 'needs one of role, isLeader, leader and term'];
+}
+
+function* memberProblems({
+  members,
+  operations = [],
+  join = '',
+  joinRequest,
+  joinCommand,
+}: Store): Generator<Found> {
+  const has = (name: (typeof memberOperations)[number]): boolean =>
+    members?.[name] !== undefined || operations.includes(name);
+  if (members === undefined && !memberOperations.some(has)) return;
+  if (!has('remove') && !has('set'))
+    yield [[members ? 'members' : 'operations'], 'needs remove or set. Add one of them'];
+  if (members?.startsFirst === false && !has('add') && (joinRequest ?? joinCommand) === undefined)
+    yield [
+      ['members', 'startsFirst'],
+      'cannot be false without add, since a new node then adds itself. Remove it',
+    ];
+  if (/(?<!\{)\bn1\b/.test(join))
+    yield [
+      ['join'],
+      'names n1, which may be down or removed when a node is added. Use {leader.ip}, {leader.id} or {leader.port}',
+    ];
 }
 
 function* templateProblems(store: Store): Generator<Found> {
   const known = [...builtInNames];
+  const reserved = [builtInNames, ...Object.values(dataOf)].flat();
+  function* nameProblems(path: Path, name: string): Generator<Found> {
+    if (!/^[a-z_]\w*$/i.test(name)) yield [path, 'needs a name of letters, digits and underscores'];
+    if (reserved.includes(name)) yield [path, 'is a built-in placeholder. Choose another name'];
+  }
+  for (const [path] of textsIn(store, [])) {
+    if (path.at(-2) !== 'keep' || path[0] === 'vars') continue;
+    yield* nameProblems(path, String(path.at(-1)));
+    known.push(String(path.at(-1)));
+  }
   for (const [name, variable] of Object.entries(store.vars ?? {})) {
-    if (!/^[a-z_]\w*$/i.test(name)) yield [['vars', name], 'needs a name of letters, digits and underscores'];
-    if ([known, ...Object.values(dataOf)].flat().includes(name))
-      yield [['vars', name], 'is a built-in placeholder. Choose another name'];
+    yield* nameProblems(['vars', name], name);
+    if (known.includes(name, builtInNames.length))
+      yield [['vars', name], 'is also a name in keep. Rename one of them'];
     for (const [path, text] of textsIn(variable, ['vars', name]))
       yield* attempt(path, () => checkNames(text, known));
     known.push(name);
@@ -81,11 +127,14 @@ function* templateProblems(store: Store): Generator<Found> {
   for (const [field, data] of Object.entries(dataOf))
     for (const [path, text] of textsIn(store[field as Field], [field]))
       yield* attempt(path, () => {
-        checkNames(text, [...data, ...known]);
+        const isListed =
+          store.members?.list !== undefined && /^(transfer|members\.(promote|remove))/.test(path.join('.'));
+        checkNames(text, [...data, ...(isListed ? ['memberId'] : []), ...known]);
         checkSyntax(text, path);
       });
   for (const field of ['port', 'peerPort'] as const)
     yield* attempt([field], () => store[field] !== undefined && portOf(store[field], 'n1'));
+  yield* attempt(['snapshotInstallLine'], () => patternOf(store.snapshotInstallLine ?? ''));
   yield* attempt(['client'], () => store.client !== undefined && checkClient(store.client));
   for (const field of ['read', 'write', 'cas'] as const) {
     if (store[field] === undefined) continue;
@@ -117,6 +166,8 @@ function* attempt(path: Path, check: () => unknown): Generator<Found> {
 function checkNames(template: string, known: readonly string[]): void {
   const unknown = placeholdersIn(template).find(({ name }) => !known.includes(name))?.name;
   if (unknown === undefined) return;
+  if (unknown === 'memberId')
+    throw usage('{memberId} needs members.list, and works only in promote, remove and transfer');
   const intended = intendedName(unknown, known);
   const fix =
     intended === undefined
@@ -127,10 +178,12 @@ function checkNames(template: string, known: readonly string[]): void {
 
 function checkSyntax(text: string, path: Path): void {
   const place = path.join('.');
-  if (/^(env|files|headers)\./.test(place)) return;
+  if (/^(env|files)\.|\bheaders\./.test(place)) return;
   if (place === 'command') checkProgram(text);
-  else if (/^(arguments|bootstrap|join|joinCommand)$/.test(place)) wordsOf(text);
-  else if (/^\w+\.(request|create)$/.test(place)) partsOfRequest(text);
+  else if (/^(arguments|bootstrap|join|joinCommand|(members\.)?\w+\.command)$/.test(place)) wordsOf(text);
+  else if (/^(read|write|cas|status)\.(request|create)$/.test(place)) partsOfRequest(text);
+  else if (/^(members\.)?\w+\.request$/.test(place))
+    partsOfRequest(text, '. For a command, write { command: … }');
   else patternOf(partsOfCondition(text).body ?? '');
 }
 

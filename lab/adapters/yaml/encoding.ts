@@ -4,7 +4,7 @@
  */
 import type { Adapter, NodeHandle } from '../adapter.ts';
 
-export type Operations = Pick<Adapter, 'read' | 'write' | 'compareAndSet' | 'status' | 'dispose'>;
+export type Operations = Pick<Adapter, 'read' | 'write' | 'compareAndSet' | 'status' | 'members' | 'dispose'>;
 
 /** Any other byte, and Z itself, becomes Z and two hexadecimal digits. */
 function escape(text: string): string {

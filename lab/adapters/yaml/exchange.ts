@@ -1,40 +1,38 @@
-/** Sends one request of a YAML adapter. */
-import type { NodeHandle } from '../adapter.ts';
-import { isSuccess, matches, select } from './responses.ts';
-import type { Condition, RequestTemplate } from './schema.ts';
-import { fill, type Scope } from './scope.ts';
+/** Sends one request of a YAML adapter, or runs one of its commands. */
+import { usage } from '../../support/lab-error.ts';
+import type { HttpResponse, NodeHandle } from '../adapter.ts';
+import { exactJson, isSuccess, matches, select } from './responses.ts';
+import type { Call, Condition } from './schema.ts';
+import { fill, fillArguments, fillIfKnown, type Scope } from './scope.ts';
 import { partsOfRequest } from './template.ts';
 
-export interface Exchange {
-  readonly status: number;
+/** A command's output counts as a body, with the status 200 if its exit code is 0, and otherwise 500. */
+export interface Exchange extends HttpResponse {
   /** Quotes the request and the response. */
   describe(): string;
   /** @param statuses those besides 2xx that a condition accepts without naming them */
   matches(conditions: readonly Condition[], statuses?: readonly number[] | 'any'): boolean;
+  /** Whether the response promises that the request has taken effect. */
+  confirms(ok: readonly Condition[] | undefined): boolean;
   select(selector: string): string | undefined;
   /** Returns an error, which leaves the outcome unknown. */
   unrecognised(advice: string): Error;
 }
 
 const charactersQuoted = 300;
+/** Any other body could be an error message. */
+const plainSuccess = ['/^("?ok"?|true)?$/i'];
 
-export async function exchange(node: NodeHandle, template: RequestTemplate, scope: Scope): Promise<Exchange> {
+type Described = HttpResponse & Pick<Exchange, 'describe'>;
+
+export async function exchange(node: NodeHandle, call: Call, scope: Scope): Promise<Exchange> {
   const filled = (text: string): string => fill(text, scope);
-  const { method, ...parts } = partsOfRequest(template.request);
-  const headers: Record<string, string> =
-    parts.body === undefined ? {} : { 'content-type': typeOf(parts.body) };
-  for (const [name, value] of Object.entries({ ...scope.store.headers, ...template.headers }))
-    headers[name.toLowerCase()] = filled(value);
-  const path = fill(parts.path, scope, encodeURIComponent);
-  // Keys and values are letters and digits, or base64, so JSON needs no escapes.
-  const isForm = headers['content-type']?.startsWith(formType) === true;
-  const body = parts.body && fill(parts.body, scope, isForm ? encodeURIComponent : undefined);
-  const response = await node.http(method, path, body, { headers });
-  const describe = (): string =>
-    `${excerpt(`${method} ${path} ${body ?? ''}`)} returned ${response.status} ${excerpt(response.body) || 'with an empty body'}`;
+  const response = await (call.command === undefined
+    ? send(node, call, scope)
+    : run(node, call.command, scope));
   return {
-    status: response.status,
-    describe,
+    ...response,
+    confirms: (ok) => matches(response, ok ?? plainSuccess, isSuccess, filled),
     matches(conditions, statuses = []) {
       const isImplied = (status: number): boolean =>
         statuses === 'any' || isSuccess(status) || statuses.includes(status);
@@ -42,8 +40,50 @@ export async function exchange(node: NodeHandle, template: RequestTemplate, scop
     },
     select: (selector) => select(response, filled(selector)),
     unrecognised: (advice) =>
-      new Error(`${describe()}, which the adapter does not recognise. ${advice} (docs/stores.md).`),
+      new Error(`${response.describe()}, which the adapter does not recognise. ${advice} (docs/stores.md).`),
   };
+}
+
+async function send(node: NodeHandle, call: Call, scope: Scope): Promise<Described> {
+  const { method, ...parts } = partsOfRequest(call.request ?? '');
+  const headers: Record<string, string> =
+    parts.body === undefined ? {} : { 'content-type': typeOf(parts.body) };
+  for (const [name, template] of Object.entries(scope.store.headers ?? {})) {
+    // The request that fetches a token cannot have that token yet.
+    const value = fillIfKnown(template, { ...scope, id: node.id });
+    if (value !== undefined) headers[name.toLowerCase()] = value;
+  }
+  for (const [name, value] of Object.entries(call.headers ?? {}))
+    headers[name.toLowerCase()] = fill(value, scope);
+  const path = fill(parts.path, scope, encodeURIComponent);
+  const body = parts.body && fill(parts.body, scope, escapeFor(headers['content-type']));
+  const response = await node.http(method, path, body, { headers });
+  return {
+    ...response,
+    json: exactJson(response.body),
+    describe: () =>
+      `${excerpt(`${method} ${path} ${body ?? ''}`)} returned ${response.status} ${excerpt(response.body) || 'with an empty body'}`,
+  };
+}
+
+async function run(node: NodeHandle, command: string, scope: Scope): Promise<Described> {
+  if (node.exec === undefined) throw usage(`This cluster cannot run ${command} on a node. Use a request.`);
+  const [program = '', ...rest] = fillArguments(command, scope);
+  const { code, stdout, stderr } = await node.exec([program, ...rest]);
+  const body = `${stdout}\n${stderr}`.trim();
+  return {
+    status: code === 0 ? 200 : 500,
+    headers: {},
+    body,
+    json: exactJson(stdout),
+    describe: () =>
+      `${excerpt([program, ...rest].join(' '))} exited with code ${code} and printed ${excerpt(body) || 'nothing'}`,
+  };
+}
+
+function escapeFor(type = ''): ((text: string) => string) | undefined {
+  if (type.startsWith(formType)) return encodeURIComponent;
+  return type.includes('json') ? (text) => JSON.stringify(text).slice(1, -1) : undefined;
 }
 
 const formType = 'application/x-www-form-urlencoded';

@@ -1,14 +1,13 @@
 /** The operations of a YAML adapter with HTTP requests. Only a recognised response has a definite outcome. */
-import type { NodeId } from '../../formats/history/history.ts';
 import type { AdapterStatus, NodeHandle } from '../adapter.ts';
+import { statusCounts } from '../client-program/protocol.ts';
 import { isValue, type Operations } from './encoding.ts';
 import { exchange, type Exchange } from './exchange.ts';
 import { isSuccess } from './responses.ts';
-import type { AcknowledgedRequest, RequestTemplate, Store } from './schema.ts';
-import { fill, nodesOf, type Scope } from './scope.ts';
+import type { RequestTemplate, Store } from './schema.ts';
+import { nodeNamed, type Scope } from './scope.ts';
 
 /** Any other body could be an error message. */
-const plainSuccess = ['/^("?ok"?|true)?$/i'];
 const plainMissing = ['404 /^$/'];
 
 export function httpOperations(store: Store, scopeOf: (node: NodeHandle) => Scope): Operations {
@@ -34,8 +33,7 @@ export function httpOperations(store: Store, scopeOf: (node: NodeHandle) => Scop
     },
     async write(node, key, value) {
       const sent = await send(node, write, { key, value });
-      if (!sent.matches(write.ok ?? plainSuccess))
-        throw sent.unrecognised('Describe it with write.ok or refused');
+      if (!sent.confirms(write.ok)) throw sent.unrecognised('Describe it with write.ok or refused');
     },
     ...(cas && {
       async compareAndSet(node, key, from, value) {
@@ -43,23 +41,12 @@ export function httpOperations(store: Store, scopeOf: (node: NodeHandle) => Scop
         if (request === undefined) return node.refuse('unsupported', 'the adapter has no cas.create');
         const sent = await send(node, { ...cas, request }, { key, from: from ?? '', value });
         if (sent.matches(cas.mismatch, [404, 409, 412])) return false;
-        if (sent.matches(cas.ok ?? plainSuccess)) return true;
+        if (sent.confirms(cas.ok)) return true;
         throw sent.unrecognised('Describe it with cas.ok, cas.mismatch or refused');
       },
     }),
     ...(status && { status: (node) => statusOf(node, status, scopeOf(node)) }),
   };
-}
-
-/** Sends a request of `setup` or `joinRequest`. Its result is no evidence, so by default any 2xx will do. */
-export async function administer(
-  node: NodeHandle,
-  request: AcknowledgedRequest,
-  scope: Scope,
-): Promise<void> {
-  const sent = await exchange(node, request, scope);
-  if (request.ok === undefined ? !isSuccess(sent.status) : !sent.matches(request.ok))
-    throw sent.unrecognised('If that is a success, describe it with ok');
 }
 
 type StatusFields = NonNullable<Store['status']>;
@@ -73,7 +60,10 @@ async function statusOf(node: NodeHandle, fields: StatusFields, scope: Scope): P
   const role = roleOf(sent, fields);
   const status = {
     ...(role && { role }),
-    ...(fields.leader !== undefined && { leader: nodeNamed(sent.select(fields.leader), fields, scope) }),
+    ...(fields.leader !== undefined && {
+      leader: nodeNamed(sent.select(fields.leader), fields.name, scope) ?? null,
+    }),
+    ...countsOf(sent, fields),
   };
   if (fields.term === undefined) return status;
   const term = sent.select(fields.term) ?? '';
@@ -94,10 +84,12 @@ function roleOf(sent: Exchange, { role, isLeader }: StatusFields): AdapterStatus
   return /candidate/i.test(text) ? 'candidate' : 'follower';
 }
 
-function nodeNamed(text: string | undefined, { name }: StatusFields, scope: Scope): NodeId | null {
-  const spellings = [text, text?.replace(/^\w+:\/\//, '').replace(/:\d+\/?$/, '')];
-  const templates = name === undefined ? ['{id}', '{ip}'] : [name];
-  const isNamed = (id: NodeId): boolean =>
-    templates.some((template) => spellings.includes(fill(template, { ...scope, id })));
-  return nodesOf(scope).find(isNamed) ?? null;
+/** Many stores omit these fields until their first entry or snapshot. */
+function countsOf(sent: Exchange, fields: StatusFields): AdapterStatus {
+  return Object.fromEntries(
+    statusCounts.flatMap((name) => {
+      const text = fields[name] === undefined ? '' : (sent.select(fields[name]) ?? '');
+      return /^\d+$/.test(text) ? [[name, Number(text)]] : [];
+    }),
+  );
 }

@@ -1,8 +1,9 @@
 /** Reads and validates a YAML adapter. */
 import { dirname, resolve } from 'node:path';
+import { createSecureContext } from 'node:tls';
 import type * as z from 'zod';
 import { FileError, LocatedDocument, type Problem } from '../../formats/plan/located-document.ts';
-import { messageOf } from '../../support/lab-error.ts';
+import { messageOf, usage } from '../../support/lab-error.ts';
 import { readText } from '../../support/read-text.ts';
 import { problemsOf } from './check-store.ts';
 import { storeSchema, type Store } from './schema.ts';
@@ -33,11 +34,35 @@ export async function readStore(file: string): Promise<Store> {
       problems.push(document.problemAt(['files', path], messageOf(error)));
     }
   }
+  const tls = await readTls(fields.https, folder).catch((error: unknown) => {
+    problems.push(document.problemAt(['https'], messageOf(error)));
+    return undefined;
+  });
   const list = [fields.services, fields.port, fields.peerPort].find((field) => Array.isArray(field));
-  const store = { ...fields, folder, files, nodes: fields.nodes ?? list?.length };
+  const store = { ...fields, folder, files, tls, nodes: fields.nodes ?? list?.length };
   problems.push(...problemsOf(store).map(([path, message]) => document.problemAt(path, message)));
   if (problems.length > 0) throw new FileError(file, problems, advice);
   return store;
+}
+
+async function readTls(https: Store['https'], folder: string): Promise<Store['tls']> {
+  if (typeof https !== 'object') return https === true ? {} : undefined;
+  if ((https.cert === undefined) !== (https.key === undefined))
+    throw usage('a client certificate needs both cert and key');
+  const tls = { ...https };
+  for (const field of ['ca', 'cert', 'key'] as const) {
+    const path = https[field];
+    if (path === undefined) continue;
+    const pem = await readText(resolve(folder, path), `the ${field} file`, mebibytesMax);
+    if (!pem.includes('-----BEGIN ')) throw usage(`${path} is not in PEM format. Convert it with openssl`);
+    tls[field] = pem;
+  }
+  try {
+    createSecureContext(tls);
+  } catch (error) {
+    throw usage(`expected a certificate and its unencrypted key: ${messageOf(error)}`);
+  }
+  return tls;
 }
 
 type Issue = z.core.$ZodIssue;
@@ -50,6 +75,6 @@ function explain(issue: Issue): Issue[] {
   if (issue.code !== 'invalid_union') return [issue];
   const meant = issue.errors
     .map((issues) => issues.flatMap(explain))
-    .find((issues) => issues.some((inner) => inner.path.length > 0));
+    .find((issues) => issues.some((inner) => inner.path.length > 0 || inner.code === 'custom'));
   return meant?.map((inner) => ({ ...inner, path: [...path, ...inner.path] })) ?? [issue];
 }

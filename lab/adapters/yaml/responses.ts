@@ -1,4 +1,5 @@
 /** Applies a YAML adapter's conditions, JSON paths and patterns to a response. */
+import { parseJson } from '../../support/parse-json.ts';
 import type { HttpResponse } from '../adapter.ts';
 import type { Condition } from './schema.ts';
 
@@ -6,6 +7,15 @@ import type { Condition } from './schema.ts';
 type Fill = (template: string) => string;
 
 export const isSuccess = (status: number): boolean => status >= 200 && status < 300;
+
+/** Parses JSON. An integer that a double may not hold, such as a 64-bit id, becomes a string. */
+export function exactJson(body: string): unknown {
+  const tokens = /"[^"\\]*(?:\\.[^"\\]*)*"?|[-\d][\d.eE+-]*/g;
+  // Trimming also removes a byte-order mark.
+  return parseJson(
+    body.trim().replaceAll(tokens, (token) => (/^-?\d{16,}$/.test(token) ? `"${token}"` : token)),
+  );
+}
 
 /** Returns undefined unless the text has the form `/pattern/flags`. */
 export function patternOf(text: string): RegExp | undefined {
@@ -43,7 +53,7 @@ function hasFields(json: unknown, fields: Exclude<Condition, string>, fill: Fill
 }
 
 /** A text matches only whole words, so that `ok` does not match "broken". */
-function bodyPattern(text: string): RegExp {
+export function bodyPattern(text: string): RegExp {
   if (text === '') return /^$/;
   const literal = text.replaceAll(/[^\w\s]/g, '\\$&').replaceAll(/\s+/g, '\\s+');
   const [start, end] = [/^\w/, /\w$/].map((edge) => (edge.test(text) ? '\\b' : ''));
@@ -51,16 +61,45 @@ function bodyPattern(text: string): RegExp {
 }
 
 /** Returns the text at a JSON path, or a pattern's first group. The path `.` is the whole body, JSON or not. */
-export function select({ body, json }: HttpResponse, selector: string): string | undefined {
+export function select({ body, json, headers }: HttpResponse, selector: string): string | undefined {
+  if (selector.startsWith('header ')) return headers[selector.slice('header '.length).toLowerCase()];
   if (selector === '.') return textOf(json) ?? body.trim();
   const match = patternOf(selector)?.exec(body.trim());
   return match === undefined ? textOf(fieldAt(json, selector)) : (match?.[1] ?? match?.[0]);
 }
 
-/** Accepts `kvs.0.value`, and also `.kvs[0].value` and `$.kvs[0].value`, as in jq and JSONPath. */
+/** One item of a list in a response. Conditions and selectors apply to it as to a whole response. */
+export interface Entry extends HttpResponse {
+  /** Its name, if the list is a JSON object. */
+  readonly key?: string;
+}
+
+/** Returns the items of the array or object at a JSON path, a pattern's matches, or the lines of a plain text. */
+export function selectAll(response: HttpResponse, selector: string): Entry[] {
+  const entryOf = (json: unknown): Entry => ({
+    ...response,
+    json,
+    body: textOf(json) ?? JSON.stringify(json),
+  });
+  const pattern = selector === '.' && response.json === undefined ? /\S.*/ : patternOf(selector);
+  if (pattern !== undefined)
+    return [...response.body.matchAll(new RegExp(pattern, `${pattern.flags}g`))].map(([whole, group]) =>
+      entryOf(group ?? whole),
+    );
+  const list = fieldAt(response.json, selector);
+  // A joint configuration may be a list of two lists.
+  if (Array.isArray(list)) return list.flat().map(entryOf);
+  if (typeof list !== 'object' || list === null) return [];
+  return Object.entries(list).map(([key, item]) => ({ ...entryOf(item), key }));
+}
+
+/** Accepts `kvs.0.value`, and also `.kvs[0].value`, `$.kvs[0].value` and `."a.b".c`, as in jq and JSONPath. */
 function fieldAt(json: unknown, path: string): unknown {
-  const names: readonly string[] = path.replace(/^\$(?=[.[])/, '').match(/[^.[\]]+/g) ?? [];
-  return names.reduce((value, name) => (value as Record<string, unknown> | undefined)?.[name], json);
+  const names: readonly string[] = path.replace(/^\$(?=[.[])/, '').match(/"[^"]*"|[^.[\]]+/g) ?? [];
+  return names.reduce(
+    (value, name) => (value as Record<string, unknown> | undefined)?.[name.replaceAll('"', '')],
+    json,
+  );
 }
 
 function textOf(value: unknown): string | undefined {

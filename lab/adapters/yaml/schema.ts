@@ -1,6 +1,8 @@
 /** The fields of a YAML adapter (docs/stores.md). `make golden` generates docs/adapter.schema.json from them. */
 import * as z from 'zod';
 import { intendedName } from '../../support/similar-names.ts';
+import type { TlsOptions } from '../endpoint.ts';
+import { clientOperations } from '../client-program/protocol.ts';
 
 const quoteIt = "expected text. If it starts with {, put it in 'single quotes'";
 const orQuoteIt = ", or put a text that starts with { in 'single quotes'";
@@ -65,7 +67,6 @@ const acknowledged = fieldsOf({
   ...request.shape,
   ok: conditions.optional().describe('What a success looks like'),
 });
-export type AcknowledgedRequest = z.infer<typeof acknowledged>;
 
 const expectedRequest = 'expected a request, such as GET /kv/{key}';
 
@@ -74,15 +75,90 @@ function orLine<Fields>(fields: z.ZodType<Fields>): z.ZodType<Fields> {
   return z.union([name.transform((line) => fields.parse({ request: line })), fields], expectedRequest);
 }
 
-const requests = oneOrMore(orLine(acknowledged), expectedRequest).meta({ id: 'requests' });
+const selector = (what: string): z.ZodOptional<z.ZodString> =>
+  name.optional().describe(`The JSON path or /pattern/ of ${what}`);
 
-const nodeList = fieldsOf({ all: text, others: text, earlier: text, separator: text }, orQuoteIt)
+const call = fieldsOf({
+  request: request.shape.request.optional(),
+  command: name
+    .optional()
+    .describe("In place of request: a command that runs in the node's container or network"),
+  headers,
+});
+/** A request or a command. */
+export type Call = z.infer<typeof call>;
+const isOneCall = z.refine<Call>(
+  (fields) => (fields.request === undefined) !== (fields.command === undefined),
+  'needs either request or command',
+);
+
+const action = fieldsOf({
+  ...call.shape,
+  ok: acknowledged.shape.ok,
+  keep: z
+    .record(z.string(), name)
+    .optional()
+    .describe('New placeholders, and where the response has their values'),
+});
+const memberAction = fieldsOf({
+  ...action.shape,
+  to: z.enum(['leader', 'member']).optional().describe('The node that receives it; by default, the leader'),
+});
+const startAction = fieldsOf({
+  ...action.shape,
+  once: z.boolean().optional().describe('Whether it follows only the first start of n1'),
+});
+/** A call that changes something. */
+export type Action = z.infer<typeof memberAction> & z.infer<typeof startAction>;
+
+function listOf(item: z.ZodType<Action>, id: string): z.ZodType<Action[]> {
+  return oneOrMore(orLine(item.check(isOneCall)), `${expectedRequest}, or { command: … }`).meta({ id });
+}
+const requests = listOf(action, 'requests');
+const memberRequests = listOf(memberAction, 'memberRequests');
+
+const nodeName = name.optional().describe("A node's name in that field, if it is neither {id} nor {ip}");
+
+const members = fieldsOf({
+  add: memberRequests.describe('Adds the node {id}: as a learner if there is promote or set'),
+  promote: memberRequests.describe('Makes the learner {id} a voter'),
+  remove: memberRequests.describe('Removes the node {id}'),
+  set: memberRequests.describe('Replaces the voters with those of a variable with "all"'),
+  ok: conditions.describe('What a committed change looks like'),
+  list: orLine(
+    fieldsOf({
+      ...call.shape,
+      each: selector('the members'),
+      node: selector("a member's name or address, within its entry"),
+      name: nodeName,
+      id: selector('its {memberId}, within its entry'),
+      isLearner: conditions.optional().describe("What a learner's entry looks like"),
+      learners: selector('the learners, if they are listed apart'),
+    }).check(isOneCall),
+  ).describe('Lists the members'),
+  startsFirst: z.boolean().describe('Whether a new node starts before it is added, as it does by default'),
+  rejoin: z.enum(['empty', 'with-data', 'never']).describe('How a removed node may be added again'),
+}).partial();
+
+const computed = fieldsOf(
+  {
+    all: text,
+    others: text,
+    earlier: text,
+    separator: text,
+    spares: z.boolean(),
+    initial: scalar,
+    added: scalar,
+  },
+  orQuoteIt,
+)
   .partial()
   .refine(
-    ({ all, others, earlier }) => [all, others, earlier].filter((item) => item !== undefined).length === 1,
-    'needs exactly one of all, others and earlier',
+    ({ all, others, earlier, initial, added }) =>
+      [all, others, earlier, initial ?? added].filter((item) => item !== undefined).length === 1,
+    'needs exactly one of all, others and earlier, or else initial and added',
   );
-const variable = z.union([scalar, z.array(scalar).min(1), nodeList], 'expected a text or a list');
+const variable = z.union([scalar, z.array(scalar).min(1), computed], 'expected a text or a list');
 export type Variable = z.infer<typeof variable>;
 
 export const storeSchema = fieldsOf({
@@ -111,15 +187,22 @@ export const storeSchema = fieldsOf({
   durability: z.enum(['flushed', 'unflushed', 'none']).describe('How the store keeps acknowledged writes'),
   bootstrap: text.describe('Arguments for the first start of n1'),
   join: text.describe('Arguments for the first start of each other node'),
-  joinRequest: requests.describe('Requests to n1 that add a node'),
+  joinRequest: memberRequests.describe('Requests to n1 that add a node'),
   joinCommand: name.describe('A command that adds a node, and reaches n1 at {address}'),
   startsInOrder: z.boolean().describe('Whether the other nodes start after n1 has accepted a write'),
   setup: requests.describe('Requests before the first operation'),
+  afterStart: listOf(startAction, 'startRequests').describe('Requests to a node after each of its starts'),
+  https: z
+    .union(
+      [z.boolean(), fieldsOf({ ca: name, cert: name, key: name, servername: name }).partial()],
+      'expected true, or files such as { cert: client.pem, key: client.key }',
+    )
+    .describe('Whether requests use TLS, and with which PEM files'),
   headers: headers.describe('Headers for every request'),
   read: orLine(
     fieldsOf({
       ...request.shape,
-      value: name.optional().describe('The JSON path or /pattern/ of the value'),
+      value: selector('the value'),
       base64: z.boolean().optional().describe('Whether the value is in base64'),
       missing: conditions.optional().describe('What a missing key looks like'),
     }),
@@ -132,17 +215,34 @@ export const storeSchema = fieldsOf({
   }).describe('Writes {value} if {key} holds {from}'),
   status: fieldsOf({
     ...request.shape,
-    role: name.optional().describe('The JSON path or /pattern/ of the role'),
+    role: selector('the role'),
     isLeader: conditions.optional().describe("What a leader's status looks like"),
-    leader: name.optional().describe("The JSON path or /pattern/ of the leader's name"),
-    name: name.optional().describe("A node's name in that field, if it is neither {id} nor {ip}"),
-    term: name.optional().describe('The JSON path or /pattern/ of the current term'),
+    leader: selector("the leader's name"),
+    name: nodeName,
+    term: selector('the current term'),
+    commitIndex: selector('the commit index'),
+    appliedIndex: selector('the last applied index'),
+    lastLogIndex: selector('the last index of the log'),
+    snapshotIndex: selector("the last index of the node's snapshot"),
+    snapshotsInstalled: selector('the number of snapshots that the node has installed from a leader'),
   }).describe("Reports a node's own state"),
+  members: members.describe('Membership changes'),
+  transfer: memberRequests.describe('Transfers the leadership to the node {id}'),
+  snapshotInstallLine: name.describe(
+    "The words or /pattern/ that a node prints when it has installed a leader's snapshot",
+  ),
+  snapshot: requests.describe('Compacts the log now'),
+  maintain: requests.describe("Runs the node's storage maintenance"),
+  digest: fieldsOf({
+    ...call.shape,
+    hash: name.describe("The JSON path or /pattern/ of the hash of the node's own state"),
+    index: name.describe('The JSON path or /pattern/ of the log index of exactly that state'),
+  })
+    .check(isOneCall)
+    .describe("Hashes a node's own state"),
   refused: conditions.describe('The responses which guarantee that a request never takes effect'),
   client: name.describe('A client program, in place of the requests'),
-  operations: z
-    .array(z.enum(['read', 'write', 'cas', 'status']))
-    .describe('What the client program supports'),
+  operations: z.array(z.enum(clientOperations)).describe('What the client program supports'),
   wire: z.enum(['rpc', 'etcd', 'hashicorp-raft']).describe('The peer protocol'),
   peerPort: port.describe('The port of the peer protocol'),
 })
@@ -152,9 +252,10 @@ export const storeSchema = fieldsOf({
 
 export type StoreFields = z.infer<typeof storeSchema>;
 
-/** A valid YAML adapter, with the contents of its `files`. */
+/** A valid YAML adapter, with the contents of the files that it names. */
 export interface Store extends Omit<StoreFields, 'files'> {
   /** The absolute path of the YAML file's folder. */
   readonly folder: string;
   readonly files: Readonly<Record<string, string>>;
+  readonly tls: TlsOptions | undefined;
 }

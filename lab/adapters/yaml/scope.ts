@@ -1,6 +1,6 @@
 /** Gives the placeholders of a YAML adapter their values for one node. */
 import type { NodeId } from '../../formats/history/history.ts';
-import { usage } from '../../support/lab-error.ts';
+import { LabError, usage } from '../../support/lab-error.ts';
 import type { LaunchSettings } from '../adapter.ts';
 import type { Store, Variable } from './schema.ts';
 import { substitute, wordsOf, type Placeholder } from './template.ts';
@@ -11,6 +11,19 @@ export interface Scope {
   readonly settings: LaunchSettings;
   /** Values that are not templates themselves, such as `key`. */
   readonly data?: Readonly<Record<string, string>>;
+  /** The values from `keep`: the cluster's by their name, and a node's as `n1.name`. */
+  readonly kept?: ReadonlyMap<string, string>;
+  /** During a membership change, the members after it. */
+  readonly members?: readonly NodeId[];
+  /** The node that `{leader.ip}` refers to, if not the one in the settings. */
+  readonly leader?: NodeId;
+}
+
+/** A placeholder has no value, for example because the response to keep it from has not arrived yet. */
+export class NoValueError extends LabError {
+  constructor(name: string, id: NodeId) {
+    super('usage', `The adapter uses {${name}}, but ${id} has no value for it yet.`);
+  }
 }
 
 const builtIn = new Map<string, (scope: Scope) => string | number | undefined>([
@@ -18,7 +31,7 @@ const builtIn = new Map<string, (scope: Scope) => string | number | undefined>([
   ['n', ({ id }) => numberOf(id)],
   ['ip', ({ id, settings }) => settings.ips?.get(id)],
   ['port', ({ id, store }) => portOf(store.port, id)],
-  ['count', (scope) => nodesOf(scope).length],
+  ['count', (scope) => membersOf(scope).length],
   ['data', ({ settings }) => settings.data],
   ['here', ({ store, settings }) => settings.mountedAt ?? store.folder],
   ['heartbeatMs', ({ settings }) => settings.heartbeatMs],
@@ -31,6 +44,28 @@ export const builtInNames: readonly string[] = [...builtIn.keys()];
 
 export function nodesOf({ settings }: Scope): NodeId[] {
   return [...settings.names.keys()];
+}
+
+/** Leaves out the nodes that wait to be added, which a store must not take for voters. */
+function membersOf(scope: Scope): NodeId[] {
+  const { settings, members = [...settings.members, settings.id] } = scope;
+  return nodesOf(scope).filter((id) => members.includes(id));
+}
+
+/**
+ * Returns the node that a store's text refers to, with any scheme and port.
+ * @param template the node's name in the store, if it is neither `{id}` nor `{ip}`
+ */
+export function nodeNamed(
+  text: string | undefined,
+  template: string | undefined,
+  scope: Scope,
+): NodeId | undefined {
+  const spellings = [text, text?.replace(/^\w+:\/\//, '').replace(/:\d+\/?$/, '')];
+  const templates = template === undefined ? ['{id}', '{ip}'] : [template];
+  return nodesOf(scope).find((id) =>
+    templates.some((each) => text !== undefined && spellings.includes(fillIfKnown(each, { ...scope, id }))),
+  );
 }
 
 function numberOf(id: NodeId): number {
@@ -46,7 +81,7 @@ export function portOf(ports: Store['port'], id: NodeId): number {
   throw usage(`expected a port from 1 to 65535 for ${id}, such as 8000 or '{n+8000}', found ${text}`);
 }
 
-/** @param escape encodes the scope's `data` for its place, such as a URL */
+/** @param escape encodes the scope's `data` and `kept` for its place, such as a URL */
 export function fill(template: string, scope: Scope, escape = (text: string): string => text): string {
   return substitute(template, (placeholder) => {
     const { name, offset, isBase64 } = placeholder;
@@ -57,19 +92,33 @@ export function fill(template: string, scope: Scope, escape = (text: string): st
       );
     const text = offset === undefined ? value : String(Number(value) + offset);
     if (isBase64) return escape(Buffer.from(text).toString('base64'));
-    return scope.data?.[name] === undefined ? text : escape(text);
+    return dataOf(name, scope) === undefined ? text : escape(text);
   });
 }
 
-function valueOf({ node, name }: Placeholder, own: Scope): string {
+/** Returns undefined if a placeholder has no value yet. */
+export function fillIfKnown(template: string, scope: Scope): string | undefined {
+  try {
+    return fill(template, scope);
+  } catch (error) {
+    if (error instanceof NoValueError) return undefined;
+    throw error;
+  }
+}
+
+function dataOf(name: string, { id, data, kept }: Scope): string | undefined {
+  return data?.[name] ?? kept?.get(`${id}.${name}`) ?? kept?.get(name);
+}
+
+function valueOf({ node: written, name }: Placeholder, own: Scope): string {
+  const node = written === 'leader' ? (own.leader ?? own.settings.leader ?? 'n1') : written;
   if (node !== undefined && !nodesOf(own).includes(node))
     throw usage(`The adapter uses {${node}.${name}}, but the cluster has no ${node}. Set its field "nodes".`);
   const scope = node === undefined ? own : { ...own, id: node };
   const variable = variableOf(name, scope);
   if (variable === undefined) {
-    const value = scope.data?.[name] ?? builtIn.get(name)?.(scope);
-    if (value === undefined)
-      throw usage(`The adapter uses {${name}}, but ${scope.id} has none in this cluster.`);
+    const value = dataOf(name, scope) ?? builtIn.get(name)?.(scope);
+    if (value === undefined) throw new NoValueError(name, scope.id);
     return String(value);
   }
   const { template, scopes, separator } = expansionOf(variable, scope);
@@ -78,7 +127,10 @@ function valueOf({ node, name }: Placeholder, own: Scope): string {
 
 function variableOf(name: string, { store, settings }: Scope): Variable | undefined {
   if (name !== 'join') return store.vars?.[name];
-  return settings.isFirstStart === true ? [store.bootstrap ?? '', store.join ?? ''] : '';
+  if (settings.isFirstStart !== true) return '';
+  const { bootstrap = '', join = '' } = store;
+  // n1 may be down or removed by the time that a node is added.
+  return settings.joins ? join.replaceAll('{n1.', '{leader.') : [bootstrap, join];
 }
 
 /** A variable's value is its template, filled in once for each scope. */
@@ -92,11 +144,13 @@ function expansionOf(variable: Variable, scope: Scope): Expansion {
   const n = numberOf(scope.id);
   if (typeof variable === 'string') return { template: variable, scopes: [scope], separator: ' ' };
   if (Array.isArray(variable)) return expansionOf(variable.slice(0, n).at(-1) ?? '', scope);
-  const { all, others, earlier, separator = ',' } = variable;
-  const scopes = nodesOf(scope)
+  const { all, others, earlier, separator = ',', spares, initial = '', added = '' } = variable;
+  const template = all ?? others ?? earlier;
+  if (template === undefined) return expansionOf(scope.settings.joins ? added : initial, scope);
+  const scopes = (spares === true ? nodesOf(scope) : membersOf(scope))
     .filter((id) => all !== undefined || (others === undefined ? numberOf(id) < n : id !== scope.id))
     .map((id) => ({ ...scope, id }));
-  return { template: all ?? others ?? earlier ?? '', scopes, separator };
+  return { template, scopes, separator };
 }
 
 /** Only templates are split into words, so a value with spaces or quotes stays within its argument. */

@@ -17,7 +17,8 @@ const braces = /(\\)?(?<!\$)\{( *[a-z_][\w.|+* -]*)\}/gi;
 export function substitute(template: string, valueOf: (placeholder: Placeholder) => string): string {
   return template.replaceAll(braces, (whole, backslash: string | undefined, inside: string) => {
     if (backslash !== undefined) return whole.slice(1);
-    const [, node, name, offset, base64] = /^(?:(n\d+)\.)?(\w+)([+-]\d+)?(\|base64)?$/.exec(inside) ?? [];
+    const [, node, name, offset, base64] =
+      /^(?:(n\d+|leader)\.)?(\w+)([+-]\d+)?(\|base64)?$/.exec(inside) ?? [];
     if (name === undefined)
       throw usage(
         `${whole} is not a placeholder such as {id}, {n+7000}, {n1.ip} or {key|base64}. For literal braces, write \\${whole}`,
@@ -56,9 +57,11 @@ export function wordsOf(command: string): Word[] {
   });
 }
 
-export function partsOfRequest(line: string): Pick<EndpointRequest, 'method' | 'path' | 'body'> {
+export function partsOfRequest(line: string, advice = ''): Pick<EndpointRequest, 'method' | 'path' | 'body'> {
   const [, method, path, body] = /^(GET|PUT|POST|DELETE|PATCH)\s+(\/\S*)(?:\s+(.+))?$/is.exec(line) ?? [];
   if (method === undefined || path === undefined)
-    throw usage(`expected a method and a path without the host, such as GET /kv/{key}, found "${line}"`);
+    throw usage(
+      `expected a method and a path without the host, such as GET /kv/{key}, found "${line}"${advice}`,
+    );
   return { method: method.toUpperCase() as EndpointRequest['method'], path, ...(body && { body }) };
 }

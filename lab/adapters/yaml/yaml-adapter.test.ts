@@ -1,49 +1,8 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
-import { parseJson } from '../../support/parse-json.ts';
-import type { LaunchSettings, NodeHandle } from '../adapter.ts';
-import { adapterFor } from '../load-adapter.ts';
-import { Refusal } from '../refusal.ts';
-import { folder, storeFile } from './testdata/store-files.ts';
-
-const members = ['n1', 'n2', 'n3'];
-const names = new Map(members.map((id) => [id, `${id}:7000`]));
-const settings: LaunchSettings = {
-  ...{ id: 'n2', data: '/a b/{n}', listenPeer: '', listenClient: '', token: 'a', isFirstStart: true },
-  ...{ members, names, peers: names, joins: false, heartbeatMs: 1, snapshotEntries: 1 },
-  ips: new Map(members.map((id, at) => [id, `10.0.0.${at + 1}`])),
-  electionMs: [10, 20],
-};
-
-/** Launches a mock node. `respond` queues its responses, such as `404 not found`; the default is `200`. */
-async function start(yaml: string, own: Partial<LaunchSettings> = {}) {
-  const adapter = await adapterFor(storeFile(yaml));
-  const launch = adapter.launch({ ...settings, ...own });
-  const sent: { path: string; body: unknown; headers: unknown }[] = [];
-  const responses: string[] = [];
-  const node: NodeHandle = {
-    ...{ id: 'n2', address: '127.0.0.1:1', leftMs: 30_000, token: own.token ?? settings.token },
-    refuse(type, why) {
-      throw new Refusal(type, why);
-    },
-    http(_method, path, request, options) {
-      sent.push({ path, body: request, headers: options?.headers });
-      const response = responses.shift() ?? '200';
-      const body = response.slice(4);
-      return Promise.resolve({
-        status: Number(response.slice(0, 3)),
-        headers: {},
-        body,
-        json: parseJson(body),
-      });
-    },
-  };
-  return { adapter, launch, node, sent, respond: (...more: string[]) => responses.push(...more) };
-}
-
-const outcomeOf = (pending: Promise<unknown> | undefined): Promise<unknown> | undefined =>
-  pending?.catch((error: unknown) => (error instanceof Refusal ? 'refused' : 'unknown'));
+import { outcomeOf, settings, start } from './testdata/mock-node.ts';
+import { folder } from './testdata/store-files.ts';
 
 describe('starting a node', () => {
   test.each([

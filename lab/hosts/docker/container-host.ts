@@ -2,11 +2,13 @@ import { isDeepStrictEqual } from 'node:util';
 import type Docker from 'dockerode';
 import type { MountSettings } from 'dockerode';
 import { LabError, messageOf, usage } from '../../support/lab-error.ts';
+import type { Exec } from '../../adapters/adapter.ts';
 import { NodeStartError } from '../../cluster/cluster.ts';
 import type { StoredFile } from '../../disks/file-damage.ts';
 import { LoopDisk } from '../../disks/loop-disk.ts';
 import { RecordedDisk } from '../../disks/recorded-disk.ts';
 import type { Incarnation, NodeHost } from '../supervisor/node-host.ts';
+import { containerExec } from './container-exec.ts';
 import { incarnationOf, restartContainer } from './container-incarnation.ts';
 import { ContainerInit, type NodeCommand } from './container-init.ts';
 import { engineStatus, tolerate } from './engine.ts';
@@ -28,6 +30,7 @@ export interface ContainerHostOptions extends NodeContainerOptions {
  * dockerode kills and restarts the whole container.
  */
 export class ContainerHost implements NodeHost {
+  readonly exec: Exec;
   readonly #options: ContainerHostOptions;
   /** Undefined once the init has turned out not to work. */
   #initMount: MountSettings | undefined;
@@ -42,6 +45,7 @@ export class ContainerHost implements NodeHost {
   constructor(options: ContainerHostOptions) {
     this.#options = options;
     this.#initMount = options.init;
+    this.exec = containerExec(options.engine, () => this.#container);
   }
 
   /** Starts the container with the init, but not the node. A spare node then starts as quickly as any other. */

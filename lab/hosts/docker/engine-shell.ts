@@ -3,12 +3,11 @@
  * machine, the shell runs in a privileged helper container, which enters the engine's mount namespace.
  */
 import { existsSync } from 'node:fs';
-import { PassThrough } from 'node:stream';
-import { buffer } from 'node:stream/consumers';
 import type Docker from 'dockerode';
 import type { HostConfig } from 'dockerode';
 import { localShell, type RootShell } from '../../disks/loop-disk.ts';
 import { isRoot } from '../../os/sandbox-user.ts';
+import { execute } from './container-exec.ts';
 import { runLabel, tolerate } from './engine.ts';
 import { prepareBaseImage, requireWorkspace } from './images/base-image.ts';
 
@@ -51,19 +50,9 @@ export async function containerShell(engine: Docker, labels: Record<string, stri
   const container = await startHelper(engine, labels);
   const { State: state } = await container.inspect();
   return async (script, ...parameters) => {
-    const execution = await container.exec({
-      Cmd: ['/bin/sh', '-c', enterScript, String(state.Pid), script, 'sh', ...parameters],
-      AttachStdout: true,
-      AttachStderr: true,
-    });
-    const stream = await execution.start({});
-    const [output, stderr] = [new PassThrough(), new PassThrough()];
-    engine.modem.demuxStream(stream, output, stderr);
-    stream.once('close', () => [output, stderr].forEach((sink) => sink.end()));
-    stream.once('end', () => [output, stderr].forEach((sink) => sink.end()));
-    const [, errorOutput] = await Promise.all([buffer(output), buffer(stderr)]);
-    const { ExitCode: code } = await execution.inspect();
-    if (code !== 0) throw new Error(`exit code ${code}\n${errorOutput.toString()}`);
+    const argv = ['/bin/sh', '-c', enterScript, String(state.Pid), script, 'sh', ...parameters];
+    const { code, stderr } = await execute(engine, container, argv);
+    if (code !== 0) throw new Error(`exit code ${code}\n${stderr}`);
   };
 }
 

@@ -16,6 +16,7 @@ import type { Namespace } from './namespaces/namespace.ts';
 import type { SandboxUser } from '../../os/sandbox-user.ts';
 import { catchesSignal, isAlive, readStat, signalTo, type ProcessStat } from '../../os/proc.ts';
 import { ProcessTree, type NodeProcesses } from '../../os/process-tree.ts';
+import { processExec } from './process-exec.ts';
 import { portOf, requireControl } from './require-control.ts';
 import { spawnCommand, type Command, type SpawnedCommand } from './spawn-command.ts';
 import { whyNotEnterable, whyNotRunnable } from './why-not-runnable.ts';
@@ -49,16 +50,22 @@ export function processHost(options: ProcessHostOptions): NodeHost {
   const { dataDirectory, disk } = options;
   const node = { hasServed: false };
   let isEmpty = true;
+  let started: Command | undefined;
   return {
     async start() {
       const recorded = disk instanceof RecordedDisk ? disk : undefined;
       if (isEmpty && (await recorded?.isEmpty()) !== false) await writeInitialData(options);
       isEmpty = false;
       const command = await commandOf(options);
+      started = command;
       const problem = await whyNotEnterable(command.directory);
       if (problem !== undefined) throw cannotRun(command, problem);
       const recorder = recorded && { ...recorded.options, channel: await recorded.beginIncarnation() };
       return new ProcessIncarnation(options, command, await spawnCommand({ ...command, recorder }), node);
+    },
+    async exec(argv, timeoutMs) {
+      if (started === undefined) throw new Error(`${options.id} has not started`);
+      return processExec({ ...started, argv, directory: options.directory }, options.watchdog, timeoutMs);
     },
     async wipe() {
       isEmpty = true;

@@ -47,7 +47,7 @@ export interface Command {
     { readonly program: string; readonly directory: string; readonly channel: Channel } | undefined;
   /** The named pipe that becomes the command's standard output and standard error. By default they are sockets. */
   readonly outputPipe?: string | undefined;
-  readonly onOutput?: (chunk: Buffer) => void;
+  readonly onOutput?: (chunk: Buffer, isStderr: boolean) => void;
 }
 
 export interface SpawnedCommand {
@@ -89,7 +89,7 @@ export async function spawnCommand(command: Command): Promise<SpawnedCommand> {
         return;
       }
       output = (output + chunk.subarray(-outputKeptCharacters).toString()).slice(-outputKeptCharacters);
-      onOutput?.(chunk);
+      onOutput?.(chunk, descriptor === 2);
     });
   }
   const exited = new Promise<NodeEnd>((resolve) =>

@@ -3,11 +3,15 @@
  * it.
  */
 import type { LabError } from '../../support/lab-error.ts';
+import type { Exec } from '../../adapters/adapter.ts';
 import type { NodeExit } from '../../cluster/cluster.ts';
 import type { StoredFile } from '../../disks/file-damage.ts';
 
 /** How long a node may take to exit after SIGTERM before it gets SIGKILL, as `docs/contract.md` specifies. */
 export const stopLimitMs = 5_000;
+
+/** How much of each output stream of `exec` is kept. */
+export const execCharactersMax = 1024 * 1024;
 
 export type NodeEnd = Pick<NodeExit, 'code' | 'signal' | 'limit'> & {
   /** Set if the infrastructure killed the node or could not run it. This is not the node's fault. */
@@ -43,6 +47,7 @@ export interface NodeHost {
    * cause, the host switches to a plainer one, and returns a line for the node's log. It does so at most once.
    */
   fallBack?(): Promise<string | undefined>;
+  readonly exec?: Exec;
   /** Empties the disk of a node that is down. */
   wipe(): Promise<void>;
   /** Reads the files of a node that is down. Absent if the lab has not created its data directory. */

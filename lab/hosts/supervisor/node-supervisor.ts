@@ -33,6 +33,8 @@ export interface SupervisorOptions {
   readonly readyTimeoutMs: number;
   /** Whether the node is exempt from the contract, including its limit on the time to start. */
   readonly hasAdapter?: boolean;
+  /** Called when the node's process has started. The function that it returns is awaited once the node is ready. */
+  readonly afterStart?: ((ended: AbortSignal) => () => Promise<void>) | undefined;
   readonly onExit: (exit: NodeExit) => void;
   readonly onFailure: (error: LabError) => void;
 }
@@ -243,6 +245,7 @@ export class NodeSupervisor {
       // Open the links only now, when the node has an IP address. Toxiproxy's connection attempts are then
       // refused at once until the node listens. Without an address, those attempts would hang.
       await gate.resume(id);
+      const finishStart = this.#options.afterStart?.(giveUp.signal);
       await untilReady({
         node: id,
         endpoint,
@@ -253,6 +256,7 @@ export class NodeSupervisor {
         whyUnreachable: () => gate.whyUnreachable?.(id),
       });
       await incarnation.onReady?.();
+      await finishStart?.();
       // The node may have exited after its first response.
       giveUp.signal.throwIfAborted();
       running.wasReady = true;

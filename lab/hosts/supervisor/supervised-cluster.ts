@@ -2,9 +2,9 @@ import type { LabError } from '../../support/lab-error.ts';
 import type { Links } from '../../network/links.ts';
 import { TransparentLinks } from '../../network/transparent/transparent-links.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import type { Launch, LaunchSettings } from '../../adapters/adapter.ts';
+import type { Exec, Launch, LaunchSettings } from '../../adapters/adapter.ts';
 import { initialDataOf, type DataEntry } from '../../adapters/data-files.ts';
-import type { Endpoint } from '../../adapters/endpoint.ts';
+import type { Endpoint, TlsOptions } from '../../adapters/endpoint.ts';
 import { hasLeaderContact, JoinCoordinator, type ProcessControl } from '../../adapters/join-coordinator.ts';
 import { AdapterEndpoint, createHandle } from '../../adapters/adapter-endpoint.ts';
 import type { DiskFailure } from '../../formats/plan/plan.ts';
@@ -19,6 +19,7 @@ import type {
 } from '../../cluster/cluster.ts';
 import { watchDisks } from '../../disks/disk-limit.ts';
 import { HttpEndpoint } from '../../adapters/http-endpoint.ts';
+import { beginAfterStart } from './after-start.ts';
 import { MonotonicClock } from './monotonic-clock.ts';
 import { hostsOf, launchOf, namesIn, runningNodes, settingsOf } from './launch.ts';
 import type { Disk, NodeDisks } from '../../disks/disk.ts';
@@ -265,11 +266,15 @@ export class SupervisedCluster implements Cluster {
     const { options, links, hostOf, originOf, token } = parts;
     const { adapter, voters } = options;
     const joins = this.#joins;
-    const httpAt = (via: LabAccess): HttpEndpoint => this.#resources.use(new HttpEndpoint(originOf(id, via)));
+    const httpAt = (via: LabAccess, tls?: TlsOptions): HttpEndpoint =>
+      this.#resources.use(new HttpEndpoint(originOf(id, via), tls));
+    const exec: Exec = (argv, timeoutMs) =>
+      host.exec?.(argv, timeoutMs) ?? Promise.reject(new Error(`${id} cannot run commands`));
     const portsAt = (via: AccessPath) => ({
       id,
       token,
-      client: httpAt(via),
+      exec,
+      client: httpAt(via, adapter?.tls),
       peer: httpAt(via === 'clients' ? 'client-peers' : 'peers'),
     });
     const endpointAt = (via: AccessPath): AddressedEndpoint =>
@@ -299,9 +304,10 @@ export class SupervisedCluster implements Cluster {
     // be valid on every node.
     const hosts = adapter && hostsOf(addresses.peers);
     const disk = parts.disks.disks.get(id);
+    const host: NodeHost = hostOf({ id, launch, initialData, hosts, disk, log });
     const supervisor: NodeSupervisor = new NodeSupervisor({
       id,
-      host: hostOf({ id, launch, initialData, hosts, disk, log }),
+      host,
       disk,
       control: disk instanceof RecordedDisk ? (start) => this.#control.start(id, disk, start) : undefined,
       log,
@@ -309,10 +315,13 @@ export class SupervisedCluster implements Cluster {
       endpoint: endpoints.observer,
       readyTimeoutMs: options.readyTimeoutMs,
       hasAdapter: adapter !== undefined && !this.#hasFakePeers,
+      afterStart: adapter?.afterStart && ((ended) => beginAfterStart(adapter, settings(), handle, ended)),
       onExit: (exit) => this.#exitListeners.forEach((listener) => listener(exit)),
       onFailure: this.#failure.resolve,
     });
-    const handle: Member['handle'] = (timeoutMs) => createHandle(portsAt('observer'), timeoutMs);
+    let ownPorts: ReturnType<typeof portsAt> | undefined;
+    const handle: Member['handle'] = (timeoutMs) =>
+      createHandle((ownPorts ??= portsAt('observer')), timeoutMs);
     return { supervisor, log, endpoints, settings, handle, initialData };
   }
 

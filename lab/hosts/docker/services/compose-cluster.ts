@@ -109,6 +109,7 @@ async function createComposeCluster(project: PreparedProject, options: ClusterOp
           order.addNode(runner);
           return {
             start: () => order.start(runner),
+            exec: runner.exec,
             wipe: () =>
               Promise.reject(usage(`The lab cannot empty the disk of a Compose service. ${remedy}`)),
             diskBytes: () => Promise.resolve(undefined),

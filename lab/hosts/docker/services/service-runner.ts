@@ -1,8 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type Docker from 'dockerode';
+import type { Exec } from '../../../adapters/adapter.ts';
 import { LabError, messageOf, usage } from '../../../support/lab-error.ts';
 import type { Incarnation, NodeEnd } from '../../supervisor/node-host.ts';
 import type { NodeLog } from '../../supervisor/node-log.ts';
+import { containerExec } from '../container-exec.ts';
 import { incarnationOf, restartContainer } from '../container-incarnation.ts';
 import { engineStatus } from '../engine.ts';
 import type { LabContainer } from '../lab-container.ts';
@@ -19,6 +21,7 @@ const healthPollsMax = 100;
 export class ServiceRunner {
   readonly service: Service;
   readonly log: NodeLog;
+  readonly exec: Exec;
   readonly #engine: Docker;
   readonly #configure: () => LabContainer;
   #container: Docker.Container | undefined;
@@ -28,6 +31,7 @@ export class ServiceRunner {
     this.#engine = engine;
     this.service = service;
     this.log = log;
+    this.exec = containerExec(engine, () => this.#container);
     this.#configure = configure;
   }
 
