@@ -3,7 +3,8 @@ import { createServer, type AddressInfo } from 'node:net';
 import { expect, test } from '@jest/globals';
 import type { Adapter, AdapterStatus } from './adapter.ts';
 import { EndpointError } from './endpoint.ts';
-import { JoinCoordinator, type ProcessControl } from './join-coordinator.ts';
+import type { MembershipCoordinator } from './membership/coordinator.ts';
+import { fakeStore, voting } from './membership/testdata/fake-store.ts';
 import { AdapterEndpoint } from './adapter-endpoint.ts';
 
 const ok = { status: 200, headers: {}, body: '{"from":"the node"}' };
@@ -12,7 +13,11 @@ const ok = { status: 200, headers: {}, body: '{"from":"the node"}' };
  * Returns an endpoint for a fake key-value store in memory. `calls` overrides methods of its adapter, and
  * `send` supplies the node's HTTP responses.
  */
-function endpoint(calls: Partial<Adapter> = {}, send = () => Promise.resolve(ok), joins?: JoinCoordinator) {
+function endpoint(
+  calls: Partial<Adapter> = {},
+  send = () => Promise.resolve(ok),
+  joins?: MembershipCoordinator,
+) {
   const values = new Map<string, string>();
   const adapter: Adapter = {
     launch: () => ({}),
@@ -72,11 +77,9 @@ test('translates the requests of the contract into adapter calls', async () => {
 test('reports the old term of a node that rejoins with an empty disk until it has caught up', async () => {
   const membership = { isOutside: false, timesJoined: 0, term: 7 };
   const joins = {
-    mayRemain: () => false,
-    isOutside: () => membership.isOutside,
+    standingOf: () => (membership.isOutside ? 'outside' : 'member'),
     timesJoined: () => membership.timesJoined,
-    membership: () => Promise.resolve({}),
-  } as unknown as JoinCoordinator;
+  } as unknown as MembershipCoordinator;
   const status = () => Promise.resolve({ role: 'follower', leader: null, term: membership.term } as const);
   const node = endpoint({ status }, undefined, joins);
   const termAfter = async (change: Partial<typeof membership>) => {
@@ -200,14 +203,10 @@ test('a status whose indexes were read at different times does not show a trunca
 });
 
 test.each([
-  ['lost', () => Promise.reject(new Error('timeout')), { role: 'leader', voters: ['n1', 'n2'] }],
+  ['lost', () => Promise.reject(new Error('timeout')), { role: 'leader' }],
   ['confirmed', () => Promise.resolve(), { role: 'idle', voters: [] }],
 ])('the status of a leader whose removal was %s', async (_, remove, status) => {
-  const done = (): Promise<void> => Promise.resolve();
-  const all = { voters: ['n1', 'n2'], learners: [] };
-  const members = { list: () => Promise.resolve(all), add: done, promote: done, remove };
-  const control = { expectExit: () => undefined, kill: done } as unknown as ProcessControl;
-  const node = endpoint({}, undefined, new JoinCoordinator(members, all.voters, control));
-  await call(node, 'PUT', '/membership', { voters: ['n2'], learners: [] });
+  const node = endpoint({}, undefined, (await fakeStore(['add'], { remove })).joins);
+  await call(node, 'PUT', '/membership', voting(2, 3));
   expect(await call(node, 'GET', '/status')).toMatchObject(status);
 });

@@ -2,7 +2,6 @@
  * Implements the HTTP API of `docs/contract.md` for a node that has a different API. Each request is
  * translated into calls to the node's adapter.
  */
-import { clearTimeout, setTimeout } from 'node:timers';
 import type { Feature } from '../formats/history/features.ts';
 import type { Membership, PartialStatus, NodeId } from '../formats/history/history.ts';
 import { messageOf } from '../support/lab-error.ts';
@@ -16,12 +15,17 @@ import {
   type EndpointResponse,
   type EndpointRequest,
 } from './endpoint.ts';
-import type { JoinCoordinator } from './join-coordinator.ts';
+import type { MembershipCoordinator } from './membership/coordinator.ts';
+import { allowsAnyChange } from './membership/steps.ts';
 import { DurableTerm } from './durable-term.ts';
 import { statusOfProblem } from './problem-types.ts';
 import { Refusal } from './refusal.ts';
 import { requireListener } from './require-listener.ts';
 import { Transcript } from './transcript.ts';
+import { withinLimit } from './within-limit.ts';
+
+/** A store may ask its leader for the members, which must not hold up the status. */
+const listMs = 300;
 
 export interface AdaptedNode {
   readonly id: NodeId;
@@ -31,7 +35,8 @@ export interface AdaptedNode {
   readonly peer: Endpoint;
   readonly exec?: Exec;
   /** Undefined if the adapter does not support membership changes. */
-  readonly joins: JoinCoordinator | undefined;
+  readonly joins: MembershipCoordinator | undefined;
+  readonly handleOf?: (node: NodeId, timeoutMs: number) => NodeHandle;
   /** Whether this is the only real node, with all its peers simulated by the lab. */
   readonly hasFakePeers?: boolean;
   /** Shared by all endpoints of a cluster. Undefined if the adapter's `prepareCluster` is not to be called. */
@@ -60,14 +65,9 @@ export class AdapterEndpoint implements Endpoint {
   }
 
   async send(request: EndpointRequest): Promise<EndpointResponse> {
-    const late = Promise.withResolvers<never>();
-    const timer = setTimeout(
-      () => late.reject(new EndpointError('timeout', `${this.#node.id}: the request timed out`)),
-      request.timeoutMs,
-    );
     try {
       const response = this.#handle(request, createHandle(this.#node, request.timeoutMs));
-      return jsonResponse(200, await Promise.race([response, late.promise]));
+      return jsonResponse(200, await withinLimit({ id: this.#node.id, leftMs: request.timeoutMs }, response));
     } catch (error) {
       if (error instanceof EndpointError) throw error;
       // Only a `Refusal` guarantees that the request had no effect. Any other error leaves the outcome
@@ -77,8 +77,6 @@ export class AdapterEndpoint implements Endpoint {
       const isLacking = error.type === 'unsupported' && request.path.startsWith('/registers/');
       const type = isLacking ? 'method-not-allowed' : error.type;
       return problem(statusOfProblem[type], type, error.message, error.leader);
-    } finally {
-      clearTimeout(timer);
     }
   }
 
@@ -87,6 +85,8 @@ export class AdapterEndpoint implements Endpoint {
     const { joins } = this.#node;
     const [, resource, key = '', action] = path.split('/');
     const fields = (): Record<string, string> => JSON.parse(body) as Record<string, string>;
+    if (resource === 'registers' && (await joins?.serves(node.id)) === false)
+      throw new EndpointError('not-sent', `${node.id} is not a member`);
     if (resource === 'registers') await this.#prepareCluster(node);
     switch (`${method} ${resource}${action === undefined ? '' : `/${action}`}`) {
       case 'GET status':
@@ -104,7 +104,11 @@ export class AdapterEndpoint implements Endpoint {
       }
       case 'POST leader':
         if (adapter.transfer === undefined) break;
-        await adapter.transfer(node, fields().to ?? '');
+        await adapter.transfer(
+          node,
+          fields().to ?? '',
+          this.#node.handleOf?.(fields().to ?? '', node.leftMs),
+        );
         return {};
       case 'POST snapshot':
         if (adapter.snapshot === undefined) break;
@@ -149,17 +153,13 @@ export class AdapterEndpoint implements Endpoint {
       ...can('transfer', 'transfer'),
       ...(hasFakePeers === true || isReadable(this.#adapter.wire) ? can('rpc', 'wire') : []),
     ];
-    // A node whose removal was lost can be elected. If it were shown as idle, the cluster would seem to have no leader.
-    const isOutside = joins?.isOutside(id) === true && !(joins.mayRemain(id) && (await this.#leads(node)));
     // Read the join count before requesting the status. Otherwise a status from before the node's disk was
     // wiped could be attributed to the rejoined node.
     const timesJoined = joins?.timesJoined(id) ?? 0;
-    const idle: AdapterStatus = { role: 'idle', leader: null };
-    const pendingStatus = isOutside ? Promise.resolve(idle) : this.#ownStatus(node);
-    // With fake peers, omit the member list: the node may be unable to produce it while those peers are
-    // silent. Test cases that need the list request it separately.
-    const membership = hasFakePeers === true ? undefined : joins?.membership(node, pendingStatus);
-    const [own, configuration] = await Promise.all([pendingStatus, membership]);
+    const ofMember = await this.#memberStatus(node);
+    const isOutside = ofMember === undefined;
+    const own: AdapterStatus = ofMember ?? { role: 'idle', leader: null };
+    const configuration = await this.#listed(ofMember);
     if (timesJoined > this.#timesJoined) this.#termAtLeast = this.#term;
     this.#timesJoined = timesJoined;
     const { term, ...fields } = own;
@@ -179,8 +179,28 @@ export class AdapterEndpoint implements Endpoint {
     return { id, features, ...fields, ...log, leader, ...terms, ...configuration, ...absence };
   }
 
-  async #leads(node: NodeHandle): Promise<boolean> {
-    return (await this.#ownStatus(node).catch(() => undefined))?.role === 'leader';
+  /** Returns undefined for a node outside the cluster, which may report a stale leader or a cluster of its own. */
+  async #memberStatus(node: NodeHandle): Promise<AdapterStatus | undefined> {
+    const standing = this.#node.joins?.standingOf(node.id) ?? 'member';
+    if (standing === 'member') return this.#ownStatus(node);
+    // A node whose removal was lost can be elected. If it were shown as idle, the cluster would seem to have no leader.
+    const own = standing === 'leaving' ? await this.#ownStatus(node).catch(() => undefined) : undefined;
+    return own?.role === 'leader' ? own : undefined;
+  }
+
+  /** With fake peers, the node may be unable to list its members. Test cases request them separately. */
+  async #listed(own: AdapterStatus | undefined): Promise<Partial<PartialStatus>> {
+    const { joins, hasFakePeers } = this.#node;
+    const { members } = this.#adapter;
+    if (joins === undefined || hasFakePeers === true) return {};
+    if (own === undefined) return { voters: [], learners: [] };
+    // The lab numbers the configurations itself, so the store's index cannot be compared with the history.
+    const unnumbered = { configIndex: undefined };
+    // A list may need a command, and can be compared only at equal applied indexes.
+    const isUseful = joins.hasChanged && own.appliedIndex !== undefined;
+    if (members?.list === undefined || !(isUseful || allowsAnyChange(members))) return unnumbered;
+    const node = createHandle(this.#node, listMs);
+    return { ...unnumbered, ...(await withinLimit(node, members.list(node)).catch(() => undefined)) };
   }
 
   async #ownStatus(node: NodeHandle): Promise<AdapterStatus> {

@@ -59,7 +59,7 @@ test.each([
   [{ times: null }, 'times'],
   [{ acknowledgesUnflushed: 'yes' }, 'acknowledgesUnflushed'],
   [{ snapshot: true }, 'snapshot'],
-  [{ members: { ...etcd.members, promote: undefined } }, 'members.promote'],
+  [{ members: { ...etcd.members, remove: undefined } }, 'members.remove'],
   [{ wire: { library: 'etcd' } }, 'wire.library'],
   [{ wire: { library: 'hashicorp-raft', firstByte: 256 } }, 'wire.firstByte'],
   [{ wire: { library: 'hashicorp-raft', byteBeforeTls: 3 } }, 'wire.tls'],

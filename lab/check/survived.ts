@@ -3,6 +3,7 @@ import { faultTraits, restartsNodes, type Fault } from '../formats/plan/plan.ts'
 import { lacksTerms, type Facts } from './facts/facts.ts';
 import { injectedSteps } from './facts/steps.ts';
 import { seenCounts } from './properties/coverage.ts';
+import { seesInstalls } from './properties/coverage-requirements.ts';
 
 export interface Survived {
   readonly partitions: number;
@@ -16,6 +17,8 @@ export interface Survived {
   /** Committed changes only. */
   readonly membershipChanges: number;
   readonly snapshotInstalls: number;
+  /** Set if the lab had no way to see snapshot installs. */
+  readonly installsUnseen?: true;
 }
 
 export function survivedIn(facts: Facts): Survived {
@@ -24,6 +27,8 @@ export function survivedIn(facts: Facts): Survived {
     injected.flatMap(({ fault, nodes }) => (matches(fault) ? nodes : [])).length;
   const powerCuts = nodesHit(({ kind }) => kind === 'power-cut');
   const seen = seenCounts(facts);
+  const snapshotInstalls = seen.get('snapshot-installs') ?? 0;
+  const mayInstall = facts.hasAdapter === true || facts.features.has('snapshot');
   return {
     partitions: injected.filter(({ fault }) => faultTraits[fault.kind].targets === 'partitioned').length,
     crashes: nodesHit(restartsNodes) - powerCuts,
@@ -31,7 +36,8 @@ export function survivedIn(facts: Facts): Survived {
     elections: seen.get('elections') ?? 0,
     ...(lacksTerms(facts) && { lacksTerms: true }),
     membershipChanges: facts.committed.length,
-    snapshotInstalls: seen.get('snapshot-installs') ?? 0,
+    snapshotInstalls,
+    ...(snapshotInstalls === 0 && mayInstall && !seesInstalls(facts) && { installsUnseen: true }),
   };
 }
 
@@ -47,6 +53,10 @@ export function describeSurvived(survived: Survived): string {
   ] as const;
   return counts
     .filter(([, one]) => one !== 'election' || survived.lacksTerms !== true)
-    .map(([count, one, many]) => `${count} ${count === 1 ? one : many}`)
+    .map(([count, one, many]) =>
+      one === 'snapshot install' && survived.installsUnseen === true
+        ? `${many} not observed`
+        : `${count} ${count === 1 ? one : many}`,
+    )
     .join(', ');
 }

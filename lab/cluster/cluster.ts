@@ -14,6 +14,14 @@ import type { Recording } from '../disks/recording.ts';
 import type { PeerEvents, PeerSimulator } from '../adapters/peers/peer-simulator.ts';
 import type { StoredData } from '../disks/file-damage.ts';
 
+export interface MemberLimits {
+  /** Whether a removed node can be added again. */
+  readonly rejoins: boolean;
+  /** The node that faults do not remove, because the arguments of the others may name it. */
+  readonly seed: NodeId | undefined;
+  mayJoin(node: NodeId): boolean;
+}
+
 export type ClusterKind = 'docker' | 'process' | 'sim';
 
 /**
@@ -159,6 +167,12 @@ export interface Cluster extends AsyncDisposable {
    * operator.
    */
   readonly promotesLearners?: boolean;
+  /** Set if a store with an adapter allows only some membership changes. */
+  readonly memberLimits?: MemberLimits | undefined;
+  /** Whether the adapter can request a snapshot. */
+  readonly takesSnapshots?: boolean;
+  /** Calls `listener` when a node logs that it has installed a snapshot. Undefined if that line is not known. */
+  readonly onSnapshotInstall?: ((listener: (node: NodeId) => void) => void) | undefined;
   /**
    * Why the disks do not support power cuts and other disk faults. Undefined if they support them. `start` sets it
    * if the node starts only without the recorder.

@@ -34,5 +34,6 @@ export async function defaultSizeOf(spec: NodeSpec, usual: number): Promise<numb
 
 /** Whether the cluster can have further nodes that wait to be added. */
 export async function allowsSpares(spec: NodeSpec): Promise<boolean> {
-  return !isYamlAdapter(spec.adapter) && (await fixedSizeOf(spec)) === undefined;
+  if (isYamlAdapter(spec.adapter) && (await adapterFor(spec.adapter)).members === undefined) return false;
+  return (await fixedSizeOf(spec)) === undefined;
 }

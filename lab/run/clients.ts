@@ -54,6 +54,8 @@ const slowStoreClients = 2;
 /** The clients of a slow store wait for at least this multiple of its median latency. */
 const slowStoreLatencies = 3;
 
+const fillerClients = 16;
+
 /** Runs the clients, assigns their process numbers, and records their operations in the history. */
 export class Clients implements ClientControl {
   readonly workload: ActiveWorkload;
@@ -117,6 +119,26 @@ export class Clients implements ClientControl {
 
   async write(node: NodeId, value: string): Promise<void> {
     await this.visitor()({ f: 'write', key: this.keys[0] ?? '', value }, node);
+  }
+
+  async fillLog(nodes: readonly NodeId[], count: number, mayGoOn: () => boolean): Promise<void> {
+    let left = count;
+    const writer = async (_: unknown, at: number): Promise<void> => {
+      for (let turn = nodes.indexOf(this.#context.observer.leader ?? ''); left > 0 && mayGoOn();) {
+        const request = { f: 'write', key: `raft-lab-filler-${at}`, value: `f${left}` } as const;
+        const { outcome } = await this.#client.perform(
+          request,
+          this.#once(nodes.at(turn % nodes.length) ?? ''),
+        );
+        if (outcome.type === 'ok') left -= 1;
+        else {
+          turn += 1;
+          // Most writers back off for long, so that a slow store can drain its queue.
+          await this.#context.sleep(noNodeMs * (at + 1));
+        }
+      }
+    };
+    await Promise.all(Array.from({ length: fillerClients }, writer));
   }
 
   avoid(node: NodeId): void {

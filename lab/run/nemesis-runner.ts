@@ -17,6 +17,7 @@ import {
   type Step,
 } from '../formats/plan/plan.ts';
 import { guardedDamage } from './damage-guard.ts';
+import { leaveBehind } from './leave-behind.ts';
 import { viewOf } from './nemesis-view.ts';
 import { QuietRunner, type QuietStep } from './quiet-phase.ts';
 import { Rounds } from './rounds.ts';
@@ -301,6 +302,13 @@ export class NemesisRunner {
     if (step.anewEveryMs !== undefined)
       await this.#whileShifting(step, step.anewEveryMs, resolved, random, signal);
     else if (step.until !== undefined) await this.#triggers.untilEnd(step, resolved, signal);
+    else if (step.fault.kind === 'fall-behind' && step.fault.writes !== undefined)
+      await leaveBehind(
+        this.context,
+        tools,
+        { ...resolved, writes: step.fault.writes, forMs: step.forMs },
+        signal,
+      );
     else if (nemesis.isDone === undefined) await this.#clock.sleep(step.forMs, signal);
     else await this.#whileActive(step, signal, () => nemesis.isDone?.(resolved, tools) === true);
     if (this.#awaitsAddition(resolved)) {

@@ -1,14 +1,19 @@
 import { possibleVoters } from '../formats/history/configurations.ts';
 import type { NodeId } from '../formats/history/history.ts';
+import type { Step } from '../formats/plan/plan.ts';
 import type { View } from './nemesis/nemesis.ts';
 import type { RunContext } from './run-context.ts';
+
+function addsForGood({ round, fault }: Step): boolean {
+  return round !== undefined && fault.kind === 'membership' && fault.change === 'add' && fault.stays === true;
+}
 
 /**
  * Returns the current state of the cluster, from which a fault chooses its target nodes.
  * @param targets the target nodes of each plan step that has started, by step id
  */
 export function viewOf(
-  { plan, keeper, observer, configurations }: RunContext,
+  { plan, cluster: { memberLimits }, keeper, observer, configurations }: RunContext,
   targets: ReadonlyMap<string, readonly NodeId[]>,
 ): View {
   const { possible } = configurations;
@@ -18,7 +23,8 @@ export function viewOf(
   // An initial voter never counts as a spare node, even while it is removed from the cluster. The plan step
   // that removed the voter will add it back.
   const outsiders = plan.nodes.filter((node) => !plan.voters.includes(node));
-  const spares = outsiders.filter((node) => !isMember(node));
+  const spares = outsiders.filter((node) => !isMember(node) && memberLimits?.mayJoin(node) !== false);
+  const joiners = outsiders.filter(isMember);
   return {
     nodes: started,
     running,
@@ -29,7 +35,8 @@ export function viewOf(
       ...spares.filter((node) => !started.includes(node)),
       ...spares.filter((node) => running.includes(node)),
     ],
-    temporaryMembers: outsiders.filter(isMember),
+    temporaryMembers: joiners.length > 0 && plan.schedule.some(addsForGood) ? [] : joiners,
+    memberLimits,
     targetsOfStep: (step) => targets.get(step),
     status: (node) => observer.status(node),
   };

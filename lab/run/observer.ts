@@ -56,15 +56,23 @@ export class Observer {
    * node's latest installation, oldest first.
    */
   readonly #installs = new Map<NodeId, number>();
+  readonly #installedNs = new Map<NodeId, number>();
+  #isObserving = false;
 
   constructor(cluster: Cluster, keeper: NodeController, recorder: Recorder) {
     this.#cluster = cluster;
     this.#keeper = keeper;
     this.#recorder = recorder;
+    cluster.onSnapshotInstall?.((node) => {
+      if (!this.#isObserving) return;
+      recorder.observe({ f: 'snapshot-install', node, value: {} });
+      this.#installedNs.set(node, recorder.timeNs());
+    });
   }
 
   /** Polls until the signal aborts, and then waits for pending polls to finish or time out. */
   async observe(signal: AbortSignal): Promise<void> {
+    this.#isObserving = true;
     const polling = this.#keeper.nodes.map(async (node) => {
       while (!signal.aborted) {
         await this.#poll(node);
@@ -72,6 +80,7 @@ export class Observer {
       }
     });
     await Promise.all([...polling, this.#recordUsage(signal), this.#recordWaits(signal)]);
+    this.#isObserving = false;
   }
 
   /** Returns the latest status of the node's current incarnation. */
@@ -103,6 +112,16 @@ export class Observer {
     return [...this.#installs.keys()].toReversed();
   }
 
+  /** Whether the nodes' output or status shows their snapshot installs. */
+  get seesInstalls(): boolean {
+    const isCounted = this.#latest.values().some(({ status }) => status.snapshotsInstalled !== undefined);
+    return isCounted || this.#cluster.onSnapshotInstall !== undefined;
+  }
+
+  hasInstalled(node: NodeId, sinceNs: number): boolean {
+    return (this.#installedNs.get(node) ?? -1) >= sinceNs;
+  }
+
   /** The running nodes that claim to be leader, highest term first. Without terms, the newest claim is first. */
   get leaders(): readonly NodeId[] {
     const rank = (node: NodeId): number => {
@@ -128,7 +147,7 @@ export class Observer {
     }
     const life = this.#keeper.life(node);
     const latest = this.#latest.get(node);
-    if (latest?.life === life && latest.reported.hasStatus === false) return;
+    if (latest?.life === life && latest.reported.hasStatus === false && latest.status.role !== 'idle') return;
     const sentNs = this.#recorder.timeNs();
     try {
       const response = await this.#cluster
@@ -158,7 +177,7 @@ export class Observer {
       return;
     }
     this.#features.set(node, read.data.features);
-    this.#countInstalls(node, read.data.snapshotsInstalled ?? 0);
+    if (read.data.snapshotsInstalled !== undefined) this.#countInstalls(node, read.data.snapshotsInstalled);
     const reported: PartialStatus = read.data;
     const status = isComplete(reported) ? reported : withDefaults(reported);
     this.hasSeen.status ||= reported.hasStatus !== false;
@@ -208,7 +227,10 @@ export class Observer {
 
   #countInstalls(node: NodeId, installs: number): void {
     const before = this.#installs.get(node);
-    if (installs > (before ?? 0)) this.#installs.delete(node);
+    if (installs > (before ?? 0)) {
+      this.#installs.delete(node);
+      this.#installedNs.set(node, this.#recorder.timeNs());
+    }
     // The count is stored even if it has decreased, because a restart resets the node's counter to 0.
     if (installs > 0 || before !== undefined) this.#installs.set(node, installs);
   }

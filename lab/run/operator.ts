@@ -4,8 +4,9 @@ import {
   type ClusterOutcome,
   type TaggedMembership,
 } from './client/cluster-client.ts';
-import { isSameMembership } from '../formats/history/configurations.ts';
+import { isSameMembership, possibleVoters } from '../formats/history/configurations.ts';
 import type { Membership, NodeId } from '../formats/history/history.ts';
+import { adapterLimitMs, storeChangeMs } from '../formats/history/limits.ts';
 import { edited, editOf, type Edit } from './nemesis/edit.ts';
 import type { RequestOutcome, ClusterOperator } from './nemesis/nemesis.ts';
 import type { RecordedEvent, Without } from './recorder.ts';
@@ -51,7 +52,8 @@ export class Operator implements ClusterOperator {
 
   constructor(context: RunContext) {
     this.#context = context;
-    this.#client = clusterClient(context.cluster.token, requestTimeoutMs);
+    const { token, memberLimits } = context.cluster;
+    this.#client = clusterClient(token, memberLimits === undefined ? requestTimeoutMs : storeChangeMs);
     this.#wanted = { voters: context.plan.voters, learners: [] };
   }
 
@@ -62,6 +64,10 @@ export class Operator implements ClusterOperator {
   ): Promise<RequestOutcome> {
     return this.#inTurn(() => {
       if (owed !== undefined) this.#wanted = edited(this.#wanted, owed);
+      if (this.#context.cluster.memberLimits !== undefined)
+        return this.#timeoutsInRow > 0 && owed === undefined
+          ? Promise.resolve({ kind: 'given-up', reason: 'an earlier change is unfinished' })
+          : this.#changeWithRetries(step, this.#timeoutsInRow > 0 ? whileStuck.ms : adapterLimitMs, choose);
       const isStuck =
         this.#timeoutsInRow >= whileStuck.timeouts &&
         this.#context.plan.schedule.some(({ round }) => round !== undefined);
@@ -190,11 +196,11 @@ export class Operator implements ClusterOperator {
     attempt: (leader: NodeId) => Promise<ClusterOutcome>,
     hasTimeLeft: () => boolean = () => false,
   ): Promise<RequestOutcome> {
-    const { clock, observer, signal } = this.#context;
+    const { clock, signal } = this.#context;
     const untilNs = clock.nowNs() + forMs * 1e6;
     let reason = 'there was no leader';
-    while ((clock.nowNs() < untilNs || hasTimeLeft()) && !signal.aborted) {
-      const { leader } = observer;
+    for (let turn = 0; (clock.nowNs() < untilNs || hasTimeLeft()) && !signal.aborted; turn += 1) {
+      const leader = this.#recipient(turn);
       if (leader !== null) {
         const outcome = await attempt(leader);
         if (outcome.type === 'ok') return { kind: 'done' };
@@ -207,6 +213,14 @@ export class Operator implements ClusterOperator {
       kind: 'given-up',
       reason: `the request timed out after ${forMs / 1_000} s; last error: ${reason}`,
     };
+  }
+
+  /** If a store reports no leader, the lab's guess may be a follower that forwards only writes. */
+  #recipient(turn: number): NodeId | null {
+    const { cluster, observer, configurations } = this.#context;
+    if (cluster.hasAdapter !== true || observer.hasSeen.leader || turn === 0) return observer.leader;
+    const voters = possibleVoters(configurations.possible);
+    return voters[turn % voters.length] ?? null;
   }
 
   async #recorded(requested: OperatorRequest, send: () => Promise<ClusterOutcome>): Promise<ClusterOutcome> {

@@ -11,6 +11,7 @@ import { completeChecks, type CheckNeeds } from './complete-checks.ts';
 import { recordDigests } from './digests.ts';
 import { forceFailovers } from './failovers.ts';
 import { finalReads } from './final-reads/final-reads.ts';
+import { forceInstall } from './force-install.ts';
 import { withLightLoad } from './light-load.ts';
 import { NemesisRunner } from './nemesis-runner.ts';
 import { Operator } from './operator.ts';
@@ -128,6 +129,8 @@ export async function runPhases(
           const unmet = (): readonly string[] => lacking(recorder.events);
           if (hasAdapter && driver === undefined) await forceFailovers(nemesis, unmet);
           await retrySteps(nemesis, operator, unmet);
+          if (driver === undefined && plan.schedule.some(({ fault }) => 'writes' in fault))
+            await forceInstall(nemesis);
         }
         const isComplete = leastMs >= completeFromMs && driver === undefined && recorder.hasAll;
         if (checkNeeds !== undefined && isComplete && !isOver(context))
@@ -303,5 +306,7 @@ async function watchOutsiders(context: RunContext): Promise<void> {
   const { possible } = context.configurations;
   const isMember = (node: string): boolean =>
     possible.some(({ voters, learners }) => voters.includes(node) || learners.includes(node));
-  if (!context.keeper.running.every(isMember)) await context.sleep(watchMs);
+  // With an adapter, the lab has stopped the removed nodes.
+  if (context.cluster.hasAdapter !== true && !context.keeper.running.every(isMember))
+    await context.sleep(watchMs);
 }

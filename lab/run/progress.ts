@@ -117,6 +117,7 @@ export class Progress {
       case 'client-stall':
       case 'processor-wait':
       case 'emptied':
+      case 'snapshot-install':
       case 'damaged':
       case 'stays-down':
       case 'digest':

@@ -3,7 +3,7 @@
  * elections and spare followers all hide a stall, so a phase avoids them.
  */
 import { forkSeed, seededRandom } from '@raft-lab/workloads';
-import { isQuorum, isSameMembership, possibleVoters } from '../formats/history/configurations.ts';
+import { isQuorum, isSameMembership, mustServe, possibleVoters } from '../formats/history/configurations.ts';
 import { QuietPhases, type Convergence } from '../formats/history/convergence.ts';
 import type { NemesisEvent, NodeId } from '../formats/history/history.ts';
 import type { Step } from '../formats/plan/plan.ts';
@@ -78,13 +78,11 @@ export class QuietRunner {
   }
 
   #whySkipped(nodes: readonly NodeId[]): string | undefined {
-    const { plan, configurations } = this.#context;
+    const { plan, cluster, configurations } = this.#context;
     if (this.#hasTimedOut) return 'an earlier quiet phase did not converge';
     if (plan.othersChangeVoters === true) return 'the simulator changes the voters, so no majority is known';
     if (this.#needsRemovedNode()) return 'too few voters know that a node was removed';
-    return isQuorum(configurations.possible, (node) => nodes.includes(node))
-      ? undefined
-      : 'no majority is left';
+    return mustServe(configurations.possible, nodes, cluster.hasAdapter) ? undefined : 'no majority is left';
   }
 
   /** Returns the nodes to connect. Removed nodes are never among them, because they may disrupt a correct leader. */

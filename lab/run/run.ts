@@ -237,7 +237,15 @@ function startRecorder(
 
 function recordSetup(
   recorder: Recorder,
-  { proxy, hasAdapter, hasTransparentLinks, captureSkipped, timingSkipped, diskFaultsSkipped }: Cluster,
+  {
+    proxy,
+    hasAdapter,
+    hasTransparentLinks,
+    captureSkipped,
+    timingSkipped,
+    diskFaultsSkipped,
+    onSnapshotInstall,
+  }: Cluster,
   { plan, diskFaultsOptional = false }: RunSettings,
 ): void {
   const skipsDiskFaults =
@@ -246,6 +254,7 @@ function recordSetup(
     ...(proxy && { proxy }),
     ...(hasAdapter === true && { hasAdapter, progressWithinMs: adapterLimitMs }),
     ...(hasTransparentLinks === true && { hasTransparentLinks }),
+    ...(onSnapshotInstall && { logsInstalls: true as const }),
     ...(captureSkipped && { captureSkipped }),
     ...(timingSkipped && { timingSkipped }),
     ...(skipsDiskFaults && {

@@ -71,6 +71,7 @@ export async function clusterStage(
 export async function openRun(node: BuiltNode, context: StageContext, options: RunOptions): Promise<OpenRun> {
   const { plan, firstPort, replayed, diskFaultsOptional = false } = options;
   const customWorkload = await loadWorkload(plan.workload, options.workload);
+  const hasChanges = plan.schedule.some(({ fault }) => fault.kind === 'membership');
   const record = nodeRecord(node);
   const runId = await createFolder(context.out, options, node.name, record);
   const directory = join(context.out, runId);
@@ -78,7 +79,7 @@ export async function openRun(node: BuiltNode, context: StageContext, options: R
     runId,
     directory,
     async start(signal, driver, onEvent) {
-      const outcome = await runInto(directory, withAdapterCheck(node, signal), {
+      const outcome = await runInto(directory, withAdapterCheck(node, signal, hasChanges), {
         plan,
         signal,
         clusterOptions: {

@@ -1,16 +1,19 @@
 /** Generates the plans of `raft-lab test`, and runs the default one as the last stage of `verify`. */
 import {
+  adapterFor,
   hasMaintenance,
   isYamlAdapter,
   planOptionsForAdapter,
   unsupportedFaultsOf,
 } from '../adapters/load-adapter.ts';
+import { allowsAnyChange } from '../adapters/membership/steps.ts';
 import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { allowsSpares, defaultSizeOf } from '../hosts/cluster-size.ts';
 import type { NodeSpec } from '../cluster/node-spec.ts';
-import { randomSeed, type PlanOptions } from '../formats/plan/generate/generate-plan.ts';
+import { randomSeed, type PlanOptions, type StoreRounds } from '../formats/plan/generate/generate-plan.ts';
 import { requestedPlan } from '../formats/plan/generate/requested-plan.ts';
-import { generatedKinds, kindsWhere, type FaultKind } from '../formats/plan/plan.ts';
+import { storeRoundSizes } from '../formats/plan/generate/store-rounds.ts';
+import { generatedKinds, type FaultKind } from '../formats/plan/plan.ts';
 import type { Skip } from '../support/check-outcome.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
@@ -44,7 +47,9 @@ interface WantedPlan extends Omit<PlanOptions, 'kinds' | 'nodes'> {
 
 /** Adapts the options of a plan to the node. Without `kinds`, the plan has all faults that the node should survive. */
 export async function planRequest(spec: NodeSpec, wanted: WantedPlan): Promise<PlanRequest> {
-  const impossible = await impossibleFaults(spec);
+  const nodes = wanted.nodes ?? (await defaultSizeOf(spec, defaultRun.nodes));
+  const store = await storeRoundsOf(spec);
+  const impossible = [...(await impossibleFaults(spec)), ...unfitRounds(store, nodes)];
   const maintains = await hasMaintenance(spec.adapter);
   for (const { kinds, reason } of [...impossible, ...(maintains ? [] : [withoutMaintenance])]) {
     const kind = kinds.find((each) => wanted.kinds?.includes(each));
@@ -54,9 +59,28 @@ export async function planRequest(spec: NodeSpec, wanted: WantedPlan): Promise<P
   const leftOut = wanted.kinds === undefined ? [...(await lossyFaults(spec)), ...impossible] : [];
   const usual = generatedKinds.filter((kind) => !leftOut.some((each) => each.kinds.includes(kind)));
   if (maintains && usual.includes('kill')) usual.push('maintenance-kill');
-  const kinds = wanted.kinds ?? usual;
-  const nodes = wanted.nodes ?? (await defaultSizeOf(spec, defaultRun.nodes));
-  return { options: { ...wanted, nodes, kinds, ...(await planOptionsForAdapter(spec.adapter)) }, leftOut };
+  const all = wanted.kinds ?? usual;
+  const kinds = all.filter((kind) => !store.kinds.includes(kind));
+  const storeRounds = { ...store, kinds: all.filter((kind) => store.kinds.includes(kind)) };
+  const options = { ...wanted, nodes, kinds, ...(await planOptionsForAdapter(spec.adapter)) };
+  return { options: { ...options, ...(storeRounds.kinds.length > 0 && { storeRounds }) }, leftOut };
+}
+
+/** Selects the kinds of fault for which the usual templates assume too much about the store. */
+async function storeRoundsOf(spec: NodeSpec): Promise<StoreRounds> {
+  const { members, snapshotInstallLine } = spec.adapter === undefined ? {} : await adapterFor(spec.adapter);
+  const hasSpares = await allowsSpares(spec);
+  const kinds: FaultKind[] =
+    members === undefined || (allowsAnyChange(members) && hasSpares) ? [] : ['membership'];
+  if (kinds.length > 0 || isYamlAdapter(spec.adapter) || snapshotInstallLine !== undefined)
+    kinds.push('fall-behind');
+  return { kinds, hasSpares, lists: members?.list !== undefined };
+}
+
+function unfitRounds({ kinds }: StoreRounds, nodes: number): Omission[] {
+  const { min, max } = storeRoundSizes;
+  if (kinds.length === 0 || (nodes >= min && nodes <= max)) return [];
+  return [{ kinds, reason: `this store needs ${min} to ${max} nodes for that`, remedy: 'Change --nodes.' }];
 }
 
 async function lossyFaults({ adapter }: NodeSpec): Promise<Omission[]> {
@@ -67,20 +91,17 @@ async function lossyFaults({ adapter }: NodeSpec): Promise<Omission[]> {
 }
 
 async function impossibleFaults(spec: NodeSpec): Promise<Omission[]> {
-  if (await allowsSpares(spec)) return [];
-  return [
-    isYamlAdapter(spec.adapter)
-      ? {
-          kinds: kindsWhere(({ affects, feature }) => affects === 'requests' && feature !== null),
-          reason: 'a YAML adapter has no administrative operations',
-          remedy: 'An adapter in TypeScript can add them (docs/adapter.md).',
-        }
-      : {
-          kinds: ['membership'],
-          reason: "the cluster's size is fixed",
-          remedy: 'That fault needs a spare node.',
-        },
-  ];
+  // For other nodes, the run itself reports a missing feature.
+  if (!isYamlAdapter(spec.adapter) && (await allowsSpares(spec))) return [];
+  const adapter = spec.adapter === undefined ? undefined : await adapterFor(spec.adapter);
+  const operations = [
+    ['membership', 'members'],
+    ['snapshot', 'snapshot'],
+    ['transfer', 'transfer'],
+  ] as const;
+  const kinds = operations.filter(([, name]) => adapter?.[name] === undefined).map(([kind]) => kind);
+  const remedy = `That is optional (docs/${isYamlAdapter(spec.adapter) ? 'stores' : 'adapter'}.md).`;
+  return kinds.length === 0 ? [] : [{ kinds, reason: 'the adapter has no such operation', remedy }];
 }
 
 export async function randomRunsStage(

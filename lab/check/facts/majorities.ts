@@ -7,7 +7,7 @@
  * partitions.
  */
 import { blocksNode } from '../../formats/plan/plan.ts';
-import { isQuorum, possibleVoters } from '../../formats/history/configurations.ts';
+import { mustServe, possibleVoters } from '../../formats/history/configurations.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Facts } from './facts.ts';
 import { activeFaultsOf, isCut, mergePeriods, type Period, type Span } from './periods.ts';
@@ -22,19 +22,21 @@ interface Majority {
 export type ServingInterval = Majority & Span;
 
 /** Returns the intervals of the `faults` phase in which a majority was able to serve requests, in order. */
-export function servingIntervals({ periods }: Facts): ServingInterval[] {
+export function servingIntervals({ periods, hasAdapter }: Facts): ServingInterval[] {
   const working = periods.filter(({ phase }) => phase === 'faults');
   const isSame = (one: Majority, other: Majority): boolean =>
     one.nodes.join() === other.nodes.join() && one.voters.join() === other.voters.join();
   const underLoad = (period: Period): Majority | undefined =>
-    period.faults.values().some(({ fault }) => fault.kind === 'quiet') ? undefined : servingMajority(period);
+    period.faults.values().some(({ fault }) => fault.kind === 'quiet')
+      ? undefined
+      : servingMajority(period, hasAdapter);
   return mergePeriods(working, underLoad, isSame).filter(({ fromNs, toNs }) => toNs > fromNs);
 }
 
 /** The state of one direction of a link. `degraded` is any fault short of a full cut, such as latency. */
 type FlowState = 'clean' | 'cut' | 'degraded';
 
-export function servingMajority(period: Period): Majority | undefined {
+export function servingMajority(period: Period, hasAdapter?: boolean): Majority | undefined {
   const faults = activeFaultsOf(period);
   if (faults === undefined) return undefined;
   const flows = new Map<string, FlowState>();
@@ -52,7 +54,11 @@ export function servingMajority(period: Period): Majority | undefined {
 
   const { possible } = period;
   const majority = groups([...period.up], apart).find((group) =>
-    isQuorum(possible, (node) => group.includes(node) && !period.damaged.has(node)),
+    mustServe(
+      possible,
+      group.filter((node) => !period.damaged.has(node)),
+      hasAdapter,
+    ),
   );
   if (majority === undefined || majority.some((node) => impaired.has(node))) return undefined;
   const isConnected = majority.every((a) => majority.every((b) => a === b || between(a, b) === 'clean'));

@@ -61,7 +61,7 @@ export const compaction = property('compaction', 'safety', (facts) => {
     },
     unbound === undefined ? tooFew : noneBehind,
   );
-  if (checks.findings.length > 0) return checks;
+  if (checks.findings.length > 0 || (unbound !== undefined && caughtUp.length === 0)) return checks;
   if (finalPolls.length === 0)
     return notApplicable({
       reason:

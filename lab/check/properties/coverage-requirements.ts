@@ -78,12 +78,30 @@ export function skippedDiskRequirements({ plan, skippedDiskFaults }: Facts): Ski
   return [...kinds].toSorted().map((kind) => ({ name: `fault:${kind}`, reason, remedy }));
 }
 
+const installsUnseen: Skip = {
+  reason: 'the adapter does not say how to recognise a snapshot install',
+  remedy: 'Name the log line or the status field (docs/stores.md).',
+};
+
+const neverInstalled: Skip = {
+  reason: 'no follower was seen to need a snapshot',
+  remedy:
+    "Lower the store's snapshot threshold and the number of entries that it keeps to about 100, and its snapshot interval to a second. Check also the adapter's log line or status field.",
+};
+
+/** A rising snapshot index proves no install, because a node also takes snapshots of its own. */
+export function seesInstalls({ logsInstalls, polls, partialPolls }: Facts): boolean {
+  const isCounted = ({ status }: Facts['partialPolls'][number]): boolean =>
+    status.snapshotsInstalled !== undefined;
+  return logsInstalls === true || polls.some(isCounted) || partialPolls.some(isCounted);
+}
+
 /**
  * Returns why these nodes or this machine cannot meet a coverage requirement. Returns undefined if they can
  * meet it, or if the features of the nodes are unknown.
  */
 export function skipOfRequirement(facts: Facts, need: string): Skip | undefined {
-  const { polls, features, phases } = facts;
+  const { plan, polls, features, phases } = facts;
   const diskFault = skippedDiskRequirements(facts).find(({ name }) => name === need);
   if (diskFault !== undefined) return diskFault;
   if (lacksTerms(facts) && (need === 'elections' || need === 'deposed-leaders')) return withoutTerms;
@@ -100,11 +118,16 @@ export function skipOfRequirement(facts: Facts, need: string): Skip | undefined 
         }
       : undefined;
   }
+  if (
+    need === 'snapshot-installs' &&
+    facts.hasAdapter === true &&
+    plan.schedule.some(({ fault }) => 'writes' in fault)
+  )
+    return seesInstalls(facts) ? neverInstalled : installsUnseen;
   const needed = featuresNeeded.find(([prefix]) => need.startsWith(prefix))?.[1] ?? [];
   const absent = needed.find((feature) => !features.has(feature));
   if (absent !== undefined) return withoutFeature(absent, facts);
-  const isCounted = polls.some(({ status }) => status.snapshotsInstalled !== undefined);
-  return need.startsWith('snapshot-installs') && !isCounted
+  return need.startsWith('snapshot-installs') && !seesInstalls(facts)
     ? withoutStatusFields('snapshotsInstalled')
     : undefined;
 }

@@ -231,7 +231,7 @@ function deposedLeaders({ polls, operations }: Facts): number {
 }
 
 /**
- * Counts the snapshots that each node installed. The count comes from the node's statuses or from its trace,
+ * Counts the snapshots that each node installed. The count comes from the node's statuses or from its output,
  * whichever shows more. Statuses can miss a snapshot if the node goes down before the next poll.
  */
 function snapshotInstalls({
@@ -240,15 +240,17 @@ function snapshotInstalls({
 }: Facts): { readonly node: NodeId; readonly count: number }[] {
   // A node's counter restarts at zero in each incarnation.
   const most = new Map<string, Map<number, number>>();
+  const logged = new Map<NodeId, number>();
   for (const event of history) {
-    if (event.f !== 'status') continue;
+    if (event.f === 'snapshot-install') logged.set(event.node, (logged.get(event.node) ?? 0) + 1);
+    if (event.f !== 'status' && event.f !== 'partial-status') continue;
     const { life, status } = event.value;
     const ofNode = most.get(event.node) ?? new Map<number, number>();
     most.set(event.node, ofNode.set(life, Math.max(ofNode.get(life) ?? 0, status.snapshotsInstalled ?? 0)));
   }
   return [...most].map(([node, lives]) => {
     const installLines = traces.get(node)?.filter(({ line }) => line.raft === 'install').length ?? 0;
-    return { node, count: Math.max(installLines, sum([...lives.values()])) };
+    return { node, count: Math.max(installLines, logged.get(node) ?? 0, sum([...lives.values()])) };
   });
 }
 

@@ -6,7 +6,7 @@
 import { registerKeys } from '@raft-lab/workloads';
 import { isScripted } from '../../formats/history/operations.ts';
 import { conclude } from '../../support/check-outcome.ts';
-import { isQuorum, needsDamaged, possibleVoters } from '../../formats/history/configurations.ts';
+import { isQuorum, mustServe, needsDamaged, possibleVoters } from '../../formats/history/configurations.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { describeResult, lastLineOf, requestTargets } from '../describe-operation.ts';
 import { lostElections } from '../diagnosis/lost-elections.ts';
@@ -99,6 +99,8 @@ function checkRound(facts: Facts, round: Round, keys: readonly string[]): Findin
   ];
   if (!isQuorum(finalConfigurations, (node) => rest.includes(node)))
     return inconclusiveBecause(`only ${listed(rest)} kept running throughout, which is not a majority`);
+  if (!mustServe(finalConfigurations, rest, facts.hasAdapter))
+    return inconclusiveBecause('a majority needs a node whose addition or removal is unfinished');
   const limitNs = recoveryLimitMs(facts) * nsPerMs;
   if (toNs - fromNs < limitNs)
     return inconclusiveBecause(

@@ -116,6 +116,19 @@ export function isQuorum(possible: readonly Membership[], has: (node: NodeId) =>
   return possible.every(({ voters }) => voters.filter(has).length * 2 > voters.length);
 }
 
+/**
+ * Returns whether the nodes must be able to serve. With an adapter, a node that may not be a voter does not count,
+ * because it may have exited, or not have started yet.
+ */
+export function mustServe(
+  possible: readonly Membership[],
+  nodes: readonly NodeId[],
+  hasAdapter = false,
+): boolean {
+  const counted = hasAdapter ? certainVoters(possible).filter((node) => nodes.includes(node)) : nodes;
+  return isQuorum(possible, (node) => counted.includes(node));
+}
+
 /** Returns the number of nodes that vote in exactly one of the two configurations. */
 export function votersChanged(one: Membership, other: Membership): number {
   const countMissing = (some: readonly NodeId[], others: readonly NodeId[]): number =>

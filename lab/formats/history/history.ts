@@ -230,6 +230,8 @@ export const observerEventSchema = z.discriminatedUnion('f', [
     progressWithinMs: z.int().min(0).optional(),
     /** Set if the nodes had no network path around the lab's links. */
     hasTransparentLinks: z.literal(true).optional(),
+    /** Set if the lab counts snapshot installs in the nodes' output. */
+    logsInstalls: z.literal(true).optional(),
     captureSkipped: z.strictObject(skip).optional(),
     /** Set if the simulator slows the nodes down in ways that the plan does not show. */
     timingSkipped: z.strictObject(skip).optional(),
@@ -255,10 +257,12 @@ export const observerEventSchema = z.discriminatedUnion('f', [
    */
   aboutNode('life', { life: z.int(), state: z.enum(['up', 'down']) }),
   /**
-   * The lab wiped a node's disk before adding the node to the cluster, or damaged its files. The node is no
+   * The lab started a node that joins or leaves, usually with an empty disk, or damaged its files. The node is no
    * longer bound by its earlier votes and acknowledgements.
    */
   aboutNode('emptied', {}),
+  /** A node printed the adapter's `snapshotInstallLine`. */
+  aboutNode('snapshot-install', {}),
   /** The lab damaged a node's files. From now on, the node need not start, keep running or catch up. */
   aboutNode('damaged', damage.shape),
   /** A damaged node exited or did not start, which is allowed. The lab does not start it again. */

@@ -9,3 +9,6 @@ export const unsupportedDesign = 'unsupported-design';
  * the contract's limits do not bind the store. This one allows for the reconnect backoff of common RPC libraries.
  */
 export const adapterLimitMs = 60_000;
+
+/** The timeout of one membership request to a store, which may respond only after the new node has caught up. */
+export const storeChangeMs = 15_000;

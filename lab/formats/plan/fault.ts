@@ -114,9 +114,10 @@ export const faultSchema = z.discriminatedUnion(
     fault('pause', {}),
     /**
      * Isolates the target so that it needs a snapshot to catch up. The isolation lasts until the other nodes
-     * have compacted the entries that the target is missing, or until the step ends.
+     * have compacted the entries that the target is missing, or until the step ends. With `writes`, it lasts
+     * until they have accepted that many extra writes, so the nodes need not report their snapshots.
      */
-    fault('fall-behind', { cut: cutKind }),
+    fault('fall-behind', { cut: cutKind, writes: z.int().min(1).max(1_000_000).optional() }),
     /**
      * Requests a membership change. The change is reverted when the step ends, unless `stays` is set.
      * - `remove`: removes the target. Removing several nodes is a joint change.

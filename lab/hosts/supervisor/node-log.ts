@@ -16,6 +16,7 @@ const stampWidth = '86400.000 s'.length + 2;
  * the time since the start of the run. The latest output is also kept in memory, without timestamps.
  */
 export class NodeLog implements AsyncDisposable {
+  onOutput: ((chunk: Buffer) => void) | undefined;
   readonly #name: string;
   readonly #timeNs: () => number;
   readonly #path: string;
@@ -53,6 +54,7 @@ export class NodeLog implements AsyncDisposable {
   }
 
   write(chunk: Buffer): void {
+    this.onOutput?.(chunk);
     this.#tail.push(chunk);
     this.#tailBytes += chunk.length;
     for (let first = this.#tail[0]; first !== undefined; first = this.#tail[0]) {

@@ -5,7 +5,8 @@ import type { NodeId } from '../../formats/history/history.ts';
 import type { Exec, Launch, LaunchSettings } from '../../adapters/adapter.ts';
 import { initialDataOf, type DataEntry } from '../../adapters/data-files.ts';
 import type { Endpoint, TlsOptions } from '../../adapters/endpoint.ts';
-import { hasLeaderContact, JoinCoordinator, type ProcessControl } from '../../adapters/join-coordinator.ts';
+import { MembershipCoordinator, type CoordinatedCluster } from '../../adapters/membership/coordinator.ts';
+import { allowsAnyChange } from '../../adapters/membership/steps.ts';
 import { AdapterEndpoint, createHandle } from '../../adapters/adapter-endpoint.ts';
 import type { DiskFailure } from '../../formats/plan/plan.ts';
 import type {
@@ -20,6 +21,7 @@ import type {
 import { watchDisks } from '../../disks/disk-limit.ts';
 import { HttpEndpoint } from '../../adapters/http-endpoint.ts';
 import { beginAfterStart } from './after-start.ts';
+import { lineMatcher } from './line-matcher.ts';
 import { MonotonicClock } from './monotonic-clock.ts';
 import { hostsOf, launchOf, namesIn, runningNodes, settingsOf } from './launch.ts';
 import type { Disk, NodeDisks } from '../../disks/disk.ts';
@@ -103,6 +105,9 @@ export class SupervisedCluster implements Cluster {
   readonly hasDigests: boolean;
   readonly hasTransparentLinks: boolean;
   readonly promotesLearners: boolean;
+  readonly memberLimits: Cluster['memberLimits'];
+  readonly takesSnapshots: boolean;
+  readonly onSnapshotInstall: Cluster['onSnapshotInstall'];
   readonly peerBytesSent: Cluster['peerBytesSent'];
   readonly playPeers: Cluster['playPeers'];
   readonly processorWaitMs = processorWaitMs;
@@ -115,11 +120,8 @@ export class SupervisedCluster implements Cluster {
   readonly #exitListeners: ((exit: NodeExit) => void)[] = [];
   readonly #emptiedListeners: ((node: NodeId) => void)[] = [];
   readonly #resources: AsyncDisposableStack;
-  /**
-   * Coordinates membership changes. Set only for systems such as etcd, in which a node is added before it
-   * starts.
-   */
-  readonly #joins: JoinCoordinator | undefined;
+  readonly #installListeners: ((node: NodeId) => void)[] = [];
+  readonly #joins: MembershipCoordinator | undefined;
   readonly #voters: readonly NodeId[];
   readonly #orderedStart: OrderedStart | undefined;
   readonly #hasFakePeers: boolean;
@@ -183,8 +185,19 @@ export class SupervisedCluster implements Cluster {
       this.#orderedStart = this.#resources.use(
         new OrderedStart(adapter, options.readyTimeoutMs + 5 * options.electionMs[1], options.electionMs[1]),
       );
-    this.#joins =
-      adapter?.members && new JoinCoordinator(adapter.members, voters, this.#controlWith(names, alone));
+    if (adapter?.members !== undefined && (alone === undefined || allowsAnyChange(adapter.members))) {
+      const joins = new MembershipCoordinator(adapter, adapter.members, this.#coordinated(options));
+      this.#joins = joins;
+      if (!allowsAnyChange(adapter.members))
+        this.memberLimits = {
+          rejoins: joins.rejoin !== 'never',
+          seed: voters[0],
+          mayJoin: (node) => joins.mayJoin(node),
+        };
+    }
+    this.takesSnapshots = adapter?.snapshot !== undefined;
+    this.onSnapshotInstall =
+      adapter?.snapshotInstallLine && ((listener) => void this.#installListeners.push(listener));
     this.promotesLearners = this.#joins !== undefined;
     this.#members = new Map(
       runningNodes(options).map((node) => [node, this.#makeMember(node, parts, names)]),
@@ -203,7 +216,7 @@ export class SupervisedCluster implements Cluster {
       this.#startable(node);
       await (this.#joins?.start(node) ?? supervisor.start());
     };
-    const ordered = supervisor.isEmpty ? this.#orderedStart : undefined;
+    const ordered = supervisor.isEmpty && this.#joins?.hasChanged !== true ? this.#orderedStart : undefined;
     if (ordered === undefined || !this.#voters.includes(node)) return start();
     await ordered.start({ id: node, start, settings, handle, endpoint: endpoints.observer });
   }
@@ -277,12 +290,13 @@ export class SupervisedCluster implements Cluster {
       client: httpAt(via, adapter?.tls),
       peer: httpAt(via === 'clients' ? 'client-peers' : 'peers'),
     });
-    const endpointAt = (via: AccessPath): AddressedEndpoint =>
+    const endpointAt = (via: AccessPath, hidesOutsiders = true): AddressedEndpoint =>
       adapter === undefined
         ? httpAt(via)
         : new AdapterEndpoint(adapter, {
             ...portsAt(via),
-            joins,
+            joins: hidesOutsiders ? joins : undefined,
+            handleOf: (node, timeoutMs) => this.#member(options.alone ?? node).handle(timeoutMs),
             hasFakePeers: this.#hasFakePeers,
             preparation: this.#hasFakePeers ? undefined : this.#preparation,
           });
@@ -294,8 +308,8 @@ export class SupervisedCluster implements Cluster {
       return settingsOf(id, options, token, {
         ...addresses,
         names,
-        ...membership,
         isFirstStart: supervisor.isEmpty,
+        ...membership,
       });
     };
     const launch = (): Required<Launch> => launchOf(options, settings(), parts.inherited);
@@ -312,34 +326,42 @@ export class SupervisedCluster implements Cluster {
       control: disk instanceof RecordedDisk ? (start) => this.#control.start(id, disk, start) : undefined,
       log,
       gate: links,
-      endpoint: endpoints.observer,
+      endpoint: joins === undefined ? endpoints.observer : endpointAt('observer', false),
       readyTimeoutMs: options.readyTimeoutMs,
       hasAdapter: adapter !== undefined && !this.#hasFakePeers,
       afterStart: adapter?.afterStart && ((ended) => beginAfterStart(adapter, settings(), handle, ended)),
-      onExit: (exit) => this.#exitListeners.forEach((listener) => listener(exit)),
+      onExit: (exit) => {
+        if (joins?.onExit(id) !== false) for (const listener of this.#exitListeners) listener(exit);
+      },
       onFailure: this.#failure.resolve,
     });
     let ownPorts: ReturnType<typeof portsAt> | undefined;
     const handle: Member['handle'] = (timeoutMs) =>
       createHandle((ownPorts ??= portsAt('observer')), timeoutMs);
+    if (adapter?.snapshotInstallLine !== undefined)
+      log.onOutput = lineMatcher(adapter.snapshotInstallLine, () => {
+        // Many stores print the same line when they load their own snapshot.
+        const isRestarting = supervisor.starting !== undefined && !supervisor.isEmpty;
+        if (!isRestarting) for (const listener of this.#installListeners) listener(id);
+      });
     return { supervisor, log, endpoints, settings, handle, initialData };
   }
 
-  /** @param alone the only real node, if its peers are fake. Operations on the fake peers then do nothing. */
-  #controlWith(names: ProcessControl['names'], alone?: NodeId): ProcessControl {
-    const runs = (node: NodeId): boolean => alone === undefined || node === alone;
+  /** Operations on fake peers do nothing. */
+  #coordinated({ nodes, voters, electionMs, alone }: ClusterOptions): CoordinatedCluster {
     return {
-      names,
-      start: async (node) => (runs(node) ? this.#startable(node).start() : undefined),
-      wipe: async (node) => {
-        if (!runs(node)) return;
-        await this.#supervisor(node).wipe();
+      nodes,
+      voters,
+      electionMs,
+      hasFakePeers: alone !== undefined,
+      handleOf: (node, timeoutMs) => this.#member(alone ?? node).handle(timeoutMs),
+      settingsOf: (id) => ({ ...this.#member(alone ?? id).settings(), id }),
+      start: (node) => this.#startable(node).start(),
+      kill: async (node) => this.#members.get(node)?.supervisor.kill(),
+      prepare: async (node, disk) => {
+        if (disk === 'empty') await this.#startable(node).wipe();
         for (const listener of this.#emptiedListeners) listener(node);
       },
-      expectExit: (node) => (runs(node) ? this.#supervisor(node).expectExit() : undefined),
-      kill: async (node) => (runs(node) ? this.#supervisor(node).kill() : undefined),
-      isReached: async (node, withinMs) =>
-        alone !== undefined || hasLeaderContact(this.#member(node).endpoints.observer, withinMs),
     };
   }
 

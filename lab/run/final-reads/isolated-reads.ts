@@ -1,4 +1,4 @@
-import { needsDamaged } from '../../formats/history/configurations.ts';
+import { mustServe, needsDamaged } from '../../formats/history/configurations.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { LinkRule } from '../../network/links.ts';
 import { limitFactorMax } from '../../support/overload.ts';
@@ -7,7 +7,7 @@ import type { RunContext } from '../run-context.ts';
 
 const cutName = 'final-cut';
 const retryEveryMs = 50;
-/** How many election timeouts a quorum with a damaged node gets. It is allowed not to serve. */
+/** How many election timeouts a quorum with a damaged or uncertain voter gets. It is allowed not to serve. */
 const damagedElections = 3;
 
 /**
@@ -29,7 +29,9 @@ export async function readWithout(
     cut.flatMap((node) => isolating(node, rest)),
   );
   recorder.observe({ f: 'cut-off', value: { cut: [...cut] } });
-  const isOptional = needsDamaged(configurations.possible, keeper.damaged, cut);
+  const isOptional =
+    needsDamaged(configurations.possible, keeper.damaged, cut) ||
+    (cluster.hasAdapter === true && !mustServe(configurations.possible, through, true));
   const limitMs = isOptional ? damagedElections * plan.electionMs[1] : context.recoveryLimitMs;
   const isRead = await readAll(through, limitMs, context, clients);
   if (isRead && beforeHeal !== undefined) await beforeHeal();

@@ -16,8 +16,8 @@ const thresholdsKept = 1;
 export const fallBehind: Nemesis<FallBehind> = {
   ...linkFault({
     resolve(fault, view, random) {
-      const nodes =
-        missingFeature(view, view.running, 'snapshot') ?? resolveTarget(fault.target, view, random);
+      const missing = fault.writes === undefined ? missingFeature(view, view.running, 'snapshot') : undefined;
+      const nodes = missing ?? resolveTarget(fault.target, view, random);
       if ('reason' in nodes) return nodes;
       const rest = view.nodes.filter((node) => !nodes.includes(node));
       return { nodes, flows: bothWays(nodes, rest) };

@@ -26,6 +26,13 @@ const pollIntervalMs = 20;
  * another node became leader before the change was accepted.
  */
 const retriesMax = 2;
+const noRejoin: Resolution = {
+  ...skipped(
+    'missing-feature',
+    'a removed node may not rejoin; set "stays" in the fault, or "rejoin" in the adapter',
+  ),
+  isFinal: true,
+};
 
 /**
  * Changes the membership while clients and other faults are active, and reverts the change when the plan step
@@ -33,8 +40,12 @@ const retriesMax = 2;
  */
 export const membership: Nemesis<Change> = {
   resolve(fault, view, random): Resolution {
-    const leaving =
-      fault.change === 'add' ? [] : resolveTarget(fault.target, withoutTemporaryMembers(view), random);
+    const { rejoins, seed } = view.memberLimits ?? {};
+    if (rejoins === false && fault.change !== 'add' && fault.stays !== true) return noRejoin;
+    const target = fault.target === 'leader' && view.leader === seed ? 'followers:1' : fault.target;
+    const { voters } = withoutTemporaryMembers(view);
+    const candidates = { ...view, voters: voters.filter((node) => node !== seed) };
+    const leaving = fault.change === 'add' ? [] : resolveTarget(target, candidates, random);
     if ('reason' in leaving) return leaving;
     const joining = fault.change === 'add' || fault.change === 'replace' ? view.spares.slice(0, 1) : [];
     if (joining.length === 0 && fault.change !== 'remove' && fault.change !== 'demote') return noSpare;
@@ -54,17 +65,19 @@ export const membership: Nemesis<Change> = {
   async begin({ step, fault, nodes }, context) {
     const { leaving, joining } = splitTargets(fault, nodes);
     await context.delaySchedule(Promise.all(joining.map((node) => bringUp(node, context))));
+    // A store may refuse to remove its leader, so the target stays the same after an election.
+    const followsLeader = fault.target === 'leader' && context.view().memberLimits === undefined;
     let chosen = leaving;
     let lastRecipient: NodeId | undefined;
     const request = (): Promise<RequestOutcome> =>
       context.operator.change(step, (leader, isFree) => {
         // Target the leader at the time of the request, not the leader when the step started.
-        if (fault.target === 'leader' && isFree) chosen = [leader];
+        if (followsLeader && isFree) chosen = [leader];
         lastRecipient = leader;
         return editFor(fault, chosen, joining);
       });
     const hasMoved = (): boolean =>
-      fault.target === 'leader' && lastRecipient !== undefined && !chosen.includes(lastRecipient);
+      followsLeader && lastRecipient !== undefined && !chosen.includes(lastRecipient);
     let outcome = await request();
     // If leadership moved while the request was in flight, the removed node was no longer the leader. In that
     // case, revert the change, and request the removal of the current leader.
@@ -135,7 +148,7 @@ async function bringUp(
     if (status === undefined) return false;
     return status.snapshotIndex === undefined || status.snapshotIndex > snapshotEntries;
   };
-  const waitMs = isTriggered === true ? 0 : compactedWithinMs;
+  const waitMs = isTriggered === true || view().memberLimits !== undefined ? 0 : compactedWithinMs;
   for (let waitedMs = 0; waitedMs < waitMs && !hasDropped(); waitedMs += pollIntervalMs)
     await sleep(pollIntervalMs);
   await control.start(node);

@@ -3,6 +3,7 @@
  * fault, and heals it. A nemesis uses only the interfaces in this file, so it works with any kind of cluster.
  */
 import type { Random } from '@raft-lab/workloads';
+import type { MemberLimits } from '../../cluster/cluster.ts';
 import type { Membership, Status, NodeId } from '../../formats/history/history.ts';
 import type { LinkRule, Links } from '../../network/links.ts';
 import type { CorruptFault, DiskFailure, Fault, ProtocolEvent } from '../../formats/plan/plan.ts';
@@ -30,6 +31,7 @@ export interface View {
   readonly spares: readonly NodeId[];
   /** Spare nodes that a plan step has added to the cluster temporarily. */
   readonly temporaryMembers: readonly NodeId[];
+  readonly memberLimits?: MemberLimits | undefined;
   /** For a triggered step, the nodes that `event:node` and `event:peer` refer to. */
   readonly event?: Pick<ProtocolEvent, 'node' | 'peer'> | undefined;
   /** Returns the target nodes of a plan step, or undefined if the step has not started. */
@@ -88,6 +90,8 @@ export interface ClientControl {
   sendBurst(node: NodeId, f: 'read' | 'write', count: number, name: string): void;
   /** Sends one write to `node`, and resolves when it has completed or timed out. */
   write(node: NodeId, value: string): Promise<void>;
+  /** Sends `count` writes, which the history omits, to `nodes` as fast as they accept them. */
+  fillLog(nodes: readonly NodeId[], count: number, mayGoOn: () => boolean): Promise<void>;
   /** Stops the workload from sending requests to `node`, until `stopAvoiding` is called. */
   avoid(node: NodeId): void;
   stopAvoiding(node: NodeId): void;

@@ -3,6 +3,7 @@ import { EndpointError, type EndpointRequest } from '../../adapters/endpoint.ts'
 import { excerpt, Transcript } from '../../adapters/transcript.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { NodeId } from '../../formats/history/history.ts';
+import { storeChangeMs } from '../../formats/history/limits.ts';
 import { extendedLimitMs } from '../../support/overload.ts';
 import { parseJson } from '../../support/parse-json.ts';
 import { SetupError, type SetupProblem, type ShownCall } from './setup-error.ts';
@@ -66,6 +67,10 @@ export class Probe {
 
   status(node: NodeId): Promise<Call> {
     return this.#call(node, 'status', 'GET', '/status');
+  }
+
+  change(node: NodeId, operation: string, voters: readonly NodeId[]): Promise<Call> {
+    return this.#call(node, operation, 'PUT', '/membership', { voters, learners: [] });
   }
 
   /** Returns a setback if a read has a result that no delay explains. */
@@ -132,7 +137,7 @@ export class Probe {
     const request = {
       method,
       path,
-      timeoutMs: requestTimeoutMs,
+      timeoutMs: path === '/membership' ? storeChangeMs : requestTimeoutMs,
       ...(fields && { body: JSON.stringify(fields) }),
     };
     const transcript = new Transcript();

@@ -58,6 +58,22 @@ const problems = {
     'the nodes that joined accept no write while the first node is cut off',
     'Make them join as voters. If they are voters, the store fails to elect a new leader.',
   ],
+  add: [
+    'a new node could not be added to a healthy cluster',
+    "Check the adapter's members: the requests, the responses that count as a success, and the list. A new node's arguments must not bootstrap a cluster.",
+  ],
+  remove: [
+    'a follower could not be removed from a healthy cluster',
+    "Check the adapter's members: the request, the responses that count as a success, and the list.",
+  ],
+  rejoin: [
+    'a removed node could not be added again, and the cluster has no spare node',
+    "Check the adapter's members. If the store accepts only a node without data, set rejoin to empty. If it never reuses a name, leave the cluster's size open, or remove members.",
+  ],
+  'not-changed': [
+    'an addition and a removal counted as successful, but a majority of the new voters accepts no write',
+    'Check that an error does not count as a success. If a new node is only a learner, add promote or set to the members.',
+  ],
   status: [
     'the statuses do not show one cluster with one leader',
     'Each needs a role, such as leader or follower. A term is a whole number, and a leader is a name such as n1. Correct the status, or remove it from the adapter.',

@@ -1,7 +1,10 @@
 /** Keeps the faults of an adapter, and of its client program, apart from those of the store. */
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
 import type { Adapter } from '../../adapters/adapter.ts';
 import { clientListeners, type ClientListener } from '../../adapters/client-program/client-events.ts';
 import { adapterFor } from '../../adapters/load-adapter.ts';
+import { allowsAnyChange } from '../../adapters/membership/steps.ts';
 import { Transcript } from '../../adapters/transcript.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { NodeStartError, type Cluster, type ClusterOptions } from '../../cluster/cluster.ts';
@@ -10,6 +13,7 @@ import type { NodeId } from '../../formats/history/history.ts';
 import { isDoneBefore } from '../../run/is-done-before.ts';
 import { usage, type LabError } from '../../support/lab-error.ts';
 import { interrupted } from '../stage.ts';
+import { checkMembership } from './check-membership.ts';
 import { checkOperations } from './check-operations.ts';
 import { SetupError } from './setup-error.ts';
 
@@ -17,15 +21,49 @@ import { SetupError } from './setup-error.ts';
  * Returns the node with clusters that check its adapter, if it has one. The check is part of the start of the last
  * voter, so it needs no cluster of its own. Until it has passed, whatever goes wrong makes `start` reject with a
  * usage error.
+ * @param hasChanges whether the run changes the membership
  */
-export function withAdapterCheck(node: BuiltNode, signal: AbortSignal): BuiltNode {
+export function withAdapterCheck(node: BuiltNode, signal: AbortSignal, hasChanges = false): BuiltNode {
   const { adapter: source } = node.spec;
   if (source === undefined) return node;
   const create: BuiltNode['create'] = async (options) => {
     const adapter = await adapterFor(source);
+    if (
+      hasChanges &&
+      adapter.members !== undefined &&
+      !allowsAnyChange(adapter.members) &&
+      !changed.has(node.spec)
+    ) {
+      await tryChanges(node, adapter, options, signal);
+      changed.add(node.spec);
+    }
     return checked(await node.create(options), adapter, options, signal);
   };
   return { ...node, create };
+}
+
+/** The nodes whose membership changes have passed the check. */
+const changed = new WeakSet<BuiltNode['spec']>();
+
+/** A change uses up a node's name, so this check has its own cluster. */
+async function tryChanges(
+  node: BuiltNode,
+  adapter: Adapter,
+  ofRun: ClusterOptions,
+  signal: AbortSignal,
+): Promise<void> {
+  const logDirectory = join(ofRun.logDirectory, '..', 'adapter-check', 'nodes');
+  await mkdir(logDirectory, { recursive: true });
+  const options = { ...ofRun, runId: `${ofRun.runId}-check`, logDirectory, powerCuts: false };
+  await using cluster = checked(await node.create(options), adapter, options, signal);
+  await Promise.all(options.voters.map((voter) => cluster.start(voter)));
+  const failed = new AbortController();
+  cluster.onExit((exit) => failed.abort(new SetupError('exited', [], exit)));
+  void cluster.failure?.then((error) => failed.abort(error));
+  const either = AbortSignal.any([signal, failed.signal]);
+  if (await isDoneBefore(either, checkMembership(cluster, options, either))) return;
+  failed.signal.throwIfAborted();
+  throw interrupted('before the adapter was checked');
 }
 
 function checked(

@@ -41,6 +41,11 @@ export async function clusterPlans(
       });
   if (probe.captureSkipped !== undefined) skips.set('message', probe.captureSkipped);
   for (const { kinds, ...skip } of leftOut) for (const kind of kinds) skips.set(kind, skip);
+  if (options.storeRounds?.kinds.includes('membership') === true)
+    skips.set('membership', {
+      reason: 'the search reverts its membership changes, which this store may not allow',
+      remedy: 'There is nothing to fix: the cluster run changes the membership.',
+    });
   const common = {
     times: options.times,
     // A short run is quicker to shrink and to replay.

@@ -4,7 +4,7 @@
  */
 import type { Facts } from '../../facts/facts.ts';
 import { allOf, notApplicable, property } from '../../property.ts';
-import { withoutChange, withoutChanges } from '../skips.ts';
+import { notBoundByContract, withoutChange, withoutChanges } from '../skips.ts';
 import { counted, seconds } from '../../format.ts';
 import { idleJoiners, votersNeverReached } from './joiners.ts';
 import { nonMemberViolations, watchedNs } from './non-members.ts';
@@ -14,13 +14,15 @@ import { wrongConfigurations, committedDespiteRejection } from './change-respons
 export const membership = property('membership', 'liveness', (facts) => {
   const unchanged = withoutChanges(facts);
   if (unchanged !== undefined) return notApplicable(unchanged);
+  // A store may add a voter that has not caught up, and the lab stops the nodes that it has removed.
+  const unbound = facts.hasAdapter === true ? { findings: [], skipped: notBoundByContract } : undefined;
   const checks = {
     'granted-as-requested': wrongConfigurations(facts),
-    'refused-stays-refused': committedDespiteRejection(facts),
-    'catch-up-before-vote': votersNeverReached(facts),
+    'refused-stays-refused': unbound ?? committedDespiteRejection(facts),
+    'catch-up-before-vote': unbound ?? votersNeverReached(facts),
     completes: stuckChanges(facts),
     'new-voters-apply': idleJoiners(facts),
-    'non-members': nonMemberViolations(facts),
+    'non-members': unbound ?? nonMemberViolations(facts),
   };
   return {
     ...allOf(checks, withoutChange(facts, 'no membership change had a known outcome')),
@@ -35,7 +37,9 @@ function summaryOf(facts: Facts): string {
     tries.filter(({ completion }) => (completion?.type ?? 'info') === type).length;
   const kinds = counted(committed.flatMap((change) => change.kinds)).join(', ');
   return (
-    `${committed.length} changes were committed (${kinds || 'none'}); ${count('fail')} requests were rejected and ${count('info')} had an unknown outcome. ` +
-    `Non-members were observed for ${seconds(watchedNs(facts))} without disrupting the cluster.`
+    `${committed.length} changes were committed (${kinds || 'none'}); ${count('fail')} requests were rejected and ${count('info')} had an unknown outcome.` +
+    (facts.hasAdapter === true
+      ? ''
+      : ` Non-members were observed for ${seconds(watchedNs(facts))} without disrupting the cluster.`)
   );
 }

@@ -5,12 +5,14 @@ import type { RequestedChange } from '../../facts/changes.ts';
 import type { Facts } from '../../facts/facts.ts';
 import type { Span } from '../../facts/periods.ts';
 import { hasWritten } from '../../../formats/history/operations.ts';
-import { late, type Check, type Evidence } from '../../property.ts';
+import { inconclusive, late, type Check, type Evidence } from '../../property.ts';
 import { withoutChange } from '../skips.ts';
 import { counted, listed, nsPerMs, seconds } from '../../format.ts';
 
 /** The contract's time limit for a new voter to catch up. */
 const catchUpMs = 30_000;
+const storeMayRefuse =
+  'However, a store may reject a change, or the repetition of one. Give the adapter a member list, or let it accept that response.';
 
 export function stuckChanges(facts: Facts): Check {
   const pending = facts.goals.filter(
@@ -24,7 +26,11 @@ export function stuckChanges(facts: Facts): Check {
     return facts.calm
       .map((interval) => ({ fromNs: Math.max(interval.fromNs, fromNs), toNs: Math.min(interval.toNs, toNs) }))
       .filter((interval) => interval.toNs - interval.fromNs >= neededNs)
-      .map((interval) => late(facts, interval, neededNs, evidenceOf(goal, interval, facts)));
+      .map((interval) => {
+        const evidence = evidenceOf(goal, interval, facts);
+        if (facts.hasAdapter !== true) return late(facts, interval, neededNs, evidence);
+        return inconclusive('liveness', `${evidence.summary} ${storeMayRefuse}`, evidence.events);
+      });
   });
   const changes = facts.goals.length - pending.length;
   return { findings, ...conclude({ changes }, withoutChange(facts, 'no membership change succeeded')) };

@@ -13,8 +13,14 @@ import { listed, seconds } from '../../format.ts';
 import { comparedIndexes, contradictions, type StatusClaim } from './contradictions.ts';
 
 export function differentConfigurations(facts: Facts): Check {
-  const uncompared = withoutChange(facts, 'no two nodes reported the same configIndex as committed');
-  const configurations = comparedIndexes(facts.polls, (status) => committedConfiguration(status)?.index);
+  const same =
+    facts.hasAdapter === true
+      ? 'their members at the same appliedIndex'
+      : 'the same configIndex as committed';
+  const uncompared = withoutChange(facts, `no two nodes reported ${same}`);
+  const configurations =
+    comparedIndexes(facts.polls, (status) => committedConfiguration(status)?.index) +
+    (facts.hasAdapter === true ? comparedIndexes(lastIdlePolls(facts), (status) => status.appliedIndex) : 0);
   return { findings: mismatches(facts), ...conclude({ configurations }, uncompared) };
 }
 
@@ -40,14 +46,19 @@ function committed(status: Status): StatusClaim | undefined {
   return configuration && { index: configuration.index, content: nameOf(status) };
 }
 
-function mismatchesWhenIdle(facts: Facts): Finding[] {
+/** An adapter lists the members without their index, and not in every status. */
+function lastIdlePolls(facts: Facts): Poll[] {
   // If the outcome of a change is unknown, the nodes may legitimately disagree about it.
   if (facts.finalConfigurations.length > 1) return [];
-  const quiet = idlePolls(facts);
-  const lastPolls = facts.finalVoters
-    .flatMap((voter) => quiet.findLast(({ node }) => node === voter) ?? [])
-    .filter(({ status }) => status.configIndex !== undefined && status.appliedIndex !== undefined);
-  const [first, ...others] = lastPolls;
+  const field = facts.hasAdapter === true ? 'voters' : 'configIndex';
+  const quiet = idlePolls(facts).filter(
+    ({ status }) => status[field] !== undefined && status.appliedIndex !== undefined,
+  );
+  return facts.finalVoters.flatMap((voter) => quiet.findLast(({ node }) => node === voter) ?? []);
+}
+
+function mismatchesWhenIdle(facts: Facts): Finding[] {
+  const [first, ...others] = lastIdlePolls(facts);
   if (first === undefined) return [];
   return others
     .filter(
@@ -68,7 +79,7 @@ function nameOf({ voters = [], learners = [], configIndex }: Poll['status']): st
 
 function describeConfiguration({ node, answeredNs, status }: Poll): string {
   const { voters = [], learners = [], configIndex } = status;
-  return `${node} reported at ${seconds(answeredNs)}: voters ${listed(voters)}, learners ${listed(learners)}, at index ${configIndex ?? 'unknown'}`;
+  return `${node} reported at ${seconds(answeredNs)}: voters ${listed(voters)}, learners ${listed(learners)}${configIndex === undefined ? '' : `, at index ${configIndex}`}`;
 }
 
 /**

@@ -44,7 +44,7 @@ import {
 } from './schedule-templates.ts';
 
 /** A shorter plan has only random faults, and needs its time to have every kind. */
-const durationMsMin = 45_000;
+export const durationMsMin = 45_000;
 /** If there is no time for all of the fixed order, its beginning gets this share of the run. */
 const openingShare = 1 / 4;
 const gapMs = 200;

@@ -39,6 +39,16 @@ export interface PlanOptions {
    * timeout, it has all of `kinds` that the cluster size allows.
    */
   readonly requiredKinds?: readonly FaultKind[];
+  /** The faults that `requestedPlan` adds for an unmodified store. They are not among `kinds`. */
+  readonly storeRounds?: StoreRounds;
+}
+
+export interface StoreRounds {
+  /** `membership`, `fall-behind` or both. */
+  readonly kinds: readonly FaultKind[];
+  readonly hasSpares: boolean;
+  /** Whether the store lists its members. */
+  readonly lists: boolean;
 }
 
 export type Times = Pick<Plan, 'heartbeatMs' | 'electionMs'>;

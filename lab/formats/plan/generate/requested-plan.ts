@@ -3,12 +3,14 @@
  * requested.
  */
 import { usage } from '../../../support/lab-error.ts';
+import { durationMsMin } from './default-schedule.ts';
 import { votersMax } from './fault-template.ts';
 import { generatePlan, possibleKinds, type PlanOptions } from './generate-plan.ts';
 import { defaultWorkload, storageKinds, type Plan } from '../plan.ts';
 import { withQuietSteps } from './quiet-steps.ts';
 import { defaultDurationMs, shortPlanRemark } from './short-plan.ts';
 import { withStorageSteps } from './storage-steps.ts';
+import { withStoreRounds } from './store-rounds.ts';
 
 interface Request {
   /** Whether the user listed fault kinds explicitly instead of using `all`. */
@@ -46,7 +48,15 @@ export function requestedPlan(
   const remark = shortPlanRemark(options);
   if (remark !== undefined)
     notes.push(isRequired ? `${remark} This run can only fail or be inconclusive.` : remark);
-  return { plan: withStorageSteps(withQuietSteps(plan), wanted.kinds), notes };
+  const { kinds, storeRounds } = wanted;
+  const usual = withStorageSteps(withQuietSteps(plan), [...kinds, ...(storeRounds?.kinds ?? [])]);
+  if (storeRounds === undefined) return { plan: usual, notes };
+  if (hasNemesisOption || options.durationMs >= durationMsMin)
+    return { plan: withStoreRounds(usual, storeRounds, kinds), notes };
+  notes.push(
+    `A run of less than ${durationMsMin / 1_000} s has no ${storeRounds.kinds.join(' and no ')}, unless you select that with --nemesis.`,
+  );
+  return { plan: usual, notes };
 }
 
 function rejectImpossible(options: PlanOptions): void {

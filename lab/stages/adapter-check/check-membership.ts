@@ -1,0 +1,82 @@
+/** Checks an adapter's membership changes on a healthy cluster, so that a wrong request cannot fail the store. */
+import type { Cluster, ClusterOptions } from '../../cluster/cluster.ts';
+import type { NodeId } from '../../formats/history/history.ts';
+import { adapterLimitMs } from '../../formats/history/limits.ts';
+import { isolating } from '../../run/final-reads/isolated-reads.ts';
+import { Probe, type Call } from './probe.ts';
+
+const votersMin = 3;
+/** A store may wait before it promotes a node, but it rejects a wrong request at once. */
+const rejectedMs = 20_000;
+const clientError = 400;
+
+/**
+ * Replaces a follower with a spare or, without spares, removes it and adds it again.
+ * @throws SetupError
+ */
+export async function checkMembership(
+  cluster: Cluster,
+  { nodes, voters }: Pick<ClusterOptions, 'nodes' | 'voters'>,
+  signal: AbortSignal,
+): Promise<void> {
+  if (voters.length < votersMin) return;
+  const probe = new Probe(cluster, voters, adapterLimitMs, signal);
+  const [leader] = await leadersAmong(probe, voters);
+  const removed = voters.findLast((node) => node !== leader) ?? '';
+  const kept = voters.filter((node) => node !== removed);
+  const added = nodes.find((node) => !voters.includes(node)) ?? removed;
+  if (added === removed) {
+    await change(probe, 'remove', removed, voters, kept);
+    await change(probe, 'rejoin', added, kept, voters);
+  } else {
+    await cluster.start(added);
+    await change(probe, 'add', added, voters, [...voters, added]);
+    await change(probe, 'remove', removed, [...voters, added], [...kept, added]);
+  }
+  // These are a majority only if the new node votes. With an odd size, the removal must have happened too.
+  const majority = [...new Set([added, leader ?? added, ...kept])].slice(
+    0,
+    Math.floor(voters.length / 2) + 1,
+  );
+  const rules = kept.flatMap((node) => (majority.includes(node) ? [] : isolating(node, majority)));
+  await cluster.links.impose('adapter-check', rules);
+  await probe.eventually(async () => {
+    const calls = await Promise.all(majority.map((node) => write(probe, node)));
+    return calls.some(({ isOk }) => isOk) ? undefined : { problem: 'not-changed', calls, outputOf: added };
+  });
+}
+
+async function change(
+  probe: Probe,
+  problem: 'add' | 'remove' | 'rejoin',
+  subject: NodeId,
+  from: readonly NodeId[],
+  to: readonly NodeId[],
+): Promise<void> {
+  let first: Call | undefined;
+  let attempts = 0;
+  await probe.eventually(async () => {
+    const leaders = await leadersAmong(probe, from);
+    const node = leaders[attempts++ % leaders.length] ?? from[0] ?? '';
+    const call = await probe.change(node, `${problem === 'remove' ? problem : 'add'} ${subject}`, to);
+    if (call.isOk) return undefined;
+    // If the first request took effect, later ones only say that there is nothing to do.
+    first ??= call;
+    const isRejected = (call.exchanges.at(-1)?.status ?? 0) >= clientError;
+    const calls = first.result === call.result ? [call] : [first, call];
+    const outputOf = problem === 'remove' ? node : subject;
+    return { problem, calls, outputOf, ...(isRejected && { limitMs: rejectedMs }) };
+  });
+}
+
+/** Returns the nodes that report being the leader, or else those that accept a write. */
+async function leadersAmong(probe: Probe, nodes: readonly NodeId[]): Promise<NodeId[]> {
+  const statuses = await Promise.all(nodes.map((node) => probe.status(node)));
+  const leaders = statuses.filter(({ node, body }) => body.leader === node);
+  const calls = leaders.length > 0 ? leaders : await Promise.all(nodes.map((node) => write(probe, node)));
+  return calls.filter(({ isOk }) => isOk).map(({ node }) => node);
+}
+
+function write(probe: Probe, node: NodeId): Promise<Call> {
+  return probe.write(node, 'labcheckchange0', 'change-9');
+}
