@@ -36,9 +36,14 @@ const secondary =
  * only if there is nothing else: the lab's faults cause them in correct nodes too.
  * @param log a node's output, with or without timestamps
  * @param which `last` finds the exception that ended a node
+ * @param isRelated selects the exceptions that count
  */
-export function findException(log: string, which: 'first' | 'last' = 'first'): PrintedException | undefined {
-  const all = exceptionsIn(log);
+export function findException(
+  log: string,
+  which: 'first' | 'last' = 'first',
+  isRelated: (exception: PrintedException) => boolean = () => true,
+): PrintedException | undefined {
+  const all = exceptionsIn(log).filter(isRelated);
   return mostRelevant(which === 'first' ? all.take(tracesMax).toArray() : all.toArray().toReversed());
 }
 

@@ -13,6 +13,8 @@ export interface NodeOutput {
   readonly path?: string | undefined;
   /** The last output of a node whose exit is the failure. Its exception takes precedence over those in `logs`. */
   readonly atExit?: { readonly node?: NodeId; readonly output: string } | undefined;
+  /** Selects the exceptions in `logs` that may be quoted. By default, all may. */
+  readonly isRelated?: (node: NodeId, exception: PrintedException) => boolean;
 }
 
 /** A longer path is shortened from the left, so that the file's name and the line stay on one row. */
@@ -30,9 +32,10 @@ export function withNodeOutput(screen: FailureScreen, output: NodeOutput): Failu
 }
 
 /** Quotes the first exception of any node, with its file and line. Empty if no node printed one. */
-export function exceptionRows({ logs, atExit }: NodeOutput): Row[] {
+export function exceptionRows(output: NodeOutput): Row[] {
+  const { atExit } = output;
   const fatal = atExit && findException(atExit.output, 'last');
-  const found = fatal === undefined ? firstOfAnyNode(logs) : { ...fatal, node: atExit?.node };
+  const found = fatal === undefined ? firstOfAnyNode(output) : { ...fatal, node: atExit?.node };
   if (found === undefined) return [];
   const { message, frame, node, seconds } = found;
   const when = seconds === undefined ? '' : ` at ${seconds.toFixed(3)} s`;
@@ -63,9 +66,12 @@ export function exitLocation(node: NodeId, output: string): SourceLocation | und
   };
 }
 
-function firstOfAnyNode(logs: NodeLogs): (PrintedException & { readonly node: NodeId }) | undefined {
+function firstOfAnyNode({
+  logs,
+  isRelated,
+}: NodeOutput): (PrintedException & { readonly node: NodeId }) | undefined {
   const found = [...logs].flatMap(([node, log]) => {
-    const exception = findException(log);
+    const exception = findException(log, 'first', (each) => isRelated?.(node, each) !== false);
     return exception === undefined ? [] : [{ ...exception, node }];
   });
   return mostRelevant(found.toSorted((a, b) => (a.seconds ?? 0) - (b.seconds ?? 0)));

@@ -259,23 +259,20 @@ describe('the terminal summary', () => {
     expect(others.filter(({ name }) => text.includes(name))).toEqual([]);
   });
 
-  test.each(['fail', 'undecided'] as const)(
-    'quotes the first exception of any node if the verdict is %s',
-    (verdict) => {
-      const panic = (seconds: string, line: number): string =>
-        `panic: nil map\n\ngoroutine 7 [running]:\nmain.vote()\n\t/src/raft.go:${line} +0x1`.replaceAll(
-          /^/gm,
-          `    ${seconds} s  `,
-        );
-      const logs = new Map([
-        ['n1', panic('0.900', 11)],
-        ['n2', panic('0.400', 22)],
-      ]);
-      const text = summaryOf({ ...judgement, verdict, facts: { ...judgement.facts, logs } });
-      expect(text).toMatch(/panic: nil map .*n2.*0\.400.*\n.*raft\.go:22/);
-      expect(text).toContain(`${info.directory}/nodes\n`);
-    },
-  );
+  test('quotes the first exception of any node if the run is inconclusive', () => {
+    const panic = (seconds: string, line: number): string =>
+      `panic: nil map\n\ngoroutine 7 [running]:\nmain.vote()\n\t/src/raft.go:${line} +0x1`.replaceAll(
+        /^/gm,
+        `    ${seconds} s  `,
+      );
+    const logs = new Map([
+      ['n1', panic('0.900', 11)],
+      ['n2', panic('0.400', 22)],
+    ]);
+    const text = summaryOf({ ...judgement, verdict: 'undecided', facts: { ...judgement.facts, logs } });
+    expect(text).toMatch(/panic: nil map .*n2.*0\.400.*\n.*raft\.go:22/);
+    expect(text).toContain(`${info.directory}/nodes\n`);
+  });
 
   test('uses colours on request', () => {
     expect(summaryOf(judgement, { colour: true })).toContain('\u001b[41m');

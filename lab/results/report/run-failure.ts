@@ -13,6 +13,7 @@ import { exitIn, linesWithoutException } from './crash-lines.ts';
 import { describeFailureFaults } from './failure-faults.ts';
 import type { FailureScreen, Row, ScreenStep } from './failure-screen.ts';
 import { runOutput, withNodeOutput } from './node-output.ts';
+import { relatedTo } from './related-exceptions.ts';
 import { checkCommand, testedOf, type RunInfo } from './run-info.ts';
 
 const labels = {
@@ -36,13 +37,13 @@ export function runFailure(
   const explained = failureToExplain(properties);
   if (story === undefined || explained === undefined) return undefined;
   const { source, reproducer, notes = [] } = info;
-  const [evidence] = explained.evidence;
+  const { evidence } = story;
   const cause = story.faultyBehaviour?.[language] ?? '';
-  const observed = (language === 'en' ? evidence?.summary : undefined) ?? story.symptom[language];
+  const observed = (language === 'en' ? evidence.summary : undefined) ?? story.symptom[language];
   const steps = source === undefined ? storySteps(story, language) : sourceSteps(story, source, language);
-  const atExit = evidence && exitIn(evidence, facts.history);
+  const atExit = exitIn(evidence, facts.history);
   // The details of a linearizability violation are client operations, which the steps already show.
-  const details = isLinearizability(explained.name) ? [] : (evidence?.details ?? []);
+  const details = isLinearizability(explained.name) ? [] : (evidence.details ?? []);
   const [extent = '', timing = ''] = isLinearizability(explained.name) ? describeDataLoss(facts) : [];
   const screen: FailureScreen = {
     headline: (language === 'en' ? source?.headline : undefined) ?? story.headline[language],
@@ -69,14 +70,18 @@ export function runFailure(
       ...comparisonRows(comparison),
       ['reproducer', reproducer === undefined ? '' : `A single node shows this bug too: ${reproducer.seen}`],
       ['note', source?.stalls ?? ''],
-      ['similar', info.known ?? ''],
+      ['similar', story.rule === undefined ? '' : (info.known ?? '')],
     ],
     node: testedOf(info),
     replay: reproducer?.again ?? info.replay,
     report: `${info.directory}/report.html`,
     links: links(info),
   };
-  return withNodeOutput(screen, { ...runOutput(judgement, info), atExit });
+  return withNodeOutput(screen, {
+    ...runOutput(judgement, info),
+    atExit,
+    isRelated: relatedTo(story, explained, facts),
+  });
 }
 
 function storySteps({ steps }: Story, language: Language): ScreenStep[] {

@@ -8,6 +8,7 @@ import { valueToWrite, type Operation } from '../../formats/history/operations.t
 import { printedAt } from '../../formats/history/free-form-lines.ts';
 import type { Traces } from '../../formats/history/trace.ts';
 import { damageBefore, intolerance } from '../../check/damage.ts';
+import { timesOf } from '../../check/diagnosis/can-explain.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import type { Evidence, PropertyResult } from '../../check/property.ts';
 import { stallsIn } from '../../check/stalled-nodes.ts';
@@ -40,22 +41,42 @@ const stallsMax = 2;
  */
 const sameMomentNs = 5e7;
 
-/** Returns the first failed property. But nodes that lag behind are only a symptom if the cluster did not recover. */
+/**
+ * Returns the first failed property. But nodes that lag behind are only a symptom if the cluster did not recover, and
+ * a node's exit matters less than a Raft rule that was violated before it.
+ */
 export function failureToExplain(properties: readonly PropertyResult[]): PropertyResult | undefined {
   const failures = properties.filter(({ verdict }) => verdict === 'fail');
   const [first] = failures;
+  const lineOf = ({ evidence }: PropertyResult): number => evidence[0]?.events.at(-1) ?? Infinity;
+  if (first?.name === 'alive') {
+    const violations = failures.filter(
+      ({ concern, evidence }) => concern === 'safety' && evidence[0]?.rule !== undefined,
+    );
+    return violations.find((other) => lineOf(other) < lineOf(first)) ?? first;
+  }
   const isLag = first?.name === 'status-promises' && first.concern === 'liveness';
   return failures.find(({ name }) => isLag && (name === 'converges' || name === 'recovers')) ?? first;
 }
 
+/** Whether a violation is known only from statuses at another time than the evidence. It is then another finding. */
+function isSeparate(violation: LocatedViolation | undefined, evidence: Evidence, facts: Facts): boolean {
+  if (violation?.atNs === undefined || violation.details !== undefined || violation.rule === evidence.rule)
+    return false;
+  return violation.atNs < (timesOf(evidence, facts)[0] ?? -Infinity);
+}
+
 /** Returns the step-by-step explanation of a failed run, or undefined if the run did not fail. */
-export function buildStory({ facts, verdict, properties, cause }: Judgement): Story | undefined {
+export function buildStory({ facts, verdict, properties, cause: diagnosis }: Judgement): Story | undefined {
   const failed = failureToExplain(properties);
   if (verdict !== 'fail' || failed === undefined) return undefined;
-  const evidence: Evidence = failed.evidence[0] ?? { summary: `${failed.name} failed.`, events: [] };
+  const diagnosed = diagnosis && failed.evidence.find(({ rule }) => rule === diagnosis.rule);
+  const evidence: Evidence = diagnosed ??
+    failed.evidence[0] ?? { summary: `${failed.name} failed.`, events: [] };
   const traces = tracesIn(facts);
   const core = facts.operations.filter(({ invoke }) => evidence.events.includes(invoke.index));
-  const violation = locateViolation(cause, core, facts, properties);
+  const located = locateViolation(diagnosis, core, facts, properties);
+  const [cause, violation] = isSeparate(located, evidence, facts) ? [] : [diagnosis, located];
   const key = core[0]?.key;
   const damage = damageBefore(evidence, facts)
     .slice(-linesMax)
@@ -74,10 +95,11 @@ export function buildStory({ facts, verdict, properties, cause }: Judgement): St
   const marked = entriesOf(core, violation, traces);
   const clusterAt = watchedCluster(facts, traces, key, marked);
   // The headline is what the failed check itself found. A diagnosis from other evidence only appears as the cause.
-  const isFound = failed.name === cause?.rule || failed.evidence.some(({ rule }) => rule === cause?.rule);
+  const isFound = failed.name === cause?.rule || diagnosed !== undefined;
   return {
     headline:
       violation && isFound ? describeViolationOf(violation.rule, violation.node, violation.role) : symptom,
+    evidence,
     rule: cause?.rule,
     steps: events.map((event): StoryStep => {
       const { atNs, describe, mark } = event;
@@ -156,6 +178,7 @@ function requiredEvents(
   const responses = operations.map((operation): StoryEvent => ({
     atNs: momentOf(operation),
     describe: () => wording.response(operation),
+    operation,
     ...(operation === violation?.operation
       ? { mark: 'violation' }
       : operation === final && { mark: 'symptom' }),

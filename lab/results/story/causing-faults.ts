@@ -43,9 +43,26 @@ export function causingFaults(
       crash?.nodes.some((node) => affects(node, crash.atNs))
     );
   });
-  return [crash, diskFault, partitionDuring(violation, disruptions, facts)].filter(
+  const faults = [crash, diskFault, partitionDuring(violation, disruptions, facts)].filter(
     (fault) => fault !== undefined,
   );
+  return faults.length > 0 ? faults : absenceOfResponder(events, disruptions);
+}
+
+/** Returns the last crash or pause that made the node with the final response miss part of the other operations. */
+function absenceOfResponder(events: readonly StoryEvent[], disruptions: readonly Disruption[]): Disruption[] {
+  const responses = events
+    .filter(({ operation }) => operation !== undefined)
+    .toSorted((a, b) => a.atNs - b.atNs);
+  const [first, last] = [responses[0]?.operation, responses.at(-1)?.operation];
+  if (first === undefined || last === undefined) return [];
+  const own = disruptions.filter(({ nodes, atNs }) => nodes.includes(nodeOf(last)) && atNs < last.endNs);
+  const fault = own.findLast((each) => isCrash(each) || each.change === 'paused');
+  if (fault === undefined) return [];
+  const back = own.find(
+    ({ change, atNs }) => atNs > fault.atNs && (change === 'started' || change === 'resumed'),
+  );
+  return back === undefined || back.atNs > first.startNs ? [fault] : [];
 }
 
 function losesWrites({ change }: Disruption): boolean {
@@ -88,16 +105,30 @@ function crashBeforeExit(
 function largestCrashAmid(
   events: readonly StoryEvent[],
   crashes: readonly Disruption[],
-  { operations, plan }: Facts,
+  { operations, plan, lives }: Facts,
 ): Disruption | undefined {
   const times = events.map(({ atNs }) => atNs);
   const toNs = Math.max(...times);
   const lastServed = events.some(({ isLast }) => isLast)
     ? operations.findLast(({ outcome, endNs }) => outcome === 'ok' && endNs < toNs)
     : undefined;
-  const fromNs = Math.min(...times, lastServed?.startNs ?? Infinity);
+  const requests = events.flatMap(({ operation }) => operation ?? []);
+  const fromNs = Math.min(
+    ...times,
+    ...requests.map(({ startNs }) => startNs),
+    lastServed?.startNs ?? Infinity,
+  );
+  // A crash is recorded before it takes effect, so its nodes can still acknowledge a request.
+  const wasUnderWay = ({ atNs, nodes }: Disruption): boolean =>
+    requests.some(
+      (request) =>
+        request.outcome === 'ok' &&
+        nodes.includes(nodeOf(request)) &&
+        lives.get(nodeOf(request))?.some((life) => life.fromNs > atNs && life.fromNs <= request.endNs) ===
+          false,
+    );
   const amid = crashes
-    .filter(({ atNs }) => atNs > fromNs && atNs < toNs)
+    .filter((crash) => crash.atNs < toNs && (crash.atNs > fromNs || wasUnderWay(crash)))
     .toSorted((a, b) => a.nodes.length - b.nodes.length);
   return amid.findLast(losesWrites) ?? amid.findLast(({ nodes }) => 2 * nodes.length > plan.voters.length);
 }

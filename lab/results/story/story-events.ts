@@ -1,6 +1,7 @@
 /** Finds the events that help to explain a failure: elections, node faults and network faults. */
 import type { Moment } from '../diagram/moment.ts';
 import type { NodeId } from '../../formats/history/history.ts';
+import type { Operation } from '../../formats/history/operations.ts';
 import type { Traces } from '../../formats/history/trace.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import type { Period } from '../../check/facts/periods.ts';
@@ -15,6 +16,8 @@ export interface StoryEvent {
   readonly atNs: number;
   readonly describe: (moment: Moment) => wording.StepText;
   readonly mark?: StepMark;
+  /** Set if the step is the response to a client. */
+  readonly operation?: Operation;
   /** The lines to show with this step. By default, the step shows what its node printed at this time. */
   readonly printed?: Printout;
   /** Whether this is the final step of a liveness failure, at which the lab stopped waiting for progress. */

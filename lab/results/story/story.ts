@@ -4,6 +4,7 @@
  */
 import type { Moment } from '../diagram/moment.ts';
 import type { NodeId } from '../../formats/history/history.ts';
+import type { Evidence } from '../../check/property.ts';
 import type { RaftRuleName } from '../../check/rules/rules.ts';
 import type { StepText } from './step-text.ts';
 import type { Text } from './text.ts';
@@ -38,6 +39,8 @@ export interface StoryStep extends StepText {
 
 export interface Story {
   readonly headline: Text;
+  /** The one piece of evidence that the story is about. */
+  readonly evidence: Evidence;
   /** The violated rule, if it was identified. */
   readonly rule: RaftRuleName | undefined;
   readonly steps: readonly StoryStep[];
