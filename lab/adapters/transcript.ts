@@ -1,6 +1,7 @@
-/** Records what an adapter sends to a store and what it receives, so that a set-up error can show both. */
+/** Records what an adapter sends to a store and what it receives, so that a set-up error or a failure can show both. */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { messageOf } from '../support/lab-error.ts';
+import { redact } from './secrets.ts';
 
 export interface RawExchange {
   readonly request: string;
@@ -50,8 +51,9 @@ export class Transcript {
   }
 }
 
-/** Returns the start of a text as one line that is safe to print. */
-export function excerpt(text: string, charactersMax = 300): string {
+/** Returns the start of a text as one line that is safe to print, without credentials. */
+export function excerpt(whole: string, charactersMax = 300): string {
+  const text = redact(whole);
   const line = text
     .slice(0, charactersMax)
     .replaceAll(/\p{Cc}+/gu, ' ')

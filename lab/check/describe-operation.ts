@@ -1,6 +1,6 @@
 /** Describes a client operation for evidence and reports. */
 import type { ClientEvent } from '../formats/history/history.ts';
-import type { Operation } from '../formats/history/operations.ts';
+import { valueToWrite, type Operation } from '../formats/history/operations.ts';
 import type { TimeText } from './operation-times.ts';
 
 /**
@@ -10,9 +10,16 @@ export function nodeOf({ invoke, completion }: Operation): string {
   return completion?.node ?? invoke.node;
 }
 
-/** Returns the result of the operation in a word or two. */
-export function describeResult({ completion }: Operation): string {
-  return completion?.error ?? completion?.type ?? 'no response';
+/**
+ * Returns the result of the operation in a word or two, or the error text of a store with an adapter. Placeholders
+ * replace the key and the value in that text, so that equal errors can be counted.
+ */
+export function describeResult(operation: Operation): string {
+  const { completion, key } = operation;
+  const [, own] = /^(?:maybe|\d{3} [\w-]+): (.+)/.exec(completion?.error ?? '') ?? [];
+  if (own === undefined) return completion?.error ?? completion?.type ?? 'no response';
+  const value = valueToWrite(operation);
+  return own.replaceAll(/[\w-]+/g, (word) => (word === key ? '{key}' : word === value ? '{value}' : word));
 }
 
 /** Returns the history index of the operation's completion, or of its invocation if it never completed. */

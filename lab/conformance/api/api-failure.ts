@@ -37,7 +37,7 @@ export function apiFailure(
     others: others.map(({ check, seen: what }) => `${check}: ${what}`),
     counts: [['passed', countPassed(findings)], untestedRow('skipped', skipped)],
     replay: command,
-    links: [['contract', link]],
+    links: [[first.hasAdapter === true ? 'read' : 'contract', link]],
   };
   return withNodeOutput(screen, { ...output, atExit: { output: first.output ?? '' } });
 }

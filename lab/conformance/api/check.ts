@@ -13,8 +13,6 @@ export interface Check {
   readonly section: string;
   /** The usual fix, shown when the check fails. */
   readonly hint: string;
-  /** Replaces `hint` for a store with an adapter, if that hint assumes the contract. */
-  readonly adapterHint?: string;
   /** The check is skipped unless every node lists this feature. */
   readonly feature?: Feature;
   /** Run the check even if some nodes failed to start. All other checks begin with every node running. */

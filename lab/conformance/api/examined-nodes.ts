@@ -6,7 +6,7 @@ import { NodeStartError, type Cluster, type AccessPath } from '../../cluster/clu
 import type { EndpointRequest } from '../../adapters/endpoint.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { write, type ApiRequest } from './requests.ts';
-import { exchange, jsonObjectOf, responseOf, type Exchange } from './exchange.ts';
+import { exchange, exchangeWithStore, jsonObjectOf, responseOf, type Exchange } from './exchange.ts';
 import { isMaybe, problemTypeOf, type Expectation } from './expectations.ts';
 import type { DoctorLimits } from './limits.ts';
 import { Mismatch, SkipError } from './mismatch.ts';
@@ -231,7 +231,7 @@ export class ExaminedNodes {
           if (start === 'up') return;
           throw new Mismatch(`${node} to restart with its existing data and ports`, start.message, [], {
             output: start.output,
-            hint: 'A node must be able to start from its files in RAFT_DATA, even if SIGKILL interrupted its last write.',
+            hint: 'A node must be able to start from the files in its data directory, even if SIGKILL interrupted its last write.',
           });
         }),
     );
@@ -261,7 +261,8 @@ export class ExaminedNodes {
 
   async #exchange(node: NodeId, via: AccessPath, request: EndpointRequest): Promise<Exchange> {
     this.#signal?.throwIfAborted();
-    const response = await exchange(node, this.cluster.endpoint(node, via), request);
+    const send = this.hasAdapter ? exchangeWithStore : exchange;
+    const response = await send(node, this.cluster.endpoint(node, via), request);
     this.records.addExchange(response);
     return response;
   }

@@ -7,6 +7,8 @@ import {
   type EndpointErrorCode,
   type EndpointRequest,
 } from '../../adapters/endpoint.ts';
+import { redact } from '../../adapters/secrets.ts';
+import { Transcript, type RawExchange } from '../../adapters/transcript.ts';
 import { features, type Feature } from '../../formats/history/features.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { parseJson } from '../../support/parse-json.ts';
@@ -17,6 +19,11 @@ export interface Exchange {
   readonly outcome:
     | { readonly kind: 'answer'; readonly answer: EndpointResponse }
     | { readonly kind: 'none'; readonly code: EndpointErrorCode; readonly message: string };
+  /**
+   * Set for a store with an adapter, which never sees `request`: what the adapter sent for it and received. Empty if
+   * the adapter uses its own connections.
+   */
+  readonly translated?: readonly RawExchange[];
 }
 
 /**
@@ -34,6 +41,14 @@ export async function exchange(
     if (!(error instanceof EndpointError)) throw error;
     return { node, request, outcome: { kind: 'none', code: error.code, message: error.message } };
   }
+}
+
+/** Like `exchange`, for the endpoint of an adapter. */
+export async function exchangeWithStore(...call: Parameters<typeof exchange>): Promise<Exchange> {
+  const transcript = new Transcript();
+  const result = await transcript.record(() => exchange(...call));
+  // A response that arrives after the timeout must not change the evidence.
+  return { ...result, translated: transcript.exchanges.map((raw) => ({ ...raw })) };
 }
 
 /** Returns undefined if no complete response arrived. */
@@ -72,7 +87,22 @@ export function excerpt(text: string): string {
   return `${begin}… (${text.length} characters)`;
 }
 
-export function describeOutcome({ outcome, request }: Exchange): string {
+/** Describes what an adapter made of the store's response, without the terms of the lab's HTTP API. */
+function describeAdapterResult(exchange: Exchange): string {
+  const { id: _id, features: _features, ...fields } = jsonObjectOf(exchange) ?? {};
+  const { title, swapped, value } = fields;
+  const found = value === null ? 'no value' : excerpt(JSON.stringify(value ?? null));
+  if (responseOf(exchange)?.status !== 200) return excerpt(redact(String(title)));
+  if (swapped === true) return 'the compare-and-set succeeded';
+  if (swapped === false) return `the comparison failed${value === undefined ? '' : `, and found ${found}`}`;
+  if (value !== undefined) return `the read returned ${found}`;
+  const reported = Object.entries(fields).map(([name, field]) => `${name} ${JSON.stringify(field)}`);
+  return reported.length === 0 ? 'acknowledged' : excerpt(`${exchange.node} reported ${reported.join(', ')}`);
+}
+
+export function describeOutcome(exchange: Exchange): string {
+  const { outcome, request, translated } = exchange;
+  if (outcome.kind === 'answer' && translated !== undefined) return describeAdapterResult(exchange);
   if (outcome.kind === 'answer') {
     const { status, body } = outcome.answer;
     return body === '' ? `${status} without a body` : `${status} ${excerpt(body)}`;

@@ -17,11 +17,17 @@ function fail(expected: string, exchange: Exchange, earlier: readonly Exchange[]
   throw new Mismatch(expected, describeOutcome(exchange), [...earlier, exchange]);
 }
 
+/** Chooses between two texts for an expected response. A store with an adapter has statuses and bodies of its own. */
+export function worded({ translated }: Exchange, ofContract: string, ofStore: string): string {
+  return translated === undefined ? ofContract : ofStore;
+}
+
 /** Expects this HTTP status, with any body. */
 export const hasStatus =
   (status: number): Expectation =>
   (exchange, earlier) => {
-    if (responseOf(exchange)?.status !== status) fail(`${status}`, exchange, earlier);
+    if (responseOf(exchange)?.status !== status)
+      fail(worded(exchange, `${status}`, 'a success'), exchange, earlier);
   };
 
 /** Expects 200 with a JSON object, and returns the object. `expected` is the text for the failure message. */
@@ -38,7 +44,8 @@ export function expectObject(
 export const holds =
   (value: string | null): Expectation =>
   (exchange, earlier = []) => {
-    const expected = `200 {"value":${excerpt(JSON.stringify(value))}}`;
+    const json = excerpt(JSON.stringify(value));
+    const expected = worded(exchange, `200 {"value":${json}}`, value === null ? 'no value' : json);
     const { value: found } = expectObject(exchange, expected, earlier);
     if (found === value) return;
     const difference = typeof found === 'string' && value !== null ? differenceOf(value, found) : undefined;
@@ -63,11 +70,12 @@ function differenceOf(wanted: string, text: string): string | undefined {
 }
 
 /** Expects a write to succeed. */
-export const written: Expectation = (exchange, earlier) => void expectObject(exchange, '200 {}', earlier);
+export const written: Expectation = (exchange, earlier) =>
+  void expectObject(exchange, worded(exchange, '200 {}', 'an acknowledged write'), earlier);
 
 /** Expects a compare-and-set to swap. */
 export const swapped: Expectation = (exchange, earlier) => {
-  const expected = '200 {"swapped":true}';
+  const expected = worded(exchange, '200 {"swapped":true}', 'a successful compare-and-set');
   if (expectObject(exchange, expected, earlier).swapped !== true) fail(expected, exchange, earlier);
 };
 
@@ -75,7 +83,12 @@ export const swapped: Expectation = (exchange, earlier) => {
 export const notSwapped =
   (value: string | null): Expectation =>
   (exchange, earlier) => {
-    const expected = `200 {"swapped":false,"value":${excerpt(JSON.stringify(value))}}`;
+    const json = excerpt(JSON.stringify(value));
+    const expected = worded(
+      exchange,
+      `200 {"swapped":false,"value":${json}}`,
+      `a failed comparison with ${json}`,
+    );
     const { swapped: isSwapped, value: found } = expectObject(exchange, expected, earlier);
     const mayOmitValue = found === undefined && isFromAdapter(exchange);
     if (isSwapped !== false || (found !== value && !mayOmitValue)) fail(expected, exchange, earlier);

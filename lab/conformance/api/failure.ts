@@ -21,12 +21,38 @@ const outputLinesMax = 8;
 const outputLineLengthMax = 300;
 const labelWidth = 10;
 
-export function failureOf({ link, expected, seen, exchanges, hint, output }: FailedCheck): Failure {
-  const calls = exchanges.map((exchange) => ({
-    request: describeRequest(exchange),
-    outcome: describeOutcome(exchange),
-  }));
-  return { link, expected, seen, calls, hint, output: output === undefined ? undefined : lastLines(output) };
+export function failureOf({
+  link,
+  expected,
+  seen,
+  exchanges,
+  hint,
+  output,
+  hasAdapter,
+}: FailedCheck): Failure {
+  return {
+    link: hasAdapter === true ? 'docs/stores.md' : link,
+    expected,
+    seen,
+    calls: exchanges.flatMap(callsOf),
+    hint,
+    output: output === undefined ? undefined : lastLines(output),
+  };
+}
+
+/** Returns only requests that the node received. If the lab could not see them, it names the operation. */
+function callsOf(exchange: Exchange): Failure['calls'] {
+  const { node, translated } = exchange;
+  if (translated !== undefined && translated.length > 0)
+    return translated.map(({ request, response }) => ({ request: `${node} ${request}`, outcome: response }));
+  const request = translated === undefined ? describeRequest(exchange) : describeOperation(exchange);
+  return [{ request, outcome: describeOutcome(exchange) }];
+}
+
+function describeOperation({ node, request: { method, path, body = '' } }: Exchange): string {
+  const [, resource, key, action = method === 'GET' ? 'read' : 'write'] = path.split('/');
+  const operation = key === undefined ? resource : `${action} ${key}`;
+  return excerpt(`${node} ${operation === 'leader' ? 'transfer' : operation} ${body}`.trimEnd());
 }
 
 /**

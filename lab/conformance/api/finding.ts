@@ -26,6 +26,8 @@ export interface FailedCheck extends CheckInfo {
   readonly hint: string;
   /** The output of a node that exited during the check, or failed to start. */
   readonly output?: string;
+  /** Set for a store with an adapter, which the contract does not bind. */
+  readonly hasAdapter?: true;
 }
 
 /**

@@ -7,16 +7,17 @@ import { isUnknown, problemTypeOf } from './expectations.ts';
 import type { FailedCheck, CheckFinding, CheckSkipCause, SkippedCheck } from './finding.ts';
 import { Mismatch, SkipError } from './mismatch.ts';
 import type { ExaminedNodes } from './examined-nodes.ts';
+import { wordedForStores } from './store-wording.ts';
 
 /** How long to wait for the exit event of a node that has stopped responding. */
 const exitNoticeMs = 1_000;
 
 /** Runs a check. The check also fails if a node exits or stops responding while it runs. */
 export async function runCheck(nodes: ExaminedNodes, check: Check): Promise<CheckFinding> {
-  const hint = (nodes.hasAdapter ? check.adapterHint : undefined) ?? check.hint;
-  const finding = await checkAndWatchNodes(nodes, { ...check, hint });
+  const finding = await checkAndWatchNodes(nodes, nodes.hasAdapter ? wordedForStores(check) : check);
+  if (nodes.hasAdapter && finding.outcome === 'failed') return { ...finding, hasAdapter: true };
   if (nodes.hasAdapter && finding.outcome === 'skipped' && ['feature', 'unreported'].includes(finding.cause))
-    return { ...finding, remedy: 'That is optional (docs/adapter.md).' };
+    return { ...finding, remedy: 'That is optional (docs/stores.md).' };
   const design = finding.outcome === 'failed' ? unsupportedDesignIn(finding.output ?? '') : undefined;
   if (design === undefined) return finding;
   return { ...skippedFinding(check, new SkipError('unmapped', design.message)), remedy: design.remedy };
@@ -38,7 +39,8 @@ async function checkAndWatchNodes(nodes: ExaminedNodes, check: Check): Promise<C
   }
   if (unresponsive === undefined) return finding;
   const output = await nodes.cluster.output(unresponsive);
-  return nodeFailure(check, finding, nodes, `${unresponsive} stopped responding to GET /status`, output);
+  const event = `${unresponsive} stopped responding${nodes.hasAdapter ? '' : ' to GET /status'}`;
+  return nodeFailure(check, finding, nodes, event, output);
 }
 
 const remedies: Readonly<Record<CheckSkipCause, string>> = {
@@ -72,7 +74,13 @@ async function attemptCheck(nodes: ExaminedNodes, check: Check, tries = 1): Prom
   nodes.records.beginCheck();
   try {
     if (feature !== undefined && !featuresIn(await nodes.statuses()).includes(feature)) {
-      return skippedFinding(check, new SkipError('feature', `not all nodes list the feature ${feature}`));
+      return skippedFinding(
+        check,
+        new SkipError(
+          'feature',
+          `${nodes.hasAdapter ? 'the adapter lacks' : 'not all nodes list'} the feature ${feature}`,
+        ),
+      );
     }
     const before = nodes.records.responses;
     const evidence = await withinLimit(nodes, check);

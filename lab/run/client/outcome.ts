@@ -4,7 +4,8 @@
  */
 import { registerOperations, type RegisterResult, type RegisterRequest } from '@raft-lab/workloads';
 import * as z from 'zod';
-import type { EndpointResponse, EndpointError } from '../../adapters/endpoint.ts';
+import { viaAdapter, type EndpointResponse, type EndpointError } from '../../adapters/endpoint.ts';
+import { excerpt } from '../../adapters/transcript.ts';
 import { parseJson } from '../../support/parse-json.ts';
 import { isProblemType, statusOfProblem } from '../../adapters/problem-types.ts';
 
@@ -42,12 +43,19 @@ export function outcomeOfResponse(request: RegisterRequest, response: EndpointRe
   return outcomeOfProblem(response);
 }
 
-/** Maps a non-2xx response to a definite failure or an unknown outcome. */
-export function outcomeOfProblem({ status, body }: EndpointResponse): Exclude<Outcome, { type: 'ok' }> {
+/** Maps a non-2xx response to a definite failure or an unknown outcome. A store's own error text follows a colon. */
+export function outcomeOfProblem({
+  status,
+  headers,
+  body,
+}: EndpointResponse): Exclude<Outcome, { type: 'ok' }> {
   const problem = problemSchema.safeParse(parseJson(body));
   if (!problem.success) return { type: 'info', error: `${status} without a problem type` };
-  const { type, leader } = problem.data;
-  const error = `${status} ${type}`;
+  const { type, title, leader } = problem.data;
+  const error =
+    headers.via === viaAdapter && typeof title === 'string'
+      ? `${isProblemType(type) ? `${status} ${type}` : 'maybe'}: ${excerpt(title, bodyShownMax)}`
+      : `${status} ${type}`;
   if (!isRefusal(status, type)) return { type: 'info', error };
   return { type: 'fail', error, ...(leader === undefined ? {} : { leader }) };
 }

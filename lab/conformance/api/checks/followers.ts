@@ -62,7 +62,6 @@ export const followerChecks: readonly Check[] = [
     name: 'follower-refusals-are-true',
     says: 'A rejected write never takes effect.',
     section: 'outcomes',
-    adapterHint: 'The adapter may treat a response as a refusal only if the write can never take effect.',
     hint: 'Return 503 only if the write was certainly not appended to any log. If it was forwarded or appended and its outcome is unknown, return 504 with the error type "maybe".',
     run: async (nodes) => {
       const counts = { refusals: 0, forwardedWrites: 0 };
@@ -83,8 +82,6 @@ export const followerChecks: readonly Check[] = [
     name: 'follower-reads-are-current',
     says: 'A read at any node returns the latest acknowledged write.',
     section: 'reading',
-    adapterHint:
-      'A node must not serve a read from its local state alone. If the store has an option for consistent reads, use it in the adapter.',
     hint,
     run: async (nodes) => {
       const followers = new Set(await nodes.followers());

@@ -39,9 +39,6 @@ function lostWriteHint(before: Exchange, after: Exchange): string {
   return commitIndex < committed ? lostWriteHints.notCommitted : lostWriteHints.notApplied;
 }
 
-const lostWriteOfStore =
-  'A store must persist an entry before it acknowledges it, and apply it again before it serves reads. Also check that the adapter passes the data directory to the node.';
-
 function requireDisk({ cluster }: ExaminedNodes): void {
   if (cluster.inMemory === true) throw new SkipError('feature', 'the store keeps no data across restarts');
 }
@@ -116,7 +113,6 @@ export const restartChecks: readonly Check[] = [
     says: 'Acknowledged writes survive stopping and restarting all nodes.',
     section: 'ends',
     hint: lostWriteHints.unknown,
-    adapterHint: lostWriteOfStore,
     run: (nodes) => survivesRestart(nodes, 'stop'),
   },
   {
@@ -124,7 +120,6 @@ export const restartChecks: readonly Check[] = [
     says: 'Acknowledged writes survive SIGKILL of all nodes at once.',
     section: 'ends',
     hint: lostWriteHints.unknown,
-    adapterHint: lostWriteOfStore,
     run: (nodes) => survivesRestart(nodes, 'kill'),
   },
   {

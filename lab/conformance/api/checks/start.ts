@@ -9,7 +9,6 @@ export const nodesStart: Check = {
   says: 'GET /status returns 200 within 10 s of a node’s start, whether or not its peers are up.',
   section: 'readiness',
   hint: 'Serve HTTP on RAFT_LISTEN_CLIENT before you connect to peers, and listen on all interfaces if the host is 0.0.0.0.',
-  adapterHint: 'Check the node’s output, and that the adapter passes the client address to its command.',
   runsWithNodesDown: true,
   run: (nodes) => {
     for (const [node, start] of nodes.starts) {
@@ -60,8 +59,6 @@ export const nodesElectLeader: Check = {
   says: 'The nodes elect one leader, and all of them report it in /status.',
   section: 'status',
   hint: 'Connect to every peer at its address in RAFT_PEERS, and retry at least twice a second. Pick a new random timeout from RAFT_ELECTION_MS for each election. Set "leader" when a heartbeat arrives.',
-  adapterHint:
-    'Check the nodes’ output, and the peer addresses and join flags that the adapter passes to them.',
   run: async (nodes) => {
     if (nodes.hasAdapter) return storeElectsLeader(nodes);
     const agreed = await nodes.eventually(

@@ -5,7 +5,7 @@ import type { Comparisons } from '../records.ts';
 import { features } from '../../../formats/history/features.ts';
 import { statusSchema } from '../../../formats/history/history.ts';
 import { describeOutcome, isFromAdapter, jsonObjectOf, type Exchange } from '../exchange.ts';
-import { expectObject } from '../expectations.ts';
+import { expectObject, worded } from '../expectations.ts';
 import { Mismatch, SkipError } from '../mismatch.ts';
 import type { ExaminedNodes } from '../examined-nodes.ts';
 
@@ -94,7 +94,7 @@ export const statusChecks = inSection({ section: 'status', runsWithNodesDown: tr
       for (const node of runningNodes(nodes)) {
         const response = await nodes.status(node);
         requireStatus(response);
-        expectObject(response, '200 with a JSON object');
+        expectObject(response, worded(response, '200 with a JSON object', 'a status'));
       }
     },
   },
