@@ -4,7 +4,7 @@ import { messageOf, usage } from '../support/lab-error.ts';
 import type { Adapter, LaunchSettings } from './adapter.ts';
 
 /** A path must fit into a tar header, in which a container receives the file. */
-const pathBytesMax = 90;
+export const pathBytesMax = 90;
 
 const filesSchema = z.record(z.string(), z.custom<string | Uint8Array>(isContent));
 

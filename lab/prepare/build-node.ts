@@ -2,6 +2,9 @@
 import { chmod, mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { isYamlAdapter } from '../adapters/load-adapter.ts';
+import { describeAssumptions } from '../adapters/yaml/assumptions.ts';
+import { readStore } from '../adapters/yaml/read-store.ts';
 import {
   chooseCluster,
   clusterKindOf,
@@ -29,6 +32,8 @@ export async function buildNode(spec: NodeSpec, options: BuildOptions = {}): Pro
   const { logLine = () => undefined, signal = new AbortController().signal, out } = options;
   const { program } = spec;
   const preferences = { ...options, logLine };
+  if (isYamlAdapter(spec.adapter))
+    for (const line of describeAssumptions(await readStore(spec.adapter))) logLine(line);
   if (program.kind === 'course') return buildCourseNode(spec, program, preferences);
   if (program.kind !== 'project') return chooseCluster(spec, program, preferences);
   const built = await buildProject(program, clusterKindOf(spec), { logLine, signal, out });

@@ -1,4 +1,4 @@
-/** Tells a cluster about the faults of its client program, which must not be blamed on the store. */
+/** Tells a cluster about the faults of its adapter or client program, which must not be blamed on the store. */
 import type { NodeId } from '../../formats/history/history.ts';
 import type { LabError } from '../../support/lab-error.ts';
 

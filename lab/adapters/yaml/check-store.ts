@@ -4,7 +4,7 @@ import { messageOf, usage } from '../../support/lab-error.ts';
 import { intendedName } from '../../support/similar-names.ts';
 import { memberOperations } from '../client-program/protocol.ts';
 import { partsOfCondition, patternOf } from './responses.ts';
-import type { Store } from './schema.ts';
+import { nodesMax, type Store } from './schema.ts';
 import { builtInNames, portOf } from './scope.ts';
 import { partsOfRequest, placeholdersIn, wordsOf } from './template.ts';
 
@@ -14,6 +14,17 @@ type Found = readonly [path: Path, message: string];
 export function problemsOf(store: Store): Found[] {
   return [...contradictions(store), ...memberProblems(store), ...templateProblems(store)];
 }
+
+export function keptNames(store: Store): string[] {
+  return keepPaths(store).map((path) => String(path.at(-1)));
+}
+
+function keepPaths({ setup, afterStart, joinRequest, members, transfer, snapshot, maintain }: Store): Path[] {
+  const texts = [...textsIn({ setup, afterStart, joinRequest, members, transfer, snapshot, maintain }, [])];
+  return texts.map(([path]) => path).filter((path) => path.at(-2) === 'keep');
+}
+
+const variableCharactersMax = 100_000;
 
 const excludes: Partial<Record<Field, readonly Field[]>> = {
   command: ['arguments'],
@@ -105,23 +116,29 @@ function* memberProblems({
 }
 
 function* templateProblems(store: Store): Generator<Found> {
-  const known = [...builtInNames];
+  const known = [...builtInNames, ...keptNames(store)];
   const reserved = [builtInNames, ...Object.values(dataOf)].flat();
   function* nameProblems(path: Path, name: string): Generator<Found> {
     if (!/^[a-z_]\w*$/i.test(name)) yield [path, 'needs a name of letters, digits and underscores'];
     if (reserved.includes(name)) yield [path, 'is a built-in placeholder. Choose another name'];
   }
-  for (const [path] of textsIn(store, [])) {
-    if (path.at(-2) !== 'keep' || path[0] === 'vars') continue;
-    yield* nameProblems(path, String(path.at(-1)));
-    known.push(String(path.at(-1)));
-  }
+  for (const path of keepPaths(store)) yield* nameProblems(path, String(path.at(-1)));
+  const lengths = new Map<string, number>();
   for (const [name, variable] of Object.entries(store.vars ?? {})) {
     yield* nameProblems(['vars', name], name);
     if (known.includes(name, builtInNames.length))
       yield [['vars', name], 'is also a name in keep. Rename one of them'];
     for (const [path, text] of textsIn(variable, ['vars', name]))
-      yield* attempt(path, () => checkNames(text, known));
+      yield* attempt(path, () => {
+        checkNames(text, known);
+        const repeats = /^(all|others|earlier)$/.test(String(path[2])) ? nodesMax : 1;
+        const length =
+          repeats *
+          placeholdersIn(text).reduce((sum, used) => sum + (lengths.get(used.name) ?? 0), text.length);
+        if (length > variableCharactersMax)
+          throw usage(`may expand to more than ${variableCharactersMax} characters. Nest fewer variables`);
+        lengths.set(name, Math.max(length, lengths.get(name) ?? 0));
+      });
     known.push(name);
   }
   for (const [field, data] of Object.entries(dataOf))
@@ -164,14 +181,16 @@ function* attempt(path: Path, check: () => unknown): Generator<Found> {
 }
 
 function checkNames(template: string, known: readonly string[]): void {
-  const unknown = placeholdersIn(template).find(({ name }) => !known.includes(name))?.name;
+  const unknown = placeholdersIn(template).find(
+    ({ name, literal }) => literal === undefined && !known.includes(name),
+  )?.name;
   if (unknown === undefined) return;
   if (unknown === 'memberId')
     throw usage('{memberId} needs members.list, and works only in promote, remove and transfer');
   const intended = intendedName(unknown, known);
   const fix =
     intended === undefined
-      ? `Use one of ${known.join(', ')}, or define it in vars`
+      ? `Use one of ${known.join(', ')}, define it in vars, or write \\{${unknown}} for literal braces`
       : `Did you mean {${intended}}?`;
   throw usage(`unknown placeholder {${unknown}}. ${fix}`);
 }

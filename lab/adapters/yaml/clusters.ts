@@ -10,6 +10,8 @@ interface RunningCluster {
   readonly settings: Map<NodeId, LaunchSettings>;
   readonly keyPrefix: string;
   readonly kept: Map<string, string>;
+  /** The nodes whose copies of the user's files have been compared with the originals. */
+  readonly compared: Set<NodeId>;
   /** The actions of `setup`, and those with `once`, that have succeeded. */
   readonly done: Set<Action>;
   /** Each node's unfinished membership change, and its actions that have succeeded. */
@@ -60,6 +62,7 @@ function newCluster({ token, hasFakePeers }: LaunchSettings): RunningCluster {
     settings: new Map(),
     keyPrefix: `k${unique}`,
     kept: new Map(),
+    compared: new Set(),
     done: new Set(),
     changes: new Map(),
   };

@@ -1,7 +1,7 @@
 /** Sends one request of a YAML adapter, or runs one of its commands. */
 import { usage } from '../../support/lab-error.ts';
 import type { HttpResponse, NodeHandle } from '../adapter.ts';
-import { exactJson, isSuccess, matches, select } from './responses.ts';
+import { exactJson, isCompleted, matches, select } from './responses.ts';
 import type { Call, Condition } from './schema.ts';
 import { fill, fillArguments, fillIfKnown, type Scope } from './scope.ts';
 import { partsOfRequest } from './template.ts';
@@ -10,7 +10,7 @@ import { partsOfRequest } from './template.ts';
 export interface Exchange extends HttpResponse {
   /** Quotes the request and the response. */
   describe(): string;
-  /** @param statuses those besides 2xx that a condition accepts without naming them */
+  /** @param statuses those besides a completed 2xx that a condition accepts without naming them */
   matches(conditions: readonly Condition[], statuses?: readonly number[] | 'any'): boolean;
   /** Whether the response promises that the request has taken effect. */
   confirms(ok: readonly Condition[] | undefined): boolean;
@@ -19,6 +19,8 @@ export interface Exchange extends HttpResponse {
   unrecognised(advice: string): Error;
 }
 
+const acceptedAdvice =
+  'The status 202 promises no result. If this store sends it only after the commit, name it: ok: 202';
 const charactersQuoted = 300;
 /** Any other body could be an error message. */
 const plainSuccess = ['/^("?ok"?|true)?$/i'];
@@ -32,15 +34,17 @@ export async function exchange(node: NodeHandle, call: Call, scope: Scope): Prom
     : run(node, call.command, scope));
   return {
     ...response,
-    confirms: (ok) => matches(response, ok ?? plainSuccess, isSuccess, filled),
+    confirms: (ok) => matches(response, ok ?? plainSuccess, isCompleted, filled, true),
     matches(conditions, statuses = []) {
       const isImplied = (status: number): boolean =>
-        statuses === 'any' || isSuccess(status) || statuses.includes(status);
+        statuses === 'any' || isCompleted(status) || statuses.includes(status);
       return matches(response, conditions, isImplied, filled);
     },
     select: (selector) => select(response, filled(selector)),
     unrecognised: (advice) =>
-      new Error(`${response.describe()}, which the adapter does not recognise. ${advice} (docs/stores.md).`),
+      new Error(
+        `${response.describe()}, which the adapter does not recognise. ${response.status === 202 ? acceptedAdvice : advice} (docs/stores.md).`,
+      ),
   };
 }
 

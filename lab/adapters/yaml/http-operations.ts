@@ -74,14 +74,18 @@ async function statusOf(node: NodeHandle, fields: StatusFields, scope: Scope): P
 }
 
 function roleOf(sent: Exchange, { role, isLeader }: StatusFields): AdapterStatus['role'] {
-  if (isLeader !== undefined) return sent.matches(isLeader) ? 'leader' : 'follower';
+  if (isLeader !== undefined) return sent.confirms(isLeader) ? 'leader' : 'follower';
   if (role === undefined) return undefined;
   const text = sent.select(role) ?? '';
   if (!/[a-z]/i.test(text) || /^(true|false)$/i.test(text))
     throw sent.unrecognised('Make status.role point to the name of a role, or use status.isLeader');
-  // "StateLeader" and "Role.LEADER" name a leader, but "not leader" and "PreLeader" do not.
-  if (/^(\w*(state|role|status|raft)[\W_]*)?leader$/i.test(text)) return 'leader';
-  return /candidate/i.test(text) ? 'candidate' : 'follower';
+  // In "NodeType.LEADER" and "raft.LeaderState@1f", the last part that has a role decides.
+  const part = text.split(/\.|::/).findLast((each) => /leader|leading|follow|candidate/i.test(each)) ?? '';
+  const words = part.replaceAll(/(?<=[a-z])(?=[A-Z])|[\W_]+/g, ' ').toLowerCase();
+  if (words.includes('candidate')) return 'candidate';
+  const isDenied =
+    /follow|learner|\b(no[nt]?|pre|ex|former|lost|without|waiting|unknown|false)(\b|lead)/.test(words);
+  return /lead(er|ing)(state|role)?\b/.test(words) && !isDenied ? 'leader' : 'follower';
 }
 
 /** Many stores omit these fields until their first entry or snapshot. */

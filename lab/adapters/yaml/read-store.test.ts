@@ -9,6 +9,11 @@ const invalid = [
   'comand: kv',
   'command: kv {idd}',
   'command: kv {key}',
+  'command: [kv, -v]',
+  'env: [A=1]',
+  'env:\n  A:',
+  'headers: [a]',
+  `vars:\n  a: ${'x'.repeat(500)}\n  b: { all: '{a}' }\n  c: { all: '{b}' }`,
   'command: kv {n + 1}',
   'command: kv > log',
   'command: kv "a',
@@ -59,3 +64,10 @@ test('an error has its line, its cause and a fix', async () => {
   }
   expectGolden(messages.join(''), new URL('testdata/errors.golden.txt', import.meta.url));
 });
+
+test.each([`vars: { a: [${'x,'.repeat(1_000)}] }`, 'vars: &a { b: *a }'])(
+  'an adapter with too many values is rejected (%#)',
+  async (text) => {
+    await expect(readStore(storeFile(text))).rejects.toThrow('1000 values');
+  },
+);

@@ -1,24 +1,39 @@
 /** Reads and validates a YAML adapter. */
 import { dirname, resolve } from 'node:path';
 import { createSecureContext } from 'node:tls';
-import type * as z from 'zod';
+import * as z from 'zod';
 import { FileError, LocatedDocument, type Problem } from '../../formats/plan/located-document.ts';
 import { messageOf, usage } from '../../support/lab-error.ts';
 import { readText } from '../../support/read-text.ts';
-import { problemsOf } from './check-store.ts';
+import { asWritten, hasMoreValues } from './as-written.ts';
+import { keptNames, problemsOf } from './check-store.ts';
+import { readCopies } from './commands.ts';
 import { storeSchema, type Store } from './schema.ts';
 
 const mebibytesMax = 1;
+const valuesMax = 1_000;
 const advice = 'The fields of a YAML adapter are described in docs/stores.md.';
 const quotingAdvice =
   "Put a text in 'single quotes' if it starts with {, has a colon before a space, or has a placeholder within { } or [ ].";
 
 /** @throws LabError `usage` with the line of each error */
 export async function readStore(file: string): Promise<Store> {
-  const document = new LocatedDocument(await readText(file, 'the adapter', mebibytesMax), 'adapter');
+  const text = await readText(file, 'the adapter', mebibytesMax);
+  const document = new LocatedDocument(text, 'adapter');
   if (document.parseProblem?.line !== undefined)
     throw new FileError(file, [document.parseProblem], `${quotingAdvice}\n${advice}`);
-  const parsed = document.parse(storeSchema, explain);
+  const schema = z
+    .unknown()
+    .refine(
+      (typed) => !hasMoreValues(typed, valuesMax),
+      `the adapter has more than ${valuesMax} values. Move the store's settings into a file of their own`,
+    )
+    .transform((typed) => {
+      const written = new LocatedDocument(text, 'adapter', 'failsafe').parse(z.unknown());
+      return 'data' in written ? asWritten(typed, written.data) : typed;
+    })
+    .pipe(storeSchema);
+  const parsed = document.parse(schema, explain);
   if ('problems' in parsed) throw new FileError(file, parsed.problems, advice);
   const fields = parsed.data;
   const folder = dirname(resolve(file));
@@ -39,10 +54,14 @@ export async function readStore(file: string): Promise<Store> {
     return undefined;
   });
   const list = [fields.services, fields.port, fields.peerPort].find((field) => Array.isArray(field));
-  const store = { ...fields, folder, files, tls, nodes: fields.nodes ?? list?.length };
+  const store = { ...fields, folder, files, tls, copies: [], nodes: fields.nodes ?? list?.length };
   problems.push(...problemsOf(store).map(([path, message]) => document.problemAt(path, message)));
   if (problems.length > 0) throw new FileError(file, problems, advice);
-  return store;
+  try {
+    return { ...store, copies: readCopies(store, keptNames(store)) };
+  } catch (error) {
+    throw new FileError(file, [document.problemAt(['command'], messageOf(error))], advice);
+  }
 }
 
 async function readTls(https: Store['https'], folder: string): Promise<Store['tls']> {

@@ -8,6 +8,9 @@ type Fill = (template: string) => string;
 
 export const isSuccess = (status: number): boolean => status >= 200 && status < 300;
 
+/** With 202, a store has only accepted the request (RFC 9110, section 15.3.3). */
+export const isCompleted = (status: number): boolean => isSuccess(status) && status !== 202;
+
 /** Parses JSON. An integer that a double may not hold, such as a 64-bit id, becomes a string. */
 export function exactJson(body: string): unknown {
   const tokens = /"[^"\\]*(?:\\.[^"\\]*)*"?|[-\d][\d.eE+-]*/g;
@@ -28,19 +31,23 @@ export function partsOfCondition(text: string): { readonly status?: number; read
   return status === undefined ? { body: text } : { status: Number(status), ...(body && { body }) };
 }
 
-/** @param isImplied whether a condition that names no status accepts this one */
+/**
+ * @param isImplied whether a condition that names no status accepts this one
+ * @param isPromise whether the conditions describe a success, which a negated word does not
+ */
 export function matches(
   response: HttpResponse,
   conditions: readonly Condition[],
   isImplied: (status: number) => boolean,
   fill: Fill,
+  isPromise = false,
 ): boolean {
   return conditions.some((condition) => {
     if (typeof condition !== 'string')
       return isImplied(response.status) && hasFields(response.json, condition, fill);
     const { status, body } = partsOfCondition(condition);
     if (status === undefined ? !isImplied(response.status) : status !== response.status) return false;
-    return body === undefined || bodyPattern(fill(body)).test(response.body.trim());
+    return body === undefined || hasText(response.body.trim(), fill(body), isPromise);
   });
 }
 
@@ -48,7 +55,31 @@ function hasFields(json: unknown, fields: Exclude<Condition, string>, fill: Fill
   if (typeof json !== 'object' || json === null) return false;
   return Object.entries(fields).every(([path, expected]) => {
     const found = fieldAt(json, fill(path)) ?? null;
+    // A text such as 1.0 equals the number 1.
+    if (typeof found === 'number' && typeof expected === 'string' && /^[-+.\d]/.test(expected))
+      return found === Number(fill(expected));
     return expected === null ? found === null : textOf(found) === fill(String(expected));
+  });
+}
+
+/** The rest of a field's name, and a value that denies it. */
+const denied =
+  /^["']?\s*[:=]\s*(["']?(false|no|null|nil|none|0)(?=["']?\s*([,;&}\n]|\w+[:=]|$))|""|''|\[\]|\{\})/i;
+const negation = /(\b(not?|never|cannot|failed to|unable to)|n't)([ -](yet|be|been|a|the))*[ -]$/i;
+const contextCharacters = 40;
+
+/** Words do not count where the body denies them, as in `{"success":false}` or "not committed". */
+function hasText(body: string, text: string, isPromise: boolean): boolean {
+  const pattern = bodyPattern(text);
+  if (patternOf(text) !== undefined) return pattern.test(body);
+  // The lab cannot know which of several boolean fields is meant.
+  if (/^(true|false)$/i.test(text) && /\btrue\b/i.test(body) && /\bfalse\b/i.test(body)) return false;
+  // A result without a value, such as {"Ok":null}, consists of its name.
+  const isTag = /^\{\s*"(ok|[A-Z]\w*)"\s*:\s*(null|\{\}|\[\]|"")\s*\}$/.test(body);
+  return [...body.matchAll(new RegExp(pattern, 'gi'))].some(({ 0: words, index }) => {
+    const before = body.slice(Math.max(0, index - contextCharacters), index);
+    const after = body.slice(index + words.length, index + words.length + contextCharacters);
+    return !(isPromise && negation.test(before)) && (isTag || !denied.test(after));
   });
 }
 

@@ -3,12 +3,33 @@ import * as z from 'zod';
 import { intendedName } from '../../support/similar-names.ts';
 import type { TlsOptions } from '../endpoint.ts';
 import { clientOperations } from '../client-program/protocol.ts';
+import type { Copy } from './named-files.ts';
 
-const quoteIt = "expected text. If it starts with {, put it in 'single quotes'";
+export const nodesMax = 15;
+
+function notText({ input }: { readonly input?: unknown }): string {
+  if (input === undefined) return 'is missing';
+  if (input === null) return "has no value. Write '' for an empty text, and quote a text that starts with #";
+  if (Array.isArray(input))
+    return "expected one line of text, found a list. Join its items, or put a text that starts with [ in 'single quotes'";
+  return typeof input === 'object'
+    ? "expected text. If it starts with {, put it in 'single quotes'"
+    : "expected text. Put it in 'single quotes'";
+}
+
+function mappingOf<Value extends z.ZodType>(value: Value, key = z.string()): z.ZodRecord<z.ZodString, Value> {
+  return z.record(key, value, {
+    error({ code, input }) {
+      if (code !== 'invalid_type') return undefined;
+      return `expected lines such as "NAME: value"${Array.isArray(input) ? ', found a list. Remove the dashes, and write ": " for "="' : ''}`;
+    },
+  });
+}
+
 const orQuoteIt = ", or put a text that starts with { in 'single quotes'";
-const text = z.string({ error: ({ input }) => (input === undefined ? 'is missing' : quoteIt) });
+const text = z.string({ error: notText });
 const name = text.trim().min(1, 'is empty');
-const scalar = z.union([z.string(), z.number(), z.boolean()], quoteIt).transform(String);
+const scalar = z.union([z.string(), z.number(), z.boolean()], { error: notText }).transform(String);
 const milliseconds = z.int().min(10).max(600_000);
 
 /** An object whose error for an unknown field says what to write instead. */
@@ -32,7 +53,7 @@ function oneOrMore<Item>(item: z.ZodType<Item>, error: string): z.ZodType<Item[]
 
 const portNumber = z.int().min(1).max(65_535);
 const port = z.union(
-  [portNumber, z.string(), z.array(portNumber).min(1).max(15)],
+  [portNumber, z.string(), z.array(portNumber).min(1).max(nodesMax)],
   "expected a port, such as 8000, '{n+8000}' in quotes, or [8001, 8002, 8003]",
 );
 const clientPort = port.describe('The client port');
@@ -60,7 +81,7 @@ const conditions = oneOrMore(
 ).meta({ id: 'conditions' });
 export type Condition = z.infer<typeof condition>;
 
-const headers = z.record(z.string().regex(/^[\w-]+$/), scalar).optional();
+const headers = mappingOf(scalar, z.string().regex(/^[\w-]+$/)).optional();
 const request = fieldsOf({ request: name.describe('METHOD /path, and optionally a body'), headers });
 export type RequestTemplate = z.infer<typeof request>;
 const acknowledged = fieldsOf({
@@ -95,10 +116,7 @@ const isOneCall = z.refine<Call>(
 const action = fieldsOf({
   ...call.shape,
   ok: acknowledged.shape.ok,
-  keep: z
-    .record(z.string(), name)
-    .optional()
-    .describe('New placeholders, and where the response has their values'),
+  keep: mappingOf(name).optional().describe('New placeholders, and where the response has their values'),
 });
 const memberAction = fieldsOf({
   ...action.shape,
@@ -158,7 +176,9 @@ const computed = fieldsOf(
       [all, others, earlier, initial ?? added].filter((item) => item !== undefined).length === 1,
     'needs exactly one of all, others and earlier, or else initial and added',
   );
-const variable = z.union([scalar, z.array(scalar).min(1), computed], 'expected a text or a list');
+const variable = z.union([scalar, z.array(scalar).min(1), computed], {
+  error: (issue) => (issue.input === null ? notText(issue) : 'expected a text or a list'),
+});
 export type Variable = z.infer<typeof variable>;
 
 export const storeSchema = fieldsOf({
@@ -166,18 +186,15 @@ export const storeSchema = fieldsOf({
   arguments: text.describe("In place of command: arguments for the image's entrypoint, or for --cmd"),
   image: name.describe('The container image of a node'),
   compose: name.describe('A Compose file that starts the nodes'),
-  services: z.array(name).min(1).max(15).describe('The Compose services that are nodes, n1 first'),
+  services: z.array(name).min(1).max(nodesMax).describe('The Compose services that are nodes, n1 first'),
   setupServices: z.array(name).describe('The Compose services that run once, to bootstrap the cluster'),
   port: clientPort,
-  env: z.record(z.string(), scalar).describe('Environment variables'),
-  files: z
-    .record(
-      z.string(),
-      z.union([scalar, fieldsOf({ from: name }, orQuoteIt)], 'expected a text, or { from: FILE }'),
-    )
-    .describe("Files for each node's data directory"),
-  vars: z.record(z.string(), variable).describe('Further placeholders'),
-  nodes: z.int().min(1).max(15).describe("The cluster's size, if it is fixed"),
+  env: mappingOf(scalar).describe('Environment variables'),
+  files: mappingOf(
+    z.union([scalar, fieldsOf({ from: name }, orQuoteIt)], 'expected a text, or { from: FILE }'),
+  ).describe("Files for each node's data directory"),
+  vars: mappingOf(variable).describe('Further placeholders'),
+  nodes: z.int().min(1).max(nodesMax).describe("The cluster's size, if it is fixed"),
   localhost: z.boolean().describe('Whether the nodes listen and dial on localhost'),
   startsInData: z.boolean().describe('Whether a node starts in its data directory, as it does by default'),
   electionMs: z
@@ -257,5 +274,6 @@ export interface Store extends Omit<StoreFields, 'files'> {
   /** The absolute path of the YAML file's folder. */
   readonly folder: string;
   readonly files: Readonly<Record<string, string>>;
+  readonly copies: readonly Copy[];
   readonly tls: TlsOptions | undefined;
 }

@@ -110,14 +110,14 @@ function dataOf(name: string, { id, data, kept }: Scope): string | undefined {
   return data?.[name] ?? kept?.get(`${id}.${name}`) ?? kept?.get(name);
 }
 
-function valueOf({ node: written, name }: Placeholder, own: Scope): string {
+function valueOf({ node: written, name, literal }: Placeholder, own: Scope): string {
   const node = written === 'leader' ? (own.leader ?? own.settings.leader ?? 'n1') : written;
   if (node !== undefined && !nodesOf(own).includes(node))
     throw usage(`The adapter uses {${node}.${name}}, but the cluster has no ${node}. Set its field "nodes".`);
   const scope = node === undefined ? own : { ...own, id: node };
   const variable = variableOf(name, scope);
   if (variable === undefined) {
-    const value = dataOf(name, scope) ?? builtIn.get(name)?.(scope);
+    const value = dataOf(name, scope) ?? builtIn.get(name)?.(scope) ?? literal;
     if (value === undefined) throw new NoValueError(name, scope.id);
     return String(value);
   }

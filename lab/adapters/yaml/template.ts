@@ -8,6 +8,8 @@ export interface Placeholder {
   readonly name: string;
   readonly offset: number | undefined;
   readonly isBase64: boolean;
+  /** Within double braces, the text that stays if there is no placeholder of this name. */
+  readonly literal: string | undefined;
 }
 
 /** Also matches malformed placeholders, so that they are reported instead of being sent to the store. */
@@ -15,16 +17,25 @@ const braces = /(\\)?(?<!\$)\{( *[a-z_][\w.|+* -]*)\}/gi;
 
 /** Replaces each placeholder. The replacements are never searched for further placeholders. */
 export function substitute(template: string, valueOf: (placeholder: Placeholder) => string): string {
-  return template.replaceAll(braces, (whole, backslash: string | undefined, inside: string) => {
+  return template.replaceAll(braces, (whole, backslash: string | undefined, inside: string, at: number) => {
     if (backslash !== undefined) return whole.slice(1);
     const [, node, name, offset, base64] =
       /^(?:(n\d+|leader)\.)?(\w+)([+-]\d+)?(\|base64)?$/.exec(inside) ?? [];
+    // Double braces belong to the store's own templates, unless they are JSON's around a placeholder.
+    const isDoubled = template[at - 1] === '{' && template[at + whole.length] === '}';
+    if (name === undefined && isDoubled) return whole;
     if (name === undefined)
       throw usage(
         `${whole} is not a placeholder such as {id}, {n+7000}, {n1.ip} or {key|base64}. For literal braces, write \\${whole}`,
       );
     const isBase64 = base64 !== undefined;
-    return valueOf({ node, name, offset: offset === undefined ? undefined : Number(offset), isBase64 });
+    return valueOf({
+      node,
+      name,
+      offset: offset === undefined ? undefined : Number(offset),
+      isBase64,
+      literal: isDoubled ? whole : undefined,
+    });
   });
 }
 

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
@@ -14,6 +15,13 @@ describe('starting a node', () => {
     ['[{v}]', `{ others: '"{id}"', separator: ';' }`, ['["n1";"n3"]']],
     ['{v} "{v}"', "{ others: '-p {id}', separator: ' ' }", ['-p', 'n1', '-p', 'n3', '-p n1 -p n3']],
     ['{v}', "{ earlier: '{id}' }", ['n1']],
+    [
+      '{n1.v} {v} {n3.v} {n4.v} {n5.v}',
+      '[007, 1.10, 0x1F, True, 1e3]',
+      ['007', '1.10', '0x1F', 'True', '1e3'],
+    ],
+    ['{v}', '18446744073709551557', ['18446744073709551557']],
+    ["'{{ GetIP }}' {{GetIP}} {{v}}", 'a', ['{{ GetIP }}', '{{GetIP}}', '{a}']],
   ])('the arguments %s with the variable %s', async (line, variable, expected) => {
     expect((await start(`command: kv ${line}\nvars: { v: ${variable} }`)).launch.arguments).toEqual(expected);
   });
@@ -39,6 +47,25 @@ describe('starting a node', () => {
     });
     expect(await adapter.prepareNode?.(settings)).toEqual({ 'a.conf': 'id=2' });
     expect((await start(yaml, { mountedAt: '/node' })).launch.arguments?.[0]).toBe('--f=/node/n2.py');
+  });
+
+  test('a node gets a copy of any other file, and must not change it', async () => {
+    writeFileSync(join(folder, 'state-2.json'), '');
+    const { adapter, launch, node, respond } = await start('command: kv --state=./state-{n}.json');
+    expect(launch.arguments).toEqual([`--state=${settings.data}/state-2.json`]);
+    expect(await adapter.prepareNode?.(settings)).toEqual({ 'state-2.json': Buffer.from('') });
+    expect(await adapter.prepareNode?.({ ...settings, id: 'n1' })).toEqual({});
+    const readWith = (content: string): Promise<unknown> => {
+      const stdout = createHash('sha256').update(content).digest('hex');
+      adapter.launch({ ...settings, token: content });
+      respond('404');
+      return adapter.read(
+        { ...node, token: content, exec: () => Promise.resolve({ code: 0, stdout, stderr: '' }) },
+        'x',
+      );
+    };
+    expect(await readWith('')).toBeNull();
+    await expect(readWith('changed')).rejects.toMatchObject({ code: 'usage' });
   });
 
   test('a join continues at the request that failed, and then runs its command', async () => {
@@ -105,6 +132,9 @@ describe('responses', () => {
   test.each([
     ['', '200 "vqaqv"\n', 'a'],
     ['', '404', null],
+    ["missing: ''", '202', 'unknown'],
+    ['missing: absent', '200 {"absent":false,"error":"timeout"}', 'unknown'],
+    ['value: v', '200 \uFEFF{"v":"vqaqv"}', 'a'],
     ['', '404 no leader', 'unknown'],
     ['', '200', 'unknown'],
     ['', '200 error', 'unknown'],
@@ -131,6 +161,17 @@ describe('responses', () => {
     ['', '200 OK\n', undefined],
     ['', '200 {"success":false}', 'unknown'],
     ['', '307', 'unknown'],
+    ['', '202', 'unknown'],
+    ['ok: { queued: true }', '202 {"queued":true}', 'unknown'],
+    ['ok: 202', '202', undefined],
+    ['ok: done', '200 {"done": false}', 'unknown'],
+    ['ok: done', '200 done=0 term=2', 'unknown'],
+    ['ok: done', '200 Not yet done', 'unknown'],
+    ['ok: done', '200 done: no errors', undefined],
+    ['ok: result', '200 {"result":null,"error":"timeout"}', 'unknown'],
+    ['ok: Ok', '200 {"Ok":null}', undefined],
+    ['ok: true', '200 {"done":false,"retry":true}', 'unknown'],
+    ['ok: { code: 000, v: 1.0, done: True }', '200 {"code":"000","v":1.0,"done":true}', undefined],
     ['ok: ok', '200 broken', 'unknown'],
     ['ok: { success: true }', '200 {"success":true}', undefined],
     ['ok: { success: true }', '200 {"success":false}', 'unknown'],
@@ -156,6 +197,12 @@ describe('responses', () => {
   test.each([
     ['role: r, term: t', '200 {"r":"StateLeader","t":"4"}', { role: 'leader', term: 4 }],
     ['role: .', '200 not leader', { role: 'follower' }],
+    ['role: .', '200 ServerKind::Leader', { role: 'leader' }],
+    ['role: .', '200 raft.LeaderRole@1f', { role: 'leader' }],
+    ['role: .', '200 LeaderStatus.FOLLOWER', { role: 'follower' }],
+    ['role: .', '200 Follower (leader: n1)', { role: 'follower' }],
+    ['role: .', '200 PreLeader', { role: 'follower' }],
+    ['isLeader: leader', '200 {"leader":false}', { role: 'follower' }],
     ['role: r', '200 {"r":2}', 'unknown'],
     ['isLeader: { r: 2 }', '200 {"r":2}', { role: 'leader' }],
     ['leader: .', '200 "10.0.0.3:8300"', { leader: 'n3' }],

@@ -2,25 +2,39 @@
 import type { Adapter } from '../adapter.ts';
 import { clientProgram } from '../client-program/client-program.ts';
 import { nodeActions } from './actions.ts';
+import { defaultElectionMs } from './assumptions.ts';
 import { Clusters } from './clusters.ts';
-import { filesOf, fixedArgv, launchOf } from './commands.ts';
+import { copiesFor, filesOf, fixedArgv, launchOf } from './commands.ts';
 import { withEncoding } from './encoding.ts';
 import { httpOperations } from './http-operations.ts';
 import { membership } from './membership.ts';
+import { requireUnchanged } from './named-files.ts';
 import { bodyPattern } from './responses.ts';
 import type { Store } from './schema.ts';
 import { portOf } from './scope.ts';
 
 export function yamlAdapter(store: Store): Adapter {
-  const { port, peerPort, electionMs = [1_000, 3_000], nodes, wire, folder } = store;
+  const { port, peerPort, electionMs = defaultElectionMs, nodes, wire, folder } = store;
   const { client, joinRequest, joinCommand, durability, tls, snapshotInstallLine } = store;
   const clusters = new Clusters(store);
   const operations =
     client === undefined
       ? httpOperations(store, (node) => clusters.scopeOf(node))
       : clientProgram({ argv: fixedArgv(client, folder), directory: folder, operations: store.operations });
+  const encoded = withEncoding(operations, (node) => clusters.of(node).keyPrefix);
   return {
-    ...withEncoding(operations, (node) => clusters.of(node).keyPrefix),
+    ...encoded,
+    async read(node, key) {
+      // The adapter check reads through every node after its first write.
+      const { compared } = clusters.of(node);
+      if (store.copies.length > 0 && !compared.has(node.id)) {
+        compared.add(node.id);
+        const scope = clusters.scopeOf(node);
+        if (scope.settings.hasFakePeers !== true)
+          await requireUnchanged(node, copiesFor(scope), scope.settings.data);
+      }
+      return encoded.read(node, key);
+    },
     ...nodeActions(store, clusters),
     ...membership(store, clusters, operations.members),
     links: 'transparent',
@@ -35,7 +49,7 @@ export function yamlAdapter(store: Store): Adapter {
     inMemory: durability === 'none',
     ...(nodes !== undefined && { nodes }),
     ...(wire && { wire }),
-    ...(Object.keys(store.files).length > 0 && {
+    ...(Object.keys(store.files).length + store.copies.length > 0 && {
       prepareNode: (settings) => filesOf(clusters.scopeFor(settings)),
     }),
     ...(tls && { tls }),

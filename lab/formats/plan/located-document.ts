@@ -1,4 +1,14 @@
-import { isMap, isSeq, LineCounter, parseDocument, visit, type Document, type Node } from 'yaml';
+import {
+  isMap,
+  isSeq,
+  LineCounter,
+  parseDocument,
+  visit,
+  type Document,
+  type Node,
+  type Pair,
+  type YAMLMap,
+} from 'yaml';
 import type { z } from 'zod';
 import { LabError, messageOf } from '../../support/lab-error.ts';
 import { parseJson } from '../../support/parse-json.ts';
@@ -21,7 +31,7 @@ export class FileError extends LabError {
   }
 }
 
-const problemsShown = 20;
+export const problemsShown = 20;
 const charactersShown = 400;
 
 export function problemLines(file: string, problems: readonly Problem[]): string {
@@ -140,6 +150,7 @@ class Yaml {
   readonly #lines = new LineCounter();
   readonly #text: string;
   readonly #document: Document;
+  readonly #fields = new Map<YAMLMap, ReadonlyMap<string, Pair>>();
 
   constructor(written: string, schema?: 'failsafe') {
     // Some spreadsheets and old editors use CR line endings, which the YAML parser would read as a single
@@ -179,7 +190,7 @@ class Yaml {
     let offset = rangeStart(node);
     for (const part of path) {
       if (isMap(node)) {
-        const pair = node.items.find(({ key }) => String(key) === String(part));
+        const pair = this.#fieldsOf(node).get(String(part));
         if (pair === undefined) break;
         offset = rangeStart(pair.key) ?? offset;
         node = pair.value;
@@ -189,6 +200,13 @@ class Yaml {
       } else break;
     }
     return offset === undefined ? undefined : this.#lineAt(offset);
+  }
+
+  /** Without this index, locating an error in each of many fields would take quadratic time. */
+  #fieldsOf(map: YAMLMap): ReadonlyMap<string, Pair> {
+    const fields = this.#fields.get(map) ?? new Map(map.items.map((pair) => [String(pair.key), pair]));
+    this.#fields.set(map, fields);
+    return fields;
   }
 
   #lineAt(offset: number): number {

@@ -6,6 +6,7 @@ import {
   documentMebibytesMax,
   FileError,
   LocatedDocument,
+  problemsShown,
   type Path,
 } from '../../formats/plan/located-document.ts';
 import { usage } from '../../support/lab-error.ts';
@@ -63,15 +64,20 @@ export async function readOverrides(file: string, graded: OverriddenClass): Prom
 
   const ids = [...submissions, ...uploads.filter(({ isInShare }) => !isInShare)].map(({ id }) => id);
   const decisions = new Map<string, Decision>();
+  const byNormalForm = Map.groupBy(ids, (id) => id.normalize());
+  // A suggestion compares a name with every known one, so only the errors that are shown get one.
+  let suggestions = 0;
+  const suggestFew: typeof suggest = (...names) => (suggestions++ < problemsShown ? suggest(...names) : '');
   const problems = Object.entries(parsed.data.submissions).flatMap(([written, entry]) => {
     // Folders from macOS have decomposed accents, which look the same as typed ones.
-    const id = ids.includes(written) ? written : ids.find((each) => each.normalize() === written.normalize());
+    const alike = byNormalForm.get(written.normalize()) ?? [];
+    const id = alike.includes(written) ? written : alike[0];
     const at = ['submissions', written];
-    if (id === undefined) return document.problemAt(at, `no such submission. ${suggest(written, ids)}`);
+    if (id === undefined) return document.problemAt(at, `no such submission. ${suggestFew(written, ids)}`);
     if (decisions.has(id)) return document.problemAt(at, 'appears twice');
     decisions.set(id, { ...entry, digest: entry.digest ?? '', items: entry.items ?? {} });
     const digest = submissions.find((submission) => submission.id === id)?.digest;
-    return [...entryErrors(entry, digest), ...itemErrors(entry, rubric)].map(([path, message]) =>
+    return [...entryErrors(entry, digest), ...itemErrors(entry, rubric, suggestFew)].map(([path, message]) =>
       document.problemAt([...at, ...path], message),
     );
   });
@@ -89,7 +95,11 @@ function* entryErrors({ digest = '', review, items = {} }: Entry, current?: stri
     yield [[], 'decides nothing. Add "review" with a comment, or "items"'];
 }
 
-function* itemErrors({ items = {} }: Entry, { parts }: Rubric): Generator<FieldError> {
+function* itemErrors(
+  { items = {} }: Entry,
+  { parts }: Rubric,
+  suggestName: typeof suggest,
+): Generator<FieldError> {
   const maxima = new Map<string, number>(
     parts.flatMap((part) =>
       scoredItems(part).map((item) => [`${part.name}/${item.name}`, item.points] as const),
@@ -98,7 +108,7 @@ function* itemErrors({ items = {} }: Entry, { parts }: Rubric): Generator<FieldE
   for (const [name, override] of Object.entries(items)) {
     const maximum = maxima.get(name);
     if (maximum === undefined)
-      yield [['items', name], `no such item in the rubric. ${suggest(name, [...maxima.keys()])}`];
+      yield [['items', name], `no such item in the rubric. ${suggestName(name, [...maxima.keys()])}`];
     else if (override.points < 0 || override.points > maximum)
       yield [['items', name, 'points'], `must be from 0 to ${maximum}, not ${override.points}`];
   }

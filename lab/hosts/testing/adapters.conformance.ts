@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Adapter, LaunchSettings } from '../../adapters/adapter.ts';
+import type { Adapter, CommandResult, LaunchSettings } from '../../adapters/adapter.ts';
 import type { AccessPath, Cluster, CreateCluster, NodeSource } from '../../cluster/cluster.ts';
 import { eventually } from '../../support/testing/eventually.ts';
 import { optionsOf } from '../testdata/options.ts';
@@ -13,6 +13,7 @@ export function testAdapterSupport(create: CreateCluster, source: NodeSource, po
   const resources = new AsyncDisposableStack();
   let cluster: Cluster;
   let settings: LaunchSettings;
+  const commands = new Map<string, CommandResult | undefined>();
   const adapter: Adapter = {
     extraPorts: ['gossip'],
     prepareNode: ({ id }) => ({ 'raft/seed/name': id, empty: new Uint8Array() }),
@@ -20,6 +21,12 @@ export function testAdapterSupport(create: CreateCluster, source: NodeSource, po
       settings = given;
       const { id, data, listenClient, names, extraPorts } = given;
       return { arguments: [id, data, listenClient, names.get(id) ?? '', extraPorts?.gossip?.listen ?? ''] };
+    },
+    async afterStart(node) {
+      commands.set(
+        node.id,
+        await node.exec?.(['sh', '-c', 'cat /proc/net/fib_trie; echo warning >&2; exit 3']),
+      );
     },
     // The key is a route of the node.
     read: async (node, key) =>
@@ -47,6 +54,19 @@ export function testAdapterSupport(create: CreateCluster, source: NodeSource, po
     await Promise.all(cluster.nodes.map((node) => cluster.start(node)));
   });
   afterAll(() => resources.disposeAsync());
+
+  test("a command runs in the node's network, after each start", async () => {
+    const expected = {
+      code: 3,
+      stdout: expect.stringContaining(`${settings.ips?.get('n2')}\n`),
+      stderr: 'warning\n',
+    };
+    expect(commands.get('n2')).toEqual(expected);
+    commands.clear();
+    await cluster.kill('n2');
+    await cluster.start('n2');
+    await eventually(() => expect(commands.get('n2')).toEqual(expected));
+  });
 
   test('a partition cuts both ports of a peer, but not those of the node itself', async () => {
     await eventually(async () => expect(await dialBothPorts('n2', 'n1')).toEqual(['n1 peer', 'n1 extra']));
