@@ -11,6 +11,7 @@ import { verifyStages, type Subject } from '../stages/verify.ts';
 import { printerFor, printLine } from './log-line.ts';
 import { printFailure, terminalOptions } from './print-failure.ts';
 import { progressLine } from './progress-line.ts';
+import { reportBuilt } from './watch.ts';
 
 interface Presentation {
   readonly title: string;
@@ -33,6 +34,7 @@ export async function showStages(
   { title, json, rerun, afterFailure = [], afterPass, listsSkipsAtFailure = false }: Presentation,
 ): Promise<Verdict> {
   const print = printerFor(json);
+  reportBuilt();
   print(title);
   const { verdict, explained } = await withProgress(built, groups, context, json);
   const { exitCode } = verdict;

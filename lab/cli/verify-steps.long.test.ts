@@ -18,7 +18,7 @@ test('--watch survives a build error, and a save cancels the current run', async
     );
   const script: [shown: RegExp, act: (pid: number) => void][] = [
     // This build saves a file itself, and ends only if it is cancelled.
-    [/Watching/, () => buildWith('test -e saved.py || { echo pass > saved.py; sleep 300; }')],
+    [/Watching/, () => buildWith('test -e .saved || { touch .saved; echo >> raft.py; sleep 300; }')],
     [/Watching[^]*Watching/, (pid) => process.kill(pid, 'SIGINT')],
   ];
   buildWith('false');

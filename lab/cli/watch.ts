@@ -2,44 +2,90 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { resolve } from 'node:path';
-import { watchSources } from '../prepare/watch-sources.ts';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { someNames } from '../prepare/file-names.ts';
+import { RerunPolicy, type RunPhase } from '../prepare/rerun-policy.ts';
+import { sourceScanner, type Sources } from '../prepare/watch-sources.ts';
 import { logLine } from './log-line.ts';
 
 /** A cancelled run is killed after this time. Its watchdog then removes the nodes. */
 const stopGraceMs = 3_000;
+const pollMs = { min: 100, max: 2_000 };
+/** The pause is this many times as long as a scan, so that a large project takes little CPU time from the nodes. */
+const pauseFactor = 20;
+/** An editor may save in several operations, such as a write and a rename. */
+const settleMs = 50;
 
-export async function rerunOnChange(folder: string, out: string, interrupt: AbortSignal): Promise<void> {
-  const failed = new AbortController();
-  const ended = AbortSignal.any([interrupt, failed.signal]);
-  let changed = new AbortController();
-  using _ = watchSources(folder, out, {
-    onChange: () => changed.abort(),
-    onError: (error) => failed.abort(error),
-  });
-  while (!ended.aborted) {
-    changed = new AbortController();
-    const outdated = AbortSignal.any([ended, changed.signal]);
-    // This does nothing unless the output is a terminal.
-    console.clear();
-    await runOnce(outdated);
-    if (outdated.aborted) continue;
-    logLine(`Watching ${resolve(folder)}. Save a change to run again, or press Ctrl-C.`);
-    await once(outdated, 'abort');
-  }
-  failed.signal.throwIfAborted();
+interface Run {
+  isBuilt: boolean;
+  isOver: boolean;
 }
 
-async function runOnce(cancel: AbortSignal): Promise<void> {
+/** Tells the watching process, if there is one, that later changes do not come from the build. */
+export function reportBuilt(): void {
+  if (process.connected) process.send?.('built');
+}
+
+export async function rerunOnChange(folder: string, out: string, interrupt: AbortSignal): Promise<void> {
+  const scan = sourceScanner(folder, out);
+  const policy = new RerunPolicy();
+  while (!interrupt.aborted) {
+    const cancel = new AbortController();
+    const run: Run = { isBuilt: false, isOver: false };
+    policy.startRun(scan());
+    // This does nothing unless the output is a terminal.
+    console.clear();
+    const ended = runOnce(run, cancel.signal);
+    try {
+      await untilOutdated(phasesOf(run, folder, policy), scan, policy, interrupt);
+    } finally {
+      cancel.abort();
+      await Promise.all([ended, sleep(settleMs)]);
+    }
+  }
+}
+
+/** Yields, for each scan, the phase in which the changes since the scan before it were made. */
+function* phasesOf(run: Run, folder: string, { ignored }: RerunPolicy): Generator<RunPhase> {
+  while (!run.isBuilt) yield 'building';
+  yield 'built';
+  do yield 'testing';
+  while (!run.isOver);
+  if (ignored.size > 0)
+    logLine(`Ignored changes to ${someNames([...ignored])}, which each run seems to write.`);
+  logLine(`Watching ${resolve(folder)}. Save a change to run again, or press Ctrl-C.`);
+  // These lines may be on their way to a file in the project.
+  yield* ['ended', 'ended'] as const;
+  for (;;) yield 'idle';
+}
+
+async function untilOutdated(
+  phases: Iterable<RunPhase>,
+  scan: () => Sources,
+  policy: RerunPolicy,
+  interrupt: AbortSignal,
+): Promise<void> {
+  for (const phase of phases) {
+    const beganMs = performance.now();
+    if (policy.needsRerun(scan(), phase)) return;
+    await sleep(Math.min(pollMs.max, Math.max(pollMs.min, pauseFactor * (performance.now() - beganMs))));
+    if (interrupt.aborted) return;
+  }
+}
+
+async function runOnce(run: Run, cancel: AbortSignal): Promise<void> {
   const args = [...process.execArgv, ...process.argv.slice(1).filter((word) => word !== '--watch')];
   const env = { ...process.env, RAFT_LAB_STOP_WITH_PARENT: '1' };
   // In its own process group, the child gets Ctrl-C only once, and can stop cleanly.
   const child = spawn(process.execPath, args, {
     env,
-    stdio: ['ignore', 'inherit', 'inherit'],
+    stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
     detached: true,
   });
   cancel.addEventListener('abort', () => {
     if (child.kill('SIGTERM')) setTimeout(() => child.kill('SIGKILL'), stopGraceMs).unref();
   });
+  child.once('message', () => (run.isBuilt = true));
   await once(child, 'exit');
+  run.isBuilt = run.isOver = true;
 }

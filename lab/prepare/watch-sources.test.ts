@@ -1,27 +1,24 @@
-import { mkdirSync, mkdtempDisposableSync, renameSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { expect, jest, test } from '@jest/globals';
-import { watchSources } from './watch-sources.ts';
+import { dirname, join, relative } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { sourceScanner } from './watch-sources.ts';
 
-test('reports saves by rename and in new folders, but not output or the files of editors', async () => {
+test('finds the content of every text file, but not output or the files of editors', () => {
   using root = mkdtempDisposableSync(join(tmpdir(), 'raft-lab-watch-'));
   const save = (name: string, text: string): void => {
-    const path = join(root.path, name);
-    mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(`${path}.tmp`, text);
-    renameSync(`${path}.tmp`, path);
+    mkdirSync(dirname(join(root.path, name)), { recursive: true });
+    writeFileSync(join(root.path, name), text);
   };
-  const listener = { onChange: jest.fn(), onError: jest.fn() };
-  using _ = watchSources(root.path, join(root.path, 'store'), listener);
-  for (const text of ['one', 'two', 'three']) {
-    save('src/raft.rs', text);
-    await new Promise((resolve) => listener.onChange.mockImplementationOnce(resolve));
-  }
-  const ignored = ['store/a.js', 'target/a.rs', 'raft-node', 'Cargo.lock', 'bin/A.class', '.#a.py', 'a.py~'];
-  for (const name of [...ignored, 'src/raft.rs']) save(name, 'three');
-  await sleep(300);
-  expect(listener.onChange).toHaveBeenCalledTimes(3);
-  expect(listener.onError).not.toHaveBeenCalled();
+  const scan = sourceScanner(root.path, join(root.path, 'store'));
+  const watched = ['api/kv.thrift', 'build', 'meson.build', 'src/raft.rs'];
+  for (const name of [...watched, 'store/a.js', 'target/a.rs', 'n1.log', '.#a.py', 'a.py~'])
+    save(name, 'one');
+  save('raft-node', 'ELF\0');
+  const first = scan();
+  expect([...first.keys()].map((path) => relative(root.path, path)).toSorted()).toEqual(watched);
+  save('src/raft.rs', 'three');
+  expect(scan()).not.toEqual(first);
+  save('src/raft.rs', 'one');
+  expect(scan()).toEqual(first);
 });

@@ -1,86 +1,62 @@
-/** Reports changes to the source files of a project. */
-import { createHash } from 'node:crypto';
-import { readdirSync, readFileSync, watch, type FSWatcher } from 'node:fs';
+/** Finds the text files of a project whose content has changed. */
+import { hash } from 'node:crypto';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { LabError, messageOf } from '../support/lab-error.ts';
-import { manifestName } from './file-names.ts';
-import { sourceFile } from './own-folders.ts';
+import { isClutter } from './file-names.ts';
 
-const buildFiles = [
-  manifestName,
-  'Cargo.toml',
-  'Dockerfile',
-  'go.mod',
-  'Makefile',
-  'package.json',
-  'pom.xml',
-];
-const generatedFolders = ['__pycache__', 'build', 'classes', 'dist', 'node_modules', 'target', 'venv'];
-/** An editor may save in several operations, such as a write and a rename. */
-const settleMs = 100;
+const generatedFolders = ['build', 'classes', 'dist', 'target', 'venv'];
+/** Logs, and the backups and temporary files of editors. */
+const ignoredFile = /(?:~|\.(?:log|tmp|bak|sw[a-p])|^#.*#|___jb_\w+___)$/;
+const textBytesMax = 4 * 2 ** 20;
 /** The errors for a path that has vanished or is not the user's. */
-const ignoredErrors = ['ENOENT', 'ENOTDIR', 'EACCES'];
+const ignoredErrors = ['ENOENT', 'ENOTDIR', 'EACCES', 'ELOOP'];
 
-interface Listener {
-  onChange(): void;
-  onError(error: unknown): void;
+/** The digest of each file, by its path. */
+export type Sources = ReadonlyMap<string, string>;
+
+interface ScannedFile {
+  readonly version: string;
+  /** Undefined unless it is a text file. */
+  readonly digest: string | undefined;
 }
 
 /**
- * Watches folders rather than files, which editors replace. Only a change of content counts, so that a build
- * which generates source files cannot cause a loop.
+ * Returns a function that scans the project. It is polled, because many file systems send no events for changes from
+ * outside: Windows drives in WSL, network shares, and the shared folders of containers and virtual machines.
  * @param out the folder for the lab's output
  */
-export function watchSources(root: string, out: string, listener: Listener): Disposable {
-  const watchers: FSWatcher[] = [];
-  let timer: NodeJS.Timeout | undefined;
-  let digest = scan(root);
+export function sourceScanner(root: string, out: string): () => Sources {
+  let known = new Map<string, ScannedFile>();
 
-  function close(): void {
-    clearTimeout(timer);
-    for (const watcher of watchers.splice(0)) watcher.close();
+  function read(path: string): ScannedFile {
+    const stats = statSync(path);
+    const version = [stats.ino, stats.size, stats.mtimeMs, stats.ctimeMs].join();
+    const last = known.get(path);
+    if (last?.version === version) return last;
+    const content = stats.isFile() && stats.size <= textBytesMax ? readFileSync(path) : undefined;
+    return { version, digest: content?.includes(0) === false ? hash('sha256', content) : undefined };
   }
 
-  function onEvent(): void {
-    timer ??= setTimeout(compare, settleMs);
-  }
-
-  function compare(): void {
-    const before = digest;
-    close();
-    timer = undefined;
-    try {
-      digest = scan(root);
-    } catch (error) {
-      listener.onError(error);
+  function* filesIn(folder: string): Generator<[string, ScannedFile]> {
+    for (const entry of unlessGone(folder, () => readdirSync(folder, { withFileTypes: true })) ?? []) {
+      const path = join(folder, entry.name);
+      if (isClutter(entry.name)) continue;
+      if (entry.isDirectory()) {
+        if (!generatedFolders.includes(entry.name) && resolve(path) !== resolve(out)) yield* filesIn(path);
+        continue;
+      }
+      const file = ignoredFile.test(entry.name) ? undefined : unlessGone(path, () => read(path));
+      if (file !== undefined) yield [path, file];
     }
-    if (digest !== before) listener.onChange();
   }
 
-  /** Watches the folder and those below it, and returns the digest of their sources. */
-  function scan(folder: string): string {
-    const hash = createHash('sha256');
-    const entries = unlessGone(folder, () => {
-      watchers.push(watch(folder, onEvent).on('error', onEvent));
-      return readdirSync(folder, { withFileTypes: true });
-    });
-    let isEmpty = true;
-    for (const entry of (entries ?? []).filter(({ name }) => !name.startsWith('.'))) {
-      const { name } = entry;
-      const path = join(folder, name);
-      let content;
-      if (entry.isDirectory() && !generatedFolders.includes(name) && resolve(path) !== resolve(out))
-        content = scan(path);
-      if (entry.isFile() && (sourceFile.test(name) || buildFiles.includes(name)))
-        content = unlessGone(path, () => readFileSync(path, 'utf8'));
-      if (content === undefined || content === '') continue;
-      hash.update(`${name}\0${content}\0`);
-      isEmpty = false;
-    }
-    return isEmpty ? '' : hash.digest('hex');
-  }
-
-  return { [Symbol.dispose]: close };
+  return () => {
+    known = new Map(filesIn(root));
+    return new Map(
+      [...known].flatMap(([path, { digest }]) => (digest === undefined ? [] : [[path, digest]])),
+    );
+  };
 }
 
 function unlessGone<T>(path: string, read: () => T): T | undefined {
