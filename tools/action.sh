@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # The steps of the GitHub Action in action.yml. Usage: tools/action.sh locate | install | run
+# macOS has bash 3.2, in which `set -u` rejects an empty array, and may have no sha256sum.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 
@@ -20,8 +21,9 @@ set_output() {
 
 # The action is unpacked outside the workspace, where the hashFiles expression cannot read it.
 locate() {
-  local hash
-  hash="$(cat "$root/package-lock.json" "$root/lab/cli/pinned-node.json" "$root/Makefile" | sha256sum)"
+  local hash hasher=(sha256sum)
+  command -v sha256sum >/dev/null || hasher=(shasum -a 256)
+  hash="$(cat "$root/package-lock.json" "$root/lab/cli/pinned-node.json" "$root/Makefile" | "${hasher[@]}")"
   set_output packages "$root/node_modules"
   set_output cache-key "raft-lab-$RUNNER_OS-$RUNNER_ARCH-${hash%% *}"
 }
@@ -62,13 +64,16 @@ summarize() {
 # script: SIGINT, then SIGTERM 7.5 s later, and SIGKILL after another 2.5 s. The lab gets the first of these, and
 # still writes a verdict. A second signal would make it exit without one.
 run_interruptibly() {
-  local file=$1 output copier lab exit_code
+  local file=$1 pipe=$1.pipe copier lab exit_code
   shift
-  exec {output}> >(trap '' INT TERM && exec tee "$file")
+  mkfifo "$pipe"
+  (trap '' INT TERM && exec tee "$file" <"$pipe") &
   copier=$!
-  "$@" >&"$output" 2>&1 &
+  exec 3>"$pipe"
+  rm "$pipe"
+  "$@" >&3 2>&1 3>&- &
   lab=$!
-  exec {output}>&-
+  exec 3>&-
   trap 'trap : INT TERM; kill -TERM "$lab" 2>/dev/null || true' INT TERM
   # A signal ends the wait early.
   while kill -0 "$lab" 2>/dev/null; do wait "$lab" || true; done
@@ -106,7 +111,7 @@ run() {
   set_output reports "$reports"
 
   run_interruptibly "$reports/output.txt" \
-    "${as_root[@]}" env RAFT_LAB_COMMAND=raft-lab "$root/raft-lab" "${arguments[@]}" || exit_code=$?
+    ${as_root[@]+"${as_root[@]}"} env RAFT_LAB_COMMAND=raft-lab "$root/raft-lab" "${arguments[@]}" || exit_code=$?
 
   if ((${#as_root[@]} > 0)); then sudo -n chown -R "$(id -u):$(id -g)" "$reports"; fi
   # The upload would follow this symlink, and contain the run twice.
