@@ -6,11 +6,14 @@ import { toolEnvironment } from './namespace.ts';
 
 const packages = { ip: 'iproute2', nft: 'nftables', unshare: 'util-linux', nsenter: 'util-linux' };
 
+/** SYS_ADMIN alone is not enough: the set-up also needs NET_ADMIN, and a /proc/sys that is not read-only. */
+const containerRemedy = 'Inside a container: start it with "--privileged".';
+
 export const namespaceRemedy = [
   'Run the nodes in containers (--image), or allow namespaces.',
   'On Ubuntu 23.10 and newer: "sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0".',
   'If user namespaces are disabled: "sudo sysctl user.max_user_namespaces=15000".',
-  'Inside a container: start it with "--cap-add SYS_ADMIN --security-opt apparmor=unconfined".',
+  containerRemedy,
   'If unshare is missing: install util-linux (docs/trouble.md).',
 ].join(' ');
 
@@ -34,9 +37,11 @@ export function namespaceRefused(cause: unknown): never {
 }
 
 export function setupRefused(cause: unknown): never {
+  if (/read-only file system|not permitted|permission denied/i.test(messageOf(cause)))
+    namespaceRefused(cause);
   throw new LabError(
     'environment',
-    `Transparent links need the kernel's NAT and virtual Ethernet, and their set-up failed (${messageOf(cause)}). Load them with "sudo modprobe -a veth nft_chain_nat nft_nat". Inside a container, start it with "--privileged".`,
+    `Transparent links need the kernel's NAT and virtual Ethernet, and their set-up failed (${messageOf(cause)}). Load them with "sudo modprobe -a veth nft_chain_nat nft_nat". ${containerRemedy}`,
     { cause },
   );
 }
