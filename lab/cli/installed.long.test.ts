@@ -269,6 +269,7 @@ describe.each(sample(sources, 1))('installed from $source', ({ source, lab, chec
     test('the first example of docs/jest.md passes with the reference node', async () => {
       const result = await runConclusively(() => runFirstExample('main.js'));
       expect(result).toEqual({ status: 0, output: expect.stringContaining('1 passed, 1 total') });
+      expect(result.output).not.toMatch(/TS151\d+/);
     });
 
     // examples/ci.long.test.ts has failing tests with the same tarball.
