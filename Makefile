@@ -266,6 +266,10 @@ bench-mutation: $(TOOLS) ## count the mechanical mutants that verify kills (need
 bench-scenarios: $(RUNTIME) ## run each ready-made scenario 20 times against its mutant and the reference node; resumes where it stopped
 	node --conditions=raft-lab:source bench/scenarios.ts
 
+.PHONY: bench-yaml-power
+bench-yaml-power: $(RUNTIME) ## compare the membership and snapshot mutants caught through YAML and natively; resumes where it stopped; OPTIONS=
+	node --conditions=raft-lab:source bench/yaml-power/run.ts $(OPTIONS)
+
 .PHONY: bench-storage-bugs
 bench-storage-bugs: $(RUNTIME) ## count how many of twelve storage bugs the conformance tests find (needs python3); BUGS= OPTIONS=
 	node bench/storage-bugs/run.ts $(if $(BUGS),--bugs $(BUGS)) -- $(OPTIONS)

@@ -28,6 +28,7 @@ const groups: readonly (Readonly<Record<Language, string>> & { readonly pages: r
     pages: [
       'docs/{contract,rpc,trace}.md',
       'docs/stores.md',
+      'docs/membership.md',
       'docs/{client-program,compose}.md',
       'docs/adapter.md',
     ],

@@ -1,8 +1,19 @@
 disable_update_check = true
 retry_interval = "1s"
 
-# The timeouts that Consul recommends for production.
-performance { raft_multiplier = 1 }
+# The Raft timeouts that Consul recommends for production.
+performance {
+  raft_multiplier = 1
+  leave_drain_time = "100ms"
+}
 
-# Otherwise Consul removes a killed server from its voters.
-autopilot { cleanup_dead_servers = false }
+autopilot {
+  # Otherwise Consul removes a killed server from its voters.
+  cleanup_dead_servers = false
+  server_stabilization_time = "1s"
+}
+
+# By default, Consul keeps 10,000 entries for a slow follower.
+raft_snapshot_threshold = 100
+raft_trailing_logs = 100
+raft_snapshot_interval = "500ms"

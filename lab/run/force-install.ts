@@ -4,8 +4,8 @@ import type { NemesisRunner } from './nemesis-runner.ts';
 
 /** By default, etcd and openraft keep up to 6,000 entries, and hashicorp/raft and raftexample up to 20,000. */
 const writesOfAttempts = [6_500, 25_000];
-/** A leader may back off for this long from a follower that was unreachable. */
-const installWithinMs = 15_000;
+/** A leader backs off from an unreachable follower, for longer after a longer absence. */
+const installWithinMs = { first: 5_000, later: 15_000 };
 
 export async function forceInstall(nemesis: NemesisRunner): Promise<void> {
   const { context } = nemesis;
@@ -15,11 +15,14 @@ export async function forceInstall(nemesis: NemesisRunner): Promise<void> {
       .filter((event) => event.process === 'nemesis')
       .findLast(({ f, value }) => f === 'fall-behind' && value.stage === 'in-force');
     if (last?.value.fault.kind !== 'fall-behind' || last.value.fault.writes === undefined) return;
-    const [node = ''] = last.value.nodes;
+    const [node] = last.value.nodes;
+    if (node === undefined) return;
     const isOver = (): boolean =>
       !observer.seesInstalls || observer.hasInstalled(node, last.time) || signal.aborted;
-    const goal = observer.status(observer.leader ?? '')?.appliedIndex ?? Infinity;
-    await context.until(() => isOver() || (observer.status(node)?.appliedIndex ?? 0) > goal, installWithinMs);
+    const withinMs = installWithinMs[writes === writesOfAttempts[0] ? 'first' : 'later'];
+    const { leader } = observer;
+    const goal = (leader === null ? undefined : observer.status(leader)?.appliedIndex) ?? Infinity;
+    await context.until(() => isOver() || (observer.status(node)?.appliedIndex ?? 0) > goal, withinMs);
     if (isOver() || writes === undefined) return;
     const fault = { ...last.value.fault, target: 'followers:1', writes };
     await nemesis.runStep(

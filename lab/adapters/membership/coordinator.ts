@@ -7,6 +7,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Membership, MembershipResponse, NodeId } from '../../formats/history/history.ts';
 import { messageOf } from '../../support/lab-error.ts';
+import { retry } from '../../support/retry.ts';
 import type { LaunchSettings, Members, NodeHandle } from '../adapter.ts';
 import { Refusal } from '../refusal.ts';
 import { withinLimit } from '../within-limit.ts';
@@ -230,9 +231,17 @@ export class MembershipCoordinator {
     const { state, subject, to } = step;
     const { handleOf, settingsOf } = this.#cluster;
     const change = { ...to, subject: handleOf(subject, node.leftMs), settings: settingsOf(subject) };
+    const isEarly = (error: unknown): boolean =>
+      step.kind === 'promote' &&
+      error instanceof Refusal &&
+      error.type !== 'not-leader' &&
+      node.leftMs > marginMs;
     step.state = 'unknown';
     try {
-      await withinLimit(node, requestStep(this.#members, node, step, change));
+      await withinLimit(
+        node,
+        retry(() => requestStep(this.#members, node, step, change), isEarly, pollIntervalMs),
+      );
       step.state = 'acknowledged';
     } catch (error) {
       if (error instanceof Refusal) step.state = state;
