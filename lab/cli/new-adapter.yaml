@@ -19,10 +19,14 @@ write:
 
 # Optional: the first start of n1, and of the nodes that join it.
 # bootstrap: --bootstrap
-# join: --join {n1.ip}:{n1.port}
+# join: --join {leader.ip}:{leader.port}
 
 # Optional: lets faults target the leader.
 # status: { request: GET /status, role: state, term: term }
+
+# Optional: membership changes, and the log line by which the lab counts snapshot installs.
+# members: { add: 'POST /join?id={id}&addr={ip}:7000', remove: 'POST /remove?id={id}' }
+# snapshotInstallLine: Installed remote snapshot
 
 # nodes: 3 # if the size is fixed
 # electionMs: [1000, 3000] # the store's election timeout; a shorter one makes runs faster

@@ -1,6 +1,7 @@
 /** The requests and commands with which a YAML adapter sets up and maintains its nodes. */
 import type { Digest } from '../../formats/history/history.ts';
 import type { Adapter, LaunchSettings, NodeHandle } from '../adapter.ts';
+import { rememberSecret } from '../secrets.ts';
 import type { Clusters, ClusterScope } from './clusters.ts';
 import { exchange, type Exchange } from './exchange.ts';
 import { isSuccess } from './responses.ts';
@@ -28,23 +29,26 @@ export async function perform(
   for (const action of actions) {
     if (done.has(action)) continue;
     const sent = await exchange(action.to === 'member' ? member : node, action, scope);
+    const values = Object.entries(action.keep ?? {}).map(([name, at]) => [name, sent.select(at)] as const);
     if (isEvidence && sent.matches(refused, 'any')) {
       // An earlier action has had an effect, so the change as a whole was not refused.
       if (done.size > 0) throw new Error(sent.describe());
       node.refuse('not-leader', sent.describe());
     }
     const { ok } = action;
+    // A lookup changes nothing, and its values may be stale by the next attempt.
+    const isLookup = values.length > 0 && !isShared && /^GET\s/i.test(action.request ?? '');
     const isAccepted = ok === undefined ? isSuccess(sent.status) : sent.matches(ok, [202]);
-    if (isEvidence ? !sent.confirms(ok ?? members?.ok) : !isAccepted)
+    if (isEvidence && !isLookup ? !sent.confirms(ok ?? members?.ok) : !isAccepted)
       throw sent.unrecognised(
         `If that is a success, describe it with ${isEvidence && ok === undefined ? 'members.ok' : 'ok'}`,
       );
-    for (const [name, selector] of Object.entries(action.keep ?? {})) {
-      const value = sent.select(selector);
+    for (const [name, value] of values) {
       if (value === undefined) throw sent.unrecognised(`Make keep.${name} point to a text or a number`);
+      rememberSecret(value);
       scope.kept.set(isShared ? name : `${scope.id}.${name}`, value);
     }
-    done.add(action);
+    if (!isLookup) done.add(action);
   }
 }
 

@@ -23,7 +23,7 @@ export function describeAssumptions({
   return [
     assumed.length > 0 && `Assuming that ${assumed.join(', ')}.`,
     copies.length > 0 &&
-      `The nodes get copies of ${listed.join(', ')}${copies.length > filesListed ? ', …' : ''}. To pass the file itself, write {here}/${listed[0]}.`,
+      `The nodes get copies of ${listed.join(', ')}${copies.length > filesListed ? ', …' : ''} in their data directories.`,
     startsInData === false &&
       "The nodes start in the adapter's folder (startsInData). What they write outside {data} stays there, and survives power cuts.",
   ].filter((line) => typeof line === 'string');

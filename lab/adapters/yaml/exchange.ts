@@ -1,6 +1,8 @@
 /** Sends one request of a YAML adapter, or runs one of its commands. */
 import { usage } from '../../support/lab-error.ts';
 import type { HttpResponse, NodeHandle } from '../adapter.ts';
+import { rememberCredentials } from '../secrets.ts';
+import { excerpt } from '../transcript.ts';
 import { exactJson, isCompleted, matches, select } from './responses.ts';
 import type { Call, Condition } from './schema.ts';
 import { fill, fillArguments, fillIfKnown, type Scope } from './scope.ts';
@@ -21,7 +23,6 @@ export interface Exchange extends HttpResponse {
 
 const acceptedAdvice =
   'The status 202 promises no result. If this store sends it only after the commit, name it: ok: 202';
-const charactersQuoted = 300;
 /** Any other body could be an error message. */
 const plainSuccess = ['/^("?ok"?|true)?$/i'];
 
@@ -59,6 +60,7 @@ async function send(node: NodeHandle, call: Call, scope: Scope): Promise<Describ
   }
   for (const [name, value] of Object.entries(call.headers ?? {}))
     headers[name.toLowerCase()] = fill(value, scope);
+  rememberCredentials(headers);
   const path = fill(parts.path, scope, encodeURIComponent);
   const body = parts.body && fill(parts.body, scope, escapeFor(headers['content-type']));
   const response = await node.http(method, path, body, { headers });
@@ -95,9 +97,4 @@ const formType = 'application/x-www-form-urlencoded';
 function typeOf(body: string): string {
   if (/^(\{\s*["}]|["[])/.test(body)) return 'application/json';
   return /^[^\s=]+=/.test(body) ? formType : 'text/plain';
-}
-
-function excerpt(text: string): string {
-  const start = text.slice(0, charactersQuoted).replaceAll(/\s+/g, ' ').trim();
-  return text.length > charactersQuoted ? `${start}…` : start;
 }

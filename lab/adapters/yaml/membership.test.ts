@@ -117,3 +117,13 @@ test('a client program changes and lists the members', async () => {
     await adapter.dispose?.(node.token);
   }
 });
+
+test('each attempt looks its values up again', async () => {
+  const { adapter, node, respond, sent } = await start(
+    "refused: 412\nmembers: { set: [{ request: GET /, keep: { index: . } }, 'PUT /{index}'] }",
+  );
+  const set = (): unknown => outcomeOf(adapter.members?.set?.(node, changeWith(node)));
+  respond('200 1', '412', '200 2');
+  expect([await set(), await set()]).toEqual(['refused', undefined]);
+  expect(sent.at(-1)?.path).toBe('/2');
+});

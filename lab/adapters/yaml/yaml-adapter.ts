@@ -1,6 +1,7 @@
 /** Compiles a YAML adapter to the `Adapter` interface. */
 import type { Adapter } from '../adapter.ts';
 import { clientProgram } from '../client-program/client-program.ts';
+import { rememberCredentials } from '../secrets.ts';
 import { nodeActions } from './actions.ts';
 import { defaultElectionMs } from './assumptions.ts';
 import { Clusters } from './clusters.ts';
@@ -56,7 +57,9 @@ export function yamlAdapter(store: Store): Adapter {
     ...(snapshotInstallLine !== undefined && { snapshotInstallLine: bodyPattern(snapshotInstallLine) }),
     launch(settings) {
       clusters.onLaunch(settings);
-      return launchOf(clusters.scopeFor(settings));
+      const launch = launchOf(clusters.scopeFor(settings));
+      rememberCredentials({ ...store.vars, ...launch.environment });
+      return launch;
     },
     async dispose(token) {
       clusters.delete(token);
