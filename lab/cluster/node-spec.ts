@@ -19,15 +19,22 @@ export type Program =
   | ({ readonly kind: 'reference' } & Optional<'mutant' | 'variant'>)
   | ({ readonly kind: 'command'; readonly argv: Argv; readonly directory: string } & Optional<'image'>)
   | { readonly kind: 'image'; readonly image: string }
-  | {
-      readonly kind: 'compose';
-      readonly file: string;
-      /** The services that are nodes, n1 first. */
-      readonly services?: readonly string[] | undefined;
-      /** The services that run once, to bootstrap the cluster. */
-      readonly setup?: readonly string[] | undefined;
-    }
+  | ({ readonly kind: 'compose'; readonly file: string } & ComposeChoices)
   | ({ readonly kind: 'course'; readonly folder: string } & Optional<'hint' | 'image'>);
+
+/** What overrules the lab's guesses about a Compose file (docs/compose.md). Only a YAML adapter sets it. */
+export interface ComposeChoices {
+  /** The services that are nodes, n1 first. */
+  readonly services?: readonly string[] | undefined;
+  /** The services that run once, to bootstrap the cluster. */
+  readonly setup?: readonly string[] | undefined;
+  /** The services that are not started, even if others depend on them. */
+  readonly ignoredServices?: readonly string[] | undefined;
+  /** Where a node keeps its data, in its container. */
+  readonly dataFolders?: readonly string[] | undefined;
+  /** What is copied from writable bind mounts, as paths in the containers. */
+  readonly keepFiles?: readonly string[] | undefined;
+}
 
 /** Where a container sees the directory of its command. */
 export const mountedAt = '/node';
@@ -54,9 +61,7 @@ export interface NodeSpec {
 export interface NodeOptions extends Optional<'folder' | 'course' | 'hint' | 'image' | 'mutant' | 'variant'> {
   readonly cmd?: string | Argv | undefined;
   readonly compose?: string | undefined;
-  /** With `compose`. Only a YAML adapter sets these two. */
-  readonly services?: readonly string[] | undefined;
-  readonly setupServices?: readonly string[] | undefined;
+  readonly composeChoices?: ComposeChoices | undefined;
   readonly reference?: boolean | undefined;
   readonly cluster?: NodeSpec['cluster'] | undefined;
   readonly adapter?: NodeSpec['adapter'];
@@ -139,9 +144,8 @@ function rejectConflicts(options: NodeOptions, spell: SpellOption): void {
 }
 
 function programOf(options: NodeOptions): Program {
-  const { folder = '.', cmd, course, hint, image, mutant, variant, compose, services } = options;
-  if (compose !== undefined)
-    return { kind: 'compose', file: resolve(compose), services, setup: options.setupServices };
+  const { folder = '.', cmd, course, hint, image, mutant, variant, compose } = options;
+  if (compose !== undefined) return { kind: 'compose', file: resolve(compose), ...options.composeChoices };
   if (course !== undefined) return { kind: 'course', folder: course, hint, image };
   if (cmd !== undefined) return { kind: 'command', argv: argvOf(cmd), directory: resolve(folder), image };
   return image === undefined ? { kind: 'reference', mutant, variant } : { kind: 'image', image };
@@ -160,8 +164,10 @@ export function optionsOf({ program, ...rest }: NodeSpec): NodeOptions {
     }
     case 'image':
       return { ...rest, image: program.image };
-    case 'compose':
-      return { ...rest, compose: program.file, services: program.services, setupServices: program.setup };
+    case 'compose': {
+      const { kind: _kind, file, ...composeChoices } = program;
+      return { ...rest, compose: file, composeChoices };
+    }
     case 'course':
       return { ...rest, course: program.folder, hint: program.hint, image: program.image };
     case 'project': {

@@ -85,9 +85,9 @@ function requireComposeAdapter(adapter: Partial<Adapter>): void {
     throw usage(
       'With a Compose file, the adapter must give the client port inside the containers: "port" in YAML, or "ports" in TypeScript (docs/compose.md).',
     );
-  if (adapter.members !== undefined || adapter.prepareNode !== undefined)
+  if (adapter.prepareNode !== undefined)
     throw usage(
-      'With a Compose file, the lab can neither add nodes nor prepare their files. Remove "members", "prepareNode" and "files" from the adapter.',
+      'With a Compose file, the lab cannot prepare the files of a node. Remove "prepareNode" and "files" from the adapter.',
     );
 }
 

@@ -30,10 +30,11 @@ export async function nodeOfAdapter(
 }
 
 function programOptions(store: Store, given: NodeOptions): NodeOptions {
-  const { command, services, setupServices } = store;
-  if (given.compose !== undefined) return { services, setupServices };
+  const { command, services, setupServices: setup, ignoredServices, dataFolders, keepFiles } = store;
+  const composeChoices = { services, setup, ignoredServices, dataFolders, keepFiles };
+  if (given.compose !== undefined) return { composeChoices };
   if (!namesProgram(given) && store.compose !== undefined)
-    return { compose: resolve(store.folder, store.compose), services, setupServices };
+    return { compose: resolve(store.folder, store.compose), composeChoices };
   if (namesProgram(given) && (given.cmd ?? given.image) === undefined) return {};
   const image = given.image ?? store.image;
   const isTypedHere = given.cmd !== undefined && image === undefined;

@@ -14,6 +14,7 @@ interface ComposeCall {
   readonly purpose: string;
   readonly timeoutMs: number;
   readonly input?: string;
+  readonly onWarning?: (warning: string) => void;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -27,7 +28,9 @@ export async function runCompose(parameters: readonly string[], call: ComposeCal
   const running = run(program, [...prefix, ...parameters], { timeout, signal, maxBuffer: outputBytesMax });
   running.child.stdin?.on('error', () => undefined).end(input);
   try {
-    return (await running).stdout;
+    const { stdout, stderr } = await running;
+    for (const warning of warningsIn(stderr)) call.onWarning?.(warning);
+    return stdout;
   } catch (error) {
     signal?.throwIfAborted();
     const {
@@ -39,6 +42,14 @@ export async function runCompose(parameters: readonly string[], call: ComposeCal
     const limit = killed === true ? ` within ${timeout / 1_000} s` : '';
     throw usage(`Docker Compose could not ${purpose}${limit}:\n${output}`);
   }
+}
+
+function warningsIn(log: string): Set<string> {
+  const lines = log
+    .split('\n')
+    .map((line) => /\bmsg="(.*)"/.exec(line)?.[1]?.replaceAll('\\"', '"') ?? line.trim());
+  // Most files still have a `version`, which changes nothing.
+  return new Set(lines.filter((line) => line !== '' && !line.includes('`version` is obsolete')));
 }
 
 /** @throws LabError `environment` */

@@ -1,4 +1,5 @@
 /** The parts of a Compose file that the lab uses, in the long syntax that `docker compose config` prints. */
+import { posix } from 'node:path';
 import * as z from 'zod';
 
 /** Compose prints each dollar sign twice, so that its output can be read again. */
@@ -9,11 +10,21 @@ const named = <Value extends z.ZodType>(value: Value) => z.record(z.string(), va
 const mount = z.object({
   type: z.string(),
   source: text.optional(),
-  target: text,
+  target: text.transform((path) => posix.resolve('/', path)),
   read_only: z.boolean().default(false),
   volume: z.object({ subpath: text.optional() }).optional(),
 });
-const fileGrants = z.array(z.object({ source: z.string(), target: text.optional() })).default([]);
+const fileGrants = z
+  .array(
+    z.object({
+      source: z.string(),
+      target: text.optional(),
+      uid: z.coerce.number().default(0),
+      gid: z.coerce.number().default(0),
+      mode: z.union([z.number(), z.string().transform((octal) => Number.parseInt(octal, 8))]).default(0o444),
+    }),
+  )
+  .default([]);
 const fileSource = z.object({ file: text, content: text, environment: text }).partial();
 
 const service = z.looseObject({
@@ -54,7 +65,7 @@ const service = z.looseObject({
   tmpfs: words.default([]),
   configs: fileGrants,
   secrets: fileGrants,
-  depends_on: named(z.object({ condition: z.string() })),
+  depends_on: named(z.object({ condition: z.string(), required: z.boolean().default(true) })),
   healthcheck: z.object({ test: words.optional() }).optional(),
   restart: z.string().optional(),
   scale: z.number().optional(),
@@ -78,6 +89,20 @@ export type ServiceModel = z.output<typeof service>;
 export interface NamedService {
   readonly name: string;
   readonly model: ServiceModel;
+}
+
+/** Returns the service whose `build` makes the image of `model`. One service may build the image that others name. */
+export function builderOf(project: ComposeModel, model: ServiceModel): ServiceModel | undefined {
+  if (model.build !== undefined) return model;
+  const untagged = (image = ''): string => image.replace(/:latest$/, '');
+  return Object.entries(project.services).find(
+    ([name, { image, build }]) =>
+      build !== undefined && untagged(image ?? `${project.name}-${name}`) === untagged(model.image),
+  )?.[1];
+}
+
+export function staticIpsOf({ networks }: ServiceModel): string[] {
+  return Object.values(networks).flatMap((network) => network?.ipv4_address ?? []);
 }
 
 /** The condition of `depends_on` that waits for a one-shot service. */

@@ -1,14 +1,28 @@
 /** Reads a Compose file: which services run, and under which names and addresses. It needs no container engine. */
-import { readFile } from 'node:fs/promises';
-import { parseDocument } from 'yaml';
+import { existsSync } from 'node:fs';
+import { dirname, posix, resolve } from 'node:path';
+import { parseDocument, visit, type Document } from 'yaml';
 import * as z from 'zod';
-import { messageOf, usage } from '../../support/lab-error.ts';
+import type { ComposeChoices } from '../../cluster/node-spec.ts';
+import { usage } from '../../support/lab-error.ts';
 import { parseJson } from '../../support/parse-json.ts';
+import { readText } from '../../support/read-text.ts';
 import { runCompose } from './compose-cli.ts';
-import { modelSchema, type ComposeModel, type NamedService, type ServiceModel } from './model.ts';
-import { selectServices, type Selection } from './select-services.ts';
+import {
+  modelSchema,
+  staticIpsOf,
+  type ComposeModel,
+  type NamedService,
+  type ServiceModel,
+} from './model.ts';
+import { selectServices } from './select-services.ts';
 
 const readTimeoutMs = 60_000;
+const mebibytesMax = 1;
+/** Compose needs quadratic time for the keys of a mapping. */
+const keysMax = 5_000;
+const servicesMax = 200;
+const ignoredKeys = ['sysctls', 'read_only', 'dns', 'ipc', 'mem_limit', 'cpus', 'runtime', 'userns_mode'];
 /** These would reach outside the service's container, or run commands that the lab does not run. */
 const unsupportedKeys = [
   'privileged',
@@ -28,43 +42,77 @@ export interface ComposeNode extends NamedService {
   readonly staticIp: string | undefined;
 }
 
-export interface ComposeProject {
+export interface ComposeProject extends Pick<ComposeChoices, 'dataFolders' | 'keepFiles'> {
   readonly file: string;
   readonly model: ComposeModel;
   /** The services of n1, n2 and so on. */
   readonly nodes: readonly ComposeNode[];
   /** The one-shot services that set up the cluster. */
   readonly setup: readonly NamedService[];
+  readonly warnings: readonly string[];
 }
 
 /** @throws LabError `usage` if the file is invalid or unsupported, and `environment` if Compose is missing */
-export async function readCompose(program: Selection & { readonly file: string }): Promise<ComposeProject> {
+export async function readCompose(
+  program: ComposeChoices & { readonly file: string },
+): Promise<ComposeProject> {
   const { file } = program;
-  const text = await readFile(file, 'utf8').catch((error: unknown) => {
-    throw usage(`Cannot read the Compose file ${file}: ${messageOf(error)}. Check its path.`);
-  });
-  const call = { purpose: `read ${file}`, timeoutMs: readTimeoutMs };
+  const document = await documentOf(file);
+  const warnings: string[] = [];
+  const onWarning = (warning: string): void => void warnings.push(`Docker Compose: ${warning}`);
+  const call = { purpose: `read ${file}`, timeoutMs: readTimeoutMs, onWarning };
   const parsed = modelSchema.safeParse(
     parseJson(await runCompose(['--file', file, 'config', '--format', 'json'], call)),
   );
   if (!parsed.success)
     throw usage(`The lab does not understand this part of ${file}:\n${z.prettifyError(parsed.error)}`);
-  return projectOf(file, parsed.data, program, serviceOrderIn(text));
+  const project = projectOf(file, parsed.data, program, serviceOrderIn(document));
+  for (const { model } of [...project.nodes, ...project.setup])
+    model.security_opt = await Promise.all(model.security_opt.map((option) => withProfile(option, file)));
+  const overrides = ['yaml', 'yml'].map((type) => `${file.replace(/\.ya?ml$/, '')}.override.${type}`);
+  for (const override of overrides.filter((path) => existsSync(path)))
+    warnings.push(`${override} is not read. To include it, test the output of: docker compose config`);
+  return { ...project, warnings: [...warnings, ...project.warnings] };
+}
+
+async function documentOf(file: string): Promise<Document> {
+  const document = parseDocument(await readText(file, 'the Compose file', mebibytesMax), {
+    uniqueKeys: false,
+  });
+  let keys = 0;
+  visit(document, { Pair: () => void (keys += 1) });
+  requireAtMost(keysMax, keys, 'keys', file);
+  return document;
+}
+
+function requireAtMost(limit: number, count: number, what: string, file: string): void {
+  if (count > limit)
+    throw usage(
+      `${file} has ${count} ${what}, but the limit is ${limit}. Test a copy with only the cluster's services.`,
+    );
+}
+
+/** The engine takes a seccomp profile itself, not its path. */
+async function withProfile(option: string, file: string): Promise<string> {
+  const path = /^seccomp[=:](?!unconfined$|builtin$)(.+)/.exec(option)?.[1];
+  if (path === undefined) return option;
+  return `seccomp=${await readText(resolve(dirname(file), path), 'the seccomp profile', mebibytesMax)}`;
 }
 
 /** @param order the services that come first */
 export function projectOf(
   file: string,
   model: ComposeModel,
-  selection: Selection,
+  choices: ComposeChoices,
   order: readonly string[] = [],
 ): ComposeProject {
+  requireAtMost(servicesMax, Object.keys(model.services).length, 'services', file);
   const rankOf = ({ name }: NamedService): number =>
     order.includes(name) ? order.indexOf(name) : order.length;
   const all = Object.entries(model.services)
     .map(([name, service]) => ({ name, model: service }))
     .toSorted((one, other) => rankOf(one) - rankOf(other));
-  const { nodes, setup } = selectServices(all, selection);
+  const { nodes, setup } = selectServices(model, all, choices);
   for (const service of [...nodes, ...setup]) {
     const problem = whyUnsupported(service.model);
     if (problem !== undefined)
@@ -80,12 +128,31 @@ export function projectOf(
     .find((ip, at, ips) => ips.indexOf(ip) !== at);
   if (shared !== undefined)
     throw usage(`Two services of ${file} have the address ${shared}. Give each its own.`);
-  return { file, model, nodes: addressed, setup };
+  const ignored = ignoredKeys.filter((key) => nodes.some((node) => Boolean(node.model[key])));
+  return {
+    file,
+    model,
+    nodes: addressed,
+    setup,
+    dataFolders: containerPaths(choices, 'dataFolders'),
+    keepFiles: containerPaths(choices, 'keepFiles'),
+    warnings: ignored.length === 0 ? [] : [`the lab ignores these settings: ${ignored.join(', ')}`],
+  };
+}
+
+function containerPaths(choices: ComposeChoices, field: 'dataFolders' | 'keepFiles'): string[] | undefined {
+  const paths = choices[field]?.map((path) => {
+    if (/^\/[^:{}]*$/.test(path) && posix.resolve(path) !== '/') return posix.resolve(path);
+    throw usage(
+      `The adapter's "${field}" lists ${path}. Give a path in the container, such as /data, without placeholders.`,
+    );
+  });
+  return paths && [...new Set(paths)];
 }
 
 /** Compose sorts the services by name, but the first one in the file is usually the one that the others join. */
-function serviceOrderIn(text: string): string[] {
-  const services = parseDocument(text).get('services') as { items?: { key: unknown }[] } | undefined;
+function serviceOrderIn(document: Document): string[] {
+  const services = document.get('services') as { items?: { key: unknown }[] } | undefined;
   return services?.items?.map(({ key }) => String(key)) ?? [];
 }
 
@@ -103,10 +170,6 @@ function whyUnsupported(service: ServiceModel): string | undefined {
     ({ type, volume }) => !['bind', 'volume', 'tmpfs'].includes(type) || volume?.subpath !== undefined,
   );
   return mount && `has an unsupported mount at ${mount.target}. Use a whole volume, a bind mount or a tmpfs`;
-}
-
-function staticIpsOf({ networks }: ServiceModel): string[] {
-  return Object.values(networks).flatMap((network) => network?.ipv4_address ?? []);
 }
 
 function hostNamesOf(project: ComposeModel, { name, model }: NamedService): string[] {

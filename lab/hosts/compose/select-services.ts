@@ -1,24 +1,18 @@
 /** Decides which services of a Compose file are nodes, and which set up the cluster. No others are started. */
+import type { ComposeChoices } from '../../cluster/node-spec.ts';
 import { usage } from '../../support/lab-error.ts';
-import { completed, type NamedService } from './model.ts';
+import { inferNodes, isSetupJob, whyLikeNode } from './infer-nodes.ts';
+import { completed, type ComposeModel, type NamedService } from './model.ts';
 
-const setupName =
-  /(^|[-_.])(init|initiali[sz]er?|bootstrap(per)?|setup|join(er)?|configur(e|ator))($|[-_.\d])/i;
-/** Fewer numbered services, such as `follower1` and `follower2`, are not a cluster by themselves. */
-const clusterSizeMin = 3;
+const namesShownMax = 20;
 
-/** The user's choice. What is missing is inferred. */
-export interface Selection {
-  readonly services?: readonly string[] | undefined;
-  readonly setup?: readonly string[] | undefined;
-}
-
-/** @throws LabError `usage` if a name is unknown, or the nodes are not obvious */
+/** @throws LabError `usage` if a name is unknown, or the choice is not obvious */
 export function selectServices(
+  project: ComposeModel,
   all: readonly NamedService[],
-  selection: Selection,
+  { services, setup: jobs, ignoredServices: ignored = [] }: ComposeChoices,
 ): Record<'nodes' | 'setup', NamedService[]> {
-  const listed = [...(selection.services ?? []), ...(selection.setup ?? [])];
+  const listed = [...(services ?? []), ...(jobs ?? []), ...ignored];
   const repeated = listed.find((name, at) => listed.indexOf(name) !== at);
   if (repeated !== undefined) throw usage(`The adapter lists the service ${repeated} twice. List it once.`);
   const find = (name: string): NamedService => {
@@ -28,53 +22,40 @@ export function selectServices(
       `The Compose file has no service ${name}, only ${namesOf(all)}. If it has a profile, set COMPOSE_PROFILES.`,
     );
   };
-  const isAwaitedBy = (services: readonly NamedService[], { name }: NamedService): boolean =>
-    services.some(({ model }) => model.depends_on[name]?.condition === completed);
-  const nodes =
-    selection.services?.map(find) ??
-    inferNodes(all.filter((service) => !listed.includes(service.name) && !isAwaitedBy(all, service)));
-  const others = all.filter((service) => !nodes.includes(service));
-  const setup = new Set(
-    selection.setup?.map(find) ??
-      others.filter(({ name, model }) => setupName.test(name) && model.ports.length === 0),
-  );
-  const started = new Set([...nodes, ...setup]);
+  listed.forEach(find);
+  const isAwaitedBy = (waiting: readonly NamedService[], { name }: NamedService): boolean =>
+    waiting.some(({ model }) => model.depends_on[name]?.condition === completed);
+  const candidates = all.filter((service) => !listed.includes(service.name) && !isAwaitedBy(all, service));
+  const nodes = services?.map(find) ?? obviousNodes(project, candidates);
+  const others = all.filter((service) => !nodes.includes(service) && !ignored.includes(service.name));
+  const started = new Set([...nodes, ...(jobs?.map(find) ?? others.filter(isSetupJob))]);
   // The iteration also visits the services that it adds.
   for (const service of started)
     for (const other of others) if (isAwaitedBy([service], other)) started.add(other);
+  for (const { name } of others.filter((other) => !started.has(other))) {
+    const dependent = [...started].find(({ model }) => model.depends_on[name]?.required === true);
+    if (dependent !== undefined)
+      throw usage(
+        `The service ${dependent.name} depends on ${name}, but the lab starts only nodes and setup services. In the adapter, list ${name} in "services" or "setupServices". If the cluster works without it, add: ignoredServices: [${[...ignored, name].join(', ')}]`,
+      );
+  }
   return { nodes, setup: others.filter((service) => started.has(service)) };
 }
 
-function inferNodes(all: readonly NamedService[]): NamedService[] {
-  const imageOf = ({ model }: NamedService): string => {
-    const builder = all.find((other) => other.model.build !== undefined && other.model.image === model.image);
-    return JSON.stringify(model.build ?? builder?.model.build ?? model.image);
-  };
-  const stemOf = ({ name }: NamedService): string => name.replaceAll(/\d+/g, '#');
-  const alike = all.length === 1 ? [...all] : (largestGroup(all, imageOf) ?? largestGroup(all, stemOf) ?? []);
-  const numbered = largestGroup(alike, stemOf) ?? [];
-  if (alike.length > 0 && numbered.length < clusterSizeMin) return alike;
-  // A client or a bootstrap job often has the nodes' image, but waits for them, and publishes nothing.
-  const isClient = ({ model }: NamedService): boolean =>
-    model.ports.length === 0 && numbered.some(({ name }) => name in model.depends_on);
-  if (alike.length > 0 && alike.every((service) => numbered.includes(service) || isClient(service)))
-    return numbered;
+function obviousNodes(project: ComposeModel, all: readonly NamedService[]): NamedService[] {
+  const nodes = inferNodes(project, all);
+  const doubt = all
+    .filter((service) => !nodes.includes(service))
+    .map(whyLikeNode(nodes, all))
+    .find((reason) => reason !== undefined);
+  if (nodes.length > 0 && doubt === undefined) return nodes;
+  const detail = nodes.length === 0 ? '' : `: ${namesOf(nodes)} are alike, but ${doubt}`;
   throw usage(
-    `It is not clear which services of the Compose file are Raft nodes. List them as "services" in the adapter. The file has ${namesOf(all)}.`,
+    `It is not clear which services of the Compose file are Raft nodes${detail}. List them as "services" in the adapter. The file has ${namesOf(all)}.`,
   );
-}
-
-/** Returns undefined if there is a tie. */
-function largestGroup(
-  all: readonly NamedService[],
-  keyOf: (service: NamedService) => string,
-): NamedService[] | undefined {
-  const [first, second] = [...Map.groupBy(all, keyOf).values()].toSorted(
-    (one, other) => other.length - one.length,
-  );
-  return first?.length === second?.length ? undefined : first;
 }
 
 function namesOf(services: readonly NamedService[]): string {
-  return services.map(({ name }) => name).join(', ') || 'none';
+  const names = services.slice(0, namesShownMax).map(({ name }) => name);
+  return `${names.join(', ') || 'none'}${services.length > names.length ? ', …' : ''}`;
 }

@@ -1,112 +1,175 @@
 /** Replaces the mounts of Compose services, so that a run can write neither to the user's folders nor to their volumes. */
-import { readdir, readFile, realpath, stat } from 'node:fs/promises';
-import { basename, dirname, join, posix, relative } from 'node:path';
+import { existsSync } from 'node:fs';
+import { stat } from 'node:fs/promises';
+import { dirname, join, posix, relative } from 'node:path';
 import { messageOf, usage } from '../../support/lab-error.ts';
-import { diskUseOf } from '../../os/disk-bytes.ts';
+import { entriesOf, guessCopied, isNamedLikeData, requireNoOldData } from './folder-contents.ts';
 import type { NamedService, ServiceModel } from './model.ts';
 import type { ComposeProject } from './read-compose.ts';
 
-const copyMebibytesMax = 512;
-const dataName =
-  /(data|(^|[^a-z])(datadir|database|db|state|storage|volumes?|node-?\d+|wal|snapshots?|logs?|tmp|var\/lib))($|[^a-z])/i;
-const settingsName = /conf|cert|tls|ssl|script|secret|\.d$/i;
-const settingsFile = /\.(conf|cfg|ini|toml|hcl|ya?ml|properties|sh|pem|crt)$|^config\.json$/i;
-
 /** A volume of the run, which stands in for a volume or a folder of the user. */
 export interface FreshVolume {
-  /** The user's volume or folder. Services with the same key share the volume. */
+  /** Services with the same key share the volume. */
   readonly key: string;
-  readonly isFolder: boolean;
-  /** What the volume starts with: the whole folder, or these files of it. */
+  /** The user's folder, which may not exist. */
+  readonly folder?: string | undefined;
+  /** Whether only the adapter's `dataFolders` asks for this volume. */
+  readonly isAdded?: boolean;
+  /** What the volume starts with: the whole folder, or these files and folders of it. */
   readonly copied: 'all' | readonly string[];
+  /** The folders in it that start empty anyway, because they have their own mounts. */
+  readonly except?: readonly string[];
 }
 
 export type ServiceMount = { readonly target: string } & (
   | { readonly kind: 'volume'; readonly volume: FreshVolume; readonly isReadOnly: boolean }
   | { readonly kind: 'read-only' | 'file'; readonly source: string }
-  | { readonly kind: 'content'; readonly content: Buffer }
+  | ({ readonly kind: 'content'; readonly content: Buffer } & Readonly<
+      Record<'mode' | 'uid' | 'gid', number>
+    >)
   | { readonly kind: 'tmpfs'; readonly options: string }
 );
 
-/** @throws LabError `usage` if a mount cannot be replaced */
+type Mount = ServiceModel['volumes'][number];
+
+/** Whether `path` is `folder` or inside it. */
+export function isWithin(path: string, folder: string): boolean {
+  return `${path}/`.startsWith(`${folder}/`);
+}
+
+/**
+ * @param imageVolumes the paths of the `VOLUME` instructions of the service's image
+ * @throws LabError `usage` if a mount cannot be replaced
+ */
 export async function mountsOf(
   project: ComposeProject,
-  { name, model }: NamedService,
+  service: NamedService,
+  imageVolumes: readonly string[] = [],
 ): Promise<ServiceMount[]> {
+  const { name, model } = service;
   const inMemory = model.tmpfs.map((entry): ServiceMount => {
     const [target = '', options = ''] = entry.split(':');
-    return { kind: 'tmpfs', target, options };
+    return { kind: 'tmpfs', target: posix.resolve('/', target), options };
   });
   try {
-    const others = await Promise.all([
-      ...model.volumes.map((mount) => replace(project, name, mount)),
+    const mounts = [
+      ...inMemory,
+      ...(await Promise.all(volumesOf(project, service).map((mount) => replace(project, name, mount)))),
       ...model.configs.map((grant) => grantedFile(project, 'configs', grant)),
       ...model.secrets.map((grant) => grantedFile(project, 'secrets', grant)),
-    ]);
-    return [...inMemory, ...others];
+    ];
+    for (const target of imageVolumes.map((path) => posix.resolve('/', path)))
+      if (!mounts.some((mount) => mount.target === target))
+        mounts.push(await replace(project, name, { type: 'volume', target, read_only: false }));
+    return mounts;
   } catch (error) {
     throw usage(`The lab cannot give the service ${name} its files: ${messageOf(error)} (docs/compose.md).`);
   }
 }
 
-async function replace(
-  project: ComposeProject,
-  service: string,
-  mount: ServiceModel['volumes'][number],
-): Promise<ServiceMount> {
+/** @throws LabError `usage` if an entry of `keepFiles` names nothing */
+export function requireKeptFiles({ nodes, setup, keepFiles = [] }: ComposeProject): void {
+  const binds = [...nodes, ...setup]
+    .flatMap(({ model }) => model.volumes)
+    .filter(({ type }) => type === 'bind');
+  for (const path of keepFiles)
+    if (!binds.some((mount) => isWithin(path, mount.target) && existsSync(hostPathOf(mount, path))))
+      throw usage(
+        `The adapter's "keepFiles" lists ${path}, but no bind mount has such a file. Give its path in the container.`,
+      );
+}
+
+/** Adds a mount for each of a node's data folders that has none. */
+function volumesOf({ nodes, dataFolders = [] }: ComposeProject, { name, model }: NamedService): Mount[] {
+  if (!nodes.some((node) => node.name === name)) return model.volumes;
+  const added = dataFolders.flatMap((target): Mount[] => {
+    const [outer] = model.volumes
+      .filter((mount) => isWithin(target, mount.target))
+      .toSorted((one, other) => other.target.length - one.target.length);
+    if (outer?.target === target) return [];
+    if (outer?.type !== 'bind') return [{ type: 'added', target, read_only: false }];
+    return [{ ...outer, source: hostPathOf(outer, target), target }];
+  });
+  return [...model.volumes, ...added];
+}
+
+function hostPathOf({ source = '', target }: Mount, path: string): string {
+  return join(source, posix.relative(target, path));
+}
+
+async function replace(project: ComposeProject, service: string, mount: Mount): Promise<ServiceMount> {
   const { type, target, source = `${service}:${target}`, read_only: isReadOnly } = mount;
-  const fresh = (copied: FreshVolume['copied']): ServiceMount => ({
+  if (type === 'tmpfs') return { kind: 'tmpfs', target, options: '' };
+  const isSame = (other: Mount): boolean => other.source === source;
+  const sharing = project.nodes.filter((node) => volumesOf(project, node).some(isSame));
+  // A power cut must hit one node only.
+  const key = sharing.length > 1 && isDeclaredData(project, mount) ? `${service}:${source}` : source;
+  const fresh = (contents: Pick<FreshVolume, 'copied' | 'except'>): ServiceMount => ({
     kind: 'volume',
-    volume: { key: source, isFolder: type === 'bind', copied },
+    volume: { key, folder: type === 'bind' ? source : undefined, isAdded: type === 'added', ...contents },
     target,
     isReadOnly,
   });
-  if (type === 'tmpfs') return { kind: 'tmpfs', target, options: '' };
   const found = type === 'bind' ? await stat(source).catch(() => undefined) : undefined;
   // Docker would create a missing folder.
-  if (found === undefined) return fresh([]);
+  if (found === undefined) return fresh({ copied: [] });
   if (!found.isFile() && !found.isDirectory())
     throw new Error(`${source} is a socket or a device. Remove that mount in a copy of the file`);
-  const written = [...project.nodes, ...project.setup]
-    .flatMap(({ model }) => model.volumes)
-    .find((other) => other.source === source && !other.read_only);
+  const writable = [...project.nodes, ...project.setup]
+    .flatMap((other) => volumesOf(project, other))
+    .filter((other) => !other.read_only);
+  const written = writable.find(isSame);
   if (written === undefined) return { kind: 'read-only', source, target };
-  if (found.isFile()) return { kind: 'file', source: await realpath(source), target };
-  // Old data is never copied: a copy of a running store is inconsistent, and the nodes would get the blame.
-  if (holdsData(relative(dirname(project.file), source), written.target))
-    return fresh(await settingsIn(source));
-  if ((await diskUseOf(source, ({ size }) => size)).bytes > copyMebibytesMax * 2 ** 20)
-    throw new Error(
-      `${source} is unreadable or larger than ${copyMebibytesMax} MiB, so it cannot be copied. Mount it with ":ro", or use a named volume for data`,
-    );
-  return fresh('all');
+  if (found.isDirectory()) return fresh(await contentsOf(project, written, writable));
+  if (found.size > 0 && project.keepFiles?.includes(target) !== true) requireNoOldData(source, target);
+  return { kind: 'file', source, target };
 }
 
-function holdsData(source: string, target: string): boolean {
-  const paths = [source, target];
-  return (
-    source !== '' &&
-    paths.some((path) => dataName.test(path)) &&
-    !paths.some((path) => settingsName.test(basename(path)))
+function isDeclaredData({ dataFolders = [] }: ComposeProject, { target }: Mount): boolean {
+  return dataFolders.some((folder) => isWithin(target, folder));
+}
+
+async function contentsOf(
+  project: ComposeProject,
+  mount: Mount,
+  writable: readonly Mount[],
+): Promise<Pick<FreshVolume, 'copied' | 'except'>> {
+  const { source = '', target } = mount;
+  const isData = (other: Mount): boolean =>
+    isDeclaredData(project, other) ||
+    isNamedLikeData(relative(dirname(project.file), other.source ?? other.target), other.target);
+  const except = writable
+    .filter(isData)
+    .flatMap((other) => [other.source ?? '', hostPathOf(mount, other.target)])
+    .filter((path) => path !== source && isWithin(path, source));
+  const kept = (project.keepFiles ?? []).filter((path) => isWithin(path, target));
+  if (kept.includes(target)) return { copied: 'all', except };
+  if (project.keepFiles !== undefined)
+    return { copied: kept.map((path) => hostPathOf(mount, path)).filter((path) => existsSync(path)) };
+  const commandPaths = project.nodes.flatMap(({ model }) =>
+    [...(model.entrypoint ?? []), ...(model.command ?? [])]
+      .flatMap((word) => word.split(/\s+/))
+      .map((word) => posix.resolve(model.working_dir ?? target, word)),
   );
-}
-
-async function settingsIn(folder: string): Promise<string[]> {
   // A data folder often belongs to the container's user.
-  const entries = await readdir(folder, { withFileTypes: true }).catch(() => []);
-  return entries
-    .filter((entry) => entry.isFile() && settingsFile.test(entry.name))
-    .map(({ name }) => join(folder, name));
+  const entries = await entriesOf(
+    source,
+    (path) => !except.includes(dirname(path)),
+    () => true,
+  );
+  return { copied: guessCopied({ source, target, isData: isData(mount), commandPaths }, entries), except };
 }
 
-async function grantedFile(
+function grantedFile(
   { model }: ComposeProject,
   kind: 'configs' | 'secrets',
-  { source, target = source }: ServiceModel['configs'][number],
-): Promise<ServiceMount> {
+  { source, target: path = source, ...attributes }: ServiceModel['configs'][number],
+): ServiceMount {
   const { file, environment = '', content = process.env[environment] } = model[kind][source] ?? {};
-  const bytes = file === undefined ? content : await readFile(file);
-  if (bytes === undefined) throw new Error(`${kind}.${source} is external or unset. Give it a file`);
-  const folder = kind === 'secrets' ? '/run/secrets' : '/';
-  return { kind: 'content', content: Buffer.from(bytes), target: posix.resolve(folder, target) };
+  const target = posix.resolve(kind === 'secrets' ? '/run/secrets' : '/', path);
+  if (file !== undefined && !existsSync(file)) throw new Error(`${file} does not exist. Create it`);
+  // Compose mounts a file too, and so ignores the attributes.
+  if (file !== undefined) return { kind: 'read-only', source: file, target };
+  if (content === undefined) throw new Error(`${kind}.${source} is external or unset. Give it a file`);
+  return { kind: 'content', content: Buffer.from(content), target, ...attributes };
 }

@@ -6,20 +6,13 @@ import type { ClusterOptions } from '../../cluster/cluster.ts';
 import { optionsOf } from '../testdata/options.ts';
 import { createDockerCluster } from './docker-cluster.ts';
 import { requireEngine } from './engine.ts';
-import { requireWorkspace } from './images/base-image.ts';
-import { prepareCheckoutImage } from './images/lab-images.ts';
-import { describeWithEngine } from './testing/test-engine.ts';
+import { describeWithEngine, prepareNoShellImage } from './testing/test-engine.ts';
 
 let runs = 0;
 
 async function startNode(stack: AsyncDisposableStack, options: Partial<ClusterOptions> = {}) {
   const engine = await requireEngine();
-  const image = await prepareCheckoutImage(engine, {
-    repository: 'raft-lab/no-shell',
-    workspace: requireWorkspace('container tests run in a checkout'),
-    dockerfile: 'lab/hosts/docker/testdata/no-shell.Dockerfile',
-    files: ['lab/hosts/docker/testdata/untidy-node.mjs'],
-  });
+  const image = await prepareNoShellImage(engine);
   const runId = `host-${process.pid}-${(runs += 1)}`;
   const logDirectory = await mkdtemp(join(tmpdir(), 'raft-lab-logs-'));
   stack.defer(() => rm(logDirectory, { recursive: true }));

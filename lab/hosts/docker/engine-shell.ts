@@ -10,6 +10,7 @@ import { isRoot } from '../../os/sandbox-user.ts';
 import { execute } from './container-exec.ts';
 import { runLabel, tolerate } from './engine.ts';
 import { prepareBaseImage, requireWorkspace } from './images/base-image.ts';
+import { prepareRouterImage } from './images/router-image.ts';
 
 /** The helper container exits after this time, in case it is never removed. */
 const helperTimeoutSeconds = 86_400;
@@ -58,8 +59,10 @@ export async function containerShell(engine: Docker, labels: Record<string, stri
 
 /** Starts the helper container, or returns it if it is already running. */
 async function startHelper(engine: Docker, labels: Record<string, string>): Promise<Docker.Container> {
-  const workspace = requireWorkspace('the lab is not root, and only a checkout can build the helper image');
-  const image = await prepareBaseImage(engine, workspace);
+  // Without a registry, the router's image needs tools that this machine may lack.
+  const image = await prepareRouterImage(engine).catch(() =>
+    prepareBaseImage(engine, requireWorkspace('the lab is not root, and cannot build the helper image')),
+  );
   const name = `raft-lab-${labels[runLabel]}-disks`;
   const creation = engine.createContainer({
     name,

@@ -50,7 +50,9 @@ export function userIn(
   owner: { readonly uid: number; readonly gid: number },
   engineOptions: readonly string[],
 ): string {
-  return engineOptions.some((option) => option.includes('name=rootless'))
-    ? '0:0'
-    : `${owner.uid}:${owner.gid}`;
+  return isRootless(engineOptions) ? '0:0' : `${owner.uid}:${owner.gid}`;
+}
+
+export function isRootless(engineOptions: readonly string[]): boolean {
+  return engineOptions.some((option) => option.includes('name=rootless'));
 }

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, wr
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
-import { filesInTar, tarArchive } from './tar.ts';
+import { filesInTar, tarArchive, tarMember } from './tar.ts';
 
 const cwd = mkdtempSync(join(tmpdir(), 'raft-lab-tar-'));
 afterAll(() => rmSync(cwd, { recursive: true }));
@@ -23,3 +23,14 @@ test.each(['ustar', 'pax'])(
     expect([readFileSync(path, 'utf8'), statSync(path).mode & 0o777]).toEqual(['new', 0o600]);
   },
 );
+
+test('a member keeps a long name, its mode, a large owner and its link', () => {
+  const name = 'n'.repeat(150);
+  const input = tarArchive([
+    tarMember(name, Buffer.from('key'), { mode: 0o600, uid: 1_234_567_890, gid: 7 }),
+    tarMember('link', undefined, { link: name }),
+  ]);
+  expect(execFileSync('tar', ['--numeric-owner', '-tvf', '-'], { input }).toString()).toMatch(
+    /^-rw------- .*1234567890\W+7 +3 .* n{150}\nl.* link -> n{150}\n$/,
+  );
+});

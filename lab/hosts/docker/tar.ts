@@ -26,17 +26,45 @@ export function tarArchive(members: readonly Buffer[]): Buffer {
   return Buffer.concat([...members, Buffer.alloc(2 * blockBytes)]);
 }
 
-/** Returns the tar blocks for a file or, without `content`, a directory. Every user may write to it. */
-export function tarMember(name: string, content?: Buffer): Buffer {
-  const header = Buffer.alloc(blockBytes);
-  header.write(name, fields.name);
-  header.write(content === undefined ? '0000777\0' : '0000666\0', fields.mode);
-  header.write('0000000\0', fields.uid);
-  header.write('0000000\0', fields.gid);
-  header.write('00000000000\0', fields.time);
-  header.write(content === undefined ? '5' : '0', fields.type);
-  header.write('ustar\x0000', fields.magic);
-  return memberOf(header, content ?? Buffer.alloc(0));
+export interface TarAttributes {
+  readonly mode?: number;
+  readonly uid?: number;
+  readonly gid?: number;
+  readonly modifiedMs?: number;
+  /** Makes the member a symbolic link to this path. */
+  readonly link?: string | undefined;
+}
+
+/** Returns the tar blocks for a file or, without `content`, a directory. By default, every user may write to it. */
+export function tarMember(name: string, content?: Buffer, attributes: TarAttributes = {}): Buffer {
+  const { mode = content === undefined ? 0o777 : 0o666, uid = 0, gid = 0, modifiedMs = 0, link } = attributes;
+  const headerOf = (type: string): Buffer => {
+    const header = Buffer.alloc(blockBytes);
+    const octal = (value: number, digits: number): string => value.toString(8).padStart(digits, '0');
+    header.write(name, fields.name, fields.mode - fields.name);
+    header.write(octal(mode & 0o7777, 7), fields.mode);
+    header.write(octal(0, 7), fields.uid);
+    header.write(octal(0, 7), fields.gid);
+    header.write(octal(Math.max(0, Math.floor(modifiedMs / 1_000)), 11), fields.time);
+    header.write(type, fields.type);
+    header.write('ustar\x0000', fields.magic);
+    return header;
+  };
+  // Unlike the header's fields, pax records have no size limit.
+  const records = Object.entries({ path: name, uid, gid, ...(link !== undefined && { linkpath: link }) })
+    .map(([key, value]) => paxRecord(` ${key}=${value}\n`))
+    .join('');
+  const type = link === undefined ? (content === undefined ? '5' : '0') : '2';
+  return Buffer.concat([
+    memberOf(headerOf('x'), Buffer.from(records)),
+    memberOf(headerOf(type), content ?? Buffer.alloc(0)),
+  ]);
+}
+
+/** A record begins with its length, which includes the digits of that number. */
+function paxRecord(rest: string): string {
+  const bytes = Buffer.byteLength(rest);
+  return `${bytes + String(bytes + String(bytes).length).length}${rest}`;
 }
 
 /** Returns the regular files of a ustar or pax archive. */

@@ -7,7 +7,7 @@ import { isStatic } from '../../os/c-program.ts';
 import type { ClusterOptions } from '../../cluster/cluster.ts';
 import { controlFile, eventsFile } from '../../disks/channel.ts';
 import { mountDisks, type NodeDisks } from '../../disks/disk.ts';
-import { LoopDisk, localShell } from '../../disks/loop-disk.ts';
+import { LoopDisk, localShell, type RootShell } from '../../disks/loop-disk.ts';
 import { RecordedDisk } from '../../disks/recorded-disk.ts';
 import { workingRecorder } from '../../disks/working-recorder.ts';
 import { isRoot } from '../../os/sandbox-user.ts';
@@ -20,6 +20,9 @@ const diskLabel = 'raft-lab.disk';
 /** The folder in which a container sees the recorder and its channel. */
 const recorderFolder = '/.raft-lab';
 
+/** The directory of each node's volume, on the engine's machine. */
+type DiskVolumes = readonly (readonly [node: NodeId, directory: string])[];
+
 /**
  * Creates a volume for each node, and gives it a disk. The disk's own files are next to the volume's
  * directory, so that the container engine removes them together with the volume.
@@ -31,22 +34,12 @@ export async function volumeDisks(
   volumes: ReadonlyMap<NodeId, string>,
   options: ClusterOptions,
 ): Promise<NodeDisks> {
-  // Creating a volume that already exists does nothing.
-  const createVolumes = () =>
-    Promise.all(
-      [...volumes].map(async ([node, name]) => {
-        await engine.createVolume({ Name: name, Labels: { ...labels, [diskLabel]: 'true' } });
-        return [node, (await engine.getVolume(name).inspect()).Mountpoint] as const;
-      }),
-    );
+  const createVolumes = (): Promise<DiskVolumes> => createDiskVolumes(engine, labels, volumes);
   return mountDisks(options, {
     async loop() {
       const created = await createVolumes();
-      const [[, first] = ['', '']] = created;
-      const shell = await openEngineShell(engine, labels, first);
-      await Promise.all(created.map(([, volume]) => shell(makeDirectoryScript, volume)));
-      return new Map(
-        created.map(([node, volume]) => [node, new LoopDisk(shell, volume, join(dirname(volume), 'disk'))]),
+      return loopDisksOver(engine, labels, created, (shell) =>
+        Promise.all(created.map(([, volume]) => shell(makeDirectoryScript, volume))),
       );
     },
     async recorder() {
@@ -65,6 +58,35 @@ export async function volumeDisks(
       );
     },
   });
+}
+
+/** Creating a volume that already exists does nothing. */
+export function createDiskVolumes(
+  engine: Docker,
+  labels: Record<string, string>,
+  names: ReadonlyMap<NodeId, string>,
+): Promise<DiskVolumes> {
+  return Promise.all(
+    [...names].map(async ([node, name]) => {
+      await engine.createVolume({ Name: name, Labels: { ...labels, [diskLabel]: 'true' } });
+      return [node, (await engine.getVolume(name).inspect()).Mountpoint] as const;
+    }),
+  );
+}
+
+/** @param prepare creates the directories that every new disk has */
+export async function loopDisksOver(
+  engine: Docker,
+  labels: Record<string, string>,
+  volumes: DiskVolumes,
+  prepare: (shell: RootShell) => Promise<unknown>,
+): Promise<Map<NodeId, LoopDisk>> {
+  const [[, first] = ['', '']] = volumes;
+  const shell = await openEngineShell(engine, labels, first);
+  await prepare(shell);
+  return new Map(
+    volumes.map(([node, volume]) => [node, new LoopDisk(shell, volume, join(dirname(volume), 'disk'))]),
+  );
 }
 
 /** Returns the mounts for a container with a recorded disk, and the words to put before its command. */

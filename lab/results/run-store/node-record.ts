@@ -38,6 +38,9 @@ export const nodeRecordSchema = z.strictObject({
       file: z.string(),
       services: z.array(z.string()).readonly().optional(),
       setup: z.array(z.string()).readonly().optional(),
+      ignoredServices: z.array(z.string()).readonly().optional(),
+      dataFolders: z.array(z.string()).readonly().optional(),
+      keepFiles: z.array(z.string()).readonly().optional(),
     }),
     /**
      * The folder of a student's Raft implementation for MIT's course. A replay rebuilds the node from this

@@ -27,7 +27,12 @@ const defaultTimeouts = {
  * The credentials and the mirror (TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX) are those that Testcontainers would use.
  * Its own `pull` has no timeout, and ignores errors during the download.
  */
-export async function pullImage(engine: Docker, image: string, limits = defaultTimeouts): Promise<void> {
+export async function pullImage(
+  engine: Docker,
+  image: string,
+  limits = defaultTimeouts,
+  platform?: string,
+): Promise<void> {
   const source = ImageName.fromString(image);
   // A broken credential helper must not prevent the pull of a public image.
   const authconfig = await getAuthConfig(source.registry ?? dockerHub).catch(() => undefined);
@@ -40,7 +45,11 @@ export async function pullImage(engine: Docker, image: string, limits = defaultT
     timer = setTimeout(giveUp, limits.stallMs, limits.stallMs);
   };
   try {
-    const stream = await engine.pull(source.string, { authconfig, abortSignal: abort.signal });
+    const stream = await engine.pull(source.string, {
+      authconfig,
+      abortSignal: abort.signal,
+      ...(platform !== undefined && { platform }),
+    });
     await followImage(engine, stream, { onEvent: onProgress, signal: abort.signal });
     // A mirror's image has another name.
     if (!(await hasImage(engine, image))) await engine.getImage(source.string).tag({ repo: image });
@@ -62,11 +71,16 @@ export async function hasImage(engine: Docker, image: string): Promise<boolean> 
 }
 
 /** Pulls the image unless the container engine already has it. Rejects with `LabError('image')`. */
-export async function requireImage(engine: Docker, image: string, progress?: ShowLine): Promise<void> {
+export async function requireImage(
+  engine: Docker,
+  image: string,
+  progress?: ShowLine,
+  platform?: string,
+): Promise<void> {
   try {
     if (await hasImage(engine, image)) return;
     progress?.(`pulling ${image}`);
-    await pullImage(engine, image);
+    await pullImage(engine, image, defaultTimeouts, platform);
   } catch (error) {
     throw new LabError(
       'image',

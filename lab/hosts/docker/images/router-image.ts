@@ -1,4 +1,4 @@
-/** The image of the router and the network holders. It contains only a shell and a few tools. */
+/** The image of the router, the network holders and the disk helper. It contains only a shell and a few tools. */
 import { hash } from 'node:crypto';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -20,7 +20,7 @@ umask 022
 PATH=$PATH:/usr/sbin:/sbin
 root=$(mktemp -d)
 trap 'rm -rf "$root"' EXIT
-for name in sh cat chmod ip nft; do
+for name in sh cat ip nft nsenter sleep; do
   program=$(command -v $name) || { echo "$name is not installed" >&2; exit 1; }
   install -D "$program" "$root/bin/$name"
   for library in $(ldd "$program" | grep -o '/[^ ]*'); do install -D "$library" "$root$library"; done

@@ -1,10 +1,11 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cp, mkdtempDisposable, readdir, stat, writeFile } from 'node:fs/promises';
+import { chmod, cp, mkdtempDisposable, readdir, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { findCompose, runCompose } from '../../compose/compose-cli.ts';
+import { readCompose } from '../../compose/read-compose.ts';
 import { eventually } from '../../../support/testing/eventually.ts';
 import { requireEngine } from '../engine.ts';
 import { findLabelled } from '../remove-labelled.ts';
@@ -39,6 +40,8 @@ import { createProjectCluster } from './testdata/project-cluster.ts';
     await cp(join(import.meta.dirname, 'testdata/project'), inProject(), { recursive: true });
     await cp(join(import.meta.dirname, 'testdata/entry.mjs'), inProject('entry.mjs'));
     await cp(join(import.meta.dirname, '../../testdata/dialling-node.mjs'), inProject('dialling-node.mjs'));
+    await chmod(inProject('settings/file'), 0o640);
+    await chmod(inProject('entry.mjs'), 0o604);
     await writeFile(
       inProject('.env'),
       `COMPOSE_PROJECT_NAME=${name}\nTAG=${name}\nBASE=${image}\nSUBNET=${subnet}`,
@@ -71,6 +74,9 @@ import { createProjectCluster } from './testdata/project-cluster.ts';
     await cluster.links.impose('cut', [{ flow: { from: 'n2', to: 'n1' }, effect: { kind: 'close' } }]);
     expect(await call('n2', 'dial/seed:7000')).toBe('closed');
 
+    const owner = process.getuid?.();
+    expect(await call('n1', 'touch/data/modes')).toBe(`640:${owner},604:${owner}`);
+    expect(await call('n2', 'touch/data/modes')).toBe(`440:7,604:${owner}`);
     expect(await call('n1', 'touch/settings/file')).toBe('original\n');
     expect(await call('n2', 'touch/data/node.conf')).toBe('beside\n');
     expect(await call('n2', 'touch/greeting')).toBe('hello');
@@ -79,8 +85,25 @@ import { createProjectCluster } from './testdata/project-cluster.ts';
     await cluster.start('n2');
     expect(await call('n2', 'touch/data/state')).toBe('$5+$5');
     expect(await call('n2', 'touch/tmp/starts')).toBe('sss');
-    expect(cluster.diskFaultsSkipped).toBeDefined();
+    await cluster.kill('n2');
+    await cluster.wipe('n2');
+    await cluster.start('n2');
+    expect(await call('n2', 'touch/data/state')).toBe('$5');
+    expect(await call('n2', 'touch/data/node.conf')).toBe('beside\n');
     expect(await stateOfUser()).toEqual(before);
+  });
+
+  test("reports Compose's warnings, and inlines a seccomp profile", async () => {
+    const file = join(folder, 'other.yaml');
+    await writeFile(join(folder, 'profile.json'), '{}');
+    await writeFile(
+      file,
+      'services: { kv: { image: "kv$NEVER_SET", security_opt: [seccomp=profile.json] } }',
+    );
+    expect(await readCompose({ file })).toMatchObject({
+      warnings: [expect.stringContaining('"NEVER_SET"')],
+      nodes: [{ model: { security_opt: ['seccomp={}'] } }],
+    });
   });
 
   test("kill -9 of the lab leaves nothing of the run, and everything of the user's", async () => {

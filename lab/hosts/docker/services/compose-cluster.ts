@@ -4,28 +4,31 @@ import type Docker from 'dockerode';
 import type { NodeId } from '../../../formats/history/history.ts';
 import { usage } from '../../../support/lab-error.ts';
 import type { Cluster, ClusterOptions, CreateCluster, NodeSource } from '../../../cluster/cluster.ts';
+import { dataVolumesOf, requireSeparateCopies, volumeMountsOf } from '../../compose/data-volumes.ts';
+import { describeServices, describeStorage } from '../../compose/describe-choices.ts';
 import type { NamedService } from '../../compose/model.ts';
 import type { ComposeNode, ComposeProject } from '../../compose/read-compose.ts';
-import { mountsOf } from '../../compose/storage.ts';
-import { noDisks } from '../../../disks/disk.ts';
+import { mountsOf, requireKeptFiles } from '../../compose/storage.ts';
+import type { Disk } from '../../../disks/disk.ts';
 import { NodeLog } from '../../supervisor/node-log.ts';
 import { createContainerCluster } from '../container-cluster.ts';
 import type { ShowLine } from '../images/pull-image.ts';
 import type { LabContainer } from '../lab-container.ts';
 import type { NodeIdentity } from '../routed-containers.ts';
 import { containerOfService, type Service } from './service-container.ts';
+import { serviceDisks, type StoringService } from './service-disks.ts';
+import { serviceHost } from './service-host.ts';
 import { serviceImages } from './service-images.ts';
 import { ServiceRunner } from './service-runner.ts';
-import { createVolumes } from './service-volumes.ts';
+import { ServiceVolumes } from './service-volumes.ts';
 import { StartOrder } from './start-order.ts';
 
 interface PreparedProject {
   readonly engine: Docker;
   readonly nodes: readonly (ComposeNode & Service)[];
   readonly setup: readonly Service[];
+  readonly dataFolders: ComposeProject['dataFolders'];
 }
-
-const remedy = 'Use --image with an adapter that starts the nodes.';
 
 /** Prepares the images once, for all clusters of this project. */
 export async function prepareCompose(
@@ -34,46 +37,47 @@ export async function prepareCompose(
   progress: ShowLine,
   signal?: AbortSignal,
 ): Promise<{ readonly create: CreateCluster; readonly source: NodeSource }> {
-  progress(describeChoice(project));
+  for (const line of describeServices(project)) progress(line);
+  requireKeptFiles(project);
   const imageOf = serviceImages(engine, project, progress, signal);
   async function prepare<Given extends NamedService>(
     services: readonly Given[],
   ): Promise<(Given & Service)[]> {
     const prepared = [];
-    for (const service of services)
-      prepared.push({ ...service, mounts: await mountsOf(project, service), image: await imageOf(service) });
+    for (const service of services) {
+      const image = await imageOf(service);
+      const config = (await engine.getImage(image).inspect()).Config as {
+        readonly Volumes?: object | null;
+      } | null;
+      prepared.push({
+        ...service,
+        image,
+        mounts: await mountsOf(project, service, Object.keys(config?.Volumes ?? {})),
+      });
+    }
     return prepared;
   }
   const [nodes, setup] = [await prepare(project.nodes), await prepare(project.setup)];
-  const copied = [...nodes, ...setup]
-    .flatMap(({ mounts }) => mounts)
-    .flatMap((mount) => (mount.kind === 'volume' && mount.volume.copied === 'all' ? [mount.volume.key] : []));
-  if (copied.length > 0)
-    progress(`copying these folders, which must hold no old data: ${[...new Set(copied)].join(', ')}`);
+  requireSeparateCopies([...nodes, ...setup]);
+  for (const line of describeStorage(project, nodes, setup)) progress(line);
+  const { dataFolders } = project;
   return {
-    create: (options) => createComposeCluster({ engine, nodes, setup }, options),
+    create: (options) => createComposeCluster({ engine, nodes, setup, dataFolders }, options),
     source: { kind: 'image', image: nodes[0]?.image ?? '' },
   };
 }
 
-function describeChoice({ model, nodes, setup }: ComposeProject): string {
-  const started = [...nodes, ...setup].map(({ name }) => name);
-  return Object.entries({
-    nodes: nodes.map(({ name }, at) => `${name} (n${at + 1})`),
-    setup: setup.map(({ name }) => name),
-    'not started': Object.keys(model.services).filter((name) => !started.includes(name)),
-  })
-    .flatMap(([role, names]) => (names.length === 0 ? [] : [`${role}: ${names.join(', ')}`]))
-    .join('; ');
-}
-
 async function createComposeCluster(project: PreparedProject, options: ClusterOptions): Promise<Cluster> {
-  const { engine, nodes, setup } = project;
+  const { engine, nodes, dataFolders } = project;
   const { runId, alone, nodes: ids } = options;
-  if (alone !== undefined) throw usage(`A service of a Compose file cannot run among fake peers. ${remedy}`);
-  const serviceOf = (id: NodeId): ComposeNode & Service => {
+  if (alone !== undefined)
+    throw usage(
+      'A service of a Compose file cannot run among fake peers. Use --image with an adapter that starts the nodes.',
+    );
+  const serviceOf = (id: NodeId): ComposeNode & Service & StoringService => {
     const service = nodes[ids.indexOf(id)];
-    if (service !== undefined && ids.length === nodes.length) return service;
+    if (service !== undefined && ids.length === nodes.length)
+      return { ...service, data: dataVolumesOf(service, nodes, dataFolders) };
     throw usage(
       `The plan has ${ids.length} nodes, but the Compose file has ${nodes.length}. Use a plan of that size.`,
     );
@@ -83,37 +87,35 @@ async function createComposeCluster(project: PreparedProject, options: ClusterOp
     engine,
     options,
     async ({ topology, resources }) => {
-      await createVolumes(
-        engine,
-        runId,
-        [...nodes, ...setup].flatMap(({ mounts }) => mounts),
-      );
-      const containerOf = (service: Service, id: NodeId, log: NodeLog): LabContainer =>
-        topology.connect(containerOfService(engine, runId, service, log), { id, hosts: undefined });
-      const order = new StartOrder(
-        setup.map((service) => {
-          const log = resources.use(new NodeLog(options, `setup-${service.name}`));
-          return new ServiceRunner(engine, service, log, () => containerOf(service, ids[0] ?? '', log));
-        }),
+      const disks = await serviceDisks(engine, options, new Map(ids.map((id) => [id, serviceOf(id)])));
+      const volumes = new ServiceVolumes(engine, runId, disks.directories);
+      await volumes.create([...nodes, ...project.setup].flatMap(volumeMountsOf).map(({ volume }) => volume));
+      // A power cut must not lose what the lab, an image or a setup service has put on a disk.
+      const containerOf = (service: Service, id: NodeId, log: NodeLog, disk?: Disk): LabContainer =>
+        topology.connect(
+          containerOfService(engine, runId, service, volumes, log, async () => disk?.flush()),
+          { id, hosts: undefined },
+        );
+      const setup = project.setup.map((service) => {
+        const log = resources.use(new NodeLog(options, `setup-${service.name}`));
+        return new ServiceRunner(engine, service, log, () => containerOf(service, ids[0] ?? '', log));
+      });
+      const order = new StartOrder(setup, () =>
+        Promise.all([...disks.disks.values()].map((disk) => disk.flush())),
       );
       return {
         create: (other) => createComposeCluster(project, other),
-        disks: noDisks('the lab does not know where a Compose service keeps its data', remedy),
+        disks,
         inherited: {},
         cancel: () => order.cancel(),
-        hostOf({ id, log, launch }) {
+        hostOf({ id, log, launch, disk }) {
           const service = serviceOf(id);
           const runner = new ServiceRunner(engine, service, log, () =>
-            containerOf(service, id, log).withEnvironment(launch().environment),
+            containerOf(service, id, log, disk).withEnvironment(launch().environment),
           );
           order.addNode(runner);
-          return {
-            start: () => order.start(runner),
-            exec: runner.exec,
-            wipe: () =>
-              Promise.reject(usage(`The lab cannot empty the disk of a Compose service. ${remedy}`)),
-            diskBytes: () => Promise.resolve(undefined),
-          };
+          const isDeclared = dataFolders !== undefined;
+          return serviceHost({ engine, service, runner, setup, order, volumes, disk, isDeclared });
         },
       };
     },

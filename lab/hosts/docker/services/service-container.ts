@@ -5,7 +5,9 @@ import type { ServiceMount } from '../../compose/storage.ts';
 import type { OutputSink } from '../container-output.ts';
 import { labelsOf } from '../engine.ts';
 import { LabContainer } from '../lab-container.ts';
-import { volumeNameOf } from './service-volumes.ts';
+import { tarArchive, tarMember } from '../tar.ts';
+import { copyOf } from './file-copies.ts';
+import type { ServiceVolumes } from './service-volumes.ts';
 
 /** A service whose image and mounts are ready. */
 export interface Service extends NamedService {
@@ -16,12 +18,15 @@ export interface Service extends NamedService {
 /**
  * The container is not hardened like the lab's own: real entry points write to the image's folders, change owners
  * and switch users. It has none of the service's labels, by which Compose or a reverse proxy would adopt it.
+ * @param onCopied called before the start, when the volumes have their files
  */
 export function containerOfService(
   engine: Docker,
   runId: string,
   { name, model, image, mounts }: Service,
+  volumes: ServiceVolumes,
   output: OutputSink,
+  onCopied?: () => Promise<unknown>,
 ): LabContainer {
   const { entrypoint, command, user = '', working_dir: directory = '', stop_signal: stopSignal = '' } = model;
   const variables = Object.entries(model.environment).filter(
@@ -53,26 +58,35 @@ export function containerOfService(
       WorkingDir: directory,
       StopSignal: stopSignal,
       OpenStdin: model.stdin_open,
+      ...(model.platform !== undefined && { platform: model.platform }),
       Healthcheck: { Test: ['NONE'] },
     });
-  for (const mount of mounts) addMount(container, runId, mount);
-  return container;
+  for (const mount of mounts) addMount(container, volumes, mount);
+  return container.withPreparation(async (created) => {
+    const members = [];
+    for (const mount of mounts) {
+      const path = mount.target.slice(1);
+      if (mount.kind === 'file') members.push(...(await copyOf(engine, mount.source, path)));
+      if (mount.kind === 'content') members.push(tarMember(path, mount.content, mount));
+    }
+    if (members.length > 0) await created.putArchive(tarArchive(members), { path: '/' });
+    await onCopied?.();
+  });
 }
 
-function addMount(container: LabContainer, runId: string, mount: ServiceMount): LabContainer {
+function addMount(container: LabContainer, volumes: ServiceVolumes, mount: ServiceMount): LabContainer {
   const { target } = mount;
   switch (mount.kind) {
     case 'volume': {
       // A bind mount hides the image's files, whereas a new volume starts with them.
-      const options = `${mount.isReadOnly ? 'ro' : 'rw'}${mount.volume.isFolder ? ',nocopy' : ''}`;
-      return container.withBinds([`${volumeNameOf(runId, mount.volume)}:${target}:${options}`]);
+      const options = `${mount.isReadOnly ? 'ro' : 'rw'}${mount.volume.folder === undefined ? '' : ',nocopy'}`;
+      return container.withBinds([`${volumes.nameOf(mount.volume)}:${target}:${options}`]);
     }
     case 'read-only':
       return container.withMounts([{ Type: 'bind', Source: mount.source, Target: target, ReadOnly: true }]);
     case 'file':
-      return container.withCopyFilesToContainer([{ source: mount.source, target, mode: 0o777 }]);
     case 'content':
-      return container.withCopyContentToContainer([{ content: mount.content, target, mode: 0o555 }]);
+      return container;
     case 'tmpfs':
       return container.withTmpFs({ [target]: mount.options });
   }

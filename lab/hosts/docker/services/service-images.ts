@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto';
 import type Docker from 'dockerode';
 import { runCompose } from '../../compose/compose-cli.ts';
-import type { NamedService } from '../../compose/model.ts';
+import { builderOf, type NamedService } from '../../compose/model.ts';
 import type { ComposeProject } from '../../compose/read-compose.ts';
 import { requireImage, type ShowLine } from '../images/pull-image.ts';
 
@@ -17,15 +17,9 @@ export function serviceImages(
 ): (service: NamedService) => Promise<string> {
   const built = new Set<string>();
   return async ({ name, model }) => {
-    // One service may build the image that the others name.
-    const [, builder] =
-      Object.entries(project.services).find(
-        ([other, { image = `${project.name}-${other}`, build }]) =>
-          build !== undefined && image === model.image,
-      ) ?? [];
-    const { build = builder?.build, platform, image = '' } = model;
+    const { build, platform = model.platform, image = '' } = builderOf(project, model) ?? model;
     if (build === undefined) {
-      await requireImage(engine, image, progress);
+      await requireImage(engine, image, progress, platform);
       return image;
     }
     const recipe = { platform, build: { ...build, tags: undefined, cache_to: undefined, pull: undefined } };

@@ -6,7 +6,7 @@ import type { Incarnation, NodeEnd } from '../../supervisor/node-host.ts';
 import type { NodeLog } from '../../supervisor/node-log.ts';
 import { containerExec } from '../container-exec.ts';
 import { incarnationOf, restartContainer } from '../container-incarnation.ts';
-import { engineStatus } from '../engine.ts';
+import { engineStatus, tolerate } from '../engine.ts';
 import type { LabContainer } from '../lab-container.ts';
 import { startWithRestarts } from './restart-policy.ts';
 import type { Service } from './service-container.ts';
@@ -25,6 +25,7 @@ export class ServiceRunner {
   readonly #engine: Docker;
   readonly #configure: () => LabContainer;
   #container: Docker.Container | undefined;
+  #incarnation: Incarnation | undefined;
   #end: NodeEnd | undefined;
 
   constructor(engine: Docker, service: Service, log: NodeLog, configure: () => LabContainer) {
@@ -36,7 +37,11 @@ export class ServiceRunner {
   }
 
   get hasStarted(): boolean {
-    return this.#container !== undefined;
+    return this.#incarnation !== undefined;
+  }
+
+  get container(): Docker.Container | undefined {
+    return this.#container;
   }
 
   /** Set from the service's exit until its next start. */
@@ -52,7 +57,17 @@ export class ServiceRunner {
       (line) => this.log.note(line),
     );
     void incarnation.ended.then((end) => (this.#end = end));
-    return incarnation;
+    return (this.#incarnation = incarnation);
+  }
+
+  /** Removes the container with its files. The next start creates a new one. */
+  async remove(): Promise<void> {
+    const container = this.#container;
+    if (container === undefined) return;
+    if (this.#end === undefined) await this.#incarnation?.kill();
+    await this.#incarnation?.ended;
+    await tolerate(container.remove({ force: true, v: true }), 404, 409);
+    this.#container = undefined;
   }
 
   /** Runs the health check now. The engine would first wait for its interval, which is 30 s by default. */
@@ -87,6 +102,10 @@ export class ServiceRunner {
     } catch (cause) {
       if (cause instanceof LabError) throw cause;
       const problem = `The service ${this.service.name} could not be started: ${messageOf(cause).trim()}`;
+      const { model, image } = this.service;
+      // A pull would move the user's tag.
+      if (engineStatus(cause) === 404 && model.platform !== undefined)
+        throw usage(`${problem}. Run: docker pull --platform ${model.platform} ${image}`);
       throw engineStatus(cause) === 400
         ? usage(`${problem}. Check its command and mounts.`)
         : new LabError('engine', problem, { cause });

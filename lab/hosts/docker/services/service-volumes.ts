@@ -1,47 +1,64 @@
 /** Creates the volumes that stand in for the user's volumes and folders. */
 import { hash } from 'node:crypto';
-import { basename } from 'node:path';
 import type Docker from 'dockerode';
-import type { FreshVolume, ServiceMount } from '../../compose/storage.ts';
+import type { FreshVolume } from '../../compose/storage.ts';
 import { allFinished, labelsOf } from '../engine.ts';
 import { prepareRouterImage } from '../images/router-image.ts';
-import { LabContainer } from '../lab-container.ts';
+import { tarArchive, tarMember } from '../tar.ts';
+import { copyOf } from './file-copies.ts';
 
-export function volumeNameOf(runId: string, { key }: FreshVolume): string {
-  return `raft-lab-${runId}-${hash('sha256', key).slice(0, 12)}`;
+export function idOf({ key }: FreshVolume): string {
+  return hash('sha256', key).slice(0, 12);
 }
 
-export async function createVolumes(
-  engine: Docker,
-  runId: string,
-  mounts: readonly ServiceMount[],
-): Promise<void> {
-  const labels = labelsOf(runId);
-  const all = mounts.flatMap((mount) => (mount.kind === 'volume' ? [mount.volume] : []));
-  const volumes = [...new Map(all.map((volume) => [volumeNameOf(runId, volume), volume]))];
-  await allFinished(volumes.map(([name]) => engine.createVolume({ Name: name, Labels: labels })));
-  const folders = volumes.filter(([, { isFolder }]) => isFolder);
-  if (folders.length === 0) return;
-  // The copies belong to root, but a service may run as any user.
-  let output = '';
-  const container = new LabContainer(
-    engine,
-    await prepareRouterImage(engine),
-    { write: (chunk) => (output += chunk.toString()) },
-    {},
-  )
-    .withLabels(labels)
-    .withEntrypoint(['chmod', '-R', 'a+rwX', '/copies']);
-  for (const [name, { key, copied }] of folders) {
-    const target = `/copies/${name}`;
-    container.withMounts([{ Type: 'volume', Source: name, Target: target }]);
-    if (copied === 'all') container.withCopyDirectoriesToContainer([{ source: key, target }]);
-    else
-      container.withCopyFilesToContainer(
-        copied.map((source) => ({ source, target: `${target}/${basename(source)}` })),
-      );
+export class ServiceVolumes {
+  readonly #engine: Docker;
+  readonly #runId: string;
+  readonly #directories: ReadonlyMap<string, string>;
+  readonly #generations = new Map<string, number>();
+
+  /** @param directories by key, where the volumes on a node's disk are stored on the engine's machine */
+  constructor(engine: Docker, runId: string, directories: ReadonlyMap<string, string>) {
+    this.#engine = engine;
+    this.#runId = runId;
+    this.#directories = directories;
   }
-  await container.start();
-  if ((await container.waitForEnd()).code !== 0)
-    throw new Error(`the mounted folders were not copied: ${output}`);
+
+  nameOf(volume: FreshVolume): string {
+    return `raft-lab-${this.#runId}-${idOf(volume)}-${this.#generations.get(volume.key)}`;
+  }
+
+  /** A volume that is created again gets a new name, since a setup service's container may hold the old one. */
+  async create(wanted: readonly FreshVolume[]): Promise<void> {
+    const engine = this.#engine;
+    const labels = labelsOf(this.#runId);
+    const volumes = [...new Map(wanted.map((volume) => [volume.key, volume])).values()];
+    for (const { key } of volumes) this.#generations.set(key, (this.#generations.get(key) ?? 0) + 1);
+    await allFinished(
+      volumes.map((volume) => {
+        const device = this.#directories.get(volume.key);
+        // The engine mounts such a volume at each start of a container, which so sees the disk after a power cut.
+        const options = device === undefined ? {} : { type: 'none', o: 'bind', device };
+        return engine.createVolume({ Name: this.nameOf(volume), Labels: labels, DriverOpts: options });
+      }),
+    );
+    const filled = volumes.filter(({ folder, isAdded }) => folder !== undefined || isAdded === true);
+    if (filled.length === 0) return;
+    // The engine writes to a volume only through a container, which need not start.
+    const container = await engine.createContainer({
+      Image: await prepareRouterImage(engine),
+      Labels: labels,
+      Entrypoint: ['sh'],
+      HostConfig: {
+        NetworkMode: 'none',
+        Binds: filled.map((volume) => `${this.nameOf(volume)}:/${idOf(volume)}`),
+      },
+    });
+    for (const volume of filled) {
+      const [{ folder }, name] = [volume, idOf(volume)];
+      const members = folder === undefined ? [tarMember(name)] : await copyOf(engine, folder, name, volume);
+      await container.putArchive(tarArchive(members), { path: '/' });
+    }
+    await container.remove();
+  }
 }

@@ -11,12 +11,15 @@ const pollMs = 200;
 export class StartOrder {
   readonly #nodes: ServiceRunner[] = [];
   readonly #setup: readonly ServiceRunner[];
+  readonly #afterSetup: () => Promise<unknown>;
   /** Aborted when the cluster ends, or with the error of a service that cannot start. */
   readonly #over = new AbortController();
   #setupStarts: Promise<unknown> | undefined;
   #setupEnds: Promise<unknown> | undefined;
 
-  constructor(setup: readonly ServiceRunner[]) {
+  /** @param afterSetup called once, when the setup services have finished */
+  constructor(setup: readonly ServiceRunner[], afterSetup: () => Promise<unknown>) {
+    this.#afterSetup = afterSetup;
     this.#setup = setup;
   }
 
@@ -29,9 +32,11 @@ export class StartOrder {
     if (node.hasStarted) return node.start();
     this.#setupStarts ??= Promise.allSettled(this.#setup.map((runner) => this.#startFirst(runner)));
     const onReady = async (): Promise<void> => {
-      if (!this.#nodes.every(({ hasStarted }) => hasStarted)) return;
+      if (this.#setup.length === 0 || !this.#nodes.every(({ hasStarted }) => hasStarted)) return;
       // Some setup services never exit, so the timeout is no error.
-      await (this.#setupEnds ??= this.#until(() => this.#setup.map(hasSucceeded).every(Boolean)));
+      await (this.#setupEnds ??= this.#until(() => this.#setup.map(hasSucceeded).every(Boolean)).then(
+        this.#afterSetup,
+      ));
     };
     return { ...(await this.#startFirst(node)), onReady };
   }

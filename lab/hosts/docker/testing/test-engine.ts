@@ -45,3 +45,13 @@ async function prepareEchoImage(engine: Docker): Promise<string> {
     files: ['lab/hosts/testdata/echo-node.mjs'],
   });
 }
+
+/** Returns an image with Node, but without a shell, whose user is not root. */
+export function prepareNoShellImage(engine: Docker): Promise<string> {
+  return prepareCheckoutImage(engine, {
+    repository: 'raft-lab/no-shell',
+    workspace: requireWorkspace('container tests run in a checkout'),
+    dockerfile: 'lab/hosts/docker/testdata/no-shell.Dockerfile',
+    files: ['lab/hosts/docker/testdata/untidy-node.mjs'],
+  });
+}

@@ -10,6 +10,7 @@ export async function createProjectCluster(runId: string, folder: string): Promi
     kind: 'compose',
     file: join(folder, 'project/compose.yaml'),
     services: ['seed', 'follower'],
+    dataFolders: ['/data'],
   };
   const adapter = { ...diallingAdapter, ports: () => ({ client: 8080 }) };
   const spec = { program, adapter, cluster: 'auto', env: {} } as const;

@@ -17,7 +17,7 @@ services:
     container_name: ${COMPOSE_PROJECT_NAME}-second
     depends_on: { seed: { condition: service_healthy } }
     volumes: ['./entry.mjs:/entry.mjs:ro', './data:/data', './missing:/missing']
-    configs: [greeting]
+    configs: [{ source: greeting, mode: 0440, uid: '7' }]
   cluster-init:
     image: ${BASE}
     restart: on-failure
