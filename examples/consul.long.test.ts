@@ -5,33 +5,47 @@ import { expect } from '@jest/globals';
 import { inconclusiveExitCode } from '../lab/cli/exit-codes.ts';
 import { folder, latest, raftLab } from '../lab/cli/testdata/command-line.ts';
 import type { Results } from '../lab/results/report/results.ts';
+import { isNightly } from '../lab/support/testing/nightly.ts';
 import { retryIf, retryTest } from '../lab/support/testing/retry-test.ts';
 import { testWith } from '../lab/support/testing/test-with.ts';
 
 const test = testWith('consul');
 const attemptsMax = 3;
 
-async function runWith(mode: 'consistent' | 'stale') {
+async function runWith(mode: 'consistent' | 'stale', faults = ['--plan', 'consul/plan.yaml']) {
   const cwd = await folder();
   await cp(join(import.meta.dirname, 'consul'), join(cwd, 'consul'), { recursive: true });
   const adapter = join(cwd, 'consul/consul.yaml');
   await writeFile(adapter, (await readFile(adapter, 'utf8')).replace('consistent', mode));
-  const plan = ['--plan', 'consul/plan.yaml', '--rate', '100'];
-  const output = await raftLab(['test', '--adapter', adapter, ...plan], cwd);
+  const output = await raftLab(['test', '--adapter', adapter, ...faults, '--rate', '100'], cwd);
   retryIf(output.exitCode === inconclusiveExitCode, `inconclusive\n${output.stdout}`);
   retryIf(mode === 'stale' && output.exitCode === 0, 'the stale reads were missed');
   // A failed comparison shows the output.
   expect(output.exitCode === (mode === 'stale' ? 1 : 0) || output).toBe(true);
-  const { properties } = JSON.parse(await latest(cwd, 'results.json')) as Results;
-  return Object.fromEntries(properties.map(({ name, verdict }) => [name, verdict]));
+  const { properties, survived } = JSON.parse(await latest(cwd, 'results.json')) as Results;
+  return { ...Object.fromEntries(properties.map(({ name, verdict }) => [name, verdict])), survived };
 }
 
-test('Consul passes a partition and a kill of its leader', () =>
+test('Consul passes four membership changes and a snapshot install', () =>
   retryTest(attemptsMax, async () => {
-    expect(await runWith('consistent')).toMatchObject({ linearizable: 'pass', coverage: 'pass' });
+    const results = await runWith('consistent', ['--nemesis', 'membership,fall-behind', '--time', '1']);
+    expect(results).toMatchObject({
+      linearizable: 'pass',
+      membership: 'pass',
+      'all-data': 'pass',
+      survived: { membershipChanges: 4 },
+    });
+    expect(results.survived?.snapshotInstalls).toBeGreaterThan(0);
   }));
 
-test('Consul is not linearizable with ?stale', () =>
-  retryTest(attemptsMax, async () => {
-    expect(await runWith('stale')).toMatchObject({ linearizable: 'fail' });
-  }));
+if (isNightly) {
+  test('Consul passes a partition and a kill of its leader', () =>
+    retryTest(attemptsMax, async () => {
+      expect(await runWith('consistent')).toMatchObject({ linearizable: 'pass', coverage: 'pass' });
+    }));
+
+  test('Consul is not linearizable with ?stale', () =>
+    retryTest(attemptsMax, async () => {
+      expect(await runWith('stale')).toMatchObject({ linearizable: 'fail' });
+    }));
+}

@@ -35,7 +35,7 @@ const { values: options } = parseArgs({
     out: { type: 'string', default: 'store/yaml-power' },
     only: { type: 'string' },
     seed: { type: 'string', default: '7001' },
-    rounds: { type: 'string', default: '2' },
+    rounds: { type: 'string', default: '1' },
     seconds: { type: 'string', default: 'Infinity' },
   },
 });

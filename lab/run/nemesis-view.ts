@@ -20,6 +20,11 @@ export function viewOf(
   const isMember = (node: NodeId): boolean =>
     possible.some(({ voters, learners }) => voters.includes(node) || learners.includes(node));
   const { started, running } = keeper;
+  // The lab has stopped a store's removed nodes, so a fault there would be counted without having an effect.
+  const isStopped = (node: NodeId): boolean =>
+    memberLimits !== undefined &&
+    !isMember(node) &&
+    (plan.voters.includes(node) || !memberLimits.mayJoin(node));
   // An initial voter never counts as a spare node, even while it is removed from the cluster. The plan step
   // that removed the voter will add it back.
   const outsiders = plan.nodes.filter((node) => !plan.voters.includes(node));
@@ -27,7 +32,7 @@ export function viewOf(
   const joiners = outsiders.filter(isMember);
   return {
     nodes: started,
-    running,
+    running: running.filter((node) => !isStopped(node)),
     leader: observer.leader,
     possible,
     voters: possibleVoters(possible),
@@ -37,7 +42,7 @@ export function viewOf(
     ],
     temporaryMembers: joiners.length > 0 && plan.schedule.some(addsForGood) ? [] : joiners,
     memberLimits,
-    targetsOfStep: (step) => targets.get(step),
+    targetsOfStep: (step) => (targets.get(step)?.some(isStopped) === true ? undefined : targets.get(step)),
     status: (node) => observer.status(node),
   };
 }

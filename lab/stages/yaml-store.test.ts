@@ -6,6 +6,8 @@ import { folder, storeFile } from '../adapters/yaml/testdata/store-files.ts';
 import { requireSize } from '../hosts/cluster-size.ts';
 import { nodeArguments, type Program } from '../cluster/node-spec.ts';
 import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
+import { requestedPlan } from '../formats/plan/generate/requested-plan.ts';
+import { contradictions } from '../formats/plan/read-plan.ts';
 import { findNode } from '../prepare/find-node.ts';
 import { nodeRecord, nodeRecordSchema } from '../results/run-store/node-record.ts';
 import { planRequest } from './random-runs.ts';
@@ -53,6 +55,28 @@ test.each([
     crashes,
   );
 });
+
+test.each([
+  ['', 3, []],
+  ['members: { remove: PUT / }', 5, ['add', 'remove', 'add', 'remove']],
+  ['members: { remove: PUT / }\nnodes: 3', 3, ['remove and revert', 'remove and revert']],
+])(
+  'the default plan for %j has %d nodes, the changes %j, and a follower that falls behind',
+  async (yaml, size, changes) => {
+    const spec = await findNode({ adapter: storeFile('command: kv', yaml) });
+    const { options } = await planRequest(spec, { seed: 1, durationMs: 60_000, rate: 1 });
+    const { plan } = requestedPlan(options, { hasNemesisOption: false, hasTimeOption: true });
+    const faults = plan.schedule.map(({ fault }) => fault);
+    expect(contradictions(plan)).toEqual([]);
+    expect(plan.nodes).toHaveLength(size);
+    expect(
+      faults
+        .filter((fault) => fault.kind === 'membership')
+        .map(({ change, stays }) => (stays === true ? change : `${change} and revert`)),
+    ).toEqual(changes);
+    expect(faults.filter(({ kind }) => kind === 'fall-behind')).toMatchObject([{ writes: 600 }]);
+  },
+);
 
 test('a cluster of a fixed size rejects another', async () => {
   const spec = await findNode({ adapter: storeFile('command: kv', 'nodes: 3') });
