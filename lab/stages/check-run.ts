@@ -6,6 +6,7 @@ import { lateLines } from '../check/notes/late-lines.ts';
 import { notesOn } from '../check/notes/notes.ts';
 import type { PropertyResult } from '../check/property.ts';
 import { describeSurvived } from '../check/survived.ts';
+import { untestedIn } from '../check/untested.ts';
 import type { Judgement } from '../check/verdict.ts';
 import { describeReports, reportsOfRule } from '../conformance/report/bug-reports.ts';
 import { severityRow } from '../conformance/report/describe-failure.ts';
@@ -141,6 +142,10 @@ export function runResult(whole: Judgement, info: RunInfo): StageResult<CheckedR
     checks,
     summary: `${countOf(results.operations.ok, 'operation')} on ${voters.length} nodes under ${countOf(faults, 'fault')}`,
     notes: [`The cluster survived ${describeSurvived(results.survived)}.`, ...(info.notes ?? [])],
+    untested: {
+      topics: untestedIn(facts, results.survived).map(({ en }) => en),
+      additions: info.additions ?? [],
+    },
     comparison,
     evidence,
   };

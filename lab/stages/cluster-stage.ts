@@ -18,6 +18,7 @@ import type { RunDriver } from '../run/phases.ts';
 import type { RunOutcome, RunSettings } from '../run/run.ts';
 import { loadWorkload } from '../run/workload/custom-workload.ts';
 import { flag, labCommand, replayCommand } from '../support/lab-command.ts';
+import { adapterAdditions } from './adapter-additions.ts';
 import { withAdapterCheck } from './adapter-check/with-adapter-check.ts';
 import { checkRun, reportRun, type CheckedRun } from './check-run.ts';
 import { replayNotes } from './replay-notes.ts';
@@ -73,6 +74,7 @@ export async function openRun(node: BuiltNode, context: StageContext, options: R
   const customWorkload = await loadWorkload(plan.workload, options.workload);
   const hasChanges = plan.schedule.some(({ fault }) => fault.kind === 'membership');
   const record = nodeRecord(node);
+  const additions = await adapterAdditions(node.spec);
   const runId = await createFolder(context.out, options, node.name, record);
   const directory = join(context.out, runId);
   return {
@@ -118,6 +120,7 @@ export async function openRun(node: BuiltNode, context: StageContext, options: R
         node: testedNode(record),
         tested: describeNode(node.spec),
         command: labCommand,
+        additions,
         notes: notesOf(options, outcome),
         ...(replay !== undefined && { replay }),
       };

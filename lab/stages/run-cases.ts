@@ -108,13 +108,13 @@ export async function whyNoFakePeers({ spec, unmapped }: BuiltNode): Promise<NoF
     };
   if (spec.program.kind === 'compose') {
     const reason = 'a service of a Compose file cannot run among fake peers';
-    const remedy = 'Use --image with an adapter that starts the nodes, and names their peer protocol.';
+    const remedy = `If the lab knows their peer protocol (${protocolNames.join(', ')}), use --image with an adapter that names it.`;
     return { reason, remedy, error: usage(`These tests cannot run, because ${reason}. ${remedy}`) };
   }
   if (spec.adapter === undefined || (await adapterFor(spec.adapter)).wire !== undefined) return undefined;
   return {
     reason: 'the adapter names no peer protocol',
-    remedy: `Set its field "wire" to one of ${protocolNames.join(', ')} (docs/adapter.md).`,
+    remedy: `If the nodes use one that the lab knows (${protocolNames.join(', ')}), name it in the field "wire" (docs/adapter.md). Other stores cannot have these tests.`,
     error: withoutPeerProtocol(spec.adapter),
   };
 }

@@ -226,9 +226,15 @@ test('the worst bug is shown in full, and any number of others fit on its screen
   ).toBe(60);
 });
 
-test('the verdict line of a pass says if conformance was skipped', async () => {
-  const verdict = await run([returning(skipped, 'conformance')], [returning(passed)]);
-  expect(verdictLines('./mine', verdict)[0]).toMatch(/conformance.*skipped/);
+test('a pass names what was not tested in its first line, and ends with the YAML that adds it', async () => {
+  const untested = { topics: ['power cuts'], additions: ['members:'] };
+  const verdict = await run(
+    [returning(skipped, 'conformance')],
+    [returning({ ...passed, untested }, 'cluster')],
+  );
+  const lines = verdictLines('./mine', verdict);
+  expect(lines[0]).toMatch(/^PASS .*power cuts, conformance/);
+  expect(lines.at(-1)).toBe('members:');
 });
 
 test('JSON and JUnit keep the released name of the stage search', async () => {

@@ -51,15 +51,33 @@ export function verdictLines(
   const { paint } = terminalStyle(options);
   const expected = countExpected({ checks: stages.flatMap(({ checks }) => checks) });
   const besides = expected === 0 ? '' : ` besides ${countOf(expected, 'expected failure')}`;
-  const isUntested = stages.some((stage) => stage.name === 'conformance' && outcomeOf(stage) === 'skipped');
-  const skipped = exitCode === 0 ? '' : ', but some stages that you asked for were skipped';
-  const but = isUntested ? ', but the conformance tests, which find most bugs, were skipped' : skipped;
+  const but = exitCode === 0 ? '' : ', but some stages that you asked for were skipped';
+  const { additions = [] } = untestedOf(stages) ?? {};
   const word = paint('bold', paint(exitCode === 0 ? 'green' : 'yellow', verdictWords[exitCode]));
   return [
-    `${word}  No stage found a bug${besides} in ${node}${but}.`,
+    `${word}  No stage found a bug${besides} in ${node}${but}. ${untestedSentence(stages)}`.trimEnd(),
     ...notTestedLines(stages),
     ...stages.flatMap(({ notes = [] }) => notes).flatMap((note) => ['', note]),
+    ...(additions.length === 0 ? [] : ['', ...additions]),
   ];
+}
+
+/** The plans of other stages, such as the steps of the tutorial, leave faults out on purpose. */
+function untestedOf(stages: readonly EndedStage[]): EndedStage['untested'] {
+  return stages.find(({ name }) => name === 'cluster')?.untested;
+}
+
+/** Names the large gaps of a pass. Empty if it has none. */
+export function untestedSentence(stages: readonly EndedStage[]): string {
+  const conformance = stages.find(({ name }) => name === 'conformance');
+  const isSkipped = conformance !== undefined && outcomeOf(conformance) === 'skipped';
+  const topics = [
+    ...(untestedOf(stages)?.topics ?? []),
+    ...(isSkipped ? ['conformance (which finds most bugs)'] : []),
+  ];
+  // The conformance tests may have covered the same topics with one node.
+  const where = conformance === undefined || isSkipped ? '' : ' in a cluster';
+  return topics.length === 0 ? '' : `Not tested${where}: ${topics.join(', ')}.`;
 }
 
 const namesMax = 3;

@@ -12,7 +12,7 @@ import { screenOf } from './findings.ts';
 import { countExpected, failedName, outcomeOf, skippedChecks, type Finding } from './result.ts';
 import { verdictOf, type EndedStage, type Verdict } from './run-stages.ts';
 import { failureLines, toJunit, type JunitFormat } from './stage-junit.ts';
-import { notTestedLines, verdictWords } from './stage-lines.ts';
+import { notTestedLines, untestedSentence, verdictWords } from './stage-lines.ts';
 
 export const [junitFile, summaryFile] = ['junit.xml', 'summary.md'];
 export const findingsFile = 'findings.html';
@@ -56,6 +56,7 @@ export function toMarkdown(node: string, { stages, findings, exitCode, screen }:
   const notTested = notTestedLines(stages).slice(1).join('\n');
   return markdownDocument([
     `## ${verdictWords[exitCode]}: ${markdownText(node)}`,
+    exitCode === 0 ? markdownText(untestedSentence(stages)) : '',
     rows.length === 0 ? '' : ['| stage | outcome | details |', '| --- | --- | --- |', ...rows].join('\n'),
     screen === undefined ? '' : codeBlock(renderFailure(screen, { lines: failureLines })),
     ...findings

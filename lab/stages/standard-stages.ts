@@ -14,7 +14,7 @@ import { concludeCases } from './conformance-stage.ts';
 import { withReruns } from './last-failure.ts';
 import { randomRunsStage } from './random-runs.ts';
 import { asRequired, skippedStage, type StageResult } from './result.ts';
-import { requireFakePeers, runCases, type CaseRun } from './run-cases.ts';
+import { requireFakePeers, runCases, whyNoFakePeers, type CaseRun } from './run-cases.ts';
 import type { StageGroups } from './run-stages.ts';
 import { savedReproducerFile } from './saved-failures.ts';
 import { searchesInVirtualTime, searchStage } from './search/search-stage.ts';
@@ -141,6 +141,7 @@ function fixedRuns(
   const pooled = Object.entries(selections).flatMap(([name, { cases }]) =>
     group.includes(name) ? cases : [],
   );
+  let obstacle: ReturnType<typeof whyNoFakePeers> | undefined;
   let pool: Promise<CaseRun> | undefined;
   const casesOf =
     (name: FixedStage): Stage['run'] =>
@@ -148,9 +149,11 @@ function fixedRuns(
       run(outer, selections[name], {
         name,
         async runCases(context, cases) {
-          if (pool !== undefined) context.onProgress?.('counted with the test cases above');
+          // A stage that does not apply to the node ends at once, and shows no progress.
+          const applies = (await (obstacle ??= whyNoFakePeers(node))) === undefined;
+          if (pool !== undefined && applies) context.onProgress?.('counted with the test cases above');
           pool ??= (only === undefined ? runPromisedCases : runCases)(node, context, pooled).finally(
-            () => started.promise,
+            () => applies && started.promise,
           );
           if (only !== undefined) requireFakePeers(await pool);
           const reproducerFile = savedReproducerFile(context.out, name);

@@ -128,6 +128,6 @@ export function skipOfRequirement(facts: Facts, need: string): Skip | undefined 
   const absent = needed.find((feature) => !features.has(feature));
   if (absent !== undefined) return withoutFeature(absent, facts);
   return need.startsWith('snapshot-installs') && !seesInstalls(facts)
-    ? withoutStatusFields('snapshotsInstalled')
+    ? withoutStatusFields('snapshotsInstalled', facts)
     : undefined;
 }

@@ -21,14 +21,17 @@ import { isSameMembership } from '../../formats/history/configurations.ts';
 import { allOf, notApplicable, property, violation, type Finding } from '../property.ts';
 import type { Violation } from '../invariants/violation.ts';
 import { isPlain } from '../invariants/traces/applied-writes.ts';
-import { withoutFeature } from './skips.ts';
+import { unknownProtocol, withoutFeature } from './skips.ts';
 import { formatDetails, withDetails } from '../violation-formats.ts';
 import { seconds } from '../format.ts';
 
 export const messages = property('messages', 'safety', (whole) => {
   const facts = checkedPart(whole);
   const { messages: captured = [], features, plan, played: fakePeers = [] } = facts;
-  if (!features.has('rpc')) return notApplicable({ ...withoutFeature('rpc'), remedy: useRpc });
+  if (!features.has('rpc'))
+    return notApplicable(
+      facts.hasAdapter === true ? unknownProtocol : { ...withoutFeature('rpc'), remedy: useRpc },
+    );
   if (facts.captureSkipped !== undefined) return { skipped: facts.captureSkipped };
   const first = { voters: plan.voters.toSorted(), outgoing: [] };
   // Events and responses are only compared with messages, so a run without messages does not need them.

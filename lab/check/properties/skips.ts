@@ -20,7 +20,12 @@ export const notBoundByContract: Skip = {
 
 export const withoutTerms: Skip = {
   reason: 'the adapter reports no status with a role and a term',
-  remedy: 'That is optional (docs/adapter.md).',
+  remedy: 'That is optional (docs/stores.md).',
+};
+
+export const unknownProtocol: Skip = {
+  reason: 'the adapter names no peer protocol that the lab can read',
+  remedy: withoutTerms.remedy,
 };
 
 export function withoutFeature(feature: string, { hasAdapter }: Pick<Facts, 'hasAdapter'> = {}): Skip {
@@ -33,7 +38,9 @@ export function withoutFeature(feature: string, { hasAdapter }: Pick<Facts, 'has
   };
 }
 
-export function withoutStatusFields(fields: string): Skip {
+export function withoutStatusFields(fields: string, { hasAdapter }: Pick<Facts, 'hasAdapter'> = {}): Skip {
+  if (hasAdapter === true)
+    return { reason: `the adapter does not report ${fields}`, remedy: withoutTerms.remedy };
   return {
     reason: `the nodes do not report ${fields}`,
     remedy: 'That is optional. A node can report it in GET /status (docs/contract.md).',

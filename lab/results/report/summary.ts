@@ -1,6 +1,7 @@
 /** Renders the summary that is printed to the terminal at the end of a run that did not fail. */
 import type { PropertyResult } from '../../check/property.ts';
 import { describeSurvived } from '../../check/survived.ts';
+import { untestedIn } from '../../check/untested.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import type { Language } from '../story/text.ts';
 import { ruleViolationNote, headline } from './headline.ts';
@@ -53,9 +54,16 @@ export function renderSummary(
   // An exception may explain why the run proved nothing.
   const output = judgement.verdict === 'undecided' ? runOutput(judgement, info) : undefined;
   const exception = output === undefined ? [] : exceptionRows(output);
+  const isPass = judgement.verdict === 'pass';
+  const untested = isPass
+    ? untestedIn(judgement.facts, results.survived).map((topic) => topic[language])
+    : [];
+  const gaps = { en: ` Not tested: ${untested.join(', ')}.`, zh: `未测试：${untested.join('、')}。` };
+  const title = headline(judgement)[language] + (untested.length === 0 ? '' : gaps[language]);
+  const verdict = badge(judgement.verdict);
   const head = [
     '',
-    `${badge(judgement.verdict).text} ${paint('bold', headline(judgement)[language])}`,
+    ...wrapped(`${verdict.text} `, title, columns, verdict.width + 1).map((line) => paint('bold', line)),
     ...notes,
   ];
   const links = [
@@ -86,11 +94,12 @@ export function renderSummary(
     ...(compared.length === 0 ? [] : [...compared, '']),
     ...fact('node', testedOf(info)),
     ...fact('unreached', describeUnreached(info.search, unreachedShownMax)),
-    ...fact('survived', judgement.verdict === 'pass' ? describeSurvived(results.survived) : ''),
+    ...fact('survived', isPass ? describeSurvived(results.survived) : ''),
     ...fact('requests', operationsLine(results)),
     ...fact('latency', latencyLine(results)),
     ...fact('proxy', results.proxy === null ? '' : describeProxy(results.proxy)),
     ...links,
+    ...(isPass ? (info.additions ?? []) : []),
   ];
   return lines.join('\n');
 }

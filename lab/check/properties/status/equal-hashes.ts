@@ -16,7 +16,7 @@ export function differentHashes(facts: Facts): Check {
         reason: 'no two nodes reported a hash at the same appliedIndex',
         remedy: 'Run longer, with two nodes or more.',
       }
-    : withoutStatusFields('appliedHash with appliedIndex');
+    : withoutStatusFields('appliedHash with appliedIndex', facts);
   return {
     findings: mismatches(facts.polls, (pair) => ruleOfDifferentHashes(facts, pair)),
     ...conclude({ hashes: comparedIndexes(facts.polls, (status) => applied(status)?.index) }, uncompared),

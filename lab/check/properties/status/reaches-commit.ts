@@ -20,7 +20,7 @@ export function behindCommit(facts: Facts): Check {
   const [highest] = polls
     .filter(({ answeredNs }) => answeredNs <= recover.toNs)
     .toSorted((a, b) => commitOf(b) - commitOf(a));
-  const unreported = withoutStatusFields('commitIndex with appliedIndex');
+  const unreported = withoutStatusFields('commitIndex with appliedIndex', facts);
   if (highest?.status.commitIndex === undefined) return { findings: [], skipped: unreported };
   const { commitIndex } = highest.status;
   // A voter may have been added by the last membership change. So its time to catch up does not start before

@@ -1,0 +1,23 @@
+/** Names what a run did not test, for the headline of a pass. */
+import type { Facts } from './facts/facts.ts';
+import type { Survived } from './survived.ts';
+
+export function untestedIn(
+  { operations }: Facts,
+  survived: Survived,
+): { readonly en: string; readonly zh: string }[] {
+  const installs =
+    survived.installsUnseen === true
+      ? { en: 'snapshot installs (not observed)', zh: '快照安装（无法观测）' }
+      : { en: 'snapshot installs', zh: '快照安装' };
+  const swaps = operations.filter(({ f, outcome }) => f === 'cas' && outcome === 'ok');
+  const counts = [
+    [survived.partitions, { en: 'partitions', zh: '网络分区' }],
+    [survived.crashes + survived.powerCuts, { en: 'crashes', zh: '崩溃' }],
+    [survived.powerCuts, { en: 'power cuts', zh: '断电' }],
+    [survived.membershipChanges, { en: 'membership changes', zh: '成员变更' }],
+    [survived.snapshotInstalls, installs],
+    [swaps.length, { en: 'compare-and-set', zh: '比较并交换' }],
+  ] as const;
+  return counts.flatMap(([count, name]) => (count === 0 ? name : []));
+}
