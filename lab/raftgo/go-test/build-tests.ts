@@ -60,7 +60,7 @@ export async function buildTests(
     if (runtime === undefined)
       throw new LabError(
         'environment',
-        'Virtual time needs Go 1.24 to 1.26, installed from https://go.dev/dl and not downloaded by the go command.',
+        'Virtual time needs Go 1.24 to 1.27, installed from https://go.dev/dl and not downloaded by the go command.',
       );
     for (const [path, text] of runtime) overlay.set(path, text);
     isPrintSafe = exact !== undefined;

@@ -34,7 +34,8 @@ export const nativeEdits: readonly RuntimeEdit[] = [
   after('time.go', 'func resetTimer(t *timeTimer, when, period int64) bool {', 'when = labLate(when)'),
   // Random numbers depend on the seed alone, and not on how many threads the runtime has started.
   { file: 'rand.go', from: 'globalRand.state.Init(*seed)', to: 'globalRand.state.Init([32]byte{1})' },
-  { file: 'rand.go', from: 'mp.cheaprand = rand()', to: 'mp.cheaprand = 1' },
+  // The rest of this function seeds a new thread's generators from `rand`. Since Go 1.27, there are two.
+  after('rand.go', 'mp.cheaprand =', '1; if true { return }; _ ='),
   after('rand.go', 'func rand() uint64 {', 'if true { return labNext(&labRandom) }'),
   // `faketime` would put a binary header before each print. Both streams go to standard output instead.
   { file: 'time_fake.go', from: 'if !(fd == 1 || fd == 2) {', to: 'if fd == 2 { fd = 1 }; if true {' },

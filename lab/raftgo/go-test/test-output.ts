@@ -26,6 +26,10 @@ export type TestEnd =
 
 /** With `-test.v=test2json`, Go starts its own lines with this character, and prints cannot imitate them. */
 const marker = '\u0016';
+/** Go 1.27 also puts ^O and ^N around an error, and ^[ before any such character in a message. */
+const errorMarkers = '\u000f\u000e';
+const escape = '\u001b';
+const framing = new RegExp(`${escape}(?=[${escape}${marker}${errorMarkers}])|[${errorMarkers}]`, 'g');
 const lineMax = 300;
 const detailLinesMax = 6;
 export const stackLinesMax = 60;
@@ -56,7 +60,8 @@ export class TestOutput {
   }
 
   /** Reads more output, and returns it as plain `go test -v` would print it. */
-  add(text: string): string {
+  add(output: string): string {
+    const text = output.replaceAll(framing, '');
     const lines = (this.#unfinished + text).split('\n');
     this.#unfinished = (lines.pop() ?? '').slice(-lineMax);
     for (const line of lines) this.#read(line);
