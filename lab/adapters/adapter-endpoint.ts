@@ -21,6 +21,7 @@ import { DurableTerm } from './durable-term.ts';
 import { statusOfProblem } from './problem-types.ts';
 import { Refusal } from './refusal.ts';
 import { requireListener } from './require-listener.ts';
+import { redact } from './secrets.ts';
 import { Transcript } from './transcript.ts';
 import { withinLimit } from './within-limit.ts';
 
@@ -285,5 +286,10 @@ function jsonResponse(status: number, body: object): EndpointResponse {
 }
 
 function problem(status: number, type: string, title: string, leader?: NodeId): EndpointResponse {
-  return jsonResponse(status, { type, title, status, ...(leader !== undefined && { leader }) });
+  return jsonResponse(status, {
+    type,
+    title: redact(title),
+    status,
+    ...(leader !== undefined && { leader }),
+  });
 }

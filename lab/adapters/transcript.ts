@@ -23,9 +23,9 @@ export class Transcript {
     return transcript !== undefined && transcript.#isOpen ? transcript : undefined;
   }
 
-  /** The latest distinct requests. */
+  /** The latest distinct requests. A response is redacted again, because the adapter may have kept a secret from it. */
   get exchanges(): readonly RawExchange[] {
-    return this.#exchanges;
+    return this.#exchanges.map((exchange) => ({ ...exchange, response: redact(exchange.response) }));
   }
 
   async record<T>(work: () => Promise<T>): Promise<T> {

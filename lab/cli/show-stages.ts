@@ -87,8 +87,8 @@ async function withProgress(
       }
       running.set(stage, { beganMs: running.get(stage)?.beganMs ?? performance.now(), summary });
     },
-    onEnd(stage, result) {
-      running.delete(stage);
+    onStop: (stage) => void running.delete(stage),
+    onEnd(_stage, result) {
       first ??= result?.findings?.[0];
       if (result !== undefined) print(stageLine(result, terminalOptions()));
     },

@@ -27,6 +27,8 @@ export interface EndedStage extends StageResult {
 export interface StageObserver {
   /** Called when a stage starts and whenever it has new progress to show. */
   onProgress?(stage: Stage, text: string): void;
+  /** Called as soon as a stage has stopped running. `onEnd` waits for the earlier stages of its group. */
+  onStop?(stage: Stage): void;
   /** `result` is undefined if the stage was stopped before it had one. */
   onEnd?(stage: Stage, result: EndedStage | undefined): void;
 }
@@ -87,7 +89,9 @@ async function runGroup(
     result !== undefined && (context.stopsAtFailure === false ? result.blocks === true : endsAll(result));
   const running = group.map((stage) => {
     const onProgress = (text: string): void => observer.onProgress?.(stage, text);
-    const ending = runStage(stage, { ...context, signal, onProgress });
+    const ending = runStage(stage, { ...context, signal, onProgress }).finally(() =>
+      observer.onStop?.(stage),
+    );
     const stopsOthers = ending.then(endsGroup, () => true);
     return { stage, ending, settled: stopsOthers.then((stops) => stops && stop.abort()) };
   });

@@ -7,7 +7,6 @@ import {
   type EndpointErrorCode,
   type EndpointRequest,
 } from '../../adapters/endpoint.ts';
-import { redact } from '../../adapters/secrets.ts';
 import { Transcript, type RawExchange } from '../../adapters/transcript.ts';
 import { features, type Feature } from '../../formats/history/features.ts';
 import type { NodeId } from '../../formats/history/history.ts';
@@ -47,8 +46,7 @@ export async function exchange(
 export async function exchangeWithStore(...call: Parameters<typeof exchange>): Promise<Exchange> {
   const transcript = new Transcript();
   const result = await transcript.record(() => exchange(...call));
-  // A response that arrives after the timeout must not change the evidence.
-  return { ...result, translated: transcript.exchanges.map((raw) => ({ ...raw })) };
+  return { ...result, translated: transcript.exchanges };
 }
 
 /** Returns undefined if no complete response arrived. */
@@ -92,7 +90,7 @@ function describeAdapterResult(exchange: Exchange): string {
   const { id: _id, features: _features, ...fields } = jsonObjectOf(exchange) ?? {};
   const { title, swapped, value } = fields;
   const found = value === null ? 'no value' : excerpt(JSON.stringify(value ?? null));
-  if (responseOf(exchange)?.status !== 200) return excerpt(redact(String(title)));
+  if (responseOf(exchange)?.status !== 200) return excerpt(String(title));
   if (swapped === true) return 'the compare-and-set succeeded';
   if (swapped === false) return `the comparison failed${value === undefined ? '' : `, and found ${found}`}`;
   if (value !== undefined) return `the read returned ${found}`;

@@ -3,6 +3,7 @@
  * the cluster token is redacted.
  */
 import * as z from 'zod';
+import { redact } from '../../adapters/secrets.ts';
 import { describeOutcome, excerpt, type Exchange } from './exchange.ts';
 import type { FailedCheck } from './finding.ts';
 
@@ -36,7 +37,7 @@ export function failureOf({
     seen,
     calls: exchanges.flatMap(callsOf),
     hint,
-    output: output === undefined ? undefined : lastLines(output),
+    output: output === undefined ? undefined : lastLines(redact(output)),
   };
 }
 

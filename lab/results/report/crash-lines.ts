@@ -1,4 +1,5 @@
 /** Selects the few lines of a node's output that are evidence. All other output belongs in the report. */
+import { redact } from '../../adapters/secrets.ts';
 import { parseExitOutput } from '../../check/properties/exit-output.ts';
 import type { Evidence } from '../../check/property.ts';
 import { quotedLine } from '../../formats/history/free-form-lines.ts';
@@ -19,7 +20,7 @@ function crashLines(output: string): readonly string[] {
 
 /** Returns `crashLines`, unless the output has an exception, which a failure screen quotes separately. */
 export function linesWithoutException(output: string): readonly string[] {
-  return findException(output) === undefined ? crashLines(output) : [];
+  return findException(output) === undefined ? crashLines(output).map(redact) : [];
 }
 
 /** Returns the node and its last output, if the evidence is that it exited or did not start. */

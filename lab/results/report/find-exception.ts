@@ -2,6 +2,7 @@
  * Finds an exception or a panic in what a node printed. A node may print anything, and a correct node may log
  * errors, so the result is only shown. It never affects a verdict.
  */
+import { redact } from '../../adapters/secrets.ts';
 import { traceFormats, type Frame } from './stack-traces.ts';
 
 export interface PrintedException {
@@ -71,7 +72,7 @@ function* exceptionsIn(log: string): Generator<PrintedException> {
     const { message, frames, length } = trace;
     const seconds = timestamp.exec(stamped[at] ?? '')?.[1];
     yield {
-      message,
+      message: redact(message),
       frame: frames.find((frame) => !format.isLibrary(frame)) ?? frames[0],
       seconds: seconds === undefined ? undefined : Number(seconds),
       isSecondary: secondary.test(message),
