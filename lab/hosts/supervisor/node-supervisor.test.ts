@@ -55,3 +55,30 @@ test('a power cut waits for a wipe of the same disk', async () => {
   await Promise.all([supervisor.wipe(), supervisor.cutPower()]);
   expect(calls).toEqual(['wipe', 'wipe', 'cut', 'cut']);
 });
+
+test('a power cut first kills a node that its host is still starting', async () => {
+  const calls: string[] = [];
+  const ended = Promise.withResolvers<NodeEnd>();
+  const created = Promise.withResolvers<object>();
+  const nothing = () => Promise.resolve();
+  const options: unknown = {
+    readyTimeoutMs: 1_000,
+    host: { start: () => created.promise },
+    disk: { resume: nothing, losePower: () => calls.push('cut') },
+    log: { startIncarnation: nothing, tail: () => '' },
+    gate: { suspend: nothing, resume: nothing },
+    endpoint: { send: () => Promise.resolve({ status: 200, headers: {}, body: '{}' }) },
+  };
+  const supervisor = new NodeSupervisor(options as ConstructorParameters<typeof NodeSupervisor>[0]);
+  const both = Promise.allSettled([supervisor.start(), supervisor.cutPower()]);
+  await new Promise((resolve) => setImmediate(resolve));
+  created.resolve({
+    ended: ended.promise,
+    kill() {
+      calls.push('kill');
+      ended.resolve({ code: null, signal: 'SIGKILL' });
+    },
+  });
+  await both;
+  expect(calls).toEqual(['kill', 'cut']);
+});

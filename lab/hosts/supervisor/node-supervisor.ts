@@ -56,6 +56,8 @@ export class NodeSupervisor {
   readonly #options: SupervisorOptions;
   #running: Running | undefined;
   #starting: Promise<void> | undefined;
+  /** Set while the host starts the node, which cannot be killed yet. */
+  #creating: Promise<Incarnation> | undefined;
   #diskChange: Promise<void> = Promise.resolve();
   #isDiskFailing = false;
   #wasEverReady = false;
@@ -113,6 +115,8 @@ export class NodeSupervisor {
   }
 
   async cutPower(): Promise<void> {
+    // A joiner starts in the background. It must not go on with the old disk, whose flushes would be lost.
+    if (this.#creating !== undefined) await Promise.allSettled([this.#creating]);
     await this.kill();
     await this.#losePower();
   }
@@ -232,7 +236,8 @@ export class NodeSupervisor {
   async #launch(): Promise<void> {
     const { id, host, log, gate, endpoint, hasAdapter = false } = this.#options;
     const factor = hasAdapter ? adapterStartFactors[this.#wasEverReady ? 'restart' : 'first'] : 1;
-    const incarnation = await host.start();
+    this.#creating = host.start().finally(() => (this.#creating = undefined));
+    const incarnation = await this.#creating;
     const running: Running = { incarnation, isEndedByLab: false, wasReady: false };
     this.#running = running;
     const giveUp = new AbortController();
