@@ -35,7 +35,7 @@ test('Consul passes four membership changes and a snapshot install', () =>
       'all-data': 'pass',
       survived: { membershipChanges: 4 },
     });
-    expect(results.survived?.snapshotInstalls).toBeGreaterThan(0);
+    expect(results.survived.snapshotInstalls).toBeGreaterThan(0);
   }));
 
 if (isNightly) {

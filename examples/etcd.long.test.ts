@@ -60,6 +60,6 @@ if (isNightly)
       retryIf(output.exitCode === inconclusiveExitCode, `inconclusive\n${output.stdout}`);
       expect(output.exitCode === 0 || output).toBe(true);
       const { survived } = JSON.parse(await latest(cwd, 'results.json')) as Results;
-      expect(survived?.membershipChanges).toBe(4);
-      expect(survived?.snapshotInstalls).toBeGreaterThan(0);
+      expect(survived.membershipChanges).toBe(4);
+      expect(survived.snapshotInstalls).toBeGreaterThan(0);
     }));

@@ -42,7 +42,7 @@ export function withStoreRounds(plan: Plan, store: StoreRounds, others: readonly
     durationMs: Math.max(plan.durationMs, fromMs + rounds.length * roundMs),
     schedule: [...plan.schedule, ...added].toSorted((a, b) => a.afterMs - b.afterMs),
     coverage: [
-      ...plan.coverage,
+      ...plan.coverage.filter(({ name }) => !needs.includes(name)),
       ...needs.map((name) => ({ name, atLeast: name === 'snapshot-installs' ? 1 : 2 })),
     ],
   };
