@@ -2,6 +2,21 @@ import { expect, test } from '@jest/globals';
 import { describeSurvived, survivedIn } from './survived.ts';
 import { RunBuilder } from './testdata/run-builder.ts';
 
+test.each([
+  [{}, { snapshotIndex: 500 }, 0, 'snapshot installs not observed'],
+  [{}, { snapshotsInstalled: 2 }, 0, '2 snapshot installs'],
+  [{ logsInstalls: true }, {}, 0, '0 snapshot installs'],
+  [{ logsInstalls: true }, { snapshotsInstalled: 1 }, 1, '1 snapshot install'],
+  [{ logsInstalls: true }, {}, 1, '1 snapshot install'],
+])('a store with %j, the status %j and %d lines: %s', (setup, fields, lines, expected) => {
+  const status = { id: 'n1', leader: null, features: [], ...fields };
+  const run = new RunBuilder()
+    .observe(0, { f: 'setup', value: { hasAdapter: true, ...setup } })
+    .observe(1, { f: 'partial-status', node: 'n1', value: { life: 1, asked: 0, status } });
+  if (lines > 0) run.observe(2, { f: 'snapshot-install', node: 'n1', value: {} });
+  expect(describeSurvived(survivedIn(run.build())).split(', ').at(-1)).toBe(expected);
+});
+
 test('counts each node that a fault hit, and no fault that was skipped', () => {
   const isolate = { kind: 'partition', shape: 'isolate', target: 'leader', cut: 'close' } as const;
   const facts = new RunBuilder()

@@ -81,6 +81,20 @@ describe('every voter counts', () => {
     },
   );
 
+  test.each([
+    [{}, 'fail'],
+    [{ hasAdapter: true }, 'undecided'],
+  ])('with %j, a majority that needs a node which may have been added is %s', (value, verdict) => {
+    const { cut, reads } = silent('n3');
+    const ofJoiner = all('n4').map((read) => ({ ...read, outcome: 'fail' as const }));
+    const facts = run([...whole.slice(0, 2), { cut, reads: [...reads, ...ofJoiner] }])
+      .observe(0, { f: 'setup', value })
+      .observe(6, { f: 'life', node: 'n4', value: { life: 1, state: 'up' } })
+      .change(10, 20, { from: voters, to: [...voters, 'n4'], outcome: 'info' })
+      .build();
+    expect(everyVoterCounts(facts)).toMatchObject({ verdict });
+  });
+
   test('does not count a read that the isolated node served', () => {
     const cheat: Round = { ...silent('n3'), reads: [...silent('n3').reads, ...all('n3')] };
     expect(everyVoterCounts(run([...whole.slice(0, 2), cheat]).build())).toMatchObject({ verdict: 'fail' });

@@ -65,12 +65,20 @@ export function withoutChanges(facts: Facts): Skip | undefined {
 /**
  * Returns the skip reason for a check that needs a particular kind of membership change. If the run requested
  * no membership change at all, the result says so. Otherwise the result is `reason`.
+ * @param ofStore the remedy for a store with an adapter, whose changes do not grow with the run's length
  */
-export function withoutChange(facts: Facts, reason: string): Skip {
+export function withoutChange(
+  facts: Facts,
+  reason: string,
+  ofStore = 'A plan of your own can have such a change (docs/plan.md).',
+): Skip {
   return (
     withoutChanges(facts) ?? {
       reason,
-      remedy: 'Run longer, or add this kind of membership change to the plan.',
+      remedy:
+        facts.hasAdapter === true
+          ? ofStore
+          : 'Run longer, or add this kind of membership change to the plan.',
     }
   );
 }

@@ -7,12 +7,13 @@ import { checkMembership } from './check-membership.ts';
 import { SetupError } from './setup-error.ts';
 
 const voters = ['n1', 'n2', 'n3'];
-type Behaviour = Partial<Record<'add' | 'remove', 'rejects' | 'ignores'>>;
+type Behaviour = Partial<Record<'add' | 'remove', 'rejects' | 'ignores' | 'needs an election'>>;
 
 /** A store with the leader n1, whose clock advances only by sleeping. */
 function clusterWith(behaviour: Behaviour): Cluster {
   const real = new Set(voters);
   let [believed, nowMs] = [voters, 0];
+  let hasElected = false;
   let cuts: readonly LinkRule[] = [];
   const answers = (node: string): boolean =>
     believed.includes(node) && !cuts.some(({ flow }) => flow.from === node && flow.to === 'n1');
@@ -21,8 +22,8 @@ function clusterWith(behaviour: Behaviour): Cluster {
       return path === '/status' || isQuorum([{ voters: [...real], learners: [] }], answers);
     const to = (JSON.parse(body) as Membership).voters;
     const how = behaviour[to.length > believed.length ? 'add' : 'remove'];
-    if (how === 'rejects') return false;
-    if (how === undefined)
+    if (how === 'rejects' || (how === 'needs an election' && !hasElected)) return false;
+    if (how !== 'ignores')
       for (const node of new Set(to).symmetricDifference(new Set(believed)))
         if (!real.delete(node)) real.add(node);
     believed = to;
@@ -32,7 +33,10 @@ function clusterWith(behaviour: Behaviour): Cluster {
     clock: { nowNs: () => nowMs * 1e6, sleep: () => Promise.resolve(void (nowMs += 10_000)) },
     start: () => Promise.resolve(),
     output: () => Promise.resolve(''),
-    links: { impose: (_: string, rules: LinkRule[]) => Promise.resolve(void (cuts = rules)) },
+    links: {
+      impose: (_: string, rules: LinkRule[]) => Promise.resolve(void (cuts = rules)),
+      lift: () => Promise.resolve(void ([cuts, hasElected] = [[], true])),
+    },
     endpoint: () => ({
       send: (request: EndpointRequest) =>
         Promise.resolve({ status: succeeds(request) ? 200 : 500, body: '{"leader":"n1"}' }),
@@ -43,6 +47,7 @@ function clusterWith(behaviour: Behaviour): Cluster {
 test.each<[Behaviour, string[], string | undefined]>([
   [{}, ['n4'], undefined],
   [{}, [], undefined],
+  [{ remove: 'needs an election' }, ['n4'], undefined],
   [{ add: 'rejects' }, ['n4'], 'add'],
   [{ add: 'rejects' }, [], 'rejoin'],
   [{ remove: 'rejects' }, ['n4'], 'remove'],

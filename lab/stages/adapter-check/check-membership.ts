@@ -4,6 +4,7 @@ import type { NodeId } from '../../formats/history/history.ts';
 import { adapterLimitMs } from '../../formats/history/limits.ts';
 import { isolating } from '../../run/final-reads/isolated-reads.ts';
 import { Probe, type Call } from './probe.ts';
+import type { SetupProblem } from './setup-error.ts';
 
 const votersMin = 3;
 /** A store may wait before it promotes a node, but it rejects a wrong request at once. */
@@ -38,12 +39,26 @@ export async function checkMembership(
     0,
     Math.floor(voters.length / 2) + 1,
   );
-  const rules = kept.flatMap((node) => (majority.includes(node) ? [] : isolating(node, majority)));
-  await cluster.links.impose('adapter-check', rules);
+  const others = kept.filter((node) => !majority.includes(node));
+  await writeWithout(probe, others, majority, 'not-changed');
+}
+
+async function writeWithout(
+  probe: Probe,
+  cut: readonly NodeId[],
+  rest: readonly NodeId[],
+  problem: SetupProblem,
+): Promise<void> {
+  const { links } = probe.cluster;
+  await links.impose(
+    'adapter-check',
+    cut.flatMap((node) => isolating(node, rest)),
+  );
   await probe.eventually(async () => {
-    const calls = await Promise.all(majority.map((node) => write(probe, node)));
-    return calls.some(({ isOk }) => isOk) ? undefined : { problem: 'not-changed', calls, outputOf: added };
+    const calls = await Promise.all(rest.map((node) => write(probe, node)));
+    return calls.some(({ isOk }) => isOk) ? undefined : { problem, calls, outputOf: rest[0] };
   });
+  await links.lift('adapter-check');
 }
 
 async function change(
@@ -56,6 +71,8 @@ async function change(
   let first: Call | undefined;
   let attempts = 0;
   await probe.eventually(async () => {
+    // Some stores remove only followers, and without a status any node may be the leader.
+    if (problem === 'remove' && attempts === from.length) await writeWithout(probe, [subject], to, problem);
     const leaders = await leadersAmong(probe, from);
     const node = leaders[attempts++ % leaders.length] ?? from[0] ?? '';
     const call = await probe.change(node, `${problem === 'remove' ? problem : 'add'} ${subject}`, to);

@@ -1,4 +1,5 @@
 /** The text of a set-up error. */
+import { redact } from '../../adapters/secrets.ts';
 import type { RawExchange } from '../../adapters/transcript.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { exceptionRows } from '../../results/report/node-output.ts';
@@ -104,7 +105,7 @@ export class SetupError extends LabError {
     const paragraphs = [
       `Set-up error: ${what}. There is no verdict on the store.`,
       ...describeCalls(calls),
-      ...(printed ? [describeOutput(printed.node, printed.output)] : []),
+      ...(printed ? [describeOutput(printed.node, redact(printed.output))] : []),
       `${fix} See docs/stores.md#the-adapter-check.`,
     ];
     super('usage', paragraphs.join('\n\n'));

@@ -97,6 +97,10 @@ export function idleJoiners(facts: Facts): Check {
     const polls = facts.pollsByNode.get(node) ?? [];
     return polls.some(({ askedNs, status }) => askedNs >= atNs && (status.appliedIndex ?? 0) >= committed);
   });
-  const noneSeen = withoutChange(facts, 'no new voter was seen to catch up');
+  const noneSeen = withoutChange(
+    facts,
+    'no new voter was seen to catch up',
+    'That needs appliedIndex in the status.',
+  );
   return { findings, ...conclude({ 'new voters': caughtUp.length }, noneSeen) };
 }

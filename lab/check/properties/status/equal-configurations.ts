@@ -17,7 +17,11 @@ export function differentConfigurations(facts: Facts): Check {
     facts.hasAdapter === true
       ? 'their members at the same appliedIndex'
       : 'the same configIndex as committed';
-  const uncompared = withoutChange(facts, `no two nodes reported ${same}`);
+  const uncompared = withoutChange(
+    facts,
+    `no two nodes reported ${same}`,
+    'That needs a member list, and appliedIndex in the status.',
+  );
   const configurations =
     comparedIndexes(facts.polls, (status) => committedConfiguration(status)?.index) +
     (facts.hasAdapter === true ? comparedIndexes(lastIdlePolls(facts), (status) => status.appliedIndex) : 0);

@@ -3,7 +3,7 @@
  * accept a removed node again, and decides by itself when to compact. The rounds come last, so that the final reads
  * go through the new nodes and the installed snapshot.
  */
-import type { Fault, FaultKind, Plan } from '../plan.ts';
+import type { Fault, FaultKind, Plan, RoundAction } from '../plan.ts';
 import { changeOf, slow } from './fault-template.ts';
 import { scheduleOf, slowdownOf, type StoreRounds } from './generate-plan.ts';
 import { cut, end, kill, named, sleep, step, until, type RoundStep } from './rounds/round.ts';
@@ -60,22 +60,21 @@ function roundsOf(plan: Plan, { hasSpares, lists }: StoreRounds, kinds: readonly
     ...(hasSpares && { stays: true }),
   });
   const writes = thresholdsBehind * plan.snapshotEntries;
-  const behind = (target: string): RoundStep[] =>
+  const heal = [end('away'), written];
+  const behind = (target: string, ...next: RoundAction[]): RoundStep[] =>
     only(
       'fall-behind',
-      step({ kind: 'fall-behind', target, cut: 'close', writes }, until('done', behindMsMax)),
+      step({ kind: 'fall-behind', target, cut: 'close', writes }, until('done', behindMsMax), ...next),
     );
   const restart = (target: string): RoundStep[] =>
     only('kill', named('down', kill(target), end('down'), written));
   if (!kinds.includes('membership')) return { 'snapshot-install': behind('followers:1') };
-  const removeLeader = [
-    named('removed', remove('leader'), changed),
-    // Some stores remove a node only after it has lost the leadership.
-    step(cut('like:removed'), written),
-  ];
+  // Some stores remove only followers, and the lab may not know who leads. This is skipped after a removal.
+  const depose = step(cut('like:removed'), written);
+  const removeLeader = [named('removed', remove('leader'), changed), depose];
   if (!hasSpares)
     return {
-      'remove-follower': [step(remove('followers:1'), changed, written)],
+      'remove-follower': [named('removed', remove('followers:1'), changed), depose],
       'remove-leader': removeLeader,
       'restart-after-changes': restart('all'),
       'snapshot-install': behind('followers:1'),
@@ -92,8 +91,9 @@ function roundsOf(plan: Plan, { hasSpares, lists }: StoreRounds, kinds: readonly
     // The follower learns of this change only from the snapshot.
     'remove-during-partition': [
       named('away', cut('followers:1')),
-      step(remove('followers:1'), changed),
-      ...behind('like:away'),
+      named('removed', remove('followers:1'), changed, ...(kinds.includes('fall-behind') ? [] : heal)),
+      ...behind('like:away', ...heal),
+      depose,
     ],
     'restart-leader': restart('leader'),
   };
