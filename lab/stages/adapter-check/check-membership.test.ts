@@ -15,11 +15,11 @@ function clusterWith(behaviour: Behaviour): Cluster {
   let [believed, nowMs] = [voters, 0];
   let hasElected = false;
   let cuts: readonly LinkRule[] = [];
-  const answers = (node: string): boolean =>
+  const responds = (node: string): boolean =>
     believed.includes(node) && !cuts.some(({ flow }) => flow.from === node && flow.to === 'n1');
   function succeeds({ path, body = '' }: EndpointRequest): boolean {
     if (path !== '/membership')
-      return path === '/status' || isQuorum([{ voters: [...real], learners: [] }], answers);
+      return path === '/status' || isQuorum([{ voters: [...real], learners: [] }], responds);
     const to = (JSON.parse(body) as Membership).voters;
     const how = behaviour[to.length > believed.length ? 'add' : 'remove'];
     if (how === 'rejects' || (how === 'needs an election' && !hasElected)) return false;

@@ -67,7 +67,7 @@ async function inRealTime(
     plan,
     onEvent(event) {
       progress.see(event);
-      const limit = progress.phase === 'faults' ? ` for ${plan.durationMs / 1_000} s` : '';
+      const limit = progress.phase === 'faults' ? ` for at least ${plan.durationMs / 1_000} s` : '';
       context.onProgress?.(
         `${phaseLabels[progress.phase]}${limit}: ${countOf(progress.counts.ok, 'operation')}`,
       );
