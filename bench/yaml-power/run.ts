@@ -34,7 +34,7 @@ const { values: options } = parseArgs({
   options: {
     out: { type: 'string', default: 'store/yaml-power' },
     only: { type: 'string' },
-    seed: { type: 'string', default: '7001' },
+    seed: { type: 'string', default: '8001' },
     rounds: { type: 'string', default: '1' },
     seconds: { type: 'string', default: 'Infinity' },
   },

@@ -197,7 +197,7 @@ export class AdapterEndpoint implements Endpoint {
     if (own === undefined) return { voters: [], learners: [] };
     // The lab numbers the configurations itself, so the store's index cannot be compared with the history.
     const unnumbered = { configIndex: undefined };
-    // A list may need a command, and can be compared only at equal applied indexes.
+    // A list may need a command, and can be compared only together with an applied index.
     const isUseful = joins.hasChanged && own.appliedIndex !== undefined;
     if (members?.list === undefined || !(isUseful || allowsAnyChange(members))) return unnumbered;
     const node = createHandle(this.#node, listMs);

@@ -8,23 +8,16 @@ import type { Facts } from '../../facts/facts.ts';
 import { overlapsAny } from '../../facts/overlaps.ts';
 import { committedConfiguration, type Poll } from '../../facts/polls.ts';
 import { violation, type Check, type Finding } from '../../property.ts';
-import { withoutChange } from '../skips.ts';
+import { notBoundByContract, withoutChange, withoutChanges } from '../skips.ts';
 import { listed, seconds } from '../../format.ts';
 import { comparedIndexes, contradictions, type StatusClaim } from './contradictions.ts';
 
 export function differentConfigurations(facts: Facts): Check {
-  const same =
-    facts.hasAdapter === true
-      ? 'their members at the same appliedIndex'
-      : 'the same configIndex as committed';
-  const uncompared = withoutChange(
-    facts,
-    `no two nodes reported ${same}`,
-    'That needs a member list, and appliedIndex in the status.',
-  );
-  const configurations =
-    comparedIndexes(facts.polls, (status) => committedConfiguration(status)?.index) +
-    (facts.hasAdapter === true ? comparedIndexes(lastIdlePolls(facts), (status) => status.appliedIndex) : 0);
+  // An adapter reports no `configIndex`. `listed-configuration.ts` compares its lists.
+  if (facts.hasAdapter === true)
+    return { findings: [], skipped: withoutChanges(facts) ?? notBoundByContract };
+  const uncompared = withoutChange(facts, 'no two nodes reported the same configIndex as committed');
+  const configurations = comparedIndexes(facts.polls, (status) => committedConfiguration(status)?.index);
   return { findings: mismatches(facts), ...conclude({ configurations }, uncompared) };
 }
 
@@ -50,19 +43,14 @@ function committed(status: Status): StatusClaim | undefined {
   return configuration && { index: configuration.index, content: nameOf(status) };
 }
 
-/** An adapter lists the members without their index, and not in every status. */
-function lastIdlePolls(facts: Facts): Poll[] {
+function mismatchesWhenIdle(facts: Facts): Finding[] {
   // If the outcome of a change is unknown, the nodes may legitimately disagree about it.
   if (facts.finalConfigurations.length > 1) return [];
-  const field = facts.hasAdapter === true ? 'voters' : 'configIndex';
-  const quiet = idlePolls(facts).filter(
-    ({ status }) => status[field] !== undefined && status.appliedIndex !== undefined,
-  );
-  return facts.finalVoters.flatMap((voter) => quiet.findLast(({ node }) => node === voter) ?? []);
-}
-
-function mismatchesWhenIdle(facts: Facts): Finding[] {
-  const [first, ...others] = lastIdlePolls(facts);
+  const quiet = idlePolls(facts);
+  const lastPolls = facts.finalVoters
+    .flatMap((voter) => quiet.findLast(({ node }) => node === voter) ?? [])
+    .filter(({ status }) => status.configIndex !== undefined && status.appliedIndex !== undefined);
+  const [first, ...others] = lastPolls;
   if (first === undefined) return [];
   return others
     .filter(
@@ -83,7 +71,7 @@ function nameOf({ voters = [], learners = [], configIndex }: Poll['status']): st
 
 function describeConfiguration({ node, answeredNs, status }: Poll): string {
   const { voters = [], learners = [], configIndex } = status;
-  return `${node} reported at ${seconds(answeredNs)}: voters ${listed(voters)}, learners ${listed(learners)}${configIndex === undefined ? '' : `, at index ${configIndex}`}`;
+  return `${node} reported at ${seconds(answeredNs)}: voters ${listed(voters)}, learners ${listed(learners)}, at index ${configIndex ?? 'unknown'}`;
 }
 
 /**

@@ -6,15 +6,14 @@ import { conclude } from '../../../support/check-outcome.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { committedConfiguration, successivePolls, type Poll } from '../../facts/polls.ts';
 import { violation, type Check } from '../../property.ts';
-import { notBoundByContract, withoutChange, withoutChanges, withoutFeature } from '../skips.ts';
+import { withoutChange, withoutChanges, withoutFeature } from '../skips.ts';
 import { seconds } from '../../format.ts';
+import { outdatedLists } from './listed-configuration.ts';
 
 /** Finds, for each node, the first status that shows the node going back to an older configuration. */
 export function forgottenConfigurations(facts: Facts): Check {
   const { features, polls, pollsByNode } = facts;
-  // With an adapter, `configIndex` is a counter kept by the lab, and cannot be compared with log indexes.
-  if (facts.hasAdapter === true)
-    return { findings: [], skipped: withoutChanges(facts) ?? notBoundByContract };
+  if (facts.hasAdapter === true) return outdatedLists(facts);
   if (!features.has('snapshot'))
     return { findings: [], skipped: withoutChanges(facts) ?? withoutFeature('snapshot') };
   const committed = new Map<number, Poll>();

@@ -9,7 +9,7 @@ import { conclude } from '../../../support/check-outcome.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { committedConfiguration, type Poll } from '../../facts/polls.ts';
 import { violation, type Check, type Finding } from '../../property.ts';
-import { notBoundByContract, withoutChange } from '../skips.ts';
+import { notBoundByContract, withoutChange, withoutChanges } from '../skips.ts';
 import { nsPerMs, seconds } from '../../format.ts';
 
 /** The minimum time that a removed leader gets to announce the commit and transfer leadership. */
@@ -22,7 +22,8 @@ const pollGapMsMax = 500;
 
 /** Finds the nodes that keep reporting both that they are the leader and that their removal is committed. */
 export function removedLeaders(facts: Facts): Check {
-  if (facts.hasAdapter === true) return { findings: [], skipped: notBoundByContract };
+  if (facts.hasAdapter === true)
+    return { findings: [], skipped: withoutChanges(facts) ?? notBoundByContract };
   const { plan, pollsByNode, tries } = facts;
   const grantedIndices = new Set(
     tries.flatMap(({ completion }) => {

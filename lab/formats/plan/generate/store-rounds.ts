@@ -6,7 +6,7 @@
 import type { Fault, FaultKind, Plan, RoundAction } from '../plan.ts';
 import { changeOf, slow } from './fault-template.ts';
 import { scheduleOf, slowdownOf, type StoreRounds } from './generate-plan.ts';
-import { cut, end, kill, named, sleep, step, until, type RoundStep } from './rounds/round.ts';
+import { burst, cut, end, kill, named, sleep, step, until, type RoundStep } from './rounds/round.ts';
 
 /** The rounds need a majority without one node, and room for their spares. */
 export const storeRoundSizes = { min: 3, max: 14 };
@@ -14,7 +14,7 @@ export const storeRoundSizes = { min: 3, max: 14 };
 export const behindMsMax = 45_000;
 /** A round takes as long as it needs. This is only its place in the schedule. */
 const roundMs = 500;
-const warmUpMs = 3_000;
+const warmUpMs = 6_000;
 /** Enough for a store that compacts after `snapshotEntries`, and keeps as many. */
 const thresholdsBehind = 6;
 
@@ -23,8 +23,13 @@ type Rounds = Record<string, RoundStep[]>;
 export function withStoreRounds(plan: Plan, store: StoreRounds, others: readonly FaultKind[]): Plan {
   const kinds = [...others, ...store.kinds];
   const hasChanges = store.kinds.includes('membership');
-  const rounds = Object.entries(roundsOf(plan, store, kinds)).filter(([, steps]) => steps.length > 0);
-  const fromMs = others.length === 0 ? Math.min(warmUpMs, plan.durationMs) : plan.durationMs;
+  // Without earlier faults, the snapshots would have no data yet.
+  const isFirst = plan.schedule.every(({ fault }) => fault.kind === 'quiet');
+  const warmUp = isFirst ? [step(burst('write', 'leader'), sleep(Math.min(warmUpMs, plan.durationMs)))] : [];
+  const rounds = Object.entries({ 'warm-up': warmUp, ...roundsOf(plan, store, kinds) }).filter(
+    ([, steps]) => steps.length > 0,
+  );
+  const fromMs = isFirst ? 0 : plan.durationMs;
   const added = scheduleOf(
     rounds.map(([round, steps], at) =>
       steps.map((each) => ({ ...each, round, afterMs: fromMs + at * roundMs, forMs: roundMs })),
