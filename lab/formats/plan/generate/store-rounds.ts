@@ -14,6 +14,8 @@ export const storeRoundSizes = { min: 3, max: 14 };
 export const behindMsMax = 45_000;
 /** A round takes as long as it needs. This is only its place in the schedule. */
 const roundMs = 500;
+/** A wrong member list must last for a second to count. */
+const observedMs = 2_000;
 const warmUpMs = 6_000;
 /** Enough for a store that compacts after `snapshotEntries`, and keeps as many. */
 const thresholdsBehind = 6;
@@ -72,7 +74,7 @@ function roundsOf(plan: Plan, { hasSpares, lists }: StoreRounds, kinds: readonly
       step({ kind: 'fall-behind', target, cut: 'close', writes }, until('done', behindMsMax), ...next),
     );
   const restart = (target: string): RoundStep[] =>
-    only('kill', named('down', kill(target), end('down'), written));
+    only('kill', named('down', kill(target), end('down'), written, sleep(observedMs)));
   if (!kinds.includes('membership')) return { 'snapshot-install': behind('followers:1') };
   // Some stores remove only followers, and the lab may not know who leads. This is skipped after a removal.
   const depose = step(cut('like:removed'), written);
