@@ -6,6 +6,7 @@ import type { Feature } from '../formats/history/features.ts';
 import type { Membership, PartialStatus, NodeId } from '../formats/history/history.ts';
 import { messageOf } from '../support/lab-error.ts';
 import { parseJson } from '../support/parse-json.ts';
+import { redact } from '../support/secrets.ts';
 import { isReadable } from './protocols/known-protocols.ts';
 import type { Adapter, Exec, NodeHandle, AdapterStatus } from './adapter.ts';
 import {
@@ -21,7 +22,6 @@ import { DurableTerm } from './durable-term.ts';
 import { statusOfProblem } from './problem-types.ts';
 import { Refusal } from './refusal.ts';
 import { requireListener } from './require-listener.ts';
-import { redact } from './secrets.ts';
 import { Transcript } from './transcript.ts';
 import { withinLimit } from './within-limit.ts';
 

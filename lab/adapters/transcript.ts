@@ -1,7 +1,7 @@
 /** Records what an adapter sends to a store and what it receives, so that a set-up error or a failure can show both. */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { messageOf } from '../support/lab-error.ts';
-import { redact } from './secrets.ts';
+import { redact } from '../support/secrets.ts';
 
 export interface RawExchange {
   readonly request: string;

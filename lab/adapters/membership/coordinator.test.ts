@@ -71,7 +71,7 @@ test('a listed removal is certain only after a later write has committed', async
 
 test('an acknowledged request that the list does not show is no change', async () => {
   const { change, done } = await fakeStore(undefined, { remove: () => Promise.resolve() });
-  await expect(change(two, 1)).rejects.toThrow('lists the voters n1, n2, n3');
+  await expect(change(two, 1)).rejects.toThrow('n1, n2, n3, not n1, n2');
   expect(done).toEqual([]);
 });
 

@@ -1,7 +1,7 @@
 /** The requests and commands with which a YAML adapter sets up and maintains its nodes. */
 import type { Digest } from '../../formats/history/history.ts';
+import { rememberSecret } from '../../support/secrets.ts';
 import type { Adapter, LaunchSettings, NodeHandle } from '../adapter.ts';
-import { rememberSecret } from '../secrets.ts';
 import type { Clusters, ClusterScope } from './clusters.ts';
 import { exchange, type Exchange } from './exchange.ts';
 import { isSuccess } from './responses.ts';

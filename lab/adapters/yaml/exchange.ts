@@ -1,7 +1,7 @@
 /** Sends one request of a YAML adapter, or runs one of its commands. */
 import { usage } from '../../support/lab-error.ts';
+import { rememberCredentials } from '../../support/secrets.ts';
 import type { HttpResponse, NodeHandle } from '../adapter.ts';
-import { rememberCredentials } from '../secrets.ts';
 import { excerpt } from '../transcript.ts';
 import { exactJson, isCompleted, matches, select } from './responses.ts';
 import type { Call, Condition } from './schema.ts';

@@ -1,7 +1,7 @@
 /** Compiles a YAML adapter to the `Adapter` interface. */
+import { rememberCredentials } from '../../support/secrets.ts';
 import type { Adapter } from '../adapter.ts';
 import { clientProgram } from '../client-program/client-program.ts';
-import { rememberCredentials } from '../secrets.ts';
 import { nodeActions } from './actions.ts';
 import { defaultElectionMs } from './assumptions.ts';
 import { Clusters } from './clusters.ts';

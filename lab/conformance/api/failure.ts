@@ -3,7 +3,7 @@
  * the cluster token is redacted.
  */
 import * as z from 'zod';
-import { redact } from '../../adapters/secrets.ts';
+import { redact } from '../../support/secrets.ts';
 import { describeOutcome, excerpt, type Exchange } from './exchange.ts';
 import type { FailedCheck } from './finding.ts';
 

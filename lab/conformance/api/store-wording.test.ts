@@ -28,7 +28,9 @@ test('a failure and the history have the store’s own requests, responses and e
   await using client = new HttpEndpoint(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
   const adapter: Adapter = {
     launch: () => ({}),
-    write: async (node, key, value) => void (await node.http('POST', `/${key}?token=hunter22`, value)),
+    async write(node, key, value) {
+      await node.http('POST', `/${key}?token=hunter22`, value);
+    },
     read: () => Promise.reject(new Error('NOT_LEADER password=hunter22')),
   };
   const endpoint = new AdapterEndpoint(adapter, {

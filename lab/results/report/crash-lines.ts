@@ -1,9 +1,9 @@
 /** Selects the few lines of a node's output that are evidence. All other output belongs in the report. */
-import { redact } from '../../adapters/secrets.ts';
 import { parseExitOutput } from '../../check/properties/exit-output.ts';
 import type { Evidence } from '../../check/property.ts';
 import { quotedLine } from '../../formats/history/free-form-lines.ts';
 import type { HistoryEvent } from '../../formats/history/history.ts';
+import { redact } from '../../support/secrets.ts';
 import { findException } from './find-exception.ts';
 import type { NodeOutput } from './node-output.ts';
 

@@ -2,7 +2,7 @@
  * Finds an exception or a panic in what a node printed. A node may print anything, and a correct node may log
  * errors, so the result is only shown. It never affects a verdict.
  */
-import { redact } from '../../adapters/secrets.ts';
+import { redact } from '../../support/secrets.ts';
 import { traceFormats, type Frame } from './stack-traces.ts';
 
 export interface PrintedException {

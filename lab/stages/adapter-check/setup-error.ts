@@ -1,9 +1,9 @@
 /** The text of a set-up error. */
-import { redact } from '../../adapters/secrets.ts';
 import type { RawExchange } from '../../adapters/transcript.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { exceptionRows } from '../../results/report/node-output.ts';
 import { LabError } from '../../support/lab-error.ts';
+import { redact } from '../../support/secrets.ts';
 
 const problems = {
   exited: [

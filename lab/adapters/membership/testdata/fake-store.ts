@@ -33,7 +33,8 @@ export async function fakeStore(
     remove: (_node, id, to) => apply(`remove ${id}`, to),
     set: (_node, to) => apply(`set ${to.voters.join()}`, to),
   };
-  const members: Members = { ...Object.fromEntries(methods.map((name) => [name, all[name]])), ...overrides };
+  const chosen = Object.entries(all).filter(([name]) => methods.includes(name as keyof Members));
+  const members: Members = { ...Object.fromEntries(chosen), ...overrides };
   const adapter: ProbedAdapter = {
     read: () => Promise.resolve(store.isReached ? store.marker : null),
     write: (_node, _key, value) =>

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { rememberCredentials } from './secrets.ts';
+import { rememberCredentials } from '../support/secrets.ts';
 import { excerpt } from './transcript.ts';
 
 test.each([
