@@ -1,5 +1,6 @@
 /** Records what an adapter sends to a store and what it receives, so that a set-up error or a failure can show both. */
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { excerpt } from '../support/excerpt.ts';
 import { messageOf } from '../support/lab-error.ts';
 import { redact } from '../support/secrets.ts';
 
@@ -49,14 +50,4 @@ export class Transcript {
       },
     );
   }
-}
-
-/** Returns the start of a text as one line that is safe to print, without credentials. */
-export function excerpt(whole: string, charactersMax = 300): string {
-  const text = redact(whole);
-  const line = text
-    .slice(0, charactersMax)
-    .replaceAll(/\p{Cc}+/gu, ' ')
-    .trim();
-  return text.length > charactersMax ? `${line}…` : line;
 }

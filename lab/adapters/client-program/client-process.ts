@@ -5,7 +5,7 @@ import { LabError } from '../../support/lab-error.ts';
 import { killGroup, processGroupOf } from '../../os/process-group.ts';
 import { LineSplitter } from '../protocols/line-splitter.ts';
 import type { Watchdog } from '../../os/watchdog/watchdog.ts';
-import { excerpt } from '../transcript.ts';
+import { excerpt } from '../../support/excerpt.ts';
 import { isReadyLine, parseResponse, type ClientRequest, type ClientResponse } from './protocol.ts';
 
 export interface ProcessOptions {

@@ -1,8 +1,8 @@
 /** Sends one request of a YAML adapter, or runs one of its commands. */
+import { excerpt } from '../../support/excerpt.ts';
 import { usage } from '../../support/lab-error.ts';
 import { rememberCredentials } from '../../support/secrets.ts';
 import type { HttpResponse, NodeHandle } from '../adapter.ts';
-import { excerpt } from '../transcript.ts';
 import { exactJson, isCompleted, matches, select } from './responses.ts';
 import type { Call, Condition } from './schema.ts';
 import { fill, fillArguments, fillIfKnown, type Scope } from './scope.ts';

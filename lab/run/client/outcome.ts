@@ -5,7 +5,7 @@
 import { registerOperations, type RegisterResult, type RegisterRequest } from '@raft-lab/workloads';
 import * as z from 'zod';
 import { viaAdapter, type EndpointResponse, type EndpointError } from '../../adapters/endpoint.ts';
-import { excerpt } from '../../adapters/transcript.ts';
+import { excerpt } from '../../support/excerpt.ts';
 import { parseJson } from '../../support/parse-json.ts';
 import { isProblemType, statusOfProblem } from '../../adapters/problem-types.ts';
 

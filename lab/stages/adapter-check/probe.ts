@@ -1,9 +1,10 @@
 /** Sends the requests of the adapter check, and keeps what a set-up error shows of them. */
 import { EndpointError, type EndpointRequest } from '../../adapters/endpoint.ts';
-import { excerpt, Transcript } from '../../adapters/transcript.ts';
+import { Transcript } from '../../adapters/transcript.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { storeChangeMs } from '../../formats/history/limits.ts';
+import { excerpt } from '../../support/excerpt.ts';
 import { extendedLimitMs } from '../../support/overload.ts';
 import { parseJson } from '../../support/parse-json.ts';
 import { SetupError, type SetupProblem, type ShownCall } from './setup-error.ts';

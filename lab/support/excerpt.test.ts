@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { rememberCredentials } from '../support/secrets.ts';
-import { excerpt } from './transcript.ts';
+import { excerpt } from './excerpt.ts';
+import { rememberCredentials } from './secrets.ts';
 
 test.each([
   'GET /kv/a?token=hunter22&raw',
