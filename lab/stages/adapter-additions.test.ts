@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { adapterFor } from '../adapters/load-adapter.ts';
 import { storeFile } from '../adapters/yaml/testdata/store-files.ts';
+import type { HistoryEvent } from '../formats/history/history.ts';
 import { adapterAdditions } from './adapter-additions.ts';
 
 test.each([
@@ -22,4 +23,11 @@ test.each([
     snapshotInstallLine: expect.anything(),
   });
   expect(await adapterAdditions({ adapter })).toEqual([]);
+});
+
+test('a client program that counts snapshot installs needs no log line', async () => {
+  const adapter = storeFile('command: kv\nclient: ./client\nport: 8000', 'operations: [cas, status, remove]');
+  const poll = { f: 'partial-status', value: { status: { snapshotsInstalled: 0 } } } as HistoryEvent;
+  expect(await adapterAdditions({ adapter })).toContainEqual(expect.stringMatching(/^snapshotInstallLine/));
+  expect(await adapterAdditions({ adapter }, [poll])).toEqual([]);
 });

@@ -3,15 +3,21 @@ import { basename } from 'node:path';
 import { isYamlAdapter } from '../adapters/load-adapter.ts';
 import type { Store } from '../adapters/yaml/schema.ts';
 import type { NodeSpec } from '../cluster/node-spec.ts';
+import type { HistoryEvent } from '../formats/history/history.ts';
 
 /** Returns a heading, and lines of YAML. These are not indented, so that they can be pasted into the file. */
-export async function adapterAdditions({ adapter }: Pick<NodeSpec, 'adapter'>): Promise<string[]> {
+export async function adapterAdditions(
+  { adapter }: Pick<NodeSpec, 'adapter'>,
+  history: readonly HistoryEvent[] = [],
+): Promise<string[]> {
   if (!isYamlAdapter(adapter)) return [];
   const { readStore } = await import('../adapters/yaml/read-store.ts');
-  const store = await readStore(adapter);
+  // The user may have edited the file during the run, which must still get its verdict.
+  const store = await readStore(adapter).catch(() => undefined);
+  if (store === undefined) return [];
   const lines = [
     ...(store.client === undefined ? requests(store) : clientOperations(store)),
-    ...installs(store),
+    ...(history.some(countsInstalls) ? [] : installs(store)),
   ];
   const heading = `To test more, adapt these lines to your store, and add them to ${basename(adapter)} (docs/stores.md):`;
   return lines.length === 0 ? [] : [heading, '', ...lines];
@@ -41,6 +47,12 @@ function* clientOperations(store: Store): Generator<string> {
   if (all.size === new Set(operations).size) return;
   yield '# The client program must implement these (docs/client-program.md).';
   yield `operations: [${[...all].join(', ')}]${store.operations === undefined ? '' : ' # replaces your list'}`;
+}
+
+/** Only a run shows whether a client program's status has this field. */
+function countsInstalls(event: HistoryEvent): boolean {
+  const isStatus = event.f === 'status' || event.f === 'partial-status';
+  return isStatus && event.value.status.snapshotsInstalled !== undefined;
 }
 
 function* installs({ snapshotInstallLine, status }: Store): Generator<string> {

@@ -74,7 +74,6 @@ export async function openRun(node: BuiltNode, context: StageContext, options: R
   const customWorkload = await loadWorkload(plan.workload, options.workload);
   const hasChanges = plan.schedule.some(({ fault }) => fault.kind === 'membership');
   const record = nodeRecord(node);
-  const additions = await adapterAdditions(node.spec);
   const runId = await createFolder(context.out, options, node.name, record);
   const directory = join(context.out, runId);
   return {
@@ -120,7 +119,7 @@ export async function openRun(node: BuiltNode, context: StageContext, options: R
         node: testedNode(record),
         tested: describeNode(node.spec),
         command: labCommand,
-        additions,
+        additions: await adapterAdditions(node.spec, history),
         notes: notesOf(options, outcome),
         ...(replay !== undefined && { replay }),
       };
