@@ -2,7 +2,7 @@
  * Takes each voter away in turn, until the others accept a write. This deposes the leader of a store with an adapter,
  * whichever node that is and however long its elections take.
  */
-import { certainVoters } from '../formats/history/configurations.ts';
+import { certainVoters, mustServe } from '../formats/history/configurations.ts';
 import type { NodeId } from '../formats/history/history.ts';
 import { failoverFault } from '../formats/plan/failover-fault.ts';
 import { durationMsMax } from '../formats/plan/plan.ts';
@@ -32,9 +32,12 @@ export async function forceFailovers(
 
 async function servesWithout(voter: NodeId, id: string, nemesis: NemesisRunner): Promise<boolean> {
   const { context } = nemesis;
-  const { plan, keeper, recorder, clock } = context;
+  const { plan, keeper, recorder, clock, configurations } = context;
   const fault = failoverFault(plan, voter);
   if (fault === undefined || keeper.started.some((node) => !keeper.isThere(node))) return false;
+  const others = keeper.running.filter((node) => node !== voter);
+  // Membership changes may have left too few voters.
+  if (!mustServe(configurations.possible, others, true)) return false;
   if (!(await context.untilWritten(keeper.running))) return false;
   const injected = Promise.withResolvers<undefined>();
   recorder.onEvent((event) => {
@@ -45,7 +48,7 @@ async function servesWithout(voter: NodeId, id: string, nemesis: NemesisRunner):
   const signal = AbortSignal.any([context.signal, ending.signal]);
   const over = nemesis.runStep({ id, afterMs: 0, forMs: durationMsMax, fault }, clock.nowNs(), signal);
   await Promise.race([injected.promise, over]);
-  const hasServed = await context.untilWritten(keeper.running.filter((node) => node !== voter));
+  const hasServed = await context.untilWritten(others);
   await context.sleep(afterWriteMs);
   ending.abort();
   await over;

@@ -104,6 +104,28 @@ test('a run without a status cannot pass unless every voter was away', async () 
   expect(unmetRequirements({ plan, history: withoutFaults })).toContain('failovers');
 });
 
+test('a run does not wait for a failover that two voters cannot have', async () => {
+  const schedule: Plan['schedule'] = [
+    {
+      id: 'a',
+      afterMs: 500,
+      forMs: 500,
+      fault: { kind: 'partition', shape: 'isolate', cut: 'close', target: 'n3' },
+    },
+    {
+      id: 'b',
+      afterMs: 3_000,
+      forMs: 500,
+      fault: { kind: 'membership', change: 'remove', target: 'n3', stays: true },
+    },
+  ];
+  const { facts } = await judged({ features: ['membership'] }, undefined, 1, { schedule });
+  expect(facts.finalVoters).toEqual(['n1', 'n2']);
+  expect(
+    facts.history.filter((event) => event.process === 'nemesis' && event.value.step.startsWith('failover')),
+  ).toEqual([]);
+});
+
 test('a write across a partition is a violation only if the links cannot be bypassed', async () => {
   const { facts } = await judged({ follower: 'error' }, 'commits-what-anyone-holds');
   expect(quorum(facts)).toMatchObject({ verdict: 'fail' });

@@ -42,6 +42,14 @@ describe('the targets of a membership change', () => {
     expect(resolve(change('remove', 'n4+n5'), view(everything))).toMatchObject({ nodes: ['n4', 'n5'] });
   });
 
+  test("need no leader in a store's addition", () => {
+    const store = view(everything, {
+      leader: null,
+      memberLimits: { rejoins: false, seed: undefined, mayJoin: () => true },
+    });
+    expect(resolve(change('add', 'spare', true), store)).toMatchObject({ kind: 'resolved', nodes: ['n6'] });
+  });
+
   const missing = (feature: string) => ({
     code: 'missing-feature',
     reason: expect.stringMatching(`^n1 .*"${feature}"`),

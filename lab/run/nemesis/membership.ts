@@ -51,15 +51,14 @@ export const membership: Nemesis<Change> = {
     if (joining.length === 0 && fault.change !== 'remove' && fault.change !== 'demote') return noSpare;
     if (leaving.length - joining.length >= view.voters.length)
       return skipped('no-voter-left', 'no voter would be left');
-    if (view.leader === null) return noLeader;
+    const resolved: Resolution = { kind: 'resolved', nodes: [...leaving, ...joining], rules: [] };
     const isJoint = leaving.length + joining.length > 1;
+    // A store's later removals rely on its earlier additions, so the operator waits for the election instead.
+    if (view.leader === null) return view.memberLimits === undefined || isJoint ? noLeader : resolved;
     return (
       missingFeature(view, [view.leader], 'membership') ??
-      (isJoint ? missingFeature(view, [view.leader], 'joint') : undefined) ?? {
-        kind: 'resolved',
-        nodes: [...leaving, ...joining],
-        rules: [],
-      }
+      (isJoint ? missingFeature(view, [view.leader], 'joint') : undefined) ??
+      resolved
     );
   },
   async begin({ step, fault, nodes }, context) {

@@ -13,6 +13,7 @@ import { SimCluster } from '../world/sim-cluster.ts';
 export interface StoreTraits {
   /** The fields of its status. By default, it has none. */
   readonly reports?: readonly ('role' | 'leader' | 'term')[];
+  readonly features?: Status['features'];
   /** How a follower responds. By default, it forwards the request. */
   readonly follower?: 'error' | 'refusal' | 'silence';
   /** If set, each node serves one request at a time, and needs this long for it. */
@@ -35,12 +36,12 @@ export class ReducedStore extends SimCluster {
   }
 
   async #send(node: NodeId, via: AccessPath, request: EndpointRequest): Promise<EndpointResponse> {
-    const { reports, follower, serviceMs } = this.#traits;
+    const { reports, follower, serviceMs, features = [] } = this.#traits;
     if (request.path === '/status') {
       const status = await this.#status(node, request);
       const fields = Object.fromEntries((reports ?? []).map((field) => [field, status[field]]));
       const leader = fields.role === 'leader' ? node : null;
-      return json(200, { id: node, features: [], leader, ...(reports ? fields : { hasStatus: false }) });
+      return json(200, { id: node, features, leader, ...(reports ? fields : { hasStatus: false }) });
     }
     if (request.method === 'POST') return json(405, { type: 'method-not-allowed' });
     if (follower !== undefined && (await this.#status(node, request)).role !== 'leader') {
