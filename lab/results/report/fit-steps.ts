@@ -63,15 +63,13 @@ function stepLines(
   const width = Math.max(...[...kept].map(({ label }) => label.length));
   const isOmitted = steps.map((step) => !kept.has(step));
   const gaps = [...steps.keys()].filter((at) => isOmitted[at] === true && isOmitted[at - 1] !== true);
-  // Only the headline starts in the first column.
-  const margin = gaps.length > 1 ? '   ' : '  ';
-  const indent = margin + ' '.repeat(width + 2);
+  const indent = ' '.repeat(width + 4);
   const note = (suffix = ''): string =>
     paint('dim', truncated(indent + omitted(steps.length - kept.size, 'step') + suffix, columns));
   const lines = steps.flatMap((step, at) => {
     if (!kept.has(step)) return gaps.length === 1 && gaps[0] === at ? [note()] : [];
-    const start = gaps.length > 1 && isOmitted[at - 1] === true ? ` ${paint('dim', gapMark)} ` : margin;
-    const head = `${start}${paint(step.isKey === true ? 'red' : 'dim', step.label.padStart(width))}  `;
+    const margin = gaps.length > 1 && isOmitted[at - 1] === true ? paint('dim', gapMark) : ' ';
+    const head = ` ${margin}${paint(step.isKey === true ? 'red' : 'dim', step.label.padStart(width))}  `;
     return [
       ...wrapped(head, step.text, columns, indent.length, stepLinesMax),
       ...(step.quote?.(radius) ?? []).map((line) => quoted(line, indent, { columns, paint })),
