@@ -115,6 +115,12 @@ describe('every voter counts', () => {
     expect(summaryOf(result)).not.toMatch(mentioning('x'));
   });
 
+  test('names the round that ended the reads before the voters that were left', () => {
+    const { verdict, evidence } = everyVoterCounts(run([{ ...silent('n1'), lasts: 900 }]).build());
+    expect(verdict).toBe('undecided');
+    expect(evidence.map(({ events }) => events.length)).toEqual([1, 0, 0]);
+  });
+
   test.each<[string, (rounds: Round[]) => RunBuilder]>([
     ['a voter was never isolated', (rounds) => run(rounds.slice(0, 2))],
     ['the lab gave up too soon', (rounds) => run([...rounds.slice(0, 2), { ...silent('n3'), lasts: 900 }])],

@@ -43,14 +43,15 @@ export const everyVoterCounts = property('every-voter-counts', 'liveness', (fact
   const rounds = roundsOf(facts).filter(({ cut }) => !needsDamaged(finalConfigurations, damaged, cut));
   const isolated = roundsOf(facts).flatMap(({ cut }) => cut);
   const uncut = voters.filter((voter) => !damaged.has(voter) && !isolated.includes(voter));
+  // A round that does not end well is the reason why the later voters were never isolated.
   const findings = [
+    ...rounds.flatMap((round) => checkRound(facts, round, keys)),
     ...uncut.map((voter) =>
       inconclusive(
         'liveness',
         `${voter} was never isolated during the reads at the end of the run. Let the run finish, to check that the other voters can serve every key without it.`,
       ),
     ),
-    ...rounds.flatMap((round) => checkRound(facts, round, keys)),
   ];
   const unread = { reason: 'the run had no final reads', remedy: runToTheEnd };
   return { findings, ...conclude({ 'final reads': rounds.length * keys.length }, unread) };

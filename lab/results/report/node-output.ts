@@ -5,6 +5,7 @@ import type { NodeId } from '../../formats/history/history.ts';
 import type { SourceLocation } from '../story/source-story.ts';
 import type { FailureScreen, Row } from './failure-screen.ts';
 import { findException, mostRelevant, type PrintedException } from './find-exception.ts';
+import { notInjected, type IsRelated } from './related-exceptions.ts';
 import type { RunInfo } from './run-info.ts';
 
 export interface NodeOutput {
@@ -14,7 +15,7 @@ export interface NodeOutput {
   /** The last output of a node whose exit is the failure. Its exception takes precedence over those in `logs`. */
   readonly atExit?: { readonly node?: NodeId; readonly output: string } | undefined;
   /** Selects the exceptions in `logs` that may be quoted. By default, all may. */
-  readonly isRelated?: (node: NodeId, exception: PrintedException) => boolean;
+  readonly isRelated?: IsRelated;
 }
 
 /** A longer path is shortened from the left, so that the file's name and the line stay on one row. */
@@ -23,7 +24,8 @@ const pathLengthMax = 50;
 export function runOutput({ facts }: Judgement, { cluster, directory }: RunInfo): NodeOutput {
   const { logs = new Map<NodeId, string>() } = facts;
   // A simulated run has log files only if the nodes are a student's code.
-  return { logs, path: cluster === 'sim' && logs.size === 0 ? undefined : `${directory}/nodes` };
+  const path = cluster === 'sim' && logs.size === 0 ? undefined : `${directory}/nodes`;
+  return { logs, path, isRelated: notInjected(facts) };
 }
 
 export function withNodeOutput(screen: FailureScreen, output: NodeOutput): FailureScreen {

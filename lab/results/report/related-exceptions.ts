@@ -2,9 +2,12 @@
 import { timesOf } from '../../check/diagnosis/can-explain.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import type { PropertyResult } from '../../check/property.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import { diskFaultsIn } from '../story/story-events.ts';
 import type { Story } from '../story/story.ts';
-import type { NodeOutput } from './node-output.ts';
+import type { PrintedException } from './find-exception.ts';
+
+export type IsRelated = (node: NodeId, exception: PrintedException) => boolean;
 
 /** A line gets its time when the lab reads it, which can be this much later than the response that follows it. */
 const outputLagNs = 250e6;
@@ -13,27 +16,30 @@ const outputLagNs = 250e6;
  * An exception counts if a process printed it before the failure, and still ran then. For a safety violation, that
  * process must be part of the evidence. A disk error that the lab injected never counts.
  */
-export function relatedTo(
-  story: Story,
-  { concern }: PropertyResult,
-  facts: Facts,
-): NonNullable<NodeOutput['isRelated']> {
+export function relatedTo(story: Story, { concern }: PropertyResult, facts: Facts): IsRelated {
   const events = story.evidence.events.flatMap((line) => facts.history[line] ?? []);
   const involved = new Set([
     story.node,
     ...events.map((event) => ('node' in event ? event.node : undefined)),
   ]);
   const failedNs = timesOf(story.evidence, facts).at(-1) ?? facts.endNs;
-  const diskFaults = diskFaultsIn(facts);
-  return (node, { seconds, isSecondary }) => {
+  const isOwn = notInjected(facts);
+  return (node, exception) => {
+    const { seconds, isSecondary } = exception;
     if (concern === 'safety' && (isSecondary || !involved.has(node))) return false;
     const lastEndNs = facts.lives.get(node)?.findLast(({ toNs }) => toNs < failedNs)?.toNs;
     if (seconds === undefined) return lastEndNs === undefined;
     const printedNs = seconds * 1e9;
-    const isInjected = diskFaults.some(
-      ({ change, nodes, atNs, untilNs }) =>
-        change === 'disk-failed' && nodes.includes(node) && atNs <= printedNs && printedNs <= untilNs,
-    );
-    return !isInjected && printedNs > (lastEndNs ?? -Infinity) && printedNs <= failedNs + outputLagNs;
+    if (!isOwn(node, exception)) return false;
+    return printedNs > (lastEndNs ?? -Infinity) && printedNs <= failedNs + outputLagNs;
   };
+}
+
+/** Rejects the exceptions that a node printed while the lab made its disk fail. */
+export function notInjected(facts: Facts): IsRelated {
+  const failures = diskFaultsIn(facts).filter(({ change }) => change === 'disk-failed');
+  return (node, { seconds = -1 }) =>
+    !failures.some(
+      ({ nodes, atNs, untilNs }) => nodes.includes(node) && atNs <= seconds * 1e9 && seconds * 1e9 <= untilNs,
+    );
 }

@@ -3,6 +3,7 @@ import { expect, test } from '@jest/globals';
 import { RunBuilder } from '../../check/testdata/run-builder.ts';
 import { judge } from '../../check/verdict.ts';
 import { nodeChange } from '../story/step-text.ts';
+import { exceptionRows, runOutput } from './node-output.ts';
 import { runFailure } from './run-failure.ts';
 import { smallRunInfo } from './testdata/small-run.ts';
 
@@ -79,4 +80,22 @@ test('a term that was lost long before a write is not part of its explanation', 
   const { others, steps, facts } = screenOf(run) ?? {};
   expect(JSON.stringify({ steps, facts })).not.toMatch(/n2|term/);
   expect(others).toContainEqual(expect.stringMatching(/^status-promises/));
+});
+
+test.each([
+  [1_500, false],
+  [5_000, true],
+])('without a verdict, an exception at %d ms is quoted unless the lab caused it: %s', (ms, isQuoted) => {
+  const fault = { kind: 'failing-disk', target: 'n1', how: 'full' } as const;
+  const run = started();
+  for (const [at, stage] of [
+    [1_000, 'begins'],
+    [1_010, 'in-force'],
+    [2_000, 'ends'],
+    [2_010, 'over'],
+  ] as const)
+    run.stage(at, 'disk', stage, fault, { nodes: ['n1'] });
+  const judgement = judge(run.phase(60_000, 'stop').build());
+  const facts = { ...judgement.facts, logs: new Map([['n1', panic(ms)]]) };
+  expect(exceptionRows(runOutput({ ...judgement, facts }, smallRunInfo)).length > 0).toBe(isQuoted);
 });
