@@ -116,9 +116,11 @@ describe('every voter counts', () => {
   });
 
   test('names the round that ended the reads before the voters that were left', () => {
-    const { verdict, evidence } = everyVoterCounts(run([{ ...silent('n1'), lasts: 900 }]).build());
-    expect(verdict).toBe('undecided');
-    expect(evidence.map(({ events }) => events.length)).toEqual([1, 0, 0]);
+    const result = everyVoterCounts(run([{ ...silent('n1'), lasts: 900 }]).build());
+    expect(result).toMatchObject({
+      verdict: 'undecided',
+      evidence: [{ events: [expect.any(Number)] }, { events: [] }, { events: [] }],
+    });
   });
 
   test.each<[string, (rounds: Round[]) => RunBuilder]>([
