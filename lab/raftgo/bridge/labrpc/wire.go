@@ -32,7 +32,21 @@ func (m *method) entriesIn(args reflect.Value) reflect.Value {
 	if p := traits.Placeholder; p != nil && entries.Len() == 1 && m.inEntry.get(entries.Index(0), "term") == p.Term {
 		return entries.Slice(0, 0)
 	}
+	if entries.Len() > 0 && m.isEntryAt(entries.Index(0), m.positionIn(args, "prevLog")) {
+		return entries.Slice(1, entries.Len())
+	}
 	return entries
+}
+
+// isEntryAt reports whether an entry's own index and term put it at this position. If the entries have indexes, a
+// leader may send the one at prevLogIndex again. An index of 0 may be unset.
+func (m *method) isEntryAt(entry reflect.Value, at position) bool {
+	for _, f := range m.inEntry.others {
+		if traits.Extras[m.name+" "+f.name].Meaning == "index" {
+			return at.Index > 0 && at == position{number(f.of(entry)), m.inEntry.get(entry, "term")}
+		}
+	}
+	return false
 }
 
 // clearEntries gives the list of an append the value that it has in the student's own heartbeats. That is
