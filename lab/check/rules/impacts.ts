@@ -43,6 +43,9 @@ export const stuck = progress(
 export const forgottenOwnVote = harmless(
   'Here the node forgot only its vote for itself. If it can forget a vote for another node too, two can lead.',
 );
+export const outdatedCandidate = harmless(
+  'The node requested votes after it had voted for another. Here it did not win; if it can, two can lead.',
+);
 export const outdatedSender = harmless(
   'A deposed leader sends its new log in its old term. Here the entries themselves were right.',
 );

@@ -13,6 +13,7 @@ import {
   vote,
   type Rpc,
 } from '../testdata/captures.ts';
+import { checkCapture } from './check-capture.ts';
 
 test('accepts an election followed by a commit on a majority', () => {
   const messages = captureOf(
@@ -451,3 +452,17 @@ describe('after n1 has replicated an entry to n2', () => {
     expect(rulesIn(captureOf(...replicated, ...rpcs))).not.toContain('truncates-conflicts-only');
   });
 });
+
+test.each([
+  ['the other candidate wins', [append('n1', 'n3', 1, [0, 0], [], 0)], 'harmless'],
+  ['it wins itself', [vote('n2', 'n3', 1, true), append('n2', 'n3', 1, [0, 0], [], 0)], undefined],
+  ['the winner is unknown', [], undefined],
+])(
+  'a vote request after a vote for another node has a lower severity only if it loses: %s',
+  (_, rest, severity) => {
+    const messages = captureOf(vote('n1', 'n2', 1, true), vote('n2', 'n1', 1, false), ...rest);
+    const [violation] = checkCapture(messages, first, []).violations;
+    expect(violation?.rule).toBe('one-vote-a-term');
+    expect(violation?.impact?.severity).toBe(severity);
+  },
+);

@@ -3,7 +3,7 @@ import type { NodeId, Status } from '../../../formats/history/history.ts';
 import type { MessageLine } from '../../../formats/history/messages.ts';
 import type { RaftRuleName } from '../../rules/rules.ts';
 import type { VoterConfig } from '../quorums.ts';
-import { withObservedImpact } from './harmless-message.ts';
+import { withObservedImpact, withOutcomeOfElection } from './harmless-message.ts';
 import type { Violation } from '../violation.ts';
 import { checkMessage } from './check-message.ts';
 import { checkReportedCommit, checkReportedLog, checkReportedTerm } from './check-status.ts';
@@ -59,6 +59,7 @@ export function checkCapture(
     const key = `${violation.node} ${violation.rule} ${violation.impact?.severity}`;
     if (!found.has(key)) found.set(key, { ...violation, atNs });
   };
+  const candidacies: { readonly violation: Violation; readonly term: number; readonly atNs: number }[] = [];
   const pendingEvents = events.values();
   let event = pendingEvents.next().value;
   for (const [at, line] of lines.entries()) {
@@ -70,10 +71,15 @@ export function checkCapture(
     const message = index.addLine(line);
     if (message === undefined) continue;
     for (const violation of checkMessage(index, message))
-      keep(inMessages, withObservedImpact(index, message, violation), line.time);
+      if (violation.rule === 'one-vote-a-term' && message.response === undefined)
+        candidacies.push({ violation, term: message.exchange.request.term, atNs: line.time });
+      else keep(inMessages, withObservedImpact(index, message, violation), line.time);
   }
+  for (const { violation, term, atNs } of candidacies)
+    keep(inMessages, withOutcomeOfElection(index, term, violation), atNs);
+  const inOrder = [...inMessages.values()].toSorted((a, b) => (a.atNs ?? 0) - (b.atNs ?? 0));
   // A message is the better evidence: reports can show it, and find the line that sent it.
-  return { violations: [...(inMessages.size > 0 ? inMessages : inStatuses).values()], index };
+  return { violations: inOrder.length > 0 ? inOrder : [...inStatuses.values()], index };
 }
 
 function applyEvent(

@@ -3,7 +3,7 @@ import type { NodeId } from '../../../formats/history/history.ts';
 import type { AppendEntries } from '../../../formats/history/rpc.ts';
 import type { IndexedMessage, MessageIndex } from './message-index.ts';
 import type { Violation } from '../violation.ts';
-import { forgottenOwnVote, outdatedSender, type Impact } from '../../rules/impacts.ts';
+import { forgottenOwnVote, outdatedCandidate, outdatedSender, type Impact } from '../../rules/impacts.ts';
 
 /** Adds an impact to a violation if the message shows less harm than is usual for its rule. */
 export function withObservedImpact<V extends Violation>(
@@ -13,6 +13,15 @@ export function withObservedImpact<V extends Violation>(
 ): V {
   const impact = harmlessImpact(index, message, found);
   return impact === undefined ? found : { ...found, impact };
+}
+
+/**
+ * A vote request does not prove that its sender counts its own vote, which matters only if it wins. So this needs
+ * the index of the whole capture. A second leader is a violation of its own.
+ */
+export function withOutcomeOfElection(index: MessageIndex, term: number, found: Violation): Violation {
+  const hasLost = !index.hasGap && (index.commits.firstLeaderOf(term) ?? found.node) !== found.node;
+  return hasLost ? { ...found, impact: outdatedCandidate } : found;
 }
 
 function harmlessImpact(
