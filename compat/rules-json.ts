@@ -10,7 +10,7 @@ import { selectCases } from '../lab/conformance/cases/all-cases.ts';
 import { suiteToJson } from '../lab/conformance/report/render-results.ts';
 import { examinedOf } from '../lab/conformance/testdata/examined.ts';
 
-const line: Required<TranscriptEntry> = {
+const line: Required<Omit<TranscriptEntry, 'nodes'>> = {
   atMs: 0,
   from: 'n1',
   to: 'n2',

@@ -5,6 +5,7 @@ import { commandFor, describeNode } from '../cluster/node-spec.ts';
 import { describeInconclusive } from '../conformance/harness/outcome.ts';
 import type { TestCase } from '../conformance/harness/test-case.ts';
 import { mostInformative, outputFile, withCaseOutput } from '../conformance/report/case-output.ts';
+import type { PageOptions } from '../conformance/report/html.ts';
 import { findingScreen, suiteFailure, type SuiteOutcome } from '../conformance/report/suite-failure.ts';
 import { writeSuiteReports } from '../conformance/report/write-suite-reports.ts';
 import { writeReproducer } from '../conformance/reproducer/reproducer.ts';
@@ -38,7 +39,7 @@ import { casesFormat } from './stage-junit.ts';
 import { writeCiReports } from './stage-reports.ts';
 import { expectedFlag, interrupted, withNode, type StageContext } from './stage.ts';
 
-export interface ConformanceOptions {
+export interface ConformanceOptions extends Pick<PageOptions, 'linkOf'> {
   /** The name under which the whole stage is listed if it is skipped. */
   readonly name?: string;
   readonly cases: readonly TestCase[];
@@ -101,6 +102,7 @@ export async function concludeCases(
   const report = await writeSuiteReports(folder, {
     ...outcome,
     selected: cases.length,
+    linkOf: options.linkOf,
     record: nodeRecord(node),
   });
   const replays = await saveReproducers(node, options, { ran, failure, run });

@@ -4,7 +4,7 @@ import { describeRule } from '../check/rules/rules.ts';
 import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import type { TestCase } from '../conformance/harness/test-case.ts';
 import { outputFile, withCaseOutput } from '../conformance/report/case-output.ts';
-import { failureHeadline } from '../conformance/report/describe-failure.ts';
+import { failureHeadline, stuckHeadline } from '../conformance/report/describe-failure.ts';
 import { evidenceOf } from '../conformance/report/failure-evidence.ts';
 import type { TestResult } from '../conformance/runner/test-result.ts';
 import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
@@ -12,6 +12,7 @@ import { concludeCases, type ConformanceEvidence } from '../stages/conformance-s
 import { outcomeOf, type CheckResult, type StageResult } from '../stages/result.ts';
 import { runCases } from '../stages/run-cases.ts';
 import type { StageContext } from '../stages/stage.ts';
+import { stepLinks } from './step-links.ts';
 
 type Unmet = Extract<TestResult, { readonly outcome: 'failed' | 'inconclusive' }>;
 
@@ -36,7 +37,7 @@ export async function checkpointCases(
   const first = firstOpen();
   const cases = first === undefined ? all : all.slice(0, results.indexOf(first) + 1);
   const folder = join(context.out, 'conformance');
-  const stage = await concludeCases(node, context, { cases, folder }, run);
+  const stage = await concludeCases(node, context, { cases, folder, linkOf: await stepLinks() }, run);
   // The remark that --thorough tries more crash points does not apply to a checkpoint.
   const checks = stage.checks.filter(({ name }) => name !== 'crash-points');
   if (!isUnmet(first) || outcomeOf(stage) === 'failed') return { ...stage, checks };
@@ -73,7 +74,7 @@ function unmetScreen(result: Unmet, report: string): FailureScreen {
     };
   return {
     ...screen,
-    headline: `The test case got stuck at "${result.precondition}": ${result.seen}`,
+    headline: stuckHeadline(result),
     notes: result.wasOverloaded
       ? [['note', 'The machine was busy. If you have implemented this, try again.']]
       : [],

@@ -48,7 +48,7 @@ test('the checks keep their released names, and the page shows a skip and a fail
     { name: 'drawn-steps-with-disk-faults', ...skip },
   ]);
   const page = (fuzz: FuzzSummary): string =>
-    resultsPage([], 'a node', undefined, 0, fuzzSupplement(withFuzzing(noCases, fuzz), fuzz));
+    resultsPage([], 'a node', { supplement: fuzzSupplement(withFuzzing(noCases, fuzz), fuzz) });
   expect(page(passed)).toContain(skip.remedy);
   expect(page(stalled)).toContain('<li>&lt;event&gt;</li>');
 });

@@ -131,12 +131,12 @@ export const reads: CaseDefinitions = {
     async run(harness) {
       // Heartbeat responses give the node a lease, if it uses leases.
       await waitForHeartbeats(harness, await harness.electNodeAndCommit('x', 'one'));
-      harness.judge.event('n1 is paused (SIGSTOP)');
+      harness.judge.event('n1 is paused (SIGSTOP)', 'paused');
       await harness.cluster.pause(realNode);
       await depose(harness);
       const resumeNode = async (): Promise<void> => {
         await harness.time.wait(harness.heartbeatMs);
-        harness.judge.event('n1 is resumed (SIGCONT)');
+        harness.judge.event('n1 is resumed (SIGCONT)', 'up');
         await harness.cluster.resume(realNode);
       };
       // Send the read first, so that it is already queued when the node resumes.

@@ -2,10 +2,11 @@
  * Sends client and operator requests to the node, and records every request and response in the transcript.
  */
 import type { RegisterRequest } from '@raft-lab/workloads';
-import type { NodeId } from '../../formats/history/history.ts';
+import { statusSchema, type NodeId, type Status } from '../../formats/history/history.ts';
 import type { Outcome } from '../../run/client/outcome.ts';
 import { registerClient, type RegisterClient } from '../../run/client/register-client.ts';
 import type { EndpointResponse } from '../../adapters/endpoint.ts';
+import { afterStatus } from './known-state.ts';
 import { ignoreNoResponse } from './outcome.ts';
 import type { HarnessContext } from './peers.ts';
 import { realNode } from './settings.ts';
@@ -100,6 +101,8 @@ export class HarnessClient {
       headers: { 'content-type': 'application/json', authorization: `Bearer ${cluster.token}`, ...headers },
       ...(text === undefined ? {} : { body: text }),
     });
+    const status = path === '/status' ? statusIn(response) : undefined;
+    if (status !== undefined) judge.states.node = afterStatus(judge.states.node, status);
     judge.record(realNode, 'client', 'answer', `${response.status} ${response.body.slice(0, bodyShown)}`);
     countResponse?.(response.status === 200);
     if (response.status === 200 && claim !== undefined)
@@ -149,6 +152,14 @@ export class HarnessClient {
       return outcome;
     });
     return (await time.within(responding, limitMs)) ?? { type: 'info', error: 'timeout' };
+  }
+}
+
+function statusIn({ body }: EndpointResponse): Status | undefined {
+  try {
+    return statusSchema.safeParse(JSON.parse(body)).data;
+  } catch {
+    return undefined;
   }
 }
 

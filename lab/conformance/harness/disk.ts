@@ -43,7 +43,7 @@ export class HarnessDisk {
 
   /** Kills the node. Unflushed data survives. */
   async kill(): Promise<void> {
-    this.#harness.judge.event('n1 is killed and restarted');
+    this.#harness.judge.event('n1 is killed and restarted', 'starting');
     this.#harness.evidence.injected('kills');
     this.#stalledAtMs = undefined;
     await this.#harness.cluster.kill(realNode);
@@ -57,7 +57,7 @@ export class HarnessDisk {
     const { cluster, judge, evidence, labSyncsWrites } = this.#harness;
     if (!labSyncsWrites) this.#noteIfMissed();
     if (!this.canFail) return this.kill();
-    judge.event('n1 loses power and is restarted');
+    judge.event('n1 loses power and is restarted', 'starting');
     evidence.injected('powerCuts');
     this.#stalledAtMs = undefined;
     await cluster.cutPower(realNode);

@@ -63,6 +63,7 @@ export class FakeLeader {
     this.term = term;
     this.log = log;
     this.#sentIndex = log.last.index;
+    harness.judge.states.leaders.set(name, this);
     this.#sendHeartbeats().catch(ignoreTestEnd);
   }
 

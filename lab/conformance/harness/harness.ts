@@ -185,6 +185,7 @@ export class Harness implements AsyncDisposable {
     this.judge.messages.restarted();
     this.#isServing = false;
     await this.#startNode();
+    this.judge.states.node = { ...this.judge.states.node, state: 'up' };
     this.judge.throwIfViolated();
   }
 

@@ -15,6 +15,8 @@ import type { RpcResponse, Call, RequestVote } from '../../formats/history/rpc.t
 import { LabError } from '../../support/lab-error.ts';
 import { isAppend, isCampaign } from './calls.ts';
 import type { Commands } from './commands.ts';
+import { afterReceiving, afterRequest, afterResponse, unknownState } from './known-state.ts';
+import { NodeStates } from './node-states.ts';
 import { CaseViolation, errorFor } from './outcome.ts';
 import { HarnessResponses } from './responses.ts';
 import { realNode } from './settings.ts';
@@ -71,6 +73,7 @@ export class HarnessJudge {
   /** Called after a message from the node, or a request to it, has been recorded. */
   onMessage: ((message: IndexedMessage) => void) | undefined;
   readonly transcript = new Transcript();
+  readonly states: NodeStates;
   readonly index: MessageIndex;
   readonly responses: HarnessResponses;
   /** The state of the node under test, as its messages reveal it. */
@@ -92,6 +95,7 @@ export class HarnessJudge {
     const initialEntries = commands.first.length;
     this.#time = time;
     this.#commands = commands;
+    this.states = new NodeStates(voters, commands);
     this.#initialConfigs = [{ voters, outgoing: [] }];
     const isTracked = (node: NodeId): boolean => node === realNode;
     this.index = new MessageIndex({ isTracked, voterConfigs: this.#initialConfigs, initialEntries });
@@ -138,6 +142,9 @@ export class HarnessJudge {
   peerCalls(from: NodeId, request: Call): (response: RpcResponse) => void {
     // Most AppendEntries only prepare the node's log. `FakeLeader` marks the others.
     if (!isAppend(request) && request.type !== 'TimeoutNow') this.transcript.markProbe(request);
+    const { states } = this;
+    states.peerCalls(from, request);
+    states.node = afterReceiving(states.node, request);
     this.#add(transcriptEntryOf(from, realNode, request, undefined, this.#commands), request);
     const message = this.index.addRequest({ from, to: realNode, request, timeNs: this.#time.nowNs });
     this.onMessage?.(message);
@@ -145,6 +152,7 @@ export class HarnessJudge {
     if (this.#carriesReplayedCommand(request)) this.replayedCommands += 1;
     this.#addConfigurations();
     return (response) => {
+      states.node = afterResponse(states.node, { from, call: request, response }, states.describe);
       this.#add(transcriptEntryOf(realNode, from, request, response), undefined, response);
       this.#check(this.index.addResponse(message.exchange, { response, timeNs: this.#time.nowNs }));
     };
@@ -156,6 +164,7 @@ export class HarnessJudge {
     request: Call,
     isLost: boolean,
   ): (response: RpcResponse, isDelayed?: boolean) => void {
+    this.states.node = afterRequest(this.states.node, request, this.states.describe);
     const sent = transcriptEntryOf(realNode, to, request, undefined, this.#commands);
     this.#add({ ...sent, ...(isLost && { isLost }) }, request);
     const message = this.index.addRequest({ from: realNode, to, request, timeNs: this.#time.nowNs, isLost });
@@ -173,8 +182,15 @@ export class HarnessJudge {
     this.#add({ from, to, kind, says: text, topic: 'entries' }, undefined, outcome);
   }
 
-  /** Adds something other than a message, such as a restart, to the transcript. */
-  event(text: string): void {
+  /**
+   * Adds something other than a message to the transcript.
+   * @param change what happens to the node's process, if anything
+   */
+  event(text: string, change?: 'starting' | 'paused' | 'up'): void {
+    const { states } = this;
+    // Only the node's next messages can show what has survived a restart.
+    if (change === 'starting') states.node = unknownState(realNode, change);
+    else if (change !== undefined) states.node = { ...states.node, state: change };
     this.record(realNode, realNode, 'event', text);
   }
 
@@ -230,6 +246,7 @@ export class HarnessJudge {
   #add(entry: Omit<TranscriptEntry, 'atMs'>, call?: Call, message?: object): void {
     // The transcript ends with the message that violated a rule.
     if (this.#time.isOver || this.violation !== undefined) return;
-    this.transcript.add({ atMs: this.#time.nowMs, ...entry }, call, message);
+    const nodes = this.states.after(entry.from, entry.to);
+    this.transcript.add({ atMs: this.#time.nowMs, ...entry, nodes }, call, message);
   }
 }

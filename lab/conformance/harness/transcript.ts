@@ -3,6 +3,7 @@ import type { Topic } from '../../results/diagram/moment.ts';
 import type { RpcResponse, Call, LogEntry } from '../../formats/history/rpc.ts';
 import { isHeartbeat, isPreVote } from './calls.ts';
 import { describeCommand, noCommands, type Commands } from './commands.ts';
+import type { KnownState } from './known-state.ts';
 import { Overwrites } from './overwrites.ts';
 import { realNode } from './settings.ts';
 
@@ -27,6 +28,8 @@ export interface TranscriptEntry {
    * violation, or the witness. A shortened transcript keeps these.
    */
   readonly isKey?: true;
+  /** The state of the nodes after this entry. `rules.json` does not store it. */
+  readonly nodes?: readonly KnownState[] | undefined;
 }
 
 /**

@@ -1,18 +1,9 @@
 /** Saves what the node printed during a test case, and shows it with the failure. */
 import { join } from 'node:path';
-import type { FailureScreen, Row } from '../../results/report/failure-screen.ts';
-import { exceptionRows, withNodeOutput, type NodeOutput } from '../../results/report/node-output.ts';
-import type { SourceLocation } from '../../results/story/source-story.ts';
+import type { FailureScreen } from '../../results/report/failure-screen.ts';
+import { withNodeOutput } from '../../results/report/node-output.ts';
 import { replaceFile } from '../../support/replace-file.ts';
-import { realNode } from '../harness/settings.ts';
-
-/** A test result or a `NodeNotTestable`. */
-interface HasOutput {
-  readonly output?: string | undefined;
-  /** Set if the node exited. Its last exception is then the one that matters. */
-  readonly isCrash?: boolean | undefined;
-  readonly location?: SourceLocation | undefined;
-}
+import { caseException, nodeOutputOf, type HasOutput } from './case-exception.ts';
 
 /** @param name the name of a test case or a reproducer */
 export function outputFile(folder: string, name: string): string {
@@ -29,17 +20,6 @@ export async function saveOutput(
   const file = outputFile(folder, name);
   await replaceFile(file, output);
   return file;
-}
-
-function nodeOutputOf({ output = '', isCrash }: HasOutput): NodeOutput {
-  return {
-    logs: new Map([[realNode, output]]),
-    ...(isCrash === true && { atExit: { node: realNode, output } }),
-  };
-}
-
-export function caseException(result: HasOutput): Row[] {
-  return exceptionRows(nodeOutputOf(result));
 }
 
 /** Returns the first result whose output has an exception, or else the first that has output. */

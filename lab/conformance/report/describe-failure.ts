@@ -51,6 +51,14 @@ export function failureHeadline({
   return needsExpected === true ? `Expected ${expected}, but ${seen}` : seen;
 }
 
+/** Says what an inconclusive test case waited for. */
+export function stuckHeadline({
+  precondition,
+  seen,
+}: Readonly<Record<'precondition' | 'seen', string>>): string {
+  return `The test case got stuck at "${precondition}": ${seen}`;
+}
+
 const titleWithoutRule = 'The node crashed, or sent an invalid response or message.';
 
 const titleOfTimeout = 'The node stopped making progress, although its peers responded.';

@@ -1,17 +1,18 @@
 /** Renders the conformance results as an HTML page. The findings come first, and then the test cases by section. */
 import { describeExamined } from '../../support/check-outcome.ts';
-import { diagramCss } from '../../results/diagram/colours.ts';
-import { renderKey, keyCss } from '../../results/diagram/key.ts';
 import { joined, markup, nothing, stacked, type Markup } from '../../support/escape.ts';
-import { definitions, findingCss, locationHtml } from '../../results/report/finding-html.ts';
-import { htmlPage } from '../../results/report/html-page.ts';
+import { definitions } from '../../results/report/finding-html.ts';
+import { viewerPage } from '../../results/report/viewer-page.ts';
+import type { ViewerLink } from '../../results/report/viewer.ts';
+import { untranslated } from '../../results/story/text.ts';
 import { describeInconclusive } from '../harness/outcome.ts';
-import { caseException, outputFile } from './case-output.ts';
-import { describeFinding, type FailureDescription } from './describe-failure.ts';
-import type { CrashReport, TestResult } from '../runner/test-result.ts';
-import { renderSequenceDiagram } from './sequence-diagram.ts';
+import { outputFile } from './case-output.ts';
+import { callList, caseHeadline, caseViewer, isViolation } from './case-viewer.ts';
+import { describeFinding } from './describe-failure.ts';
+import type { Row } from '../../results/report/failure-screen.ts';
+import { exitCodeOf } from '../runner/suite-result.ts';
+import type { TestResult } from '../runner/test-result.ts';
 import { countCrashPoints, countResults } from './render-results.ts';
-import { renderTranscript } from './transcript-lines.ts';
 import { skippedCases, type SkippedCases } from '../runner/skipped-cases.ts';
 import type { Comparison } from '../../check/expected/expected-failures.ts';
 import { comparisonCss, comparisonHtml } from '../../results/report/comparison.ts';
@@ -20,15 +21,16 @@ import { groupBySection } from './sections.ts';
 import { suiteHeadline } from './suite-headline.ts';
 
 const css = [
-  findingCss,
-  'table{border-collapse:collapse;width:100%}td{padding:.15rem .6rem .15rem 0;vertical-align:top}',
-  'section.skip{border-left-color:var(--undecided)}.open{color:var(--undecided);font-weight:600;white-space:nowrap}',
-  '.calls{list-style:none;margin:.5rem 0;padding-left:.8rem;border-left:2px solid var(--line);font-size:.9rem}',
-  '.cases{border-top:1px solid var(--line);padding:.5rem 0}.cases summary>*{margin-right:.6rem}.cases table{margin:.5rem 0}.cases details{margin-left:1.1rem}',
-  '.cases td:first-child{width:7.5rem;padding-left:1.1rem}.cases td:last-child{overflow-wrap:anywhere}main>h2{margin:2rem 0 .5rem}',
-  '.passed{color:var(--pass)}.cases .failed{font-weight:600}',
-  '.failed{color:var(--failed)}svg{max-width:100%;height:auto}',
+  '.results>section{border-left:4px solid var(--failed);padding:.2rem 1rem;margin:1rem 0}.results>section h2{margin:0}',
+  '.results>section.skip{border-left-color:var(--undecided)}.open{color:var(--undecided);font-weight:600;white-space:nowrap}',
+  '.cases{border-top:1px solid var(--line);margin:0;padding:.5rem 0}.cases summary>*{margin-right:.6rem}.cases table{margin:.5rem 0}.cases details{margin:0 0 0 1.1rem}',
+  '.cases td{border:0;vertical-align:top}.cases td:first-child{width:7.5rem;padding-left:1.1rem}.cases td:last-child{overflow-wrap:anywhere}',
+  '.passed{color:var(--pass)}.cases .failed{font-weight:600}.results{padding-bottom:2rem}',
+  comparisonCss,
 ].join('\n');
+
+/** An unfinished node can leave every test case inconclusive, mostly for the same reason. */
+const unmetShownMax = 3;
 
 /** The result of another stage, which the page shows above the test cases. */
 export interface Supplement {
@@ -37,47 +39,72 @@ export interface Supplement {
   readonly body: Markup;
 }
 
-/** @param notRun how many of the selected test cases have no result */
+export interface PageOptions {
+  readonly comparison?: Comparison | undefined;
+  /** How many of the selected test cases have no result. */
+  readonly notRun?: number;
+  readonly supplement?: Supplement | undefined;
+  /** Returns the page that explains what a test case is about. */
+  readonly linkOf?: ((result: TestResult) => ViewerLink | undefined) | undefined;
+}
+
 export function resultsPage(
   results: readonly TestResult[],
   node: string,
-  comparison?: Comparison,
-  notRun = 0,
-  supplement?: Supplement,
+  { comparison, notRun = 0, supplement, linkOf }: PageOptions = {},
 ): string {
-  const failures = newFindings(results, comparison).map((finding) => describeFinding(finding, Infinity));
+  const findings = newFindings(results, comparison).map((finding) => {
+    const { rows } = describeFinding(finding, Infinity);
+    // The view itself says what the test case checks, and what was expected and seen.
+    return {
+      result: finding.evidence,
+      rows: rows.filter(([label]) => !['test', 'expected', 'seen'].includes(label)),
+    };
+  });
+  const unmet = results
+    .filter((result) => isUnmet(result) && result.transcript.length > 0)
+    .slice(0, unmetShownMax)
+    .map((result) => ({ result, rows: [] }));
   const stopped = notRun === 0 ? '' : ` The suite stopped early, and ${notRun} more did not run.`;
-  return htmlPage(`Raft conformance tests: ${node}`, [diagramCss, keyCss, css, comparisonCss].join('\n'), [
-    markup`<main>`,
-    markup`<h1>${supplement?.headline ?? suiteHeadline(results, comparison)}</h1>`,
+  const headline = untranslated(supplement?.headline ?? suiteHeadline(results, comparison));
+  const isPass = unmet.length === 0 && supplement === undefined && exitCodeOf(results) === 0;
+  const verdict = findings.length > 0 ? 'fail' : isPass ? 'pass' : 'undecided';
+  const content = [
+    ...[...findings, ...unmet].map(({ result, rows }) => caseSection(result, rows, linkOf?.(result))),
+    markup`<div class="column results">`,
     markup`<p class="soft">${node}: one real node with simulated peers. Test cases: ${countResults(results, comparison)}.${stopped}</p>`,
     ...countCrashPoints(results).map((line) => markup`<p class="soft">${line}</p>`),
     supplement?.body ?? nothing,
-    ...(failures.length === 0 ? [] : [renderKey('en', ['messages'])]),
-    ...failures.map(failureSection),
     comparisonHtml(comparison),
     ...skippedCases(results).map(skipSection),
     ...(results.length === 0
       ? []
       : [markup`<h2>Test cases by section</h2>`, ...caseSections(results, comparison)]),
-    markup`</main>`,
-  ]);
+    markup`</div>`,
+  ];
+  return viewerPage({ headline, verdict }, content, { title: `Raft conformance tests: ${node}`, css });
+}
+
+/** Whether the test case did not hold, although the node violated no rule. */
+function isUnmet(result: TestResult): boolean {
+  return result.outcome === 'inconclusive' || (result.outcome === 'failed' && !isViolation(result));
+}
+
+function caseSection(result: TestResult, rows: readonly Row[], link: ViewerLink | undefined): Markup {
+  const { name } = result.testCase;
+  const file = outputFile('.', name);
+  return caseViewer(result, {
+    link,
+    rows,
+    heading: markup`<h2 class="finding ${isViolation(result) ? 'fail' : 'undecided'}">${caseHeadline(result)} <code>${name}</code></h2>`,
+    output:
+      result.output === undefined ? nothing : markup`<p>The node's output: <a href="${file}">${file}</a></p>`,
+  });
 }
 
 function skipSection({ names, skipped: { reason, remedy } }: SkippedCases): Markup {
   const rows = Object.entries({ reason, remedy, cases: names.join(', ') });
   return markup`<section class="skip"><h2>${names.length} skipped</h2>${definitions(rows)}</section>`;
-}
-
-/** Lists the file operations before a crash, and highlights those that were lost or went wrong. */
-function callList(crash: CrashReport | undefined, style = ''): Markup {
-  const items = crash?.calls.map((call, at) => {
-    const text = call
-      .split(/`([^`]*)`/)
-      .map((part, index) => (index % 2 === 0 ? part : markup`<code>${part}</code>`));
-    return markup`<li${crash.faultyCalls.includes(at) ? markup` class="failed"` : ''}>${text}</li>`;
-  });
-  return items === undefined ? nothing : markup`<ul class="calls ${style}">${items}</ul>`;
 }
 
 /** The outcomes in the order in which the page lists them, and their CSS classes. */
@@ -151,32 +178,5 @@ function tableRow({ result: { testCase, crash }, outcome, detail }: CaseRow): Ma
     markup`<td><code>${testCase.name}</code> <small class="soft">${testCase.source}</small><br>`,
     markup`${testCase.says}<br><small class="soft">${detail}</small>`,
     markup`${callList(crash, 'soft')}</td></tr>`,
-  ]);
-}
-
-const unfoldedMessagesMax = 20;
-
-function failureSection({
-  name,
-  title,
-  rows,
-  location,
-  crash,
-  transcript,
-  output,
-  isCrash,
-}: FailureDescription): Markup {
-  const file = outputFile('.', name);
-  const messages = renderTranscript(transcript, Infinity);
-  return stacked([
-    markup`<section id="${name}"><code class="failed">${name}</code><h2>${title}</h2>`,
-    definitions([...rows, ...caseException({ output, isCrash })]),
-    locationHtml(location),
-    output === undefined ? nothing : markup`<p>The node's output: <a href="${file}">${file}</a></p>`,
-    callList(crash),
-    renderSequenceDiagram(transcript, 'failed'),
-    markup`<details${messages.length <= unfoldedMessagesMax ? ' open' : ''}><summary>All messages as text</summary>`,
-    markup`<pre>${messages.join('\n')}</pre></details>`,
-    markup`</section>`,
   ]);
 }

@@ -53,7 +53,7 @@ test('JSON keeps the released fields of a skipped case, and includes what a pass
 test('a run in which nothing passed is inconclusive', () => {
   expect([exitCodeOf(skipped), exitCodeOf([])]).toEqual([3, 3]);
   expect(exitCodeOf(both)).toBe(0);
-  expect(resultsPage(skipped, 'a node')).toContain('<h1>Inconclusive');
+  expect(resultsPage(skipped, 'a node')).toMatch(/<h1[^>]*>Inconclusive/);
 });
 
 const allPassed = allCases.map((testCase): TestResult => ({
@@ -96,7 +96,7 @@ test('only the disk faults of crash points are counted as crash points', () => {
 });
 
 test('the page counts each outcome, and the test cases that did not run', () => {
-  const [counts] = /Test cases: .*/.exec(resultsPage(both, 'a node', undefined, 83)) ?? [''];
+  const [counts] = /Test cases: .*/.exec(resultsPage(both, 'a node', { notRun: 83 })) ?? [''];
   expect(counts.match(/\d+/g)).toEqual(['1', '0', '0', '1', '83']);
 });
 

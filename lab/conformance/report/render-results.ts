@@ -1,7 +1,8 @@
 /** Renders conformance results for the terminal and as JSON. */
 import { dirname } from 'node:path';
 import type { Row } from '../../results/report/failure-screen.ts';
-import { caseException, mostInformative, outputFile } from './case-output.ts';
+import { caseException } from './case-exception.ts';
+import { mostInformative, outputFile } from './case-output.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { failedCases, exitCodeOf } from '../runner/suite-result.ts';
 import { toStoredCaseResult, toStoredFinding } from '../runner/stored-result.ts';

@@ -8,39 +8,51 @@ const setupLinesMax = 5;
 const timeWidth = 9;
 const msPerSecond = 1_000;
 
-interface Line extends Omit<TranscriptEntry, 'from' | 'to'> {
-  readonly from: Set<string>;
-  readonly to: Set<string>;
+/** One message or event, or the same message to or from several nodes. */
+export interface Line extends Omit<TranscriptEntry, 'from' | 'to' | 'nodes'> {
+  readonly from: ReadonlySet<string>;
+  readonly to: ReadonlySet<string>;
+  /** The position of the line's last entry in the transcript. */
+  readonly position: number;
 }
 
-/** Identical messages to or from several nodes are merged into one line if they are less than this far apart. */
 const mergeWindowMs = 2;
 
-/** Returns one step for each message or event. */
-export function transcriptSteps(transcript: readonly TranscriptEntry[]): readonly ScreenStep[] {
+/** Merges identical messages to or from several nodes, if they are less than `windowMs` apart. */
+export function mergedLines(transcript: readonly TranscriptEntry[], windowMs = mergeWindowMs): Line[] {
   const lines: Line[] = [];
-  for (const entry of transcript) {
-    const { from, to, kind, says: text, atMs } = entry;
+  for (const [position, entry] of transcript.entries()) {
+    const { from, to, kind, says, atMs, isLost, isKey } = entry;
     // Merge only into lines after the receiver's last message, so that a response never appears before its
     // request.
     const since = lines.findLastIndex((line) => line.from.has(to)) + 1;
-    const similar = lines.slice(since).findLast((line) => line.says === text && line.kind === kind);
-    const isClose = similar !== undefined && atMs - similar.atMs < mergeWindowMs;
+    const similar = lines
+      .slice(since)
+      .findLast((line) => line.says === says && line.kind === kind && line.isLost === isLost);
+    const isClose = similar !== undefined && atMs - similar.atMs < windowMs;
     if (isClose && (similar.from.has(from) || similar.to.has(to))) {
-      similar.from.add(from);
-      similar.to.add(to);
-      if (entry.isKey === true) lines[lines.indexOf(similar)] = { ...similar, isKey: true };
-    } else lines.push({ ...entry, from: new Set([from]), to: new Set([to]) });
+      const ends = { from: new Set([...similar.from, from]), to: new Set([...similar.to, to]) };
+      lines[lines.indexOf(similar)] = { ...similar, ...ends, position, ...(isKey && { isKey }) };
+    } else lines.push({ ...entry, from: new Set([from]), to: new Set([to]), position });
   }
-  return lines.map(({ from, to, kind, says: text, atMs, isLost, isOverwrite, isKey, topic }) => ({
-    isKey: isKey === true,
-    isInput: kind === 'request' || (kind === 'call' && to.has(realNode) && topic !== 'heartbeat'),
-    isSetup: isSetup({ kind, ...(isOverwrite && { isOverwrite }) }),
-    label: `${(atMs / msPerSecond).toFixed(3)} s`,
-    text:
-      kind === 'event'
-        ? text
-        : `${[...from].join(', ')} → ${[...to].join(', ')}  ${text}${isLost === true ? ' (lost)' : ''}`,
+  return lines;
+}
+
+export function describeLine({ from, to, kind, says, isLost }: Line): string {
+  if (kind === 'event') return says;
+  return `${[...from].join(', ')} → ${[...to].join(', ')}  ${says}${isLost === true ? ' (lost)' : ''}`;
+}
+
+/** Returns one step for each message or event. */
+export function transcriptSteps(transcript: readonly TranscriptEntry[]): readonly ScreenStep[] {
+  return mergedLines(transcript).map((line) => ({
+    isKey: line.isKey === true,
+    isInput:
+      line.kind === 'request' ||
+      (line.kind === 'call' && line.to.has(realNode) && line.topic !== 'heartbeat'),
+    isSetup: isSetup(line),
+    label: `${(line.atMs / msPerSecond).toFixed(3)} s`,
+    text: describeLine(line),
   }));
 }
 

@@ -6,10 +6,10 @@ import { testedNode, type NodeRecord } from '../../results/run-store/node-record
 import { replaceFile } from '../../support/replace-file.ts';
 import type { TestResult } from '../runner/test-result.ts';
 import { outputFile, saveOutput } from './case-output.ts';
-import { resultsPage, type Supplement } from './html.ts';
+import { resultsPage, type PageOptions, type Supplement } from './html.ts';
 import { suiteToJson } from './render-results.ts';
 
-interface SuiteRun {
+interface SuiteRun extends Pick<PageOptions, 'linkOf'> {
   readonly results: readonly TestResult[];
   /** How many test cases were selected. It exceeds the number of results if the suite stopped at a failure. */
   readonly selected?: number | undefined;
@@ -21,17 +21,16 @@ interface SuiteRun {
 /** @returns the path of the page */
 export async function writeSuiteReports(
   folder: string,
-  { results, selected = results.length, record, supplement, comparison }: SuiteRun,
+  { results, selected = results.length, record, supplement, comparison, linkOf }: SuiteRun,
 ): Promise<string> {
   const node = testedNode(record);
   const files = {
-    'rules.html': resultsPage(
-      results,
-      node === 'reference' ? 'the reference node' : node,
+    'rules.html': resultsPage(results, node === 'reference' ? 'the reference node' : node, {
       comparison,
-      selected - results.length,
+      notRun: selected - results.length,
       supplement,
-    ),
+      linkOf,
+    }),
     'rules.json': suiteToJson(results, record, comparison, supplement?.fields),
   };
   for (const [name, text] of Object.entries(files)) await replaceFile(join(folder, name), text);

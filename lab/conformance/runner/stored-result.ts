@@ -49,11 +49,11 @@ export type StoredCaseResult = { readonly question: TestCase } & StoredRun &
   );
 
 export function toStoredCaseResult(result: TestResult): StoredCaseResult {
-  const { testCase: question, ms, transcript: conversation, crash } = result;
+  const { testCase: question, ms, transcript, crash } = result;
   const common = {
     question,
     ms,
-    conversation,
+    conversation: transcript.map(({ nodes: _, ...entry }) => entry),
     ...(crash && { crash: { point: crash.point, calls: crash.calls } }),
   };
   switch (result.outcome) {

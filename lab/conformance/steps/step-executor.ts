@@ -58,7 +58,7 @@ export class StepExecutor {
 
   async resumeNode(): Promise<void> {
     if (!this.peers.isNodePaused) return;
-    this.harness.judge.event('n1 is resumed');
+    this.harness.judge.event('n1 is resumed', 'up');
     await this.harness.cluster.resume(realNode);
     this.peers.isNodePaused = false;
   }
@@ -239,7 +239,7 @@ export class StepExecutor {
   }
 
   async #pauseNode(): Promise<void> {
-    this.harness.judge.event('n1 is paused');
+    this.harness.judge.event('n1 is paused', 'paused');
     await this.harness.cluster.pause(realNode);
     this.peers.isNodePaused = true;
   }

@@ -28,21 +28,37 @@ export function renderLog(node: NodeMoment, fromIndex: number, count: number): M
   const x = (index: number): number => (index - fromIndex) * entryWidth + 1;
   const covered = Math.min(snapshotIndex - fromIndex + 1, count);
   const visibleEntries = entries.filter(({ index }) => index >= fromIndex && index < fromIndex + count);
+  const shown = (field: 'lastIndex' | 'commitIndex'): number | string =>
+    node.unknown?.includes(field) === true ? 'unknown' : node[field];
   return joined([
-    markup`<svg class="diagram log" viewBox="0 0 ${count * entryWidth + 2} ${entryHeight + 2}" role="img" aria-label="log of ${node.id}: last index ${node.lastIndex}, commit index ${commitIndex}">`,
+    markup`<svg class="diagram log" viewBox="0 0 ${count * entryWidth + 2} ${entryHeight + 2}" role="img" aria-label="log of ${node.id}: last index ${shown('lastIndex')}, commit index ${shown('commitIndex')}">`,
     markup`<rect x="1" y="1" width="${count * entryWidth - 2}" height="${entryHeight - 2}" rx="3" fill="var(--surface)"/>`,
     covered > 0
       ? markup`<rect x="1" y="6" width="${covered * entryWidth - 2}" height="12" rx="6" fill="var(--line)"><title>snapshot up to index ${snapshotIndex}</title></rect>`
       : '',
+    ...unknownIndexes(node, fromIndex, count).map(
+      (index) =>
+        markup`<text class="soft" x="${x(index) + entryWidth / 2 - 1}" y="16" style="font-size:10.5px">?</text>`,
+    ),
     ...visibleEntries.map(({ index, term, says }) => {
       const isCommitted = index <= commitIndex;
       const edge = index <= flushedIndex ? '' : markup` stroke-dasharray="2 2"`;
       return joined([
         markup`<g style="--term:${termColour(term)}"><title>${`${index}: ${says} (term ${term})`}</title>`,
         markup`<rect x="${x(index)}" y="1" width="${entryWidth - 2}" height="${entryHeight - 2}" rx="3" fill="var(--term)" fill-opacity="${isCommitted ? 0.95 : 0.18}" stroke="var(--term)"${edge}/>`,
-        markup`<text x="${x(index) + entryWidth / 2 - 1}" y="16" style="font-size:10.5px;fill:var(--${isCommitted ? 'leader-text' : 'text'})">${term}</text></g>`,
+        markup`<text x="${x(index) + entryWidth / 2 - 1}" y="16" style="font-size:${term < 1_000 ? 10.5 : 7}px;fill:var(--${isCommitted ? 'leader-text' : 'text'})">${term}</text></g>`,
       ]);
     }),
     markup`</svg>`,
   ]);
+}
+
+/** Returns the indexes at which the node may have an entry that is not known. */
+function unknownIndexes(node: NodeMoment, fromIndex: number, count: number): number[] {
+  const { unknown, entries, snapshotIndex, lastIndex } = node;
+  if (unknown === undefined) return [];
+  const end = unknown.includes('lastIndex') ? Infinity : lastIndex;
+  return Array.from({ length: count }, (_, at) => fromIndex + at).filter(
+    (index) => index > snapshotIndex && index <= end && !entries.some((entry) => entry.index === index),
+  );
 }

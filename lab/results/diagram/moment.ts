@@ -50,6 +50,8 @@ export interface NodeMoment {
   /** The nodes that voted for this node. The list is cleared once this node commits an entry as leader. */
   readonly votes?: readonly string[];
   readonly timer?: Timer;
+  /** Set if the state is known only in part. The listed fields are then placeholders, and `entries` may have gaps. */
+  readonly unknown?: readonly ('votedFor' | 'commitIndex' | 'lastIndex')[];
 }
 
 /** Returns the state of a node that has not reported anything yet. */
@@ -141,4 +143,6 @@ export interface TimeWindow {
   readonly roleSpans: readonly RoleSpan[];
   readonly transmissions: readonly Transmission[];
   readonly marks: readonly Mark[];
+  /** Set if the times give only the order of events. The diagram then has no time axis, and is more compact. */
+  readonly isOrderOnly?: boolean;
 }

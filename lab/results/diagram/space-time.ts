@@ -13,34 +13,38 @@ import {
 import { round } from './ring.ts';
 
 const width = 760;
-const left = 34;
 const top = 22;
-const laneHeight = 52;
+const layouts = {
+  toScale: { left: 34, firstLane: top, laneHeight: 52, nameX: 14 },
+  orderOnly: { left: 46, firstLane: 0, laneHeight: 29, nameX: 20 },
+};
 /** The approximate number of labelled grid lines. */
 const gridLines = 6;
 const stepsMs = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000];
 
 /** @param nowNs the current time, which is marked by a vertical line */
 export function renderSpaceTime(timeWindow: TimeWindow, nowNs?: number): Markup {
-  const { fromNs, toNs, nodes, roleSpans, transmissions, marks } = timeWindow;
-  const height = top + nodes.length * laneHeight;
+  const { fromNs, toNs, nodes, roleSpans, transmissions, marks, isOrderOnly = false } = timeWindow;
+  const { left, firstLane, laneHeight, nameX } = isOrderOnly ? layouts.orderOnly : layouts.toScale;
+  const period = isOrderOnly ? '' : ` from ${inMs(fromNs)} to ${inMs(toNs)}`;
+  const height = firstLane + nodes.length * laneHeight;
   const x = (atNs: number): number =>
     round(left + ((clamped(atNs, timeWindow) - fromNs) / Math.max(1, toNs - fromNs)) * (width - left - 8));
-  const y = (node: string): number => top + (nodes.indexOf(node) + 0.5) * laneHeight;
+  const y = (node: string): number => firstLane + (nodes.indexOf(node) + 0.5) * laneHeight;
   const hasLane = (node: string): boolean => nodes.includes(node);
   return joined([
-    markup`<svg class="diagram" viewBox="0 0 ${width} ${height}" role="img" aria-label="messages between the nodes from ${inMs(fromNs)} to ${inMs(toNs)}">`,
-    ...grid(timeWindow, x, height),
+    markup`<svg class="diagram" viewBox="0 0 ${width} ${height}" role="img" aria-label="messages between the nodes${period}">`,
+    ...(isOrderOnly ? [] : grid(timeWindow, x, height)),
     ...nodes.map(
       (node) =>
-        markup`<text x="14" y="${y(node) + 4}">${node}</text><text class="end-label" x="${width - 14}" y="${y(node) - 8}">${node}</text>`,
+        markup`<text x="${nameX}" y="${y(node) + 4}">${node}</text><text class="end-label" x="${width - 14}" y="${y(node) - 8}">${node}</text>`,
     ),
     ...roleSpans.filter(({ node }) => hasLane(node)).map((span) => lane(span, x, y)),
     ...transmissions
       .filter(({ from, to }) => hasLane(from) && hasLane(to))
       .flatMap((transmission) => arrow(transmission, toNs, x, y)),
     ...roleSpans.flatMap((span) => renderCaption(span, span.node === nodes.at(-1), x, y)),
-    ...transmissions.flatMap((transmission) => renderNumber(transmission, x, y)),
+    ...transmissions.flatMap((transmission) => renderNumber(transmission, x, y, laneHeight)),
     ...marks.filter(({ node }) => hasLane(node)).map((mark) => renderMark(mark, x, y)),
     nowNs === undefined
       ? ''
@@ -71,7 +75,7 @@ function grid({ fromNs, toNs }: TimeWindow, x: Across, height: number): Markup[]
 
 function lane({ node, fromNs, toNs, state, role, term }: RoleSpan, x: Across, y: Down): Markup {
   const style = state === 'down' || state === 'starting' ? 'down' : `${state} ${role}`;
-  return markup`<line class="lane ${style}" style="--term:${termColour(term)}" x1="${x(fromNs)}" x2="${x(toNs)}" y1="${y(node)}" y2="${y(node)}"><title>${node}: ${describeRole({ state, role })}${term === unknownTerm ? '' : `, term ${term}`}</title></line>`;
+  return markup`<line class="lane ${style}" style="--term:${term === unknownTerm ? 'var(--line)' : termColour(term)}" x1="${x(fromNs)}" x2="${x(toNs)}" y1="${y(node)}" y2="${y(node)}"><title>${node}: ${describeRole({ state, role })}${term === unknownTerm ? '' : `, term ${term}`}</title></line>`;
 }
 
 function arrow(transmission: Transmission, toNs: number, x: Across, y: Down): Markup[] {
@@ -102,6 +106,7 @@ function renderNumber(
   { from, to, topic, sentNs, endNs, number }: Transmission,
   x: Across,
   y: Down,
+  laneHeight: number,
 ): Markup[] {
   if (number === undefined || endNs === undefined) return [];
   const down = Math.max(y(from), y(to)) - laneHeight * 0.58;

@@ -1,5 +1,3 @@
-import { readFileSync } from 'node:fs';
-import { diagramCss } from '../diagram/colours.ts';
 import { paletteCss } from '../diagram/palette.ts';
 import { markup, nothing, stacked, trusted, type Markup } from '../../support/escape.ts';
 import type { Text } from '../story/text.ts';
@@ -24,15 +22,6 @@ const baseCss = [
   '.undecided{--colour:var(--undecided);--tint:var(--undecided-soft)}',
   '.error{--colour:var(--error);--tint:var(--error-soft)}',
 ].join('\n');
-
-/**
- * Returns the CSS for a page with diagrams: the common styles, followed by the files at `paths` (relative to
- * `lab`).
- */
-export function styleSheets(...paths: readonly string[]): string {
-  const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
-  return [diagramCss, ...['results/report/page/common.css', ...paths].map(read)].join('\n');
-}
 
 const policies = {
   'no scripts': nothing,

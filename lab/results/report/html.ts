@@ -7,7 +7,7 @@ import { buildStory } from '../story/build-story.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { joined, markup, stacked, type Markup } from '../../support/escape.ts';
 import { ruleViolationNote, headline } from './headline.ts';
-import { bilingual, htmlPage, moduleScript, notationHelp, styleSheets } from './html-page.ts';
+import { bilingual, htmlPage, moduleScript, notationHelp } from './html-page.ts';
 import { checkCommand, type RunInfo } from './run-info.ts';
 import { packedData } from './packed-data.ts';
 import { propertyCards } from './property-cards.ts';
@@ -21,10 +21,10 @@ import { timelineData } from './timeline-data.ts';
 import { joinedScript } from './page-script.ts';
 import { reportedJudgement } from '../../check/expected/compare-run.ts';
 import { describeSurvived } from '../../check/survived.ts';
+import { viewerCss } from './viewer-assets.ts';
 import { comparisonCss, comparisonHtml } from './comparison.ts';
 
-/** The style sheet and the script that are inlined into every report. */
-const pageCss = styleSheets('results/report/page/page.css', 'results/report/page/story.css');
+/** The script that is inlined into every report. */
 export const pageScript = joinedScript(new URL('./page/main.mjs', import.meta.url));
 
 export function renderHtml(whole: Judgement, results: Results, info: RunInfo): string {
@@ -58,7 +58,7 @@ export function renderHtml(whole: Judgement, results: Results, info: RunInfo): s
     markup`<script type="text/plain" id="run-data">${packedData(timeline)}</script>`,
     moduleScript(pageScript),
   ];
-  return htmlPage(`${judgement.verdict}: ${info.runId}`, `${pageCss}\n${comparisonCss}`, body, 'scripts');
+  return htmlPage(`${judgement.verdict}: ${info.runId}`, `${viewerCss}\n${comparisonCss}`, body, 'scripts');
 }
 
 /**

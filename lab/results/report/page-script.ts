@@ -1,4 +1,15 @@
+/** Reads the scripts and style sheets that are inlined into pages. */
 import { readFileSync } from 'node:fs';
+import { diagramCss } from '../diagram/colours.ts';
+
+/**
+ * Returns the CSS for a page with diagrams: the common styles, followed by the files at `paths` (relative to
+ * `lab`).
+ */
+export function styleSheets(...paths: readonly string[]): string {
+  const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
+  return [diagramCss, ...['results/report/page/common.css', ...paths].map(read)].join('\n');
+}
 
 /**
  * Bundles a page's main module and its imports into one inline script, by concatenating them and removing the

@@ -1,6 +1,7 @@
 /** The page frame that all served pages share. It uses the same panel styles as the playground. */
 import { markup, type Markup } from '../../support/escape.ts';
-import { htmlPage, styleSheets, type Scripts } from '../report/html-page.ts';
+import { htmlPage, type Scripts } from '../report/html-page.ts';
+import { styleSheets } from '../report/page-script.ts';
 
 const css = styleSheets('results/report/page/panels.css', 'results/serve/page/page.css');
 

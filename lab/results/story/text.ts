@@ -16,3 +16,6 @@ export function names(items: readonly string[]): Text {
 }
 
 export const timeOf = (ns: number): string => seconds(Math.round(ns / 1e6) * 1e6);
+
+/** Wraps a text that exists only in English, such as the description of a message. */
+export const untranslated = (en: string): Text => ({ en, zh: en });

@@ -2,7 +2,8 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { keyCss } from '../../results/diagram/key.ts';
-import { htmlPage, moduleScript, styleSheets } from '../../results/report/html-page.ts';
+import { htmlPage, moduleScript } from '../../results/report/html-page.ts';
+import { styleSheets } from '../../results/report/page-script.ts';
 import { LabError, messageOf } from '../../support/lab-error.ts';
 import { labRoot } from '../../support/lab-root.ts';
 

@@ -89,7 +89,7 @@ function conformancePages(text: string): Pages {
     results,
   );
   return {
-    'conformance report': resultsPage(results, text, comparison),
+    'conformance report': resultsPage(results, text, { comparison, linkOf: () => ({ text, href: text }) }),
     'conformance JUnit': casesJunit(results),
   };
 }

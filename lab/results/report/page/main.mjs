@@ -11,16 +11,12 @@ import { operationTracks } from './operation-tracks.mjs';
 import { createOverview } from './overview.mjs';
 import { createPainter } from './painter.mjs';
 import { watchKeys, watchPointer } from './pointer-and-keys.mjs';
-import { watchStory } from './story.mjs';
+import { translatePage, watchStories } from './story.mjs';
 import { currentColours } from './theme.mjs';
 import { unpackedData } from './unpack.mjs';
 import { createView, timeText } from './view.mjs';
 
-if (navigator.language.startsWith('zh'))
-  for (const element of document.querySelectorAll('[data-zh]')) {
-    element.textContent = element.dataset.zh;
-    element.lang = 'zh';
-  }
+translatePage();
 
 const find = (id) => document.getElementById(id);
 const data = await unpackedData(find('run-data').textContent);
@@ -203,7 +199,7 @@ const fit = () => {
 };
 addEventListener('resize', fit);
 fit();
-watchStory();
+watchStories();
 // For a failed run, the timeline initially shows the first piece of evidence.
 const evidence = document.querySelector('.property.fail [data-lines]');
 if (evidence !== null) showEvidence(JSON.parse(evidence.dataset.lines));

@@ -1,14 +1,33 @@
-/** Lets the user page through the step-by-step explanation of a failure, with buttons or the arrow keys. */
-export function watchStory() {
-  const story = document.getElementById('story');
-  if (story === null) return;
+/** Lets the user page through the step-by-step views of a page, with buttons or the arrow keys. */
+export function watchStories() {
+  const stories = [...document.querySelectorAll('.story:has([data-picture])')];
+  const moves = new Map(stories.map((story) => [story, watchStory(story)]));
+  document.addEventListener('keydown', (event) => {
+    const isTaken = event.target.closest?.('canvas, input, select, [tabindex="0"]') != null;
+    if (isTaken || event.ctrlKey || event.altKey || event.metaKey || event.shiftKey) return;
+    if (event.key !== 'ArrowRight' && event.key !== 'ArrowLeft') return;
+    // The keys move the view that fills most of the window.
+    const [story] = stories.toSorted((a, b) => visibleHeight(b) - visibleHeight(a));
+    if (story === undefined) return;
+    event.preventDefault();
+    moves.get(story)(event.key === 'ArrowRight' ? 1 : -1);
+  });
+}
+
+function visibleHeight(element) {
+  const { top, bottom } = element.getBoundingClientRect();
+  return Math.min(bottom, innerHeight) - Math.max(top, 0);
+}
+
+/** Returns a function that moves the view by a number of steps. */
+function watchStory(story) {
   const pictures = [...story.querySelectorAll('[data-picture]')];
   const messages = [...story.querySelectorAll('[data-messages]')];
   const buttons = [...story.querySelectorAll('[data-to]')];
-  const nextButton = document.getElementById('story-next');
-  const restartLabel = nextButton.textContent;
-  const next = nextButton.lang === 'zh' ? nextButton.dataset.nextZh : nextButton.dataset.next;
-  let now = pictures.length - 1;
+  const strip = story.querySelector('.steps');
+  const forward = story.querySelector('.forward');
+  const [nextLabel, restartLabel] = forward.children;
+  let now = pictures.findIndex((picture) => !picture.hidden);
   const show = (at) => {
     now = (at + pictures.length) % pictures.length;
     for (const position of pictures.keys()) {
@@ -16,16 +35,26 @@ export function watchStory() {
       if (position in messages) messages[position].hidden = position !== now;
       buttons[position].ariaCurrent = position === now ? 'step' : null;
     }
-    nextButton.textContent = now === pictures.length - 1 ? restartLabel : next;
+    nextLabel.hidden = now === pictures.length - 1;
+    restartLabel.hidden = !nextLabel.hidden;
+    // `scrollIntoView` would also scroll the page.
+    const { offsetLeft, offsetWidth } = buttons[now];
+    const least = offsetLeft + 2 * offsetWidth - strip.clientWidth;
+    strip.scrollLeft = Math.max(least, Math.min(strip.scrollLeft, offsetLeft - offsetWidth));
   };
   for (const [at, button] of buttons.entries()) button.addEventListener('click', () => show(at));
-  nextButton.addEventListener('click', () => show(now + 1));
-  document.getElementById('story-back').addEventListener('click', () => show(now - 1));
-  document.addEventListener('keydown', (event) => {
-    const isTaken = event.target.closest?.('canvas, input, select, [tabindex="0"]') != null;
-    if (isTaken || event.ctrlKey || event.altKey || event.metaKey || event.shiftKey) return;
-    if (event.key !== 'ArrowRight' && event.key !== 'ArrowLeft') return;
-    event.preventDefault();
-    show(now + (event.key === 'ArrowRight' ? 1 : -1));
-  });
+  forward.addEventListener('click', () => show(now + 1));
+  story.querySelector('.back').addEventListener('click', () => show(now - 1));
+  show(now);
+  return (by) => show(now + by);
+}
+
+/** Swaps in the Chinese texts if the browser prefers Chinese. */
+export function translatePage() {
+  if (!navigator.language.startsWith('zh')) return;
+  for (const element of document.querySelectorAll('[data-zh]')) {
+    if (element.textContent === element.dataset.zh) continue;
+    element.textContent = element.dataset.zh;
+    element.lang = 'zh';
+  }
 }

@@ -2,7 +2,8 @@
 import { html, nothing } from 'lit-html';
 import { unsafeHTML } from 'lit-html/directives/unsafe-html.js';
 import { mutants } from '../../../support/mutants.ts';
-import { renderSequenceDiagram } from '../../../conformance/report/sequence-diagram.ts';
+import { labelledMessages } from '../../../results/report/labelled-messages.ts';
+import { caseSteps } from '../../../conformance/report/case-steps.ts';
 import { casesWithoutCrashPoints } from '../../../conformance/cases/all-cases.ts';
 import { renderTranscript } from '../../../conformance/report/transcript-lines.ts';
 
@@ -26,10 +27,11 @@ export function rulePanel({ testResult, translate, runTest }) {
 }
 
 function resultSection({ outcome, expected, seen, transcript }, translate) {
+  const last = caseSteps(transcript).at(-1);
   return html`<p role="status" class=${{ passed: 'pass', failed: 'fail' }[outcome] ?? ''}>
       <b>${translate(outcome)}</b>
       ${outcome === 'failed' ? html`<span lang="en">${seen}; expected ${expected}</span>` : nothing}
     </p>
-    <div class="space-time" tabindex="0">${unsafeHTML(renderSequenceDiagram(transcript, outcome).text)}</div>
+    ${last === undefined ? nothing : html`<div lang="en">${unsafeHTML(labelledMessages(last.messages).text)}</div>`}
     <pre lang="en">${renderTranscript(transcript).join('\n')}</pre>`;
 }
