@@ -78,19 +78,24 @@ install: $(TOOLS) ## install all dependencies; other targets install what they n
 
 .PHONY: check
 check: $(TOOLS) ## check types, lint, formatting, import rules and unused code (needs python3 and Go)
-	@$(MAKE) --no-print-directory --jobs 2 --keep-going --output-sync check-eslint check-types check-others
+	@$(MAKE) --no-print-directory --jobs 2 --keep-going --output-sync $(CHECKS)
 
-.PHONY: check-eslint check-types check-others
+# ESLint takes about as long as all others together, so it starts first.
+CHECKS := check-eslint check-types check-languages check-format check-others
+.PHONY: $(CHECKS)
 check-eslint:
 	eslint .
+# TypeScript 7 is much faster, but ESLint and the build need version 6. Both call their program `tsc`, so use its path.
 check-types:
-	tsc --noEmit -p .
-check-others:
+	node node_modules/typescript-native/bin/tsc --noEmit -p .
+check-languages:
+	tools/lint.sh
+check-format:
 	prettier --check --log-level warn .
+check-others:
 	depcruise checker workloads node lab --config .dependency-cruiser.cjs
 	knip --config knip.config.mjs
 	node tools/vocabulary.mjs
-	tools/lint.sh
 
 .PHONY: fmt
 fmt: $(TOOLS) ## format, and apply the linters' fixes (needs python3 and Go)
@@ -121,7 +126,8 @@ clean: ## remove dependencies, build output and stored runs
 
 .PHONY: test-nightly
 test-nightly: export RAFT_LAB_NIGHTLY := 1
-test-nightly: test-long ## run the long tests with all their repetitions: every mutant, language and way to install; TESTS=
+test-nightly: $(TOOLS) ## run the short and the long tests with all their repetitions: every mutant, language and way to install; TESTS=
+	@$(JEST) $(foreach path,$(or $(TESTS),.),'^(?=.*$(path)).*(.long.test|.test)')
 
 .PHONY: golden
 golden: $(TOOLS) ## rewrite the golden files; review every changed line before you commit
