@@ -18,10 +18,20 @@ export class OrdinaryUser implements Disposable {
   constructor() {
     mkdirSync(this.checkout);
     // Copy with tar, which keeps the modification times, so that `make` does not reinstall the dependencies.
-    const copy =
-      '{ git ls-files -z -co --exclude-standard; printf "node_modules\\0"; } | tar -c --null -T - | tar -x -C "$0"';
-    execFileSync('bash', ['-o', 'pipefail', '-c', copy, this.checkout], { cwd: root });
+    const copy = 'git ls-files -z -co --exclude-standard | tar -c --null -T - | tar -x -C "$0"';
+    this.#prepare(copy);
     if (isRoot()) execFileSync('chown', ['-R', `${nobody}:${nobody}`, this.home]);
+    // Hard links save copying half a gigabyte. They keep their owner, so only the stamps of `make` are copied.
+    this.#prepare(`cp -al node_modules "$0" 2>/dev/null || cp -a node_modules "$0"
+      cp -p --remove-destination node_modules/.installed* "$0/node_modules"`);
+    if (isRoot())
+      this.#prepare(
+        `find "$0/node_modules" '(' -type d -o -links 1 ')' -exec chown -h ${nobody}:${nobody} {} +`,
+      );
+  }
+
+  #prepare(script: string): void {
+    execFileSync('bash', ['-e', '-o', 'pipefail', '-c', script, this.checkout], { cwd: root });
   }
 
   /** @param gid the group to run in, if the tests run as root */
