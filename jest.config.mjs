@@ -13,6 +13,39 @@ const environment = {
 /** Long tests take minutes each. They run only if the command line names them, as `make test-long` does. */
 const namesLongTests = process.argv.some((word) => word.includes('.long.test'));
 
+/** Files that repeat, with another host, store, node or way to install, what the named file tests for every change. */
+const repetitions = [
+  // lab/cli/installed.long.test.ts
+  'checker/package.long.test.ts',
+  'examples/ci.long.test.ts',
+  // examples/etcd.long.test.ts
+  'examples/consul.long.test.ts',
+  // examples/own-api.long.test.ts
+  'examples/released.long.test.ts',
+  // lab/cli/grade.long.test.ts. The short tests in lab/grade use the real Redis and Slurm.
+  'lab/cli/queue.long.test.ts',
+  'lab/cli/slurm.long.test.ts',
+  'examples/class-matrix.long.test.ts',
+  // examples/mit/mit.long.test.ts
+  'lab/conformance/other-design.long.test.ts',
+  // lab/hosts/docker/docker-cluster.test.ts
+  'lab/hosts/docker/captured-links.long.test.ts',
+  'lab/hosts/docker/recorded-disks.long.test.ts',
+  // lab/hosts/process/messages.test.ts
+  'lab/hosts/docker/messages.long.test.ts',
+  // lab/hosts/process/adapters.test.ts
+  'lab/hosts/docker/adapters.long.test.ts',
+  // lab/cli/ordinary-user.long.test.ts
+  'lab/cli/grade-power-cuts.long.test.ts',
+  // lab/jest/cluster.long.test.ts
+  'lab/jest/containers.long.test.ts',
+  // lab/cli/replay-reproducers.long.test.ts
+  'lab/jest/replay-reproducer.long.test.ts',
+  // lab/sim/campaign/variant-campaign.test.ts
+  'lab/sim/campaign/variant-campaign.long.test.ts',
+];
+const leftOut = namesLongTests && process.env.RAFT_LAB_NIGHTLY !== '1' ? repetitions : [];
+
 /** @type {import('jest').Config} */
 export default {
   ...environment,
@@ -38,6 +71,7 @@ export default {
     '<rootDir>/examples/own-api/',
     '<rootDir>/examples/runners/',
     ...(namesLongTests ? [] : ['\\.long\\.test\\.ts$']),
+    ...leftOut.map((file) => `<rootDir>/${file}`),
   ],
   modulePathIgnorePatterns: ['/dist/', '<rootDir>/store/', '<rootDir>/compat/testdata/'],
   // Only there to stop a hung test: a test must not time out because the machine is busy.
@@ -88,6 +122,12 @@ export default {
         'lab/cli/installed.long.test.ts',
         'docs/course.long.test.ts',
         'lab/cli/entry-points.long.test.ts',
+        'examples/mit/simulation.long.test.ts',
+        'docs/site.browser.long.test.ts',
+        'lab/cli/grade-course.long.test.ts',
+        'examples/mit/verify.long.test.ts',
+        'examples/etcd.long.test.ts',
+        'lab/cli/expected-failures.long.test.ts',
         'examples/mit/mit.long.test.ts',
         'docs/shell.long.test.ts',
         'lab/cli/jepsen.long.test.ts',
@@ -115,5 +155,5 @@ export default {
   // Run even a file's `test.concurrent` tests one at a time. On two cores, each worker can run only one
   // cluster.
   maxConcurrency: 1,
-  reporters: ['default', '<rootDir>/.ci/summary-reporter.mjs'],
+  reporters: ['default', ['<rootDir>/.ci/summary-reporter.mjs', { leftOut }]],
 };

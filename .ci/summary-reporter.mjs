@@ -24,8 +24,11 @@ function timeLines(files) {
 export default class SummaryReporter {
   #reasons = new Set();
   #retries = [];
+  #leftOut;
 
-  constructor() {
+  /** @param options `leftOut` lists the files that only the nightly run includes. */
+  constructor(_globalConfig, options) {
+    this.#leftOut = options.leftOut;
     const write = process.stderr.write;
     process.stderr.write = (text, ...rest) => {
       for (const [, reason] of String(text).matchAll(skipLine)) this.#reasons.add(reason);
@@ -41,6 +44,8 @@ export default class SummaryReporter {
     if (lines.length > 0) lines.unshift(`${skipped} skipped, because of missing prerequisites:`);
     else if (skipped > 0) lines.push(`${skipped} skipped`);
     if (this.#retries.length > 0) lines.push('Retried:', ...this.#retries.map((retry) => `  ${retry}`));
+    if (this.#leftOut.length > 0)
+      lines.push(`${this.#leftOut.length} files and further repetitions run only in make test-nightly.`);
     lines.unshift(...timeLines(results.testResults));
     lines.push('', `${results.numPassedTests} passed, ${failed} failed`);
     process.once('exit', () => writeSync(1, `\n${lines.join('\n')}\n`));

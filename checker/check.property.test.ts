@@ -12,6 +12,7 @@ import { anyModel, type Model, type ModelState } from './model.ts';
 import type { RegisterValue } from './blocks/register-view.ts';
 
 const model = casRegister<number>({ initial: initialNumber });
+const runs = process.env.RAFT_LAB_NIGHTLY === '1' ? 1_000 : 250;
 
 describe('on small histories', () => {
   test('every engine agrees with brute force, and its evidence is valid', () => {
@@ -20,7 +21,7 @@ describe('on small histories', () => {
         const operations = smallHistory((below) => generate(fc.nat, { max: below - 1 }), 7);
         expect(disagreement(model, operations)).toBeUndefined();
       }),
-      { numRuns: 2_000 },
+      { numRuns: 2 * runs },
     );
   });
 });
@@ -56,7 +57,7 @@ describe('with values of every JSON type', () => {
       fc.property(histories(scalars), ({ operations, initial }) => {
         expect(disagreement(casRegister<RegisterValue>({ initial }), operations)).toBeUndefined();
       }),
-      { numRuns: 1_000 },
+      { numRuns: runs },
     );
   });
 
@@ -69,7 +70,7 @@ describe('with values of every JSON type', () => {
           bruteForce(model, numbers) ? 'linearizable' : 'illegal',
         );
       }),
-      { numRuns: 1_000 },
+      { numRuns: runs },
     );
   });
 

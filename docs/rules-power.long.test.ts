@@ -5,6 +5,7 @@ import { describe, expect, test } from '@jest/globals';
 import { mutantNamed, mutants } from '../lab/support/mutants.ts';
 import { allCases as all } from '../lab/conformance/cases/all-cases.ts';
 import { runCasesInVirtualTime } from '../lab/sim/conformance.ts';
+import { sample } from '../lab/support/testing/nightly.ts';
 
 const page = readFileSync(join(import.meta.dirname, '../bench/results/rules-power.md'), 'utf8');
 const cells = page
@@ -20,12 +21,14 @@ describe('rules-power.md', () => {
     expect(missed.filter((row) => row.some((cell) => cell.startsWith('unknown')))).toEqual([]);
   });
 
-  test.each(found.map(([, mutant = '', , , , testCase = '']) => ({ mutant, testCase })))(
-    '$mutant fails $testCase',
-    async ({ mutant, testCase }) => {
-      const cases = all.filter(({ name }) => name === testCase);
-      const results = await runCasesInVirtualTime({ seed: 1, mutant: mutantNamed(mutant), cases });
-      expect(results.map(({ outcome }) => outcome)).toEqual(['failed']);
-    },
-  );
+  test.each(
+    sample(found, (_, at) => at % 8 === 0).map(([, mutant = '', , , , testCase = '']) => ({
+      mutant,
+      testCase,
+    })),
+  )('$mutant fails $testCase', async ({ mutant, testCase }) => {
+    const cases = all.filter(({ name }) => name === testCase);
+    const results = await runCasesInVirtualTime({ seed: 1, mutant: mutantNamed(mutant), cases });
+    expect(results.map(({ outcome }) => outcome)).toEqual(['failed']);
+  });
 });

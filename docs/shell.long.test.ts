@@ -87,9 +87,8 @@ const distinct = [
   ...new Map(fences.toReversed().map((fence) => [fence.commands.join('\n'), fence])).values(),
 ].toReversed();
 
-/** Only the nightly run tries the commands of the reference pages too. */
-const isInGuide = ({ file }: (typeof fences)[number]) =>
-  /(README|students|instructors|engineers)\.md$/.test(file);
+/** Only the nightly run tries the commands of the other pages too. */
+const isInReadme = ({ file }: (typeof fences)[number]) => file.endsWith('README.md');
 
 function isRunElsewhere(command: string): boolean {
   return Object.values(runElsewhere).some((pattern) => pattern.test(command));
@@ -191,7 +190,7 @@ if (!hasPython)
   process.stderr.write("SKIPPED: the pages' commands were not run, since their nodes need python3.\n");
 
 (hasPython ? describe : describe.skip)('commands in the docs', () => {
-  for (const { file, line, commands } of sample(distinct, isInGuide))
+  for (const { file, line, commands } of sample(distinct, isInReadme))
     test(`${file}:${line}: ${commands[0]}`, () => runCommands(commands), limitMs(commands));
 });
 

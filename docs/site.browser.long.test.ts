@@ -76,7 +76,7 @@ describeInBrowser('the site', () => {
       // Pages that only show a file's text have no scripts, so they are not opened.
       const appPages = pages.filter((file) => readFileSync(join(folder, file), 'utf8').includes('id="app"'));
       expect(appPages.length).toBeGreaterThan(50);
-      for (const file of sample(appPages, (_, at) => at % 12 === 0)) await open(`${home}${file}`);
+      for (const file of sample(appPages, (_, at) => at % 36 === 0)) await open(`${home}${file}`);
       expect(problems).toEqual([]);
     },
     limitMs,
@@ -107,12 +107,17 @@ describeInBrowser('the site', () => {
     limitMs,
   );
 
-  test.each([
-    ['', 1_280, 'light'],
-    ['docs/course/1-election.html', 390, 'dark'],
-    ['docs/results.html', 390, 'light'],
-    ['docs/openapi.yaml.html', 1_280, 'dark'],
-  ] as const)(
+  test.each(
+    sample(
+      [
+        ['', 1_280, 'light'],
+        ['docs/course/1-election.html', 390, 'dark'],
+        ['docs/results.html', 390, 'light'],
+        ['docs/openapi.yaml.html', 1_280, 'dark'],
+      ] as const,
+      (_, at) => at === 1,
+    ),
+  )(
     'has no accessibility violations: /%s, %i px, %s',
     async (path, width, colorScheme) => {
       await page.emulateMedia({ colorScheme });

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
 import { OrdinaryUser } from '../lab/cli/testdata/ordinary-user.ts';
+import { isNightly } from '../lab/support/testing/nightly.ts';
 
 const action = parse(readFileSync(new URL('../action.yml', import.meta.url), 'utf8')) as {
   inputs: Record<string, { default?: string }>;
@@ -72,17 +73,18 @@ test('a passing job has a summary and reports, and restores the restriction on u
   expect(sudo).toEqual([`-n sysctl -q ${setting}=0`, `-n sysctl -q ${setting}=1`]);
 });
 
-test('a failing run fails the job, and its summary has the steps', async () => {
-  // After 20 writes every read of this node is stale, so the run fails with any seed and timing.
-  const node = `--cmd 'node ${user.checkout}/lab/cli/testdata/single-node.mjs' --env SINGLE_NODE_BUG=reads-are-stale`;
-  const run = `test ${node} --cluster process --nodes 1 --nemesis none --time 60 --no-shrink`;
-  const { exitCode, outputs, summary } = await runAction({ run });
-  expect([exitCode, outputs['exit-code']]).toEqual([1, '1']);
-  expect(summary).toMatch(/^#.*FAIL[^]*^ +[\d.]+ s +\S/m);
-  const [folder = '', ...others] = readdirSync(outputs.reports ?? '').toSorted();
-  expect(others).toEqual(['output.txt']);
-  expect(readdirSync(join(outputs.reports ?? '', folder))).toContain('report.html');
-});
+if (isNightly)
+  test('a failing run fails the job, and its summary has the steps', async () => {
+    // After 20 writes every read of this node is stale, so the run fails with any seed and timing.
+    const node = `--cmd 'node ${user.checkout}/lab/cli/testdata/single-node.mjs' --env SINGLE_NODE_BUG=reads-are-stale`;
+    const run = `test ${node} --cluster process --nodes 1 --nemesis none --time 60 --no-shrink`;
+    const { exitCode, outputs, summary } = await runAction({ run });
+    expect([exitCode, outputs['exit-code']]).toEqual([1, '1']);
+    expect(summary).toMatch(/^#.*FAIL[^]*^ +[\d.]+ s +\S/m);
+    const [folder = '', ...others] = readdirSync(outputs.reports ?? '').toSorted();
+    expect(others).toEqual(['output.txt']);
+    expect(readdirSync(join(outputs.reports ?? '', folder))).toContain('report.html');
+  });
 
 test('verify stores its files with the reports, and its summary has the failure', async () => {
   const { exitCode, outputs, summary } = await runAction({ run: 'verify --stage api --cmd false' });
@@ -97,23 +99,28 @@ test('verify stores its files with the reports, and its summary has the failure'
   ]);
 });
 
-test.each(['INT', 'TERM'] as const)(
-  'a step that is cancelled with SIG%s still has a verdict',
-  async (signal) => {
-    const node = `--cmd 'node ${user.checkout}/lab/cli/testdata/single-node.mjs'`;
-    const { outputs, summary } = await runAction(
-      { run: `test ${node} --nodes 1 --nemesis none --time 120` },
-      signal,
-    );
-    expect(outputs['exit-code']).toBe('3');
-    expect(summary).toMatch(/^## UNDECIDED[^]*interrupted/);
-  },
-);
+if (isNightly)
+  test.each(['INT', 'TERM'] as const)(
+    'a step that is cancelled with SIG%s still has a verdict',
+    async (signal) => {
+      const node = `--cmd 'node ${user.checkout}/lab/cli/testdata/single-node.mjs'`;
+      const { outputs, summary } = await runAction(
+        { run: `test ${node} --nodes 1 --nemesis none --time 120` },
+        signal,
+      );
+      expect(outputs['exit-code']).toBe('3');
+      expect(summary).toMatch(/^## UNDECIDED[^]*interrupted/);
+    },
+  );
 
-test('an error of the lab goes to the summary', async () => {
-  const { exitCode, summary } = await runAction({ run: 'test --no-such-flag' });
-  expect({ exitCode, summary }).toEqual({ exitCode: 64, summary: expect.stringContaining('--no-such-flag') });
-});
+if (isNightly)
+  test('an error of the lab goes to the summary', async () => {
+    const { exitCode, summary } = await runAction({ run: 'test --no-such-flag' });
+    expect({ exitCode, summary }).toEqual({
+      exitCode: 64,
+      summary: expect.stringContaining('--no-such-flag'),
+    });
+  });
 
 test.each([
   [{ run: '' }, 'empty'],

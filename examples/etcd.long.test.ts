@@ -8,7 +8,6 @@ import { leftoversOf } from '../lab/hosts/testdata/leftovers.ts';
 import { livingProcesses } from '../lab/os/proc.ts';
 import type { Results } from '../lab/results/report/results.ts';
 import { retry } from '../lab/support/retry.ts';
-import { isNightly } from '../lab/support/testing/nightly.ts';
 import { retryIf, retryTest } from '../lab/support/testing/retry-test.ts';
 import { testWith } from '../lab/support/testing/test-with.ts';
 
@@ -52,14 +51,13 @@ test('nothing is left after the lab is killed while a node joins', async () => {
   });
 });
 
-if (isNightly)
-  test('etcd passes four membership changes and a snapshot install', () =>
-    retryTest(3, async () => {
-      const cwd = await folder();
-      const output = await raftLab(command, cwd);
-      retryIf(output.exitCode === inconclusiveExitCode, `inconclusive\n${output.stdout}`);
-      expect(output.exitCode === 0 || output).toBe(true);
-      const { survived } = JSON.parse(await latest(cwd, 'results.json')) as Results;
-      expect(survived.membershipChanges).toBe(4);
-      expect(survived.snapshotInstalls).toBeGreaterThan(0);
-    }));
+test('etcd passes four membership changes and a snapshot install', () =>
+  retryTest(3, async () => {
+    const cwd = await folder();
+    const output = await raftLab(command, cwd);
+    retryIf(output.exitCode === inconclusiveExitCode, `inconclusive\n${output.stdout}`);
+    expect(output.exitCode === 0 || output).toBe(true);
+    const { survived } = JSON.parse(await latest(cwd, 'results.json')) as Results;
+    expect(survived.membershipChanges).toBe(4);
+    expect(survived.snapshotInstalls).toBeGreaterThan(0);
+  }));

@@ -7,6 +7,7 @@ import { afterAll, expect } from '@jest/globals';
 import { retryIf, retryTest } from '../lab/support/testing/retry-test.ts';
 import { testWith } from '../lab/support/testing/test-with.ts';
 import { installed } from './released/install.ts';
+import { isNightly } from '../lab/support/testing/nightly.ts';
 
 const example = join(import.meta.dirname, 'grpc-client');
 const out = mkdtempSync(join(tmpdir(), 'raft-lab-grpc-'));
@@ -40,10 +41,11 @@ testWith('etcd')('etcd passes a partition through the gRPC client', async () => 
   });
 });
 
-testWith('etcd')('a client that cannot start is a set-up error with its standard error', () => {
-  writeFileSync(join(out, 'grpc.py'), 'raise ImportError("a broken installation")\n');
-  expect(runLab(['doctor'], out)).toMatchObject({
-    status: 64,
-    stderr: expect.stringContaining('a broken installation'),
+if (isNightly)
+  testWith('etcd')('a client that cannot start is a set-up error with its standard error', () => {
+    writeFileSync(join(out, 'grpc.py'), 'raise ImportError("a broken installation")\n');
+    expect(runLab(['doctor'], out)).toMatchObject({
+      status: 64,
+      stderr: expect.stringContaining('a broken installation'),
+    });
   });
-});

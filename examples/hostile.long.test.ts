@@ -33,7 +33,15 @@ const expectedOnPage: Readonly<Record<string, RegExp>> = {
   'shared-file': /one-leader/,
 };
 /** These take minutes to grade. For every change, the tests of the cluster and of runs cover what stops them. */
-const nightlyOnly = ['endless-build', 'log-flooder', 'memory-hog', 'network-prober', 'shared-file'];
+const nightlyOnly = [
+  'disk-filler',
+  'endless-build',
+  'fork-bomb',
+  'log-flooder',
+  'memory-hog',
+  'network-prober',
+  'shared-file',
+];
 const attackers = sample(Object.entries(expectedOnPage), ([id]) => !nightlyOnly.includes(id));
 const correct = ['good-neighbour', 'odd "folder" #1? 100% <é>'];
 

@@ -172,30 +172,31 @@ if (isNightly)
     expect(run).toMatchObject({ status: 0, unexpected: [] });
   });
 
-testWith('go')('the expected failures do not hide a bug in the service', () => {
-  // The bug: every node serves reads from its own state, without the log.
-  const source = join(store, 'buggy-source');
-  cpSync(ownApi, source, { recursive: true });
-  const api = readFileSync(join(ownApi, 'api.go'), 'utf8');
-  const throughLog = 'a.respond(writer, command{Do: "get", Key: key})';
-  const local = `if value := a.store.Apply(&raft.Log{Data: []byte(\`{"Do":"get","Key":"\` + key + \`"}\`)}).(result).Value; value != nil {
+if (isNightly)
+  testWith('go')('the expected failures do not hide a bug in the service', () => {
+    // The bug: every node serves reads from its own state, without the log.
+    const source = join(store, 'buggy-source');
+    cpSync(ownApi, source, { recursive: true });
+    const api = readFileSync(join(ownApi, 'api.go'), 'utf8');
+    const throughLog = 'a.respond(writer, command{Do: "get", Key: key})';
+    const local = `if value := a.store.Apply(&raft.Log{Data: []byte(\`{"Do":"get","Key":"\` + key + \`"}\`)}).(result).Value; value != nil {
     io.WriteString(writer, *value)
   } else {
     http.NotFound(writer, request)
   }`;
-  expect(api).toContain(throughLog);
-  writeFileSync(join(source, 'api.go'), api.replace(throughLog, local));
-  const service = join(store, 'buggy-service');
-  build(source, service);
-  expect(compared('rules', service, '--only', 'reads-need-round')).toMatchObject({
-    status: 1,
-    unexpected: expect.arrayContaining([expect.objectContaining({ rule: 'reads-need-round' })]),
+    expect(api).toContain(throughLog);
+    writeFileSync(join(source, 'api.go'), api.replace(throughLog, local));
+    const service = join(store, 'buggy-service');
+    build(source, service);
+    expect(compared('rules', service, '--only', 'reads-need-round')).toMatchObject({
+      status: 1,
+      unexpected: expect.arrayContaining([expect.objectContaining({ rule: 'reads-need-round' })]),
+    });
+    expect(compared('test', service, ...shortRun)).toMatchObject({
+      status: 1,
+      unexpected: expect.arrayContaining([expect.objectContaining({ property: 'linearizable' })]),
+    });
   });
-  expect(compared('test', service, ...shortRun)).toMatchObject({
-    status: 1,
-    unexpected: expect.arrayContaining([expect.objectContaining({ property: 'linearizable' })]),
-  });
-});
 
 if (isNightly)
   testWith('go')('the reproducer in the docs shows a bug of hashicorp/raft', () => {
@@ -230,27 +231,28 @@ testWith('etcd')('etcd passes the conformance tests, and fails them without fsyn
   });
 });
 
-testWith('etcd')('etcd passes a run with partitions and membership changes', async () => {
-  const { status, stdout } = await runUntilConclusive(
-    '--json',
-    '--adapter',
-    'etcd',
-    '--cmd',
-    'etcd',
-    '--nodes',
-    '3',
-    '--time',
-    '20',
-    '--nemesis',
-    'partition,membership',
-    '--seed',
-    '4',
-  );
-  expect({ status, stdout }).toMatchObject({ status: 0 });
-  expect(propertiesWith('pass', stdout)).toEqual(
-    expect.arrayContaining(['linearizable', 'messages', 'membership']),
-  );
-});
+if (isNightly)
+  testWith('etcd')('etcd passes a run with partitions and membership changes', async () => {
+    const { status, stdout } = await runUntilConclusive(
+      '--json',
+      '--adapter',
+      'etcd',
+      '--cmd',
+      'etcd',
+      '--nodes',
+      '3',
+      '--time',
+      '20',
+      '--nemesis',
+      'partition,membership',
+      '--seed',
+      '4',
+    );
+    expect({ status, stdout }).toMatchObject({ status: 0 });
+    expect(propertiesWith('pass', stdout)).toEqual(
+      expect.arrayContaining(['linearizable', 'messages', 'membership']),
+    );
+  });
 
 if (isNightly)
   testWith('etcd')('the serializable reads of etcd are stale', () => {

@@ -9,7 +9,7 @@ import type { Results } from '../lab/results/report/results.ts';
 import { generateCoursePlan } from '../lab/sim/raftgo/course-plan.ts';
 import { loadCourseProgram } from '../lab/sim/raftgo/course-program.ts';
 import { simulateCourse } from '../lab/sim/raftgo/simulate-course.ts';
-import { isNightly } from '../lab/support/testing/nightly.ts';
+import { isNightly, sample } from '../lab/support/testing/nightly.ts';
 import { retryIf, retryTest } from '../lab/support/testing/retry-test.ts';
 import { writeSolution } from './mit/write-solution.ts';
 
@@ -26,29 +26,31 @@ if (!hasGo || !hasPython)
 /** A change of Go or of the simulator gives each seed another run. The test then tries this many. */
 const seedsMax = 150;
 
-(hasGo ? test : test.skip).each([
-  { rule: 'election-timer-reset', knownSeed: 1, from: 'rf.resetElectionTimer()', to: '' },
-  {
-    rule: 'followers-catch-up',
-    knownSeed: 3,
-    from: 'rf.nextIndex[peer] == next && reply.ConflictIndex > rf.matchIndex[peer]',
-    to: 'true',
-  },
-])(
-  'generated plans find a violation of $rule in the course sample',
-  async ({ rule, knownSeed, from, to }) => {
-    const course = await writeSolution(join(directory, rule), {
-      patches: [{ file: 'replication.go', changes: [[from, to]] }],
-    });
-    const program = loadCourseProgram(await buildCourseWasm(course));
-    const judge = async (seed: number) =>
-      (await simulateCourse(program, { plan: generateCoursePlan({ seed }) })).judgement;
-    let judgement = await judge(knownSeed);
-    for (let n = 1; n < seedsMax && judgement.verdict !== 'fail'; n += 1)
-      judgement = await judge(knownSeed + n);
-    expect([judgement.exitCode, judgement.cause?.rule]).toEqual([2, rule]);
-  },
-);
+(hasGo ? test : test.skip).each(
+  sample(
+    [
+      { rule: 'election-timer-reset', knownSeed: 1, from: 'rf.resetElectionTimer()', to: '' },
+      {
+        rule: 'followers-catch-up',
+        knownSeed: 3,
+        from: 'rf.nextIndex[peer] == next && reply.ConflictIndex > rf.matchIndex[peer]',
+        to: 'true',
+      },
+    ],
+    1,
+  ),
+)('generated plans find a violation of $rule in the course sample', async ({ rule, knownSeed, from, to }) => {
+  const course = await writeSolution(join(directory, rule), {
+    patches: [{ file: 'replication.go', changes: [[from, to]] }],
+  });
+  const program = loadCourseProgram(await buildCourseWasm(course));
+  const judge = async (seed: number) =>
+    (await simulateCourse(program, { plan: generateCoursePlan({ seed }) })).judgement;
+  let judgement = await judge(knownSeed);
+  for (let n = 1; n < seedsMax && judgement.verdict !== 'fail'; n += 1)
+    judgement = await judge(knownSeed + n);
+  expect([judgement.exitCode, judgement.cause?.rule]).toEqual([2, rule]);
+});
 
 (hasPython ? test : test.skip)(
   'the Python node fails as real processes if heartbeats do not reset its election timer',

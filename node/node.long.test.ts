@@ -4,15 +4,19 @@ import { join } from 'node:path';
 import { describe, expect, test as inTurn } from '@jest/globals';
 import { waitForExit, TestCluster, until } from './testing/processes.ts';
 
+const isNightly = process.env.RAFT_LAB_NIGHTLY === '1';
+
 /** The tests mostly wait, so they run concurrently. Each cluster has its own ports. */
 const test = inTurn.concurrent;
 
 const limitMs = 600_000;
 /** The peer protocols: the node's own binary frames, and the JSON RPCs of `docs/rpc.md`. */
-const protocols = [
+const allProtocols = [
   ['binary frames', 'off'],
   ['JSON RPCs', 'on'],
 ] as const;
+/** The lab's own runs use the JSON RPCs for every change. */
+const protocols = isNightly ? allProtocols : allProtocols.slice(0, 1);
 
 describe('three nodes', () => {
   test.each(protocols)(
@@ -52,23 +56,24 @@ describe('three nodes', () => {
     limitMs,
   );
 
-  test(
-    'keep acknowledged writes when all are killed, unlike the mutant forgets-log',
-    async () => {
-      const killAll = async (mutant?: string): Promise<unknown> => {
-        await using cluster = await TestCluster.start(3, { mutant });
-        await cluster.write('n1', 'x', 'kept');
-        const { term = 0 } = (await cluster.status('n1')) ?? {};
-        await Promise.all(cluster.ids.map((id) => cluster.signal(id, 'SIGKILL')));
-        await Promise.all(cluster.ids.map((id) => cluster.start(id)));
-        expect((await cluster.status('n1'))?.term).toBeGreaterThanOrEqual(term);
-        return await cluster.read('n2', 'x');
-      };
-      expect(await killAll()).toBe('kept');
-      expect(await killAll('forgets-log')).toBeNull();
-    },
-    limitMs,
-  );
+  if (isNightly)
+    test(
+      'keep acknowledged writes when all are killed, unlike the mutant forgets-log',
+      async () => {
+        const killAll = async (mutant?: string): Promise<unknown> => {
+          await using cluster = await TestCluster.start(3, { mutant });
+          await cluster.write('n1', 'x', 'kept');
+          const { term = 0 } = (await cluster.status('n1')) ?? {};
+          await Promise.all(cluster.ids.map((id) => cluster.signal(id, 'SIGKILL')));
+          await Promise.all(cluster.ids.map((id) => cluster.start(id)));
+          expect((await cluster.status('n1'))?.term).toBeGreaterThanOrEqual(term);
+          return await cluster.read('n2', 'x');
+        };
+        expect(await killAll()).toBe('kept');
+        expect(await killAll('forgets-log')).toBeNull();
+      },
+      limitMs,
+    );
 
   test.each(protocols)(
     'using %s compact their logs, and a lagging node catches up from a snapshot that includes client sessions',
@@ -170,7 +175,7 @@ describe('three nodes', () => {
     limitMs,
   );
 
-  test.each(['off', 'on'])(
+  test.each(isNightly ? ['off', 'on'] : ['on'])(
     'serve no stale read from a leader that was paused, with leases %s',
     async (leases) => {
       await using cluster = await TestCluster.start(3, { environment: { RAFT_LEASE_READS: leases } });
@@ -190,26 +195,27 @@ describe('three nodes', () => {
     limitMs,
   );
 
-  test(
-    'complete no read or write without a quorum, unlike the mutants stale-reads and early-ack',
-    async () => {
-      const alone = async (mutant?: string): Promise<{ read: number; write: number }> => {
-        await using cluster = await TestCluster.start(3, { mutant });
-        await cluster.write('n1', 'x', 'before');
-        const leader = await cluster.leader();
-        for (const id of cluster.ids) if (id !== leader) await cluster.signal(id, 'SIGSTOP');
-        const [read, write] = await Promise.all([
-          cluster.call(leader, 'GET', '/registers/x'),
-          cluster.call(leader, 'PUT', '/registers/x', { value: 'lonely' }),
-        ]);
-        return { read: read.status, write: write.status };
-      };
-      expect(await alone()).toEqual({ read: 503, write: 504 });
-      expect(await alone('stale-reads')).toEqual({ read: 200, write: 504 });
-      expect(await alone('early-ack')).toEqual({ read: 503, write: 200 });
-    },
-    limitMs,
-  );
+  if (isNightly)
+    test(
+      'complete no read or write without a quorum, unlike the mutants stale-reads and early-ack',
+      async () => {
+        const alone = async (mutant?: string): Promise<{ read: number; write: number }> => {
+          await using cluster = await TestCluster.start(3, { mutant });
+          await cluster.write('n1', 'x', 'before');
+          const leader = await cluster.leader();
+          for (const id of cluster.ids) if (id !== leader) await cluster.signal(id, 'SIGSTOP');
+          const [read, write] = await Promise.all([
+            cluster.call(leader, 'GET', '/registers/x'),
+            cluster.call(leader, 'PUT', '/registers/x', { value: 'lonely' }),
+          ]);
+          return { read: read.status, write: write.status };
+        };
+        expect(await alone()).toEqual({ read: 503, write: 504 });
+        expect(await alone('stale-reads')).toEqual({ read: 200, write: 504 });
+        expect(await alone('early-ack')).toEqual({ read: 503, write: 200 });
+      },
+      limitMs,
+    );
 });
 
 describe('one node', () => {

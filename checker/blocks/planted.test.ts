@@ -110,25 +110,30 @@ const plants: Readonly<Partial<Record<Anomaly, Plant>>> = {
 };
 
 describe.each(Object.entries(plants))('%s in 100,000 operations', (anomaly, plant) => {
-  test.each([10, 50, 90])('is found at %i %, with a small core', (percent) => {
-    const planted = plant((count * percent) / 100);
-    const { partitions } = checkOperations(model, planted);
-    const violation = partitions.find(({ verdict }) => verdict === 'illegal')?.violation;
-    expect(violation?.anomaly).toBe(anomaly);
-    expect(violation?.bounding.length).toBeLessThanOrEqual(4);
-    expect(violation?.core.length).toBeLessThanOrEqual(40);
-    const verdictWith = (isTimed: (id: number) => boolean) => {
-      const named = new Set([...(violation?.core ?? []), ...(violation?.support ?? [])]);
-      const few = planted.filter(({ id }) => named.has(id));
-      return checkOperations(
-        model,
-        few.map((each) => (isTimed(each.id) ? each : { ...each, call: -Number.MAX_VALUE, return: Infinity })),
-      ).verdict;
-    };
-    const inCore = new Set(violation?.core);
-    expect(verdictWith((id) => inCore.has(id))).toBe('illegal');
-    for (const bound of violation?.bounding ?? []) {
-      expect([bound, verdictWith((id) => id !== bound && inCore.has(id))]).toEqual([bound, 'linearizable']);
-    }
-  });
+  test.each(process.env.RAFT_LAB_NIGHTLY === '1' ? [10, 50, 90] : [50])(
+    'is found at %i %, with a small core',
+    (percent) => {
+      const planted = plant((count * percent) / 100);
+      const { partitions } = checkOperations(model, planted);
+      const violation = partitions.find(({ verdict }) => verdict === 'illegal')?.violation;
+      expect(violation?.anomaly).toBe(anomaly);
+      expect(violation?.bounding.length).toBeLessThanOrEqual(4);
+      expect(violation?.core.length).toBeLessThanOrEqual(40);
+      const verdictWith = (isTimed: (id: number) => boolean) => {
+        const named = new Set([...(violation?.core ?? []), ...(violation?.support ?? [])]);
+        const few = planted.filter(({ id }) => named.has(id));
+        return checkOperations(
+          model,
+          few.map((each) =>
+            isTimed(each.id) ? each : { ...each, call: -Number.MAX_VALUE, return: Infinity },
+          ),
+        ).verdict;
+      };
+      const inCore = new Set(violation?.core);
+      expect(verdictWith((id) => inCore.has(id))).toBe('illegal');
+      for (const bound of violation?.bounding ?? []) {
+        expect([bound, verdictWith((id) => id !== bound && inCore.has(id))]).toEqual([bound, 'linearizable']);
+      }
+    },
+  );
 });

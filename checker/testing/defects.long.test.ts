@@ -255,7 +255,7 @@ function firstDisagreement(among: number, object = 'cas-register'): string {
 }
 
 /** The nightly run injects every defect. */
-const stride = process.env.RAFT_LAB_NIGHTLY === '1' ? 1 : 6;
+const stride = process.env.RAFT_LAB_NIGHTLY === '1' ? 1 : 12;
 
 describe('an injected defect is detected', () => {
   test.each(Object.entries(defects).filter((_, at) => at % stride === stride - 1))(

@@ -89,17 +89,17 @@ describe.each(sample(skeletonYears, (year) => year === skeletonYears.at(-1)))(
   },
 );
 
-describe('a correct solution', () => {
-  testWithGo('with unusual fields and files passes without hints', async () => {
-    const folder = await writeSolution(join(directory, 'unusual'), { quirk: 'unusual' });
-    for (const name of sample(['snapshot-brings-state', 'one-vote', 'acknowledges-what-came'], 1))
-      expect(await runSuite(folder, '--only', name)).toMatchObject({
-        code: 0,
-        results: [{ outcome: 'kept' }],
-      });
-  });
+if (isNightly)
+  describe('a correct solution', () => {
+    testWithGo('with unusual fields and files passes without hints', async () => {
+      const folder = await writeSolution(join(directory, 'unusual'), { quirk: 'unusual' });
+      for (const name of ['snapshot-brings-state', 'one-vote', 'acknowledges-what-came'])
+        expect(await runSuite(folder, '--only', name)).toMatchObject({
+          code: 0,
+          results: [{ outcome: 'kept' }],
+        });
+    });
 
-  if (isNightly)
     testWithGo('with its own conventions and Persister method passes', async () => {
       const folder = await writeSolution(join(directory, 'conventions'), { quirk: 'own-conventions' });
       for (const name of ['log-survives-restart', 'followers-at-snapshot-end-go-on'])
@@ -109,15 +109,14 @@ describe('a correct solution', () => {
         });
     });
 
-  testWithGo('with an unknown field skips only the test cases that need it', async () => {
-    const folder = await writeSolution(join(directory, 'checksum'), { quirk: 'snapshot-with-checksum' });
-    const { code, results } = await runSuite(folder, '--only', '7');
-    expect(code).toBe(0);
-    expect(results).toContainEqual(expect.objectContaining({ outcome: 'kept' }));
-    expect(results).toContainEqual(expect.objectContaining({ skipCause: 'unmapped' }));
-  });
+    testWithGo('with an unknown field skips only the test cases that need it', async () => {
+      const folder = await writeSolution(join(directory, 'checksum'), { quirk: 'snapshot-with-checksum' });
+      const { code, results } = await runSuite(folder, '--only', '7');
+      expect(code).toBe(0);
+      expect(results).toContainEqual(expect.objectContaining({ outcome: 'kept' }));
+      expect(results).toContainEqual(expect.objectContaining({ skipCause: 'unmapped' }));
+    });
 
-  if (isNightly)
     testWithGo('whose messages cannot be mapped earns its points in cluster runs', async () => {
       const folder = await writeSolution(join(directory, 'unreadable'), { quirk: 'unreadable' });
       expect((await raftLab('rules', '--course', folder)).stderr).toMatch(
@@ -125,7 +124,7 @@ describe('a correct solution', () => {
       );
       expect(await raftLab('drill', '--course', folder, '--part', '3A')).toMatchObject({ code: 0 });
     });
-});
+  });
 
 type BugName = keyof typeof bugs;
 
@@ -173,16 +172,14 @@ describe.each(sample(Object.entries(foundBySuite), 1))('%s', (name, [testCase, r
   });
 });
 
-describe.each(sample(Object.entries(foundByRun), ([name]) => name === 'applies-twice'))(
-  '%s',
-  (name, [faults, code, evidence]) => {
+if (isNightly)
+  describe.each(Object.entries(foundByRun))('%s', (name, [faults, code, evidence]) => {
     testWithGo('is reported by a run', async () => {
       const folder = await writeSolution(join(directory, name), { bug: name as BugName });
       const { stdout, out } = await runUntil(code, '--course', folder, '--nemesis', faults, '--time', '20');
       expect(stdout + readFileSync(join(out, 'latest/results.json'), 'utf8')).toMatch(evidence);
     });
-  },
-);
+  });
 
 if (isNightly)
   testWithGo('applying entries twice is only a note in a year whose tester ignores it', async () => {

@@ -16,6 +16,7 @@ import { findingsOf } from '../../lab/conformance/runner/findings.ts';
 import { locateCaseFailure } from '../../lab/sim/raftgo-search/locate-case.ts';
 import { samples } from './samples.ts';
 import { writeSolution } from './write-solution.ts';
+import { sample } from '../../lab/support/testing/nightly.ts';
 
 const [, goMinor] = /go1\.(\d+)/.exec(String(spawnSync('go', ['version']).stdout)) ?? [];
 const hasGo = canSimulate(Number(goMinor));
@@ -45,53 +46,73 @@ if (!hasGo) process.stderr.write('\nSKIPPED: the course samples did not run. The
     throw new Error(`${caseName} has no result`);
   }
 
-  test.each([
-    ['slow-to-n2', 'followers-learned-anew'],
-    ['slow-to-n2', 'hopeless-candidate-keeps-nobody-quiet'],
-    ['short-timeouts', 'own-vote-remembered-under-a-leader'],
-    ['erases-snapshot persister-ignores-nil', 'snapshot-survives-restart'],
-    ['broadcasts-snapshots', 'other-history-discarded'],
-  ])('with %s passes %s', async (names, caseName) => {
+  test.each(
+    sample(
+      [
+        ['slow-to-n2', 'followers-learned-anew'],
+        ['slow-to-n2', 'hopeless-candidate-keeps-nobody-quiet'],
+        ['short-timeouts', 'own-vote-remembered-under-a-leader'],
+        ['erases-snapshot persister-ignores-nil', 'snapshot-survives-restart'],
+        ['broadcasts-snapshots', 'other-history-discarded'],
+      ],
+      1,
+    ),
+  )('with %s passes %s', async (names, caseName) => {
     expect(await resultOf(names, caseName)).toMatchObject({ outcome: 'passed' });
   });
 
-  test.each([
-    ['keeps-match-index slow-to-n2', 'followers-learned-anew', { rule: 'committed-on-quorum' }],
-    ['counts-old-votes long-timeouts', 'old-votes-elect-nobody', { rule: 'elected-by-quorum' }],
-    ['counts-old-replies long-timeouts', 'old-acknowledgements-not-counted', {}],
-    ['matches-whole-log fast-to-n2', 'acknowledgement-covers-its-append', {}],
-    ['silent-when-reelected', 'followers-learned-anew', { rule: 'leader-serves' }],
-    ['silent-when-reelected', 'follower-of-later-term-brought-back', { rule: 'leader-serves' }],
-    ['loses-snapshot-term', 'snapshot-brings-state', {}],
-    ['leader-clears-vote', 'leader-keeps-its-vote', { rule: 'one-vote-a-term' }],
-    ['keeps-conflicts', 'other-history-discarded', { seen: expect.stringMatching(/\d+–\d+/) }],
-    ['erases-snapshot', 'snapshot-survives-restart', { seen: expect.stringContaining('Persister') }],
-    ['no-snapshot-flag', 'snapshot-brings-state', { seen: expect.stringContaining('SnapshotValid') }],
-    ['no-snapshot-index', 'snapshot-brings-state', { seen: expect.stringContaining('SnapshotIndex') }],
-    ['no-snapshot-data', 'snapshot-brings-state', { seen: expect.stringContaining('SnapshotValid') }],
-  ])('with %s fails %s', async (names, caseName, details) => {
+  test.each(
+    sample<[string, string, object]>(
+      [
+        ['keeps-match-index slow-to-n2', 'followers-learned-anew', { rule: 'committed-on-quorum' }],
+        ['counts-old-votes long-timeouts', 'old-votes-elect-nobody', { rule: 'elected-by-quorum' }],
+        ['counts-old-replies long-timeouts', 'old-acknowledgements-not-counted', {}],
+        ['matches-whole-log fast-to-n2', 'acknowledgement-covers-its-append', {}],
+        ['silent-when-reelected', 'followers-learned-anew', { rule: 'leader-serves' }],
+        ['silent-when-reelected', 'follower-of-later-term-brought-back', { rule: 'leader-serves' }],
+        ['loses-snapshot-term', 'snapshot-brings-state', {}],
+        ['leader-clears-vote', 'leader-keeps-its-vote', { rule: 'one-vote-a-term' }],
+        ['keeps-conflicts', 'other-history-discarded', { seen: expect.stringMatching(/\d+–\d+/) }],
+        ['erases-snapshot', 'snapshot-survives-restart', { seen: expect.stringContaining('Persister') }],
+        ['no-snapshot-flag', 'snapshot-brings-state', { seen: expect.stringContaining('SnapshotValid') }],
+        ['no-snapshot-index', 'snapshot-brings-state', { seen: expect.stringContaining('SnapshotIndex') }],
+        ['no-snapshot-data', 'snapshot-brings-state', { seen: expect.stringContaining('SnapshotValid') }],
+      ],
+      (_, at) => at % 4 === 0,
+    ),
+  )('with %s fails %s', async (names, caseName, details) => {
     const result = await resultOf(names, caseName);
     expect(result).toMatchObject({ outcome: 'failed', ...details });
     expect(result.testCase.isAdvice).toBeUndefined();
   });
 
-  test.each([
-    ['resets-timer', 'hopeless-candidate-keeps-nobody-quiet'],
-    ['commits-to-log-end', 'commits-known-entries-only'],
-  ])('with %s gets a hint from %s', async (names, caseName) => {
+  test.each(
+    sample(
+      [
+        ['resets-timer', 'hopeless-candidate-keeps-nobody-quiet'],
+        ['commits-to-log-end', 'commits-known-entries-only'],
+      ],
+      1,
+    ),
+  )('with %s gets a hint from %s', async (names, caseName) => {
     expect(await resultOf(names, caseName)).toMatchObject({
       outcome: 'failed',
       testCase: { isAdvice: true },
     });
   });
 
-  test.each([
-    ['sends-when-deposed', 'works-after-lost-leadership', 'harmless', 'replicate'],
-    ['repairs-on-write', 'follower-led-back', 'harmless', 'replicate'],
-    ['never-repairs', 'follower-led-back', 'progress', 'replicate'],
-    ['loser-clears-vote', 'own-vote-remembered-under-a-leader', 'harmless', 'AppendEntries'],
-    ['heartbeat-clears-vote', 'own-vote-remembered-under-a-leader', 'data', 'AppendEntries'],
-  ])('with %s has a finding in %s of severity %s, in %s', async (names, caseName, severity, name) => {
+  test.each(
+    sample(
+      [
+        ['sends-when-deposed', 'works-after-lost-leadership', 'harmless', 'replicate'],
+        ['repairs-on-write', 'follower-led-back', 'harmless', 'replicate'],
+        ['never-repairs', 'follower-led-back', 'progress', 'replicate'],
+        ['loser-clears-vote', 'own-vote-remembered-under-a-leader', 'harmless', 'AppendEntries'],
+        ['heartbeat-clears-vote', 'own-vote-remembered-under-a-leader', 'data', 'AppendEntries'],
+      ],
+      1,
+    ),
+  )('with %s has a finding in %s of severity %s, in %s', async (names, caseName, severity, name) => {
     const result = await resultOf(names, caseName, locateCaseFailure);
     expect(findingsOf([result], 'course')).toMatchObject([{ severity, location: { function: name } }]);
   });

@@ -16,7 +16,7 @@ import { simulateCourse } from '../../lab/sim/raftgo/simulate-course.ts';
 import { explainFailure } from '../../lab/sim/raftgo-search/explain-failure.ts';
 import { leadsToLine, rareBugs, type RareBugName } from './bugs.ts';
 import { writeSolution } from './write-solution.ts';
-import { isNightly, sample } from '../../lab/support/testing/nightly.ts';
+import { isNightly } from '../../lab/support/testing/nightly.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 const directory = mkdtempSync(join(tmpdir(), 'raft-lab-sim-course-'));
@@ -120,47 +120,52 @@ async function outcomeOf(program: CourseProgram, name: string): Promise<string |
   return undefined;
 }
 
-describeWithGo('snapshots are sent and installed', () => {
-  const quirks = ['snapshots-from-zero', 'appends-from-zero', 'no-term-at-snapshot'] as const;
-  test.each(sample(quirks, 1))('by a solution with %s', async (quirk) => {
-    const program = await load(await writeSolution(join(directory, quirk), { quirk }));
-    for (const name of ['lagging-follower-brought-back', 'log-goes-on-after-snapshot'])
-      expect([name, await outcomeOf(program, name)]).toEqual([name, 'passed']);
-  });
-});
-
-describeWithGo('a gap in applyCh after a restart', () => {
-  const quirk = 'persists-last-applied';
-
-  test('is a limit of the lab if the tests of its year allow it', async () => {
-    const program = await load(await writeSolution(join(directory, 'resumes'), { year: 2021, quirk }));
-    expect(await outcomeOf(program, 'state-survives-restart')).toBe('skipped');
-    expect(await outcomeOf(program, 'vote-survives-restart')).toBe('passed');
-
-    const plan = { ...generateCoursePlan({ seed: 1, durationMs: 6_000, rate: 10 }), snapshotEntries: 1_000 };
-    const schedule = [
-      { id: 'all', afterMs: 3_000, fault: { kind: 'kill', target: 'all' }, forMs: 400 },
-    ] as const;
-    const { judgement } = await simulateCourse(program, { plan: { ...plan, schedule: [...schedule] } });
-    expect(judgement.verdict).toBe('undecided');
-    expect(judgeItem(judgement, { run: '', replay: '' }).verdict).toBe('skipped');
+if (isNightly)
+  describeWithGo('snapshots are sent and installed', () => {
+    const quirks = ['snapshots-from-zero', 'appends-from-zero', 'no-term-at-snapshot'] as const;
+    test.each(quirks)('by a solution with %s', async (quirk) => {
+      const program = await load(await writeSolution(join(directory, quirk), { quirk }));
+      for (const name of ['lagging-follower-brought-back', 'log-goes-on-after-snapshot'])
+        expect([name, await outcomeOf(program, name)]).toEqual([name, 'passed']);
+    });
   });
 
-  test('fails if the tests of its year forbid it', async () => {
-    const program = await load(await writeSolution(join(directory, 'resumes-2025'), { quirk }));
-    expect(await outcomeOf(program, 'state-survives-restart')).toBe('failed');
-  });
+if (isNightly)
+  describeWithGo('a gap in applyCh after a restart', () => {
+    const quirk = 'persists-last-applied';
 
-  test('fails in any year if the snapshot was lost', async () => {
-    const course = await writeSolution(join(directory, 'loses-snapshot'), { year: 2021 });
-    const file = join(course, 'raft.go');
-    writeFileSync(
-      file,
-      readFileSync(file, 'utf8').replace('state.Bytes(), rf.snapshot', 'state.Bytes(), nil'),
-    );
-    expect(await outcomeOf(await load(course), 'own-snapshot-and-log-make-state')).toBe('failed');
+    test('is a limit of the lab if the tests of its year allow it', async () => {
+      const program = await load(await writeSolution(join(directory, 'resumes'), { year: 2021, quirk }));
+      expect(await outcomeOf(program, 'state-survives-restart')).toBe('skipped');
+      expect(await outcomeOf(program, 'vote-survives-restart')).toBe('passed');
+
+      const plan = {
+        ...generateCoursePlan({ seed: 1, durationMs: 6_000, rate: 10 }),
+        snapshotEntries: 1_000,
+      };
+      const schedule = [
+        { id: 'all', afterMs: 3_000, fault: { kind: 'kill', target: 'all' }, forMs: 400 },
+      ] as const;
+      const { judgement } = await simulateCourse(program, { plan: { ...plan, schedule: [...schedule] } });
+      expect(judgement.verdict).toBe('undecided');
+      expect(judgeItem(judgement, { run: '', replay: '' }).verdict).toBe('skipped');
+    });
+
+    test('fails if the tests of its year forbid it', async () => {
+      const program = await load(await writeSolution(join(directory, 'resumes-2025'), { quirk }));
+      expect(await outcomeOf(program, 'state-survives-restart')).toBe('failed');
+    });
+
+    test('fails in any year if the snapshot was lost', async () => {
+      const course = await writeSolution(join(directory, 'loses-snapshot'), { year: 2021 });
+      const file = join(course, 'raft.go');
+      writeFileSync(
+        file,
+        readFileSync(file, 'utf8').replace('state.Bytes(), rf.snapshot', 'state.Bytes(), nil'),
+      );
+      expect(await outcomeOf(await load(course), 'own-snapshot-and-log-make-state')).toBe('failed');
+    });
   });
-});
 
 if (isNightly)
   describeWithGo('a term that is lost in a restart', () => {
@@ -217,31 +222,34 @@ describeWithGo('the correct solution', () => {
     expect(code.join()).not.toContain('rf.startElection');
   });
 
-  test('starts an election if it sleeps until its deadline, and then tests whether that has passed', async () => {
-    const course = await writeSolution(join(directory, 'sleeps'));
-    const file = join(course, 'raft.go');
-    const sleep =
-      'rf.mu.Lock(); rf.resetElectionTimer(); at := rf.electionAt; rf.mu.Unlock(); time.Sleep(time.Until(at))';
-    const [polling, text] = ['time.Sleep(10 * time.Millisecond)', readFileSync(file, 'utf8')];
-    expect(text.split(polling)).toHaveLength(2);
-    writeFileSync(file, text.replace(polling, sleep));
-    const args = ['sim', '--course', course, '--rules', '--only', 'candidate-votes-for-itself-only'];
-    expect(await raftLab(args)).toMatchObject({ code: 0 });
-  });
+  if (isNightly)
+    test('starts an election if it sleeps until its deadline, and then tests whether that has passed', async () => {
+      const course = await writeSolution(join(directory, 'sleeps'));
+      const file = join(course, 'raft.go');
+      const sleep =
+        'rf.mu.Lock(); rf.resetElectionTimer(); at := rf.electionAt; rf.mu.Unlock(); time.Sleep(time.Until(at))';
+      const [polling, text] = ['time.Sleep(10 * time.Millisecond)', readFileSync(file, 'utf8')];
+      expect(text.split(polling)).toHaveLength(2);
+      writeFileSync(file, text.replace(polling, sleep));
+      const args = ['sim', '--course', course, '--rules', '--only', 'candidate-votes-for-itself-only'];
+      expect(await raftLab(args)).toMatchObject({ code: 0 });
+    });
 
-  test('is inconclusive if the search is interrupted', async () => {
-    const course = await writeSolution(join(directory, 'correct'));
-    const args = ['sim', '--course', course, '--for', '10m', '--workers', '1'];
-    expect(await raftLab(args, /Searching/)).toMatchObject({ code: 3, stdout: '' });
-  });
+  if (isNightly)
+    test('is inconclusive if the search is interrupted', async () => {
+      const course = await writeSolution(join(directory, 'correct'));
+      const args = ['sim', '--course', course, '--for', '10m', '--workers', '1'];
+      expect(await raftLab(args, /Searching/)).toMatchObject({ code: 3, stdout: '' });
+    });
 
-  test('without persistence fails at a restart, and passes with the suggested faults', async () => {
-    const course = await writeSolution(join(directory, 'volatile'));
-    const file = join(course, 'raft.go');
-    writeFileSync(file, readFileSync(file, 'utf8').replace('rf.persister.Save(', '// rf.persister.Save('));
-    const args = ['sim', '--course', course, '--time', '8', '--workers', '1', '--no-shrink'];
-    expect(await raftLab([...args, '--seeds', String(seedsMax)])).toMatchObject({ code: 1 });
-    const [, faults = ''] = /--nemesis\s([\w,]+)/.exec(latest().notes.join()) ?? [];
-    expect(await raftLab([...args, '--seed', '1', '--nemesis', faults])).toMatchObject({ code: 0 });
-  });
+  if (isNightly)
+    test('without persistence fails at a restart, and passes with the suggested faults', async () => {
+      const course = await writeSolution(join(directory, 'volatile'));
+      const file = join(course, 'raft.go');
+      writeFileSync(file, readFileSync(file, 'utf8').replace('rf.persister.Save(', '// rf.persister.Save('));
+      const args = ['sim', '--course', course, '--time', '8', '--workers', '1', '--no-shrink'];
+      expect(await raftLab([...args, '--seeds', String(seedsMax)])).toMatchObject({ code: 1 });
+      const [, faults = ''] = /--nemesis\s([\w,]+)/.exec(latest().notes.join()) ?? [];
+      expect(await raftLab([...args, '--seed', '1', '--nemesis', faults])).toMatchObject({ code: 0 });
+    });
 });

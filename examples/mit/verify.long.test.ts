@@ -6,6 +6,7 @@ import { expect, test } from '@jest/globals';
 import { folder, raftLab } from '../../lab/cli/testdata/command-line.ts';
 import type { SourceLocation } from '../../lab/results/story/source-story.ts';
 import { writeSolution } from './write-solution.ts';
+import { isNightly } from '../../lab/support/testing/nightly.ts';
 
 const hasGo = spawnSync('go', ['version']).status === 0;
 if (!hasGo)
@@ -72,24 +73,26 @@ testWithGo(
   },
 );
 
-testWithGo('skips the test cases if the messages cannot be mapped, and does not pass', async () => {
-  const repository = await folder();
-  await writeSolution(repository, { quirk: 'unreadable' });
-  expect(await verify(repository, '--stage', 'conformance,crash-points')).toMatchObject({
-    exitCode: 3,
-    stages: ['conformance', 'crash-points'].map((name) => ({
-      name,
-      outcome: 'skipped',
-      notTested: [{ remedy: expect.stringContaining('--hint') }],
-    })),
+if (isNightly)
+  testWithGo('skips the test cases if the messages cannot be mapped, and does not pass', async () => {
+    const repository = await folder();
+    await writeSolution(repository, { quirk: 'unreadable' });
+    expect(await verify(repository, '--stage', 'conformance,crash-points')).toMatchObject({
+      exitCode: 3,
+      stages: ['conformance', 'crash-points'].map((name) => ({
+        name,
+        outcome: 'skipped',
+        notTested: [{ remedy: expect.stringContaining('--hint') }],
+      })),
+    });
   });
-});
 
-testWithGo('--part runs in virtual time, as grading does, and its failure replays there', async () => {
-  const repository = await folder();
-  await writeSolution(repository, { bug: 'late-append-cuts' });
-  const { failure } = (await verify(repository, '--part', '3b')) as { failure: { links: string[][] } };
-  const [, replay = ''] = failure.links.find(([label]) => label === 'replay') ?? [];
-  expect(replay).toMatch(/raft-lab verify --course \S+ --only /);
-  expect(await raftLab(replay.split(' ').slice(1), repository)).toMatchObject({ exitCode: 1 });
-});
+if (isNightly)
+  testWithGo('--part runs in virtual time, as grading does, and its failure replays there', async () => {
+    const repository = await folder();
+    await writeSolution(repository, { bug: 'late-append-cuts' });
+    const { failure } = (await verify(repository, '--part', '3b')) as { failure: { links: string[][] } };
+    const [, replay = ''] = failure.links.find(([label]) => label === 'replay') ?? [];
+    expect(replay).toMatch(/raft-lab verify --course \S+ --only /);
+    expect(await raftLab(replay.split(' ').slice(1), repository)).toMatchObject({ exitCode: 1 });
+  });

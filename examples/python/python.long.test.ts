@@ -3,6 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 
+const isNightly = process.env.RAFT_LAB_NIGHTLY === '1';
+
 const python = 'python3';
 const hasPython = spawnSync(python, ['-c', 'import sys; sys.exit(sys.version_info < (3, 9))']).status === 0;
 if (!hasPython)
@@ -14,7 +16,7 @@ describe('the Python node', () => {
   (hasPython ? test : test.skip)('passes its own tests', () => {
     const run = spawnSync(python, [join(import.meta.dirname, 'tests/run.py')], {
       encoding: 'utf8',
-      env: { ...process.env, SEEDS: '25' },
+      env: { ...process.env, SEEDS: isNightly ? '25' : '6' },
     });
     const [, tests = '0', failed] = /^(\d+) tests, (\d+) failed$/m.exec(run.stdout) ?? [];
     expect({ failed, stderr: run.stderr }).toMatchObject({ failed: '0' });

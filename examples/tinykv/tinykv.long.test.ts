@@ -10,7 +10,7 @@ import { runConformanceTests, runWorkload, startCluster } from '../../lab/jest/i
 import { generateCoursePlan } from '../../lab/sim/raftgo/course-plan.ts';
 import { loadCourseProgram } from '../../lab/sim/raftgo/course-program.ts';
 import { simulateCourse } from '../../lab/sim/raftgo/simulate-course.ts';
-import { isNightly, sample } from '../../lab/support/testing/nightly.ts';
+import { isNightly } from '../../lab/support/testing/nightly.ts';
 
 const [, goMinor] = /go1\.(\d+)/.exec(String(spawnSync('go', ['version']).stdout)) ?? [];
 const hasGo = goMinor !== undefined;
@@ -70,26 +70,27 @@ testWithGo(
   timeoutMs,
 );
 
-testWithGo(
-  'the solution stays linearizable when its leader is isolated and a follower is killed',
-  async () => {
-    await using cluster = await startCluster({ course, nodes: 3, cluster: 'process', out, seed: 1 });
-    const history = await runWorkload(cluster, {
-      rate: 60,
-      async during() {
-        await cluster.partition('leader', { cut: 'hold' });
-        await cluster.sleep(2_000);
-        await cluster.heal();
-        await cluster.kill('followers:1');
-        await cluster.sleep(1_000);
-        await cluster.restart();
-      },
-    });
-    expect(history).toBeLinearizable();
-    expect(history).toHaveOneLeaderPerTerm();
-  },
-  timeoutMs,
-);
+if (isNightly)
+  testWithGo(
+    'the solution stays linearizable when its leader is isolated and a follower is killed',
+    async () => {
+      await using cluster = await startCluster({ course, nodes: 3, cluster: 'process', out, seed: 1 });
+      const history = await runWorkload(cluster, {
+        rate: 60,
+        async during() {
+          await cluster.partition('leader', { cut: 'hold' });
+          await cluster.sleep(2_000);
+          await cluster.heal();
+          await cluster.kill('followers:1');
+          await cluster.sleep(1_000);
+          await cluster.restart();
+        },
+      });
+      expect(history).toBeLinearizable();
+      expect(history).toHaveOneLeaderPerTerm();
+    },
+    timeoutMs,
+  );
 
 /**
  * Unusual but legal behaviours that the lab must not report as bugs. Each entry has a name, a text in
@@ -139,29 +140,31 @@ const quirks = [
   ],
 ] as const;
 
-describe.each(sample(quirks, 1))('%s', (name, from, to, only) => {
+if (isNightly)
+  describe.each(quirks)('%s', (name, from, to, only) => {
+    testWithGo(
+      'and the conformance tests pass',
+      async () => {
+        expect(
+          await runConformanceTests({ course: await changed(name, from, to), only }),
+        ).toPassConformanceTests();
+      },
+      timeoutMs,
+    );
+  });
+
+if (isNightly)
   testWithGo(
-    'and the conformance tests pass',
+    'a vote that is missing from HardState is reported',
     async () => {
-      expect(
-        await runConformanceTests({ course: await changed(name, from, to), only }),
-      ).toPassConformanceTests();
+      const folder = await changed('forgets', 'Vote: r.Vote, Commit', 'Commit');
+      expect(runSuite(folder, '--only', 'vote-survives-restart')).toMatchObject({
+        status: 1,
+        results: [{ outcome: 'broken', rule: 'votes-remembered' }],
+      });
     },
     timeoutMs,
   );
-});
-
-testWithGo(
-  'a vote that is missing from HardState is reported',
-  async () => {
-    const folder = await changed('forgets', 'Vote: r.Vote, Commit', 'Commit');
-    expect(runSuite(folder, '--only', 'vote-survives-restart')).toMatchObject({
-      status: 1,
-      results: [{ outcome: 'broken', rule: 'votes-remembered' }],
-    });
-  },
-  timeoutMs,
-);
 
 testWithSimulator(
   'the simulator passes the solution, repeats a seed exactly, and fails a commit without a quorum',
@@ -183,14 +186,15 @@ testWithSimulator(
   timeoutMs,
 );
 
-testWithGo(
-  'a missing module is reported, with the command that fetches it',
-  async () => {
-    const folder = await changed('lacks', 'import (', 'import (\n\t_ "example.com/missing"');
-    await expect(buildCourse(folder, join(out, 'node'))).rejects.toMatchObject({
-      code: 'environment',
-      message: expect.stringMatching(/go build -mod=mod \.\/raft\n[^]*example\.com\/missing/),
-    });
-  },
-  timeoutMs,
-);
+if (isNightly)
+  testWithGo(
+    'a missing module is reported, with the command that fetches it',
+    async () => {
+      const folder = await changed('lacks', 'import (', 'import (\n\t_ "example.com/missing"');
+      await expect(buildCourse(folder, join(out, 'node'))).rejects.toMatchObject({
+        code: 'environment',
+        message: expect.stringMatching(/go build -mod=mod \.\/raft\n[^]*example\.com\/missing/),
+      });
+    },
+    timeoutMs,
+  );

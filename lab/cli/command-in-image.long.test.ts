@@ -65,10 +65,11 @@ containerCases('in a container', (echoImage) => {
     expect(runSingleNode('--time', '20', '--env', 'SINGLE_NODE_BUG=reads-are-stale').status).toBe(1);
   });
 
-  test('a program that is missing from the image is a usage error', () => {
-    const { status, stderr } = raftLab(['test', '--cmd', 'no-such-program', '--image', image]);
-    expect(stderr).toContain('no-such-program');
-    expect(stderr).toContain(image);
-    expect(status).toBe(64);
-  });
+  if (isNightly)
+    test('a program that is missing from the image is a usage error', () => {
+      const { status, stderr } = raftLab(['test', '--cmd', 'no-such-program', '--image', image]);
+      expect(stderr).toContain('no-such-program');
+      expect(stderr).toContain(image);
+      expect(status).toBe(64);
+    });
 });

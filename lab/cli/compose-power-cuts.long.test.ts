@@ -7,7 +7,7 @@ import { findCompose } from '../hosts/compose/compose-cli.ts';
 import { requireEngine } from '../hosts/docker/engine.ts';
 import { describeWithEngine, prepareNoShellImage } from '../hosts/docker/testing/test-engine.ts';
 import { LabError } from '../support/lab-error.ts';
-import { isNightly } from '../support/testing/nightly.ts';
+import { isNightly, sample } from '../support/testing/nightly.ts';
 import { retryIf, retryTest } from '../support/testing/retry-test.ts';
 import { folder, latest, raftLab } from './testdata/command-line.ts';
 
@@ -49,7 +49,7 @@ async function requirePrerequisites(): Promise<void> {
   // A volume has the mode of the image's folder, and the user may write only to /tmp.
   const mounts = ['named:/tmp', './data:/tmp', '/tmp'];
 
-  test.each(isNightly ? mounts : mounts.slice(0, 1))('fails if it never flushes to %s', (mount) =>
+  test.each(sample(mounts, 1))('fails if it never flushes to %s', (mount) =>
     retryTest(3, async () => {
       const { cwd, ...output } = await run(mount, { LOG: '/tmp/log' });
       retryIf(output.exitCode === 0, 'another process may have flushed all file systems');
@@ -58,7 +58,7 @@ async function requirePrerequisites(): Promise<void> {
     }),
   );
 
-  test.each(isNightly ? mounts : mounts.slice(1, 2))('passes if it flushes to %s', (mount) =>
+  test.each(sample(mounts, (mount) => mount.startsWith('./')))('passes if it flushes to %s', (mount) =>
     retryTest(3, async () => {
       const output = await run(mount, { LOG: '/tmp/log', FLUSH: 'yes' });
       retryIf(output.exitCode === 3, output.stdout);
@@ -67,9 +67,10 @@ async function requirePrerequisites(): Promise<void> {
     }),
   );
 
-  test('gets no verdict if it writes outside its volume', async () => {
-    const { exitCode, stdout, stderr } = await run('named:/logs', { LOG: '/tmp/log' });
-    expect(stdout + stderr).toMatch(/\/tmp\/log\b.*dataFolders/s);
-    expect(exitCode).toBe(64);
-  });
+  if (isNightly)
+    test('gets no verdict if it writes outside its volume', async () => {
+      const { exitCode, stdout, stderr } = await run('named:/logs', { LOG: '/tmp/log' });
+      expect(stdout + stderr).toMatch(/\/tmp\/log\b.*dataFolders/s);
+      expect(exitCode).toBe(64);
+    });
 });

@@ -6,6 +6,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { isNightly } from '../support/testing/nightly.ts';
 
 const main = join(import.meta.dirname, 'main.ts');
 const starter = join(import.meta.dirname, '../../examples/starters/typescript/node.ts');
@@ -88,12 +89,13 @@ const contract = { name: 'contract', outcome: 'passed' };
 const serving = { name: 'serving', items: { quiet: 'passed' } };
 const snapshots = { name: 'snapshots', outcome: 'skipped' };
 
-test('stops at the missing leader election of the starter', async () => {
-  expect(await resultsOf(['--cmd', `${process.execPath} ${starter}`])).toMatchObject({
-    exitCode: 1,
-    stages: [{ name: 'contract', failed: 'one-leader', items: { starts: 'failed' } }],
+if (isNightly)
+  test('stops at the missing leader election of the starter', async () => {
+    expect(await resultsOf(['--cmd', `${process.execPath} ${starter}`])).toMatchObject({
+      exitCode: 1,
+      stages: [{ name: 'contract', failed: 'one-leader', items: { starts: 'failed' } }],
+    });
   });
-});
 
 test('passes correct items, skips unsupported features, stops at the first failure, and resumes there', async () => {
   const consensus = { name: 'consensus', items: { majority: 'failed' } };
@@ -106,24 +108,26 @@ test('passes correct items, skips unsupported features, stops at the first failu
   expect(await resultsOf(small)).toMatchObject({ exitCode: 1, stages: [contract, snapshots, consensus] });
 });
 
-test('--part runs only that part, and a skipped part does not pass', async () => {
-  expect(await resultsOf([...small, '--part', 'serving'])).toMatchObject({
-    exitCode: 0,
-    stages: [contract, serving],
+if (isNightly)
+  test('--part runs only that part, and a skipped part does not pass', async () => {
+    expect(await resultsOf([...small, '--part', 'serving'])).toMatchObject({
+      exitCode: 0,
+      stages: [contract, serving],
+    });
+    expect(await resultsOf([...small, '--part', 'snapshots'])).toMatchObject({
+      exitCode: 3,
+      stages: [contract, snapshots],
+    });
   });
-  expect(await resultsOf([...small, '--part', 'snapshots'])).toMatchObject({
-    exitCode: 3,
-    stages: [contract, snapshots],
-  });
-});
 
-test('stops cleanly on SIGINT, and prints the command that resumes it', async () => {
-  let isInterrupted = false;
-  const { exitCode, stdout } = await drill([...small, '--from-start'], (child, printed) => {
-    if (isInterrupted || !printed.includes('starts passed')) return;
-    isInterrupted = true;
-    child.kill('SIGINT');
+if (isNightly)
+  test('stops cleanly on SIGINT, and prints the command that resumes it', async () => {
+    let isInterrupted = false;
+    const { exitCode, stdout } = await drill([...small, '--from-start'], (child, printed) => {
+      if (isInterrupted || !printed.includes('starts passed')) return;
+      isInterrupted = true;
+      child.kill('SIGINT');
+    });
+    expect(stdout).toMatch(/\bInterrupted\b[^]*raft-lab verify --cmd .* --rubric rubric\.yaml/);
+    expect(exitCode).toBe(3);
   });
-  expect(stdout).toMatch(/\bInterrupted\b[^]*raft-lab verify --cmd .* --rubric rubric\.yaml/);
-  expect(exitCode).toBe(3);
-});

@@ -24,35 +24,26 @@ const [plan, rubric, reproducer] = ['restart.yaml', 'rubric.yaml', 'reproducer.j
 ) as [string, string, string];
 
 const inFolder = 'test, in the folder of the node';
-/** Outside the nightly run, each entry point gets one or two of the nodes. */
+/** Outside the nightly run, each node gets only its `sampled` entry points. The others have tests of their own. */
 const nodes = [
   {
     id: 'correct',
     verdict: 'passed',
     manifest: { reference: true },
-    sampled: ['replay', 'runScenario'],
+    sampled: ['replay'],
   },
   {
     id: 'faulty',
     verdict: 'failed',
     manifest: { mutant: 'forgets-log' },
-    sampled: ['rules', 'test', 'replay'],
+    sampled: ['test'],
   },
   {
     id: 'broken',
     verdict: 'failed',
     manifest: { command: 'python3 node.py' },
     quotes: 'node.py:2',
-    sampled: [
-      'verify',
-      'doctor',
-      inFolder,
-      'drill',
-      'verify()',
-      'runConformanceTests',
-      'replayReproducer',
-      'runPlan',
-    ],
+    sampled: ['verify', 'verify()'],
   },
 ];
 
@@ -173,48 +164,50 @@ describe.each(nodes)('the $id node has $verdict', ({ id, verdict, quotes, sample
   );
 });
 
-test('grade gives the points to the correct node only, and keeps the output of the others', async () => {
-  const cwd = await folder();
-  await shell(`lab grade ${classFolder} --rubric ${rubric} --cluster process --out grades`, cwd);
-  const earned = async (id: string): Promise<unknown> =>
-    (
-      JSON.parse(await readFile(join(cwd, 'grades/submissions', id, 'results.json'), 'utf8')) as {
-        score: unknown;
-      }
-    ).score;
-  expect(await Promise.all(nodes.map(({ id }) => earned(id)))).toEqual([1, 0, 0]);
-  const feedback = await readFile(join(cwd, 'grades/submissions/faulty/autolab.txt'), 'utf8');
-  expect(await shell(/replay: (.*)/.exec(feedback)?.[1] ?? '', cwd)).toMatchObject({
-    verdict: 'failed',
-    output: expect.stringContaining(testCase),
+if (isNightly)
+  test('grade gives the points to the correct node only, and keeps the output of the others', async () => {
+    const cwd = await folder();
+    await shell(`lab grade ${classFolder} --rubric ${rubric} --cluster process --out grades`, cwd);
+    const earned = async (id: string): Promise<unknown> =>
+      (
+        JSON.parse(await readFile(join(cwd, 'grades/submissions', id, 'results.json'), 'utf8')) as {
+          score: unknown;
+        }
+      ).score;
+    expect(await Promise.all(nodes.map(({ id }) => earned(id)))).toEqual([1, 0, 0]);
+    const feedback = await readFile(join(cwd, 'grades/submissions/faulty/autolab.txt'), 'utf8');
+    expect(await shell(/replay: (.*)/.exec(feedback)?.[1] ?? '', cwd)).toMatchObject({
+      verdict: 'failed',
+      output: expect.stringContaining(testCase),
+    });
+    expect(await readFile(join(cwd, 'grades/submissions/broken/api/nodes/n1.log'), 'utf8')).toContain(
+      'NameError',
+    );
+    expect(
+      await readFile(join(cwd, `grades/submissions/faulty/rules/nodes/${testCase}.log`), 'utf8'),
+    ).not.toBe('');
   });
-  expect(await readFile(join(cwd, 'grades/submissions/broken/api/nodes/n1.log'), 'utf8')).toContain(
-    'NameError',
-  );
-  expect(await readFile(join(cwd, `grades/submissions/faulty/rules/nodes/${testCase}.log`), 'utf8')).not.toBe(
-    '',
-  );
-});
 
-test('a program that does not exist is a usage error, and no verdict', async () => {
-  const cwd = await folder();
-  for (const line of [
-    'verify',
-    'doctor',
-    `rules --only ${testCase}`,
-    `test --plan ${plan}`,
-    `replay ${reproducer}`,
-  ])
-    expect([line, (await shell(`lab ${line} --cmd ./no-such-node`, cwd)).verdict]).toEqual([
-      line,
-      'exit code 64',
-    ]);
-  const settings = { command: './no-such-node', out: join(cwd, 'store') };
-  const calls = [
-    () => testkit.verify(settings),
-    () => testkit.runPlan(plan, settings),
-    () => testkit.runScenario(testkit.scenarios.restartAll, settings),
-    () => testkit.runConformanceTests({ ...settings, only: testCase }),
-  ];
-  for (const call of calls) await expect(call()).rejects.toThrow(LabError);
-});
+if (isNightly)
+  test('a program that does not exist is a usage error, and no verdict', async () => {
+    const cwd = await folder();
+    for (const line of [
+      'verify',
+      'doctor',
+      `rules --only ${testCase}`,
+      `test --plan ${plan}`,
+      `replay ${reproducer}`,
+    ])
+      expect([line, (await shell(`lab ${line} --cmd ./no-such-node`, cwd)).verdict]).toEqual([
+        line,
+        'exit code 64',
+      ]);
+    const settings = { command: './no-such-node', out: join(cwd, 'store') };
+    const calls = [
+      () => testkit.verify(settings),
+      () => testkit.runPlan(plan, settings),
+      () => testkit.runScenario(testkit.scenarios.restartAll, settings),
+      () => testkit.runConformanceTests({ ...settings, only: testCase }),
+    ];
+    for (const call of calls) await expect(call()).rejects.toThrow(LabError);
+  });

@@ -6,6 +6,7 @@ import { referenceCommand, referenceNodeDirectory } from '../hosts/reference-nod
 import { selectDisks } from '../hosts/testdata/select-disks.ts';
 import type { Results } from '../results/report/results.ts';
 import { folder, raftLab } from './testdata/command-line.ts';
+import { isNightly } from '../support/testing/nightly.ts';
 
 async function resultsOf(cwd: string, ...options: string[]): Promise<Results> {
   const small = [
@@ -23,28 +24,32 @@ async function resultsOf(cwd: string, ...options: string[]): Promise<Results> {
   return JSON.parse((await raftLab(['test', ...small, ...options], cwd)).stdout) as Results;
 }
 
-test.each([
-  ['all links', []],
-  ['the links for everything except a greeting', ['--env', 'LINKS_TOO=1']],
-])('a correct Raft that bypasses %s is reported as a setup error', async (_, options) => {
-  const cwd = await folder();
-  const [node, ...args] = referenceCommand(process.execPath, await referenceNodeDirectory(), undefined);
-  const scripts = args.filter((argument) => !argument.startsWith('--'));
-  const command = [node, join(import.meta.dirname, 'testdata/direct-dialer.mjs'), cwd, ...scripts].join(' ');
-  const { exitCode, properties, notJudged } = await resultsOf(
-    cwd,
-    '--cmd',
-    command,
-    '--time',
-    '7',
-    '--nemesis',
-    'partition',
-    ...options,
-  );
-  expect(properties.filter(({ verdict }) => verdict === 'fail').map(({ name }) => name)).toEqual(['lab']);
-  expect(notJudged.map(({ name }) => name)).toEqual(expect.arrayContaining(['quorum', 'coverage']));
-  expect(exitCode).toBe(4);
-});
+// run.long.test.ts has nodes that bypass the links for every change.
+if (isNightly)
+  test.each([
+    ['all links', []],
+    ['the links for everything except a greeting', ['--env', 'LINKS_TOO=1']],
+  ])('a correct Raft that bypasses %s is reported as a setup error', async (_, options) => {
+    const cwd = await folder();
+    const [node, ...args] = referenceCommand(process.execPath, await referenceNodeDirectory(), undefined);
+    const scripts = args.filter((argument) => !argument.startsWith('--'));
+    const command = [node, join(import.meta.dirname, 'testdata/direct-dialer.mjs'), cwd, ...scripts].join(
+      ' ',
+    );
+    const { exitCode, properties, notJudged } = await resultsOf(
+      cwd,
+      '--cmd',
+      command,
+      '--time',
+      '7',
+      '--nemesis',
+      'partition',
+      ...options,
+    );
+    expect(properties.filter(({ verdict }) => verdict === 'fail').map(({ name }) => name)).toEqual(['lab']);
+    expect(notJudged.map(({ name }) => name)).toEqual(expect.arrayContaining(['quorum', 'coverage']));
+    expect(exitCode).toBe(4);
+  });
 
 test('without disks, a node that never flushes does not pass a run that requests power cuts', async () => {
   using _disks = selectDisks('none');

@@ -14,6 +14,7 @@ import { readTestSuite } from '../raftgo/go-test/test-suite.ts';
 import type { CourseTestsEvidence } from '../stages/course-tests/conclude-tests.ts';
 import { courseTestsStage } from '../stages/course-tests-stage.ts';
 import { folder, raftLab } from './testdata/command-line.ts';
+import { isNightly } from '../support/testing/nightly.ts';
 
 const hasGo = spawnSync('go', ['version']).status === 0;
 if (!hasGo) process.stderr.write('\nSKIPPED: the tests of --go-test did not run. They need Go.\n\n');
@@ -59,66 +60,71 @@ const context = { signal: new AbortController().signal };
     expect(await files()).toEqual(before);
   });
 
-  test('a seed gives the same output after prints were added, and another seed does not', async () => {
-    const noisy = await writeSolutionWithTester();
-    for (const name of ['election.go', 'replication.go']) {
-      const text = await readFile(join(noisy, name), 'utf8');
-      const print = 'log.Printf("ADDED %v %0999d", map[int]int{1: rf.me, 2: rf.currentTerm}, 0)';
-      const printing = text.replaceAll('rf.mu.Lock()\n', `rf.mu.Lock()\n${print}\n`);
-      await writeFile(join(noisy, name), printing.replace(/^package raft$/m, '$&\nimport "log"'));
-    }
-    const linesOf = async (solution: string, seed: string) => {
-      const { exitCode, stdout } = await goTest(solution, '3B', '--seed', seed);
-      expect(exitCode).toBe(0);
-      // The verdict names the folder.
-      return Object.groupBy(stdout.replace(solution, '').split('\n'), (line) =>
-        line.includes('ADDED') ? 'added' : 'others',
-      );
-    };
-    const [plain, printed, other] = [
-      await linesOf(raft, '7'),
-      await linesOf(noisy, '7'),
-      await linesOf(raft, '8'),
-    ];
-    expect(plain.others?.length).toBeGreaterThan(150);
-    expect(printed.added?.length).toBeGreaterThan(1_000);
-    expect(printed.others).toEqual(plain.others);
-    expect(other.others).not.toEqual(plain.others);
-  });
+  if (isNightly)
+    test('a seed gives the same output after prints were added, and another seed does not', async () => {
+      const noisy = await writeSolutionWithTester();
+      for (const name of ['election.go', 'replication.go']) {
+        const text = await readFile(join(noisy, name), 'utf8');
+        const print = 'log.Printf("ADDED %v %0999d", map[int]int{1: rf.me, 2: rf.currentTerm}, 0)';
+        const printing = text.replaceAll('rf.mu.Lock()\n', `rf.mu.Lock()\n${print}\n`);
+        await writeFile(join(noisy, name), printing.replace(/^package raft$/m, '$&\nimport "log"'));
+      }
+      const linesOf = async (solution: string, seed: string) => {
+        const { exitCode, stdout } = await goTest(solution, '3B', '--seed', seed);
+        expect(exitCode).toBe(0);
+        // The verdict names the folder.
+        return Object.groupBy(stdout.replace(solution, '').split('\n'), (line) =>
+          line.includes('ADDED') ? 'added' : 'others',
+        );
+      };
+      const [plain, printed, other] = [
+        await linesOf(raft, '7'),
+        await linesOf(noisy, '7'),
+        await linesOf(raft, '8'),
+      ];
+      expect(plain.others?.length).toBeGreaterThan(150);
+      expect(printed.added?.length).toBeGreaterThan(1_000);
+      expect(printed.others).toEqual(plain.others);
+      expect(other.others).not.toEqual(plain.others);
+    });
 
-  test('a test gets the variables of --env, and can open /dev/stderr', async () => {
-    const ended = await raftLab(['sim', '--go-test', '4B', '--seed', '1', '--env', 'GREETING=hello'], raft);
-    expect(ended).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('hello true\n') });
-  });
+  if (isNightly)
+    test('a test gets the variables of --env, and can open /dev/stderr', async () => {
+      const ended = await raftLab(['sim', '--go-test', '4B', '--seed', '1', '--env', 'GREETING=hello'], raft);
+      expect(ended).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('hello true\n') });
+    });
 
-  test('a stall does not outlast Kill', async () => {
-    await using program = await buildTests(await readTestSuite(raft), 'virtual');
-    expect(await runTest(program, 'TestKill4A', 1)).toMatchObject({ outcome: 'passed' });
-  });
+  if (isNightly)
+    test('a stall does not outlast Kill', async () => {
+      await using program = await buildTests(await readTestSuite(raft), 'virtual');
+      expect(await runTest(program, 'TestKill4A', 1)).toMatchObject({ outcome: 'passed' });
+    });
 
-  test('a test that misbehaves ends, and never passes', async () => {
-    await using program = await buildTests(await readTestSuite(raft), 'virtual');
-    const limits = { ...testLimits, tickCpuSeconds: 1 };
-    const run = (name: string) => runTest(program, `Test${name}9Z`, 1, { limits });
-    const ended = (outcome: string, reason: RegExp) =>
-      expect.objectContaining({ outcome, reason: expect.stringMatching(reason) });
-    expect(await run('Panics')).toEqual(ended('failed', /^panic:.*\braft\.go:\d+$/));
-    expect(await run('Fatal')).toEqual(ended('failed', /^apply/));
-    expect(await run('Deadlocks')).toEqual(ended('failed', /deadlock/));
-    expect(await run('Spins')).toEqual(ended('inconclusive', /CPU.*tester_test\.go:\d+/));
-    expect(await run('Grows')).toEqual(ended('inconclusive', /memory/));
-    expect(await run('Skips')).toEqual({ outcome: 'skipped' });
-    expect(await run('Pretends')).not.toMatchObject({ outcome: 'passed' });
-  });
+  if (isNightly)
+    test('a test that misbehaves ends, and never passes', async () => {
+      await using program = await buildTests(await readTestSuite(raft), 'virtual');
+      const limits = { ...testLimits, tickCpuSeconds: 1 };
+      const run = (name: string) => runTest(program, `Test${name}9Z`, 1, { limits });
+      const ended = (outcome: string, reason: RegExp) =>
+        expect.objectContaining({ outcome, reason: expect.stringMatching(reason) });
+      expect(await run('Panics')).toEqual(ended('failed', /^panic:.*\braft\.go:\d+$/));
+      expect(await run('Fatal')).toEqual(ended('failed', /^apply/));
+      expect(await run('Deadlocks')).toEqual(ended('failed', /deadlock/));
+      expect(await run('Spins')).toEqual(ended('inconclusive', /CPU.*tester_test\.go:\d+/));
+      expect(await run('Grows')).toEqual(ended('inconclusive', /memory/));
+      expect(await run('Skips')).toEqual({ outcome: 'skipped' });
+      expect(await run('Pretends')).not.toMatchObject({ outcome: 'passed' });
+    });
 
-  test('tests that are all skipped are inconclusive, and a pattern without tests is an error', async () => {
-    expect(await goTest(raft, 'Skips', '--seeds', '2')).toMatchObject({ exitCode: 3 });
-    for (const pattern of ['3D', '('])
-      expect(await goTest(raft, pattern)).toMatchObject({
-        exitCode: 64,
-        stderr: expect.stringContaining('TestUnlucky3C'),
-      });
-  });
+  if (isNightly)
+    test('tests that are all skipped are inconclusive, and a pattern without tests is an error', async () => {
+      expect(await goTest(raft, 'Skips', '--seeds', '2')).toMatchObject({ exitCode: 3 });
+      for (const pattern of ['3D', '('])
+        expect(await goTest(raft, pattern)).toMatchObject({
+          exitCode: 64,
+          stderr: expect.stringContaining('TestUnlucky3C'),
+        });
+    });
 
   test('a folder without tests is an error for --go-test, and skips the stage', async () => {
     const solution = await writeSolution(await folder());
@@ -182,46 +188,50 @@ const context = { signal: new AbortController().signal };
     expect(await raftLab([...replay, '--no-stalls'], source)).toMatchObject({ exitCode: 0 });
   });
 
-  test('a tester that starts processes runs in real time, also in isolation, and leaves nothing behind', async () => {
-    const top = await folder();
-    const solution = await writeSolution(top);
-    for (const name of ['labrpc', 'labgob', 'raftapi', 'tester1'])
-      await cp(
-        join(course, name === 'labrpc' ? 'go-test/testdata/one-process' : 'bridge', name),
-        join(solution, '..', name),
-        { recursive: true },
-      );
-    await cp(join(course, 'go-test/testdata/processes'), dirname(solution), { recursive: true });
-    const before = await readdir(top, { recursive: true });
-    for (const options of [{}, { isolation: { top, cluster: 'process', image: undefined } }] as const) {
-      const { evidence } = await courseTestsStage({ course: solution }, context, options);
-      expect(evidence).toMatchObject({ outcome: 'failed', clock: 'real', runs: { passed: 1, failed: 1 } });
-      const [, pid, user] = /server (\d+) of user (\d+)/.exec(evidence.problems[0]?.reason ?? '') ?? [];
-      expect(Number(user) > 0).toBe('isolation' in options || process.getuid?.() !== 0);
-      await eventually(() => expect(livingProcesses().map((other) => other.pid)).not.toContain(Number(pid)));
-    }
-    expect(await readdir(top, { recursive: true })).toEqual(before);
-  });
-
-  test.each(['SIGINT', 'SIGKILL'] as const)('%s leaves no test running, and no files', async (signal) => {
-    let lab: number | undefined;
-    const ending = raftLab(
-      ['sim', '--course', raft, '--go-test', 'Spins', '--workers', '1'],
-      undefined,
-      (pid) => (lab = pid),
-    );
-    const { pid, parent, program } = await eventually(async () => {
-      for (const child of livingProcesses().filter((other) => other.parent === lab)) {
-        const [path = '', ...args] = (await readFile(`/proc/${child.pid}/cmdline`, 'utf8')).split('\0');
-        if (args.includes('-test.run=^TestSpins9Z$')) return { ...child, program: path };
+  if (isNightly)
+    test('a tester that starts processes runs in real time, also in isolation, and leaves nothing behind', async () => {
+      const top = await folder();
+      const solution = await writeSolution(top);
+      for (const name of ['labrpc', 'labgob', 'raftapi', 'tester1'])
+        await cp(
+          join(course, name === 'labrpc' ? 'go-test/testdata/one-process' : 'bridge', name),
+          join(solution, '..', name),
+          { recursive: true },
+        );
+      await cp(join(course, 'go-test/testdata/processes'), dirname(solution), { recursive: true });
+      const before = await readdir(top, { recursive: true });
+      for (const options of [{}, { isolation: { top, cluster: 'process', image: undefined } }] as const) {
+        const { evidence } = await courseTestsStage({ course: solution }, context, options);
+        expect(evidence).toMatchObject({ outcome: 'failed', clock: 'real', runs: { passed: 1, failed: 1 } });
+        const [, pid, user] = /server (\d+) of user (\d+)/.exec(evidence.problems[0]?.reason ?? '') ?? [];
+        expect(Number(user) > 0).toBe('isolation' in options || process.getuid?.() !== 0);
+        await eventually(() =>
+          expect(livingProcesses().map((other) => other.pid)).not.toContain(Number(pid)),
+        );
       }
-      throw new Error('the test has not started');
+      expect(await readdir(top, { recursive: true })).toEqual(before);
     });
-    process.kill(parent, signal);
-    expect((await ending).exitCode).toBe(signal === 'SIGINT' ? 3 : null);
-    await eventually(() => {
-      expect(livingProcesses().map((other) => other.pid)).not.toContain(pid);
-      expect(existsSync(dirname(program))).toBe(false);
+
+  if (isNightly)
+    test.each(['SIGINT', 'SIGKILL'] as const)('%s leaves no test running, and no files', async (signal) => {
+      let lab: number | undefined;
+      const ending = raftLab(
+        ['sim', '--course', raft, '--go-test', 'Spins', '--workers', '1'],
+        undefined,
+        (pid) => (lab = pid),
+      );
+      const { pid, parent, program } = await eventually(async () => {
+        for (const child of livingProcesses().filter((other) => other.parent === lab)) {
+          const [path = '', ...args] = (await readFile(`/proc/${child.pid}/cmdline`, 'utf8')).split('\0');
+          if (args.includes('-test.run=^TestSpins9Z$')) return { ...child, program: path };
+        }
+        throw new Error('the test has not started');
+      });
+      process.kill(parent, signal);
+      expect((await ending).exitCode).toBe(signal === 'SIGINT' ? 3 : null);
+      await eventually(() => {
+        expect(livingProcesses().map((other) => other.pid)).not.toContain(pid);
+        expect(existsSync(dirname(program))).toBe(false);
+      });
     });
-  });
 });

@@ -11,6 +11,7 @@ import { parse } from 'csv-parse/sync';
 import { writeClass } from '../grade/testdata/write-class.ts';
 import { eventually } from '../support/testing/eventually.ts';
 import { hasInEnvironment, livingProcesses } from '../os/proc.ts';
+import { sample } from '../support/testing/nightly.ts';
 
 const main = join(import.meta.dirname, 'main.ts');
 const doctorNodes = join(import.meta.dirname, '../conformance/api/testdata');
@@ -141,11 +142,16 @@ describe('grading a class', () => {
     expect(await page('unlike')).toMatch(/gremlin.*bench\/results\/mutants\.md/);
   });
 
-  test.each([
-    ['unbuilt', /no such header/],
-    ['dead', /starts/],
-    ['unlike', /gremlin/],
-  ])('gives %s a command that shows the failure again', async (id, failure) => {
+  test.each(
+    sample<[string, RegExp]>(
+      [
+        ['unbuilt', /no such header/],
+        ['dead', /starts/],
+        ['unlike', /gremlin/],
+      ],
+      1,
+    ),
+  )('gives %s a command that shows the failure again', async (id, failure) => {
     const feedback = await readFile(join(directory, 'out/submissions', id, 'autolab.txt'), 'utf8');
     const command = /replay: (.*)/.exec(feedback)?.[1];
     const script = `raft-lab() { "$NODE" --conditions=raft-lab:source "$MAIN" "$@" 2>&1; }; ${command}`;

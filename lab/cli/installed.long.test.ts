@@ -129,7 +129,7 @@ describe.each(sample(sources, 1))('installed from $source', ({ source, lab, chec
     // Without Python, node-gyp cannot compile the optional native code. The lab must work all the same.
     const user = { node: oldestNode, env: { LAB: lab, NODE_GYP_FORCE_PYTHON: 'false' } };
     installOutput = succeed(printed('sh'), { ...user, cwd: project });
-    succeed('npm install --save-dev "$LAB"', { ...user, cwd: releasedExample });
+    if (isNightly) succeed('npm install --save-dev "$LAB"', { ...user, cwd: releasedExample });
     succeed(`npm install --prefix . '${checker}'`, { cwd: checkerProject, node: oldestNode });
   });
 
@@ -192,10 +192,11 @@ describe.each(sample(sources, 1))('installed from $source', ({ source, lab, chec
     });
   });
 
-  test.each(sample(['commonjs', 'node16'], 1))('TypeScript 5 finds the types with --module %s', (module) => {
-    writeFileSync(
-      join(project, 'types.ts'),
-      `import { expect } from '@jest/globals';
+  if (isNightly)
+    test.each(['commonjs', 'node16'])('TypeScript 5 finds the types with --module %s', (module) => {
+      writeFileSync(
+        join(project, 'types.ts'),
+        `import { expect } from '@jest/globals';
       import { generatePlan } from 'raft-lab';
       import { runWorkload } from 'raft-lab/jest';
       import { startCluster } from 'raft-lab/testkit';
@@ -204,10 +205,10 @@ describe.each(sample(sources, 1))('installed from $source', ({ source, lab, chec
       }
       // @ts-expect-error: without types, this would compile.
       generatePlan(1);`,
-    );
-    const options = `--noEmit --strict --esModuleInterop --module ${module} --target es2022 --types node`;
-    expect(run(`npx tsc ${options} types.ts`, { cwd: project })).toEqual({ status: 0, output: '' });
-  });
+      );
+      const options = `--noEmit --strict --esModuleInterop --module ${module} --target es2022 --types node`;
+      expect(run(`npx tsc ${options} types.ts`, { cwd: project })).toEqual({ status: 0, output: '' });
+    });
 
   test('every import resolves to a file, or to a library that loads', () => {
     const imports = readdirSync(built, { recursive: true, encoding: 'utf8' })
@@ -272,7 +273,7 @@ describe.each(sample(sources, 1))('installed from $source', ({ source, lab, chec
       expect(result.output).not.toMatch(/TS151\d+/);
     });
 
-    // examples/ci.long.test.ts has failing tests with the same tarball.
+    // lab/testkit/red-tests.long.test.ts has failing tests for every change.
     if (isNightly)
       test('the first example of docs/jest.md fails with stale reads', async () => {
         const result = await runUntilFailure(() => runFirstExample('mutants/run.js stale-reads'));
@@ -285,14 +286,15 @@ describe.each(sample(sources, 1))('installed from $source', ({ source, lab, chec
       expect(succeed('npm run --silent version-of-node', user)).toBe(succeed(`${node} --version`, user));
     });
 
-    test('the examples/ci of b3c47a54 passes a plain npm test', async () => {
-      // The example has two tests, and only one may be repeated at a time.
-      for (const file of sample(['by-hand', 'recorded'], 1)) {
-        const result = await runConclusively(() => run(`npm test ${file}`, { cwd: releasedExample, node }));
-        expect(result).toEqual({ status: 0, output: expect.stringContaining('1 passed, 1 total') });
-      }
-      expect(existsSync(join(releasedExample, 'node_modules/raft-lab/.cache'))).toBe(false);
-    });
+    if (isNightly)
+      test('the examples/ci of b3c47a54 passes a plain npm test', async () => {
+        // The example has two tests, and only one may be repeated at a time.
+        for (const file of ['by-hand', 'recorded']) {
+          const result = await runConclusively(() => run(`npm test ${file}`, { cwd: releasedExample, node }));
+          expect(result).toEqual({ status: 0, output: expect.stringContaining('1 passed, 1 total') });
+        }
+        expect(existsSync(join(releasedExample, 'node_modules/raft-lab/.cache'))).toBe(false);
+      });
 
     test('raft-lab-exec runs a command on Node 24', () => {
       expect(succeed('npx raft-lab-exec node --version', user)).toMatch(/^v24\./m);

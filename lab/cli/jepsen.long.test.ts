@@ -14,7 +14,7 @@ import {
   troubles,
   type Results,
 } from './testdata/jepsen-run.ts';
-import { isNightly, sample } from '../support/testing/nightly.ts';
+import { isNightly } from '../support/testing/nightly.ts';
 
 // A run takes up to two minutes on a busy machine, and may be attempted three times.
 jest.setTimeout(600_000);
@@ -33,10 +33,11 @@ describe('in processes', () => {
       },
     );
 
-  test('the reference node passes with its native peer protocol, which the lab cannot parse', async () => {
-    const results = await decided('deposed-leader.yaml', '--cluster', 'process', '--env', 'RAFT_RPC=off');
-    expect(troubles(results)).toEqual([]);
-  });
+  if (isNightly)
+    test('the reference node passes with its native peer protocol, which the lab cannot parse', async () => {
+      const results = await decided('deposed-leader.yaml', '--cluster', 'process', '--env', 'RAFT_RPC=off');
+      expect(troubles(results)).toEqual([]);
+    });
 
   test('the reference node passes changing-cluster.yaml, and every kind of membership change is covered', async () => {
     const results = await decided('changing-cluster.yaml', '--cluster', 'process');
@@ -54,19 +55,15 @@ describe('in processes', () => {
     evidenceOf(results, 'linearizable').some(({ summary }) =>
       /(stale read|lost update|new then old).*\bx\d/i.test(summary),
     );
-  test.each(
-    sample<[string, string, typeof outOfDate]>(
-      [
-        ['stale-reads', 'deposed-leader.yaml', outOfDate],
-        ['early-ack', 'lost-acknowledgement.yaml', outOfDate],
-        ['never-flushes', 'power-cut.yaml', showsLostWrite],
-      ],
-      1,
-    ),
-  )('the mutant %s is caught by %s, with evidence of the lost value', async (mutant, plan, isExpected) => {
-    const results = await caught(mutant, plan, isExpected);
-    expect(results.exitCode).toBe(1);
-  });
+  if (isNightly)
+    test.each<[string, string, typeof outOfDate]>([
+      ['stale-reads', 'deposed-leader.yaml', outOfDate],
+      ['early-ack', 'lost-acknowledgement.yaml', outOfDate],
+      ['never-flushes', 'power-cut.yaml', showsLostWrite],
+    ])('the mutant %s is caught by %s, with evidence of the lost value', async (mutant, plan, isExpected) => {
+      const results = await caught(mutant, plan, isExpected);
+      expect(results.exitCode).toBe(1);
+    });
 
   if (isNightly)
     test('an unreachable new node is promoted only after it catches up, and promotes-laggards is caught', async () => {
@@ -82,15 +79,15 @@ describe('in processes', () => {
     });
 });
 
-(await describeWithEngine())('in containers', () => {
-  // ordinary-user-jepsen.long.test.ts has a passing run for every change.
-  if (isNightly)
+// ordinary-user-jepsen.long.test.ts has a run in containers for every change.
+if (isNightly)
+  (await describeWithEngine())('in containers', () => {
     test('the reference node passes', async () => {
       expect(troubles(await decided('power-cut.yaml', '--cluster', 'docker'))).toEqual([]);
     });
 
-  test('a mutant is caught', async () => {
-    const mutant = await caught('forgets-log', 'power-cut.yaml', () => true, 'docker');
-    expect(mutant.exitCode).toBe(1);
+    test('a mutant is caught', async () => {
+      const mutant = await caught('forgets-log', 'power-cut.yaml', () => true, 'docker');
+      expect(mutant.exitCode).toBe(1);
+    });
   });
-});

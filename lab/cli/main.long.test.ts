@@ -18,6 +18,7 @@ import {
   main,
   raftLab,
 } from './testdata/command-line.ts';
+import { isNightly, sample } from '../support/testing/nightly.ts';
 
 /** The tests run concurrently. Each run has its own folder. */
 const test = inTurn.concurrent;
@@ -29,48 +30,53 @@ const classes = join(import.meta.dirname, '../../examples/class');
 const untilViolation = ['--time', '20'];
 
 describe('usage', () => {
-  test.each<[string, string[], RegExp]>([
-    ['an unknown command', ['tset'], /'tset'/],
-    ['an unknown flag', ['test', '--sede', '3'], /'--sede'/],
-    [
-      'an unknown fault',
-      ['test', '--nemesis', 'partition,earthquake'],
-      /"earthquake".*--nemesis.*partition, latency/,
-    ],
-    ['a non-numeric value', ['test', '--time', 'long'], /--time.* 1 .*86400.*"long"/],
-    ['too many nodes', ['test', '--nodes', '99'], /--nodes.* 1 .*15.*"99"/],
-    ['a file as the folder for grades', ['grade', classes, '--out', main], /main\.ts.*\bfile\b.*--out/],
-    [
-      'an unwritable folder for runs',
-      ['test', '--cmd', singleNodeCommand, '--out', '/proc/x/y'],
-      /\/proc\/x\/y.*\/proc\b(?!\/)/,
-    ],
-    ['an unwritable folder for results', ['sim', '--out', '/proc/x/y'], /\/proc\/x\/y.*\/proc\b(?!\/)/],
-    ['an unknown cluster', ['test', '--cluster', 'cloud'], /cloud.*auto, docker, process/],
-    ['an unknown mutant', ['test', '--mutant', 'stale-read'], /"stale-read".*stale-reads, /],
-    [
-      'a command in containers without an image',
-      ['test', '--cluster', 'docker', '--cmd', 'node x'],
-      /--image node:24/,
-    ],
-    [
-      'two nodes under test',
-      ['test', '--cmd', 'a', '--mutant', 'stale-reads'],
-      /--mutant.*--cmd|--cmd.*--mutant/,
-    ],
-    ['a reserved environment variable', ['test', '--env', 'RAFT_ID=n7'], /--env.*RAFT_ID/],
-    ['a missing command', ['test', '--cmd', './missing'], /"\.\/missing"/],
-    ['a missing plan', ['test', '--plan', 'nowhere.yaml'], /nowhere\.yaml.*ENOENT/],
-    ['a missing run', ['check', 'nowhere'], /nowhere/],
-    ['a missing store', ['serve', 'nowhere'], /nowhere/],
-    [
-      'an unknown part',
-      ['drill', '--part', 'elections'],
-      /"elections".*--part.*contract, election, replication, /,
-    ],
-    ['an unknown stage', ['verify', '--stage', 'election'], /"election".*api, conformance, .*--part/],
-    ['a missing program', ['doctor', '--cmd', './nowhere'], /"\.\/nowhere"/],
-  ])('%s is rejected with exit code 64', async (_name, args, data) => {
+  test.each(
+    sample<[string, string[], RegExp]>(
+      [
+        ['an unknown command', ['tset'], /'tset'/],
+        ['an unknown flag', ['test', '--sede', '3'], /'--sede'/],
+        [
+          'an unknown fault',
+          ['test', '--nemesis', 'partition,earthquake'],
+          /"earthquake".*--nemesis.*partition, latency/,
+        ],
+        ['a non-numeric value', ['test', '--time', 'long'], /--time.* 1 .*86400.*"long"/],
+        ['too many nodes', ['test', '--nodes', '99'], /--nodes.* 1 .*15.*"99"/],
+        ['a file as the folder for grades', ['grade', classes, '--out', main], /main\.ts.*\bfile\b.*--out/],
+        [
+          'an unwritable folder for runs',
+          ['test', '--cmd', singleNodeCommand, '--out', '/proc/x/y'],
+          /\/proc\/x\/y.*\/proc\b(?!\/)/,
+        ],
+        ['an unwritable folder for results', ['sim', '--out', '/proc/x/y'], /\/proc\/x\/y.*\/proc\b(?!\/)/],
+        ['an unknown cluster', ['test', '--cluster', 'cloud'], /cloud.*auto, docker, process/],
+        ['an unknown mutant', ['test', '--mutant', 'stale-read'], /"stale-read".*stale-reads, /],
+        [
+          'a command in containers without an image',
+          ['test', '--cluster', 'docker', '--cmd', 'node x'],
+          /--image node:24/,
+        ],
+        [
+          'two nodes under test',
+          ['test', '--cmd', 'a', '--mutant', 'stale-reads'],
+          /--mutant.*--cmd|--cmd.*--mutant/,
+        ],
+        ['a reserved environment variable', ['test', '--env', 'RAFT_ID=n7'], /--env.*RAFT_ID/],
+        ['a missing command', ['test', '--cmd', './missing'], /"\.\/missing"/],
+        ['a missing plan', ['test', '--plan', 'nowhere.yaml'], /nowhere\.yaml.*ENOENT/],
+        ['a missing run', ['check', 'nowhere'], /nowhere/],
+        ['a missing store', ['serve', 'nowhere'], /nowhere/],
+        [
+          'an unknown part',
+          ['drill', '--part', 'elections'],
+          /"elections".*--part.*contract, election, replication, /,
+        ],
+        ['an unknown stage', ['verify', '--stage', 'election'], /"election".*api, conformance, .*--part/],
+        ['a missing program', ['doctor', '--cmd', './nowhere'], /"\.\/nowhere"/],
+      ],
+      (_, at) => at % 5 === 0,
+    ),
+  )('%s is rejected with exit code 64', async (_name, args, data) => {
     const { exitCode, stderr } = await raftLab(args);
     expect(stderr).toMatch(data);
     expect(exitCode).toBe(64);
@@ -128,12 +134,13 @@ test('doctor names the node, explains its first failure, and gives a command tha
   expect(exitCode).toBe(1);
 });
 
-test('a failed test case prints the command that reruns it on the same node', async () => {
-  const node = ['--mutant', 'votes-twice', '--env', 'GOGC=50'];
-  const { exitCode, stdout } = await raftLab(['rules', '--only', 'one-vote', ...node], await folder());
-  expect(stdout).toContain('verify --mutant votes-twice --env GOGC=50 --only one-vote\n');
-  expect(exitCode).toBe(1);
-});
+if (isNightly)
+  test('a failed test case prints the command that reruns it on the same node', async () => {
+    const node = ['--mutant', 'votes-twice', '--env', 'GOGC=50'];
+    const { exitCode, stdout } = await raftLab(['rules', '--only', 'one-vote', ...node], await folder());
+    expect(stdout).toContain('verify --mutant votes-twice --env GOGC=50 --only one-vote\n');
+    expect(exitCode).toBe(1);
+  });
 
 describe('a run', () => {
   test('of a correct node passes, stores all its files, and gets the same verdict from check', async () => {
@@ -174,13 +181,18 @@ describe('a run', () => {
     });
   });
 
-  test.each<[string, string, string, RegExp, string[]?]>([
-    ['with stale reads', 'reads-are-stale', 'linearizable', /linearizable/, untilViolation],
-    ['that crashes under load', 'dies-under-load', 'alive', /code 7\b/, ['--time', '3']],
-    ['that exits at once', 'exits-at-once', 'alive', /cannot find my configuration/],
-    ['whose status is not JSON', 'status-is-text', 'alive', /\/status.*all is well/],
-    ['whose responses are not JSON', 'reads-are-text', 'answers', /\{"value": /],
-  ])(
+  test.each(
+    sample<[string, string, string, RegExp, string[]?]>(
+      [
+        ['with stale reads', 'reads-are-stale', 'linearizable', /linearizable/, untilViolation],
+        ['that crashes under load', 'dies-under-load', 'alive', /code 7\b/, ['--time', '3']],
+        ['that exits at once', 'exits-at-once', 'alive', /cannot find my configuration/],
+        ['whose status is not JSON', 'status-is-text', 'alive', /\/status.*all is well/],
+        ['whose responses are not JSON', 'reads-are-text', 'answers', /\{"value": /],
+      ],
+      1,
+    ),
+  )(
     'of a node %s fails the matching property, prints the evidence, and stores its history',
     async (_name, bug, name, evidence, more = []) => {
       const cwd = await folder();
@@ -195,19 +207,21 @@ describe('a run', () => {
     },
   );
 
-  test('with --json prints only its results on standard output', async () => {
-    const { stdout, stderr } = await testSingleNode(await folder(), undefined, '--json');
-    expect(JSON.parse(stdout)).toMatchObject({ verdict: 'pass' });
-    expect(stderr).toContain('raft-lab');
-  });
+  if (isNightly)
+    test('with --json prints only its results on standard output', async () => {
+      const { stdout, stderr } = await testSingleNode(await folder(), undefined, '--json');
+      expect(JSON.parse(stdout)).toMatchObject({ verdict: 'pass' });
+      expect(stderr).toContain('raft-lab');
+    });
 
-  test('on a port that is in use names the port, and exits with 4', async () => {
-    await using taken = await rangeWithTakenPort();
-    const first = ['--nodes', '3', '--first-port', String(taken.firstPort)];
-    const { exitCode, stderr, stdout } = await testSingleNode(await folder(), undefined, ...first);
-    expect(stdout + stderr).toContain(`port ${taken.firstPort + 2}`);
-    expect(exitCode).toBe(4);
-  });
+  if (isNightly)
+    test('on a port that is in use names the port, and exits with 4', async () => {
+      await using taken = await rangeWithTakenPort();
+      const first = ['--nodes', '3', '--first-port', String(taken.firstPort)];
+      const { exitCode, stderr, stdout } = await testSingleNode(await folder(), undefined, ...first);
+      expect(stdout + stderr).toContain(`port ${taken.firstPort + 2}`);
+      expect(exitCode).toBe(4);
+    });
 
   test('that is interrupted stops cleanly, writes its results and is inconclusive', async () => {
     let interrupted = false;

@@ -15,6 +15,7 @@ import { afterAll, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
 import { labRoot } from '../support/lab-root.ts';
 import { languages, workflowFile, writeStarter } from './handout/starter.ts';
+import { sample } from '../support/testing/nightly.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'raft-lab-new-'));
 symlinkSync(join(import.meta.dirname, '../../raft-lab'), join(directory, 'raft-lab'));
@@ -70,7 +71,7 @@ test('the workflow and the README use the lab that --lab names', () => {
   expect(read('pinned/README.md')).toContain('git checkout 1234567');
 });
 
-test.each(['--lab', '--step', '--rubric'])('an invalid %s creates no starter', (flag) => {
+test.each(sample(['--lab', '--step', '--rubric'], 1))('an invalid %s creates no starter', (flag) => {
   expect(create('go', `invalid ${flag} x`)).toMatchObject({
     status: 64,
     stderr: expect.stringContaining(flag),
@@ -78,13 +79,18 @@ test.each(['--lab', '--step', '--rubric'])('an invalid %s creates no starter', (
   expect(existsSync(join(directory, 'invalid'))).toBe(false);
 });
 
-test.each([
-  ['go', 'raft-node'],
-  ['java', 'classes/Node.class'],
-  ['python', 'plumbing/__pycache__/client.pyc'],
-  ['rust', 'target/release/my-node'],
-  ['typescript', 'node_modules/typescript/package.json'],
-])('in a %s project, git ignores the runs and %s, but no source', (language, built) => {
+test.each(
+  sample(
+    [
+      ['go', 'raft-node'],
+      ['java', 'classes/Node.class'],
+      ['python', 'plumbing/__pycache__/client.pyc'],
+      ['rust', 'target/release/my-node'],
+      ['typescript', 'node_modules/typescript/package.json'],
+    ],
+    1,
+  ),
+)('in a %s project, git ignores the runs and %s, but no source', (language, built) => {
   create(language, language);
   const cwd = join(directory, language);
   const sources = readdirSync(cwd, { recursive: true, encoding: 'utf8' });

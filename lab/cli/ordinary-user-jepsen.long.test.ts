@@ -9,6 +9,7 @@ import { describeWithEngine } from '../hosts/docker/testing/test-engine.ts';
 import type { Results } from '../results/report/results.ts';
 import { retryIf, retryTest } from '../support/testing/retry-test.ts';
 import { OrdinaryUser } from './testdata/ordinary-user.ts';
+import { isNightly } from '../support/testing/nightly.ts';
 
 const describeContainers = await describeWithEngine();
 
@@ -40,7 +41,7 @@ async function makeJepsen(variables: string, gid?: number): Promise<Results> {
 }
 
 test('make jepsen passes with processes, and with disk faults', async () => {
-  const results = await makeJepsen('CLUSTER=process TIME=40');
+  const results = await makeJepsen(`CLUSTER=process ${isNightly ? 'TIME=40' : 'TIME=8 NEMESIS=power-cut'}`);
   expect(results).toMatchObject({ verdict: 'pass', proxy: { name: 'built-in' } });
   expect(results.skipped).not.toContainEqual(diskSkip);
 });
@@ -50,7 +51,7 @@ describeContainers('as a member of the container engine’s group', () => {
     const socket = '/var/run/docker.sock';
     const gid = existsSync(socket) ? statSync(socket).gid : undefined;
     const faults = existsSync('/dev/loop-control') ? 'partition,power-cut' : 'partition';
-    const results = await makeJepsen(`CLUSTER=docker TIME=20 NEMESIS=${faults}`, gid);
+    const results = await makeJepsen(`CLUSTER=docker TIME=${isNightly ? 20 : 12} NEMESIS=${faults}`, gid);
     expect(results).toMatchObject({ verdict: 'pass', cluster: 'docker', proxy: { name: 'toxiproxy' } });
     expect(results.skipped).not.toContainEqual(diskSkip);
   });

@@ -56,30 +56,32 @@ async function grade(variables = '') {
 }
 
 // This test comes first, because the recorder must not have been built yet.
-test('without a C compiler, rules skips the test cases that need a power cut, and passes others', async () => {
-  const links =
-    'mkdir ~/bin && ln -s /usr/bin/* ~/bin && ln -sf /usr/local/bin/* ~/bin && rm -f ~/bin/cc ~/bin/gcc ~/bin/clang';
-  expect(await user.run(links)).toMatchObject({ exitCode: 0 });
-  const skipped = {
-    reason: expect.stringContaining('compiler'),
-    remedy: expect.stringContaining('compiler'),
-  };
-  expect(await rules('--mutant never-flushes --only vote-survives-restart', 'PATH=~/bin')).toMatchObject({
-    exitCode: 3,
-    answers: [{ outcome: 'not-asked', skipped }],
+if (isNightly)
+  test('without a C compiler, rules skips the test cases that need a power cut, and passes others', async () => {
+    const links =
+      'mkdir ~/bin && ln -s /usr/bin/* ~/bin && ln -sf /usr/local/bin/* ~/bin && rm -f ~/bin/cc ~/bin/gcc ~/bin/clang';
+    expect(await user.run(links)).toMatchObject({ exitCode: 0 });
+    const skipped = {
+      reason: expect.stringContaining('compiler'),
+      remedy: expect.stringContaining('compiler'),
+    };
+    expect(await rules('--mutant never-flushes --only vote-survives-restart', 'PATH=~/bin')).toMatchObject({
+      exitCode: 3,
+      answers: [{ outcome: 'not-asked', skipped }],
+    });
+    expect(await rules('--mutant never-flushes --only one-vote', 'PATH=~/bin')).toMatchObject({
+      exitCode: 0,
+      answers: [{ outcome: 'kept' }],
+    });
   });
-  expect(await rules('--mutant never-flushes --only one-vote', 'PATH=~/bin')).toMatchObject({
-    exitCode: 0,
-    answers: [{ outcome: 'kept' }],
-  });
-});
 
-test('rules fails a node that never flushes', async () => {
-  expect(await rules('--mutant never-flushes --only log-survives-restart')).toMatchObject({
-    exitCode: 1,
-    answers: [{ outcome: 'broken' }],
+if (isNightly)
+  test('rules fails a node that never flushes', async () => {
+    expect(await rules('--mutant never-flushes --only log-survives-restart')).toMatchObject({
+      exitCode: 1,
+      answers: [{ outcome: 'broken' }],
+    });
   });
-});
 
 test('verify gives a starter in a read-only folder its first task, and writes nothing there', async () => {
   await user.run('./raft-lab new typescript mine && chmod a-w mine');
@@ -117,31 +119,33 @@ test('test fails a node that never flushes', async () => {
   });
 });
 
-test('grade leaves items that need a power cut ungraded without disks, and fails them once it has disks', async () => {
+test(`grade fails items that need a power cut${isNightly ? ', but leaves them ungraded without disks' : ''}`, async () => {
   await writeClass(user.checkout, { a: { name: 'A', mutant: 'never-flushes' } }, rubric);
-  expect(await grade('RAFT_LAB_DISKS=none')).toMatchObject({
-    exitCode: 3,
-    rows: [{ score: '1', maximum: '1', persistence: '', elections: '1' }],
-  });
+  if (isNightly)
+    expect(await grade('RAFT_LAB_DISKS=none')).toMatchObject({
+      exitCode: 3,
+      rows: [{ score: '1', maximum: '1', persistence: '', elections: '1' }],
+    });
   expect(await grade()).toMatchObject({
     exitCode: 0,
     rows: [{ score: '1', maximum: '6', persistence: '0', elections: '1' }],
   });
 });
 
-test('a node whose file operations the recorder cannot follow neither passes nor fails', async () => {
-  const [node, ...words] = referenceCommand(
-    join(user.checkout, 'node_modules/.bin/node'),
-    join(user.checkout, '.cache/reference-node'),
-    'never-flushes',
-  );
-  const script = `touch "$RAFT_DATA/../moved" && mv "$RAFT_DATA/../moved" "$RAFT_DATA" && exec ${node} ${words.join(' ')}`;
-  writeFileSync(join(user.checkout, 'moves-a-file.sh'), script);
-  expect(await rules("--cmd 'sh moves-a-file.sh' --only log-survives-restart")).toMatchObject({
-    exitCode: 3,
-    answers: [{ outcome: 'not-asked', skipped: diskSkip }],
+if (isNightly)
+  test('a node whose file operations the recorder cannot follow neither passes nor fails', async () => {
+    const [node, ...words] = referenceCommand(
+      join(user.checkout, 'node_modules/.bin/node'),
+      join(user.checkout, '.cache/reference-node'),
+      'never-flushes',
+    );
+    const script = `touch "$RAFT_DATA/../moved" && mv "$RAFT_DATA/../moved" "$RAFT_DATA" && exec ${node} ${words.join(' ')}`;
+    writeFileSync(join(user.checkout, 'moves-a-file.sh'), script);
+    expect(await rules("--cmd 'sh moves-a-file.sh' --only log-survives-restart")).toMatchObject({
+      exitCode: 3,
+      answers: [{ outcome: 'not-asked', skipped: diskSkip }],
+    });
   });
-});
 
 if (isNightly)
   test('a Jest test can cut the power, and sees that a node which never flushes loses writes', async () => {

@@ -25,23 +25,28 @@ beforeAll(async () => {
   );
 });
 
-test.each([
-  [['bug.json', '--keep-going'], /--keep-going.*bug\.json/],
-  [['bug.json', '--no-shrink'], /--no-shrink.*bug\.json/],
-  [['bug.json', '--shrink'], /--shrink.*bug\.json/],
-  [['a-run', '--shrink', '--json'], /--json.*--shrink/],
-  [['a-run', '--for', '1m'], /--for.*--shrink/],
-  [['a-run', '--times', '2'], /--times.*a-run/],
-  [['a-run', '--junit', 'junit.xml'], /--junit.*a-run/],
-  [['bug.json', 'a-run'], /a-run.*reproducer/],
-])('replay %j is a usage error', async (args, data) => {
+test.each(
+  sample<[string[], RegExp]>(
+    [
+      [['bug.json', '--keep-going'], /--keep-going.*bug\.json/],
+      [['bug.json', '--no-shrink'], /--no-shrink.*bug\.json/],
+      [['bug.json', '--shrink'], /--shrink.*bug\.json/],
+      [['a-run', '--shrink', '--json'], /--json.*--shrink/],
+      [['a-run', '--for', '1m'], /--for.*--shrink/],
+      [['a-run', '--times', '2'], /--times.*a-run/],
+      [['a-run', '--junit', 'junit.xml'], /--junit.*a-run/],
+      [['bug.json', 'a-run'], /a-run.*reproducer/],
+    ],
+    1,
+  ),
+)('replay %j is a usage error', async (args, data) => {
   expect(await raftLab(['replay', ...args])).toMatchObject({
     exitCode: 64,
     stderr: expect.stringMatching(data),
   });
 });
 
-test.each(['missing.json', 'empty.json', 'bug.json'])(
+test.each(sample(['missing.json', 'empty.json', 'bug.json'], 1))(
   'replay and again reject %s without a node in the same way',
   async (file) => {
     const replay = await raftLab(['replay', file]);

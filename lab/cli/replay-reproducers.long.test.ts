@@ -6,6 +6,7 @@ import { describeSteps } from '../conformance/report/describe-steps.ts';
 import { createReproducer, writeReproducer } from '../conformance/reproducer/reproducer.ts';
 import { nodeRecord } from '../results/run-store/node-record.ts';
 import { directory, folder, raftLab } from './testdata/command-line.ts';
+import { isNightly } from '../support/testing/nightly.ts';
 
 const test = jestTest.concurrent;
 const timeoutMs = 240_000;
@@ -65,26 +66,27 @@ test('asks for --cmd if the recorded folder is missing, and otherwise prints the
   expect((await withNodeIn('local.json', directory)).stderr).toContain('no-such-program --flag');
 });
 
-test('rejects an unwritable output path before any node starts', async () => {
-  const cwd = await folder();
-  await writeFile(join(cwd, 'file'), '');
-  await mkdir(join(cwd, 'out/rules.json'), { recursive: true });
-  await writeReproducer(join(cwd, 'test.json'), lostLog);
-  const failed = { name: 'one-vote', outcome: 'broken', isAdvice: false };
-  await writeFile(join(cwd, 'rules.json'), JSON.stringify({ answers: [failed] }));
-  for (const args of [
-    ['rules', '--out', 'file'],
-    ['rules', '--out', 'out'],
-    ['replay', 'test.json', '--junit', 'file/junit.xml'],
-    ['replay', 'test.json', '--junit', 'out'],
-    ['shrink', '.', '--out', 'out'],
-  ])
-    expect(await raftLab([...args, '--cmd', 'no-such-program'], cwd)).toMatchObject({
-      exitCode: 64,
-      stdout: '',
-      stderr: expect.stringMatching(new RegExp(`${args.at(-1)?.split('/')[0]}.*${args.at(-2)}`)),
-    });
-});
+if (isNightly)
+  test('rejects an unwritable output path before any node starts', async () => {
+    const cwd = await folder();
+    await writeFile(join(cwd, 'file'), '');
+    await mkdir(join(cwd, 'out/rules.json'), { recursive: true });
+    await writeReproducer(join(cwd, 'test.json'), lostLog);
+    const failed = { name: 'one-vote', outcome: 'broken', isAdvice: false };
+    await writeFile(join(cwd, 'rules.json'), JSON.stringify({ answers: [failed] }));
+    for (const args of [
+      ['rules', '--out', 'file'],
+      ['rules', '--out', 'out'],
+      ['replay', 'test.json', '--junit', 'file/junit.xml'],
+      ['replay', 'test.json', '--junit', 'out'],
+      ['shrink', '.', '--out', 'out'],
+    ])
+      expect(await raftLab([...args, '--cmd', 'no-such-program'], cwd)).toMatchObject({
+        exitCode: 64,
+        stdout: '',
+        stderr: expect.stringMatching(new RegExp(`${args.at(-1)?.split('/')[0]}.*${args.at(-2)}`)),
+      });
+  });
 
 test('overwrites earlier results even if the node does not start', async () => {
   const cwd = await folder();

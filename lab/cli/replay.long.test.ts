@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, test as inTurn } from '@jest/glo
 import { readHistory } from '../formats/history/read-history.ts';
 import { pinsOf, type Pins } from '../run/nemesis/pins.ts';
 import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
+import { sample } from '../support/testing/nightly.ts';
 
 /** The tests in this file run concurrently. */
 const test = inTurn.concurrent;
@@ -105,30 +106,35 @@ describe('a run that cannot be replayed exits with 64, or with 4 if its history 
   const start = '{"index":0,"time":0,"process":"observer","type":"info","f":"phase","value":"start"}\n';
   const nodeFlags = /--cmd.*--course.*--image.*--mutant/;
 
-  test.each<[string, Readonly<Record<string, string>> | undefined, RegExp, number]>([
-    ['a missing run', undefined, /\bgone\b.*store\/latest/, 64],
-    ['a folder without a plan', {}, / plan\.json.*store\/latest/, 64],
-    ['an invalid plan', { 'plan.json': '{' }, /\/plan\.json/, 64],
-    ['a run without a history', { 'plan.json': plan }, /\/history\.jsonl/, 64],
-    [
-      'an invalid history',
-      { 'plan.json': plan, 'history.jsonl': '{"index":7}\n' },
-      /history\.jsonl\D+1\b.*process/,
-      4,
-    ],
-    [
-      'a run without faults whose node is not recorded',
-      { 'plan.json': quiet, 'history.jsonl': start },
-      nodeFlags,
-      64,
-    ],
-    [
-      'a run that ended before its first fault',
-      { 'plan.json': plan, 'history.jsonl': start },
-      /test --plan /,
-      64,
-    ],
-  ])('%s', async (_name, files, data, expected) => {
+  test.each(
+    sample<[string, Readonly<Record<string, string>> | undefined, RegExp, number]>(
+      [
+        ['a missing run', undefined, /\bgone\b.*store\/latest/, 64],
+        ['a folder without a plan', {}, / plan\.json.*store\/latest/, 64],
+        ['an invalid plan', { 'plan.json': '{' }, /\/plan\.json/, 64],
+        ['a run without a history', { 'plan.json': plan }, /\/history\.jsonl/, 64],
+        [
+          'an invalid history',
+          { 'plan.json': plan, 'history.jsonl': '{"index":7}\n' },
+          /history\.jsonl\D+1\b.*process/,
+          4,
+        ],
+        [
+          'a run without faults whose node is not recorded',
+          { 'plan.json': quiet, 'history.jsonl': start },
+          nodeFlags,
+          64,
+        ],
+        [
+          'a run that ended before its first fault',
+          { 'plan.json': plan, 'history.jsonl': start },
+          /test --plan /,
+          64,
+        ],
+      ],
+      (_, at) => at % 4 === 0,
+    ),
+  )('%s', async (_name, files, data, expected) => {
     const run = files === undefined ? 'gone' : await mkdtemp(join(directory, 'run-'));
     if (files !== undefined) await mkdir(run, { recursive: true });
     for (const [name, text] of Object.entries(files ?? {})) await writeFile(join(run, name), text);

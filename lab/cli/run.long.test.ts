@@ -8,14 +8,20 @@ import { join } from 'node:path';
 import { expect, test as inTurn } from '@jest/globals';
 import type { Results } from '../results/report/results.ts';
 import { directory, folder, latest, testSingleNode, raftLab } from './testdata/command-line.ts';
+import { isNightly, sample } from '../support/testing/nightly.ts';
 
 /** The tests run concurrently. Each has its own folder. */
 const test = inTurn.concurrent;
 
-test.each<[string, string[]]>([
-  ['send no peer messages', ['--nemesis', 'none']],
-  ['send meaningless peer messages', ['--nemesis', 'partition', '--env', 'SHARED_FILE_NODE=chatters']],
-])(
+test.each(
+  sample<[string, string[]]>(
+    [
+      ['send no peer messages', ['--nemesis', 'none']],
+      ['send meaningless peer messages', ['--nemesis', 'partition', '--env', 'SHARED_FILE_NODE=chatters']],
+    ],
+    1,
+  ),
+)(
   'three nodes that share a file and %s do not pass, although their responses are correct',
   async (_name, options) => {
     const command = `${process.execPath} ${join(import.meta.dirname, 'testdata/shared-file-node.mjs')}`;
@@ -33,21 +39,23 @@ test.each<[string, string[]]>([
   },
 );
 
-test('a node that never becomes ready exits with 2, or with 3 if the machine was overloaded', async () => {
-  const { exitCode, stdout } = await testSingleNode(await folder(), 'never-ready', '--json');
-  const alive = (JSON.parse(stdout) as Results).properties.find(({ name }) => name === 'alive');
-  expect(alive?.evidence[0]?.summary).toMatch(/n1.*GET \/status/);
-  expect(exitCode).toBe(alive?.evidence[0]?.overloaded === true ? 3 : 2);
-});
-
-test('a node that responds slowly passes, with a note that names the planned rate', async () => {
-  // The report's note about a low rate appears only after at least two seconds without faults.
-  const { stdout } = await testSingleNode(await folder(), 'responds-late', '--json', '--time', '3');
-  expect(JSON.parse(stdout)).toMatchObject({
-    verdict: 'pass',
-    notes: [expect.stringMatching(/\b200\b/)],
+if (isNightly)
+  test('a node that never becomes ready exits with 2, or with 3 if the machine was overloaded', async () => {
+    const { exitCode, stdout } = await testSingleNode(await folder(), 'never-ready', '--json');
+    const alive = (JSON.parse(stdout) as Results).properties.find(({ name }) => name === 'alive');
+    expect(alive?.evidence[0]?.summary).toMatch(/n1.*GET \/status/);
+    expect(exitCode).toBe(alive?.evidence[0]?.overloaded === true ? 3 : 2);
   });
-});
+
+if (isNightly)
+  test('a node that responds slowly passes, with a note that names the planned rate', async () => {
+    // The report's note about a low rate appears only after at least two seconds without faults.
+    const { stdout } = await testSingleNode(await folder(), 'responds-late', '--json', '--time', '3');
+    expect(JSON.parse(stdout)).toMatchObject({
+      verdict: 'pass',
+      notes: [expect.stringMatching(/\b200\b/)],
+    });
+  });
 
 const canMount = process.getuid?.() === 0;
 if (!canMount) console.warn('SKIPPED: the test of a full disk mounts a small file system, which needs root');

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { readReproducer } from '../conformance/reproducer/reproducer.ts';
 import { brief, folder, latest, raftLab } from './testdata/command-line.ts';
+import { isNightly } from '../support/testing/nightly.ts';
 
 test('shrink confirms a failed test case against the node that `rules` recorded', async () => {
   const cwd = await folder();
@@ -22,23 +23,24 @@ test('shrink confirms a failed test case against the node that `rules` recorded'
   await expect(readFile(join(cwd, 'fixed.json'))).rejects.toThrow('ENOENT');
 });
 
-test('Ctrl-C ends the search for a reproducer without changing the verdict', async () => {
-  const cwd = await folder();
-  let isInterrupted = false;
-  const result = await raftLab(
-    ['test', '--cluster', 'process', '--mutant', 'elected-by-half', ...brief, '--nodes', '3'],
-    cwd,
-    (pid, _, stderr) => {
-      if (isInterrupted || !stderr().includes('--no-shrink')) return;
-      isInterrupted = true;
-      process.kill(pid, 'SIGINT');
-    },
-  );
-  expect(result).toMatchObject({
-    exitCode: 1,
-    stderr: expect.stringContaining('SIGINT'),
+if (isNightly)
+  test('Ctrl-C ends the search for a reproducer without changing the verdict', async () => {
+    const cwd = await folder();
+    let isInterrupted = false;
+    const result = await raftLab(
+      ['test', '--cluster', 'process', '--mutant', 'elected-by-half', ...brief, '--nodes', '3'],
+      cwd,
+      (pid, _, stderr) => {
+        if (isInterrupted || !stderr().includes('--no-shrink')) return;
+        isInterrupted = true;
+        process.kill(pid, 'SIGINT');
+      },
+    );
+    expect(result).toMatchObject({
+      exitCode: 1,
+      stderr: expect.stringContaining('SIGINT'),
+    });
+    expect(result.stdout).toMatch(/^FAIL /m);
+    expect(JSON.parse(await latest(cwd, 'results.json'))).toMatchObject({ exitCode: 1 });
+    await expect(latest(cwd, 'small-test.json')).rejects.toThrow('ENOENT');
   });
-  expect(result.stdout).toMatch(/^FAIL /m);
-  expect(JSON.parse(await latest(cwd, 'results.json'))).toMatchObject({ exitCode: 1 });
-  await expect(latest(cwd, 'small-test.json')).rejects.toThrow('ENOENT');
-});

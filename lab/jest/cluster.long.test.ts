@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { selectDisks } from '../hosts/testdata/select-disks.ts';
 import { readPlan } from '../formats/plan/read-plan.ts';
 import { runPlan, runWorkload, startCluster } from './index.ts';
+import { isNightly } from '../support/testing/nightly.ts';
 
 const singleNodeScript = join(import.meta.dirname, '../cli/testdata/single-node.mjs');
 
@@ -88,13 +89,14 @@ describe('a manually controlled cluster', () => {
     await expect(cluster.kill('n1')).rejects.toMatchObject({ code: 'interrupted' });
   });
 
-  test('can be stopped twice, and rejects faults afterwards', async () => {
-    const cluster = await startCluster(singleNode());
-    expect(await cluster.leader()).toBe('n1');
-    await cluster.stop();
-    await cluster.stop();
-    await expect(cluster.kill('n1')).rejects.toMatchObject({ code: 'interrupted' });
-  });
+  if (isNightly)
+    test('can be stopped twice, and rejects faults afterwards', async () => {
+      const cluster = await startCluster(singleNode());
+      expect(await cluster.leader()).toBe('n1');
+      await cluster.stop();
+      await cluster.stop();
+      await expect(cluster.kill('n1')).rejects.toMatchObject({ code: 'interrupted' });
+    });
 
   test('changes its members', async () => {
     await using cluster = await startCluster({ nodes: 3, spares: 1, cluster: 'process', out, seed: 4 });
@@ -154,12 +156,13 @@ describe('a faulty node', () => {
     expect(() => expect(history).toBeLinearizable()).toThrow(/\bx\d/);
   });
 
-  test('that crashes makes the matcher fail as inconclusive, also under .not', async () => {
-    await using cluster = await startCluster(singleNode('dies-under-load'));
-    const history = await runWorkload(cluster, { durationMs: 20_000 });
-    expect(() => expect(history).toBeLinearizable()).toThrow(/inconclusive: [^]*code 7\b/);
-    expect(() => expect(history).not.toBeLinearizable()).toThrow(/inconclusive: [^]*code 7\b/);
-  });
+  if (isNightly)
+    test('that crashes makes the matcher fail as inconclusive, also under .not', async () => {
+      await using cluster = await startCluster(singleNode('dies-under-load'));
+      const history = await runWorkload(cluster, { durationMs: 20_000 });
+      expect(() => expect(history).toBeLinearizable()).toThrow(/inconclusive: [^]*code 7\b/);
+      expect(() => expect(history).not.toBeLinearizable()).toThrow(/inconclusive: [^]*code 7\b/);
+    });
 });
 
 describe('a test', () => {
@@ -175,11 +178,12 @@ describe('a test', () => {
     await expect(run).rejects.toMatchObject(usageError(/20 s.*60 s.*test\(name, fn, 120000\)/));
   }, 20_000);
 
-  test('that is about to time out gets an explanation before Jest aborts it', async () => {
-    await using cluster = await startCluster(singleNode());
-    const run = runWorkload(cluster, { during: () => cluster.sleep(600_000) });
-    await expect(run).rejects.toMatchObject(usageError(/20 s.*test\(name, fn, 60000\)/));
-  }, 20_000);
+  if (isNightly)
+    test('that is about to time out gets an explanation before Jest aborts it', async () => {
+      await using cluster = await startCluster(singleNode());
+      const run = runWorkload(cluster, { during: () => cluster.sleep(600_000) });
+      await expect(run).rejects.toMatchObject(usageError(/20 s.*test\(name, fn, 60000\)/));
+    }, 20_000);
 });
 
 test('runPlan runs a plan file, and rejects a missing one', async () => {

@@ -4,6 +4,7 @@ import { selectDisks } from '../hosts/testdata/select-disks.ts';
 import { selectCases } from '../conformance/cases/all-cases.ts';
 import { LabError } from '../support/lab-error.ts';
 import { runConformanceTests } from './index.ts';
+import { isNightly } from '../support/testing/nightly.ts';
 
 const limitMs = 600_000;
 
@@ -32,14 +33,15 @@ test(
   limitMs,
 );
 
-test(
-  'a node that does not start rejects with its exit code and output',
-  async () => {
-    const running = runConformanceTests({ command: `node -e "throw new Error('no disk')"`, only: '5.4.1' });
-    await expect(running).rejects.toThrow(/n1.*code 1\b.*no disk/s);
-  },
-  limitMs,
-);
+if (isNightly)
+  test(
+    'a node that does not start rejects with its exit code and output',
+    async () => {
+      const running = runConformanceTests({ command: `node -e "throw new Error('no disk')"`, only: '5.4.1' });
+      await expect(running).rejects.toThrow(/n1.*code 1\b.*no disk/s);
+    },
+    limitMs,
+  );
 
 test(
   'a node that never flushes does not pass, and the skip is printed if power cuts are unavailable',

@@ -13,6 +13,7 @@ import { goCaches } from './go-environment.ts';
 import { describeMapping, readHints, readMapping } from './mapping.ts';
 import { writeBridgeInto } from './write-bridge.ts';
 import { goSettings } from './go-tool.ts';
+import { isNightly } from '../support/testing/nightly.ts';
 
 const hasGo = spawnSync('go', ['version']).status === 0;
 if (!hasGo) process.stderr.write('\nSKIPPED: the tests of lab/raftgo did not run. They need Go.\n\n');
@@ -101,16 +102,17 @@ const minutes = 60_000;
     5 * minutes,
   );
 
-  test(
-    'a module behind a symbolic link is built',
-    async () => {
-      await cp(sample, join(home, 'real/src/raft1'), { recursive: true });
-      await writeFile(join(home, 'real/src/go.mod'), 'module 6.5840\n\ngo 1.16\n');
-      await symlink('real', join(home, 'link'));
-      await expect(buildCourse(join(home, 'link/src/raft1'), program)).resolves.toBeUndefined();
-    },
-    5 * minutes,
-  );
+  if (isNightly)
+    test(
+      'a module behind a symbolic link is built',
+      async () => {
+        await cp(sample, join(home, 'real/src/raft1'), { recursive: true });
+        await writeFile(join(home, 'real/src/go.mod'), 'module 6.5840\n\ngo 1.16\n');
+        await symlink('real', join(home, 'link'));
+        await expect(buildCourse(join(home, 'link/src/raft1'), program)).resolves.toBeUndefined();
+      },
+      5 * minutes,
+    );
 
   /** Copies the sample into a module, with further files by their paths in the module. */
   const moduleWith = async (name: string, files: Readonly<Record<string, string>>): Promise<string> => {
@@ -122,112 +124,118 @@ const minutes = 60_000;
     return join(home, name, 'raft1');
   };
 
-  test(
-    "does not blame code that compiles with the course's own labrpc",
-    async () => {
-      const raft = await moduleWith('own-labrpc', {
-        'go.mod': 'module 6.5840\n\ngo 1.22\n',
-        'labrpc/labrpc.go': 'package labrpc\n\ntype ClientEnd struct{ Name string }\n',
-      });
-      for (const name of await readdir(raft)) await rm(join(raft, name), { recursive: true });
-      const write = (field: string) =>
-        writeFile(
-          join(raft, 'raft.go'),
-          `package raft\n\nimport "6.5840/labrpc"\n\nvar _ = labrpc.ClientEnd{}.${field}\n`,
-        );
-      await write('Name');
-      await expect(buildCourse(raft, program)).rejects.toMatchObject({ code: 'environment' });
-      await write('Misspelt');
-      await expect(buildCourse(raft, program)).rejects.toMatchObject({ code: 'usage' });
-    },
-    5 * minutes,
-  );
-
-  test(
-    'builds code without go.mod that uses min, and a type that the student added to labrpc',
-    async () => {
-      const raft = await moduleWith('added', {
-        'labrpc/labrpc.go': 'package labrpc\n\ntype ClientEnd struct{}\n\ntype Pair struct{ A, B int }\n',
-        'raft1/own.go': 'package raft\n\nimport "6.5840/labrpc"\n\nvar _ = min(labrpc.Pair{}.A, 1)\n',
-      });
-      await expect(buildCourse(raft, program)).resolves.toBeUndefined();
-    },
-    5 * minutes,
-  );
-
-  test(
-    'blames the environment for an import with C code in a container on a Mac, and names the import',
-    async () => {
-      const raft = await moduleWith('with-c', {
-        'go.mod': 'module 6.5840\n\ngo 1.22\n',
-        'engine/engine.go': 'package engine\n\nimport "C"\n',
-        'raft1/own.go': 'package raft\n\nimport _ "6.5840/engine"\n',
-      });
-      const { platform } = process;
-      const setPlatform = (value: string): void => void Object.defineProperty(process, 'platform', { value });
-      setPlatform('darwin');
-      await expect(
-        buildCourse(raft, program, { runsIn: 'docker' }).finally(() => setPlatform(platform)),
-      ).rejects.toMatchObject({
-        code: 'environment',
-        message: expect.stringContaining('6.5840/engine'),
-      });
-    },
-    5 * minutes,
-  );
-
-  describe('in an unusual environment', () => {
-    const usual = process.env;
-    const GOCACHE = spawnSync('go', ['env', 'GOCACHE'], { encoding: 'utf8' }).stdout.trim();
-    afterEach(() => void (process.env = usual));
-
+  if (isNightly)
     test(
-      'uses temporary caches if there is no home folder, also when grading',
+      "does not blame code that compiles with the course's own labrpc",
       async () => {
-        process.env = { PATH: usual.PATH };
-        expect(await goCaches()).toMatchObject({
-          GOCACHE: expect.stringContaining(join(tmpdir(), 'raft-lab-go-')),
+        const raft = await moduleWith('own-labrpc', {
+          'go.mod': 'module 6.5840\n\ngo 1.22\n',
+          'labrpc/labrpc.go': 'package labrpc\n\ntype ClientEnd struct{ Name string }\n',
         });
-        // Use the real build cache again, because the build would take a minute with an empty one.
-        process.env.GOCACHE = GOCACHE;
-        await expect(buildCourse(sample, program)).resolves.toBeUndefined();
-        process.env.HOME = '/dev/null';
-        const copy = join(home, 'copy');
-        await cp(sample, copy, { recursive: true });
-        const line = await writeBridgeInto(copy, '.', { buildsHere: true });
-        const built = spawnSync('sh', ['-c', line], { cwd: copy, env: process.env, encoding: 'utf8' });
-        expect(built).toMatchObject({ status: 0, stderr: '' });
-      },
-      10 * minutes,
-    );
-
-    test(
-      'ignores flags stored by go env -w',
-      async () => {
-        const GOENV = join(home, 'go.env');
-        await writeFile(GOENV, 'GOFLAGS=-race\n');
-        process.env = { ...usual, GOENV };
-        await expect(buildCourse(sample, program)).resolves.toBeUndefined();
+        for (const name of await readdir(raft)) await rm(join(raft, name), { recursive: true });
+        const write = (field: string) =>
+          writeFile(
+            join(raft, 'raft.go'),
+            `package raft\n\nimport "6.5840/labrpc"\n\nvar _ = labrpc.ClientEnd{}.${field}\n`,
+          );
+        await write('Name');
+        await expect(buildCourse(raft, program)).rejects.toMatchObject({ code: 'environment' });
+        await write('Misspelt');
+        await expect(buildCourse(raft, program)).rejects.toMatchObject({ code: 'usage' });
       },
       5 * minutes,
     );
 
-    test.each([{ GOEXPERIMENT: 'none-such' }, { GOPATH: 'relative' }])(
-      'reports %j as an environment error',
-      async (broken) => {
-        process.env = { ...usual, ...broken };
-        await expect(buildCourse(sample, program)).rejects.toMatchObject({ code: 'environment' });
+  if (isNightly)
+    test(
+      'builds code without go.mod that uses min, and a type that the student added to labrpc',
+      async () => {
+        const raft = await moduleWith('added', {
+          'labrpc/labrpc.go': 'package labrpc\n\ntype ClientEnd struct{}\n\ntype Pair struct{ A, B int }\n',
+          'raft1/own.go': 'package raft\n\nimport "6.5840/labrpc"\n\nvar _ = min(labrpc.Pair{}.A, 1)\n',
+        });
+        await expect(buildCourse(raft, program)).resolves.toBeUndefined();
       },
+      5 * minutes,
     );
-  });
 
-  test(
-    'runConformanceTests accepts a course folder',
-    async () => {
-      expect(await runConformanceTests({ course: sample, only: 'one-vote' })).toPassConformanceTests();
-    },
-    5 * minutes,
-  );
+  if (isNightly)
+    test(
+      'blames the environment for an import with C code in a container on a Mac, and names the import',
+      async () => {
+        const raft = await moduleWith('with-c', {
+          'go.mod': 'module 6.5840\n\ngo 1.22\n',
+          'engine/engine.go': 'package engine\n\nimport "C"\n',
+          'raft1/own.go': 'package raft\n\nimport _ "6.5840/engine"\n',
+        });
+        const { platform } = process;
+        const setPlatform = (value: string): void =>
+          void Object.defineProperty(process, 'platform', { value });
+        setPlatform('darwin');
+        await expect(
+          buildCourse(raft, program, { runsIn: 'docker' }).finally(() => setPlatform(platform)),
+        ).rejects.toMatchObject({
+          code: 'environment',
+          message: expect.stringContaining('6.5840/engine'),
+        });
+      },
+      5 * minutes,
+    );
+
+  if (isNightly)
+    describe('in an unusual environment', () => {
+      const usual = process.env;
+      const GOCACHE = spawnSync('go', ['env', 'GOCACHE'], { encoding: 'utf8' }).stdout.trim();
+      afterEach(() => void (process.env = usual));
+
+      test(
+        'uses temporary caches if there is no home folder, also when grading',
+        async () => {
+          process.env = { PATH: usual.PATH };
+          expect(await goCaches()).toMatchObject({
+            GOCACHE: expect.stringContaining(join(tmpdir(), 'raft-lab-go-')),
+          });
+          // Use the real build cache again, because the build would take a minute with an empty one.
+          process.env.GOCACHE = GOCACHE;
+          await expect(buildCourse(sample, program)).resolves.toBeUndefined();
+          process.env.HOME = '/dev/null';
+          const copy = join(home, 'copy');
+          await cp(sample, copy, { recursive: true });
+          const line = await writeBridgeInto(copy, '.', { buildsHere: true });
+          const built = spawnSync('sh', ['-c', line], { cwd: copy, env: process.env, encoding: 'utf8' });
+          expect(built).toMatchObject({ status: 0, stderr: '' });
+        },
+        10 * minutes,
+      );
+
+      test(
+        'ignores flags stored by go env -w',
+        async () => {
+          const GOENV = join(home, 'go.env');
+          await writeFile(GOENV, 'GOFLAGS=-race\n');
+          process.env = { ...usual, GOENV };
+          await expect(buildCourse(sample, program)).resolves.toBeUndefined();
+        },
+        5 * minutes,
+      );
+
+      test.each([{ GOEXPERIMENT: 'none-such' }, { GOPATH: 'relative' }])(
+        'reports %j as an environment error',
+        async (broken) => {
+          process.env = { ...usual, ...broken };
+          await expect(buildCourse(sample, program)).rejects.toMatchObject({ code: 'environment' });
+        },
+      );
+    });
+
+  if (isNightly)
+    test(
+      'runConformanceTests accepts a course folder',
+      async () => {
+        expect(await runConformanceTests({ course: sample, only: 'one-vote' })).toPassConformanceTests();
+      },
+      5 * minutes,
+    );
 
   test(
     'an interrupted build leaves no program behind',

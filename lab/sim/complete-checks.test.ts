@@ -6,6 +6,7 @@ import type { Step } from '../formats/plan/plan.ts';
 import { run } from '../run/run.ts';
 import { realConditions } from './world/conditions.ts';
 import { SimCluster } from './world/sim-cluster.ts';
+import { sample } from '../support/testing/nightly.ts';
 
 const isolate = { kind: 'partition', shape: 'isolate', target: 'followers:2', cut: 'close' } as const;
 const remove = { kind: 'membership', change: 'remove', target: 'unlike:cut' } as const;
@@ -28,12 +29,17 @@ const replace = (target: string): Step => ({
 });
 const both = ['cut, again', 'change, again'];
 
-test.each([
-  ['repeats a change that missed its partition', [...obstacle, ...steps], both],
-  ['repeats it after a spare has replaced n1', [...obstacle, ...steps, replace('n1')], both],
-  ['repeats it after a spare has replaced n3', [...obstacle, ...steps, replace('n3')], both],
-  ['repeats nothing if the change met its partition', steps, []],
-])('a long run %s', async (_, schedule, repeated) => {
+test.each(
+  sample<[string, Step[], string[]]>(
+    [
+      ['repeats a change that missed its partition', [...obstacle, ...steps], both],
+      ['repeats it after a spare has replaced n1', [...obstacle, ...steps, replace('n1')], both],
+      ['repeats it after a spare has replaced n3', [...obstacle, ...steps, replace('n3')], both],
+      ['repeats nothing if the change met its partition', steps, []],
+    ],
+    (_, at) => at % 3 === 0,
+  ),
+)('a long run %s', async (_, schedule, repeated) => {
   const generated = generatePlan({ seed: 1, nodes: 5, durationMs: 40_000, kinds: ['membership'], rate: 20 });
   const plan = { ...generated, snapshotEntries: 2, schedule };
   const cluster = new SimCluster({ ...plan, conditions: realConditions, checksInvariants: false });

@@ -103,50 +103,55 @@ describe('no test case passes for a node that', () => {
   });
 });
 
-test.each<[string, Defect, readonly string[]]>([
-  [
-    'hangs on a message of an earlier term',
-    { hangsAt: (message, term) => 'term' in message && message.term < term },
+test.each(
+  sample<[string, Defect, readonly string[]]>(
     [
-      'old-leader-refused',
-      'no-vote-for-older-term',
-      'candidate-ignores-earlier-leader',
-      'snapshot-of-old-leader-refused',
+      [
+        'hangs on a message of an earlier term',
+        { hangsAt: (message, term) => 'term' in message && message.term < term },
+        [
+          'old-leader-refused',
+          'no-vote-for-older-term',
+          'candidate-ignores-earlier-leader',
+          'snapshot-of-old-leader-refused',
+        ],
+      ],
+      [
+        'never votes',
+        { sends: (message) => (message.kind === 'vote' ? { ...message, granted: false } : message) },
+        [
+          ...['vote-waits-for-disk', 'leader-defended', 'pre-vote-for-newer-logs'],
+          ...['candidate-votes-for-itself-only', 'own-vote-remembered-under-a-leader'],
+        ],
+      ],
+      [
+        'acknowledges no entry',
+        { sends: (message) => (message.kind === 'append-ack' && message.matched > 0 ? null : message) },
+        ['acknowledgement-waits-for-disk', 'refused-write-not-acknowledged'],
+      ],
+      [
+        'serves no reads',
+        { rejects: ({ method, path }) => method === 'GET' && path.startsWith('/registers/') },
+        [
+          ...['read-confirms-leadership', 'old-answers-confirm-nothing', 'old-answers-end-with-leadership'],
+          ...['sleeper-reads-nothing-old', 'learners-confirm-nothing', 'no-read-before-own-entry'],
+          'later-reads-wait-for-themselves',
+        ],
+      ],
+      [
+        'rejects every membership change',
+        { rejects: ({ method, path }) => method === 'PUT' && path === '/membership' },
+        ['change-needs-own-entry', 'newcomer-catches-up-first', 'serves-after-successor-left'],
+      ],
+      [
+        'rejects every leadership transfer',
+        { rejects: ({ path }) => path === '/leader' },
+        ['hands-over-whole-log', 'hands-over-to-voter'],
+      ],
     ],
-  ],
-  [
-    'never votes',
-    { sends: (message) => (message.kind === 'vote' ? { ...message, granted: false } : message) },
-    [
-      ...['vote-waits-for-disk', 'leader-defended', 'pre-vote-for-newer-logs'],
-      ...['candidate-votes-for-itself-only', 'own-vote-remembered-under-a-leader'],
-    ],
-  ],
-  [
-    'acknowledges no entry',
-    { sends: (message) => (message.kind === 'append-ack' && message.matched > 0 ? null : message) },
-    ['acknowledgement-waits-for-disk', 'refused-write-not-acknowledged'],
-  ],
-  [
-    'serves no reads',
-    { rejects: ({ method, path }) => method === 'GET' && path.startsWith('/registers/') },
-    [
-      ...['read-confirms-leadership', 'old-answers-confirm-nothing', 'old-answers-end-with-leadership'],
-      ...['sleeper-reads-nothing-old', 'learners-confirm-nothing', 'no-read-before-own-entry'],
-      'later-reads-wait-for-themselves',
-    ],
-  ],
-  [
-    'rejects every membership change',
-    { rejects: ({ method, path }) => method === 'PUT' && path === '/membership' },
-    ['change-needs-own-entry', 'newcomer-catches-up-first', 'serves-after-successor-left'],
-  ],
-  [
-    'rejects every leadership transfer',
-    { rejects: ({ path }) => path === '/leader' },
-    ['hands-over-whole-log', 'hands-over-to-voter'],
-  ],
-])('a node that %s passes no test case that depends on it', async (_, defect, names) => {
+    2,
+  ),
+)('a node that %s passes no test case that depends on it', async (_, defect, names) => {
   const cases = casesWithoutCrashPoints.filter(({ name }) => names.includes(name));
   expect(cases).toHaveLength(names.length);
   expect(namesOf(await runWithDefect(cases, defect), 'passed')).toEqual([]);

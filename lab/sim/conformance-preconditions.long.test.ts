@@ -11,6 +11,7 @@ import { exitCodeOf } from '../conformance/runner/suite-result.ts';
 import type { TestResult } from '../conformance/runner/test-result.ts';
 import { allCases } from '../conformance/cases/all-cases.ts';
 import { runCasesInVirtualTime } from './conformance.ts';
+import { isNightly } from '../support/testing/nightly.ts';
 
 const ignoresLargeEntries: Mutation = {
   parts: rewriteIncoming((message) => (isLarge(message) ? null : message)),
@@ -58,19 +59,21 @@ test('a follower that ignores large entries fails, and the report quotes its las
   });
 });
 
-test('on an overloaded machine the same follower is inconclusive', async () => {
-  const [result] = await run(ignoresLargeEntries, ['long-log-survives-restart'], true);
-  expect(result).toMatchObject({ outcome: 'inconclusive', wasOverloaded: true });
-});
+if (isNightly)
+  test('on an overloaded machine the same follower is inconclusive', async () => {
+    const [result] = await run(ignoresLargeEntries, ['long-log-survives-restart'], true);
+    expect(result).toMatchObject({ outcome: 'inconclusive', wasOverloaded: true });
+  });
 
-test('if a command cannot be learned, the first test case fails and those that do not need the command still run', async () => {
-  const names = ['leads-and-commits', 'long-log-survives-restart', 'log-survives-restart'];
-  expect((await run(sendsNoLargeEntries, names)).map(summarize)).toEqual([
-    ['leads-and-commits', 'leader-serves'],
-    ['long-log-survives-restart', 'inconclusive'],
-    ['log-survives-restart', 'passed'],
-  ]);
-});
+if (isNightly)
+  test('if a command cannot be learned, the first test case fails and those that do not need the command still run', async () => {
+    const names = ['leads-and-commits', 'long-log-survives-restart', 'log-survives-restart'];
+    expect((await run(sendsNoLargeEntries, names)).map(summarize)).toEqual([
+      ['leads-and-commits', 'leader-serves'],
+      ['long-log-survives-restart', 'inconclusive'],
+      ['log-survives-restart', 'passed'],
+    ]);
+  });
 
 test('a node that never becomes leader is still tested on votes', async () => {
   const results = await run(neverCampaigns, ['one-vote', 'applied-in-order', 'leads-and-commits']);

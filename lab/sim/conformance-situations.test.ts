@@ -6,8 +6,9 @@ import { expect, test } from '@jest/globals';
 import { selectCases } from '../conformance/cases/all-cases.ts';
 import { runCasesInVirtualTime } from './conformance.ts';
 import { oneVoteRequestAtATime, situations } from './testdata/situations.ts';
+import { sample } from '../support/testing/nightly.ts';
 
-test.each(Object.entries(situations))('%s', async (name, mutation) => {
+test.each(sample(Object.entries(situations), (_, at) => at % 4 === 0))('%s', async (name, mutation) => {
   const options = { seed: 1, cases: selectCases(name) };
   const outcomeOf = async (mutant?: typeof mutation): Promise<unknown> => {
     const [result] = await runCasesInVirtualTime({
@@ -20,7 +21,7 @@ test.each(Object.entries(situations))('%s', async (name, mutation) => {
   expect(await outcomeOf()).toBe('passed');
 });
 
-test.each([1, 2, 3, 4, 5])(
+test.each(sample([1, 2, 3, 4, 5], 1))(
   'the timeout of a lost request is not confused with an election timeout: seed %d',
   async (seed) => {
     const cases = selectCases('time-outs-drawn-anew');

@@ -21,6 +21,7 @@ import { renderSuiteResult } from '../conformance/report/render-results.ts';
 import type { Harness } from '../conformance/harness/harness.ts';
 import { runCasesInVirtualTime } from './conformance.ts';
 import { bugReports } from './testdata/bug-reports/bug-reports.ts';
+import { sample } from '../support/testing/nightly.ts';
 
 test('the reference node passes every test case, and those with crash points are skipped', async () => {
   const results = await runCasesInVirtualTime({ seed: 1 });
@@ -66,7 +67,7 @@ test('a voter that rejects a log equal to its own fails', async () => {
 });
 
 test('a correct node may accept one entry per append and report that in matchIndex', async () => {
-  const takesOne = casesWithoutCrashPoints.map((testCase) => ({
+  const takesOne = sample(casesWithoutCrashPoints, (_, at) => at % 4 === 0).map((testCase) => ({
     ...testCase,
     run(harness: Harness) {
       const send = harness.peers.call.bind(harness.peers);
@@ -122,26 +123,31 @@ test('a node that commits to the end of its log gets only a hint if, as leader, 
 });
 
 describe('a mutant fails with the rule that it violates', () => {
-  test.each([
-    ['compares-logs-by-length', 'newer-last-term-wins', 'votes-for-newer-logs'],
-    ['votes-twice', 'one-vote', 'one-vote-a-term'],
-    ['forgets-vote', 'vote-survives-restart', 'votes-remembered'],
-    ['forgets-term', 'term-survives-restart', 'term-remembered'],
-    ['never-rejects', 'appends-behind-lost-one-refused', 'agrees-before-appending'],
-    ['reads-by-earlier-round', 'old-answers-end-with-leadership', 'reads-need-round'],
-    ['elected-by-half', 'two-of-five-elect-nobody', 'elected-by-quorum'],
-    ['obeys-old-leaders', 'old-leader-refused', 'earlier-terms-ignored'],
-    ['always-truncates', 'late-append-deletes-nothing', 'truncates-conflicts-only'],
-    ['early-ack', 'write-waits-for-majority', 'answered-when-committed'],
-    ['commits-earlier-terms', 'earlier-terms-not-counted', 'commits-own-term'],
-    ['votes-before-disk', 'vote-waits-for-disk', 'durable-before-said'],
-    ['stale-reads', 'read-confirms-leadership', 'reads-need-round'],
-    ['applies-twice', 'repeated-request-once', 'retries-once'],
-    ['installs-old-snapshots', 'old-snapshot-changes-nothing', 'installs-news'],
-    ['installs-old-snapshots', 'late-snapshot-changes-nothing', 'installs-news'],
-    ['changes-too-early', 'change-needs-own-entry', 'changes-need-own-term'],
-    ['hands-over-to-laggards', 'hands-over-whole-log', 'transfer-to-whole-log'],
-  ])('%s by %s', async (mutant, caseName, rule) => {
+  test.each(
+    sample(
+      [
+        ['compares-logs-by-length', 'newer-last-term-wins', 'votes-for-newer-logs'],
+        ['votes-twice', 'one-vote', 'one-vote-a-term'],
+        ['forgets-vote', 'vote-survives-restart', 'votes-remembered'],
+        ['forgets-term', 'term-survives-restart', 'term-remembered'],
+        ['never-rejects', 'appends-behind-lost-one-refused', 'agrees-before-appending'],
+        ['reads-by-earlier-round', 'old-answers-end-with-leadership', 'reads-need-round'],
+        ['elected-by-half', 'two-of-five-elect-nobody', 'elected-by-quorum'],
+        ['obeys-old-leaders', 'old-leader-refused', 'earlier-terms-ignored'],
+        ['always-truncates', 'late-append-deletes-nothing', 'truncates-conflicts-only'],
+        ['early-ack', 'write-waits-for-majority', 'answered-when-committed'],
+        ['commits-earlier-terms', 'earlier-terms-not-counted', 'commits-own-term'],
+        ['votes-before-disk', 'vote-waits-for-disk', 'durable-before-said'],
+        ['stale-reads', 'read-confirms-leadership', 'reads-need-round'],
+        ['applies-twice', 'repeated-request-once', 'retries-once'],
+        ['installs-old-snapshots', 'old-snapshot-changes-nothing', 'installs-news'],
+        ['installs-old-snapshots', 'late-snapshot-changes-nothing', 'installs-news'],
+        ['changes-too-early', 'change-needs-own-entry', 'changes-need-own-term'],
+        ['hands-over-to-laggards', 'hands-over-whole-log', 'transfer-to-whole-log'],
+      ],
+      (_, at) => at % 5 === 0,
+    ),
+  )('%s by %s', async (mutant, caseName, rule) => {
     const results = await runCasesInVirtualTime({
       seed: 1,
       mutant: mutantNamed(mutant),
@@ -157,13 +163,18 @@ describe('a mutant fails with the rule that it violates', () => {
   });
 });
 
-test.each([
-  ['votes-twice', 'one-vote', 'n3'],
-  ['forgets-vote', 'vote-survives-restart', 'n3'],
-  ['forgets-vote-once-led', 'vote-remembered-under-its-leader', 'n3'],
-  ['campaigns-without-saving', 'own-vote-survives-restart', 'n3'],
-  ['votes-twice', 'candidate-votes-for-itself-only', 'n2'],
-])('%s still fails %s if its first rejection comes from a later term', async (name, caseName, candidate) => {
+test.each(
+  sample(
+    [
+      ['votes-twice', 'one-vote', 'n3'],
+      ['forgets-vote', 'vote-survives-restart', 'n3'],
+      ['forgets-vote-once-led', 'vote-remembered-under-its-leader', 'n3'],
+      ['campaigns-without-saving', 'own-vote-survives-restart', 'n3'],
+      ['votes-twice', 'candidate-votes-for-itself-only', 'n2'],
+    ],
+    1,
+  ),
+)('%s still fails %s if its first rejection comes from a later term', async (name, caseName, candidate) => {
   const cases = selectCases(caseName).map((testCase) => ({
     ...testCase,
     run(harness: Harness) {
@@ -183,58 +194,63 @@ test.each([
   expect(results.map(({ outcome }) => outcome)).toEqual(['failed']);
 });
 
-test.each([
-  ['reads-with-the-saved-commit', 'read-index-covers-earlier-terms'],
-  ['snapshots-with-old-members', 'snapshot-keeps-configuration'],
-  ['installs-the-index-alone', 'snapshot-brings-state'],
-  ['begins-with-an-uncommitted-configuration', 'restart-commits-no-configuration'],
-  ['pre-votes-on-transfer', 'timeout-now-starts-election'],
-  ['forgets-vote-once-led', 'vote-remembered-under-its-leader'],
-  ['campaigns-with-cut-entries', 'candidate-tells-its-log'],
-  ['retries-with-new-entries-only', 'lost-entries-sent-again'],
-  ['commits-by-append-acks-only', 'lost-acknowledgements-made-up-for'],
-  ['takes-cut-entries-for-written', 'replaced-entry-waits-for-disk'],
-  ['waits-for-snapshot-for-ever', 'lost-snapshot-sent-again'],
-  ['sticks-to-first-snapshot', 'unfinished-snapshot-gives-way'],
-  ['remembers-broken-off-transfer', 'works-after-broken-off-transfer'],
-  ['remembers-refusals', 'refused-request-may-come-again'],
-  ['commits-with-itself-as-no-voter', 'leaving-leader-does-not-count'],
-  ['denies-itself-its-vote', 'own-vote-counts-for-old-voters'],
-  ['ignores-learner-reads-as-only-voter', 'lone-voter-names-read-index'],
-  ['yields-to-old-leaders', 'earlier-leader-does-not-depose'],
-  ['ignores-responses-of-later-terms', 'follower-of-later-term-brought-back'],
-  ['stays-candidate-alone', 'works-alone'],
-  ['misses-absent-learners', 'absent-peers-brought-back'],
-  ['repeats-refusals-as-successes', 'repeated-request-same-answer'],
-  ['resets-timer-on-pre-vote', 'pre-votes-keep-nobody-quiet'],
-  ['votes-as-if-a-snapshot-had-no-term', 'snapshot-counts-for-votes'],
-  ['grants-pre-votes-to-any-log', 'pre-vote-for-newer-logs'],
-  ['cuts-more-than-the-conflict', 'entries-before-conflict-stay'],
-  ['cuts-its-log-at-a-snapshot', 'entries-behind-snapshot-stay'],
-  ['sets-request-numbers-back', 'late-request-without-effect'],
-  ['ignores-pre-votes-as-candidate', 'candidate-gives-pre-votes'],
-  ['keeps-its-vote-until-somebody-leads', 'one-vote'],
-  ['gives-later-reads-the-index-of-the-first', 'read-index-covers-later-commits'],
-  ['refuses-the-chosen-successor-as-follower', 'successor-gets-vote'],
-  ['drops-deferred-retries', 'repeated-request-answered-by-next-leader'],
-  ['writes-while-handing-over', 'writes-wait-for-successor'],
-  ['refuses-its-successor', 'leader-votes-for-successor'],
-  ['campaigns-without-saving', 'own-vote-survives-restart'],
-  ['begins-alone', 'added-voter-counts-after-restart'],
-  ['waits-for-a-write-to-replay', 'works-alone'],
-  ['resumes-leadership', 'begins-as-follower'],
-  ['leads-until-next-write', 'deposed-leader-appends-nothing'],
-  ['returns-to-old-leaders', 'candidate-ignores-earlier-leader'],
-  ['takes-the-term-of-a-snapshot', 'snapshot-leaves-the-term'],
-  ['keeps-a-replaced-configuration', 'snapshot-replaces-configuration'],
-  ['learns-no-term-from-refused-pre-votes', 'refusals-tell-the-term'],
-  ['dies-of-a-resumed-snapshot', 'snapshot-begins-anew-after-restart'],
-  ['refuses-snapshots-that-demote-it', 'snapshot-makes-a-learner'],
-  ['takes-an-old-configuration-for-its-removal', 'waits-to-be-added'],
-  ['shares-an-open-round-while-handing-over', 'old-answers-end-with-leadership'],
-  ['jams-its-pipeline-at-a-rejection', 'row-of-refusals-led-back'],
-  ['stays-candidate-in-a-snapshot', 'slow-snapshot-goes-on'],
-])('the bug report %s is caught by %s', async (name, caseName) => {
+test.each(
+  sample(
+    [
+      ['reads-with-the-saved-commit', 'read-index-covers-earlier-terms'],
+      ['snapshots-with-old-members', 'snapshot-keeps-configuration'],
+      ['installs-the-index-alone', 'snapshot-brings-state'],
+      ['begins-with-an-uncommitted-configuration', 'restart-commits-no-configuration'],
+      ['pre-votes-on-transfer', 'timeout-now-starts-election'],
+      ['forgets-vote-once-led', 'vote-remembered-under-its-leader'],
+      ['campaigns-with-cut-entries', 'candidate-tells-its-log'],
+      ['retries-with-new-entries-only', 'lost-entries-sent-again'],
+      ['commits-by-append-acks-only', 'lost-acknowledgements-made-up-for'],
+      ['takes-cut-entries-for-written', 'replaced-entry-waits-for-disk'],
+      ['waits-for-snapshot-for-ever', 'lost-snapshot-sent-again'],
+      ['sticks-to-first-snapshot', 'unfinished-snapshot-gives-way'],
+      ['remembers-broken-off-transfer', 'works-after-broken-off-transfer'],
+      ['remembers-refusals', 'refused-request-may-come-again'],
+      ['commits-with-itself-as-no-voter', 'leaving-leader-does-not-count'],
+      ['denies-itself-its-vote', 'own-vote-counts-for-old-voters'],
+      ['ignores-learner-reads-as-only-voter', 'lone-voter-names-read-index'],
+      ['yields-to-old-leaders', 'earlier-leader-does-not-depose'],
+      ['ignores-responses-of-later-terms', 'follower-of-later-term-brought-back'],
+      ['stays-candidate-alone', 'works-alone'],
+      ['misses-absent-learners', 'absent-peers-brought-back'],
+      ['repeats-refusals-as-successes', 'repeated-request-same-answer'],
+      ['resets-timer-on-pre-vote', 'pre-votes-keep-nobody-quiet'],
+      ['votes-as-if-a-snapshot-had-no-term', 'snapshot-counts-for-votes'],
+      ['grants-pre-votes-to-any-log', 'pre-vote-for-newer-logs'],
+      ['cuts-more-than-the-conflict', 'entries-before-conflict-stay'],
+      ['cuts-its-log-at-a-snapshot', 'entries-behind-snapshot-stay'],
+      ['sets-request-numbers-back', 'late-request-without-effect'],
+      ['ignores-pre-votes-as-candidate', 'candidate-gives-pre-votes'],
+      ['keeps-its-vote-until-somebody-leads', 'one-vote'],
+      ['gives-later-reads-the-index-of-the-first', 'read-index-covers-later-commits'],
+      ['refuses-the-chosen-successor-as-follower', 'successor-gets-vote'],
+      ['drops-deferred-retries', 'repeated-request-answered-by-next-leader'],
+      ['writes-while-handing-over', 'writes-wait-for-successor'],
+      ['refuses-its-successor', 'leader-votes-for-successor'],
+      ['campaigns-without-saving', 'own-vote-survives-restart'],
+      ['begins-alone', 'added-voter-counts-after-restart'],
+      ['waits-for-a-write-to-replay', 'works-alone'],
+      ['resumes-leadership', 'begins-as-follower'],
+      ['leads-until-next-write', 'deposed-leader-appends-nothing'],
+      ['returns-to-old-leaders', 'candidate-ignores-earlier-leader'],
+      ['takes-the-term-of-a-snapshot', 'snapshot-leaves-the-term'],
+      ['keeps-a-replaced-configuration', 'snapshot-replaces-configuration'],
+      ['learns-no-term-from-refused-pre-votes', 'refusals-tell-the-term'],
+      ['dies-of-a-resumed-snapshot', 'snapshot-begins-anew-after-restart'],
+      ['refuses-snapshots-that-demote-it', 'snapshot-makes-a-learner'],
+      ['takes-an-old-configuration-for-its-removal', 'waits-to-be-added'],
+      ['shares-an-open-round-while-handing-over', 'old-answers-end-with-leadership'],
+      ['jams-its-pipeline-at-a-rejection', 'row-of-refusals-led-back'],
+      ['stays-candidate-in-a-snapshot', 'slow-snapshot-goes-on'],
+    ],
+    (_, at) => at % 8 === 0,
+  ),
+)('the bug report %s is caught by %s', async (name, caseName) => {
   const mutant = { ...bugReports[name], name };
   const results = await runCasesInVirtualTime({ seed: 1, mutant, cases: selectCases(caseName) });
   expect(results.map(({ outcome }) => outcome)).toEqual(['failed']);

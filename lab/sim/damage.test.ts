@@ -112,7 +112,7 @@ test('a wrong value is blamed on the damage only if it follows the damage', asyn
 test.each(
   sample(
     Array.from({ length: 100 }, (_, at) => at + 1),
-    3,
+    1,
   ),
 )('the reference node survives damage beside other faults, with seed %i', async (seed) => {
   const kinds = ['corrupt', 'kill', 'partition', 'power-cut'] as const;

@@ -11,6 +11,7 @@ import { mutantNamed } from '../support/mutants.ts';
 import { runCasesInVirtualTime } from './conformance.ts';
 import { simDefaults } from './sim-plan.ts';
 import { simulate } from './sim-run.ts';
+import { sample } from '../support/testing/nightly.ts';
 
 function expectOneScreen(failure: FailureScreen | undefined): void {
   if (failure === undefined) throw new Error('the mutant did not fail');
@@ -23,16 +24,21 @@ function expectOneScreen(failure: FailureScreen | undefined): void {
   expect(text).toMatch(/^ +\d+\.\d+ s {2}\S[^]*^ {2}(?:rule|test) {2}[^]*^ {2}replay {2}[^]*\.html$/m);
 }
 
-test.each([
-  ['votes-twice', 'one-vote'],
-  ['compares-logs-by-length', '5.4.1'],
-  ['always-truncates', 'late-append-deletes-nothing'],
-  ['commits-earlier-terms', 'earlier-terms-not-counted'],
-  ['forgets-log', 'log-survives-restart'],
-  ['applies-twice', 'repeated-request-once'],
-  ['installs-old-snapshots', 'old-snapshot-changes-nothing'],
-  ['changes-too-early', 'change-needs-own-entry'],
-])('%s in the conformance tests of %s', async (name, only) => {
+test.each(
+  sample(
+    [
+      ['votes-twice', 'one-vote'],
+      ['compares-logs-by-length', '5.4.1'],
+      ['always-truncates', 'late-append-deletes-nothing'],
+      ['commits-earlier-terms', 'earlier-terms-not-counted'],
+      ['forgets-log', 'log-survives-restart'],
+      ['applies-twice', 'repeated-request-once'],
+      ['installs-old-snapshots', 'old-snapshot-changes-nothing'],
+      ['changes-too-early', 'change-needs-own-entry'],
+    ],
+    2,
+  ),
+)('%s in the conformance tests of %s', async (name, only) => {
   const results = await runCasesInVirtualTime({
     seed: 1,
     mutant: mutantNamed(name),
@@ -63,10 +69,15 @@ test.each([
   expect(text.match(/^ {2}(?:expected|rule|test) /gm)).toHaveLength(1);
 });
 
-test.each([
-  ['stale-reads', {}],
-  ['elected-by-half', { blackBox: true, traced: true }],
-])('%s in a simulated cluster', async (name, evidence) => {
+test.each(
+  sample<[string, object]>(
+    [
+      ['stale-reads', {}],
+      ['elected-by-half', { blackBox: true, traced: true }],
+    ],
+    1,
+  ),
+)('%s in a simulated cluster', async (name, evidence) => {
   const { judgement } = await simulate({ ...simDefaults, seed: 1, ...evidence }, mutantNamed(name));
   expectOneScreen(runFailure(judgement, smallRunInfo));
 });

@@ -70,7 +70,7 @@ const seeds = (first: number, count: number): number[] =>
   Array.from({ length: count }, (_, at) => first + at);
 const combined = { nodes: 5, durationMs: 12_000, rate: 30 };
 
-test.each(sample(seeds(1, 20), 2))(
+test.each(sample(seeds(1, 20), 1))(
   'combination %i keeps every invariant on a faulty network and faulty disks',
   async (seed) => {
     const { finding } = await simulate({ seed, ...combined }, withVariants(randomVariants(seed)));
@@ -79,7 +79,7 @@ test.each(sample(seeds(1, 20), 2))(
   limitMs,
 );
 
-test.each(sample(seeds(21, 12), 2))(
+test.each(sample(seeds(21, 12), 1))(
   'combination %i passes the checks of a black-box run, with captured messages and traces',
   async (seed) => {
     const options = { seed, ...combined, blackBox: true, captured: true, traced: true };

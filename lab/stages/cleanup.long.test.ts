@@ -15,20 +15,26 @@ import { clusterStage } from './cluster-stage.ts';
 import { conformanceStage } from './conformance-stage.ts';
 import { exitCodeOf, type StageResult } from './result.ts';
 import type { StageContext } from './stage.ts';
+import { sample } from '../support/testing/nightly.ts';
 
 const error = new LabError('engine', 'the network is still in use');
 const plan = generatePlan({ seed: 1, nodes: 1, durationMs: 1_000, kinds: [], rate: 200 });
 
-test.each<[string, (node: BuiltNode, context: StageContext) => Promise<StageResult>, number]>([
-  ['api', (node, context) => apiStage(node, context, { checks: [nodesStart] }), 0],
-  ['cluster', (node, context) => clusterStage(node, context, { plan }), 0],
-  [
-    'conformance',
-    (node, context) =>
-      conformanceStage(node, context, { cases: selectCases('one-vote'), folder: context.out }),
+test.each(
+  sample<[string, (node: BuiltNode, context: StageContext) => Promise<StageResult>, number]>(
+    [
+      ['api', (node, context) => apiStage(node, context, { checks: [nodesStart] }), 0],
+      ['cluster', (node, context) => clusterStage(node, context, { plan }), 0],
+      [
+        'conformance',
+        (node, context) =>
+          conformanceStage(node, context, { cases: selectCases('one-vote'), folder: context.out }),
+        1,
+      ],
+    ],
     1,
-  ],
-])('the stage %s keeps its verdict', async (_name, stage, exitCode) => {
+  ),
+)('the stage %s keeps its verdict', async (_name, stage, exitCode) => {
   const node = await buildNode(nodeSpec({ cluster: 'process', mutant: 'votes-twice' }));
   const create: BuiltNode['create'] = async (options) => {
     const cluster = await node.create(options);

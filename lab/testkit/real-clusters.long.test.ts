@@ -14,9 +14,8 @@ import {
   startCluster,
   type NodeSettings,
 } from './index.ts';
-import { sample } from '../support/testing/nightly.ts';
+import { isNightly, sample } from '../support/testing/nightly.ts';
 
-const describeContainers = await describeWithEngine();
 const describeEtcd = spawnSync('etcd', ['--version']).status === 0 ? describe : describe.skip;
 /** A stall of the machine can depose a leader between two steps, so that a scenario misses its precondition. */
 const attemptsMax = 3;
@@ -81,25 +80,27 @@ test.each(sample(['flip', 'truncate', 'wipe'] as const, 1))(
   },
 );
 
-describeContainers('in containers', () => {
-  test('a script runs', async () => {
-    await runScript({ cluster: 'docker' }, '/status');
+if (isNightly)
+  (await describeWithEngine())('in containers', () => {
+    test('a script runs', async () => {
+      await runScript({ cluster: 'docker' }, '/status');
+    });
   });
-});
 
 describeEtcd('with the adapter for etcd', () => {
   test('a script runs', async () => {
     await runScript({ command: 'etcd', adapter: 'etcd' }, '/version');
   });
 
-  test('the replicas are compared after a kill during maintenance', async () => {
-    await using cluster = await startCluster({ command: 'etcd', adapter: 'etcd', nodes: 3, out });
-    await cluster.writeAtLeader('x');
-    await cluster.injectFault({ kind: 'maintenance-kill', target: 'followers:1' });
-    await cluster.restart();
-    const { judgement } = await cluster.history();
-    expect(judgement.properties.find(({ name }) => name === 'status-promises')).toMatchObject({
-      examined: { digests: 1 },
+  if (isNightly)
+    test('the replicas are compared after a kill during maintenance', async () => {
+      await using cluster = await startCluster({ command: 'etcd', adapter: 'etcd', nodes: 3, out });
+      await cluster.writeAtLeader('x');
+      await cluster.injectFault({ kind: 'maintenance-kill', target: 'followers:1' });
+      await cluster.restart();
+      const { judgement } = await cluster.history();
+      expect(judgement.properties.find(({ name }) => name === 'status-promises')).toMatchObject({
+        examined: { digests: 1 },
+      });
     });
-  });
 });

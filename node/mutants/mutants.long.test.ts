@@ -8,6 +8,8 @@ import { describe, expect, test as inTurn } from '@jest/globals';
 import { TestCluster, until } from '../testing/processes.ts';
 import { mutants } from './mutants.ts';
 
+const isNightly = process.env.RAFT_LAB_NIGHTLY === '1';
+
 /** The tests mostly wait, so they run concurrently. Each cluster has its own ports. */
 const test = inTurn.concurrent;
 
@@ -47,48 +49,51 @@ describe('one node', () => {
     limitMs,
   );
 
-  test.each([
-    [undefined, ''],
-    ['empty-is-null', null],
-  ])(
-    '%s: reading back an empty string',
-    async (mutant, expected) => {
-      await using cluster = await TestCluster.start(1, { mutant });
-      await cluster.write('n1', 'x', '');
-      expect(await cluster.read('n1', 'x')).toBe(expected);
-    },
-    limitMs,
-  );
+  if (isNightly)
+    test.each([
+      [undefined, ''],
+      ['empty-is-null', null],
+    ])(
+      '%s: reading back an empty string',
+      async (mutant, expected) => {
+        await using cluster = await TestCluster.start(1, { mutant });
+        await cluster.write('n1', 'x', '');
+        expect(await cluster.read('n1', 'x')).toBe(expected);
+      },
+      limitMs,
+    );
 
-  test.each([
-    [undefined, 'kept'],
-    ['empty-snapshots', null],
-  ])(
-    '%s: restarting from a snapshot',
-    async (mutant, expected) => {
-      await using cluster = await TestCluster.start(1, { mutant });
-      await cluster.write('n1', 'x', 'kept');
-      const token = { authorization: 'Bearer test-token' };
-      await cluster.call('n1', 'POST', '/snapshot', undefined, token);
-      await until('it has compacted', async () => ((await cluster.status('n1'))?.snapshotIndex ?? 0) > 1);
-      await cluster.signal('n1', 'SIGKILL');
-      await cluster.start('n1');
-      expect(await cluster.read('n1', 'x')).toBe(expected);
-    },
-    limitMs,
-  );
+  if (isNightly)
+    test.each([
+      [undefined, 'kept'],
+      ['empty-snapshots', null],
+    ])(
+      '%s: restarting from a snapshot',
+      async (mutant, expected) => {
+        await using cluster = await TestCluster.start(1, { mutant });
+        await cluster.write('n1', 'x', 'kept');
+        const token = { authorization: 'Bearer test-token' };
+        await cluster.call('n1', 'POST', '/snapshot', undefined, token);
+        await until('it has compacted', async () => ((await cluster.status('n1'))?.snapshotIndex ?? 0) > 1);
+        await cluster.signal('n1', 'SIGKILL');
+        await cluster.start('n1');
+        expect(await cluster.read('n1', 'x')).toBe(expected);
+      },
+      limitMs,
+    );
 });
 
-test.each([
-  [undefined, 504],
-  ['denies-appended', 503],
-])(
-  '%s: a write without a quorum',
-  async (mutant, expected) => {
-    await using cluster = await TestCluster.start(3, { mutant });
-    const leader = await cluster.leader();
-    for (const id of cluster.ids) if (id !== leader) await cluster.signal(id, 'SIGSTOP');
-    expect((await cluster.call(leader, 'PUT', '/registers/x', { value: 'lonely' })).status).toBe(expected);
-  },
-  limitMs,
-);
+if (isNightly)
+  test.each([
+    [undefined, 504],
+    ['denies-appended', 503],
+  ])(
+    '%s: a write without a quorum',
+    async (mutant, expected) => {
+      await using cluster = await TestCluster.start(3, { mutant });
+      const leader = await cluster.leader();
+      for (const id of cluster.ids) if (id !== leader) await cluster.signal(id, 'SIGSTOP');
+      expect((await cluster.call(leader, 'PUT', '/registers/x', { value: 'lonely' })).status).toBe(expected);
+    },
+    limitMs,
+  );

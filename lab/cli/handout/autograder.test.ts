@@ -20,6 +20,7 @@ import { isRoot } from '../../os/sandbox-user.ts';
 import { labRoot } from '../../support/lab-root.ts';
 import { digestOfSources, labDigest } from '../../support/lab-version.ts';
 import { packAutograder, type AutograderOptions } from './autograder.ts';
+import { sample } from '../../support/testing/nightly.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'raft-lab-gradescope-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -105,12 +106,17 @@ if (!isRoot()) process.stderr.write('SKIPPED: run_autograder needs root.\n');
     return { status, score };
   }
 
-  test.each<[string, Record<string, string>]>([
-    ['no files', {}],
-    ['only hidden files', { '.gitignore': '' }],
-    ['no node', { 'results.json': '{"score": 100}' }],
-    ['the reference node', { 'a/raft-lab.json': '{"name": "a", "reference": true}' }],
-  ])('gives no points for %s', (_, files) => expect(grade(files)).toEqual({ status: 0, score: 0 }), 60_000);
+  test.each(
+    sample<[string, Record<string, string>]>(
+      [
+        ['no files', {}],
+        ['only hidden files', { '.gitignore': '' }],
+        ['no node', { 'results.json': '{"score": 100}' }],
+        ['the reference node', { 'a/raft-lab.json': '{"name": "a", "reference": true}' }],
+      ],
+      ([name]) => name === 'the reference node',
+    ),
+  )('gives no points for %s', (_, files) => expect(grade(files)).toEqual({ status: 0, score: 0 }), 60_000);
 
   test('writes a result without a score if grading fails', () => {
     rmSync(at('source/plans'), { recursive: true });

@@ -74,17 +74,19 @@ describe('the doctor', () => {
     expect(failures[0]?.output).toContain('quorum.conf: no such file');
   });
 
-  test('fails a program that never becomes ready', async () => {
-    const failures = failuresIn(await findingsOf([pathOf('testdata/never-ready.mjs')], 2_000, limits));
-    expect(failures.map(({ check }) => check)).toEqual(['starts']);
-    expect(failures[0]?.seen).toContain('GET /status');
-  });
+  if (isNightly)
+    test('fails a program that never becomes ready', async () => {
+      const failures = failuresIn(await findingsOf([pathOf('testdata/never-ready.mjs')], 2_000, limits));
+      expect(failures.map(({ check }) => check)).toEqual(['starts']);
+      expect(failures[0]?.seen).toContain('GET /status');
+    });
 
-  test('fails a program that does not respond with HTTP', async () => {
-    const failures = failuresIn(await findingsOf([pathOf('testdata/not-http.mjs')], 2_000, limits));
-    expect(failures.map(({ check }) => check)).toEqual(['starts']);
-    expect(failures[0]?.seen).toContain('GET /status');
-  });
+  if (isNightly)
+    test('fails a program that does not respond with HTTP', async () => {
+      const failures = failuresIn(await findingsOf([pathOf('testdata/not-http.mjs')], 2_000, limits));
+      expect(failures.map(({ check }) => check)).toEqual(['starts']);
+      expect(failures[0]?.seen).toContain('GET /status');
+    });
 
   test('fails a program that crashes on every write', async () => {
     const findings = await findingsOf([pathOf('testdata/crashes-on-write.mjs')], 30_000, limits);

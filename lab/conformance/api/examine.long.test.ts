@@ -13,6 +13,7 @@ import type { CheckFinding } from './finding.ts';
 import { plantedFaults, problem, refusing } from './testdata/faults.ts';
 import { FaultyCluster } from './testdata/faulty-cluster.ts';
 import { allowedVariants } from './testdata/allowed-variants.ts';
+import { sample } from '../../support/testing/nightly.ts';
 
 async function findingsOf(cluster: FaultyCluster, options?: ExamineOptions): Promise<CheckFinding[]> {
   const findings: CheckFinding[] = [];
@@ -31,7 +32,7 @@ const passedIn = (findings: readonly CheckFinding[]): string[] =>
   findings.flatMap(({ outcome, check }) => (outcome === 'passed' ? check : []));
 
 describe('the doctor passes a node that', () => {
-  test.each(Object.entries({ 'is the reference node': {}, ...allowedVariants }))(
+  test.each(sample(Object.entries({ 'is the reference node': {}, ...allowedVariants }), 2))(
     '%s',
     async (_name, variant) => {
       await using cluster = new FaultyCluster(variant);
@@ -67,7 +68,7 @@ describe('connection checks, when connections are', () => {
 });
 
 describe('planted faults', () => {
-  test.each(Object.entries(plantedFaults))(
+  test.each(sample(Object.entries(plantedFaults), (_, at) => at % 8 === 0))(
     'detects a node that %s',
     async (_name, { fails, hint, ...fault }) => {
       await using cluster = new FaultyCluster(fault);

@@ -5,7 +5,7 @@ import { expect, test } from '@jest/globals';
 import { inconclusiveExitCode } from '../../cli/exit-codes.ts';
 import { folder, raftLab } from '../../cli/testdata/command-line.ts';
 import { retryIf, retryTest } from '../../support/testing/retry-test.ts';
-import { sample } from '../../support/testing/nightly.ts';
+import { isNightly, sample } from '../../support/testing/nightly.ts';
 
 interface StoredResult {
   readonly outcome: string;
@@ -40,7 +40,7 @@ test.each(
       ['RepeatsFailedWrite', 'one-write-fails-part-way', /^FAULT: .*ENOSPC/],
       ['IgnoresErrors', 'one-flush-fails', /^FAULT: .*EIO/],
     ],
-    ([, testCase]) => ['kill-before-flush', 'one-write-fails'].includes(testCase),
+    ([, testCase]) => testCase === 'one-write-fails',
   ),
 )('%s fails %s', (bug, testCase, call) =>
   retryTest(attemptsMax, async () => {
@@ -74,17 +74,19 @@ test('a failure is shown with its calls, and its reproducer fails until the bug 
     expect(fixed).toMatchObject({ exitCode: 0 });
   }));
 
-test('a state that ext4 does not leave gives only a hint', () =>
-  retryTest(attemptsMax, async () => {
-    expect(await rules(withBug('NeverFlushesDirectory'), 'crash-in-truncation')).toMatchObject({
-      exitCode: 0,
-      result: { outcome: 'broken', isAdvice: true },
-    });
-  }));
+if (isNightly)
+  test('a state that ext4 does not leave gives only a hint', () =>
+    retryTest(attemptsMax, async () => {
+      expect(await rules(withBug('NeverFlushesDirectory'), 'crash-in-truncation')).toMatchObject({
+        exitCode: 0,
+        result: { outcome: 'broken', isAdvice: true },
+      });
+    }));
 
-test('--thorough tries every crash state', () =>
-  retryTest(attemptsMax, async () => {
-    const { result } = await rules(correct, 'crash-in-truncation', '--thorough');
-    expect(result?.examined?.crashStates).toBeGreaterThan(2);
-    expect(result?.examined?.crashStatesTried).toBe(result?.examined?.crashStates);
-  }));
+if (isNightly)
+  test('--thorough tries every crash state', () =>
+    retryTest(attemptsMax, async () => {
+      const { result } = await rules(correct, 'crash-in-truncation', '--thorough');
+      expect(result?.examined?.crashStates).toBeGreaterThan(2);
+      expect(result?.examined?.crashStatesTried).toBe(result?.examined?.crashStates);
+    }));

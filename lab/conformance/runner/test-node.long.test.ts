@@ -10,6 +10,7 @@ import { selectDisks } from '../../hosts/testdata/select-disks.ts';
 import { selectCases } from '../cases/all-cases.ts';
 import { testNode } from './test-node.ts';
 import type { TestResult } from './test-result.ts';
+import { isNightly, sample } from '../../support/testing/nightly.ts';
 
 /** Runs a test case with a power cut on the reference node or a mutant, which starts after a shell script. */
 async function resultsAfter(script: string, mutant?: string): Promise<TestResult[]> {
@@ -22,10 +23,18 @@ async function resultsAfter(script: string, mutant?: string): Promise<TestResult
   return results;
 }
 
-(hasLoopDevices() ? test : test.skip).each([
-  ['moves a file into its directory', 'touch "$RAFT_DATA/../moved" && mv "$RAFT_DATA/../moved" "$RAFT_DATA"'],
-  ['refuses the recorder', refuseRecorder],
-])('root repeats the test case on a loop device if the node %s', async (_what, script) => {
+(hasLoopDevices() ? test : test.skip).each(
+  sample(
+    [
+      [
+        'moves a file into its directory',
+        'touch "$RAFT_DATA/../moved" && mv "$RAFT_DATA/../moved" "$RAFT_DATA"',
+      ],
+      ['refuses the recorder', refuseRecorder],
+    ],
+    1,
+  ),
+)('root repeats the test case on a loop device if the node %s', async (_what, script) => {
   expect(await resultsAfter(script, 'never-flushes')).toMatchObject([{ outcome: 'failed' }]);
 });
 
@@ -36,10 +45,13 @@ test('a node does not pass a power cut by refusing the recorder', async () => {
   ]);
 });
 
-test('a correct node is not accused if its recorder is killed', async () => {
-  using _disks = selectDisks('recorder');
-  // The script kills its own tracer as soon as the node's first entries have been written.
-  const killsRecorder = `tracer=$(grep TracerPid /proc/$$/status | tr -dc 0-9)
+if (isNightly)
+  test('a correct node is not accused if its recorder is killed', async () => {
+    using _disks = selectDisks('recorder');
+    // The script kills its own tracer as soon as the node's first entries have been written.
+    const killsRecorder = `tracer=$(grep TracerPid /proc/$$/status | tr -dc 0-9)
     [ "$tracer" = 0 ] || (until [ -n "$(find "$RAFT_DATA" -name '*.log' -size +40c)" ]; do sleep 0.01; done; kill -9 "$tracer") &`;
-  expect(await resultsAfter(killsRecorder)).toMatchObject([{ outcome: 'skipped', skipCause: 'disk-faults' }]);
-});
+    expect(await resultsAfter(killsRecorder)).toMatchObject([
+      { outcome: 'skipped', skipCause: 'disk-faults' },
+    ]);
+  });

@@ -15,6 +15,7 @@ import type { TestResult } from '../runner/test-result.ts';
 import { TestRunner } from '../runner/test-runner.ts';
 import { stepsCase } from './steps-case.ts';
 import type { Step } from './steps.ts';
+import { sample } from '../../support/testing/nightly.ts';
 
 const all = ['n2', 'n3', 'n4', 'n5'];
 const write = (peers: 'all' | 'most' | 'one' | 'none', writes = 1): Step => ({ do: 'append', writes, peers });
@@ -176,7 +177,7 @@ async function run(steps: readonly Step[], mutant?: string): Promise<TestResult<
   return await runner.run(stepsCase(scenarioOf(steps)), { confirms: false });
 }
 
-test.each(bugs)('%s violates %s', async (mutant, rule, steps) => {
+test.each(sample(bugs, (_, at) => at % 3 === 0))('%s violates %s', async (mutant, rule, steps) => {
   expect(await run(steps, mutant)).toMatchObject({ outcome: 'failed', rule });
   expect(await run(steps)).toMatchObject({ outcome: 'passed' });
 });
@@ -200,9 +201,12 @@ test('the transcript ends with the stale read', async () => {
 /** Sequences such as those in the reproducers that earlier releases found by fuzzing. */
 const randomSteps = readFileSync(new URL('testdata/random-steps.jsonl', import.meta.url), 'utf8');
 
-test.each(randomSteps.trim().split('\n'))('a correct node passes the random sequence %#', async (line) => {
-  expect(await run(JSON.parse(line) as Step[])).toMatchObject({ outcome: 'passed' });
-});
+test.each(sample(randomSteps.trim().split('\n'), 2))(
+  'a correct node passes the random sequence %#',
+  async (line) => {
+    expect(await run(JSON.parse(line) as Step[])).toMatchObject({ outcome: 'passed' });
+  },
+);
 
 test('a step that needs a missing feature is skipped by the runner, and is a usage error in a replay', async () => {
   const open = simulatedSingleNode({ seed: 1, wrapCluster: withoutIdempotency });

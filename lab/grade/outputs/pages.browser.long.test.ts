@@ -8,6 +8,7 @@ import type { Browser, Page } from 'playwright-core';
 import { barriersOn, describeInBrowser, launchBrowser } from '../../results/report/testdata/browser.ts';
 import { smallClass } from '../testdata/small-class.ts';
 import { outputsIn } from './outputs.ts';
+import { sample } from '../../support/testing/nightly.ts';
 
 describeInBrowser('the pages of a class', () => {
   let directory: string;
@@ -56,7 +57,7 @@ describeInBrowser('the pages of a class', () => {
     expect(requests.filter((url) => !url.startsWith('file:'))).toEqual([]);
   });
 
-  test.each(['submissions/ada/index.html', 'submissions/broken/index.html', 'index.html'])(
+  test.each(sample(['submissions/ada/index.html', 'submissions/broken/index.html', 'index.html'], 1))(
     '%s fits a phone screen and has no accessibility violations',
     async (name) => {
       await page.setViewportSize({ width: 390, height: 800 });

@@ -34,10 +34,10 @@ async function simulatedGrade(mutant: ChangedNode) {
   };
 }
 
-/** These fail test cases of several rules and parts. */
-const widespread = ['early-ack', 'begins-with-all-committed'];
+/** This mutant fails test cases of several rules and parts. */
+const widespread = 'early-ack';
 
-test.each(sample([...mutantImplementations.keys()], (name) => widespread.includes(name)))(
+test.each(sample([...mutantImplementations.keys()], (name) => name === widespread))(
   'the mutant %s loses points exactly if it fails a test case harmfully',
   async (name) => {
     const { grade, hasFailed } = await simulatedGrade(mutantNamed(name));

@@ -3,7 +3,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { folder, raftLab } from '../../cli/testdata/command-line.ts';
-import { sample } from '../../support/testing/nightly.ts';
+import { isNightly, sample } from '../../support/testing/nightly.ts';
 import { retryIf, retryTest } from '../../support/testing/retry-test.ts';
 import { writePythonSolution } from '../../tutorial/testing/python-solution.ts';
 
@@ -25,9 +25,9 @@ const selections = [
   ),
 ] as const;
 
-test.each(sample(selections, ([, flag]) => flag === '--step=2.6'))(
-  'the solution up to step %s passes %s',
-  (step, flag) =>
+// docs/course.long.test.ts verifies a solution for every change.
+if (isNightly)
+  test.each(selections)('the solution up to step %s passes %s', (step, flag) =>
     retryTest(3, async () => {
       const cwd = await folder();
       await writePythonSolution(cwd, step);
@@ -43,13 +43,14 @@ test.each(sample(selections, ([, flag]) => flag === '--step=2.6'))(
       // The selection is stored with the run, so a second check agrees.
       expect(await raftLab(['check', dirname(files.at(-1) ?? '')], cwd)).toMatchObject({ exitCode: 0 });
     }),
-);
+  );
 
-test('the solution of lab 2 passes the part contract, although it persists nothing', async () => {
-  const cwd = await folder();
-  await writePythonSolution(cwd, '2.6');
-  expect((await raftLab(['verify', '--part', 'contract'], cwd)).stdout).toMatch(/^PASS /m);
-});
+if (isNightly)
+  test('the solution of lab 2 passes the part contract, although it persists nothing', async () => {
+    const cwd = await folder();
+    await writePythonSolution(cwd, '2.6');
+    expect((await raftLab(['verify', '--part', 'contract'], cwd)).stdout).toMatch(/^PASS /m);
+  });
 
 test.each(sample(['1.4', '2.6', '3.4', '4.4', '5.5', '6.4'], (step) => step === '1.4'))(
   'the solution up to step %s gets full points for its labs',

@@ -11,6 +11,7 @@ import { lossesOf, passed, progressWith, type Results } from '../testdata/built-
 import { pass, skipped, submission } from '../testdata/small-class.ts';
 import { jobKey, type CheckResult, type JobFinding, type JobOutcome } from '../work/job.ts';
 import { requiredJobs } from './required-jobs.ts';
+import { isNightly } from '../../support/testing/nightly.ts';
 
 const { rubric: general } = await chosenRubric({});
 const { rubric: steps } = await chosenRubric({ step: '1,2,3,4,5,6' });
@@ -71,7 +72,7 @@ describe.each(Object.entries({ general, steps, course, withTests }))('with the r
   }
 
   test('a further failure raises no part', () => {
-    for (let seed = 1; seed <= 5; seed += 1) {
+    for (let seed = 1; seed <= (isNightly ? 5 : 1); seed += 1) {
       const random = seededRandom(seed);
       let results: Results = {};
       let before = gradeWith(rubric, results);

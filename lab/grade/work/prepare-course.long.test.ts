@@ -12,7 +12,7 @@ import { submissionLimits } from '../submission/submission.ts';
 import { inconclusiveOutcome } from './job.ts';
 import { prepare } from './prepare.ts';
 import type { Task } from './task.ts';
-import { sample } from '../../support/testing/nightly.ts';
+import { isNightly, sample } from '../../support/testing/nightly.ts';
 
 const hasGo = spawnSync('go', ['version']).status === 0;
 if (!hasGo) process.stderr.write('SKIPPED: the course build tests, because Go is not installed.\n');
@@ -76,28 +76,30 @@ testWithGo(
   600_000,
 );
 
-testWithGo(
-  'code that compiles only natively passes, and is graded in real time',
-  async () => {
-    const text = 'package raft\nimport "syscall"\nvar _ = syscall.Mlockall\n';
-    await writeFile(join(folder, 'ada/src/raft1/util.go'), text);
-    const outcome = await prepared({ simulation: { folder, replayCase: '' } });
-    expect(outcome).toMatchObject({ verdict: 'pass', whyRealTime: expect.any(String) });
-  },
-  600_000,
-);
+if (isNightly)
+  testWithGo(
+    'code that compiles only natively passes, and is graded in real time',
+    async () => {
+      const text = 'package raft\nimport "syscall"\nvar _ = syscall.Mlockall\n';
+      await writeFile(join(folder, 'ada/src/raft1/util.go'), text);
+      const outcome = await prepared({ simulation: { folder, replayCase: '' } });
+      expect(outcome).toMatchObject({ verdict: 'pass', whyRealTime: expect.any(String) });
+    },
+    600_000,
+  );
 
-testWithGo(
-  'code that does not start in the simulator passes, and is graded in real time',
-  async () => {
-    const text =
-      'package raft\nimport "os"\nfunc init() { if _, _, err := os.Pipe(); err != nil { panic(err) } }\n';
-    await writeFile(join(folder, 'ada/src/raft1/util.go'), text);
-    const outcome = await prepared({ simulation: { folder, replayCase: '' } });
-    expect(outcome).toMatchObject({ verdict: 'pass', whyRealTime: expect.stringContaining('pipe') });
-  },
-  600_000,
-);
+if (isNightly)
+  testWithGo(
+    'code that does not start in the simulator passes, and is graded in real time',
+    async () => {
+      const text =
+        'package raft\nimport "os"\nfunc init() { if _, _, err := os.Pipe(); err != nil { panic(err) } }\n';
+      await writeFile(join(folder, 'ada/src/raft1/util.go'), text);
+      const outcome = await prepared({ simulation: { folder, replayCase: '' } });
+      expect(outcome).toMatchObject({ verdict: 'pass', whyRealTime: expect.stringContaining('pipe') });
+    },
+    600_000,
+  );
 
 const installations: [string, NodeJS.ProcessEnv, Record<string, string>][] = [
   ['that is broken costs no points', { GOROOT: '/nonexistent' }, { verdict: 'undecided', cause: 'lab' }],

@@ -12,6 +12,7 @@ import { createDockerCluster } from './docker-cluster.ts';
 import { findLabelled } from './remove-labelled.ts';
 import { describeWithEngine } from './testing/test-engine.ts';
 import { optionsOf } from '../testdata/options.ts';
+import { isNightly } from '../../support/testing/nightly.ts';
 
 /** The tests run concurrently, each with its own run ID. */
 const test = inTurn.concurrent;
@@ -86,25 +87,28 @@ describeContainers('failures', (echoImage) => {
     expect(error).toMatchObject({ message: expect.stringContaining('exit code 7') });
   });
 
-  test('blames the node for a command that is missing from its image', async () => {
-    const source: NodeSource = { kind: 'image', image: echoImage, command: ['/no/such/program'] };
-    const error = await startError(optionsFor(source));
-    expect(error).toMatchObject({ name: 'NodeStartError', reason: 'exited' });
-    expect(error).toMatchObject({ message: expect.stringContaining('/no/such/program') });
-  });
+  if (isNightly)
+    test('blames the node for a command that is missing from its image', async () => {
+      const source: NodeSource = { kind: 'image', image: echoImage, command: ['/no/such/program'] };
+      const error = await startError(optionsFor(source));
+      expect(error).toMatchObject({ name: 'NodeStartError', reason: 'exited' });
+      expect(error).toMatchObject({ message: expect.stringContaining('/no/such/program') });
+    });
 
-  test('times out if the node never listens', async () => {
-    const error = await startError(optionsFor(running('setInterval(() => 0, 1000)'), 500));
-    expect(error).toMatchObject({ name: 'NodeStartError', reason: 'not-ready' });
-  });
+  if (isNightly)
+    test('times out if the node never listens', async () => {
+      const error = await startError(optionsFor(running('setInterval(() => 0, 1000)'), 500));
+      expect(error).toMatchObject({ name: 'NodeStartError', reason: 'not-ready' });
+    });
 
-  test('a program that a node unpacks into /tmp can be run there', async () => {
-    const script = `
+  if (isNightly)
+    test('a program that a node unpacks into /tmp can be run there', async () => {
+      const script = `
       const fs = require('fs');
       fs.writeFileSync('/tmp/unpacked', '#!/bin/sh\\necho it runs', { mode: 0o755 });
       console.log(require('child_process').execFileSync('/tmp/unpacked').toString());`;
-    expect(await startError(optionsFor(running(script)))).toMatchObject({ output: 'it runs\n\n' });
-  });
+      expect(await startError(optionsFor(running(script)))).toMatchObject({ output: 'it runs\n\n' });
+    });
 
   test('reports the memory limit if a node exceeds it', async () => {
     const hoard = 'const all = []; for (;;) all.push(Buffer.alloc(16 * 1024 * 1024, 1))';
@@ -114,14 +118,15 @@ describeContainers('failures', (echoImage) => {
     expect(error).toMatchObject({ message: expect.stringContaining('512 MiB') });
   });
 
-  test('leaves nothing behind if disposed of during a start', async () => {
-    const options = optionsFor(running('setInterval(() => 0, 1000)'));
-    const cluster = await createDockerCluster(options);
-    const starting = cluster.start('n1').catch((error: unknown) => error);
-    await cluster[Symbol.asyncDispose]();
-    expect(await starting).toBeInstanceOf(Error);
-    await expectNothingLeft(options);
-  });
+  if (isNightly)
+    test('leaves nothing behind if disposed of during a start', async () => {
+      const options = optionsFor(running('setInterval(() => 0, 1000)'));
+      const cluster = await createDockerCluster(options);
+      const starting = cluster.start('n1').catch((error: unknown) => error);
+      await cluster[Symbol.asyncDispose]();
+      expect(await starting).toBeInstanceOf(Error);
+      await expectNothingLeft(options);
+    });
 
   test('leaves nothing behind after kill -9 of the lab', async () => {
     const { runId, logDirectory } = optionsFor(running(''));

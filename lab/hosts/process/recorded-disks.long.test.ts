@@ -16,20 +16,23 @@ import { describeCluster } from '../testing/cluster.conformance.ts';
 import { createProcessCluster } from './process-cluster.ts';
 import { dataDirectoryIn, runDirectoryOf } from '../../os/run-directory.ts';
 import { giveToSandboxUser } from '../../os/sandbox-user.ts';
+import { isNightly } from '../../support/testing/nightly.ts';
 
 selectDisks('recorder');
 
 const sourceOf = (name: string) =>
   ({ kind: 'command', argv: [process.execPath, join(import.meta.dirname, '../testdata', name)] }) as const;
 
-describeCluster('recorded', {
-  create: createProcessCluster,
-  source: sourceOf('echo-node.mjs'),
-  leftovers: (runId) => Promise.resolve(leftoversOf(runId)),
-  hasPowerCuts: true,
-});
+// For every change, process-cluster.test.ts and adapters.test.ts run these tests on their default disks.
+if (isNightly)
+  describeCluster('recorded', {
+    create: createProcessCluster,
+    source: sourceOf('echo-node.mjs'),
+    leftovers: (runId) => Promise.resolve(leftoversOf(runId)),
+    hasPowerCuts: true,
+  });
 
-testAdapterSupport(createProcessCluster, sourceOf('dialling-node.mjs'), true);
+if (isNightly) testAdapterSupport(createProcessCluster, sourceOf('dialling-node.mjs'), true);
 
 test('the death of the recorder is a failure of the lab, not an exit of the node', async () => {
   const script = `grep TracerPid /proc/$$/status | tr -dc 0-9 >tracer; exec ${echoCommand}`;

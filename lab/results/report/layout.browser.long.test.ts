@@ -79,7 +79,7 @@ describeInBrowser('the layout of report.html', () => {
     );
   }
 
-  test.each(sample(Object.keys(pages), 2))(
+  test.each(sample(Object.keys(pages), 1))(
     '%s: the timeline is within the first two screens',
     async (name) => {
       const page = await opened(name, 1_280, 800);
@@ -115,7 +115,7 @@ describeInBrowser('the layout of report.html', () => {
     expect(await page.locator('#linearizable').isVisible()).toBe(true);
   });
 
-  test.each(sample(Object.keys(pages), 2))('%s: fits a phone screen, collapsed or expanded', async (name) => {
+  test.each(sample(Object.keys(pages), 1))('%s: fits a phone screen, collapsed or expanded', async (name) => {
     const page = await opened(name, 390, 844);
     const width = () => page.evaluate('document.documentElement.scrollWidth');
     expect(await width()).toBe(390);
@@ -123,7 +123,7 @@ describeInBrowser('the layout of report.html', () => {
     expect(await width()).toBe(390);
   });
 
-  test.each(sample(Object.keys(pages), 2))(
+  test.each(sample(Object.keys(pages), 1))(
     '%s: passes the accessibility check in both themes',
     async (name) => {
       const page = await opened(name, 1_280, 800);

@@ -9,6 +9,7 @@ import { barriersOn, describeInBrowser, launchBrowser } from '../report/testdata
 import { smallRun } from '../report/testdata/small-run.ts';
 import { startServer, type PageServer } from './server.ts';
 import { storeCheckedRun, storeRun } from './testdata/small-store.ts';
+import { sample } from '../../support/testing/nightly.ts';
 
 describeInBrowser('the pages of a store', () => {
   let store: string;
@@ -78,7 +79,7 @@ describeInBrowser('the pages of a store', () => {
     expect(await page.locator('#numbers').textContent()).toContain(phaseLabels.stop);
   });
 
-  test.each(['', '?text=nothing', 'compare?run=1-calm&run=2-stale', 'runs/none/'])(
+  test.each(sample(['', '?text=nothing', 'compare?run=1-calm&run=2-stale', 'runs/none/'], 1))(
     '/%s fits a phone screen and passes the accessibility check',
     async (path) => {
       await page.setViewportSize({ width: 390, height: 800 });

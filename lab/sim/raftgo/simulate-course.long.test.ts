@@ -17,6 +17,7 @@ import type { CourseRunOptions, SourceLine } from './course-run.ts';
 import { simulateCourse } from './simulate-course.ts';
 import { storeCourseRun } from './store-course-run.ts';
 import { addPrints } from './testdata/with-prints.ts';
+import { isNightly, sample } from '../../support/testing/nightly.ts';
 
 const hasGo = spawnSync('go', ['version']).status === 0;
 if (!hasGo) process.stderr.write('\nSKIPPED: the tests of lab/sim/raftgo did not run. They need Go.\n\n');
@@ -93,23 +94,24 @@ const seeds = [1, 2];
     timeoutMs,
   );
 
-  test(
-    'added prints do not change a run, and neither does building with the shell command',
-    async () => {
-      await addPrints(await writeSample('printing'));
-      const copy = join(home, 'printing');
-      const command = await writeBridgeInto(copy, 'src/raft1', { buildsHere: true, target: 'wasm' });
-      await promisify(execFile)('sh', ['-c', command], { cwd: copy });
-      const printing = loadCourseProgram(await readFile(join(copy, courseProgram)));
-      expect([program.isPrintSafe, printing.isPrintSafe]).toEqual([true, true]);
-      for (const seed of seeds) {
-        const { digest, prints } = await runSeed(seed, {}, printing);
-        expect(prints.length).toBeGreaterThan(100);
-        expect(digest).toBe((await runSeed(seed)).digest);
-      }
-    },
-    timeoutMs,
-  );
+  if (isNightly)
+    test(
+      'added prints do not change a run, and neither does building with the shell command',
+      async () => {
+        await addPrints(await writeSample('printing'));
+        const copy = join(home, 'printing');
+        const command = await writeBridgeInto(copy, 'src/raft1', { buildsHere: true, target: 'wasm' });
+        await promisify(execFile)('sh', ['-c', command], { cwd: copy });
+        const printing = loadCourseProgram(await readFile(join(copy, courseProgram)));
+        expect([program.isPrintSafe, printing.isPrintSafe]).toEqual([true, true]);
+        for (const seed of seeds) {
+          const { digest, prints } = await runSeed(seed, {}, printing);
+          expect(prints.length).toBeGreaterThan(100);
+          expect(digest).toBe((await runSeed(seed)).digest);
+        }
+      },
+      timeoutMs,
+    );
 
   test(
     'requests, deliveries, stalls and blocks have the lines of the source',
@@ -165,12 +167,17 @@ const seeds = [1, 2];
     timeoutMs,
   );
 
-  test.each([
-    ['a loop that cannot be made to sleep', 1003, 'step-work'],
-    ['a storm of requests', 1004, 'messages'],
-    ['growing memory', 1005, 'memory'],
-    ['an endless recursion', 1006, 'memory'],
-  ])(
+  test.each(
+    sample<[string, number, string]>(
+      [
+        ['a loop that cannot be made to sleep', 1003, 'step-work'],
+        ['a storm of requests', 1004, 'messages'],
+        ['growing memory', 1005, 'memory'],
+        ['an endless recursion', 1006, 'memory'],
+      ],
+      1,
+    ),
+  )(
     '%s makes the run inconclusive, also once it is stored',
     async (_, behaviour, kind) => {
       const run = await misbehave(behaviour);
@@ -214,21 +221,22 @@ const seeds = [1, 2];
     ).toBeUndefined();
   });
 
-  test.each([
-    ['compiles only natively', 'syscall.Mlockall', 'environment'],
-    ['compiles nowhere', 'syscall.NoSuchCall', 'usage'],
-  ])(
-    'code that %s uses %s, and is an error of kind %s',
-    async (_, call, code) => {
-      const raft = await writeSolution(join(home, code));
-      await writeFile(join(raft, 'util.go'), `package raft\nimport "syscall"\nvar _ = ${call}\n`);
-      await expect(buildCourseWasm(raft)).rejects.toMatchObject({
-        code,
-        message: expect.stringContaining(call),
-      });
-    },
-    timeoutMs,
-  );
+  if (isNightly)
+    test.each([
+      ['compiles only natively', 'syscall.Mlockall', 'environment'],
+      ['compiles nowhere', 'syscall.NoSuchCall', 'usage'],
+    ])(
+      'code that %s uses %s, and is an error of kind %s',
+      async (_, call, code) => {
+        const raft = await writeSolution(join(home, code));
+        await writeFile(join(raft, 'util.go'), `package raft\nimport "syscall"\nvar _ = ${call}\n`);
+        await expect(buildCourseWasm(raft)).rejects.toMatchObject({
+          code,
+          message: expect.stringContaining(call),
+        });
+      },
+      timeoutMs,
+    );
 
   test('an older Go is an error of the environment', async () => {
     const { PATH } = process.env;

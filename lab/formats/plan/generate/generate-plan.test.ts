@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { generatePlan, possibleKinds, type PlanOptions, type Times } from './generate-plan.ts';
 import { generatedKinds as kinds, planSchema, type FaultKind } from '../plan.ts';
 import { contradictions } from '../read-plan.ts';
+import { isNightly } from '../../../support/testing/nightly.ts';
 
 const base: PlanOptions = { seed: 1, nodes: 5, durationMs: 60_000, kinds, rate: 400 };
 
@@ -45,7 +46,7 @@ describe('a generated plan', () => {
         for (const kind of possibleKinds(wanted)) expect(needs).toContain(`fault:${kind}`);
         for (const { fault } of plan.schedule) expect(possibleKinds(wanted)).toContain(fault.kind);
       }),
-      { numRuns: 300 },
+      { numRuns: isNightly ? 300 : 50 },
     );
   });
 

@@ -14,6 +14,7 @@ import { toCheckResult } from '../../work/rules-job.ts';
 import { mechanisms } from './bugs.ts';
 import { itemsOf, pointsOfTotal } from '../grade.ts';
 import { bypassedLinks } from '../../../check/judged-by.ts';
+import { isNightly } from '../../../support/testing/nightly.ts';
 
 const rubric = await readRubric(predecessorOf(defaultRubric, 'deductions'));
 const course = await readRubric(predecessorOf(courseRubric, 'deductions'));
@@ -219,7 +220,7 @@ test('without deductions, a bug costs whole items, but only in the test cases of
 test.each([rubric, course])('a further failure never raises a grade in "$title"', (each) => {
   const names = named(() => true);
   const plans = [...progressWith(each, {}).keys()].filter((job) => job.includes('/'));
-  for (let seed = 1; seed <= 30; seed += 1) {
+  for (let seed = 1; seed <= (isNightly ? 30 : 5); seed += 1) {
     const random = seededRandom(seed);
     const results = { cases: [] as CheckResult[], runs: {} };
     let before = 100;

@@ -12,6 +12,7 @@ import { findLabelled } from '../remove-labelled.ts';
 import { callRoute } from '../testdata/dialling-adapter.ts';
 import { describeWithEngine } from '../testing/test-engine.ts';
 import { createProjectCluster } from './testdata/project-cluster.ts';
+import { isNightly } from '../../../support/testing/nightly.ts';
 
 (await describeWithEngine(findCompose))("a Compose file, while the user's project runs", (image) => {
   const resources = new AsyncDisposableStack();
@@ -106,16 +107,17 @@ import { createProjectCluster } from './testdata/project-cluster.ts';
     });
   });
 
-  test("kill -9 of the lab leaves nothing of the run, and everything of the user's", async () => {
-    expect(await findLabelled(runId)).toEqual([]);
-    const script = join(import.meta.dirname, 'testdata/lab-to-kill.ts');
-    using lab = spawn(process.execPath, ['--conditions=raft-lab:source', script, runId, folder], {
-      stdio: ['ignore', 'pipe', 'inherit'],
+  if (isNightly)
+    test("kill -9 of the lab leaves nothing of the run, and everything of the user's", async () => {
+      expect(await findLabelled(runId)).toEqual([]);
+      const script = join(import.meta.dirname, 'testdata/lab-to-kill.ts');
+      using lab = spawn(process.execPath, ['--conditions=raft-lab:source', script, runId, folder], {
+        stdio: ['ignore', 'pipe', 'inherit'],
+      });
+      await Promise.race([once(lab.stdout, 'data'), once(lab, 'exit')]);
+      expect(await findLabelled(runId)).toContain(`container /raft-lab-${runId}-service-seed`);
+      lab.kill('SIGKILL');
+      await eventually(async () => expect(await findLabelled(runId)).toEqual([]));
+      expect(await stateOfUser()).toEqual(before);
     });
-    await Promise.race([once(lab.stdout, 'data'), once(lab, 'exit')]);
-    expect(await findLabelled(runId)).toContain(`container /raft-lab-${runId}-service-seed`);
-    lab.kill('SIGKILL');
-    await eventually(async () => expect(await findLabelled(runId)).toEqual([]));
-    expect(await stateOfUser()).toEqual(before);
-  });
 });

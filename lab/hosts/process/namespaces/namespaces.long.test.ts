@@ -16,6 +16,7 @@ import { describeWithNamespaces } from '../../testdata/with-namespaces.ts';
 import { livingProcesses } from '../../../os/proc.ts';
 import { createProcessCluster } from '../process-cluster.ts';
 import { requireNetworkTools } from './prerequisites.ts';
+import { sample } from '../../../support/testing/nightly.ts';
 
 const testdata = join(import.meta.dirname, '../../testdata');
 const scratch = mkdtempSync(join(tmpdir(), 'raft-lab-namespaces-'));
@@ -103,7 +104,7 @@ describeWithNamespaces()('transparent links', () => {
     await expect(ask(cluster, 'n1', 'peer', 'clients')).rejects.toMatchObject({ code: 'closed' });
   });
 
-  test.each(['one-vote', 'refusals-elect-nobody'])(
+  test.each(sample(['one-vote', 'refusals-elect-nobody'], 1))(
     'a node and its fake peers reach each other: %s',
     async (only) => {
       const adapter: Adapter = {
