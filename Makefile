@@ -328,7 +328,9 @@ $(RUNTIME): $(MANIFESTS)
 	@node tools/install-node.mjs
 	@touch $@
 
+# npm links `tsc` to whichever TypeScript it installed last. It must be version 6, which the build uses.
 $(TOOLS): $(MANIFESTS)
 	$(NPM_INSTALL) --include=dev
+	@ln -sf ../typescript/bin/tsc node_modules/.bin/tsc
 	@node tools/install-node.mjs
 	@touch $(RUNTIME) $@
