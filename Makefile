@@ -242,6 +242,10 @@ bench-long-runs: $(RUNTIME) ## measure how the time and memory to check a run gr
 bench-student-bugs: $(RUNTIME) ## time ten typical bugs from the save to the failure under verify --watch; STEPS=
 	node --conditions=raft-lab:source bench/student-bugs/run.ts $(STEPS)
 
+.PHONY: bench-starter-seeds
+bench-starter-seeds: $(RUNTIME) ## run seeds on each starter's solution in virtual time, and repeat some in a second process; OPTIONS=
+	node --conditions=raft-lab:source bench/starter-seeds.ts $(OPTIONS)
+
 .PHONY: bench-verify
 bench-verify: $(RUNTIME) ## time verify at an earlier commit and at HEAD; BASE= ROUNDS= PARTS=failure,pass,python,mutants OPTIONS=
 	node --conditions=raft-lab:source bench/verify.ts $(if $(BASE),--base $(BASE)) $(if $(ROUNDS),--rounds $(ROUNDS)) $(if $(PARTS),--parts $(PARTS)) -- $(OPTIONS)

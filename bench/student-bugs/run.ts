@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { readProgress } from '../../lab/stages/progress.ts';
 import { readSteps } from '../../lab/tutorial/steps.ts';
-import { edited, writePythonSolution } from '../../lab/tutorial/testing/python-solution.ts';
+import { edited, writePythonSolution } from '../../lab/tutorial/testing/solution.ts';
 import { labRoot } from '../../lab/support/lab-root.ts';
 import { print } from '../commits.ts';
 import { median } from '../session.ts';

@@ -108,13 +108,14 @@ async function replayRun(path: string, options: ReplayOptions): Promise<number> 
     throw usage(`${run} is not a run directory: it has no plan.json. Specify one, such as store/latest.`);
   const record = await recordOfRun(run);
   if (record?.simulated !== undefined && options.cluster === undefined) {
-    const { program, env } = await nodeOfRun(run, record, options);
-    if (program.kind === 'reference' || (program.kind === 'course' && record.simulated.invariants !== true)) {
+    const spec = await nodeOfRun(run, record, options);
+    const { program, env } = spec;
+    const isCourse = program.kind === 'course' && record.simulated.invariants !== true;
+    if (program.kind === 'reference' || program.kind === 'project' || isCourse) {
       // Loaded lazily, because the simulator is slow to load.
       const { replaySimulatedRun } = await import('./sim-search-run.ts');
-      const choice =
-        program.kind === 'reference' ? program : { course: program.folder, hint: program.hint, env };
-      return replaySimulatedRun(run, choice, {
+      const choice = program.kind === 'course' ? { course: program.folder, hint: program.hint, env } : spec;
+      return replaySimulatedRun(run, program.kind === 'reference' ? program : choice, {
         ...options,
         ...record.simulated,
         expected: await openExpectedFailures(options),

@@ -23,6 +23,8 @@ interface Presentation {
   readonly afterFailure?: readonly Row[];
   /** Whether skipped checks are listed above a failure too, because a call rarely ends without one. */
   readonly listsSkipsAtFailure?: boolean;
+  /** Returns the screen of a failure so far, which is then shown before the remaining stages in virtual time. */
+  readonly screenSoFar?: () => FailureScreen | undefined;
   /** Lines that are shown if no stage failed. */
   readonly afterPass: readonly string[];
 }
@@ -31,23 +33,24 @@ export async function showStages(
   built: Subject,
   groups: StageSource,
   context: StageContext,
-  { title, json, rerun, afterFailure = [], afterPass, listsSkipsAtFailure = false }: Presentation,
+  presentation: Presentation,
 ): Promise<Verdict> {
+  const { title, json, afterPass, listsSkipsAtFailure = false, screenSoFar } = presentation;
   const print = printerFor(json);
+  const node = built.description ?? describeNode(built.node.spec);
   reportBuilt();
   print(title);
-  const { verdict, explained } = await withProgress(built, groups, context, json);
-  const { exitCode } = verdict;
-  const needsFix = exitCode === 1 || exitCode === 2 || verdict.screen?.verdict === 'unfinished';
-  const screen: FailureScreen | undefined = verdict.screen && {
-    ...verdict.screen,
-    links: [
-      ...verdict.screen.links,
-      [needsFix ? 'after a fix' : 'rerun', typeof rerun === 'string' ? rerun : rerun()],
-      ...afterFailure,
-    ],
+  let shown: FailureScreen | undefined;
+  const showEarly = (): void => {
+    shown = screenSoFar?.();
+    if (shown !== undefined)
+      printFailure(withCommands(shown, shown.verdict !== 'undecided', presentation), true);
   };
-  const node = built.description ?? describeNode(built.node.spec);
+  const { verdict, explained } = await withProgress(built, groups, context, json, screenSoFar && showEarly);
+  const { exitCode } = verdict;
+  if (shown !== undefined && isSameFailure(shown, verdict.screen)) return verdict;
+  const needsFix = exitCode === 1 || exitCode === 2 || verdict.screen?.verdict === 'unfinished';
+  const screen = verdict.screen && withCommands(verdict.screen, needsFix, presentation);
   if (listsSkipsAtFailure && screen !== undefined)
     for (const line of notTestedLines(verdict.stages)) print(line);
   if (json) printLine(verdictToJson(node, { ...verdict, screen }));
@@ -60,12 +63,26 @@ export async function showStages(
   return verdict;
 }
 
+function withCommands(
+  screen: FailureScreen,
+  needsFix: boolean,
+  { rerun, afterFailure = [] }: Presentation,
+): FailureScreen {
+  const command: Row = [needsFix ? 'after a fix' : 'rerun', typeof rerun === 'string' ? rerun : rerun()];
+  return { ...screen, links: [...screen.links, command, ...afterFailure] };
+}
+
+function isSameFailure(one: FailureScreen, other: FailureScreen | undefined): boolean {
+  return one.headline === other?.headline && one.report === other.report;
+}
+
 /** If further stages start after a failure, explains that failure first, so that the user need not wait for them. */
 async function withProgress(
   built: Subject,
   groups: StageSource,
   context: StageContext,
   json: boolean,
+  showEarly: (() => void) | undefined,
 ): Promise<{ readonly verdict: Verdict; readonly explained: Finding | undefined }> {
   const print = printerFor(json);
   let first: Finding | undefined;
@@ -80,7 +97,9 @@ async function withProgress(
   );
   const verdict = await verifyStages(built, groups, context, {
     onProgress(stage, summary) {
-      if (!json && first !== undefined && explained === undefined && stage.isVirtual === true) {
+      const startsVirtualStage = !json && stage.isVirtual === true && !running.has(stage);
+      if (startsVirtualStage && showEarly !== undefined) showEarly();
+      else if (startsVirtualStage && first !== undefined && explained === undefined) {
         explained = first;
         printFailure(first.screen);
         print('\nThe remaining stages look for further failures. Press Ctrl-C to stop them.');

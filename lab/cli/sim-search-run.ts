@@ -2,6 +2,10 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import type { NodeSpec } from '../cluster/node-spec.ts';
+import { buildNode } from '../prepare/build-node.ts';
+import { loadGuest } from '../sim/guest/load-guest.ts';
+import { usage } from '../support/lab-error.ts';
 import { CannotSimulate } from '../raftgo/not-simulated.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { readStoredPlan } from '../formats/plan/read-plan-file.ts';
@@ -26,10 +30,17 @@ export async function buildForSim(choice: CourseChoice, signal: AbortSignal): Pr
   throw new CannotSimulate(choice.course, built);
 }
 
-export async function subjectOf(
-  choice: CourseChoice | Reference,
-  signal: AbortSignal,
-): Promise<SearchSubject> {
+/** A `NodeSpec` is that of a guest. */
+type Choice = CourseChoice | Reference | NodeSpec;
+
+export async function subjectOf(choice: Choice, signal: AbortSignal): Promise<SearchSubject> {
+  if ('program' in choice) {
+    const guest = await loadGuest(await buildNode(choice, { logLine, signal }));
+    if (guest !== undefined) return guest;
+    throw usage(
+      'The run was simulated, but raft-lab.json has no field "simulation" now. Restore it, or add --cluster process.',
+    );
+  }
   if ('course' in choice) return buildForSim(choice, signal);
   // Rejects an unknown mutant or variant before a worker starts.
   changedNode(choice);
@@ -39,7 +50,7 @@ export async function subjectOf(
 /** Repeats a stored run of the simulator with the node's present code. */
 export async function replaySimulatedRun(
   directory: string,
-  choice: CourseChoice | Reference,
+  choice: Choice,
   { out, expected, ...options }: ReportOptions & Pick<StageContext, 'out' | 'expected'>,
 ): Promise<number> {
   const plan = await readPlanAsWritten(join(directory, 'plan.json'));

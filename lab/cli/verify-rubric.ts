@@ -36,7 +36,7 @@ export async function verifyRubric(
   const only = partsNamed(options.part, rubric);
   const progress = await progressOf(spec, context.out, options);
   const isResuming = only === undefined && progress?.outcomes.size !== 0;
-  const built = await buildForBothClocks(spec, { ...context, prefersContainers });
+  const built = await buildForBothClocks(spec, { ...context, prefersContainers, asGraded: true });
   const noDiskFaults = await announceSkips(partsLeft(rubric, { only, progress }), built.node, json);
   const parts = partStages(built.node, rubric, { only, progress, noDiskFaults });
   const groups = fromStart ? parts : await withSavedReproducers(built.node, context.out, parts);

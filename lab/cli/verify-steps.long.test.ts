@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
-import { edited, writePythonSolution } from '../tutorial/testing/python-solution.ts';
+import { edited, writePythonSolution } from '../tutorial/testing/solution.ts';
 import { isNightly } from '../support/testing/nightly.ts';
 import { folder, raftLab } from './testdata/command-line.ts';
 

@@ -1,6 +1,6 @@
 /** `raft-lab verify` in a starter, and `verify --step`: runs checkpoints of the tutorial, and shows the progress. */
 import { commandFor, describeNode, type NodeSpec } from '../cluster/node-spec.ts';
-import { checkpointRunner } from '../tutorial/checkpoint.ts';
+import { checkpointsOf } from '../tutorial/checkpoint.ts';
 import { readProgress } from '../stages/progress.ts';
 import { describeSteps, StepStages } from '../tutorial/step-stages.ts';
 import { readSteps, stepsNamed } from '../tutorial/steps.ts';
@@ -28,15 +28,16 @@ export async function verifySteps(
   const earlier =
     selected === undefined ? steps.filter(({ id }) => progress.outcomes.get(id) === 'passed') : [];
   const built = await buildForBothClocks(spec, context);
-  const stages = new StepStages(steps, checkpointRunner(built.node));
+  const stages = new StepStages(steps, checkpointsOf(built));
   const groups = selected === undefined ? stages.resume(progress) : stages.only(selected);
-  const subject = { ...built, explain: (verdict: Verdict) => stages.explain(verdict) };
+  const subject = { ...built, explain: ({ screen }: Verdict) => stages.explain() ?? screen };
   const command = commandFor('verify', spec, ...flag('--out', out));
   const resumed = earlier.length === 0 ? '' : `\nPassed earlier: ${describeSteps(earlier, steps)}`;
   const { exitCode, screen } = await showStages(subject, groups, context, {
     title: `Verifying ${describeNode(spec)}${resumed}`,
     rerun: () => [command, ...flag('--step', step && (stages.next?.id ?? step))].join(' '),
     listsSkipsAtFailure: true,
+    screenSoFar: () => stages.explain(),
     afterPass: [],
     json,
   });

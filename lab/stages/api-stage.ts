@@ -10,14 +10,15 @@ import { apiFailure } from '../conformance/api/api-failure.ts';
 import { catalogue, checksOfSystems } from '../conformance/api/catalogue.ts';
 import type { Check } from '../conformance/api/check.ts';
 import { nodesElectLeader } from '../conformance/api/checks/start.ts';
-import { clusterToExamine, examine, examinedOutput } from '../conformance/api/examine.ts';
-import { exchange, featuresIn, jsonObjectOf } from '../conformance/api/exchange.ts';
+import { clusterToExamine, examine, examinedFeatures, examinedOutput } from '../conformance/api/examine.ts';
 import type { CheckFinding, FailedCheck } from '../conformance/api/finding.ts';
-import { defaultLimits } from '../conformance/api/limits.ts';
+import { courseworkLeaderMs, defaultLimits } from '../conformance/api/limits.ts';
+import { writeLogs } from '../conformance/api/node-logs.ts';
 import { findingsToJson } from '../conformance/api/render-findings.ts';
 import type { Feature } from '../formats/history/features.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 import { withNodeOutput, type NodeOutput } from '../results/report/node-output.ts';
+import { isGuest, type GuestProgram } from '../sim/guest/guest.ts';
 import { LabError } from '../support/lab-error.ts';
 import { replaceFile } from '../support/replace-file.ts';
 import { withAdapterCheck } from './adapter-check/with-adapter-check.ts';
@@ -38,6 +39,8 @@ export interface ApiOptions {
   readonly checks?: readonly Check[] | undefined;
   /** Whether the node may be a student's unfinished work, which should fail soon if it elects no leader. */
   readonly isCoursework?: boolean;
+  /** Set if the checks are about Raft and not about the HTTP server, so that a guest can run them in virtual time. */
+  readonly inVirtualTime?: boolean;
   readonly onFinding?: (finding: CheckFinding) => void;
 }
 
@@ -52,9 +55,6 @@ export function applicableChecks({ adapter }: NodeSpec): readonly Check[] {
   return adapter === undefined ? catalogue : checksOfSystems;
 }
 
-/** The rubrics' plans have the same limit. */
-const courseworkLeaderMs = 5_000;
-
 /** Repeats the checks with longer limits if overload may explain a failure. The reports are in `<out>/api`. */
 export async function apiStage(
   node: BuiltNode,
@@ -64,12 +64,11 @@ export async function apiStage(
   const folder = join(context.out, 'api');
   const logDirectory = join(folder, 'nodes');
   const beganMs = performance.now();
-  const examined = await despiteOverload((more) => {
-    const limitFactor = (context.limitFactor ?? 1) * more;
-    const onProgress = (text: string): void =>
-      context.onProgress?.(more > 1 ? `again, with longer timeouts: ${text}` : text);
-    return examineOnce(node, { ...context, limitFactor, onProgress }, options, logDirectory);
-  });
+  const { virtual } = context;
+  const examined =
+    options.inVirtualTime === true && virtual !== undefined && isGuest(virtual)
+      ? await examineInVirtualTime(virtual, context, options.checks ?? [], logDirectory)
+      : await examineInRealTime(node, context, options, logDirectory);
   const evidence = examined === 'overloaded' ? { findings: [], features: [] } : examined;
   if (context.signal.aborted && evidence.findings.every(({ outcome }) => outcome !== 'failed'))
     throw interrupted('before all API checks had run');
@@ -88,6 +87,33 @@ export async function apiStage(
     ...result,
     screen: result.screen && { ...result.screen, report },
   };
+}
+
+async function examineInVirtualTime(
+  program: GuestProgram,
+  { signal }: StageContext,
+  checks: readonly Check[],
+  logDirectory: string,
+): Promise<ApiEvidence> {
+  // Loaded lazily, because the simulator is slow to load.
+  const { examineGuest } = await import('../sim/raftgo/guest-cluster.ts');
+  const { logs, ...evidence } = await examineGuest(program, checks, signal);
+  await writeLogs(logDirectory, logs);
+  return evidence;
+}
+
+function examineInRealTime(
+  node: BuiltNode,
+  context: StageContext,
+  options: ApiOptions,
+  logDirectory: string,
+): Promise<ApiEvidence | 'overloaded'> {
+  return despiteOverload((more) => {
+    const limitFactor = (context.limitFactor ?? 1) * more;
+    const onProgress = (text: string): void =>
+      context.onProgress?.(more > 1 ? `again, with longer timeouts: ${text}` : text);
+    return examineOnce(node, { ...context, limitFactor, onProgress }, options, logDirectory);
+  });
 }
 
 async function examineOnce(
@@ -156,14 +182,9 @@ async function runChecks(
     return { result: { findings: timeouts.length > 0 ? [] : findings, features: [] }, timeouts: [] };
   if (findings.some((finding) => finding.outcome === 'skipped' && finding.cause === 'lab'))
     return { result: { findings, features: [] }, timeouts: [] };
-  const request = { method: 'GET', path: '/status', timeoutMs: limitFactor * defaultLimits.callMs } as const;
-  const statuses = await Promise.all(
-    cluster.nodes.map((name) => exchange(name, cluster.endpoint(name, 'observer'), request)),
-  );
+  const { features, hasTimedOut } = await examinedFeatures(cluster, limitFactor * defaultLimits.callMs);
   // Without this, a node on an overloaded machine would seem to have no features.
-  if (statuses.every(({ outcome }) => outcome.kind === 'none' && outcome.code === 'timeout'))
-    timeouts.push(meter.lap());
-  const features = [...featuresIn(statuses.filter((status) => jsonObjectOf(status) !== undefined))];
+  if (hasTimedOut) timeouts.push(meter.lap());
   return { result: { findings, features }, timeouts };
 }
 

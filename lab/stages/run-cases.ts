@@ -75,7 +75,7 @@ export async function runCases(
  * limits, and all of them if the node does not start in it.
  */
 export async function* inVirtualTime(
-  { virtual, signal }: StageContext,
+  { virtual, signal, starter }: StageContext,
   cases: readonly TestCase[],
 ): AsyncGenerator<TestResult> {
   const possible = cases.filter(({ crashPlan }) => crashPlan === undefined);
@@ -84,7 +84,7 @@ export async function* inVirtualTime(
   const { testCourseProgram } = await import('../sim/raftgo/course-cases.ts');
   const { locateCaseFailure } = await import('../sim/raftgo-search/locate-case.ts');
   try {
-    for await (const result of testCourseProgram(virtual, possible, signal, locateCaseFailure))
+    for await (const result of testCourseProgram(virtual, possible, signal, locateCaseFailure, starter))
       if (isDecided(result)) yield result;
   } catch (error) {
     const needsRealNode =

@@ -1,8 +1,10 @@
 /** Runs stages, and derives the verdict of all of them. After a failure, only those in virtual time still run. */
 import { worstExitCode, type ExitCode } from '../check/exit-code.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
+import { GuestError } from '../sim/guest/guest.ts';
 import { firstCause, LabError } from '../support/lab-error.ts';
 import { distinctFindings, screenOfAll, withFindings } from './findings.ts';
+import { guestErrorStage } from './guest-error.ts';
 import {
   asRequired,
   exitCodeOf,
@@ -124,8 +126,9 @@ async function runStage(stage: Stage, context: StageContext): Promise<EndedStage
     const error = firstCause(thrown);
     if (!(error instanceof LabError)) throw thrown;
     if (isAborted() || error.code === 'interrupted') return undefined;
-    if (error.code === 'usage') throw thrown;
-    result = { ...inconclusiveStage(name, 'lab', error.message), blocks: true };
+    if (error instanceof GuestError) result = guestErrorStage(name, error);
+    else if (error.code === 'usage') throw thrown;
+    else result = { ...inconclusiveStage(name, 'lab', error.message), blocks: true };
   }
   // Ctrl-C during the search for a reproducer ends only that search.
   if (isAborted() && outcomeOf(result) !== 'failed') return undefined;

@@ -2,9 +2,9 @@
 import type { ExpectedFailures } from '../check/expected/expected-failures.ts';
 import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { describeNode } from '../cluster/node-spec.ts';
-import type { Starter } from '../conformance/runner/test-node.ts';
+import type { Starter } from '../conformance/runner/node-profiles.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
-import type { CourseProgram } from '../sim/raftgo/course-program.ts';
+import type { SimulatedProgram } from '../sim/raftgo/course-program.ts';
 import type { Skip } from '../support/check-outcome.ts';
 import { flag } from '../support/lab-command.ts';
 import { firstCause, LabError, messageOf } from '../support/lab-error.ts';
@@ -27,7 +27,7 @@ export interface StageContext {
   /** The factor by which time limits are extended on a slow machine. */
   readonly limitFactor?: number | undefined;
   /** If set, the stage runs in virtual time, and in real time only where the simulator cannot decide. */
-  readonly virtual?: CourseProgram | undefined;
+  readonly virtual?: SimulatedProgram | undefined;
   /** Receives warnings, and progress that is worth a line of its own. */
   readonly logLine?: LogLine | undefined;
   /** Receives the text for the stage's line while it runs. */

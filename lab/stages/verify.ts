@@ -4,6 +4,7 @@ import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { describeNode, type NodeSpec } from '../cluster/node-spec.ts';
 import { buildNode, type BuildOptions } from '../prepare/build-node.ts';
 import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
+import type { BuiltGuest } from '../sim/guest/load-guest.ts';
 import type { BuiltCourse } from '../sim/raftgo/build-for-simulator.ts';
 import type { Skip } from '../support/check-outcome.ts';
 import { runStages, type StageObserver, type StageSource, type Verdict } from './run-stages.ts';
@@ -13,7 +14,7 @@ import type { StageContext } from './stage.ts';
 /** The node for real clusters, and the same node as the simulator runs it, or the reason why it cannot. */
 export interface BothClocks {
   readonly node: BuiltNode;
-  readonly course: BuiltCourse | Skip;
+  readonly course: BuiltCourse | BuiltGuest | Skip;
 }
 
 /** What a verdict is about. A later lab of the course has no node that could be started. */
@@ -26,13 +27,30 @@ export interface Subject extends Pick<BothClocks, 'course'> {
 }
 
 export const notSimulated: Skip = {
-  reason: "the simulator runs only a raft.go of MIT's course or TinyKV",
+  reason:
+    "the simulator runs only a raft.go of MIT's course or TinyKV, or a node that speaks docs/simulation-protocol.md",
   remedy: 'To search on real clusters, add --for 5m.',
 };
 
-export async function buildForBothClocks(spec: NodeSpec, options: BuildOptions): Promise<BothClocks> {
+const inContainers: Skip = {
+  ...notSimulated,
+  reason: 'a node in containers, or with an adapter, does not run in virtual time',
+};
+
+interface ClockOptions extends BuildOptions {
+  /** Set if the results must be those of `grade`, which does not trust a submission's own simulation. */
+  readonly asGraded?: boolean;
+}
+
+export async function buildForBothClocks(spec: NodeSpec, options: ClockOptions): Promise<BothClocks> {
   const { program, env } = spec;
-  if (program.kind !== 'course') return { node: await buildNode(spec, options), course: notSimulated };
+  if (program.kind !== 'course') {
+    const node = await buildNode(spec, options);
+    const hasOptedIn = program.kind === 'project' && program.manifest.simulation !== undefined;
+    if (!hasOptedIn || options.asGraded === true) return { node, course: notSimulated };
+    const { loadGuest } = await import('../sim/guest/load-guest.ts');
+    return { node, course: (await loadGuest(node)) ?? inContainers };
+  }
   // Loaded lazily, because the simulator is slow to load.
   const { buildForSimulator } = await import('../sim/raftgo/build-for-simulator.ts');
   const choice = { course: program.folder, hint: program.hint, env };

@@ -53,7 +53,7 @@ export async function verify(settings: VerifySettings = {}): Promise<VerifyResul
   using time = outOfTime();
   const spec = await specFrom(settings, true);
   const context = { ...(await contextFrom(settings, time.signal)), isThorough: settings.thorough };
-  const built = await buildForBothClocks(spec, context);
+  const built = await buildForBothClocks(spec, { ...context, asGraded: settings.part !== undefined });
   const groups = await withSavedReproducers(
     built.node,
     context.out,

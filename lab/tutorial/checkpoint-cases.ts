@@ -70,6 +70,7 @@ function unmetScreen(result: Unmet, report: string): FailureScreen {
     return {
       ...screen,
       headline: failureHeadline(result),
+      location: result.location,
       notes: [['note', 'This is no safety violation, but the step requires it.']],
     };
   return {

@@ -3,27 +3,72 @@ import { listed } from '../check/format.ts';
 import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { catalogue } from '../conformance/api/catalogue.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
+import { GuestError, isGuest } from '../sim/guest/guest.ts';
+import { guestErrorStage } from '../stages/guest-error.ts';
 import { inconclusiveStage, type StageResult } from '../stages/result.ts';
-import { selectionStage, type SelectionOptions } from '../stages/selection/selection-stage.ts';
+import { isUnmet, selectionStage, type SelectionOptions } from '../stages/selection/selection-stage.ts';
 import type { Selection } from '../stages/selection/selection.ts';
 import type { StageContext } from '../stages/stage.ts';
-import { isStarter } from '../stages/verify.ts';
+import { isStarter, type BothClocks } from '../stages/verify.ts';
 import { jobAttemptsMax } from '../support/overload.ts';
 import { checkpointCases } from './checkpoint-cases.ts';
+import type { Step } from './steps.ts';
 
 export interface CheckpointResult extends StageResult {
   /** Set if the result is inconclusive for a reason that no earlier step explains. */
   readonly lacks?: 'feature' | 'behaviour' | undefined;
 }
 
-export type RunCheckpoint = (context: StageContext, selection: Selection) => Promise<CheckpointResult>;
+export interface Checkpoints {
+  /** Whether the node runs in virtual time. Starters of earlier releases do not. */
+  readonly isVirtual: boolean;
+  /** Runs in virtual time if the context has a program for it. */
+  run(context: StageContext, selection: Selection): Promise<CheckpointResult>;
+  search(context: StageContext, search: NonNullable<Step['search']>): Promise<CheckpointResult>;
+}
 
-export function checkpointRunner(node: BuiltNode): RunCheckpoint {
+export function checkpointsOf({ node, course }: BothClocks): Checkpoints {
+  const guest = 'program' in course && isGuest(course.program) ? course.program : undefined;
+  const run = checkpointRunner(node);
+  let isDeterministic = false;
+  return {
+    isVirtual: guest !== undefined,
+    run: (context, selection) =>
+      unlessGuestError(async () => {
+        const result = await run({ ...context, virtual: guest && context.virtual }, selection);
+        if (guest === undefined || isDeterministic || isUnmet(result)) return result;
+        const { requireDeterministic } = await import('../sim/raftgo/guest-cluster.ts');
+        await requireDeterministic(guest);
+        isDeterministic = true;
+        return result;
+      }),
+    search: (context, { seeds, faults: kinds, ...shape }) =>
+      unlessGuestError(async () => {
+        if (guest === undefined) throw new Error('only a guest has a search');
+        const { searchInVirtualTime } = await import('../stages/search/virtual-search.ts');
+        const options = { seeds, ms: Infinity, shape: { ...shape, kinds } };
+        return searchInVirtualTime({ node, program: guest }, context, options);
+      }),
+  };
+}
+
+/** The step's own screen explains the error, so that it has the links to the tutorial. */
+async function unlessGuestError(run: () => Promise<CheckpointResult>): Promise<CheckpointResult> {
+  try {
+    return await run();
+  } catch (error) {
+    if (error instanceof GuestError) return guestErrorStage('virtual time', error);
+    throw error;
+  }
+}
+
+function checkpointRunner(node: BuiltNode): Checkpoints['run'] {
   const run = selectionStage(node);
   // A failed run is not shrunk, because that would use the test cases of later steps.
   const options: SelectionOptions = {
     name: 'features',
     isCoursework: true,
+    inVirtualTime: true,
     attempts: jobAttemptsMax,
     runCases: (context, cases, features) =>
       checkpointCases(node, isStarter(node.spec) ? { ...context, starter: { features } } : context, cases),

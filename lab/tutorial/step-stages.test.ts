@@ -29,14 +29,24 @@ function after(list: string): Progress {
   };
 }
 
-/** @param node what the node does in the last test case of a step. By default it passes. */
-async function verify(progress: Progress, node: Partial<Record<string, keyof typeof results>>) {
-  const stages = new StepStages(steps, (_, { cases }) => {
-    const step = steps.find(({ id, cases: own }) => id in node && cases.some((each) => each === own.at(-1)));
-    return Promise.resolve(results[node[step?.id ?? ''] ?? 'passes'](step?.cases.at(-1)?.name ?? ''));
+/** @param node what the node does in the last test case of a step, and in the `search`. By default it passes. */
+async function verify(
+  progress: Progress,
+  node: Partial<Record<string, keyof typeof results>>,
+  isVirtual = false,
+) {
+  const stages = new StepStages(steps, {
+    isVirtual,
+    run(_, { cases }) {
+      const step = steps.find(
+        ({ id, cases: own }) => id in node && cases.some((each) => each === own.at(-1)),
+      );
+      return Promise.resolve(results[node[step?.id ?? ''] ?? 'passes'](step?.cases.at(-1)?.name ?? ''));
+    },
+    search: () => Promise.resolve(results[node.search ?? 'passes']('seeds')),
   });
   const verdict = await runStages(stages.resume(progress), { out: '', signal: new AbortController().signal });
-  const read = stages.explain(verdict)?.links.find(([label]) => label === 'read')?.[1];
+  const read = stages.explain()?.links.find(([label]) => label === 'read')?.[1];
   return {
     ran: verdict.stages.map(({ name }) => name.replace(/ ?steps? ?/, '')),
     next: steps.find(({ link }) => link === read)?.id,
@@ -85,6 +95,24 @@ test('the tutorial passes without the optional step, but not if that step fails'
   expect(await verify(progress, { '6.5': 'unlisted' })).toMatchObject({ exitCode: 0 });
   expect(await verify(progress, { '6.5': 'unlisted' })).toEqual({ ran: ['6.5', 'earlier'], exitCode: 0 });
   expect(await verify(progress, { '6.5': 'fails' })).toMatchObject({ exitCode: 1 });
+});
+
+test('in virtual time, the earlier steps follow the current one once, whether that passes or fails', async () => {
+  const ran = ['2.2', 'earlier'];
+  expect(await verify(after('1,2.1'), { '2.2': 'fails' }, true)).toEqual({ ran, next: '2.2', exitCode: 1 });
+  expect(await verify(after('1,2.1'), { '1.2': 'fails' }, true)).toEqual({ ran, next: '1.2', exitCode: 1 });
+  expect(await verify(after('1,2.1'), { '1.2': 'fails', '2.2': 'fails' }, true)).toMatchObject({
+    ran,
+    next: '1.2',
+  });
+  expect(await verify(after('1,2.1'), { '2.3': 'fails' }, true)).toMatchObject({ ran: [...ran, '2.3'] });
+});
+
+test('in virtual time, a lab is complete only after its search', async () => {
+  const progress = after('1.1,1.2,1.3');
+  const ran = ['1.4', 'earlier', 'lab 1'];
+  expect(await verify(progress, { search: 'fails' }, true)).toEqual({ ran, next: '1.4', exitCode: 1 });
+  expect(await verify(progress, { '2.1': 'fails' }, true)).toMatchObject({ ran: [...ran, '2.1'] });
 });
 
 test('progress belongs to one node, and a damaged file counts as none', async () => {

@@ -1,25 +1,34 @@
 /** Decides which checkpoints `verify` runs, and which step the student works on next. */
+import { join } from 'node:path';
+import { nodesStart } from '../conformance/api/checks/start.ts';
 import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
 import type { Progress } from '../stages/progress.ts';
-import { asRequired, exitCodeOf, outcomeOf, skippedStage, type StageResult } from '../stages/result.ts';
-import type { Verdict } from '../stages/run-stages.ts';
+import {
+  asRequired,
+  countOf,
+  exitCodeOf,
+  outcomeOf,
+  skippedStage,
+  type StageResult,
+} from '../stages/result.ts';
 import { isUnmet } from '../stages/selection/selection-stage.ts';
 import type { Selection } from '../stages/selection/selection.ts';
 import type { Stage } from '../stages/stage.ts';
-import type { CheckpointResult, RunCheckpoint } from './checkpoint.ts';
+import type { CheckpointResult, Checkpoints } from './checkpoint.ts';
+import { labEndSelection, simulatedPart } from './lab-end.ts';
 import { stepSelection, type Step } from './steps.ts';
 import { failureOf, stepListing, stepsTeaching } from './teaching-step.ts';
 
 /** The stages of one call. Each is chosen when the one before it has ended. */
 export class StepStages {
   readonly #steps: readonly Step[];
-  readonly #run: RunCheckpoint;
+  readonly #checkpoints: Checkpoints;
   readonly #results = new Map<Step, CheckpointResult>();
   #stop: { readonly step: Step; readonly result: CheckpointResult } | undefined;
 
-  constructor(steps: readonly Step[], run: RunCheckpoint) {
+  constructor(steps: readonly Step[], checkpoints: Checkpoints) {
     this.#steps = steps;
-    this.#run = run;
+    this.#checkpoints = checkpoints;
   }
 
   /** The step that did not pass. */
@@ -29,7 +38,10 @@ export class StepStages {
 
   /** Runs the given steps until one does not pass. */
   *only(selected: readonly Step[]): Generator<Stage[]> {
-    for (const step of selected) if (this.#stop === undefined) yield [this.#stageOf(step)];
+    for (const step of selected) {
+      if (this.#stop === undefined) yield [this.#stageOf(step)];
+      if (this.#endsLab(step)) yield [this.#labEnd(step, selected)];
+    }
   }
 
   /** Runs the steps that are left until one does not pass. The last step is always left, so that something runs. */
@@ -42,13 +54,12 @@ export class StepStages {
       yield [this.#stageOf(step)];
       const result = this.#results.get(step);
       if (result === undefined) return;
-      const isUnexplained = exitCodeOf(result) === 3 && result.lacks === undefined;
       const earlier = this.#steps
         .slice(0, this.#steps.indexOf(step))
         .filter((each) => !this.#results.has(each) && each.api.length + each.cases.length > 0);
-      if (earlier.length > 0 && (isUnmet(result) ? isUnexplained : step.endsLab))
-        yield [this.#recheck(earlier, step)];
-      // After a regression, a lab's last step is left too, so that the earlier steps are checked again.
+      if (earlier.length > 0 && this.#needsRecheck(step, result)) yield [this.#recheck(earlier, step)];
+      if (this.#endsLab(step)) yield [this.#labEnd(step, this.#steps)];
+      // After a regression, the current step is left too, so that the earlier ones are checked again.
       if (this.#stop !== undefined) outcomes.delete(this.#stop.step.id);
       else outcomes.set(step.id, outcomeOf(result) === 'passed' ? 'passed' : 'skipped');
       await progress.save();
@@ -56,9 +67,21 @@ export class StepStages {
     }
   }
 
-  /** Returns the screen of the step to work on, with links to the tutorial. */
-  explain({ screen }: Verdict): FailureScreen | undefined {
-    if (this.#stop?.result.screen === undefined) return screen;
+  /** In real time, the earlier steps take too long for every call. */
+  #needsRecheck(step: Step, result: CheckpointResult): boolean {
+    if (this.#checkpoints.isVirtual) return failureOf(result).name !== nodesStart.name;
+    return isUnmet(result) ? exitCodeOf(result) === 3 && result.lacks === undefined : step.endsLab;
+  }
+
+  #endsLab(step: Step): boolean {
+    const result = this.#results.get(step);
+    const hasPassed = this.#stop === undefined && result !== undefined && outcomeOf(result) === 'passed';
+    return hasPassed && step.endsLab && this.#checkpoints.isVirtual;
+  }
+
+  /** Returns the screen of the step to work on, with links to the tutorial. Undefined if none has stopped the call. */
+  explain(): FailureScreen | undefined {
+    if (this.#stop?.result.screen === undefined) return undefined;
     const { step, result } = this.#stop;
     const at = this.#steps.indexOf(step);
     const teaching = stepsTeaching(this.#steps.slice(0, at + 1), failureOf(result).rule);
@@ -77,7 +100,7 @@ export class StepStages {
       name: `step ${step.id}`,
       run: async (context) => {
         context.onProgress?.(step.title);
-        const ran = await this.#run(context, await stepSelection(step));
+        const ran = await this.#checkpoints.run(context, await this.#selectionOf(step));
         const result = step.optional && ran.lacks === 'feature' ? leftOut(step) : asRequired(ran);
         this.#results.set(step, result);
         if (isUnmet(result)) this.#stop = { step, result };
@@ -86,21 +109,60 @@ export class StepStages {
     };
   }
 
+  async #selectionOf(step: Step): Promise<Selection> {
+    const selection = await stepSelection(step);
+    return this.#checkpoints.isVirtual ? simulatedPart(selection) : selection;
+  }
+
   /** Runs the API checks and test cases of earlier steps in one pool. Their plans would take too long. */
   #recheck(earlier: readonly Step[], current: Step): Stage {
     return {
       name: 'earlier steps',
+      isVirtual: this.#checkpoints.isVirtual,
       run: async (context) => {
-        const result = await this.#run(context, pooled(await Promise.all(earlier.map(stepSelection))));
+        const stop = this.#stop;
+        // The reports of the current step's failure must stay.
+        const out = stop === undefined ? context.out : join(context.out, 'earlier-steps');
+        const selections = await Promise.all(earlier.map((step) => this.#selectionOf(step)));
+        const result = await this.#checkpoints.run({ ...context, out }, pooled(selections));
         for (const step of earlier) this.#results.set(step, result);
         if (!isUnmet(result))
-          return {
-            ...result,
-            summary: `API checks and test cases of ${describeSteps(earlier, this.#steps)}`,
-          };
+          return { ...result, summary: `${describeSteps(earlier, this.#steps)} still pass` };
         const step = stepListing(earlier, failureOf(result).name);
-        this.#stop = { step: step ?? current, result };
-        return step === undefined ? result : { ...result, summary: `step ${step.id} did not pass this time` };
+        if (step !== undefined || stop === undefined) this.#stop = { step: step ?? current, result };
+        return step === undefined ? result : { ...result, summary: `step ${step.id} no longer passes` };
+      },
+    };
+  }
+
+  /** Searches seeds, and then runs what needs real sockets and disks. */
+  #labEnd(step: Step, steps: readonly Step[]): Stage {
+    return {
+      name: `lab ${step.lab}`,
+      run: async (context) => {
+        const search = step.search && (await this.#checkpoints.search(context, step.search));
+        const real =
+          search !== undefined && isUnmet(search)
+            ? undefined
+            : await this.#checkpoints.run(
+                { ...context, virtual: undefined },
+                await labEndSelection(step, steps),
+              );
+        const results = [search, real].filter((result) => result !== undefined);
+        const result = {
+          summary: '',
+          evidence: undefined,
+          ...results.at(-1),
+          checks: results.flatMap(({ checks }) => checks),
+        };
+        if (isUnmet(result))
+          this.#stop = { step: stepListing(steps, failureOf(result).name) ?? step, result };
+        const seeds = `${countOf(step.search?.seeds ?? 0, 'seed')} in virtual time`;
+        if (real === undefined) return { ...result, summary: seeds };
+        return {
+          ...result,
+          summary: `${seeds}, and ${outcomeOf(real) === 'skipped' ? 'no' : 'a'} real cluster`,
+        };
       },
     };
   }

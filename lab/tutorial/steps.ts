@@ -5,6 +5,7 @@ import { propertyNames } from '../check/verdict.ts';
 import { catalogue } from '../conformance/api/catalogue.ts';
 import { allCases } from '../conformance/cases/all-cases.ts';
 import { features } from '../formats/history/features.ts';
+import { faultKinds } from '../formats/plan/fault.ts';
 import { documentMebibytesMax, FileError, LocatedDocument } from '../formats/plan/located-document.ts';
 import { judgedPlan, propertySchema, readSelectedPlan } from '../stages/selection/selected-plan.ts';
 import type { Selection } from '../stages/selection/selection.ts';
@@ -28,6 +29,15 @@ const stepSchema = z.strictObject({
   /** A plan of the default rubric. */
   plan: z.string().optional(),
   judgedBy: z.array(propertySchema).default([...propertyNames]),
+  /** The seeds that are searched in virtual time when the step ends a lab. Without `faults`, they have all kinds. */
+  search: z
+    .strictObject({
+      seeds: z.int().min(1),
+      faults: z.array(z.enum(faultKinds)).optional(),
+      features: z.array(z.enum(features)),
+      judgedBy: z.array(propertySchema),
+    })
+    .optional(),
   /** A node that does not list these features has not started the step. */
   needs: z.array(z.enum(features)).default([]),
   /** Whether the tutorial is complete without the step, if the node has not started it. */

@@ -30,6 +30,11 @@ labs:
       - title: Ignore late responses
         cases:
           - old-votes-elect-nobody
+        search:
+          seeds: 4
+          faults: [partition, pause, message]
+          features: [rpc]
+          judgedBy: [alive, answers, status-promises, messages]
 
   - title: Replication
     page: 2-replication.md
@@ -90,6 +95,12 @@ labs:
           - works-after-lost-leadership
         plan: lonely-leader.yaml
         judgedBy: &writes [alive, answers, quorum, status-promises, recovers, linearizable-writes]
+        search:
+          seeds: 6
+          faults: [partition, pause, message, burst, quiet]
+          features: [rpc]
+          judgedBy:
+            &writeRules [alive, answers, quorum, status-promises, messages, recovers, linearizable-writes]
 
   - title: Persistence
     page: 3-persistence.md
@@ -119,6 +130,7 @@ labs:
           - kill-before-flush
         plan: power-cut.yaml
         judgedBy: *writes
+        search: { seeds: 6, features: [rpc], judgedBy: *writeRules }
 
   - title: Reads
     page: 4-reads.md
@@ -139,6 +151,11 @@ labs:
           - later-reads-wait-for-themselves
         plan: deposed-leader.yaml
         judgedBy: &all [alive, answers, quorum, status-promises, recovers, linearizable]
+        search:
+          seeds: 6
+          features: [rpc]
+          judgedBy:
+            &allRules [alive, answers, quorum, status-promises, messages, converges, recovers, linearizable]
 
   - title: Retries and snapshots
     page: 5-retries-and-snapshots.md
@@ -189,6 +206,7 @@ labs:
         needs: [snapshot]
         plan: left-behind.yaml
         judgedBy: *all
+        search: { seeds: 6, features: [rpc, snapshot], judgedBy: *allRules }
 
   - title: Membership changes
     page: 6-membership.md
@@ -224,6 +242,21 @@ labs:
         needs: [membership]
         plan: joiner-and-leaver.yaml
         judgedBy: &members [alive, answers, quorum, status-promises, recovers, membership, linearizable]
+        search:
+          seeds: 6
+          features: [rpc, snapshot, membership]
+          judgedBy:
+            &memberRules [
+              alive,
+              answers,
+              quorum,
+              status-promises,
+              messages,
+              converges,
+              recovers,
+              membership,
+              linearizable,
+            ]
       - title: Use joint consensus
         cases:
           - several-voters-change-jointly
@@ -239,3 +272,4 @@ labs:
         optional: true
         plan: swap.yaml
         judgedBy: *members
+        search: { seeds: 6, features: [rpc, snapshot, membership, joint], judgedBy: *memberRules }

@@ -13,7 +13,7 @@ import { labRoot } from '../../support/lab-root.ts';
 import { labVersion } from '../../support/lab-version.ts';
 import { isNightly } from '../../support/testing/nightly.ts';
 import { readSteps, stepsNamed } from '../../tutorial/steps.ts';
-import { writePythonSolution } from '../../tutorial/testing/python-solution.ts';
+import { writePythonSolution } from '../../tutorial/testing/solution.ts';
 import { sharedPacks } from '../testdata/packs.ts';
 import { run, succeed } from '../testdata/user-shell.ts';
 

@@ -9,6 +9,8 @@ import type { NodeOutput } from '../../results/report/node-output.ts';
 import { killOnAbort } from '../kill-on-abort.ts';
 import { catalogue } from './catalogue.ts';
 import type { Check } from './check.ts';
+import { exchange, featuresIn, jsonObjectOf } from './exchange.ts';
+import type { Feature } from '../../formats/history/features.ts';
 import type { CheckFinding } from './finding.ts';
 import { runCheck, skippedFinding } from './run-check.ts';
 import { defaultLimits, type DoctorLimits } from './limits.ts';
@@ -57,6 +59,21 @@ export async function clusterToExamine(
 /** Reads what the nodes printed. Call this after the cluster was disposed of, which completes the files. */
 export function examinedOutput(logDirectory: string): Promise<NodeOutput> {
   return readLogs(logDirectory);
+}
+
+/** Returns the features that all responding nodes list, and whether every request for them timed out. */
+export async function examinedFeatures(
+  cluster: Cluster,
+  timeoutMs: number,
+): Promise<{ readonly features: readonly Feature[]; readonly hasTimedOut: boolean }> {
+  const request = { method: 'GET', path: '/status', timeoutMs } as const;
+  const statuses = await Promise.all(
+    cluster.nodes.map((name) => exchange(name, cluster.endpoint(name, 'observer'), request)),
+  );
+  return {
+    features: [...featuresIn(statuses.filter((status) => jsonObjectOf(status) !== undefined))],
+    hasTimedOut: statuses.every(({ outcome }) => outcome.kind === 'none' && outcome.code === 'timeout'),
+  };
 }
 
 export interface ExamineOptions {

@@ -22,4 +22,8 @@ export const defaultLimits = {
    */
   checkMs: 180_000,
 };
+
+/** A student's unfinished node should fail soon if it elects no leader. The rubrics' plans have the same limit. */
+export const courseworkLeaderMs = 5_000;
+
 export type DoctorLimits = Readonly<typeof defaultLimits>;

@@ -1,6 +1,7 @@
 /** The folder with the logs of the examined nodes. */
-import { readdir, readFile, rm } from 'node:fs/promises';
+import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { NodeLogs } from '../../formats/history/free-form-lines.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { NodeOutput } from '../../results/report/node-output.ts';
 import { ifPresent } from '../../results/run-store/if-present.ts';
@@ -16,6 +17,12 @@ export async function clearLogs(directory: string): Promise<void> {
   } catch (cause) {
     throw writeError(`cannot write to ${directory}`, cause, 'Choose another path with --out.');
   }
+}
+
+/** Replaces the logs with those of simulated nodes. */
+export async function writeLogs(directory: string, logs: NodeLogs): Promise<void> {
+  await clearLogs(directory);
+  for (const [node, log] of logs) await writeFile(join(directory, `${node}.log`), log);
 }
 
 export async function readLogs(directory: string): Promise<NodeOutput> {

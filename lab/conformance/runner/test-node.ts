@@ -3,19 +3,13 @@ import { availableParallelism } from 'node:os';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { RecorderSkip } from '../../disks/recording.ts';
 import { isRoot } from '../../os/sandbox-user.ts';
-import type { Feature } from '../../formats/history/features.ts';
 import { allCases } from '../cases/all-cases.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import { NodeLauncher } from './node-launcher.ts';
-import { emptyProfile } from './node-profiles.ts';
+import { starterProfile, type Starter } from './node-profiles.ts';
 import { endsSuite, runSuite, type SuiteOptions } from './run-suite.ts';
 import type { TestResult } from './test-result.ts';
 import { TestRunner } from './test-runner.ts';
-
-/** A starter of the tutorial, which may not implement yet what a test case waits for. Its log starts empty. */
-export interface Starter {
-  readonly features: readonly Feature[];
-}
 
 interface TestNodeOptions extends Pick<SuiteOptions, 'expected' | 'isThorough' | 'stopsAtFailure'> {
   /** All test cases by default. */
@@ -65,8 +59,7 @@ async function* runCases(
 ): AsyncGenerator<TestResult> {
   await using launcher = await NodeLauncher.prepare(node, readyTimeoutMs);
   await using runner = new TestRunner(launcher, { isUnfinished: starter !== undefined });
-  // The probe would wait in vain for a node that cannot commit writes yet.
   if (starter !== undefined && cases.every(({ withoutWrites }) => withoutWrites))
-    runner.profiles.adoptStandard({ ...emptyProfile, features: starter.features });
+    runner.profiles.adoptStandard(starterProfile(starter));
   yield* runSuite(runner, cases, { ...options, atATime: nodesAtATime(node) });
 }

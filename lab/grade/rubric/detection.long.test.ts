@@ -16,7 +16,7 @@ import { mutantNamed } from '../../support/mutants.ts';
 import { sample } from '../../support/testing/nightly.ts';
 import { retryIf, retryTest } from '../../support/testing/retry-test.ts';
 import { variants } from '../../support/variants.ts';
-import { edited, writePythonSolution } from '../../tutorial/testing/python-solution.ts';
+import { edited, writePythonSolution } from '../../tutorial/testing/solution.ts';
 import { gradeWith, lossesOf } from '../testdata/built-in-grade.ts';
 import { runRulesJob, toCheckResult } from '../work/rules-job.ts';
 import { defaultRubric, readRubric } from './read-rubric.ts';

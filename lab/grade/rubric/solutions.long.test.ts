@@ -5,7 +5,7 @@ import { expect, test } from '@jest/globals';
 import { folder, raftLab } from '../../cli/testdata/command-line.ts';
 import { isNightly, sample } from '../../support/testing/nightly.ts';
 import { retryIf, retryTest } from '../../support/testing/retry-test.ts';
-import { writePythonSolution } from '../../tutorial/testing/python-solution.ts';
+import { writePythonSolution } from '../../tutorial/testing/solution.ts';
 
 const parts = [
   'contract',

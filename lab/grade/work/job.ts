@@ -8,7 +8,7 @@ import { severities } from '../../check/rules/impacts.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { Row } from '../../results/report/failure-screen.ts';
 import { reproducerInfo } from '../../results/report/run-info.ts';
-import type { CourseProgram } from '../../sim/raftgo/course-program.ts';
+import type { SimulatedProgram } from '../../sim/raftgo/course-program.ts';
 import type { Part, Search } from '../rubric/rubric.ts';
 
 export type Job =
@@ -133,9 +133,11 @@ const clock = {
 
 /** @param program the program that ran in virtual time, if any did */
 export function clockFields(
-  program: Pick<CourseProgram, 'goVersion' | 'isPrintSafe'> | undefined,
+  simulated: SimulatedProgram | undefined,
   whyRealTime: string | undefined,
 ): Pick<JobEvidence, keyof typeof clock> {
+  // Grading runs no guest in virtual time.
+  const program = simulated !== undefined && 'goVersion' in simulated ? simulated : undefined;
   // The edits of Go's runtime change the runs, as another version of Go does.
   const edits = program?.isPrintSafe === true ? '' : ' (unedited runtime)';
   return {

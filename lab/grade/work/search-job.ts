@@ -85,7 +85,8 @@ async function subjectOf(
   copy: string,
 ): Promise<SearchSubject | undefined> {
   if (program.kind === 'reference') return program;
-  if (program.kind !== 'course' || virtual === undefined || 'problem' in manifest) return undefined;
+  if (program.kind !== 'course' || virtual === undefined || isGuest(virtual) || 'problem' in manifest)
+    return undefined;
   const folder = await readCourseFolder(join(copy, manifest.course ?? '.'), copy);
   return { choice: { course: program.folder }, folder, program: virtual };
 }

@@ -1,7 +1,7 @@
 /** Grading tasks and their responses. They are plain data, so they can be sent to another machine. */
 import { join } from 'node:path';
 import type { ClusterKind } from '../../cluster/cluster.ts';
-import type { Starter } from '../../conformance/runner/test-node.ts';
+import type { Starter } from '../../conformance/runner/node-profiles.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { Skeleton } from '../../raftgo/go-test/skeleton.ts';
 import type { Search } from '../rubric/rubric.ts';

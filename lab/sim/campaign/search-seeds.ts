@@ -3,7 +3,7 @@ import { seedMax } from '../../formats/plan/generate/generate-plan.ts';
 import type { SearchInfo } from '../../results/report/search-info.ts';
 import type { CoursePlanOptions } from '../raftgo/course-plan.ts';
 import { searchPlan, type SeedResult, type SearchTask } from '../search/search-seed.ts';
-import { isReference, type SearchProgram } from '../search/subject.ts';
+import type { SearchProgram } from '../search/subject.ts';
 import { Workers, type CampaignOptions } from './workers.ts';
 
 export interface SearchOptions
@@ -30,15 +30,15 @@ export interface SearchResult {
 const bySeverity = ['fail', 'error', 'undecided', 'pass'] as const;
 
 export async function searchSeeds(program: SearchProgram, options: SearchOptions): Promise<SearchResult> {
-  const { firstSeed, nodes, durationMs, rate, kinds, stalls, ignoredRules, expected, isTimeUp, onRun } =
-    options;
+  const { firstSeed, stalls, ignoredRules, expected, isTimeUp, onRun } = options;
+  const { nodes, durationMs, rate, kinds, features, judgedBy } = options;
   const seeds = Math.min(options.seeds ?? Infinity, seedMax + 1 - firstSeed);
   function* tasks(): Generator<SearchTask> {
     for (let seed = firstSeed; seed < firstSeed + seeds && (seed === firstSeed || !isTimeUp()); seed += 1)
       yield {
         seed,
         program,
-        plan: searchPlan(program, { seed, nodes, durationMs, rate, kinds }),
+        plan: searchPlan(program, { seed, nodes, durationMs, rate, kinds, features, judgedBy }),
         stalls,
         ignoredRules,
         expected,
@@ -62,7 +62,7 @@ function summarizeSearch(
   const [worst] = results.toSorted(
     (a, b) => bySeverity.indexOf(a.verdict) - bySeverity.indexOf(b.verdict) || a.seed - b.seed,
   );
-  const blocks = isReference(program) ? [] : program.blocks;
+  const blocks = 'blocks' in program ? program.blocks : [];
   const unreached = blocks
     .filter((_, at) => results.every(({ blockCounts }) => blockCounts?.[at] === 0))
     .map(({ file, line, endLine }) => ({ file, from: line, to: endLine }))

@@ -1,7 +1,7 @@
 /** What a node did at one source line, and how that is reported. */
 import type { SourceLocation } from '../../results/story/source-story.ts';
 import type { GoStack, SourceLine } from '../raftgo/course-run.ts';
-import { excerptOf, functionAt, nameOf, type Sources } from './source-lines.ts';
+import { excerptOf, functionAt, nameOf, type Sources } from '../raftgo/source-lines.ts';
 
 export interface Action {
   readonly atNs: number;

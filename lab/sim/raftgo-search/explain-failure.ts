@@ -2,14 +2,14 @@
 import { quotedLine } from '../../formats/history/free-form-lines.ts';
 import { nsPerMs } from '../../check/format.ts';
 import type { SourceStep, SourceStory } from '../../results/story/source-story.ts';
-import type { CourseProgram } from '../raftgo/course-program.ts';
+import type { SimulatedProgram } from '../raftgo/course-program.ts';
 import type { CourseRunOptions, GoStack, Print, Stall } from '../raftgo/course-run.ts';
 import { simulateCourse } from '../raftgo/simulate-course.ts';
 import { identifyFailure, type Failure, type JudgedRun } from './identify-failure.ts';
 import { locationOf, type Action } from './action.ts';
 import { locateFailure } from './locate-failure.ts';
 import { shrinkStalls, type ShrunkStalls } from './shrink-stalls.ts';
-import { excerptOf, nameOf, sourcesOf, type Sources } from './source-lines.ts';
+import { excerptOf, nameOf, sourcesOf, type Sources } from '../raftgo/source-lines.ts';
 
 export interface ExplainOptions extends Pick<CourseRunOptions, 'signal' | 'ignoredRules'> {
   readonly shrinks: boolean;
@@ -25,7 +25,7 @@ const toleranceNs = 1e9;
 
 /** @param run a run with recorded stacks. If it did not fail, the result is undefined. */
 export async function explainFailure(
-  program: CourseProgram,
+  program: SimulatedProgram,
   run: JudgedRun,
   { ignoredRules, shrinks, signal }: ExplainOptions,
 ): Promise<SourceStory | undefined> {

@@ -8,7 +8,14 @@ import type { SourceLocation } from '../../results/story/source-story.ts';
 import type { NodeStep, SourceLine, SourceTrace } from '../raftgo/course-run.ts';
 import { actionAt, locationOf, type Action } from './action.ts';
 import { crashActions, deadlockActions, describeResponse } from './locate-failure.ts';
-import { acceptance, codeAt, functionAt, isSignificant, sourcesOf, type Sources } from './source-lines.ts';
+import {
+  acceptance,
+  codeAt,
+  functionAt,
+  isSignificant,
+  sourcesOf,
+  type Sources,
+} from '../raftgo/source-lines.ts';
 import {
   actionOf,
   becameLeader,
@@ -23,7 +30,7 @@ import {
 
 /** Returns undefined if no statement shows the failure, as for a node that does nothing. */
 export function locateCaseFailure(
-  program: SourceMap,
+  program: Pick<SourceMap, 'sources'>,
   { rule, isCrash, isTimeout }: FailedResult,
   trace: SourceTrace,
 ): SourceLocation | undefined {

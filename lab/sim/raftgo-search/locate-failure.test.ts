@@ -6,7 +6,7 @@ import { smallRun } from '../../results/report/testdata/small-run.ts';
 import type { GoStack } from '../raftgo/course-run.ts';
 import { identifyFailure, type JudgedRun } from './identify-failure.ts';
 import { locateFailure } from './locate-failure.ts';
-import { sourcesOf } from './source-lines.ts';
+import { sourcesOf } from '../raftgo/source-lines.ts';
 
 const staleRead = judge(smallRun({ stale: true }));
 const unavailable: Judgement = { ...staleRead, exitCode: 2 };

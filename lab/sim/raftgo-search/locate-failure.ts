@@ -5,7 +5,7 @@ import type { CourseRun, Crash, Deadlock, SourceTrace } from '../raftgo/course-r
 import { actionAt, type Action } from './action.ts';
 import type { Failure, RuleViolation } from './identify-failure.ts';
 import { sharedSlice } from './shared-slice.ts';
-import { applyCaseLine, nameOf, responseLine, type Sources } from './source-lines.ts';
+import { applyCaseLine, nameOf, responseLine, type Sources } from '../raftgo/source-lines.ts';
 import { changeBehind } from './state-changes.ts';
 
 const waitersMax = 3;

@@ -3,7 +3,7 @@ import type { RaftRuleName } from '../../check/rules/rules.ts';
 import type { NodeStep, SourceLine, Stall } from '../raftgo/course-run.ts';
 import { actionAt, type Action } from './action.ts';
 import type { RuleViolation } from './identify-failure.ts';
-import { codeAt, functionAt, type Sources } from './source-lines.ts';
+import { codeAt, functionAt, type Sources } from '../raftgo/source-lines.ts';
 import { changesOf } from './state-changes.ts';
 
 const rules: readonly RaftRuleName[] = ['entries-keep-term', 'log-matching'];

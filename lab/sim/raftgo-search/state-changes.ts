@@ -2,7 +2,7 @@
 import type { RaftRuleName } from '../../check/rules/rules.ts';
 import type { NodeStep, StateChange } from '../raftgo/course-run.ts';
 import { actionAt, type Action } from './action.ts';
-import { codeAt, functionAt, type Sources } from './source-lines.ts';
+import { codeAt, functionAt, type Sources } from '../raftgo/source-lines.ts';
 
 type Change = StateChange & { readonly step: NodeStep };
 export type Finder = (steps: readonly NodeStep[], sources: Sources) => Action[];

@@ -1,102 +1,151 @@
-/** Runs conformance test cases against course code in virtual time. */
-import { setImmediate as nextTurn } from 'node:timers/promises';
+/** Runs conformance test cases against course code or a guest in virtual time. */
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { TestCase } from '../../conformance/harness/test-case.ts';
-import type { ProbedProfile } from '../../conformance/runner/node-profiles.ts';
+import { starterProfile, type ProbedProfile, type Starter } from '../../conformance/runner/node-profiles.ts';
 import { runSuite } from '../../conformance/runner/run-suite.ts';
 import {
   resultWithoutRun,
   type FailedResult,
   type TestResult,
 } from '../../conformance/runner/test-result.ts';
-import { TestRunner } from '../../conformance/runner/test-runner.ts';
-import { nsPerMs } from '../world/virtual-time.ts';
+import { needsSnapshot, TestRunner } from '../../conformance/runner/test-runner.ts';
+import { isGuest } from '../guest/guest.ts';
+import { nextTurn, nsPerMs } from '../world/virtual-time.ts';
 import { CourseCluster, courseSingleNode } from './course-cluster.ts';
-import type { CourseProgram } from './course-program.ts';
-import type { CourseRunOptions, ExceededLimit, SourceTrace } from './course-run.ts';
+import type { SimulatedProgram } from './course-program.ts';
+import type { ExceededLimit, SourceTrace } from './course-run.ts';
+import { nondeterminism, requireNoForbiddenCall, requireWithinLimits } from './guest-errors.ts';
 
 const seed = 1;
+
+type Locate = (
+  program: SimulatedProgram,
+  failure: FailedResult,
+  trace: SourceTrace,
+) => FailedResult['location'];
+type Ended<Result> = { readonly result: Result } | { readonly limit: ExceededLimit };
+
+/** By whether the profile has a snapshot. The checkpoints of one call share them. */
+const guestProfiles = new WeakMap<SimulatedProgram, Map<boolean, Ended<ProbedProfile>>>();
 
 /**
  * Yields the result of each test case. A result depends only on the program and the test case, so a test case
  * that is run alone gives the same transcript as in a suite.
  * @param locate finds the source line of a failure
+ * @param starter set in a checkpoint of the tutorial
  * @throws NodeNotTestable if the node does not start or respond
+ * @throws GuestError
  */
 export async function* testCourseProgram(
-  program: CourseProgram,
+  program: SimulatedProgram,
   cases: readonly TestCase[],
   signal: AbortSignal,
-  locate?: (program: CourseProgram, failure: FailedResult, trace: SourceTrace) => FailedResult['location'],
+  locate?: Locate,
+  starter?: Starter,
 ): AsyncGenerator<TestResult> {
-  const probe = await withNewRunner(program, (runner) => runner.profiles.standard(true));
+  const profiles = guestProfiles.get(program) ?? new Map<boolean, Ended<ProbedProfile>>();
+  if (isGuest(program)) requireNoForbiddenCall(program);
+  if (starter !== undefined) guestProfiles.set(program, profiles);
+  const profileFor = async (testCase: TestCase): Promise<Ended<ProbedProfile>> => {
+    if (starter !== undefined && testCase.withoutWrites === true) return { result: starterProfile(starter) };
+    const withSnapshot = starter === undefined || needsSnapshot(testCase);
+    const profile =
+      profiles.get(withSnapshot) ??
+      (await withNewRunner({ program, starter }, (runner) => runner.profiles.standard(withSnapshot)));
+    profiles.set(withSnapshot, profile);
+    return profile;
+  };
   for (const testCase of cases) {
     // Lets the process handle Ctrl-C.
     await nextTurn();
     if (signal.aborted) return;
+    const probe = await profileFor(testCase);
     if ('limit' in probe) {
       yield beyondLimit(testCase, probe.limit);
       continue;
     }
     const run: RunCase = (chosen, recordsStacks) =>
-      runAlone(program, probe.result, chosen, { signal, recordsStacks });
+      runAlone({ program, starter, recordsStacks }, probe.result, chosen, signal);
     const result = await run(testCase, false);
     if (result === undefined) return;
-    if (result.outcome === 'failed' && result.testCase.isAdvice !== true && locate !== undefined) {
-      const trace = await traceOf(result, run);
-      yield { ...result, location: (trace && locate(program, result, trace)) ?? result.location };
-    } else yield result;
+    // A checkpoint requires what is otherwise only advice.
+    const counts = result.testCase.isAdvice !== true || starter !== undefined;
+    yield result.outcome === 'failed' && counts && locate !== undefined
+      ? await located(program, result, testCase, run, locate)
+      : result;
   }
 }
 
 /** Resolves with undefined if it is interrupted. */
 type RunCase = (testCase: TestCase, recordsStacks: boolean) => Promise<TestResult | undefined>;
 
+interface RunnerOptions {
+  readonly program: SimulatedProgram;
+  readonly starter: Starter | undefined;
+  readonly recordsStacks?: boolean;
+}
+
 async function runAlone(
-  program: CourseProgram,
+  options: RunnerOptions,
   profile: ProbedProfile,
   testCase: TestCase,
-  { signal, recordsStacks }: Pick<CourseRunOptions, 'signal' | 'recordsStacks'>,
+  signal: AbortSignal,
 ): ReturnType<RunCase> {
-  const use = async (runner: TestRunner): ReturnType<RunCase> => {
+  const end = await withNewRunner(options, async (runner) => {
     runner.profiles.adoptStandard(profile);
     for await (const result of runSuite(runner, [testCase], { signal })) return result;
     return undefined;
-  };
-  const end = await withNewRunner(program, use, recordsStacks);
+  });
   return 'limit' in end ? beyondLimit(testCase, end.limit) : end.result;
 }
 
-/**
- * Repeats a failed test case with stacks, and returns what the node did in the attempt that was reported.
- * Returns undefined if the repetition ends otherwise, as it does if recording exceeds a limit.
- */
-async function traceOf(
-  { testCase, ms, transcript, isTimeout }: FailedResult,
+/** Repeats a failed test case with stacks. Course code may then end otherwise, because recording counts as work. */
+async function located(
+  program: SimulatedProgram,
+  failure: FailedResult,
+  testCase: TestCase,
   run: RunCase,
-): Promise<SourceTrace | undefined> {
+  locate: Locate,
+): Promise<FailedResult> {
+  const { result, trace } = await traceOf(testCase, run);
+  if (result === undefined) return failure;
+  if (result.outcome === 'failed' && result.ms === failure.ms && trace !== undefined)
+    return { ...failure, location: locate(program, failure, trace) ?? failure.location };
+  if (!isGuest(program)) return failure;
+  throw await nondeterminism(program, async () => (await traceOf(testCase, run)).trace?.steps ?? []);
+}
+
+/** Runs a test case with stacks, and returns what the node did in the attempt that was reported. */
+async function traceOf(
+  testCase: TestCase,
+  run: RunCase,
+): Promise<{ readonly result: TestResult | undefined; readonly trace?: SourceTrace }> {
   const attempts: { readonly cluster: Cluster; readonly startNs: number }[] = [];
   const noting: TestCase['run'] = (harness) => {
     const { cluster, time } = harness;
     attempts.push({ cluster, startNs: cluster.clock.nowNs() - time.nowNs });
     return testCase.run(harness);
   };
-  const again = await run({ ...testCase, run: noting }, true);
+  const result = await run({ ...testCase, run: noting }, true);
   const { cluster, startNs = 0 } = attempts.at(-1) ?? {};
-  if (again?.outcome !== 'failed' || again.ms !== ms || !(cluster instanceof CourseCluster)) return undefined;
+  if (result === undefined) return { result };
+  if (!(cluster instanceof CourseCluster))
+    return { result, trace: { steps: [], applied: [], crashes: [], deadlocks: [] } };
+  const { ms, transcript } = result;
   const until =
     (endMs: number) =>
     ({ atNs }: { readonly atNs: number }): boolean =>
       atNs > startNs && atNs <= startNs + endMs * nsPerMs;
   const { steps, applied, crashes, deadlocks } = cluster.observed;
   const inAttempt = until(ms + 1);
-  return {
+  const trace = {
     // The transcript ends with the violation.
-    steps: steps.filter(isTimeout === true ? inAttempt : until(transcript.at(-1)?.atMs ?? ms)),
+    steps: steps.filter('isTimeout' in result ? inAttempt : until(transcript.at(-1)?.atMs ?? ms)),
     applied: applied.filter(inAttempt),
     crashes: crashes.filter(inAttempt),
     deadlocks: deadlocks.filter(inAttempt),
   };
+  return { result, trace };
 }
 
 /**
@@ -104,22 +153,25 @@ async function traceOf(
  * @returns the result of `use`, or the limit of the simulator that the node exceeded
  */
 async function withNewRunner<Result>(
-  program: CourseProgram,
+  { program, starter, recordsStacks = false }: RunnerOptions,
   use: (runner: TestRunner) => Promise<Result>,
-  recordsStacks = false,
-): Promise<{ readonly result: Result } | { readonly limit: ExceededLimit }> {
+): Promise<Ended<Result>> {
   const clusters: CourseCluster[] = [];
   const open = courseSingleNode(program, seed, recordsStacks);
-  await using runner = new TestRunner({
-    labSyncsWrites: true,
-    async open(settings) {
-      const cluster = await open(settings);
-      clusters.push(cluster);
-      return cluster;
+  await using runner = new TestRunner(
+    {
+      labSyncsWrites: !isGuest(program),
+      async open(settings) {
+        const cluster = await open(settings);
+        clusters.push(cluster);
+        return cluster;
+      },
     },
-  });
+    { isUnfinished: starter !== undefined },
+  );
   const [end] = await Promise.allSettled([use(runner)]);
   const limit = clusters.find((cluster) => cluster.limit !== undefined)?.limit;
+  requireWithinLimits(program, limit);
   if (limit !== undefined) return { limit };
   if (end.status === 'rejected') throw end.reason;
   return { result: end.value };

@@ -10,6 +10,7 @@ import { stallMsMax, type DiskFailure } from '../../formats/plan/plan.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { zeroCounts } from '../counters.ts';
+import { isGuest } from '../guest/guest.ts';
 import { RunDigest } from '../run-digest.ts';
 import { randomFraction, realConditions } from '../world/conditions.ts';
 import { SimEndpoint } from '../world/sim-endpoint.ts';
@@ -17,10 +18,11 @@ import { SimLinks } from '../world/sim-links.ts';
 import { nsPerMs, VirtualTime } from '../world/virtual-time.ts';
 import type { CourseClusterOptions, CourseContext, Observations } from './course-context.ts';
 import { CourseNetwork } from './course-network.ts';
-import { clusterToken, CourseNode, type NodeEvents } from './course-node.ts';
+import { CourseNode, type NodeEvents } from './course-node.ts';
 import { CoursePeers } from './course-peers.ts';
-import type { CourseProgram } from './course-program.ts';
+import type { SimulatedProgram } from './course-program.ts';
 import type { ExceededLimit } from './course-run.ts';
+import { clusterToken } from './incarnation.ts';
 import { Usage } from './limits.ts';
 
 const readyTimeoutMs = 10_000;
@@ -35,10 +37,11 @@ const withStalls: Skip = {
 };
 
 /** Returns a factory for clusters in which only the node under test runs, for the conformance tests. */
-export function courseSingleNode(program: CourseProgram, seed: number, recordsStacks = false) {
+export function courseSingleNode(program: SimulatedProgram, seed: number, recordsStacks = false) {
   return ({
     nodes,
     voters,
+    heartbeatMs,
     electionMs,
     snapshotEntries,
   }: Parameters<TestTarget['open']>[0]): Promise<CourseCluster> =>
@@ -48,6 +51,7 @@ export function courseSingleNode(program: CourseProgram, seed: number, recordsSt
         seed,
         nodes,
         voters: nodes.slice(0, voters),
+        heartbeatMs,
         electionMs,
         snapshotEntries,
         conditions: realConditions,
@@ -86,12 +90,12 @@ export class CourseCluster implements Cluster {
     this.nodes = nodes;
     this.exceededLimit = this.#exceeded.promise;
     this.timingSkipped =
-      stalls !== 'none' || conditions.network.lost + conditions.network.reordered > 0
+      (stalls !== 'none' && !isGuest(program)) || conditions.network.lost + conditions.network.reordered > 0
         ? withStalls
         : undefined;
     this.observed = {
       digest: new RunDigest(),
-      blockCounts: new Uint32Array(program.blocks.length),
+      blockCounts: new Uint32Array(isGuest(program) ? 0 : program.blocks.length),
       messages: [],
       stalls: [],
       sent: [],
@@ -113,7 +117,7 @@ export class CourseCluster implements Cluster {
     const linkContext = { seed, time, conditions, counts: zeroCounts(), emit: () => undefined };
     this.links = new SimLinks(linkContext, [...nodes, 'clients'], () => this.#stopFaults());
     this.#network = new CourseNetwork(this.#context, this.links);
-    const events = this.#nodeEvents(options.voters.toSorted());
+    const events = this.#nodeEvents();
     this.#nodes = new Map(nodes.map((id) => [id, new CourseNode(id, this.#context, events)]));
   }
 
@@ -284,7 +288,7 @@ export class CourseCluster implements Cluster {
     return Promise.resolve();
   }
 
-  #nodeEvents(voters: readonly NodeId[]): NodeEvents {
+  #nodeEvents(): NodeEvents {
     const report = ({ id, output }: CourseNode, exit: Pick<NodeExit, 'code' | 'limit'>): void => {
       for (const listener of this.#exitListeners)
         listener({ ...exit, node: id, signal: null, output: output.tail });
@@ -292,7 +296,7 @@ export class CourseCluster implements Cluster {
     };
     return {
       send: (from, peer, line, stack) => {
-        const to = this.#nodes.get(voters[peer] ?? '');
+        const to = this.#nodes.get(peer ?? '');
         if (to === undefined || to === from) return;
         if (this.#fakePeers === undefined) this.#network.call(from, to, line, stack);
         else this.#fakePeers.take(to.id, line);

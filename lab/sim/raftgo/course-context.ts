@@ -3,7 +3,7 @@ import type { MessageLine } from '../../formats/history/messages.ts';
 import type { RunDigest } from '../run-digest.ts';
 import type { Conditions } from '../world/conditions.ts';
 import type { VirtualTime } from '../world/virtual-time.ts';
-import type { CourseProgram } from './course-program.ts';
+import type { SimulatedProgram } from './course-program.ts';
 import type {
   AppliedMessage,
   CourseRunOptions,
@@ -17,9 +17,9 @@ import type { Usage } from './limits.ts';
 
 export interface CourseClusterOptions
   extends
-    Pick<ClusterOptions, 'nodes' | 'voters' | 'electionMs' | 'snapshotEntries'>,
+    Pick<ClusterOptions, 'nodes' | 'voters' | 'heartbeatMs' | 'electionMs' | 'snapshotEntries'>,
     Pick<CourseRunOptions, 'stalls' | 'recordsStacks'> {
-  readonly program: CourseProgram;
+  readonly program: SimulatedProgram;
   readonly seed: number;
   readonly conditions: Conditions;
 }

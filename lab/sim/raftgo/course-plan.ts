@@ -15,12 +15,28 @@ export interface CoursePlanOptions {
   readonly rate?: number | undefined;
   /** The kinds of faults. Those that are not in `courseKinds` are ignored. */
   readonly kinds?: readonly FaultKind[] | undefined;
+  /** Only for a guest: the features that the faults may use. By default, those of a finished starter. */
+  readonly features?: readonly string[] | undefined;
+  /** Only for a guest: the properties that decide the verdict. By default, all. */
+  readonly judgedBy?: readonly string[] | undefined;
 }
 
 /** A student's timeouts are in the code. These only set the durations of the faults. */
 const typicalTimes: Times = { heartbeatMs: 100, electionMs: [300, 600] };
 /** The course's tests allow this long for an agreement. */
 const recoverWithinMs = 10_000;
+
+/** Faults that need a feature which the guest lacks are skipped. */
+const starterFeatures = ['rpc', 'snapshot', 'membership', 'joint'];
+
+export function generateGuestPlan({
+  features = starterFeatures,
+  judgedBy,
+  ...options
+}: CoursePlanOptions): Plan {
+  const plan = generateTriggeredPlan({ ...options, features, duplicates: false });
+  return judgedBy === undefined ? plan : { ...plan, judgedBy: [...judgedBy] };
+}
 
 export function generateCoursePlan({
   seed,

@@ -4,8 +4,10 @@ import { doesNotStart, type NotSimulated } from '../../raftgo/not-simulated.ts';
 import { sourceMapSchema, type SourceMap } from '../../raftgo/source-map.ts';
 import { memberTrials } from '../../raftgo/trial-start.ts';
 import { quotedLine } from '../../formats/history/free-form-lines.ts';
+import type { GuestProgram } from '../guest/guest.ts';
 import { Frame } from './frames.ts';
-import { GoInstance, ProgramExit, type CompiledModule } from './go-instance.ts';
+import { GoInstance, type CompiledModule } from './go-instance.ts';
+import { ProgramExit } from './incarnation.ts';
 import { limitModule } from './limit-module.ts';
 import { LimitExceeded, Usage } from './limits.ts';
 import { dataFolder, MemoryDisk } from './memory-disk.ts';
@@ -25,6 +27,9 @@ export interface CourseProgram extends SourceMap, CompiledModule {
   /** The version of Go that built the module, such as `go1.26.1`. Another version gives other runs. */
   readonly goVersion: string;
 }
+
+/** A student's Raft in a form that the simulator runs. */
+export type SimulatedProgram = CourseProgram | GuestProgram;
 
 export const traitsPath = `${dataFolder}/learned.json`;
 /** `labrpc.Learn` gives up earlier than this. */

@@ -81,6 +81,17 @@ export interface NodeStep extends NodeEvent {
   readonly response: RpcResponse | undefined;
   readonly changes: readonly StateChange[];
   readonly sent: readonly { readonly call: Call; readonly stack: GoStack | undefined }[];
+  /** Only for a guest: its replies to a `read`, `write` or `change`. */
+  readonly replies?: readonly {
+    readonly to: string;
+    readonly status: number;
+    readonly stack: GoStack | undefined;
+  }[];
+  /** Only for a guest: what it did with its journal. */
+  readonly writes?: readonly {
+    readonly effect: 'append' | 'flush' | 'rewrite';
+    readonly stack: GoStack | undefined;
+  }[];
   /** The blocks of statements that ran. */
   readonly blocks: readonly (SourceLine & { readonly endLine: number })[];
 }
@@ -105,8 +116,8 @@ export interface Deadlock extends NodeEvent {
 
 /** A limit that ended the run, which is then inconclusive unless it had already violated a safety property. */
 export interface ExceededLimit extends NodeEvent {
-  /** Only `wall-clock`, a limit of measured CPU time, depends on the machine. */
-  readonly kind: 'step-work' | 'run-work' | 'messages' | 'memory' | 'wall-clock';
+  /** Only `wall-clock` and `stuck`, which are limits of measured time, depend on the machine. */
+  readonly kind: 'step-work' | 'run-work' | 'messages' | 'memory' | 'wall-clock' | 'stuck' | 'protocol';
   /** A complete sentence that states the limit. */
   readonly message: string;
   /** The last instrumented line that the node passed. */

@@ -5,6 +5,7 @@
 import { seededRandom } from '@raft-lab/workloads';
 import { Frame } from './frames.ts';
 import { GuestMemory } from './guest-memory.ts';
+import { ProgramExit } from './incarnation.ts';
 import { fuelPerCall } from './limit-module.ts';
 import { memoryMebibytesMax, type Usage } from './limits.ts';
 import { dataFolder } from './memory-disk.ts';
@@ -27,17 +28,6 @@ interface InstanceHost extends FileHost {
   receive(kind: number, id: number, data: Buffer): void;
   /** Returns the nanoseconds for which the goroutine at a site must wait. */
   stall(site: number): number;
-}
-
-/** Thrown when the program exits. */
-export class ProgramExit extends Error {
-  override readonly name = 'ProgramExit';
-  readonly code: number;
-
-  constructor(code: number) {
-    super(`exit code ${code}`);
-    this.code = code;
-  }
 }
 
 interface Exports {

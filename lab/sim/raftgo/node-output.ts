@@ -62,6 +62,11 @@ export class NodeOutput {
     for (const line of lines) this.#addLine(line.slice(0, tailCharactersMax));
   }
 
+  /** Ends a line that has no newline. */
+  flush(): void {
+    if (this.#unfinished !== '') this.write('\n');
+  }
+
   /** Call this after each step that the node survives: a line such as "panic: …" was then only a print. */
   survived(): void {
     this.#fatal = undefined;

@@ -5,11 +5,11 @@ import { hasFreeFormLines } from '../../formats/history/free-form-lines.ts';
 import { run } from '../../run/run.ts';
 import { generateConditions } from '../world/conditions.ts';
 import { CourseCluster } from './course-cluster.ts';
-import type { CourseProgram } from './course-program.ts';
+import type { SimulatedProgram } from './course-program.ts';
 import type { CourseRun, CourseRunOptions } from './course-run.ts';
 
 export async function simulateCourse(
-  program: CourseProgram,
+  program: SimulatedProgram,
   options: CourseRunOptions,
 ): Promise<CourseRun & { readonly judgement: Judgement }> {
   const {

@@ -4,10 +4,12 @@ import { rpcRequestSchema, rpcResponseSchema } from '../../formats/history/rpc.t
 import { parseJson } from '../../support/parse-json.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
 import type { CourseContext } from './course-context.ts';
+import type { CourseProgram } from './course-program.ts';
 import type { GoStack, NodeStep, SourceLine, StateChange } from './course-run.ts';
 import { Frame } from './frames.ts';
 import type { GoInstance } from './go-instance.ts';
 import { readStacks } from './go-stacks.ts';
+import type { IncarnationHost } from './incarnation.ts';
 import { StallSchedule } from './stall-schedule.ts';
 
 /** Stalls are shortened to this while a node starts, so that they cannot make it miss its time limit. */
@@ -21,6 +23,7 @@ function requestIn(line: Uint8Array): NodeStep['request'] {
 
 export class SourceObserver {
   readonly #context: CourseContext;
+  readonly #program: CourseProgram;
   readonly #node: NodeId;
   readonly #incarnation: number;
   readonly #schedule: StallSchedule;
@@ -36,17 +39,18 @@ export class SourceObserver {
   readonly #sent: NodeStep['sent'][number][] = [];
   #response: NodeStep['response'];
 
-  constructor(context: CourseContext, node: NodeId, incarnation: number, seed: number) {
+  constructor({ context, program, id, number, seed }: IncarnationHost & { readonly program: CourseProgram }) {
     this.#context = context;
-    this.#node = node;
-    this.#incarnation = incarnation;
+    this.#program = program;
+    this.#node = id;
+    this.#incarnation = number;
     this.#schedule = new StallSchedule(seed);
   }
 
   /** Returns the nanoseconds for which the goroutine that has reached a site must wait. */
   stall(site: number, isStarting: boolean): number {
-    const { isFaulty, program, allowsStall, observed } = this.#context;
-    const place = program.sites[site - 1];
+    const { isFaulty, allowsStall, observed } = this.#context;
+    const place = this.#program.sites[site - 1];
     if (!isFaulty || place === undefined || place.kind === 'loop') return 0;
     const durationNs = Math.min(
       this.#schedule.draw(site, place.kind),
@@ -98,7 +102,8 @@ export class SourceObserver {
 
   /** @param requestLine the peer's request with which the step began */
   endStep({ memory }: GoInstance, requestLine: Uint8Array | undefined): void {
-    const { recordsStacks, program, observed } = this.#context;
+    const { recordsStacks, observed } = this.#context;
+    const program = this.#program;
     if (recordsStacks !== true || this.#counters === undefined) return;
     const [before, counts] = [this.#blockCounts, new Uint32Array(program.blocks.length)];
     memory.slice(this.#counters + counterBytes, counts.byteLength).copy(new Uint8Array(counts.buffer));
@@ -165,12 +170,12 @@ export class SourceObserver {
   }
 
   #lineOf(site: number): SourceLine | undefined {
-    const place = this.#context.program.sites[site - 1];
+    const place = this.#program.sites[site - 1];
     return place && { file: place.file, line: place.line };
   }
 
   #stacksIn(text: string): GoStack[] {
-    return readStacks(text, this.#context.program);
+    return readStacks(text, this.#program);
   }
 
   #now(): { readonly node: NodeId; readonly atNs: number } {

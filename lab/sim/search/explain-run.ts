@@ -13,6 +13,9 @@ import { flag, labCommand, replayCommand } from '../../support/lab-command.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { changedNode } from '../changed-node.ts';
 import { explainFailure } from '../raftgo-search/explain-failure.ts';
+import { isGuest } from '../guest/guest.ts';
+import type { BuiltGuest } from '../guest/load-guest.ts';
+import { nondeterminism, requireWithinLimits } from '../raftgo/guest-errors.ts';
 import type { BuiltCourse } from '../raftgo/build-for-simulator.ts';
 import { reliableConditions } from '../raftgo/reliable-conditions.ts';
 import { simulateCourse } from '../raftgo/simulate-course.ts';
@@ -86,7 +89,7 @@ export async function explainRun(
       directory,
       durationsMs: { start: 0, run: Math.round(run.virtualSeconds * 1_000) },
       command: labCommand,
-      notes: [...notes, ...(isReference(subject) ? [] : notesOn(subject, run)), ...shrinkNotes(whole, run)],
+      notes: [...notes, ...('choice' in subject ? notesOn(subject, run) : []), ...shrinkNotes(whole, run)],
       ...(invariants && isReference(subject) && invariantRunInfo(subject, run)),
     },
   };
@@ -130,7 +133,8 @@ async function runWhole(
   const run = await simulatePlan(programOf(subject), { ...settingsOf(plan, options), signal });
   if (signal?.aborted === true)
     throw new LabError('interrupted', `interrupted while simulating seed ${plan.seed}`);
-  if (first?.verdict === 'fail') requireSameRun(run, first.digest);
+  if (!isReference(subject)) requireWithinLimits(subject.program, run.limit);
+  if (first?.verdict === 'fail') await requireSameRun(subject, run, first.digest, options);
   return run;
 }
 
@@ -150,22 +154,33 @@ async function shrunk(
 
 /** Finds the source lines of a failure. Stacks are slow to record, so only a failed run is repeated with them. */
 async function sourceOf(
-  { program }: BuiltCourse,
+  subject: BuiltCourse | BuiltGuest,
   { plan, judgement, digest }: SimulatedRun,
   options: ExplainRunOptions,
 ): Promise<SourceStory | undefined> {
   if (judgement.verdict !== 'fail') return undefined;
+  const { program } = subject;
   const { ignoredRules, signal, onProgress } = options;
   const run = await simulateCourse(program, { ...settingsOf(plan, options), recordsStacks: true });
-  requireSameRun(run, digest);
+  await requireSameRun(subject, run, digest, options);
   const shrinks = options.shrink && run.stalls.length > 0;
   if (shrinks)
     onProgress?.(`Seed ${plan.seed} failed. Searching for the stalls that it needs; Ctrl-C skips this.`);
   return explainFailure(program, run, { ignoredRules, shrinks, signal });
 }
 
-function requireSameRun({ plan, digest }: SimulatedRun, expected: string): void {
+async function requireSameRun(
+  subject: SearchSubject,
+  { plan, digest }: SimulatedRun,
+  expected: string,
+  options: ExplainRunOptions,
+): Promise<void> {
   if (digest === expected) return;
+  const program = programOf(subject);
+  if (isGuest(program)) {
+    const settings = { ...settingsOf(plan, options), recordsStacks: true };
+    throw await nondeterminism(program, async () => (await simulateCourse(program, settings)).steps);
+  }
   throw new LabError(
     'environment',
     `Seed ${plan.seed} failed, but its replay took another course (digest ${digest} instead of ${expected}). This is a bug in the lab; please report it.`,

@@ -8,7 +8,8 @@ import { violationOf } from '../../conformance/shrink/shrink-plan.ts';
 import { generateTriggeredPlan } from '../../formats/plan/generate/triggered-plan.ts';
 import { planSchema, type Plan } from '../../formats/plan/plan.ts';
 import { changedNode } from '../changed-node.ts';
-import { generateCoursePlan, type CoursePlanOptions } from '../raftgo/course-plan.ts';
+import { isGuest } from '../guest/guest.ts';
+import { generateCoursePlan, generateGuestPlan, type CoursePlanOptions } from '../raftgo/course-plan.ts';
 import type { CourseRun, CourseRunOptions } from '../raftgo/course-run.ts';
 import { simulateCourse } from '../raftgo/simulate-course.ts';
 import type { JudgedRun } from '../raftgo-search/identify-failure.ts';
@@ -56,6 +57,7 @@ export function searchPlan(program: SearchProgram, options: CoursePlanOptions): 
 }
 
 function generateFor(program: SearchProgram, options: CoursePlanOptions): Plan {
+  if (isGuest(program)) return generateGuestPlan(options);
   if (!isReference(program)) return generateCoursePlan(options);
   const isBusy = seededRandom(forkSeed(options.seed, 'load')).chance(1 / 4);
   return generateTriggeredPlan({

@@ -146,7 +146,7 @@ function microtasksDone(): Promise<void> {
  * Resolves in a later iteration of the event loop, so that pending signals, messages and timers are handled
  * first.
  */
-function nextTurn(): Promise<void> {
+export function nextTurn(): Promise<void> {
   return new Promise((resolve) => {
     if (inNode) setImmediate(resolve);
     else inBrowserTurn(resolve);

@@ -2,6 +2,7 @@
 import { compareFailures } from '../../check/expected/expected-failures.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { readCourseFolder } from '../../raftgo/course-folder.ts';
+import { isGuest } from '../../sim/guest/guest.ts';
 import type { SearchSubject } from '../../sim/search/subject.ts';
 import { exitCodeOf } from '../result.ts';
 import type { StageContext } from '../stage.ts';
@@ -43,12 +44,13 @@ export function searchesInVirtualTime(
   { virtual }: Pick<StageContext, 'virtual'>,
 ): boolean {
   if (program.kind === 'reference') return Object.keys(env).length === 0;
-  return program.kind === 'course' && virtual !== undefined;
+  return virtual !== undefined;
 }
 
 async function subjectOf(node: BuiltNode, { virtual }: StageContext): Promise<SearchSubject | undefined> {
   const { program, env } = node.spec;
   if (program.kind === 'reference' && searchesInVirtualTime(node, {})) return program;
+  if (virtual !== undefined && isGuest(virtual)) return { node, program: virtual };
   if (program.kind !== 'course' || virtual === undefined) return undefined;
   const { folder: course, hint } = program;
   return { choice: { course, hint, env }, folder: await readCourseFolder(course), program: virtual };

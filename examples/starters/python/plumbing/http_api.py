@@ -10,7 +10,8 @@ from urllib.parse import unquote_to_bytes
 from .client import Client, Problem
 from .events import Json, event
 from .server import serve
-from .settings import ADDRESSES, CLUSTER_TOKEN, LISTEN_CLIENT, ME
+from .settings import ADDRESSES, CLUSTER_TOKEN, LISTEN_CLIENT
+from .status import status_of
 
 if TYPE_CHECKING:
     from raft import Raft
@@ -46,7 +47,7 @@ class Handler(BaseHTTPRequestHandler):
             self.reply(200, self.read_or_write(register[1], body))
         elif path == "/status":
             self.allow("GET", "HEAD")
-            self.reply(200, event(self.status))
+            self.reply(200, event(status_of, self.raft))
         elif path == "/snapshot":
             self.allow("POST")
             self.authorize()
@@ -58,16 +59,6 @@ class Handler(BaseHTTPRequestHandler):
             self.reply(200, {"joint": None, **configuration}, etag=f'"{configuration["index"]}"')
         else:
             raise Problem("not-found", f"there is no {path} here")
-
-    def status(self) -> Json:
-        status = {"id": ME, "features": self.raft.FEATURES, **self.raft.status()}
-        if "membership" in self.raft.FEATURES:
-            config = self.raft.membership()
-            status.update(voters=config["voters"], learners=config["learners"], configIndex=config["index"])
-            outgoing = config["joint"]["outgoing"] if config.get("joint") else []
-            if status["role"] == "follower" and ME not in [*config["voters"], *outgoing]:
-                status["role"] = "learner" if ME in config["learners"] else "idle"
-        return status
 
     def read_or_write(self, encoded_key: str, body: bytes) -> Json:
         self.allow("GET", "HEAD", "PUT")

@@ -88,12 +88,16 @@ def batch(entries: list[Json]) -> list[Json]:
     return entries
 
 
+def response_to(handler: Callable[[Json], Json], request: Json) -> Json:
+    response = handler(request)
+    if not isinstance(response, dict):
+        raise TypeError(f"the handler of {request['type']} must return its response, not {response!r}")
+    return {**response, "re": request["id"]}
+
+
 def serve_peers(handlers: dict[str, Callable[[Json], Json]]) -> None:
     def respond(request: Json) -> bytes:
-        response = handlers[request["type"]](request)
-        if not isinstance(response, dict):
-            raise TypeError(f"the handler of {request['type']} must return its response, not {response!r}")
-        return line_of({**response, "re": request["id"]})
+        return line_of(response_to(handlers[request["type"]], request))
 
     class Handler(StreamRequestHandler):
         disable_nagle_algorithm = True

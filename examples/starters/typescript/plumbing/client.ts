@@ -1,8 +1,6 @@
 /** The responses that a client can get (docs/contract.md). */
 import type { Configuration, Result } from './types.ts';
 
-const TIMEOUT_MS = 10_000;
-
 const STATUS_OF = {
   'bad-request': 400,
   unauthorized: 401,
@@ -34,7 +32,6 @@ export type Outcome = Result | Configuration | Problem;
 
 /** A request that waits for its response. Only the first response counts. */
 export class Client {
-  readonly #timer = setTimeout(() => this.maybe(), TIMEOUT_MS);
   #onOutcome: ((outcome: Outcome) => void) | null;
 
   constructor(onOutcome: (outcome: Outcome) => void) {
@@ -51,7 +48,7 @@ export class Client {
     this.#finish(new Problem('not-leader', 'this node is not the leader', { leader }));
   }
 
-  /** The outcome is unknown. A request gets this response by itself after TIMEOUT_MS. */
+  /** The outcome is unknown. A request gets this response by itself after 10 s. */
   maybe(): void {
     this.#finish(new Problem('maybe', 'the request may or may not take effect'));
   }
@@ -66,7 +63,6 @@ export class Client {
   }
 
   #finish(outcome: Outcome): void {
-    clearTimeout(this.#timer);
     this.#onOutcome?.(outcome);
     this.#onOutcome = null;
   }

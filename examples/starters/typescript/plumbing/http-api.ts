@@ -3,8 +3,11 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Raft } from '../raft.ts';
 import { Client, type Outcome, Problem } from './client.ts';
 import { LISTEN_CLIENT, ME } from './settings.ts';
+import { statusOf } from './status.ts';
 import type { Configuration } from './types.ts';
 import { allow, authorize, commandOf, fieldsOf, keyOf, membersOf, valueOf } from './validation.ts';
+
+const CLIENT_TIMEOUT_MS = 10_000;
 
 // An import would also load Node's WebSocket client, which slows down every start.
 const { createServer } = process.getBuiltinModule('node:http');
@@ -28,7 +31,7 @@ async function route(raft: Raft, request: IncomingMessage, response: ServerRespo
     reply(response, 200, await serve(raft, request, encodedKey));
   } else if (path === '/status') {
     allow(request, 'GET', 'HEAD');
-    reply(response, 200, statusOf(raft));
+    reply(response, 200, statusOf(raft, ME));
   } else if (path === '/snapshot') {
     allow(request, 'POST');
     authorize(request);
@@ -42,16 +45,6 @@ async function route(raft: Raft, request: IncomingMessage, response: ServerRespo
   } else {
     throw new Problem('not-found', `there is no ${path} here`);
   }
-}
-
-function statusOf(raft: Raft): object {
-  const status = { id: ME, features: raft.FEATURES, ...raft.status() };
-  if (!raft.FEATURES.includes('membership')) return status;
-  const { voters, learners, joint, index } = raft.membership();
-  let role: string = status.role;
-  if (role === 'follower' && !voters.includes(ME) && !joint?.outgoing.includes(ME))
-    role = learners.includes(ME) ? 'learner' : 'idle';
-  return { ...status, role, voters, learners, configIndex: index };
 }
 
 async function readOrWrite(raft: Raft, request: IncomingMessage, encodedKey: string): Promise<object> {
@@ -94,8 +87,11 @@ function requireFeature(raft: Raft, feature: string): void {
 /** Passes a new client to Raft, and waits for its response. */
 async function resultOf(handler: (client: Client) => void): Promise<object> {
   const { promise, resolve } = Promise.withResolvers<Outcome>();
-  handler(new Client(resolve));
+  const client = new Client(resolve);
+  const timer = setTimeout(() => client.maybe(), CLIENT_TIMEOUT_MS);
+  handler(client);
   const outcome = await promise;
+  clearTimeout(timer);
   if (outcome instanceof Problem) throw outcome;
   return outcome;
 }

@@ -1,35 +1,25 @@
 /** RPCs between nodes, as JSON lines over TCP (docs/rpc.md). */
 import { connect, createServer, type Socket } from 'node:net';
 import { now } from './events.ts';
+import { responseTo } from './respond.ts';
 import { type Address, ADDRESSES, LISTEN_PEER, ME } from './settings.ts';
 import type {
-  AppendRequest,
+  AnyRequest,
   AppendResponse,
-  Entry,
-  Received,
-  SnapshotRequest,
+  Handlers,
+  PeerRequest,
   SnapshotResponse,
-  VoteRequest,
   VoteResponse,
 } from './types.ts';
 
 const DIAL_TIMEOUT_MS = 500;
 const SILENCE_TIMEOUT_MS = 5000; // a connection without responses is replaced after this time
 const QUEUE_BYTES = 1024 * 1024; // further requests to a slow peer are dropped
-const BATCH_BYTES = 16 * 1024;
-
-type AnyRequest = VoteRequest | AppendRequest | SnapshotRequest;
 
 interface ResponseTo {
   RequestVote: VoteResponse;
   AppendEntries: AppendResponse;
   InstallSnapshot: SnapshotResponse;
-}
-
-interface Handlers {
-  onRequestVote(request: Received<VoteRequest>): VoteResponse;
-  onAppendEntries(request: Received<AppendRequest>): AppendResponse;
-  onInstallSnapshot(request: Received<SnapshotRequest>): SnapshotResponse;
 }
 
 class Connection {
@@ -82,30 +72,11 @@ export function send<Request extends AnyRequest>(
   socket.write(line);
 }
 
-/** Returns as many of the first entries as suit one request. A larger request would delay the heartbeats. */
-export function batch(entries: Entry[]): Entry[] {
-  let size = 0;
-  for (const [position, entry] of entries.entries()) {
-    size += Buffer.byteLength(JSON.stringify(entry));
-    if (size >= BATCH_BYTES) return entries.slice(0, position + 1);
-  }
-  return entries;
-}
-
 export function servePeers(raft: Handlers): void {
   createServer({ noDelay: true }, (socket) => {
     readMessages(socket, (message) => {
-      const request = message as Received<AnyRequest> & { id: number };
-      const respond = (response: unknown): void => {
-        if (typeof response !== 'object' || response === null || response instanceof Promise)
-          throw new TypeError(
-            `the handler of ${request.type} must return its response, and must not be async`,
-          );
-        socket.write(lineOf({ ...response, re: request.id }));
-      };
-      if (request.type === 'RequestVote') respond(raft.onRequestVote(request));
-      if (request.type === 'AppendEntries') respond(raft.onAppendEntries(request));
-      if (request.type === 'InstallSnapshot') respond(raft.onInstallSnapshot(request));
+      const response = responseTo(raft, message as PeerRequest);
+      if (response !== undefined) socket.write(lineOf(response));
     });
   }).listen(LISTEN_PEER);
 }

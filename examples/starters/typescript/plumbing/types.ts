@@ -65,6 +65,17 @@ export interface SnapshotResponse {
   nextOffset?: number;
 }
 
+export type AnyRequest = VoteRequest | AppendRequest | SnapshotRequest;
+
+/** A request as it travels. */
+export type PeerRequest = Received<AnyRequest> & { id: number };
+
+export interface Handlers {
+  onRequestVote(request: Received<VoteRequest>): VoteResponse;
+  onAppendEntries(request: Received<AppendRequest>): AppendResponse;
+  onInstallSnapshot(request: Received<SnapshotRequest>): SnapshotResponse;
+}
+
 /** An entry has either a command or a configuration. The command of a no-op is null. */
 export interface Entry {
   term: number;

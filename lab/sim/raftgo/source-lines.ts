@@ -1,8 +1,7 @@
 /** Looks up lines in a student's source files. */
-import { basename } from 'node:path';
 import type { SourceFile } from '../../raftgo/course-folder.ts';
 import type { SourceStep } from '../../results/story/source-story.ts';
-import type { SourceLine } from '../raftgo/course-run.ts';
+import type { SourceLine } from './course-run.ts';
 
 /** The lines of each file, by the file's name. */
 export type Sources = ReadonlyMap<string, readonly string[]>;
@@ -12,7 +11,9 @@ const excerptRadius = 4;
 const charactersMax = 200;
 
 export function sourcesOf(files: readonly SourceFile[]): Sources {
-  return new Map(files.map(({ path, text }) => [basename(path), text.trimEnd().split(/\r?\n/)]));
+  return new Map(
+    files.map(({ path, text }) => [path.slice(path.lastIndexOf('/') + 1), text.trimEnd().split(/\r?\n/)]),
+  );
 }
 
 export const nameOf = ({ file, line }: SourceLine): string => `${file}:${line}`;
@@ -27,7 +28,7 @@ export function excerptOf(sources: Sources, { file, line }: SourceLine): SourceS
 export function codeAt(sources: Sources, { file, line }: SourceLine): string {
   return (sources.get(file)?.[line - 1] ?? '')
     .slice(0, charactersMax)
-    .replace(/\/\/.*/, '')
+    .replace(file.endsWith('.py') ? /#.*/ : /\/\/.*/, '')
     .trim();
 }
 
@@ -40,6 +41,7 @@ interface DeclaredFunction {
 /** Returns the function that contains a line. A function literal counts as part of the function around it. */
 export function functionAt(sources: Sources, { file, line }: SourceLine): DeclaredFunction | undefined {
   const lines = sources.get(file) ?? [];
+  const declaration = declarationIn(file);
   const from = lines.slice(0, line).findLastIndex((text) => declaration.test(text));
   const name = declaration.exec(lines[from] ?? '')?.[1];
   if (name === undefined) return undefined;
@@ -51,7 +53,27 @@ export function functionAt(sources: Sources, { file, line }: SourceLine): Declar
   };
 }
 
-const declaration = /^func ?(?:\([^)]*\) ?)?([\p{L}\p{N}_]+)/u;
+/** How the languages of the starters declare a function or a method. The first group is its name. */
+const declarations: Readonly<Partial<Record<string, RegExp>>> = {
+  go: /^func ?(?:\([^)]*\) ?)?([\p{L}\p{N}_]+)/u,
+  py: /^\s*def (\w+)/,
+  rs: /^\s*(?:pub\S* )?fn (\w+)/,
+  ts: /^(?:(?:export )?function |(?: {2}| {4}|\t)(?:private |public |static )*#?)(?!(?:if|for|while|switch|return)\b)(\w+)\((?:.*\{)?$/,
+  java: /^(?: {2}| {4}|\t)(?!\s|(?:if|for|while|switch|return|else|new|record)\b)(?:[\w<>[\],?. ]+ )?(\w+)\((?:.*[{,])?$/,
+};
+
+function declarationIn(file: string): RegExp {
+  return declarations[file.slice(file.lastIndexOf('.') + 1)] ?? /(?!)/;
+}
+
+/** Returns the first line of the first function whose name matches. */
+export function declarationOf(sources: Sources, name: RegExp): SourceLine | undefined {
+  for (const [file, lines] of sources) {
+    const at = lines.findIndex((text) => name.test(declarationIn(file).exec(text)?.[1] ?? ''));
+    if (at >= 0) return { file, line: at + 1 };
+  }
+  return undefined;
+}
 
 /** Whether a line does more than print, lock or close a block. */
 export function isSignificant(code: string): boolean {

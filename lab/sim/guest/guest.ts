@@ -1,0 +1,57 @@
+/** What the simulator needs from a guest, whether that is a process or runs in a browser. */
+import type { SourceFile } from '../../raftgo/course-folder.ts';
+import type { SourceLocation } from '../../results/story/source-story.ts';
+import { LabError } from '../../support/lab-error.ts';
+
+/** One incarnation of a node. */
+export interface Guest {
+  /**
+   * Passes an event as JSON, and returns the response without its mark.
+   * @throws GuestEnded if there is none
+   */
+  exchange(event: string, print: (text: string) => void): string;
+  close(): void;
+}
+
+export interface GuestCommand {
+  readonly argv: readonly string[];
+  readonly directory: string;
+  readonly env: Readonly<Record<string, string>>;
+  /** Differs for each build, so that no process of an earlier one is reused. */
+  readonly build: string;
+}
+
+/** With a command, it can be posted to a worker. */
+export interface GuestProgram {
+  readonly launch: GuestCommand | (() => Guest);
+  readonly sources: SourceFile[];
+}
+
+export function isGuest(program: object): program is GuestProgram {
+  return 'launch' in program;
+}
+
+/** The guest has exited, or was stopped because it did not respond. */
+export class GuestEnded extends Error {
+  override readonly name = 'GuestEnded';
+  readonly how: { readonly code: number } | { readonly stuckMs: number; readonly stack: string };
+
+  constructor(how: GuestEnded['how']) {
+    super('the node did not respond');
+    this.how = how;
+  }
+}
+
+/** The node did something that virtual time cannot run, such as sleeping. That says nothing about its Raft. */
+export class GuestError extends LabError {
+  /** The message without the location. */
+  readonly problem: string;
+  readonly location: SourceLocation | undefined;
+
+  /** @param problem what the node did, and how to fix it */
+  constructor(problem: string, location: SourceLocation | undefined) {
+    super('usage', location === undefined ? problem : `${location.file}:${location.line}: ${problem}`);
+    this.problem = problem;
+    this.location = location;
+  }
+}

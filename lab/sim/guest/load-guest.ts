@@ -1,0 +1,49 @@
+/** Reads the field `simulation` of a built project's manifest. */
+import { randomUUID } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { argvOf } from '../../cluster/node-spec.ts';
+import type { BuiltNode } from '../../hosts/choose-cluster.ts';
+import { messageOf, usage } from '../../support/lab-error.ts';
+import { prepareGuestProcesses } from './guest-process.ts';
+import type { GuestProgram } from './guest.ts';
+
+export interface BuiltGuest {
+  readonly node: Pick<BuiltNode, 'spec' | 'program' | 'kind'>;
+  readonly program: GuestProgram;
+}
+
+/** Nearly every test starts this many nodes first. */
+const processesAhead = 3;
+
+/**
+ * Returns undefined if the node has not opted in, or was built for containers.
+ * @throws LabError `usage` if a source file cannot be read
+ */
+export async function loadGuest(node: BuiltGuest['node']): Promise<BuiltGuest | undefined> {
+  const { spec, program, kind } = node;
+  const simulation = spec.program.kind === 'project' ? spec.program.manifest.simulation : undefined;
+  if (
+    simulation === undefined ||
+    program.kind !== 'command' ||
+    kind !== 'process' ||
+    spec.adapter !== undefined
+  )
+    return undefined;
+  const { directory } = program;
+  const sources = await Promise.all(
+    simulation.sources.map(async (path) => {
+      const text = await readFile(join(directory, path), 'utf8').catch((error: unknown) => {
+        throw usage(`Cannot read ${path}: ${messageOf(error)}. Correct simulation.sources in raft-lab.json.`);
+      });
+      return { path, text };
+    }),
+  );
+  const [executable, ...args] = argvOf(simulation.command);
+  // The Node on the PATH may be too old to run TypeScript.
+  const usesOwnNode = executable === 'node' && Boolean(process.features.typescript);
+  const argv = [usesOwnNode ? process.execPath : executable, ...args];
+  const launch = { argv, directory, env: spec.env, build: randomUUID() };
+  prepareGuestProcesses(launch, processesAhead);
+  return { node: { spec, program, kind }, program: { launch, sources } };
+}

@@ -1,0 +1,79 @@
+/** The events and effects of `docs/simulation-protocol.md`. A _guest_ is a node that speaks this protocol. */
+import * as z from 'zod';
+import type { EndpointRequest } from '../../adapters/endpoint.ts';
+import { parseJson } from '../../support/parse-json.ts';
+
+/** Without its field `now`. */
+export type GuestEvent = { readonly event: string } & Readonly<Record<string, unknown>>;
+
+const stack = z.string().optional();
+const fields = z.record(z.string(), z.unknown());
+
+const effectSchema = z.discriminatedUnion('effect', [
+  z.object({ effect: z.literal('send'), to: z.string(), message: fields, stack }),
+  z.object({ effect: z.literal('respond'), message: fields.nullish(), stack }),
+  z.object({ effect: z.literal('reply'), client: z.int(), status: z.int(), body: z.unknown(), stack }),
+  z.object({ effect: z.literal('append'), record: z.unknown(), stack }),
+  z.object({ effect: z.literal('flush'), stack }),
+  z.object({ effect: z.literal('rewrite'), records: z.array(z.unknown()), stack }),
+]);
+export type Effect = z.infer<typeof effectSchema>;
+
+const responseSchema = z.object({
+  effects: z.array(effectSchema),
+  trace: z
+    .object({
+      changes: z.array(z.object({ variable: z.string(), value: z.string(), stack })).default([]),
+      lines: z.array(z.string()).default([]),
+    })
+    .optional(),
+});
+export type GuestResponse = z.infer<typeof responseSchema>;
+
+const quotedMax = 80;
+
+/** Returns the response, or what is wrong with it. */
+export function parseResponse(line: string): GuestResponse | string {
+  // Most events are ticks that do nothing.
+  if (line === '{"effects":[]}') return { effects: [] };
+  const json = parseJson(line);
+  const { data, error } = responseSchema.safeParse(json);
+  if (data !== undefined) return data;
+  const [issue] = error.issues;
+  const quoted = JSON.stringify(line.slice(0, quotedMax));
+  return json === undefined ? `${quoted} is not JSON` : `${issue?.path.join('.')}: ${issue?.message}`;
+}
+
+/**
+ * Translates a request of the lab's own clients, which is always well-formed. Only a real node's HTTP server gets
+ * the others. Returns the type of the problem if the protocol has no event for the request.
+ */
+export function clientEvent({
+  method,
+  path,
+  headers = {},
+  body,
+}: EndpointRequest): GuestEvent | 'unsupported' | 'precondition-required' {
+  const header = (name: string): string | undefined =>
+    Object.entries(headers).find(([key]) => key.toLowerCase() === name)?.[1];
+  const json = (parseJson(String(body ?? '')) ?? {}) as Readonly<Record<string, unknown>>;
+  const [route = ''] = path.split('?');
+  const [, encodedKey, cas] = /^\/registers\/([^/]*)(\/cas)?$/.exec(route) ?? [];
+  if (encodedKey !== undefined) {
+    const key = decodeURIComponent(encodedKey);
+    if (method === 'GET') return { event: 'read', key };
+    const [, clientId, sequence] = /^(.+)\/(\d+)$/.exec(header('idempotency-key') ?? '') ?? [];
+    const operation =
+      cas === undefined
+        ? { op: 'write', key, value: json.value }
+        : { op: 'cas', key, from: json.from, value: json.to };
+    const session = clientId !== undefined && { clientId, sequence: Number(sequence) };
+    return { event: 'write', command: { ...operation, ...session } };
+  }
+  if (route === '/membership' && method === 'PUT') {
+    const etag = header('if-match');
+    if (etag === undefined) return 'precondition-required';
+    return { event: 'change', members: json, expectedIndex: Number(/^"(\d+)"$/.exec(etag)?.[1] ?? -1) };
+  }
+  return ['/status', '/membership', '/snapshot'].includes(route) ? { event: route.slice(1) } : 'unsupported';
+}

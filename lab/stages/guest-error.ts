@@ -1,0 +1,13 @@
+import type { GuestError } from '../sim/guest/guest.ts';
+import { inconclusiveStage, type StageResult } from './result.ts';
+
+/** Returns the result of a stage that a guest has stopped, for example with an endless loop. */
+export function guestErrorStage(name: string, { message, problem, location }: GuestError): StageResult {
+  const stage = inconclusiveStage(name, 'node', message);
+  return {
+    ...stage,
+    summary: 'the node cannot run in virtual time',
+    screen: { verdict: 'unfinished', headline: problem, location, links: [] },
+    blocks: true,
+  };
+}

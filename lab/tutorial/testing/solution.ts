@@ -1,0 +1,49 @@
+import { execFileSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { cp, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { manifestSchema } from '../../formats/manifest.ts';
+import { buildNode } from '../../prepare/build-node.ts';
+import { findNode } from '../../prepare/find-node.ts';
+import { loadGuest, type BuiltGuest } from '../../sim/guest/load-guest.ts';
+import { labRoot } from '../../support/lab-root.ts';
+import { readSteps } from '../steps.ts';
+
+interface Solution {
+  readonly file: string;
+  readonly source: string;
+}
+
+/**
+ * Writes a starter into `folder`, solved up to and including a step. Go, Java and Rust have only the whole solution.
+ * Returns the student's file.
+ */
+export async function writeSolution(language: string, folder: string, lastStep = '6.5'): Promise<Solution> {
+  await cp(join(labRoot, 'examples/starters', language), folder, { recursive: true });
+  const solved = join(labRoot, 'examples/solved', language);
+  const ids = (await readSteps()).map(({ id }) => id);
+  const patches = existsSync(solved)
+    ? ids.slice(0, ids.indexOf(lastStep) + 1).map((id) => join(solved, `${id}.patch`))
+    : [`${solved}.patch`];
+  for (const patch of patches) execFileSync('git', ['apply', patch], { cwd: folder });
+  const manifest = manifestSchema.parse(JSON.parse(await readFile(join(folder, 'raft-lab.json'), 'utf8')));
+  const file = join(folder, manifest.simulation?.sources[0] ?? '');
+  return { file, source: await readFile(file, 'utf8') };
+}
+
+export function writePythonSolution(folder: string, lastStep: string): Promise<Solution> {
+  return writeSolution('python', folder, lastStep);
+}
+
+/** Builds the starter in `folder` for virtual time. */
+export async function buildGuest(folder: string): Promise<BuiltGuest> {
+  const guest = await loadGuest(await buildNode(await findNode({ folder })));
+  if (guest === undefined) throw new Error(`${folder} does not run in virtual time`);
+  return guest;
+}
+
+/** Replaces the first occurrence of `from`, and throws if there is none. */
+export function edited(source: string, from: string, to: string): string {
+  if (!source.includes(from)) throw new Error(`the solution no longer contains: ${from}`);
+  return source.replace(from, to);
+}
