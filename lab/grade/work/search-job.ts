@@ -9,6 +9,7 @@ import { explainRun } from '../../sim/search/explain-run.ts';
 import { searchPlan, simulatePlan } from '../../sim/search/search-seed.ts';
 import { programOf, type SearchSubject } from '../../sim/search/subject.ts';
 import { checkRun } from '../../stages/check-run.ts';
+import { isGuest } from '../../sim/guest/guest.ts';
 import { interrupted, type StageContext } from '../../stages/stage.ts';
 import { restrictedPlan } from '../rubric/search-plans.ts';
 import { violationsOf } from '../score/judge-item.ts';
