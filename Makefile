@@ -272,6 +272,10 @@ bench-seed-search: $(RUNTIME) ## search ten times for each rare bug of examples/
 bench-mutation: $(TOOLS) ## count the mechanical mutants that verify kills (needs Go 1.24); resumes where it stopped; HALF= SUBJECT= IDS= STAGES= BASE= OPTIONS=
 	node --conditions=raft-lab:source bench/mutation/run.ts $(if $(HALF),--half $(HALF)) $(if $(SUBJECT),--subject $(SUBJECT)) $(if $(IDS),--ids $(IDS)) $(if $(STAGES),--stages $(STAGES)) $(if $(BASE),--base $(BASE)) $(OPTIONS)
 
+.PHONY: bench-tutorial-mutation
+bench-tutorial-mutation: $(TOOLS) ## count the mechanical mutants of the tutorial's solution that its checkpoints kill; HALF= IDS= OPTIONS=
+	node --conditions=raft-lab:source bench/tutorial-mutation/run.ts $(if $(HALF),--half $(HALF)) $(if $(IDS),--ids $(IDS)) $(OPTIONS)
+
 .PHONY: bench-scenarios
 bench-scenarios: $(RUNTIME) ## run each ready-made scenario 20 times against its mutant and the reference node; resumes where it stopped
 	node --conditions=raft-lab:source bench/scenarios.ts

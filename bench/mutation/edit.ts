@@ -4,7 +4,8 @@ export interface Edit {
   readonly file: string;
   /** The name of the enclosing function. */
   readonly scope: string;
-  readonly operator: 'flip-comparison' | 'drop-one' | 'delete-statement' | 'drop-guard' | 'drop-conjunct';
+  readonly operator:
+    'flip-comparison' | 'drop-one' | 'delete-statement' | 'drop-guard' | 'drop-conjunct' | 'wrong-value';
   /** Offsets in UTF-16 code units. */
   readonly start: number;
   readonly end: number;

@@ -11,9 +11,15 @@ export function labelledMutants(
   subject: Subject,
   half: Half,
 ): { mutants: LabelledMutant[]; obsolete: string[] } {
-  const generated = new Map(mutantsOf(subject).map((mutant) => [mutant.id, mutant]));
-  const file = `bench/mutation/labels/${subject}-${half}.tsv`;
-  const mutants: LabelledMutant[] = [];
+  return withLabels(mutantsOf(subject), `bench/mutation/labels/${subject}-${half}.tsv`);
+}
+
+export function withLabels<M extends Mutant>(
+  all: readonly M[],
+  file: string,
+): { mutants: (M & LabelledMutant)[]; obsolete: string[] } {
+  const generated = new Map(all.map((mutant) => [mutant.id, mutant]));
+  const mutants: (M & LabelledMutant)[] = [];
   const obsolete: string[] = [];
   for (const line of readSource(file).trimEnd().split('\n')) {
     const [id = '', label, reason] = line.split('\t');

@@ -11,15 +11,16 @@ const flipped: Readonly<Record<string, string>> = {
   '!==': '===',
 };
 
-type Change = readonly [Edit['operator'], ts.Node, string];
+export type Change = readonly [Edit['operator'], ts.Node, string];
 
-export function typescriptEdits(file: string, source: string): Edit[] {
+/** @param more further operators */
+export function typescriptEdits(file: string, source: string, more?: (node: ts.Node) => Change[]): Edit[] {
   const edits: Edit[] = [];
   function visit(node: ts.Node, outer: string): void {
     // A changed assertion is no bug of the algorithm.
     if (ts.isExpressionStatement(node) && node.getText().startsWith('assert')) return;
     const scope = (ts.isFunctionLike(node) ? node.name?.getText() : undefined) ?? outer;
-    for (const [operator, target, replacement] of changesOf(node))
+    for (const [operator, target, replacement] of [...changesOf(node), ...(more?.(node) ?? [])])
       edits.push({ file, scope, operator, start: target.getStart(), end: target.end, replacement });
     node.forEachChild((child) => visit(child, scope));
   }
