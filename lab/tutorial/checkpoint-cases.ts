@@ -1,6 +1,5 @@
 /** Runs the test cases of a checkpoint in parallel, and reports them as if they had run in turn. */
 import { join } from 'node:path';
-import { describeRule } from '../check/rules/rules.ts';
 import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import type { TestCase } from '../conformance/harness/test-case.ts';
 import { outputFile, withCaseOutput } from '../conformance/report/case-output.ts';
@@ -37,7 +36,12 @@ export async function checkpointCases(
   const first = firstOpen();
   const cases = first === undefined ? all : all.slice(0, results.indexOf(first) + 1);
   const folder = join(context.out, 'conformance');
-  const stage = await concludeCases(node, context, { cases, folder, linkOf: await stepLinks() }, run);
+  const stage = await concludeCases(
+    node,
+    context,
+    { cases, folder, linkOf: await stepLinks(folder, run.results) },
+    run,
+  );
   // The remark that --thorough tries more crash points does not apply to a checkpoint.
   const checks = stage.checks.filter(({ name }) => name !== 'crash-points');
   if (!isUnmet(first) || outcomeOf(stage) === 'failed') return { ...stage, checks };
@@ -54,11 +58,8 @@ export async function checkpointCases(
 
 /** Explains a test case that did not hold, although the node violated no rule. */
 function unmetScreen(result: Unmet, report: string): FailureScreen {
-  const { name, says, rule } = result.testCase;
-  const facts: Row[] = [
-    ['rule', describeRule(rule)],
-    ['test', `${name}: ${says}`],
-  ];
+  const { name, says, source } = result.testCase;
+  const facts: Row[] = [['test', `${name}: ${says.replace(/\.$/, '')} (${source}).`]];
   const screen = {
     verdict: 'unfinished',
     ...evidenceOf(result),

@@ -353,6 +353,7 @@ export class Harness implements AsyncDisposable {
     this.judge.unmapped ??= unsupportedDesignIn(output);
     if (this.mayExit) return;
     const cause = signal === null ? `exited with code ${code}` : `was terminated by ${signal}`;
+    this.judge.transcript.hasExited ||= this.judge.violation === undefined;
     this.judge.violation ??= crashViolation(`n1 ${cause}`, output);
   }
 }

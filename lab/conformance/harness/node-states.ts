@@ -1,6 +1,7 @@
 /** Follows the state of every node during a test case, for the report. No verdict depends on it. */
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Call, LogEntry } from '../../formats/history/rpc.ts';
+import { noCommitIndex } from '../../results/diagram/moment.ts';
 import { isPreVote } from './calls.ts';
 import { describeCommand, type Commands } from './commands.ts';
 import type { FakeFollower } from './fake-follower.ts';
@@ -78,7 +79,7 @@ export class NodeStates {
       role: leader === undefined ? 'follower' : 'leader',
       term,
       vote: leader === undefined ? follower.vote : id,
-      commitIndex: leader?.commitIndex,
+      commitIndex: leader?.commitIndex ?? noCommitIndex,
       snapshotIndex: log.base.index,
       lastIndex: log.last.index,
       entries: this.describe(previous, log.since(previous + 1)),

@@ -25,7 +25,7 @@ export interface TranscriptEntry {
   readonly isOverwrite?: true;
   /**
    * True for a message that causes or shows a failure: a probe, with which the test case tries to provoke a
-   * violation, or the witness. A shortened transcript keeps these.
+   * violation, the witness, or the node's last input before it. A shortened transcript keeps these.
    */
   readonly isKey?: true;
   /** The state of the nodes after this entry. `rules.json` does not store it. */
@@ -38,10 +38,15 @@ export interface TranscriptEntry {
 const linesMax = 400;
 /** Of many similar probes, such as retries, this many at each end are key messages. */
 const probesAtEachEnd = 2;
+const refused = 'refused';
+/** A node that exits may have received further messages since the fatal one, for about this long. */
+const exitLagMs = 50;
 
 export class Transcript {
   /** Entries after this time are omitted, because they came after the violation. */
   endMs = Infinity;
+  /** Set if the failure is that the node exited. */
+  hasExited = false;
   readonly #lines: TranscriptEntry[] = [];
   readonly #routine = new WeakSet<TranscriptEntry>();
   /** The text of the last heartbeat that each fake leader sent, and of the node's last response to it. */
@@ -102,12 +107,21 @@ export class Transcript {
     const final = new Map(
       lines.filter(({ topic }) => topic === 'heartbeat').map((line) => [directionOf(line), line]),
     );
-    return lines
-      .filter(
+    const kept = new Set(
+      lines.filter(
         (line) =>
           line.atMs <= this.endMs &&
           (!this.#routine.has(line) || keys.has(line) || final.get(directionOf(line)) === line),
-      )
+      ),
+    );
+    // A response is never shown without its request.
+    const requests = new Map<string, TranscriptEntry>();
+    for (const line of lines.filter(({ topic }) => topic === 'heartbeat')) {
+      if (line.kind === 'call') requests.set(directionOf(line), line);
+      else if (kept.has(line)) kept.add(requests.get(`${line.to} ${line.from}`) ?? line);
+    }
+    return lines
+      .filter((line) => kept.has(line))
       .map((line) => ({
         ...line,
         ...(this.#overwritten.has(line) && { isOverwrite: true }),
@@ -132,7 +146,29 @@ export class Transcript {
       ...lines.slice(0, probesAtEachEnd),
       ...lines.slice(-probesAtEachEnd),
     ]);
-    return new Set([...probes, ...marked(this.#witnesses)]);
+    const witnesses = marked(this.#witnesses);
+    return new Set([...probes, ...witnesses, ...this.#lastInputs(witnesses, probes.length > 0)]);
+  }
+
+  /** Returns what the node reacted to: the request that the witness responds to, and the input before that. */
+  #lastInputs(witnesses: readonly TranscriptEntry[], hasProbes: boolean): TranscriptEntry[] {
+    const witness = witnesses.findLast(({ from }) => from === realNode);
+    const before = witness === undefined ? this.#lines : this.#lines.slice(0, this.#lines.indexOf(witness));
+    const inputs = before.filter(({ to, isPreVote }) => to === realNode && isPreVote !== true);
+    if (witness === undefined) {
+      const sinceMs = this.hasExited ? (inputs.at(-1)?.atMs ?? 0) - exitLagMs : Infinity;
+      const recent = inputs.filter(({ atMs }) => atMs >= sinceMs);
+      if (recent.some((line) => this.#isIn(this.#probes, line))) return [];
+      return [...new Map(recent.map((line) => [line.says, line])).values()].slice(-probesAtEachEnd - 1);
+    }
+    const request = inputs.findLast(
+      ({ kind, from }) => witness.kind === 'answer' && kind !== 'answer' && from === witness.to,
+    );
+    // After a probe, a client's request only reveals the damage.
+    const others = hasProbes && witness.to === 'client' ? [] : inputs.filter((line) => line !== request);
+    // A leader acts on votes and acknowledgements, even if a rejection has arrived since.
+    const accepted = others.findLast(({ topic }) => topic !== 'refusal');
+    return [accepted, others.at(-1), request].filter((line) => line !== undefined);
   }
 
   /**
@@ -141,7 +177,9 @@ export class Transcript {
    */
   #isRoutine(line: TranscriptEntry): boolean {
     if (line.topic !== 'heartbeat') return false;
-    if ((line.kind === 'call' ? line.from : line.to) === realNode) return true;
+    // A rejection makes the node go back in its log, or step down.
+    const isRejection = line.kind === 'answer' && line.says.includes(refused);
+    if ((line.kind === 'call' ? line.from : line.to) === realNode && !isRejection) return true;
     const isRepeated = this.#lastHeartbeats.get(directionOf(line)) === line.says;
     this.#lastHeartbeats.set(directionOf(line), line.says);
     return isRepeated;
@@ -195,7 +233,7 @@ export function describeResponse(response: RpcResponse, call?: Call): string {
   const vote = call !== undefined && isPreVote(call) ? 'pre-vote' : 'vote';
   const says = [
     voteGranted === undefined ? undefined : voteGranted ? `${vote} granted` : `no ${vote}`,
-    success === undefined ? undefined : success ? 'success' : 'refused',
+    success === undefined ? undefined : success ? 'success' : refused,
     matchIndex === undefined ? undefined : `up to ${matchIndex}`,
     nextOffset === undefined ? undefined : `next offset ${nextOffset}`,
     index === undefined ? undefined : `index ${index}`,

@@ -12,7 +12,7 @@ export interface HasOutput {
   readonly location?: SourceLocation | undefined;
 }
 
-export function nodeOutputOf({ output = '', isCrash }: HasOutput): NodeOutput {
+function nodeOutputOf({ output = '', isCrash }: HasOutput): NodeOutput {
   return {
     logs: new Map([[realNode, output]]),
     ...(isCrash === true && { atExit: { node: realNode, output } }),
@@ -21,4 +21,18 @@ export function nodeOutputOf({ output = '', isCrash }: HasOutput): NodeOutput {
 
 export function caseException(result: HasOutput): Row[] {
   return exceptionRows(nodeOutputOf(result));
+}
+
+/** Leaves out the message if the headline quotes it, and the position if the source line is shown anyway. */
+export function exceptionUnlessSaid(
+  result: HasOutput,
+  headline: string,
+  shown: SourceLocation | undefined,
+): Row[] {
+  const [message, ...position] = caseException(result);
+  if (message === undefined) return [];
+  const isQuoted = headline.includes(message[1].replace(/ \(printed by [^)]*\)$/, ''));
+  const isShown =
+    shown !== undefined && position[0]?.[1].split(',')[0]?.endsWith(`${shown.file}:${shown.line}`) === true;
+  return [...(isQuoted ? [] : [message]), ...(isShown ? [] : position)];
 }

@@ -1,9 +1,8 @@
 /** Saves what the node printed during a test case, and shows it with the failure. */
 import { join } from 'node:path';
 import type { FailureScreen } from '../../results/report/failure-screen.ts';
-import { withNodeOutput } from '../../results/report/node-output.ts';
 import { replaceFile } from '../../support/replace-file.ts';
-import { caseException, nodeOutputOf, type HasOutput } from './case-exception.ts';
+import { caseException, exceptionUnlessSaid, type HasOutput } from './case-exception.ts';
 
 /** @param name the name of a test case or a reproducer */
 export function outputFile(folder: string, name: string): string {
@@ -35,5 +34,7 @@ export function withCaseOutput(screen: FailureScreen, result: HasOutput, path?: 
   const { output, location } = result;
   // A location without an excerpt would only repeat the position of the exception.
   const located = location === undefined || location.excerpt.length === 0 ? screen : { ...screen, location };
-  return output === undefined ? located : withNodeOutput(located, { ...nodeOutputOf(result), path });
+  if (output === undefined) return located;
+  const exception = exceptionUnlessSaid(result, screen.headline, located.location);
+  return { ...located, ...(exception.length > 0 && { exception }), outputPath: path };
 }

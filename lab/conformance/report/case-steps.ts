@@ -61,7 +61,7 @@ export function caseSteps(transcript: readonly TranscriptEntry[], ending?: Endin
       messages: messagesOf(own, before, (line) => nodesAfter(lines.slice(0, lines.indexOf(line) + 1))),
     };
   };
-  const steps = selected(exchangesIn(lines, witness)).map((exchange): ViewerStep => {
+  const steps = selected(withoutRepeats(exchangesIn(lines, witness))).map((exchange): ViewerStep => {
     const [first] = exchange;
     const last = exchange.at(-1) ?? first;
     return {
@@ -96,6 +96,19 @@ function exchangesIn(lines: readonly NumberedLine[], witness: NumberedLine | und
 function responds({ kind, from, to }: Line, request: Line): boolean {
   const overlap = (a: ReadonlySet<string>, b: ReadonlySet<string>): boolean => [...a].some((id) => b.has(id));
   return kind === 'answer' && overlap(from, request.to) && overlap(to, request.from);
+}
+
+/** Of a series of similar exchanges, such as the retries of a request, keeps the first, the last and the key ones. */
+function withoutRepeats(exchanges: readonly Exchange[]): Exchange[] {
+  const shapes = exchanges.map((lines) =>
+    lines.map((line) => describeLine(line).replaceAll(/\b\d+/g, '')).join(),
+  );
+  return exchanges.filter(
+    (lines, at) =>
+      shapes[at] !== shapes[at - 1] ||
+      shapes[at] !== shapes[at + 1] ||
+      lines.some(({ isKey }) => isKey === true),
+  );
 }
 
 /** Of too many exchanges, keeps those with key messages, the faults, the first ones and the last ones. */
@@ -133,11 +146,14 @@ function momentOf(known: KnownState): NodeMoment {
   return { ...initialNode(id), state, role, term, votedFor: vote ?? null, ...log, unknown };
 }
 
-/** Shows the end of the longest log, unless that would leave out the end of the node's own log. */
-function partOf(nodes: readonly NodeMoment[]): LogPart {
-  const own = nodes[0]?.entries.at(-1)?.index ?? Infinity;
-  const longest = Math.max(...nodes.map(({ lastIndex }) => lastIndex));
-  return { from: Math.max(1, Math.min(longest - entriesShown + 1, own - 2)), count: entriesShown };
+/** Shows the end of the longest log, unless the node's log and those of its peers differ much earlier. */
+function partOf([node, ...peers]: readonly NodeMoment[]): LogPart {
+  const ends = [node?.lastIndex ?? 0, Math.max(0, ...peers.map(({ lastIndex }) => lastIndex))];
+  const from = Math.min(
+    Math.max(...ends) - entriesShown + 1,
+    ...ends.filter((end) => end > 0).map((end) => end - 2),
+  );
+  return { from: Math.max(1, from), count: entriesShown };
 }
 
 /** Returns the step's own lines, after the earlier key messages and as many recent lines as fit. */
@@ -152,13 +168,14 @@ function messagesOf(
   const lines = upToStep.filter((line) => kept.has(line));
   return {
     arrows: arrowsOf(lines, room, nodesAfter),
-    labels: lines.map((line) => ({
+    labels: lines.map((line, at) => ({
       number: line.number,
       topic: line.topic,
       atNs: line.atMs * nsPerMs,
       text: describeLine(line),
       isKey: line.isKey === true,
-      isEarlier: own.length > 0 && !own.includes(line),
+      isEarlier: !own.includes(line),
+      followsGap: at > 0 && upToStep[upToStep.indexOf(line) - 1] !== lines[at - 1],
     })),
   };
 }
@@ -211,7 +228,8 @@ function subjectOf({ kind, says, topic, isPreVote }: Line): string {
 
 function titleOf(line: Line): string {
   if (line.kind === 'event') return line.says;
-  return `${[...line.from].join(', ')}: ${subjectOf(line).replace(/^a /, '')}`;
+  const subject = subjectOf(line).replace(/^a /, '');
+  return line.kind === 'request' ? subject : `${[...line.from].join(', ')}: ${subject}`;
 }
 
 function sentenceOf([first, ...responses]: Exchange): string {

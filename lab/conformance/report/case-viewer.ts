@@ -1,14 +1,14 @@
 /** Shows the result of a test case in the step-by-step view. It also runs in a browser. */
-import { describeRule } from '../../check/rules/rules.ts';
 import type { Row } from '../../results/report/failure-screen.ts';
 import { definitions } from '../../results/report/finding-html.ts';
 import { viewerPage } from '../../results/report/viewer-page.ts';
 import { renderViewer, type Side, type View, type ViewerLink } from '../../results/report/viewer.ts';
+import type { SourceLocation } from '../../results/story/source-story.ts';
 import { untranslated } from '../../results/story/text.ts';
 import { markup, nothing, type Markup } from '../../support/escape.ts';
 import { realNode } from '../harness/settings.ts';
 import type { CrashReport, TestResult } from '../runner/test-result.ts';
-import { caseException } from './case-exception.ts';
+import { exceptionUnlessSaid } from './case-exception.ts';
 import { caseSteps, type Ending } from './case-steps.ts';
 import { failureHeadline, ruleRow, stuckHeadline } from './describe-failure.ts';
 import { renderTranscript } from './transcript-lines.ts';
@@ -50,7 +50,11 @@ export function caseViewer(
     testCase.name,
     { ...caseView(result), link },
     {
-      above: [heading, definitions(caseException(result)), callList(crash)],
+      above: [
+        heading,
+        definitions(exceptionUnlessSaid(result, caseHeadline(result), locationOf(result))),
+        callList(crash),
+      ],
       below: [
         definitions(rows),
         messages.length === 0 ? nothing : folded('All messages as text', messages.join('\n')),
@@ -86,8 +90,15 @@ function caseView(result: TestResult): View {
     marked: [],
     stateNote: texts.states,
     sides: sidesOf(result),
-    location: 'location' in result ? result.location : undefined,
+    location: locationOf(result),
+    headline: caseHeadline(result),
   };
+}
+
+/** A location without an excerpt would only repeat the position of the exception. */
+function locationOf(result: TestResult): SourceLocation | undefined {
+  const location = 'location' in result ? result.location : undefined;
+  return location?.excerpt.length === 0 ? undefined : location;
 }
 
 function endingOf(result: TestResult): Ending | undefined {
@@ -115,7 +126,7 @@ function sidesOf(result: TestResult): Side[] {
   if (result.outcome !== 'failed') return [side(texts.test, `${says.replace(/\.$/, '')} (${source}).`)];
   const [label, text] = ruleRow(result);
   // A test case can end with the violation of another rule than its own.
-  const isOtherRule = label === 'rule' && result.rule !== rule && text !== describeRule(rule);
+  const isOtherRule = label === 'rule' && result.rule !== rule;
   return [
     side(label === 'rule' ? texts.rule : texts.test, text),
     ...(isOtherRule ? [side(texts.test, says)] : []),

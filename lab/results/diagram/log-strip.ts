@@ -29,7 +29,7 @@ export function renderLog(node: NodeMoment, fromIndex: number, count: number): M
   const covered = Math.min(snapshotIndex - fromIndex + 1, count);
   const visibleEntries = entries.filter(({ index }) => index >= fromIndex && index < fromIndex + count);
   const shown = (field: 'lastIndex' | 'commitIndex'): number | string =>
-    node.unknown?.includes(field) === true ? 'unknown' : node[field];
+    node.unknown?.includes(field) === true || node[field] < 0 ? 'unknown' : node[field];
   return joined([
     markup`<svg class="diagram log" viewBox="0 0 ${count * entryWidth + 2} ${entryHeight + 2}" role="img" aria-label="log of ${node.id}: last index ${shown('lastIndex')}, commit index ${shown('commitIndex')}">`,
     markup`<rect x="1" y="1" width="${count * entryWidth - 2}" height="${entryHeight - 2}" rx="3" fill="var(--surface)"/>`,

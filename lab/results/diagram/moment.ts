@@ -10,6 +10,9 @@ export type NodeRole = 'leader' | 'follower' | 'pre-candidate' | 'candidate' | '
 /** Stands for the term of a node that reports none. */
 export const unknownTerm = -1;
 
+/** Stands for the commit index of a fake follower, which keeps none. */
+export const noCommitIndex = -1;
+
 /** A node's election timer. */
 interface Timer {
   readonly endNs: number;

@@ -115,7 +115,7 @@ function renderNumber(
 }
 
 export function renderBadge(number: number, topic: Topic, x: number, y: number): Markup {
-  return markup`<circle class="${topic}" cx="${x}" cy="${y}" r="8"/><text class="badge" x="${x}" y="${y + 4}">${number}</text>`;
+  return markup`<circle class="${topic}" cx="${x}" cy="${y}" r="8"/><text class="badge"${number < 100 ? '' : markup` style="font-size:7.5px"`} x="${x}" y="${y + (number < 100 ? 4 : 3)}">${number}</text>`;
 }
 
 function renderMark({ node, atNs, kind }: Mark, x: Across, y: Down): Markup {

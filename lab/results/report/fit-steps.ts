@@ -31,14 +31,16 @@ export function keyStepLines(steps: readonly ScreenStep[], layout: Layout): numb
 
 /**
  * Shortens the steps until they fit. The quoted source code gets fewer lines, and steps are left out from the
- * middle: the key steps, the last step, the setup, the inputs and the first step stay longest.
+ * middle: the last step, the key steps, the setup, the inputs and the first step stay longest.
  */
 export function fitSteps(steps: readonly ScreenStep[], room: number, layout: Layout): string[] {
   const keys = steps.filter(({ isKey }) => isKey === true);
   const setup = steps.filter(({ isSetup }) => isSetup === true).slice(-setupStepsMax);
   const inputs = steps.filter(({ isInput }) => isInput === true).slice(-inputStepsMax);
-  const ends = [...steps.slice(-1), ...setup.toReversed(), ...inputs.toReversed(), ...steps.slice(0, 1)];
-  const byImportance = [...new Set([...keys.toReversed(), ...ends, ...steps.toReversed()])].slice(0, room);
+  const ends = [...setup.toReversed(), ...inputs.toReversed(), ...steps.slice(0, 1)];
+  const byImportance = [
+    ...new Set([...steps.slice(-1), ...keys.toReversed(), ...ends, ...steps.toReversed()]),
+  ].slice(0, room);
   const downTo = (fewest: number, radius: number) =>
     byImportance
       .map((_, at) => ({ radius, count: at + 1 }))

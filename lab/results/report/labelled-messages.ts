@@ -13,6 +13,8 @@ export interface MessageLabel {
   readonly isKey: boolean;
   /** Set if the message belongs to an earlier step. */
   readonly isEarlier: boolean;
+  /** Set if messages are left out between this one and the one above. */
+  readonly followsGap: boolean;
 }
 
 export interface LabelledMessages {
@@ -24,8 +26,12 @@ export function labelledMessages({ arrows, labels }: LabelledMessages): Markup {
   return markup`<div class="labelled">${renderSpaceTime(arrows)}<ol class="labels">${labels.map(label)}</ol></div>`;
 }
 
-function label({ number, topic, atNs, text, isKey, isEarlier }: MessageLabel): Markup {
+function label({ number, topic, atNs, text, isKey, isEarlier, followsGap }: MessageLabel): Markup {
   const badge = number === undefined ? nothing : renderBadge(number, topic, 9, 9);
-  const style = [...(isKey ? ['is-key'] : []), ...(isEarlier ? ['earlier'] : [])].join(' ');
+  const style = [
+    ...(isKey ? ['is-key'] : []),
+    ...(isEarlier ? ['earlier'] : []),
+    ...(followsGap ? ['follows-gap'] : []),
+  ].join(' ');
   return markup`<li class="${style}"><svg class="diagram" viewBox="0 0 18 18">${badge}</svg><span class="soft">${logTimeOf(atNs)}</span><span>${isKey ? '◆ ' : ''}${text}</span></li>`;
 }

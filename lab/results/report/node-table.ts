@@ -1,9 +1,10 @@
 /** Renders the table of the nodes at one step of a failure: their logs, and the value of the key that failed. */
 import { joined, markup, nothing, type Markup } from '../../support/escape.ts';
 import { renderIndexes, renderLog } from '../diagram/log-strip.ts';
-import { unknownTerm, type NodeMoment } from '../diagram/moment.ts';
+import { noCommitIndex, unknownTerm, type NodeMoment } from '../diagram/moment.ts';
 import type { Story, StoryStep } from '../story/story.ts';
 import type { Text } from '../story/text.ts';
+import type { LogPart } from '../story/watched-cluster.ts';
 import { bilingual } from './html-page.ts';
 
 const texts = {
@@ -47,11 +48,11 @@ export function nodeTable(
     const log = hasLogs ? renderLog(node, part.from, part.count) : commitIndex;
     const value = shortened(registers.get(key ?? '') ?? '?');
     const rowClass = id === responder ? markup` class="responder ${mark ?? ''}"` : '';
-    return markup`<tr${rowClass}><th>${id}${leads}</th>${hasStates ? stateCells(node) : nothing}<td>${log}</td>${hasValues ? markup`<td class="value mono">${value}</td>` : ''}</tr>`;
+    return markup`<tr${rowClass}><th>${id}${leads}</th>${hasStates ? stateCells(node) : nothing}<td>${log}</td>${hasStates ? endCell(node, part) : nothing}${hasValues ? markup`<td class="value mono">${value}</td>` : ''}</tr>`;
   };
   const states = hasStates ? texts.states.map((text) => bilingual('th', text)) : [];
   const head = hasLogs
-    ? markup`${hasStates ? markup`<td></td>${states}` : bilingual('th', texts.log)}<td class="logs">${renderIndexes(part.from, part.count, marked)}</td>`
+    ? markup`${hasStates ? markup`<td></td>${states}` : bilingual('th', texts.log)}<td class="logs">${renderIndexes(part.from, part.count, marked)}</td>${hasStates ? markup`<td></td>` : nothing}`
     : markup`<td></td>${bilingual('th', texts.committed)}`;
   const more = marked.length > 0 ? texts.marked : texts.commands;
   const legend = { en: texts.legend.en + more.en, zh: texts.legend.zh + more.zh };
@@ -68,8 +69,14 @@ function stateCells({ state, role, term, votedFor, commitIndex, unknown = [] }: 
     state === 'up' ? (role === 'unknown' ? '?' : role) : state,
     term === unknownTerm ? '?' : term,
     unknown.includes('votedFor') ? '?' : (votedFor ?? 'none'),
-    unknown.includes('commitIndex') ? '?' : commitIndex,
+    unknown.includes('commitIndex') ? '?' : commitIndex === noCommitIndex ? '–' : commitIndex,
   ].map((text) => markup`<td>${text}</td>`);
+}
+
+/** Says where a log ends if that is out of view, so that the log does not look shorter than it is. */
+function endCell({ lastIndex }: NodeMoment, { from, count }: LogPart): Markup {
+  const isHidden = lastIndex > 0 && (lastIndex < from || lastIndex >= from + count);
+  return markup`<td class="soft end">${isHidden ? `…${lastIndex}` : ''}</td>`;
 }
 
 function shortened(value: string): string {

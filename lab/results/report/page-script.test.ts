@@ -14,11 +14,11 @@ test('the page’s modules join into one script, without imports, exports or nam
 });
 
 test('the joined script contains every module of the page', async () => {
-  const modules = (await readdir(directory)).filter((name) => name.endsWith('.mjs'));
+  const modules = (await readdir(directory)).filter((name) => name.endsWith('.mjs') && name !== 'viewer.mjs');
   expect(modules.length).toBeGreaterThan(5);
   for (const name of modules) {
     const source = await readFile(new URL(name, directory), 'utf8');
     const [line] = source.split('\n').filter((text) => /^(export )?(const|function) /.test(text));
-    if (name !== 'viewer.mjs') expect(pageScript).toContain(line?.replace('export ', ''));
+    expect(pageScript).toContain(line?.replace('export ', ''));
   }
 });

@@ -2,7 +2,12 @@
  * Renders a failure within a budget of lines. Each part of the screen has a function that fits it into a given
  * number of lines, and `claims` decides how the budget is shared among the parts.
  */
-import { describeLocation, excerptLines, type SourceLocation } from '../story/source-story.ts';
+import {
+  actionUnlessSaid,
+  describeLocation,
+  excerptLines,
+  type SourceLocation,
+} from '../story/source-story.ts';
 import { linkRows, type FailureScreen, type Row } from './failure-screen.ts';
 import { fitSteps, keyStepLines, quoted, type Layout } from './fit-steps.ts';
 import { terminalStyle, type TerminalOptions } from './terminal-style.ts';
@@ -62,6 +67,9 @@ const claims: readonly Partial<Record<Part, number>>[] = [
   { steps: 20, faults: 10, bugs: 24, facts: 14, others: 6, notes: 8, counts: 10 },
 ];
 
+const tightLinesMax = 24;
+const tightStepsMax = 5;
+
 const labelWidth = 12;
 const rowIndent = labelWidth + 4;
 
@@ -76,7 +84,11 @@ export function renderFailure(
   };
   const fit = fitters(screen, layout);
   const node = screen.node === undefined ? [] : [truncated(screen.node, layout.columns - rowIndent)];
-  const links = [...node.map((text): Row => ['node', text]), ...linkRows(screen)].map(
+  // On a small screen, one more step says more than the path of the output, which is next to the report.
+  const isTight =
+    lines <= tightLinesMax && screen.report !== undefined && (screen.steps?.length ?? 0) > tightStepsMax;
+  const paths = linkRows(isTight ? { ...screen, outputPath: undefined } : screen);
+  const links = [...node.map((text): Row => ['node', text]), ...paths].map(
     ([label, text]) => rowHead(label, layout) + text,
   );
   const used = paragraphs.filter((parts) => parts.some((part) => fit[part](1).length > 0));
@@ -114,7 +126,8 @@ function fitters(screen: FailureScreen, layout: Layout): Record<Part, (room: num
         layout.paint('bold', line),
       ),
     exception: (room) => fitRows(screen.exception ?? [], room, layout),
-    location: (room) => (screen.location === undefined ? [] : fitLocation(screen.location, room, layout)),
+    location: (room) =>
+      screen.location === undefined ? [] : fitLocation(screen.location, headline, room, layout),
     bugs: (room) => fitFindings(screen, room, layout),
     steps: (room) => fitSteps(steps, room, layout),
     output: (room) => fitOutput(output, room, layout),
@@ -153,8 +166,8 @@ function fitRows(all: readonly Row[], room: number, layout: Layout): string[] {
   return rows.flatMap((row) => render(row, granted.filter((line) => line.row === row).length));
 }
 
-function fitLocation(location: SourceLocation, room: number, layout: Layout): string[] {
-  const text = `${describeLocation(location)}: ${location.action}`;
+function fitLocation(location: SourceLocation, headline: string, room: number, layout: Layout): string[] {
+  const text = [describeLocation(location), ...actionUnlessSaid(location, headline)].join(': ');
   const head = fitRows([['shows at', text]], room > 2 ? 2 : 1, layout);
   const code = excerptLines(location, Math.floor((room - head.length - 1) / 2));
   return [...head, ...code.map((line) => quoted(line, ' '.repeat(rowIndent), layout))];

@@ -6,7 +6,7 @@ import { joined, markup, nothing, stacked, type Markup } from '../../support/esc
 import { renderRing } from '../diagram/ring.ts';
 import { renderSpaceTime } from '../diagram/space-time.ts';
 import type { TimeWindow } from '../diagram/moment.ts';
-import { describeLocation, type SourceLocation } from '../story/source-story.ts';
+import { actionUnlessSaid, describeLocation, type SourceLocation } from '../story/source-story.ts';
 import { markSigns, type Story, type StoryStep } from '../story/story.ts';
 import { timeOf, type Text } from '../story/text.ts';
 import { bilingual } from './html-page.ts';
@@ -36,6 +36,8 @@ export interface View extends Pick<Story, 'key' | 'marked'> {
   /** Says where the states of the nodes come from. */
   readonly stateNote: Text;
   readonly sides: readonly Side[];
+  /** What the page says above the view. The view does not repeat it. */
+  readonly headline?: string;
   readonly location?: SourceLocation | undefined;
   readonly link?: ViewerLink | undefined;
 }
@@ -83,7 +85,7 @@ export function renderViewer(
 ): Markup {
   const { steps, opensAt = steps.length - 1, sides, location, link } = view;
   const tiles = [
-    ...(location === undefined ? [] : [sourceTile(location)]),
+    ...(location === undefined ? [] : [sourceTile(location, view.headline)]),
     ...sides.map(
       ({ style, heading, sentence }) =>
         markup`<section class="${style}">${bilingual('h2', heading)}${bilingual('p', sentence)}</section>`,
@@ -147,10 +149,10 @@ function markLegend({ steps, stateNote }: View): Markup {
   return markup`<p class="signs row small">${[...explained, bilingual('span', stateNote)]}</p>`;
 }
 
-function sourceTile(location: SourceLocation): Markup {
+function sourceTile(location: SourceLocation, headline = ''): Markup {
   return joined([
     markup`<section class="fail location"><h2>${bilingual('span', texts.showsAt)} ${describeLocation(location)}</h2>`,
-    markup`<p>${location.action}. ${bilingual('span', texts.earlier, markup`class="soft"`)}</p>`,
+    markup`<p>${actionUnlessSaid(location, headline).map((action) => `${action}. `)}${bilingual('span', texts.earlier, markup`class="soft"`)}</p>`,
     location.excerpt.length === 0 ? nothing : markup`<pre tabindex="0">${excerptHtml(location)}</pre>`,
     markup`</section>`,
   ]);

@@ -36,6 +36,11 @@ export function describeLocation(at: Pick<SourceLocation, 'file' | 'line' | 'fun
   return `${at.file}:${at.line}${at.function === undefined ? '' : `, in ${at.function}`}`;
 }
 
+/** Returns what the node did at the location, unless the headline has said it. It names the cause of an exit too. */
+export function actionUnlessSaid({ action }: SourceLocation, headline: string): string[] {
+  return headline.includes(action.replace(/^\S+ exited: /, '')) ? [] : [action];
+}
+
 export const sourceStory = z.object({
   /** Absent if the evidence points to no line. */
   headline: z.string().optional(),
