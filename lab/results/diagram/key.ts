@@ -53,11 +53,8 @@ export const keyCss = [
 ].join('\n');
 
 /** Returns the legend as an HTML list that wraps to the available width. */
-export function renderKey(
-  language: Language = 'en',
-  sections: readonly (keyof typeof meanings)[] = ['nodes', 'messages', 'logs'],
-): Markup {
-  const entries = sections.flatMap((kind) => meanings[kind]);
+export function renderKey(language: Language = 'en'): Markup {
+  const entries = Object.values(meanings).flat();
   const items = entries.map(
     ([drawing, en, zh]) =>
       markup`<li><svg class="diagram" viewBox="0 0 18 18" aria-hidden="true">${drawing}</svg> ${language === 'en' ? en : zh}</li>`,
