@@ -9,8 +9,10 @@ export RAFT_LAB_STOP_WITH_PARENT := 1
 # Node's compile cache halves the startup time of the lab and of every node that it starts.
 export NODE_COMPILE_CACHE ?= $(CURDIR)/.cache/node
 
-# Stamp files. RUNTIME marks the packages that run the lab. TOOLS marks those and the tools for tests, checks and the site.
+# Stamp files. RUNTIME marks the packages that run the lab. BROWSER adds those of the pages that run a student's code.
+# TOOLS adds the tools for tests, checks and the site.
 RUNTIME := node_modules/.installed-runtime
+BROWSER := node_modules/.installed-browser
 TOOLS := node_modules/.installed
 RAFT_LAB := ./raft-lab
 JEST := NODE_OPTIONS="--experimental-vm-modules --disable-warning=ExperimentalWarning" jest
@@ -62,7 +64,7 @@ grade: $(RUNTIME) ## grade examples/class; CLASS= RUBRIC= OUT= JOBS= CLUSTER=
 	@$(RAFT_LAB) grade $(or $(CLASS),examples/class) --out $(or $(OUT),store/grades) $(if $(RUBRIC),--rubric $(RUBRIC)) $(if $(JOBS),-j $(JOBS)) $(if $(filter docker process,$(CLUSTER)),--cluster $(CLUSTER))
 
 .PHONY: playground
-playground: $(RUNTIME) ## build docs/playground.html: the simulator, with guided tours
+playground: $(BROWSER) ## build docs/playground.html: the simulator, with guided tours
 	@node --conditions=raft-lab:source lab/sim/playground/main.ts docs
 
 .PHONY: released
@@ -300,7 +302,7 @@ pictures: $(TOOLS) ## render the tutorial's diagrams, and retake the README's sc
 	@node --conditions=raft-lab:source docs/pictures/make-pictures.ts
 
 .PHONY: build
-build: $(RUNTIME) ## compile the published packages into dist/
+build: $(BROWSER) ## compile the published packages into dist/
 	@node tools/build.mjs
 
 .PHONY: pack
@@ -336,9 +338,14 @@ $(RUNTIME): $(MANIFESTS)
 	@node tools/install-node.mjs
 	@touch $@
 
+# Without the root, whose development dependencies include Jest.
+$(BROWSER): $(RUNTIME)
+	npm install --no-save --workspaces --workspace tools/browser --include=dev --no-audit --no-fund --loglevel=error
+	@touch $@
+
 # npm links `tsc` to whichever TypeScript it installed last. It must be version 6, which the build uses.
 $(TOOLS): $(MANIFESTS)
 	$(NPM_INSTALL) --include=dev
 	@ln -sf ../typescript/bin/tsc node_modules/.bin/tsc
 	@node tools/install-node.mjs
-	@touch $(RUNTIME) $@
+	@touch $(RUNTIME) $(BROWSER) $@

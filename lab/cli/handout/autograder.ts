@@ -37,6 +37,7 @@ const labFiles = isCheckout
         'workloads',
         'package-lock.json',
         'tools/package.json',
+        'tools/browser/package.json',
         'tools/runtime/package.json',
       ],
       ignored: /^(?:\..*|dist|node_modules|store|testdata|testing|.*\.test\.ts)$/,

@@ -5,8 +5,8 @@ import type { SimulatedProgram } from './course-program.ts';
 import type { ExceededLimit, NodeStep, SourceLine } from './course-run.ts';
 import { excerptOf, functionAt, sourcesOf } from './source-lines.ts';
 
-function errorAt(
-  program: GuestProgram,
+export function errorAt(
+  program: Pick<GuestProgram, 'sources'>,
   problem: string,
   at: SourceLine | undefined,
   action: string,
