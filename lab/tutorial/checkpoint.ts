@@ -3,7 +3,8 @@ import { listed } from '../check/format.ts';
 import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { catalogue } from '../conformance/api/catalogue.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
-import { GuestError, isGuest } from '../sim/guest/guest.ts';
+import { GuestError, isGuest, type GuestProgram } from '../sim/guest/guest.ts';
+import { describeUnreadField } from '../sim/guest/unread-field.ts';
 import { guestErrorStage } from '../stages/guest-error.ts';
 import { inconclusiveStage, type StageResult } from '../stages/result.ts';
 import { isUnmet, selectionStage, type SelectionOptions } from '../stages/selection/selection-stage.ts';
@@ -36,7 +37,8 @@ export function checkpointsOf({ node, course }: BothClocks): Checkpoints {
     run: (context, selection) =>
       unlessGuestError(async () => {
         const result = await run({ ...context, virtual: guest && context.virtual }, selection);
-        if (guest === undefined || isDeterministic || isUnmet(result)) return result;
+        if (guest !== undefined && isUnmet(result)) return withUnreadField(result, guest);
+        if (guest === undefined || isDeterministic) return result;
         const { requireDeterministic } = await import('../sim/raftgo/guest-cluster.ts');
         await requireDeterministic(guest);
         isDeterministic = true;
@@ -50,6 +52,12 @@ export function checkpointsOf({ node, course }: BothClocks): Checkpoints {
         return searchInVirtualTime({ node, program: guest }, context, options);
       }),
   };
+}
+
+function withUnreadField(result: CheckpointResult, { sources }: GuestProgram): CheckpointResult {
+  const [{ screen }, note] = [result, describeUnreadField(sources)];
+  if (screen === undefined || note === undefined) return result;
+  return { ...result, screen: { ...screen, facts: [...(screen.facts ?? []), ['note', note]] } };
 }
 
 /** The step's own screen explains the error, so that it has the links to the tutorial. */

@@ -3,6 +3,7 @@
  * clock just never times out, and would be blamed for electing no leader.
  */
 import type { SourceFile } from '../../raftgo/course-folder.ts';
+import { codeLines } from './code-lines.ts';
 
 const advice = {
   sleep: 'A method must return promptly. Store a deadline, and compare it with the time in each tick.',
@@ -46,13 +47,6 @@ const languages: Readonly<Partial<Record<string, Patterns>>> = {
   },
 };
 
-const strings = /"(?:\\.|[^"\\\n])*"/.source;
-const quoted = /'(?:\\.|[^'\\\n])*'/.source;
-const commentsAndStrings = {
-  py: new RegExp(String.raw`"""[^]*?"""|'''[^]*?'''|${strings}|${quoted}|#.*`, 'g'),
-  other: new RegExp(String.raw`/\*[^]*?\*/|//.*|${strings}|${quoted}|\x60[^\x60]*\x60`, 'g'),
-};
-
 export interface ForbiddenCall {
   readonly file: string;
   readonly line: number;
@@ -64,10 +58,7 @@ export function findForbiddenCall({ path, text }: SourceFile): ForbiddenCall | u
   const extension = path.slice(path.lastIndexOf('.') + 1);
   const patterns = languages[extension];
   if (patterns === undefined) return undefined;
-  const code = text.replace(commentsAndStrings[extension === 'py' ? 'py' : 'other'], (skipped) =>
-    skipped.replace(/[^\n]/g, ' '),
-  );
-  for (const [at, line] of code.split('\n').entries())
+  for (const [at, line] of codeLines({ path, text }).entries())
     for (const [kind, pattern] of Object.entries(patterns)) {
       const [call] = pattern.exec(line) ?? [];
       if (call === undefined) continue;

@@ -11,6 +11,7 @@ import { crashActions, deadlockActions, describeResponse } from './locate-failur
 import {
   acceptance,
   codeAt,
+  declarationOf,
   functionAt,
   isSignificant,
   sourcesOf,
@@ -42,8 +43,15 @@ export function locateCaseFailure(
       : firstOf(
           isTimeout === true ? deadlocks.flatMap(deadlockActions) : changeBehind(rule, steps, sources),
           (finders[rule] ?? (isTimeout === true ? lastMessage : lastLogUpdate))(steps, sources),
+          lastEffect(steps),
         );
   return action && locationOf(action, realNode, sources);
+}
+
+/** A guest may report no changes and no lines, but only the stacks of its effects. */
+function lastEffect(steps: readonly NodeStep[]): Action[] {
+  const step = steps.findLast(({ writes }) => writes !== undefined && writes.length > 0);
+  return step === undefined ? [] : actionAt(step.writes?.[0], step.atNs, 'last wrote to its journal');
 }
 
 /** Parts of the names of the functions that handle or send each request. */
@@ -70,6 +78,12 @@ function handlerLines({ blocks }: NodeStep, type: Call['type'], sources: Sources
   return (named ?? ran.find(([name]) => !/persist|encode|ready|advance/i.test(name)))?.[1] ?? [];
 }
 
+/** Returns the first line of a starter's handler, for a guest that does not report which lines ran. */
+function handlerOf({ request, writes }: NodeStep, sources: Sources): SourceLine | undefined {
+  if (request === undefined || writes === undefined) return undefined;
+  return declarationOf(sources, new RegExp(`^on${request.type.replaceAll(/(?=[A-Z])/g, '_?')}$`, 'i'));
+}
+
 /** Shows a request at the line that accepted it, or else at the last condition that its handler tested. */
 function handled(step: NodeStep | undefined, sources: Sources, remark = ''): Action[] {
   if (step?.request === undefined) return [];
@@ -78,7 +92,11 @@ function handled(step: NodeStep | undefined, sources: Sources, remark = ''): Act
   const last = (pattern: RegExp): SourceLine | undefined =>
     lines.findLast((at) => pattern.test(codeAt(sources, at)));
   const verdict = response?.voteGranted ?? response?.success;
-  const at = (verdict === true ? last(acceptance) : undefined) ?? last(/^if /) ?? lines.at(-1);
+  const at =
+    (verdict === true ? last(acceptance) : undefined) ??
+    last(/^(?:(?:\} )?else |el)?if /) ??
+    lines.at(-1) ??
+    handlerOf(step, sources);
   const verb = verdict === undefined ? 'handled' : verdict ? 'accepted' : 'rejected';
   const did =
     response?.voteGranted === true

@@ -79,9 +79,11 @@ export const becameLeader: Finder = (steps, sources) => {
     : actionOf(change, 'became leader', /\/ ?2|2 ?\*|\* ?2|>> ?1|major|quorum|grant/i);
 };
 
+const leaderCommit = /leader_?commit/i;
+
 const advancedCommit: Finder = (steps) => {
   const change = changesOf('commit', steps).at(-1);
-  const decision = change?.step.request === undefined ? /match/i : undefined;
+  const decision = change?.step.request === undefined ? /match/i : leaderCommit;
   return actionOf(change, `moved its commit index from ${change?.from} to ${change?.to}`, decision);
 };
 
@@ -90,7 +92,11 @@ const committedUnknownEntries: Finder = (steps) => {
     ({ to, step: { request } }) =>
       request?.type === 'AppendEntries' && Number(to) > request.prevLogIndex + request.entries.length,
   );
-  return actionOf(change, `moved its commit index to ${change?.to}, beyond the entries of that request`);
+  return actionOf(
+    change,
+    `moved its commit index to ${change?.to}, beyond the entries of that request`,
+    leaderCommit,
+  );
 };
 
 const lengthOf = (log = ''): number => Number.parseInt(log);
@@ -115,6 +121,17 @@ export const shortenedLog: Finder = (steps, sources) => {
   );
 };
 
+/** Only a guest replies to clients itself. */
+const lastReply =
+  (request: 'read' | 'write' | 'change', status?: number): Finder =>
+  (steps) => {
+    const replies = steps.flatMap(({ atNs, replies: all = [] }) => all.map((reply) => ({ ...reply, atNs })));
+    const reply = replies.findLast((each) => each.to === request && each.status === (status ?? each.status));
+    if (reply === undefined) return [];
+    const did = `responded to a ${request} with the status ${reply.status}`;
+    return actionAt(reply.stack, reply.atNs, did);
+  };
+
 const lost =
   (variable: string): Finder =>
   (steps) =>
@@ -132,9 +149,12 @@ const finders: Readonly<Partial<Record<RaftRuleName, readonly Finder[]>>> = {
   'one-leader-a-term': [becameLeader],
   'committed-on-quorum': [advancedCommit],
   'commits-own-term': [advancedCommit],
-  'answered-when-committed': [advancedCommit],
-  'reads-need-round': [advancedCommit],
-  'reads-need-own-term': [advancedCommit],
+  'answered-when-committed': [advancedCommit, lastReply('write', 200)],
+  'reads-need-round': [lastReply('read', 200), advancedCommit],
+  'reads-need-own-term': [lastReply('read', 200), advancedCommit],
+  'reads-wait-for-applying': [lastReply('read', 200)],
+  'no-means-never': [lastReply('write', 503)],
+  'retries-once': [lastReply('write', 200)],
   'follower-commit': [committedUnknownEntries, advancedCommit],
   'truncates-conflicts-only': [shortenedLog],
   'leader-appends-only': [shortenedLog],

@@ -87,11 +87,8 @@ export interface NodeStep extends NodeEvent {
     readonly status: number;
     readonly stack: GoStack | undefined;
   }[];
-  /** Only for a guest: what it did with its journal. */
-  readonly writes?: readonly {
-    readonly effect: 'append' | 'flush' | 'rewrite';
-    readonly stack: GoStack | undefined;
-  }[];
+  /** Only for a guest: the stacks of its writes to the journal. */
+  readonly writes?: readonly (GoStack | undefined)[];
   /** The blocks of statements that ran. */
   readonly blocks: readonly (SourceLine & { readonly endLine: number })[];
 }

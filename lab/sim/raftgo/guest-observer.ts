@@ -48,11 +48,9 @@ export class GuestObserver {
       changes,
       sent: effects.flatMap((effect) => this.#sent(effect)),
       replies: effects.flatMap((effect) => this.#replies(effect)),
-      writes: effects.flatMap(({ effect, stack }) =>
-        effect === 'append' || effect === 'flush' || effect === 'rewrite'
-          ? { effect, stack: this.stackOf(stack) }
-          : [],
-      ),
+      writes: effects
+        .filter(({ effect }) => effect === 'append' || effect === 'rewrite')
+        .map(({ stack }) => this.stackOf(stack)),
       blocks: lines.map((line) => ({ ...line, endLine: line.line })),
     });
   }

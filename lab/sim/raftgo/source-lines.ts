@@ -77,7 +77,8 @@ export function declarationOf(sources: Sources, name: RegExp): SourceLine | unde
 
 /** Whether a line does more than print, lock or close a block. */
 export function isSignificant(code: string): boolean {
-  return /\w/.test(code) && !/^defer |lock\(\)$|"[^"]*[ %][^"]*"/i.test(code);
+  const isMessage = [...code.matchAll(/"[^"]*"/g)].some(([text]) => /[ %]/.test(text));
+  return /\w/.test(code) && !/^defer |lock\(\)$/i.test(code) && !isMessage;
 }
 
 /**
@@ -96,7 +97,8 @@ export function responseLine(sources: Sources, method: string, isAccepted: boole
   return undefined;
 }
 
-export const acceptance = /^[^/]*\.(?:VoteGranted|Success)\b[^/=]*=[^/=]*\btrue\b/i;
+export const acceptance =
+  /^[^/]*\.(?:VoteGranted|Success)\b[^/=]*=[^/=]*\btrue\b|^return .*(?:vote_?granted|success)"?: true\b/i;
 
 /** Returns the `select` case that sends on applyCh, if there is only one. Such a send has no recorded stack. */
 export function applyCaseLine(sources: Sources): SourceLine | undefined {

@@ -1,0 +1,20 @@
+import type { SourceFile } from '../../raftgo/course-folder.ts';
+import { codeLines } from './code-lines.ts';
+
+/**
+ * Describes the first field that is assigned once and named nowhere else. Python and stripped TypeScript accept such a
+ * misspelled name, and the node then just does nothing.
+ */
+export function describeUnreadField(sources: readonly SourceFile[]): string | undefined {
+  const words = sources.flatMap(({ text }) => text.match(/\w+/g) ?? []);
+  for (const file of sources.filter(({ path }) => /\.(?:py|ts)$/.test(path)))
+    for (const [at, line] of codeLines(file).entries()) {
+      const [, field, name = ''] = /^\s*((?:self|this)\.(\w+)) = /.exec(line) ?? [];
+      const plain = (word: string): string => word.replaceAll('_', '').toLowerCase();
+      if (field === undefined || words.indexOf(name) !== words.lastIndexOf(name)) continue;
+      const similar = words.find((word) => word !== name && plain(word) === plain(name));
+      const question = similar === undefined ? 'Is it misspelled?' : `Did you mean ${similar}?`;
+      return `${file.path}:${at + 1} sets ${field}, which nothing reads. ${question}`;
+    }
+  return undefined;
+}
