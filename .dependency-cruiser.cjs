@@ -31,7 +31,7 @@ const sublayers = {
   hosts: ['supervisor', 'process', 'compose', 'docker'],
   conformance: ['api', 'harness', 'crash', 'cases', 'steps', 'runner', 'reproducer', 'report', 'shrink'],
   results: ['diagram', 'story', 'report', 'run-store', 'serve'],
-  sim: ['world', 'raftgo', 'raftgo-search', 'campaign', 'measure', 'browser', 'playground'],
+  sim: ['world', 'guest', 'raftgo', 'raftgo-search', 'campaign', 'measure', 'browser', 'playground'],
 };
 
 function importsOnlyDownwards(parent, folders) {

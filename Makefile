@@ -241,8 +241,8 @@ bench-long-runs: $(RUNTIME) ## measure how the time and memory to check a run gr
 	node --conditions=raft-lab:source bench/long-runs.ts
 
 .PHONY: bench-student-bugs
-bench-student-bugs: $(RUNTIME) ## time ten typical bugs from the save to the failure under verify --watch; STEPS=
-	node --conditions=raft-lab:source bench/student-bugs/run.ts $(STEPS)
+bench-student-bugs: $(RUNTIME) ## time ten typical bugs from the save to the failure under verify --watch; STEPS= OPTIONS=
+	node --conditions=raft-lab:source bench/student-bugs/run.ts $(OPTIONS) $(STEPS)
 
 .PHONY: bench-starter-seeds
 bench-starter-seeds: $(RUNTIME) ## run seeds on each starter's solution in virtual time, and repeat some in a second process; OPTIONS=

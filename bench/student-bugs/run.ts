@@ -1,21 +1,27 @@
 /**
  * `make bench-student-bugs`: saves each bug under `verify --watch`, and prints the time until the failure is on the
- * screen, and the step that it links to. Arguments select bugs by their steps.
+ * screen, and the step that it links to. Arguments select bugs by their steps. `--base` names the checkout of another
+ * version, which takes turns with this one, on its own starters.
  */
-import { spawn } from 'node:child_process';
+import { execSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdir, mkdtempDisposable, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtempDisposable, readFile, writeFile } from 'node:fs/promises';
 import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { parseArgs } from 'node:util';
 import { readProgress } from '../../lab/stages/progress.ts';
 import { readSteps } from '../../lab/tutorial/steps.ts';
-import { edited, writePythonSolution } from '../../lab/tutorial/testing/solution.ts';
+import { edited, writeSolution } from '../../lab/tutorial/testing/solution.ts';
 import { labRoot } from '../../lab/support/lab-root.ts';
 import { print } from '../commits.ts';
 import { median } from '../session.ts';
 import { studentBugs, type StudentBug } from './bugs.ts';
 
+const { values, positionals: only } = parseArgs({
+  allowPositionals: true,
+  options: { languages: { type: 'string', default: 'python' }, base: { type: 'string' } },
+});
 const timeoutMs = 180_000;
 const steps = await readSteps();
 
@@ -25,14 +31,19 @@ interface Shown {
   readonly linked: string | undefined;
 }
 
-async function measure({ madeIn, from, to }: StudentBug): Promise<Shown> {
+async function measure(root: string, language: string, { madeIn, edits }: StudentBug): Promise<Shown> {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-bench-'));
-  const { file, source } = await writePythonSolution(folder.path, madeIn);
+  const { file, source } = await writeSolution(language, folder.path, madeIn, root);
+  const [from, to] = edits[language] ?? ['', ''];
   const faulty = edited(source, from, to);
   await passStepsBefore(madeIn, folder.path);
+  const { build } = JSON.parse(await readFile(join(folder.path, 'raft-lab.json'), 'utf8')) as {
+    build?: string;
+  };
+  if (build !== undefined) execSync(build, { cwd: folder.path, stdio: 'ignore' });
   // The student is in the middle of an edit, so the first run ends at a syntax error.
   await writeFile(file, `${source}(`);
-  const lab = spawn(join(labRoot, 'raft-lab'), ['verify', '--watch'], {
+  const lab = spawn(join(root, 'raft-lab'), ['verify', '--watch'], {
     cwd: folder.path,
     timeout: timeoutMs,
   });
@@ -41,9 +52,11 @@ async function measure({ madeIn, from, to }: StudentBug): Promise<Shown> {
   const shown = { seconds: Infinity, headline: 'no failure', linked: undefined as string | undefined };
   createInterface(lab.stdout).on('line', (line) => {
     if (savedMs === undefined) return;
-    if (/^[A-Z]{4,} /.test(line))
+    if (/^[A-Z]{4,} /.test(line) && shown.seconds === Infinity)
       [shown.seconds, shown.headline] = [(performance.now() - savedMs) / 1_000, line];
     shown.linked = steps.find(({ link }) => line.endsWith(link))?.id ?? shown.linked;
+    // The first failure is complete.
+    if (line.includes('after a fix')) lab.kill();
   });
   for await (const line of createInterface(lab.stderr)) {
     if (!line.startsWith('Watching')) continue;
@@ -64,17 +77,23 @@ async function passStepsBefore(current: string, folder: string): Promise<void> {
   await progress.save();
 }
 
-const only = process.argv.slice(2);
-const times: number[] = [];
-let correctLinks = 0;
-for (const bug of studentBugs.filter(({ madeIn }) => only.length === 0 || only.includes(madeIn))) {
-  const { seconds, headline, linked } = await measure(bug);
-  times.push(seconds);
-  if (linked === bug.madeIn) correctLinks += 1;
-  print(
-    `${bug.madeIn} ${bug.name}: ${seconds.toFixed(1)} s, links to ${linked ?? 'no step'}\n    ${headline}`,
+const roots = values.base === undefined ? [labRoot] : [values.base, labRoot];
+for (const language of values.languages.split(',')) {
+  const bugs = studentBugs.filter(
+    ({ madeIn, edits }) => language in edits && (only.length === 0 || only.includes(madeIn)),
   );
+  const times = roots.map((): number[] => []);
+  let correctLinks = 0;
+  for (const bug of bugs)
+    for (const [at, root] of roots.entries()) {
+      const { seconds, headline, linked } = await measure(root, language, bug);
+      times[at]?.push(seconds);
+      if (root !== labRoot) continue;
+      if (linked === bug.madeIn) correctLinks += 1;
+      const shown = times.map((each) => `${each.at(-1)?.toFixed(1)} s`).join(' → ');
+      print(`${bug.madeIn} ${bug.name}: ${shown}, links to ${linked ?? 'no step'}\n    ${headline}`);
+    }
+  const medians = times.map((each) => `${median(each).toFixed(1)} s`).join(' → ');
+  const links = `${correctLinks} of ${bugs.length} links are correct`;
+  print(`${language}: median ${medians}; ${links}; load average ${loadavg()[1]?.toFixed(1)}.`);
 }
-print(
-  `Median ${median(times).toFixed(1)} s; ${correctLinks} of ${times.length} links are correct; load average ${loadavg()[1]?.toFixed(1)}.`,
-);

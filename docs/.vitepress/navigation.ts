@@ -27,6 +27,7 @@ const groups: readonly (Readonly<Record<Language, string>> & { readonly pages: r
     zh: '接入节点',
     pages: [
       'docs/{contract,rpc,trace}.md',
+      'docs/simulation-protocol.md',
       'docs/stores.md',
       'docs/membership.md',
       'docs/{client-program,compose}.md',

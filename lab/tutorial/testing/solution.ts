@@ -2,7 +2,6 @@ import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { cp, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { manifestSchema } from '../../formats/manifest.ts';
 import { buildNode } from '../../prepare/build-node.ts';
 import { findNode } from '../../prepare/find-node.ts';
 import { loadGuest, type BuiltGuest } from '../../sim/guest/load-guest.ts';
@@ -17,17 +16,23 @@ interface Solution {
 /**
  * Writes a starter into `folder`, solved up to and including a step. Go, Java and Rust have only the whole solution.
  * Returns the student's file.
+ * @param root the checkout whose starter it is
  */
-export async function writeSolution(language: string, folder: string, lastStep = '6.5'): Promise<Solution> {
-  await cp(join(labRoot, 'examples/starters', language), folder, { recursive: true });
-  const solved = join(labRoot, 'examples/solved', language);
+export async function writeSolution(
+  language: string,
+  folder: string,
+  lastStep = '6.5',
+  root = labRoot,
+): Promise<Solution> {
+  await cp(join(root, 'examples/starters', language), folder, { recursive: true });
+  const solved = join(root, 'examples/solved', language);
   const ids = (await readSteps()).map(({ id }) => id);
   const patches = existsSync(solved)
     ? ids.slice(0, ids.indexOf(lastStep) + 1).map((id) => join(solved, `${id}.patch`))
     : [`${solved}.patch`];
   for (const patch of patches) execFileSync('git', ['apply', patch], { cwd: folder });
-  const manifest = manifestSchema.parse(JSON.parse(await readFile(join(folder, 'raft-lab.json'), 'utf8')));
-  const file = join(folder, manifest.simulation?.sources[0] ?? '');
+  const [, name = ''] = /^\+{3} b\/(.*)/m.exec(await readFile(patches[0] ?? '', 'utf8')) ?? [];
+  const file = join(folder, name);
   return { file, source: await readFile(file, 'utf8') };
 }
 
