@@ -11,7 +11,7 @@ import { readNodeRecord, testedNode } from '../results/run-store/node-record.ts'
 import { readStoredResults } from '../results/run-store/stored-results.ts';
 import type { UnjudgedInfo } from '../results/run-store/stored-run.ts';
 import { hasReplayableFaults, pinsOf } from '../run/nemesis/pins.ts';
-import { terminalLanguage, type CheckedRun } from '../stages/check-run.ts';
+import { terminalLanguage, type CheckedRun } from '../stages/run-result.ts';
 import { exitCodeOf, outcomeOf, type StageResult } from '../stages/result.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { updateIfRequested } from './expected-failures.ts';

@@ -1,6 +1,6 @@
 /** `raft-lab verify` in a starter, and `verify --step`: runs checkpoints of the tutorial, and shows the progress. */
 import { commandFor, describeNode, type NodeSpec } from '../cluster/node-spec.ts';
-import { checkpointsOf } from '../tutorial/checkpoint.ts';
+import { checkpointsOf } from '../tutorial/node-checkpoints.ts';
 import { readProgress } from '../stages/progress.ts';
 import { describeSteps, StepStages } from '../tutorial/step-stages.ts';
 import { readSteps, stepsNamed } from '../tutorial/steps.ts';

@@ -1,13 +1,9 @@
 /** Converts the findings of the API checks into the checks of a stage. */
-import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import type { CheckFinding, CheckSkipCause } from '../conformance/api/finding.ts';
 import type { CheckResult } from './result.ts';
-import { featureSkip } from './stage.ts';
+import { featureSkip, type TestedProgram } from './stage.ts';
 
-export function apiChecks(
-  node: Pick<BuiltNode, 'program'>,
-  findings: readonly CheckFinding[],
-): CheckResult[] {
+export function apiChecks(node: TestedProgram, findings: readonly CheckFinding[]): CheckResult[] {
   const hasFailure = findings.some(({ outcome }) => outcome === 'failed');
   return findings.map((finding) => checkOf(node, finding, hasFailure));
 }
@@ -20,7 +16,7 @@ const skipCauses = {
   'earlier-failure': 'earlier-failure',
 } as const satisfies Record<Exclude<CheckSkipCause, 'lab' | 'unmapped'>, string>;
 
-function checkOf(node: Pick<BuiltNode, 'program'>, finding: CheckFinding, hasFailure: boolean): CheckResult {
+function checkOf(node: TestedProgram, finding: CheckFinding, hasFailure: boolean): CheckResult {
   const { check: name } = finding;
   if (finding.outcome === 'passed') return { name, outcome: 'passed' };
   if (finding.outcome === 'failed') return { name, outcome: 'failed', concern: 'safety', seen: finding.seen };

@@ -6,23 +6,20 @@ import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { fixedSizeOf } from '../hosts/cluster-size.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { commandFor, describeNode, type NodeSpec } from '../cluster/node-spec.ts';
-import { apiFailure } from '../conformance/api/api-failure.ts';
 import { catalogue, checksOfSystems } from '../conformance/api/catalogue.ts';
 import type { Check } from '../conformance/api/check.ts';
-import { nodesElectLeader } from '../conformance/api/checks/start.ts';
 import { clusterToExamine, examine, examinedFeatures, examinedOutput } from '../conformance/api/examine.ts';
 import type { CheckFinding, FailedCheck } from '../conformance/api/finding.ts';
 import { courseworkLeaderMs, defaultLimits } from '../conformance/api/limits.ts';
 import { writeLogs } from '../conformance/api/node-logs.ts';
 import { findingsToJson } from '../conformance/api/render-findings.ts';
 import type { Feature } from '../formats/history/features.ts';
-import type { FailureScreen } from '../results/report/failure-screen.ts';
 import { withNodeOutput, type NodeOutput } from '../results/report/node-output.ts';
 import { isGuest, type GuestProgram } from '../sim/guest/guest.ts';
 import { LabError } from '../support/lab-error.ts';
 import { replaceFile } from '../support/replace-file.ts';
 import { withAdapterCheck } from './adapter-check/with-adapter-check.ts';
-import { apiChecks } from './api-checks.ts';
+import { apiResult } from './api-result.ts';
 import {
   describeOverload,
   despiteOverload,
@@ -30,7 +27,7 @@ import {
   type Load,
   type TimedAttempt,
 } from './overload.ts';
-import { asRequired, countOf, exitCodeOf, inconclusiveStage, type StageResult } from './result.ts';
+import { asRequired, exitCodeOf, inconclusiveStage, type StageResult } from './result.ts';
 import { writeStageReports } from './stage-reports.ts';
 import { interrupted, readyTimeoutMs, toleratingCleanup, withNode, type StageContext } from './stage.ts';
 
@@ -73,8 +70,11 @@ export async function apiStage(
   if (context.signal.aborted && evidence.findings.every(({ outcome }) => outcome !== 'failed'))
     throw interrupted('before all API checks had run');
   const output = await examinedOutput(logDirectory);
+  const command = commandFor('verify', node.spec, selectingFlag(node.spec, options.checks));
   const { screen, ...rest } =
-    examined === 'overloaded' ? overloaded(output) : conclude(node, examined.findings, output, options);
+    examined === 'overloaded'
+      ? overloaded(output)
+      : apiResult(node, examined.findings, output, { ...options, command });
   const result = { ...rest, screen: screen && withNode(screen, node), evidence };
   await replaceFile(
     join(folder, 'api.json'),
@@ -208,40 +208,6 @@ function overloaded(output: NodeOutput): Omit<StageResult, 'evidence'> {
   return { ...stage, screen: withNodeOutput(stage.screen, output) };
 }
 
-function conclude(
-  node: BuiltNode,
-  findings: readonly CheckFinding[],
-  output: NodeOutput,
-  { isCoursework = false, checks: selected }: ApiOptions,
-): Omit<StageResult, 'evidence'> {
-  const failed = findings.find((finding) => finding.outcome === 'failed');
-  const checks = apiChecks(node, findings);
-  const command = commandFor('verify', node.spec, selectingFlag(node.spec, selected));
-  const screen = apiFailure(findings, command, output);
-  if (failed !== undefined && screen !== undefined) {
-    const summary = `the check ${failed.check} failed`;
-    const isFirstStep = isCoursework && failed.check === nodesElectLeader.name;
-    return { checks, summary, screen: isFirstStep ? withFirstStep(screen, failed.seen) : screen };
-  }
-  const open = checks.filter((check) => check.outcome === 'inconclusive');
-  const first = open.find(({ cause }) => cause === 'lab') ?? open[0];
-  if (first === undefined)
-    return {
-      checks,
-      summary: `${countOf(checks.filter(({ outcome }) => outcome === 'passed').length, 'check')} passed`,
-    };
-  const stage = inconclusiveStage(
-    'api',
-    first.cause,
-    `The API check ${first.name} did not run: ${first.reason}.`,
-  );
-  return {
-    ...stage,
-    checks,
-    screen: withNodeOutput({ ...stage.screen, replay: command }, output),
-  };
-}
-
 /** A check may depend on the requests of earlier ones, so a replay runs the same checks. */
 function selectingFlag(spec: NodeSpec, selected = applicableChecks(spec)): string {
   const others = applicableChecks(spec).filter((check) => !selected.includes(check));
@@ -249,14 +215,4 @@ function selectingFlag(spec: NodeSpec, selected = applicableChecks(spec)): strin
     others.some((other) => other.section === section) ? name : section,
   );
   return others.length === 0 ? '--stage api' : `--only ${[...new Set(names)].join()}`;
-}
-
-/** A node without a leader, such as a new starter, gets its next step. */
-function withFirstStep(screen: FailureScreen, seen: string): FailureScreen {
-  const next = 'Your nodes start. Next, elect one leader (Raft §5.2, and lab 1 of the tutorial).';
-  return {
-    ...screen,
-    headline: `${nodesElectLeader.name}: the nodes did not agree on a leader`,
-    facts: [['seen', seen], ...(screen.facts ?? []), ['next', next]],
-  };
 }

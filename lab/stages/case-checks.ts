@@ -14,7 +14,7 @@ import { concernOf } from '../conformance/runner/severity.ts';
 import { resultWithoutRun, type TestResult } from '../conformance/runner/test-result.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 import type { CheckResult, Finding } from './result.ts';
-import { featureSkip, type StageContext } from './stage.ts';
+import { featureSkip, type TestedProgram, type StageContext } from './stage.ts';
 
 const skipCauses = {
   node: 'feature',
@@ -24,7 +24,7 @@ const skipCauses = {
 } as const;
 
 export function checkOfCase(
-  node: Pick<BuiltNode, 'program'>,
+  node: TestedProgram,
   { expected }: Pick<StageContext, 'expected'>,
   result: TestResult<CheckName>,
 ): CheckResult {

@@ -1,41 +1,21 @@
 /** The last step of every run, real or simulated, new or stored: the verdict and the reports. */
-import { join } from 'node:path';
 import { reportedJudgement, withExpectedFailures } from '../check/expected/compare-run.ts';
 import type { Run } from '../check/facts/facts.ts';
 import { lateLines } from '../check/notes/late-lines.ts';
 import { notesOn } from '../check/notes/notes.ts';
-import type { PropertyResult } from '../check/property.ts';
-import { describeSurvived } from '../check/survived.ts';
-import { untestedIn } from '../check/untested.ts';
 import type { Judgement } from '../check/verdict.ts';
 import { describeReports, reportsOfRule } from '../conformance/report/bug-reports.ts';
-import { severityRow } from '../conformance/report/describe-failure.ts';
-import type { FailureScreen } from '../results/report/failure-screen.ts';
-import { headline } from '../results/report/headline.ts';
-import { runOutput, withNodeOutput } from '../results/report/node-output.ts';
-import { renderResults, type Results } from '../results/report/results.ts';
-import { runFailure } from '../results/report/run-failure.ts';
 import { testedOf, type RunInfo } from '../results/report/run-info.ts';
 import { describeProxy } from '../results/report/skips.ts';
 import { writeReports } from '../results/report/write-reports.ts';
 import { judgeStored, type UnjudgedInfo } from '../results/run-store/stored-run.ts';
-import type { Language } from '../results/story/text.ts';
 import { LabError } from '../support/lab-error.ts';
-import { countOf, type CheckResult, type StageResult } from './result.ts';
-import { findingOfRun } from './run-finding.ts';
+import type { CheckResult, StageResult } from './result.ts';
+import { runResult, type CheckedRun } from './run-result.ts';
 import { verdictOf, type Verdict } from './run-stages.ts';
 import type { JunitFormat } from './stage-junit.ts';
 import { writeCiReports } from './stage-reports.ts';
 import type { StageContext } from './stage.ts';
-
-export interface CheckedRun {
-  /** The verdict with all failures, including the expected ones. */
-  readonly whole: Judgement;
-  /** The verdict without the expected failures. */
-  readonly judgement: Judgement;
-  readonly info: RunInfo;
-  readonly results: Results;
-}
 
 type CheckContext = Pick<StageContext, 'expected' | 'logLine'>;
 
@@ -107,90 +87,4 @@ export function runReport(stage: StageResult<CheckedRun>): readonly [Verdict, Ju
     verdictOf([{ notes, ...stage, checks, ms, name: `seed ${seed}` }]),
     { suite: 'raft-lab', properties },
   ];
-}
-
-export function runResult(whole: Judgement, info: RunInfo): StageResult<CheckedRun> {
-  const results = renderResults(whole, info);
-  const judgement = reportedJudgement(whole);
-  const { verdict, properties, skipped, comparison, facts } = judgement;
-  const { seed, voters } = facts.plan;
-  const accepted = (comparison?.expected ?? []).map(({ property: name = '', rule, seen }): CheckResult => {
-    const isStall = whole.properties.some((each) => each.name === name && each.concern === 'liveness');
-    return {
-      name,
-      outcome: 'failed',
-      concern: isStall ? 'liveness' : 'safety',
-      rule,
-      seen,
-      isExpected: true,
-    };
-  });
-  const checks = [
-    ...properties.map(checkOfProperty),
-    ...accepted,
-    ...skipped.map((skip): CheckResult => ({ ...skip, outcome: 'skipped', cause: 'no-evidence' })),
-  ];
-  const evidence = { whole, judgement, info, results };
-  if (verdict !== 'pass') {
-    const screen = runScreen(judgement, info);
-    const summary = verdict === 'fail' ? `the run with seed ${seed} failed` : screen.headline;
-    const findings = verdict === 'fail' ? [{ ...findingOfRun(judgement, info), screen }] : [];
-    return { checks, summary, screen, findings, comparison, seed, evidence };
-  }
-  const faults = facts.steps.filter(({ last }) => last.value.stage === 'over').length;
-  return {
-    checks,
-    summary: `${countOf(results.operations.ok, 'operation')} on ${voters.length} nodes under ${countOf(faults, 'fault')}`,
-    notes: [`The cluster survived ${describeSurvived(results.survived)}.`, ...(info.notes ?? [])],
-    untested: {
-      topics: untestedIn(facts, results.survived).map(({ en }) => en),
-      additions: info.additions ?? [],
-    },
-    comparison,
-    evidence,
-  };
-}
-
-export function checkOfProperty({ name, verdict, concern, evidence }: PropertyResult): CheckResult {
-  if (verdict === 'pass') return { name, outcome: 'passed' };
-  const seen = evidence[0]?.summary ?? verdict;
-  if (verdict === 'fail' && (concern === 'safety' || concern === 'liveness'))
-    return {
-      name,
-      outcome: 'failed',
-      concern,
-      seen,
-      details: evidence.flatMap(({ summary, details = [] }) => [
-        summary,
-        ...details.map((line) => `  ${line}`),
-      ]),
-    };
-  const otherCause = evidence.some(({ overloaded }) => overloaded === true) ? 'overload' : 'node';
-  const cause = verdict === 'fail' && concern === 'lab' ? 'lab' : otherCause;
-  return { name, outcome: 'inconclusive', cause, reason: seen };
-}
-
-/** Explains a run that did not pass. */
-export function runScreen(judgement: Judgement, info: RunInfo): FailureScreen {
-  const { verdict, properties } = judgement;
-  const language = terminalLanguage();
-  const failure = verdict === 'fail' ? runFailure(judgement, info, language) : undefined;
-  if (failure !== undefined)
-    return { ...failure, facts: [...(failure.facts ?? []), severityRow(findingOfRun(judgement, info))] };
-  const open = properties.filter((property) => property.verdict !== 'pass');
-  const screen: FailureScreen = {
-    verdict: verdict === 'error' ? 'error' : 'undecided',
-    headline: headline(judgement)[language],
-    node: testedOf(info),
-    facts: open.map(({ name, evidence }) => ['reason', `${name}: ${evidence[0]?.summary ?? 'inconclusive'}`]),
-    notes: (info.notes ?? []).map((note) => ['note', note]),
-    replay: info.replay,
-    report: join(info.directory, 'report.html'),
-    links: [],
-  };
-  return withNodeOutput(screen, runOutput(judgement, info));
-}
-
-export function terminalLanguage(): Language {
-  return process.env.RAFT_LAB_LANG?.startsWith('zh') === true ? 'zh' : 'en';
 }

@@ -134,6 +134,10 @@ export function outcomeOf(result: Checks): Outcome {
   return checks.every(({ outcome }) => outcome === 'skipped') ? 'skipped' : 'passed';
 }
 
+export function isUnmet(result: Checks): boolean {
+  return outcomeOf(result) === 'failed' || outcomeOf(result) === 'inconclusive';
+}
+
 /** Marks a stage as one that the user asked for, which is no pass if all of it was skipped. */
 export function asRequired<Result extends Checks>(result: Result): Result {
   if (outcomeOf(result) !== 'skipped') return result;

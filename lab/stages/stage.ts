@@ -80,7 +80,12 @@ export function withNode(screen: FailureScreen, { spec }: Pick<BuiltNode, 'spec'
   return { ...screen, node: describeNode(spec) };
 }
 
+/** What the wording of a result depends on. Every `BuiltNode` has it. */
+export interface TestedProgram {
+  readonly program: Pick<BuiltNode['program'], 'kind'>;
+}
+
 /** The lab lists the features of a raft.go, so its author cannot follow the usual remedy. */
-export function featureSkip({ program }: Pick<BuiltNode, 'program'>, { reason, remedy }: Skip): Skip {
+export function featureSkip({ program }: TestedProgram, { reason, remedy }: Skip): Skip {
   return { reason, remedy: program.kind === 'course' ? 'These features are optional.' : remedy };
 }

@@ -1,18 +1,15 @@
 /** Presents a selection as a checkpoint: what the node does not do yet is unfinished work, not a skipped test. */
 import { listed } from '../check/format.ts';
-import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { catalogue } from '../conformance/api/catalogue.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
-import { GuestError, isGuest, type GuestProgram } from '../sim/guest/guest.ts';
+import { GuestError, type GuestProgram } from '../sim/guest/guest.ts';
 import { describeUnreadField } from '../sim/guest/unread-field.ts';
+import type { CoursePlanOptions } from '../sim/raftgo/course-plan.ts';
 import { guestErrorStage } from '../stages/guest-error.ts';
-import { inconclusiveStage, type StageResult } from '../stages/result.ts';
-import { isUnmet, selectionStage, type SelectionOptions } from '../stages/selection/selection-stage.ts';
+import { inconclusiveStage, isUnmet, type StageResult } from '../stages/result.ts';
+import type { SelectionResult } from '../stages/selection/run-selection.ts';
 import type { Selection } from '../stages/selection/selection.ts';
 import type { StageContext } from '../stages/stage.ts';
-import { isStarter, type BothClocks } from '../stages/verify.ts';
-import { jobAttemptsMax } from '../support/overload.ts';
-import { checkpointCases } from './checkpoint-cases.ts';
 import type { Step } from './steps.ts';
 
 export interface CheckpointResult extends StageResult {
@@ -23,20 +20,33 @@ export interface CheckpointResult extends StageResult {
 export interface Checkpoints {
   /** Whether the node runs in virtual time. Starters of earlier releases do not. */
   readonly isVirtual: boolean;
+  /** Set in a browser, which leaves what needs real sockets and disks to the command line. */
+  readonly isOnlyVirtual?: boolean;
   /** Runs in virtual time if the context has a program for it. */
   run(context: StageContext, selection: Selection): Promise<CheckpointResult>;
   search(context: StageContext, search: NonNullable<Step['search']>): Promise<CheckpointResult>;
 }
 
-export function checkpointsOf({ node, course }: BothClocks): Checkpoints {
-  const guest = 'program' in course && isGuest(course.program) ? course.program : undefined;
-  const run = checkpointRunner(node);
+/** What runs the tests: the stages on the command line, or only the simulator in a browser. */
+export interface CheckpointTesters {
+  readonly guest: GuestProgram | undefined;
+  select(context: StageContext, selection: Selection): Promise<SelectionResult>;
+  search(context: StageContext, guest: GuestProgram, seeds: number, shape: SearchShape): Promise<StageResult>;
+}
+
+export type SearchShape = Omit<CoursePlanOptions, 'seed'>;
+
+export function checkpointsWith(testers: CheckpointTesters): Checkpoints {
+  const { guest } = testers;
   let isDeterministic = false;
   return {
     isVirtual: guest !== undefined,
     run: (context, selection) =>
       unlessGuestError(async () => {
-        const result = await run({ ...context, virtual: guest && context.virtual }, selection);
+        const api = catalogue.filter((check) => selection.api.includes(check));
+        const result = asCheckpoint(
+          await testers.select({ ...context, virtual: guest && context.virtual }, { ...selection, api }),
+        );
         if (guest !== undefined && isUnmet(result)) return withUnreadField(result, guest);
         if (guest === undefined || isDeterministic) return result;
         const { requireDeterministic } = await import('../sim/raftgo/guest-cluster.ts');
@@ -45,11 +55,9 @@ export function checkpointsOf({ node, course }: BothClocks): Checkpoints {
         return result;
       }),
     search: (context, { seeds, faults: kinds, ...shape }) =>
-      unlessGuestError(async () => {
+      unlessGuestError(() => {
         if (guest === undefined) throw new Error('only a guest has a search');
-        const { searchInVirtualTime } = await import('../stages/search/virtual-search.ts');
-        const options = { seeds, ms: Infinity, shape: { ...shape, kinds } };
-        return searchInVirtualTime({ node, program: guest }, context, options);
+        return testers.search(context, guest, seeds, { ...shape, kinds });
       }),
   };
 }
@@ -70,29 +78,15 @@ async function unlessGuestError(run: () => Promise<CheckpointResult>): Promise<C
   }
 }
 
-function checkpointRunner(node: BuiltNode): Checkpoints['run'] {
-  const run = selectionStage(node);
-  // A failed run is not shrunk, because that would use the test cases of later steps.
-  const options: SelectionOptions = {
-    name: 'features',
-    isCoursework: true,
-    inVirtualTime: true,
-    attempts: jobAttemptsMax,
-    runCases: (context, cases, features) =>
-      checkpointCases(node, isStarter(node.spec) ? { ...context, starter: { features } } : context, cases),
-  };
-  return async (context, selection) => {
-    const api = catalogue.filter((check) => selection.api.includes(check));
-    const result = await run(context, { ...selection, api }, options);
-    const { screen, evidence } = result;
-    if (evidence.missing !== undefined) return notStarted(evidence.missing);
-    if (screen === undefined || evidence.run !== undefined) return result;
-    const hasHint = evidence.cases?.evidence.results.some(({ outcome }) => outcome === 'failed') === true;
-    return {
-      ...result,
-      screen: forOneStep(screen),
-      lacks: screen.verdict === 'unfinished' && hasHint ? 'behaviour' : undefined,
-    };
+function asCheckpoint(result: SelectionResult): CheckpointResult {
+  const { screen, evidence } = result;
+  if (evidence.missing !== undefined) return notStarted(evidence.missing);
+  if (screen === undefined || evidence.run !== undefined) return result;
+  const hasHint = evidence.cases?.evidence.results.some(({ outcome }) => outcome === 'failed') === true;
+  return {
+    ...result,
+    screen: forOneStep(screen),
+    lacks: screen.verdict === 'unfinished' && hasHint ? 'behaviour' : undefined,
   };
 }
 

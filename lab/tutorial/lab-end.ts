@@ -1,13 +1,10 @@
 /** Divides the checkpoints of a node in virtual time into what runs on each save, and what waits for the lab's end. */
 import type { Selection } from '../stages/selection/selection.ts';
-import { stepSelection, type Step } from './steps.ts';
+import { needsOf, stepSelection, type Step } from './steps.ts';
 
-export function simulatedPart(selection: Selection): Selection {
-  return {
-    ...selection,
-    cases: selection.cases.filter(({ crashPlan }) => crashPlan === undefined),
-    plans: [],
-  };
+export function simulatedPart(step: Step): Selection {
+  const cases = step.cases.filter(({ crashPlan }) => crashPlan === undefined);
+  return { api: step.api, cases, needs: needsOf(step), plans: [] };
 }
 
 /**

@@ -7,11 +7,11 @@ import {
   asRequired,
   countOf,
   exitCodeOf,
+  isUnmet,
   outcomeOf,
   skippedStage,
   type StageResult,
 } from '../stages/result.ts';
-import { isUnmet } from '../stages/selection/selection-stage.ts';
 import type { Selection } from '../stages/selection/selection.ts';
 import type { Stage } from '../stages/stage.ts';
 import type { CheckpointResult, Checkpoints } from './checkpoint.ts';
@@ -110,8 +110,7 @@ export class StepStages {
   }
 
   async #selectionOf(step: Step): Promise<Selection> {
-    const selection = await stepSelection(step);
-    return this.#checkpoints.isVirtual ? simulatedPart(selection) : selection;
+    return this.#checkpoints.isVirtual ? simulatedPart(step) : await stepSelection(step);
   }
 
   /** Runs the API checks and test cases of earlier steps in one pool. Their plans would take too long. */
@@ -142,7 +141,7 @@ export class StepStages {
       run: async (context) => {
         const search = step.search && (await this.#checkpoints.search(context, step.search));
         const real =
-          search !== undefined && isUnmet(search)
+          this.#checkpoints.isOnlyVirtual === true || (search !== undefined && isUnmet(search))
             ? undefined
             : await this.#checkpoints.run(
                 { ...context, virtual: undefined },

@@ -59,7 +59,10 @@ export interface Step extends Readonly<z.infer<typeof stepSchema>> {
 }
 
 export async function readSteps(file = join(import.meta.dirname, 'steps.yaml')): Promise<Step[]> {
-  const text = await readText(file, 'the steps of the tutorial', documentMebibytesMax);
+  return parseSteps(await readText(file, 'the steps of the tutorial', documentMebibytesMax), file);
+}
+
+export function parseSteps(text: string, file: string): Step[] {
   const parsed = new LocatedDocument(text).parse(tutorialSchema);
   if ('problems' in parsed)
     throw new FileError(file, parsed.problems, 'The fields are described in lab/tutorial/steps.ts.');
@@ -78,9 +81,14 @@ export async function readSteps(file = join(import.meta.dirname, 'steps.yaml')):
   );
 }
 
+export function needsOf({ cases, needs }: Step): Selection['needs'] {
+  return cases.length > 0 ? [...needs, 'rpc'] : needs;
+}
+
 /** Returns the tests of a step's checkpoint. */
-export async function stepSelection({ api, cases, plan: file, judgedBy, needs }: Step): Promise<Selection> {
-  const selection = { api, cases, needs: cases.length > 0 ? [...needs, 'rpc'] : needs, plans: [] };
+export async function stepSelection(step: Step): Promise<Selection> {
+  const { api, cases, plan: file, judgedBy } = step;
+  const selection = { api, cases, needs: needsOf(step), plans: [] };
   if (file === undefined) return selection;
   const plan = await readSelectedPlan(join(import.meta.dirname, '../grade/rubric/default', file));
   const { name } = parse(file);

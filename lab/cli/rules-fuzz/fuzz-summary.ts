@@ -12,7 +12,7 @@ import { failedRun } from '../../conformance/shrink/failed-run.ts';
 import type { FailureScreen } from '../../results/report/failure-screen.ts';
 import { headline } from '../../results/report/headline.ts';
 import { conclude, type CheckOutcome, type Skip } from '../../support/check-outcome.ts';
-import { runScreen, type CheckedRun } from '../../stages/check-run.ts';
+import { runScreen, type CheckedRun } from '../../stages/run-result.ts';
 import type { SearchEvidence } from '../../stages/search/tally.ts';
 import { asStepsFailure } from './expected-in-runs.ts';
 

@@ -4,6 +4,7 @@ import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import type { NodeSpec } from '../../cluster/node-spec.ts';
 import type { Progress } from '../../stages/progress.ts';
 import {
+  isUnmet,
   exitCodeOf,
   failedName,
   skippedChecks,
@@ -14,7 +15,7 @@ import {
 import type { StageGroups } from '../../stages/run-stages.ts';
 import { savedReproducerFile } from '../../stages/saved-failures.ts';
 import { asOneCheck } from '../../stages/selection/one-check.ts';
-import { isUnmet, selectionStage } from '../../stages/selection/selection-stage.ts';
+import { selectionStage } from '../../stages/selection/selection-stage.ts';
 import type { StageContext } from '../../stages/stage.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { jobAttemptsMax } from '../../support/overload.ts';

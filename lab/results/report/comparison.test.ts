@@ -2,7 +2,8 @@
 import { expect, test } from '@jest/globals';
 import { withExpectedFailures } from '../../check/expected/compare-run.ts';
 import { judge } from '../../check/verdict.ts';
-import { runReport, runResult } from '../../stages/check-run.ts';
+import { runReport } from '../../stages/check-run.ts';
+import { runResult } from '../../stages/run-result.ts';
 import { toMarkdown } from '../../stages/stage-reports.ts';
 import { runJunit } from '../../stages/testdata/ci-reports.ts';
 import { expectGolden } from '../../support/testing/golden.ts';

@@ -8,34 +8,28 @@ import type { SearchInfo } from '../../results/report/search-info.ts';
 import { testedNode } from '../../results/run-store/node-record.ts';
 import { createRunDirectory } from '../../results/run-store/run-directory.ts';
 import type { UnjudgedInfo } from '../../results/run-store/stored-run.ts';
-import type { SourceStory } from '../../results/story/source-story.ts';
 import { flag, labCommand, replayCommand } from '../../support/lab-command.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { changedNode } from '../changed-node.ts';
-import { explainFailure } from '../raftgo-search/explain-failure.ts';
-import { isGuest } from '../guest/guest.ts';
-import type { BuiltGuest } from '../guest/load-guest.ts';
-import { nondeterminism, requireWithinLimits } from '../raftgo/guest-errors.ts';
+import { requireWithinLimits } from '../raftgo/guest-errors.ts';
 import type { BuiltCourse } from '../raftgo/build-for-simulator.ts';
 import { reliableConditions } from '../raftgo/reliable-conditions.ts';
-import { simulateCourse } from '../raftgo/simulate-course.ts';
 import { storeCourseRun } from '../raftgo/store-course-run.ts';
 import { generateSimRun, simDefaults } from '../sim-plan.ts';
+import { requireSameRun, sourceOf, type SourceOptions } from './failure-source.ts';
 import { simulatePlan, type SeedResult, type SimulatedRun, type SimulateOptions } from './search-seed.ts';
-import { isReference, programOf, recordOf, specOf, type Reference, type SearchSubject } from './subject.ts';
+import { isReference, programOf, specOf, type Reference, type SearchSubject } from './subject.ts';
+import { recordOf } from './subject-record.ts';
 
-export interface ExplainRunOptions extends Pick<SimulateOptions, 'ignoredRules' | 'expected' | 'invariants'> {
+export interface ExplainRunOptions
+  extends SourceOptions, Pick<SimulateOptions, 'ignoredRules' | 'expected' | 'invariants'> {
   readonly stalls: boolean;
   /** Whether the run has the conditions of grading, instead of those of its seed. It then has no stalls. */
   readonly reliable?: boolean;
-  /** Whether to search for the faults and the stalls that a failure needs. */
-  readonly shrink: boolean;
   /** Set for a plan that the user gave, whose faults all stay. */
   readonly keepsPlan?: boolean;
   /** The folder in which the run's directory is created. */
   readonly out: string;
-  readonly signal: AbortSignal;
-  readonly onProgress?: ((text: string) => void) | undefined;
   readonly notes?: readonly string[];
   readonly search?: SearchInfo;
   /** The run of the plan, if the caller has it already. */
@@ -84,7 +78,9 @@ export async function explainRun(
       node: testedNode(record),
       tested: describeNode(spec),
       replay: [replayCommand(directory), ...flags].join(' '),
-      source: isReference(subject) ? undefined : await sourceOf(subject, run, options),
+      source: isReference(subject)
+        ? undefined
+        : await sourceOf(subject.program, run, settingsOf(run.plan, options), options),
       search,
       directory,
       durationsMs: { start: 0, run: Math.round(run.virtualSeconds * 1_000) },
@@ -134,7 +130,8 @@ async function runWhole(
   if (signal?.aborted === true)
     throw new LabError('interrupted', `interrupted while simulating seed ${plan.seed}`);
   if (!isReference(subject)) requireWithinLimits(subject.program, run.limit);
-  if (first?.verdict === 'fail') await requireSameRun(subject, run, first.digest, options);
+  if (first?.verdict === 'fail')
+    await requireSameRun(programOf(subject), run, first.digest, settingsOf(plan, options));
   return run;
 }
 
@@ -150,41 +147,6 @@ async function shrunk(
   const runPlan = (plan: Plan): Promise<SimulatedRun> =>
     simulatePlan(programOf(subject), { ...settingsOf(plan, options), signal });
   return shrinkPlan(run, runPlan, { signal, runsMax });
-}
-
-/** Finds the source lines of a failure. Stacks are slow to record, so only a failed run is repeated with them. */
-async function sourceOf(
-  subject: BuiltCourse | BuiltGuest,
-  { plan, judgement, digest }: SimulatedRun,
-  options: ExplainRunOptions,
-): Promise<SourceStory | undefined> {
-  if (judgement.verdict !== 'fail') return undefined;
-  const { program } = subject;
-  const { ignoredRules, signal, onProgress } = options;
-  const run = await simulateCourse(program, { ...settingsOf(plan, options), recordsStacks: true });
-  await requireSameRun(subject, run, digest, options);
-  const shrinks = options.shrink && run.stalls.length > 0;
-  if (shrinks)
-    onProgress?.(`Seed ${plan.seed} failed. Searching for the stalls that it needs; Ctrl-C skips this.`);
-  return explainFailure(program, run, { ignoredRules, shrinks, signal });
-}
-
-async function requireSameRun(
-  subject: SearchSubject,
-  { plan, digest }: SimulatedRun,
-  expected: string,
-  options: ExplainRunOptions,
-): Promise<void> {
-  if (digest === expected) return;
-  const program = programOf(subject);
-  if (isGuest(program)) {
-    const settings = { ...settingsOf(plan, options), recordsStacks: true };
-    throw await nondeterminism(program, async () => (await simulateCourse(program, settings)).steps);
-  }
-  throw new LabError(
-    'environment',
-    `Seed ${plan.seed} failed, but its replay took another course (digest ${digest} instead of ${expected}). This is a bug in the lab; please report it.`,
-  );
 }
 
 /** The faults that never restart a node. */

@@ -1,6 +1,5 @@
 /** The nodes that the search can test: course code, guests, and the reference node with its mutants and variants. */
 import type { NodeSpec, Program } from '../../cluster/node-spec.ts';
-import { nodeRecord, type NodeRecord } from '../../results/run-store/node-record.ts';
 import type { BuiltGuest } from '../guest/load-guest.ts';
 import type { BuiltCourse } from '../raftgo/build-for-simulator.ts';
 import type { SimulatedProgram } from '../raftgo/course-program.ts';
@@ -23,15 +22,4 @@ export function specOf(subject: SearchSubject): NodeSpec {
   if ('node' in subject) return subject.node.spec;
   const { course: folder, hint, env = {} } = subject.choice;
   return { program: { kind: 'course', folder, hint }, cluster: 'auto', env };
-}
-
-/** Returns the `node.json` of a simulated run. Together with the plan, it determines the run. */
-export function recordOf(
-  subject: SearchSubject,
-  simulated: NonNullable<NodeRecord['simulated']>,
-): NodeRecord {
-  const spec = specOf(subject);
-  // Only a guest is a project.
-  const program = 'node' in subject ? subject.node.program : (spec.program as Program);
-  return { ...nodeRecord({ spec, program, kind: 'process' }), simulated };
 }

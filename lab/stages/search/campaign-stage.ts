@@ -8,12 +8,13 @@ import { runCampaign, type CampaignResult } from '../../sim/campaign/campaign.ts
 import type { SeedSummary } from '../../sim/campaign/seed-summary.ts';
 import type { CampaignOptions } from '../../sim/campaign/workers.ts';
 import { changedNode } from '../../sim/changed-node.ts';
-import { recordOf, type Reference } from '../../sim/search/subject.ts';
+import { recordOf } from '../../sim/search/subject-record.ts';
+import type { Reference } from '../../sim/search/subject.ts';
 import { generateSimRun, type SimRunOptions } from '../../sim/sim-plan.ts';
 import { replayCommand } from '../../support/lab-command.ts';
 import { openOutput } from '../../support/make-folder.ts';
 import { replaceFile } from '../../support/replace-file.ts';
-import type { CheckedRun } from '../check-run.ts';
+import type { CheckedRun } from '../run-result.ts';
 import { countOf, type CheckResult, type StageResult } from '../result.ts';
 import type { StageContext } from '../stage.ts';
 import { simulatedRunStage, type SimulatedRunOptions } from './simulated-run.ts';

@@ -4,7 +4,7 @@ import { seedMax } from '../../formats/plan/generate/generate-plan.ts';
 import { isTriggered } from '../../formats/plan/plan.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { doubtOf } from '../../sim/search/doubt.ts';
-import type { CheckedRun } from '../check-run.ts';
+import type { CheckedRun } from '../run-result.ts';
 import type { ClusterEvidence } from '../cluster-stage.ts';
 import { outcomeOf, type StageResult } from '../result.ts';
 import {

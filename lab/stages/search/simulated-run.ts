@@ -2,7 +2,8 @@
 import type { Plan } from '../../formats/plan/plan.ts';
 import { explainRun, type ExplainRunOptions } from '../../sim/search/explain-run.ts';
 import type { SearchSubject } from '../../sim/search/subject.ts';
-import { checkRun, type CheckedRun } from '../check-run.ts';
+import { checkRun } from '../check-run.ts';
+import type { CheckedRun } from '../run-result.ts';
 import type { StageResult } from '../result.ts';
 import type { StageContext } from '../stage.ts';
 

@@ -3,7 +3,7 @@ import { describeId, type Failure } from '../../check/expected/expected-failures
 import type { SkippedCheck } from '../../check/property.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { sumCounts } from '../../support/sum-counts.ts';
-import type { CheckedRun } from '../check-run.ts';
+import type { CheckedRun } from '../run-result.ts';
 import { countOf, inconclusiveStage, type CheckResult, type StageResult } from '../result.ts';
 
 export interface SearchEvidence {

@@ -5,7 +5,8 @@ import type { CheckName } from '../../conformance/harness/outcome.ts';
 import type { TestResult } from '../../conformance/runner/test-result.ts';
 import type { RunInfo } from '../../results/report/run-info.ts';
 import { checkOfCase } from '../case-checks.ts';
-import { runReport, runResult } from '../check-run.ts';
+import { runReport } from '../check-run.ts';
+import { runResult } from '../run-result.ts';
 import { verdictOf } from '../run-stages.ts';
 import { casesFormat, toJunit } from '../stage-junit.ts';
 

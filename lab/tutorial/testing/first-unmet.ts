@@ -8,7 +8,7 @@ import { testCourseProgram } from '../../sim/raftgo/course-cases.ts';
 import { examineGuest } from '../../sim/raftgo/guest-cluster.ts';
 import { runSearchSeed, searchPlan } from '../../sim/search/search-seed.ts';
 import { simulatedPart } from '../lab-end.ts';
-import { stepSelection, type Step } from '../steps.ts';
+import type { Step } from '../steps.ts';
 
 export interface Unmet {
   /** The id of the step whose checkpoint has the check. */
@@ -45,7 +45,7 @@ async function unlessUntestable({ id }: Step, finding: Promise<Finding>): Promis
 }
 
 async function unmetCheck(program: GuestProgram, step: Step): Promise<Finding> {
-  const { api, cases, needs } = simulatedPart(await stepSelection(step));
+  const { api, cases, needs } = simulatedPart(step);
   const checks = catalogue.filter((check) => check === nodesStart || api.includes(check));
   const { findings, features } = await examineGuest(program, checks, signal);
   const missing = needs.find((need) => features.every((feature) => feature !== need));

@@ -1,0 +1,52 @@
+/** Derives the result of the stage `api` from its findings. */
+import { apiFailure } from '../conformance/api/api-failure.ts';
+import { nodesElectLeader } from '../conformance/api/checks/start.ts';
+import type { CheckFinding } from '../conformance/api/finding.ts';
+import type { FailureScreen } from '../results/report/failure-screen.ts';
+import { withNodeOutput, type NodeOutput } from '../results/report/node-output.ts';
+import { apiChecks } from './api-checks.ts';
+import { countOf, inconclusiveStage, type StageResult } from './result.ts';
+import type { TestedProgram } from './stage.ts';
+
+export function apiResult(
+  node: TestedProgram,
+  findings: readonly CheckFinding[],
+  output: NodeOutput,
+  { isCoursework = false, command }: { readonly isCoursework?: boolean; readonly command: string },
+): Omit<StageResult, 'evidence'> {
+  const failed = findings.find((finding) => finding.outcome === 'failed');
+  const checks = apiChecks(node, findings);
+  const screen = apiFailure(findings, command, output);
+  if (failed !== undefined && screen !== undefined) {
+    const summary = `the check ${failed.check} failed`;
+    const isFirstStep = isCoursework && failed.check === nodesElectLeader.name;
+    return { checks, summary, screen: isFirstStep ? withFirstStep(screen, failed.seen) : screen };
+  }
+  const open = checks.filter((check) => check.outcome === 'inconclusive');
+  const first = open.find(({ cause }) => cause === 'lab') ?? open[0];
+  if (first === undefined)
+    return {
+      checks,
+      summary: `${countOf(checks.filter(({ outcome }) => outcome === 'passed').length, 'check')} passed`,
+    };
+  const stage = inconclusiveStage(
+    'api',
+    first.cause,
+    `The API check ${first.name} did not run: ${first.reason}.`,
+  );
+  return {
+    ...stage,
+    checks,
+    screen: withNodeOutput({ ...stage.screen, replay: command }, output),
+  };
+}
+
+/** A node without a leader, such as a new starter, gets its next step. */
+function withFirstStep(screen: FailureScreen, seen: string): FailureScreen {
+  const next = 'Your nodes start. Next, elect one leader (Raft §5.2, and lab 1 of the tutorial).';
+  return {
+    ...screen,
+    headline: `${nodesElectLeader.name}: the nodes did not agree on a leader`,
+    facts: [['seen', seen], ...(screen.facts ?? []), ['next', next]],
+  };
+}
