@@ -31,19 +31,20 @@ const languages: Readonly<Partial<Record<string, Patterns>>> = {
     sleep: /\btime\.Sleep\b/,
     thread: /\bgo (?:func|[\w.]+(?=\())|\btime\.(?:After|AfterFunc|Tick|NewTimer|NewTicker)\b/,
     clock: /\btime\.(?:Now|Since|Until)\b/,
-    random: /\b\w*rand\.(?:Read|Reader|Text)\b/,
+    random: /\b\w*rand\.(?:Read|Reader|Text|Prime)\b|\bos\.Getpid\b/,
   },
   java: {
-    sleep: /\b\w+\.sleep(?=\()|\bLockSupport\.park\w*/,
+    sleep: /\b\w+\.(?:sleep|wait)(?=\()|\bLockSupport\.park\w*/,
     thread: /\bnew (?:Thread|Timer)\b|\b(?:Executors|CompletableFuture)\.\w+|\.parallelStream\b/,
     clock: /\bSystem\.(?:nanoTime|currentTimeMillis)\b|\b(?:Instant|Local(?:Date)?Time)\.now\b/,
-    random: /\bnew SecureRandom\b|\bUUID\.randomUUID\b/,
+    random:
+      /\bjava\.util\.Random\b|\bnew (?:SecureRandom\b|SplittableRandom\(\))|\b(?:UUID\.randomUUID|StrictMath\.random|RandomGenerator\.(?:getDefault|of))\b/,
   },
   rs: {
     sleep: /\b(?:thread::)?sleep(?=\()/,
     thread: /\bthread::(?:spawn|scope)\b/,
     clock: /\b(?:Instant|SystemTime)::now\b/,
-    random: /\b(?:OsRng|getrandom)\b/,
+    random: /\b(?:OsRng|getrandom|thread_rng|rand::(?:rng|random\w*))\b/,
   },
 };
 

@@ -23,7 +23,9 @@ const responseSchema = z.object({
   effects: z.array(effectSchema),
   trace: z
     .object({
-      changes: z.array(z.object({ variable: z.string(), value: z.string(), stack })).default([]),
+      changes: z
+        .array(z.object({ variable: z.string(), value: z.string(), stack, since: stack }))
+        .default([]),
       lines: z.array(z.string()).default([]),
     })
     .optional(),

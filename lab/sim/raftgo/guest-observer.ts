@@ -4,7 +4,9 @@ import type { GuestProgram } from '../guest/guest.ts';
 import type { Effect, GuestEvent, GuestResponse } from '../guest/protocol.ts';
 import { linesIn } from '../guest/stack-lines.ts';
 import type { GoStack, NodeStep, StateChange } from './course-run.ts';
+import { findAssignment } from './find-assignment.ts';
 import type { IncarnationHost } from './incarnation.ts';
+import { sourcesOf, type Sources } from './source-lines.ts';
 
 const routineEvents = new Set(['tick', 'status', 'membership', 'timeout']);
 
@@ -14,6 +16,7 @@ export class GuestObserver {
   readonly #values = new Map<string, string>();
   /** The event with which each client's request came. */
   readonly #asked = new Map<unknown, string>();
+  #sources: Sources | undefined;
 
   constructor(program: GuestProgram, host: IncarnationHost) {
     this.#program = program;
@@ -30,10 +33,20 @@ export class GuestObserver {
     if (context.recordsStacks !== true) return;
     if (event.event === 'read' || event.event === 'write' || event.event === 'change')
       this.#asked.set(event.client, event.event);
-    const changes = (trace?.changes ?? []).map(({ variable, value: to, stack }): StateChange => {
+    const changes = (trace?.changes ?? []).map(({ variable, value: to, stack, since }): StateChange => {
       const from = this.#values.get(variable);
       this.#values.set(variable, to);
-      return { variable, from, to, stack: this.stackOf(stack) };
+      if (since === undefined || from === undefined)
+        return { variable, from, to, stack: this.stackOf(stack) };
+      const { sources } = this.#program;
+      const change = {
+        variable,
+        value: to,
+        since: linesIn(since, sources),
+        until: linesIn(stack ?? '', sources),
+      };
+      const frames = findAssignment((this.#sources ??= sourcesOf(sources)), event, change);
+      return { variable, from, to, stack: { goroutine: 0, state: 'running', frames } };
     });
     const isNews = effects.some((effect) => effect.effect !== 'reply' || this.#asked.has(effect.client));
     if (routineEvents.has(event.event) && !isNews && changes.length === 0) return;

@@ -36,6 +36,9 @@ interface DeclaredFunction {
   readonly name: string;
   /** The lines of its body for which `isSignificant` holds. */
   readonly code: readonly string[];
+  /** Where its body begins and ends. */
+  readonly firstLine: number;
+  readonly lastLine: number;
 }
 
 /** Returns the function that contains a line. A function literal counts as part of the function around it. */
@@ -50,6 +53,8 @@ export function functionAt(sources: Sources, { file, line }: SourceLine): Declar
   return {
     name,
     code: body.map((_, at) => codeAt(sources, { file, line: from + at + 2 })).filter(isSignificant),
+    firstLine: from + 2,
+    lastLine: from + 1 + body.length,
   };
 }
 

@@ -32,7 +32,7 @@ func newProblem(kind, title string) problem {
 
 // Client is a request that waits for its response. Only the first response counts.
 type Client struct {
-	outcome chan any
+	deliver func(outcome any)
 	isDone  bool
 }
 
@@ -65,15 +65,16 @@ func (c *Client) IsWaiting() bool {
 func (c *Client) finish(outcome any) {
 	if c.IsWaiting() {
 		c.isDone = true
-		c.outcome <- outcome
+		c.deliver(outcome)
 	}
 }
 
 // outcomeOf passes a new client to Raft, and waits for its result or problem.
 func outcomeOf(handler func(*Client)) any {
-	client := &Client{outcome: make(chan any, 1)}
+	outcomes := make(chan any, 1)
+	client := &Client{deliver: func(outcome any) { outcomes <- outcome }}
 	event(func() { handler(client) })
 	timer := time.AfterFunc(clientTimeout, func() { event(client.Maybe) })
 	defer timer.Stop()
-	return <-client.outcome
+	return <-outcomes
 }

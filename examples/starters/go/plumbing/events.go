@@ -32,6 +32,10 @@ var (
 
 // Run calls Raft for one event at a time, so that raft.go needs no goroutines and no locks.
 func Run(raft Handlers, features []string) {
+	if simulated != nil {
+		simulated.run(api{raft, features})
+		return
+	}
 	stop := make(chan os.Signal, 1)
 	signal.Notify(stop, syscall.SIGTERM)
 	go servePeers(listen(listenPeer), raft)
@@ -51,6 +55,10 @@ func Run(raft Handlers, features []string) {
 
 // event passes a handler to Run, and waits until it has returned.
 func event(handler func()) {
+	if simulated != nil {
+		handler()
+		return
+	}
 	done := make(chan struct{})
 	events <- func() {
 		handler()
@@ -61,6 +69,10 @@ func event(handler func()) {
 
 // Now returns milliseconds on a clock that never goes back.
 func Now() float64 {
+	if simulated != nil {
+		simulated.tracer.visit()
+		return simulated.now
+	}
 	return time.Since(startedAt).Seconds() * 1000
 }
 

@@ -17,6 +17,10 @@ type Journal struct {
 }
 
 func OpenJournal() *Journal {
+	if simulated != nil {
+		simulated.emit("flush", nil)
+		return &Journal{Records: simulated.start.Journal}
+	}
 	content, err := os.ReadFile(journalPath)
 	if !errors.Is(err, os.ErrNotExist) {
 		must(err)
@@ -36,16 +40,28 @@ func OpenJournal() *Journal {
 
 // Append passes a record to the operating system. It now survives a crash, but not a power cut.
 func (j *Journal) Append(record JournalRecord) {
+	if simulated != nil {
+		simulated.emit("append", object{"record": record})
+		return
+	}
 	j.write(record)
 }
 
 // Flush returns when all records are on disk.
 func (j *Journal) Flush() {
+	if simulated != nil {
+		simulated.emit("flush", nil)
+		return
+	}
 	must(j.file.Sync())
 }
 
 // Rewrite replaces all records, and flushes. A power cut leaves either the old records or the new ones.
 func (j *Journal) Rewrite(records []JournalRecord) {
+	if simulated != nil {
+		simulated.emit("rewrite", object{"records": List[JournalRecord](records)})
+		return
+	}
 	if j.file != nil {
 		must(j.file.Close())
 	}

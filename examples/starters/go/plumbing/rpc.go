@@ -47,16 +47,20 @@ func Send[Request requestFor[Response], Response any](
 	if peer == Me || addresses[peer] == "" {
 		panic(fmt.Sprintf("%s cannot send to %q: name one of the other nodes", Me, peer))
 	}
-	if queues[peer] == nil {
-		queues[peer] = make(chan call, queueLength)
-		go writeRequests(peer, queues[peer])
-	}
 	lastID++
 	sentAt := Now()
 	line := merge(object{"type": request.name(nil), "id": lastID, "from": Me}, request)
 	deliver := func(response string) {
 		// Decode the request again, because the caller may have changed its entries by now.
 		onResponse(peer, FromJSON[Request](line), FromJSON[Response](response), sentAt)
+	}
+	if simulated != nil {
+		simulated.send(peer, call{lastID, line, deliver})
+		return
+	}
+	if queues[peer] == nil {
+		queues[peer] = make(chan call, queueLength)
+		go writeRequests(peer, queues[peer])
 	}
 	select {
 	case queues[peer] <- call{lastID, line, deliver}:
@@ -132,21 +136,28 @@ func servePeers(listener net.Listener, raft Handlers) {
 func serveRequests(socket net.Conn, raft Handlers) {
 	defer socket.Close()
 	for head, line := range messagesIn(socket) {
-		var response any
-		switch head.Type {
-		case "RequestVote":
-			event(func() { response = raft.OnRequestVote(FromJSON[VoteRequest](line)) })
-		case "AppendEntries":
-			event(func() { response = raft.OnAppendEntries(FromJSON[AppendRequest](line)) })
-		case "InstallSnapshot":
-			event(func() { response = raft.OnInstallSnapshot(FromJSON[SnapshotRequest](line)) })
-		default:
-			continue
-		}
-		if _, err := fmt.Fprintln(socket, merge(object{"re": head.ID}, response)); err != nil {
-			return
+		if response := responseTo(head, line, raft); response != "" {
+			if _, err := fmt.Fprintln(socket, response); err != nil {
+				return
+			}
 		}
 	}
+}
+
+// responseTo passes a request to Raft. It returns "" if the request has an unknown type.
+func responseTo(head envelope, line string, raft Handlers) string {
+	var response any
+	switch head.Type {
+	case "RequestVote":
+		event(func() { response = raft.OnRequestVote(FromJSON[VoteRequest](line)) })
+	case "AppendEntries":
+		event(func() { response = raft.OnAppendEntries(FromJSON[AppendRequest](line)) })
+	case "InstallSnapshot":
+		event(func() { response = raft.OnInstallSnapshot(FromJSON[SnapshotRequest](line)) })
+	default:
+		return ""
+	}
+	return merge(object{"re": head.ID}, response)
 }
 
 type envelope struct {

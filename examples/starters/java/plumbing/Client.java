@@ -14,6 +14,11 @@ public final class Client {
 
   private Client() {}
 
+  /** A client in virtual time. */
+  Client(Consumer<Response> onResponse) {
+    response.thenAccept(onResponse);
+  }
+
   /** The request took effect. */
   public void respond(Result result) {
     response.complete(new Response(200, result.body()));

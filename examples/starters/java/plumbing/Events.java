@@ -39,6 +39,7 @@ public final class Events {
 
   /** Milliseconds on a clock that never goes back. */
   public static double now() {
+    if (Simulation.node != null) return Simulation.node.now();
     return (System.nanoTime() - START) / 1e6;
   }
 

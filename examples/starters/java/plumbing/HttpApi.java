@@ -54,7 +54,7 @@ public final class HttpApi {
     return switch (path) {
       case "/status" -> {
         allow(request, "GET", "HEAD");
-        yield Events.get(this::status);
+        yield Events.get(() -> Status.report(raft, features));
       }
       case "/snapshot" -> {
         allow(request, "POST");
@@ -66,12 +66,6 @@ public final class HttpApi {
       case "/membership" -> membership(request);
       default -> throw new Problem(404, "not-found", "there is no " + path + " here");
     };
-  }
-
-  private Response status() {
-    var status = raft.status().with("features", features);
-    if (features.contains("membership")) status.addConfiguration(raft.membership());
-    return new Response(200, status.fields);
   }
 
   private Response readOrWrite(HttpExchange request, String encodedKey)

@@ -23,13 +23,15 @@ public final class Journal {
 
   public record SnapshotRecord(Snapshot snapshot) implements JournalRecord {}
 
-  private static final Path PATH = Settings.DATA.resolve("journal");
-  private static final Path NEW_PATH = Settings.DATA.resolve("journal.new");
-
   private final List<JournalRecord> records = new ArrayList<>();
   private FileOutputStream file;
 
   public Journal() {
+    if (Simulation.node != null) {
+      records.addAll(Simulation.node.start.journal());
+      flush();
+      return;
+    }
     // Drop a write that a crash interrupted: its last line has no newline, or parts of it read as
     // zeros. It was never flushed, so nothing depends on it.
     String[] lines = read().split("\0", 2)[0].split("\n", -1);
@@ -47,6 +49,10 @@ public final class Journal {
 
   /** Passes a record to the operating system. It now survives a crash, but not a power cut. */
   public void append(JournalRecord record) {
+    if (Simulation.node != null) {
+      Simulation.node.emit("append", "record", record);
+      return;
+    }
     try {
       file.write(Json.line(record));
     } catch (IOException error) {
@@ -56,6 +62,10 @@ public final class Journal {
 
   /** Returns when all records are on disk. */
   public void flush() {
+    if (Simulation.node != null) {
+      Simulation.node.emit("flush");
+      return;
+    }
     try {
       file.getFD().sync();
     } catch (IOException error) {
@@ -67,23 +77,32 @@ public final class Journal {
    * Replaces all records, and flushes. A power cut leaves either the old records or the new ones.
    */
   public void rewrite(List<? extends JournalRecord> replacement) {
+    if (Simulation.node != null) {
+      Simulation.node.emit("rewrite", "records", replacement);
+      return;
+    }
+    Path temporary = Settings.DATA.resolve("journal.new");
     var content = new ByteArrayOutputStream();
     for (var record : replacement) content.writeBytes(Json.line(record));
     try (var folder = FileChannel.open(Settings.DATA)) {
       if (file != null) file.close();
-      file = new FileOutputStream(NEW_PATH.toFile());
+      file = new FileOutputStream(temporary.toFile());
       content.writeTo(file);
       flush();
-      Files.move(NEW_PATH, PATH, StandardCopyOption.ATOMIC_MOVE);
+      Files.move(temporary, path(), StandardCopyOption.ATOMIC_MOVE);
       folder.force(true); // flush the directory too, or the rename may be lost
     } catch (IOException error) {
       throw new UncheckedIOException(error);
     }
   }
 
+  private static Path path() {
+    return Settings.DATA.resolve("journal");
+  }
+
   private static String read() {
     try {
-      return Files.notExists(PATH) ? "" : new String(Files.readAllBytes(PATH), UTF_8);
+      return Files.notExists(path()) ? "" : new String(Files.readAllBytes(path()), UTF_8);
     } catch (IOException error) {
       throw new UncheckedIOException(error);
     }

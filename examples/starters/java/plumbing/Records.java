@@ -64,7 +64,8 @@ final class Records {
     if (value == null) return null;
     if (type == int.class || type == Integer.class) return Math.toIntExact((Long) value);
     if (type instanceof Class<?> plain) {
-      return plain.isRecord() ? decode((Map<?, ?>) value, plain) : value;
+      boolean isObject = plain.isRecord() || plain == Journal.JournalRecord.class;
+      return isObject ? decode((Map<?, ?>) value, plain) : value;
     }
     var generic = (ParameterizedType) type;
     Type[] arguments = generic.getActualTypeArguments();

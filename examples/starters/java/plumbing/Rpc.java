@@ -10,6 +10,7 @@ import java.net.Socket;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import plumbing.Messages.AppendEntries;
 import plumbing.Messages.InstallSnapshot;
@@ -37,13 +38,13 @@ public final class Rpc {
       throw new IllegalArgumentException("the field `from` of a request must be ME");
     }
     double sentAt = Events.now();
-    var link = PEERS.computeIfAbsent(peer, Peer::new);
-    link.enqueue(
-        request,
+    Consumer<Map<?, ?>> deliver =
         message -> {
           R response = Records.decode(message, request.responseType());
           Events.run(() -> onResponse.accept(peer, request, response, sentAt));
-        });
+        };
+    if (Simulation.node != null) Simulation.node.send(peer, request, deliver);
+    else PEERS.computeIfAbsent(peer, Peer::new).enqueue(request, deliver);
   }
 
   /**
@@ -81,22 +82,25 @@ public final class Rpc {
       socket.setTcpNoDelay(true);
       var lines = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        var message = JsonParser.parseObject(line);
-        var response =
-            switch (String.valueOf(message.get("type"))) {
-              case "RequestVote" -> handle(message, RequestVote.class, raft::onRequestVote);
-              case "AppendEntries" -> handle(message, AppendEntries.class, raft::onAppendEntries);
-              case "InstallSnapshot" ->
-                  handle(message, InstallSnapshot.class, raft::onInstallSnapshot);
-              default -> null;
-            };
-        if (response == null) continue;
-        response.put("re", message.get("id"));
-        socket.getOutputStream().write(Json.line(response));
+        var response = responseTo(JsonParser.parseObject(line), raft);
+        if (response != null) socket.getOutputStream().write(Json.line(response));
       }
     } catch (IOException | IllegalArgumentException broken) {
       // The lab breaks connections on purpose, also within a line. The peer will dial again.
     }
+  }
+
+  /** Passes a request to Raft. Returns null if the request has an unknown type. */
+  static Map<String, Object> responseTo(Map<?, ?> message, Handlers raft) {
+    var response =
+        switch (String.valueOf(message.get("type"))) {
+          case "RequestVote" -> handle(message, RequestVote.class, raft::onRequestVote);
+          case "AppendEntries" -> handle(message, AppendEntries.class, raft::onAppendEntries);
+          case "InstallSnapshot" -> handle(message, InstallSnapshot.class, raft::onInstallSnapshot);
+          default -> null;
+        };
+    if (response != null) response.put("re", message.get("id"));
+    return response;
   }
 
   private static <Q> Map<String, Object> handle(

@@ -8,35 +8,59 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** The settings that the lab passes in the environment (docs/contract.md). */
+/**
+ * The settings that the lab passes in the environment (docs/contract.md). Only read them. They are
+ * not final, because in virtual time one JVM runs many nodes in turn.
+ */
 public final class Settings {
-  private static final String[] ELECTION_MS = optional("RAFT_ELECTION_MS", "150-300").split("-");
-
-  public static final String ME = required("RAFT_ID");
+  public static String ME;
 
   /** The initial voters, including this node. Empty for a node that waits to be added. */
-  public static final Set<String> VOTERS = Members.sorted(split(optional("RAFT_VOTERS", "")));
+  public static Set<String> VOTERS;
 
-  public static final int HEARTBEAT_MS = Integer.parseInt(optional("RAFT_HEARTBEAT_MS", "50"));
-  public static final int ELECTION_MIN_MS = Integer.parseInt(ELECTION_MS[0]);
-  public static final int ELECTION_MAX_MS = Integer.parseInt(ELECTION_MS[1]);
-  public static final int SNAPSHOT_ENTRIES =
-      Integer.parseInt(optional("RAFT_SNAPSHOT_ENTRIES", "100"));
+  public static int HEARTBEAT_MS;
+  public static int ELECTION_MIN_MS;
+  public static int ELECTION_MAX_MS;
+  public static int SNAPSHOT_ENTRIES;
 
   /** Every node that may ever join, with the address at which this node dials it. */
   static final Map<String, String> ADDRESSES = new HashMap<>();
 
-  static final String LISTEN_PEER = required("RAFT_LISTEN_PEER");
-  static final String LISTEN_CLIENT = required("RAFT_LISTEN_CLIENT");
-  static final Path DATA = Path.of(required("RAFT_DATA"));
-  static final String CLUSTER_TOKEN = optional("RAFT_CLUSTER_TOKEN", "");
-  static final boolean IS_TRACING = optional("RAFT_TRACE", "off").equals("on");
+  static String LISTEN_PEER;
+  static String LISTEN_CLIENT;
+  static Path DATA;
+  static String CLUSTER_TOKEN;
+  static boolean IS_TRACING;
 
-  static {
-    for (String peer : split(required("RAFT_PEERS"))) {
+  public static void load(Map<String, String> environment) {
+    ME = required(environment, "RAFT_ID");
+    VOTERS = Members.sorted(split(environment.getOrDefault("RAFT_VOTERS", "")));
+    HEARTBEAT_MS = Integer.parseInt(environment.getOrDefault("RAFT_HEARTBEAT_MS", "50"));
+    String[] electionMs = environment.getOrDefault("RAFT_ELECTION_MS", "150-300").split("-");
+    ELECTION_MIN_MS = Integer.parseInt(electionMs[0]);
+    ELECTION_MAX_MS = Integer.parseInt(electionMs[1]);
+    SNAPSHOT_ENTRIES = Integer.parseInt(environment.getOrDefault("RAFT_SNAPSHOT_ENTRIES", "100"));
+    for (String peer : split(required(environment, "RAFT_PEERS"))) {
       String[] nameAndAddress = peer.split("=", 2);
       ADDRESSES.put(nameAndAddress[0], nameAndAddress[1]);
     }
+    LISTEN_PEER = required(environment, "RAFT_LISTEN_PEER");
+    LISTEN_CLIENT = required(environment, "RAFT_LISTEN_CLIENT");
+    DATA = Path.of(required(environment, "RAFT_DATA"));
+    CLUSTER_TOKEN = environment.getOrDefault("RAFT_CLUSTER_TOKEN", "");
+    IS_TRACING = "on".equals(environment.get("RAFT_TRACE"));
+  }
+
+  /** Takes the settings from the event "start" of virtual time. */
+  static void load(Simulation.Start start) {
+    ME = start.id();
+    VOTERS = Members.sorted(start.voters());
+    HEARTBEAT_MS = start.heartbeatMs();
+    ELECTION_MIN_MS = start.electionMs().get(0);
+    ELECTION_MAX_MS = start.electionMs().get(1);
+    SNAPSHOT_ENTRIES = start.snapshotEntries();
+    ADDRESSES.clear();
+    for (String node : start.nodes()) ADDRESSES.put(node, "simulated");
   }
 
   static InetSocketAddress addressOf(String text) {
@@ -45,13 +69,9 @@ public final class Settings {
         text.substring(0, colon), Integer.parseInt(text.substring(colon + 1)));
   }
 
-  private static String required(String name) {
+  private static String required(Map<String, String> environment, String name) {
     return Objects.requireNonNull(
-        System.getenv(name), name + " is not set: start the node with raft-lab");
-  }
-
-  private static String optional(String name, String otherwise) {
-    return System.getenv().getOrDefault(name, otherwise);
+        environment.get(name), name + " is not set: start the node with raft-lab");
   }
 
   private static List<String> split(String text) {

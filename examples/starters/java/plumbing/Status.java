@@ -1,11 +1,12 @@
 package plumbing;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
 /** The response to GET /status (docs/contract.md). Labs 2 and 5 add fields by chaining calls. */
 public final class Status {
-  final Map<String, Object> fields;
+  private final Map<String, Object> fields;
 
   /** The leader is null if it is unknown. */
   public Status(Role role, long term, String leader) {
@@ -37,7 +38,14 @@ public final class Status {
     return with("snapshotsInstalled", count);
   }
 
-  void addConfiguration(Configuration config) {
+  /** Completes Raft's status with the node's features and configuration. */
+  static Response report(Handlers raft, List<?> features) {
+    var status = raft.status().with("features", features);
+    if (features.contains("membership")) status.addConfiguration(raft.membership());
+    return new Response(200, status.fields);
+  }
+
+  private void addConfiguration(Configuration config) {
     with("voters", config.voters());
     with("learners", config.learners());
     with("configIndex", config.index());
@@ -48,7 +56,7 @@ public final class Status {
     }
   }
 
-  Status with(String name, Object value) {
+  private Status with(String name, Object value) {
     fields.put(name, value);
     return this;
   }

@@ -5,14 +5,17 @@ mod plumbing;
 mod raft;
 
 use std::time::Duration;
-use std::{io, thread};
+use std::{env, io, thread};
 
-use plumbing::{events, http_api, rpc};
+use plumbing::{events, http_api, rpc, simulation};
 use raft::Raft;
 
 const TICK: Duration = Duration::from_millis(10);
 
 fn main() -> io::Result<()> {
+    if env::args().skip(1).eq(["simulate"]) {
+        return simulation::run();
+    }
     events::start();
     rpc::serve_peers()?;
     http_api::serve_clients()?;

@@ -8,7 +8,7 @@ use serde_json::json;
 
 use super::events::event;
 use super::http::Response;
-use super::{Configuration, Outcome};
+use super::{Configuration, Outcome, simulation};
 use crate::raft::Raft;
 
 const TIMEOUT: Duration = Duration::from_secs(10);
@@ -22,13 +22,19 @@ pub enum Rejection {
 
 /// A request that waits for its response. Only the first response counts.
 #[derive(Debug)]
-pub struct Client {
-    responses: Sender<Response>,
-    deadline: Instant,
-    has_response: Cell<bool>,
+pub struct Client(Origin);
+
+#[derive(Debug)]
+enum Origin {
+    Http { responses: Sender<Response>, deadline: Instant, has_response: Cell<bool> },
+    Simulation { id: u64 },
 }
 
 impl Client {
+    pub(super) fn simulated(id: u64) -> Client {
+        Client(Origin::Simulation { id })
+    }
+
     /// The request took effect. The result is an `Outcome`, or the `Configuration` after a change.
     pub fn respond(&self, result: impl Into<Response>) {
         self.finish(result.into());
@@ -57,12 +63,20 @@ impl Client {
     }
 
     pub fn is_waiting(&self) -> bool {
-        !self.has_response.get() && Instant::now() < self.deadline
+        match &self.0 {
+            Origin::Http { deadline, has_response, .. } => !has_response.get() && Instant::now() < *deadline,
+            Origin::Simulation { id } => simulation::is_waiting(*id),
+        }
     }
 
     fn finish(&self, response: Response) {
-        self.has_response.set(true);
-        let _ = self.responses.send(response); // fails if the request no longer waits
+        match &self.0 {
+            Origin::Http { responses, has_response, .. } => {
+                has_response.set(true);
+                let _ = responses.send(response); // fails if the request no longer waits
+            }
+            Origin::Simulation { id } => simulation::reply(*id, response),
+        }
     }
 }
 
@@ -71,7 +85,7 @@ pub fn call(handler: impl FnOnce(&mut Raft, Client)) -> Response {
     // This function keeps a sender, so that dropping the client is not a response.
     let (sender, receiver) = mpsc::channel();
     let deadline = Instant::now() + TIMEOUT;
-    let client = Client { responses: sender.clone(), deadline, has_response: Cell::new(false) };
+    let client = Client(Origin::Http { responses: sender.clone(), deadline, has_response: Cell::new(false) });
     event(|raft| handler(raft, client));
     receiver.recv_timeout(TIMEOUT).unwrap_or_else(|_| maybe())
 }

@@ -6,6 +6,7 @@ use std::time::Instant;
 use serde_json::{Value, json};
 
 use super::settings::optional;
+use super::simulation;
 use crate::raft::Raft;
 
 static RAFT: LazyLock<Mutex<Raft>> = LazyLock::new(|| Mutex::new(Raft::new()));
@@ -23,6 +24,9 @@ pub fn event<T>(handler: impl FnOnce(&mut Raft) -> T) -> T {
 /// Milliseconds on a clock that never goes back.
 pub fn now() -> f64 {
     static START: LazyLock<Instant> = LazyLock::new(Instant::now);
+    if simulation::is_on() {
+        return simulation::now();
+    }
     START.elapsed().as_secs_f64() * 1000.0
 }
 

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::settings::required;
-use super::{Entry, Snapshot};
+use super::{Entry, Snapshot, simulation};
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Record {
@@ -18,12 +18,16 @@ pub enum Record {
 }
 
 pub struct Journal {
-    file: File,
+    /// `None` in virtual time, where the lab keeps the records.
+    file: Option<File>,
     records: Vec<Record>,
 }
 
 impl Journal {
     pub fn open() -> Journal {
+        if simulation::is_on() {
+            return Journal { file: None, records: simulation::open_journal() };
+        }
         let content = match fs::read(folder().join("journal")) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => Vec::new(),
             content => content.expect("cannot read the journal"),
@@ -36,7 +40,7 @@ impl Journal {
             .map(|line| serde_json::from_slice(line).expect("the journal is corrupt"))
             .collect();
         // If the last process was killed before its flush, its records can be read but are not on disk.
-        Journal { file: replace(&records).expect("cannot rewrite the journal"), records }
+        Journal { file: Some(replace(&records).expect("cannot rewrite the journal")), records }
     }
 
     /// The records of earlier processes, oldest first.
@@ -46,17 +50,26 @@ impl Journal {
 
     /// Passes a record to the operating system. It now survives a crash, but not a power cut.
     pub fn append(&mut self, record: Record) {
-        self.file.write_all(line_of(&record).as_bytes()).expect("cannot append to the journal");
+        match &mut self.file {
+            Some(file) => file.write_all(line_of(&record).as_bytes()).expect("cannot append to the journal"),
+            None => simulation::append(&record),
+        }
     }
 
     /// Returns when all records are on disk.
     pub fn flush(&mut self) {
-        self.file.sync_all().expect("cannot flush the journal");
+        match &self.file {
+            Some(file) => file.sync_all().expect("cannot flush the journal"),
+            None => simulation::flush(),
+        }
     }
 
     /// Replaces all records, and flushes. A power cut leaves either the old records or the new ones.
     pub fn rewrite(&mut self, records: &[Record]) {
-        self.file = replace(records).expect("cannot rewrite the journal");
+        match &mut self.file {
+            Some(file) => *file = replace(records).expect("cannot rewrite the journal"),
+            None => simulation::rewrite(records),
+        }
     }
 }
 

@@ -11,6 +11,7 @@ mod registers;
 pub mod rpc;
 mod server;
 mod settings;
+pub mod simulation;
 mod snapshot;
 mod status;
 

@@ -16,6 +16,7 @@ use super::events::{event, now};
 use super::messages::*;
 use super::server::serve;
 use super::settings::{ADDRESSES, ME, required};
+use super::simulation;
 use crate::raft::Raft;
 
 const DIAL_TIMEOUT: Duration = Duration::from_millis(500);
@@ -44,7 +45,7 @@ impl Request for InstallSnapshot {
 /// Takes the peer, the request, the response, and the time at which the request was sent.
 pub type OnResponse<R> = fn(&mut Raft, &str, R, <R as Request>::Response, f64);
 
-type Callback = Box<dyn FnOnce(Value) -> io::Result<()> + Send>;
+pub(super) type Callback = Box<dyn FnOnce(Value) -> io::Result<()> + Send>;
 type Pending = Mutex<BTreeMap<u64, Callback>>;
 
 struct Call {
@@ -66,6 +67,9 @@ pub fn send<R: Request>(peer: &str, request: R, on_response: OnResponse<R>) {
         event(|raft| on_response(raft, peer, request, response, sent_at));
         Ok(())
     });
+    if simulation::is_on() {
+        return simulation::send(peer, message, callback);
+    }
     let mut queues = QUEUES.lock().unwrap();
     let queue = queues.entry(peer).or_insert_with(|| {
         let (queue, calls) = mpsc::sync_channel(QUEUE_LENGTH);
@@ -130,17 +134,24 @@ fn read_responses(stream: &TcpStream, pending: &Pending) -> io::Result<()> {
 pub fn serve_peers() -> io::Result<()> {
     serve(&required("RAFT_LISTEN_PEER"), |stream| {
         for request in messages_in(stream) {
-            let mut response = match request["type"].as_str() {
-                Some("RequestVote") => handle(&request, Raft::on_request_vote)?,
-                Some("AppendEntries") => handle(&request, Raft::on_append_entries)?,
-                Some("InstallSnapshot") => handle(&request, Raft::on_install_snapshot)?,
-                _ => continue,
-            };
-            response["re"] = request["id"].clone();
-            write(stream, &response)?;
+            if let Some(response) = response_to(&request)? {
+                write(stream, &response)?;
+            }
         }
         Ok(())
     })
+}
+
+/// Passes a request to Raft. Returns `None` if the request has an unknown type.
+pub(super) fn response_to(request: &Value) -> io::Result<Option<Value>> {
+    let mut response = match request["type"].as_str() {
+        Some("RequestVote") => handle(request, Raft::on_request_vote)?,
+        Some("AppendEntries") => handle(request, Raft::on_append_entries)?,
+        Some("InstallSnapshot") => handle(request, Raft::on_install_snapshot)?,
+        _ => return Ok(None),
+    };
+    response["re"] = request["id"].clone();
+    Ok(Some(response))
 }
 
 fn handle<R: Request>(message: &Value, handler: fn(&mut Raft, R) -> R::Response) -> io::Result<Value> {

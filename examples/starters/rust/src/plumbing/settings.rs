@@ -5,6 +5,8 @@ use std::env;
 use std::str::FromStr;
 use std::sync::LazyLock;
 
+use super::simulation;
+
 pub static ME: LazyLock<String> = LazyLock::new(|| required("RAFT_ID"));
 /// The initial voters, including this node. Empty for a node that waits to be added.
 pub static VOTERS: LazyLock<BTreeSet<String>> =
@@ -20,11 +22,15 @@ pub static ADDRESSES: LazyLock<BTreeMap<String, String>> =
     LazyLock::new(|| required("RAFT_PEERS").split(',').map(|peer| pair(peer, '=')).collect());
 
 pub fn required(name: &str) -> String {
-    env::var(name).unwrap_or_else(|_| panic!("{name} is not set: start the node with raft-lab"))
+    setting(name).unwrap_or_else(|| panic!("{name} is not set: start the node with raft-lab"))
 }
 
 pub fn optional(name: &str, default: &str) -> String {
-    env::var(name).unwrap_or_else(|_| default.into())
+    setting(name).unwrap_or_else(|| default.into())
+}
+
+fn setting(name: &str) -> Option<String> {
+    simulation::setting(name).or_else(|| env::var(name).ok())
 }
 
 fn election_range() -> (String, String) {
