@@ -37,7 +37,7 @@ export const studentBugs: readonly StudentBug[] = [
       python: ['request["prevLogIndex"] + len(request["entries"])', 'self.last_index()'],
       typescript: ['request.prevLogIndex + request.entries.length', 'this.lastIndex()'],
       go: ['(peer, request.PrevLogIndex+len(request.Entries))', '(peer, r.lastIndex())'],
-      java: ['(peer, request.prevLogIndex() + request.entries().size())', '(peer, lastIndex())'],
+      java: ['(peer, previous + request.entries().size())', '(peer, lastIndex())'],
       rust: ['(peer, request.prev_log_index + request.entries.len())', '(peer, self.last_index())'],
     },
   },

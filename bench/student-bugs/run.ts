@@ -9,6 +9,7 @@ import { mkdir, mkdtempDisposable, readFile, writeFile } from 'node:fs/promises'
 import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { readProgress } from '../../lab/stages/progress.ts';
 import { readSteps } from '../../lab/tutorial/steps.ts';
@@ -23,6 +24,8 @@ const { values, positionals: only } = parseArgs({
   options: { languages: { type: 'string', default: 'python' }, base: { type: 'string' } },
 });
 const timeoutMs = 180_000;
+/** The time between two saves. */
+const editMs = 3_000;
 const steps = await readSteps();
 
 interface Shown {
@@ -60,7 +63,7 @@ async function measure(root: string, language: string, { madeIn, edits }: Studen
   });
   for await (const line of createInterface(lab.stderr)) {
     if (!line.startsWith('Watching')) continue;
-    if (savedMs === undefined) await writeFile(file, faulty);
+    if (savedMs === undefined) await sleep(editMs).then(() => writeFile(file, faulty));
     else lab.kill();
     savedMs ??= performance.now();
   }

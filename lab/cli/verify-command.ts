@@ -18,7 +18,7 @@ import { listCases } from './list-cases.ts';
 import { logLine } from './log-line.ts';
 import { showStages } from './show-stages.ts';
 import { addVerifyOptions, rejectUnusedFlags, selectingFlags, type VerifyOptions } from './verify-options.ts';
-import { rerunOnChange } from './watch.ts';
+import { rerunOnChange, untilChanged } from './watch.ts';
 
 export function defineVerify(command: Command, finish: (exitCode: number) => void): void {
   addVerifyOptions(command).action(async (folder: string | undefined, options: VerifyOptions) =>
@@ -37,6 +37,7 @@ interface Planned {
 /** The tutorial and the rubrics are loaded lazily, because most calls need neither. */
 async function verify(options: VerifyOptions): Promise<number> {
   const { stage: stages, only, seed, stalls, part, rubric } = options;
+  await untilChanged(loadCheckpoints);
   rejectUnusedFlags(options);
   const expected = await openExpectedFailures(options);
   const spec = await findNode(options, { isRequired: true, acceptsLaterLab: rubric === undefined });
@@ -63,6 +64,16 @@ async function verify(options: VerifyOptions): Promise<number> {
   if (lab === undefined && (part ?? rubric) !== undefined)
     return await (await import('./verify-rubric.ts')).verifyRubric(spec, context, options);
   return await show(lab ?? (await nodeStages(spec, context, request, options)), context, options);
+}
+
+function loadCheckpoints(): Promise<unknown> {
+  return Promise.all([
+    import('./verify-steps.ts'),
+    import('../sim/guest/load-guest.ts'),
+    import('../sim/raftgo/guest-cluster.ts'),
+    import('../sim/raftgo/course-cases.ts'),
+    import('../sim/raftgo-search/locate-case.ts'),
+  ]);
 }
 
 async function nodeStages(

@@ -1,5 +1,5 @@
 /** `verify --watch`: repeats the command line in a new process after each change, until it is interrupted. */
-import { spawn } from 'node:child_process';
+import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -26,16 +26,36 @@ export function reportBuilt(): void {
   if (process.connected) process.send?.('built');
 }
 
+/**
+ * A process that the watching one has started ahead of a change waits here for that change.
+ * @param load loads the code that the run will need
+ */
+export async function untilChanged(load: () => Promise<unknown>): Promise<void> {
+  if (!process.connected || process.env.RAFT_LAB_WAITS_FOR_CHANGE === undefined) return;
+  delete process.env.RAFT_LAB_WAITS_FOR_CHANGE;
+  const exit = (): never => process.exit(0);
+  process.once('disconnect', exit);
+  await Promise.all([once(process, 'message'), load()]);
+  process.off('disconnect', exit);
+}
+
 export async function rerunOnChange(folder: string, out: string, interrupt: AbortSignal): Promise<void> {
   const scan = sourceScanner(folder, out);
   const policy = new RerunPolicy();
+  let next: ChildProcess | undefined;
+  using _ = { [Symbol.dispose]: () => void next?.kill('SIGKILL') };
   while (!interrupt.aborted) {
     const cancel = new AbortController();
     const run: Run = { isBuilt: false, isOver: false };
     policy.startRun(scan());
     // This does nothing unless the output is a terminal.
     console.clear();
-    const ended = runOnce(run, cancel.signal);
+    const child = next?.connected === true ? next : startProcess();
+    next = undefined;
+    // Loading the lab takes longer than most checkpoints, so the next process does that while the user edits.
+    const ended = runOnce(child, run, cancel.signal).then(() => {
+      if (!cancel.signal.aborted) next = startProcess();
+    });
     try {
       await untilOutdated(phasesOf(run, folder, policy), scan, policy, interrupt);
     } finally {
@@ -73,15 +93,20 @@ async function untilOutdated(
   }
 }
 
-async function runOnce(run: Run, cancel: AbortSignal): Promise<void> {
+function startProcess(): ChildProcess {
   const args = [...process.execArgv, ...process.argv.slice(1).filter((word) => word !== '--watch')];
-  const env = { ...process.env, RAFT_LAB_STOP_WITH_PARENT: '1' };
+  const env = { ...process.env, RAFT_LAB_STOP_WITH_PARENT: '1', RAFT_LAB_WAITS_FOR_CHANGE: '1' };
   // In its own process group, the child gets Ctrl-C only once, and can stop cleanly.
-  const child = spawn(process.execPath, args, {
+  return spawn(process.execPath, args, {
     env,
     stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
     detached: true,
   });
+}
+
+async function runOnce(child: ChildProcess, run: Run, cancel: AbortSignal): Promise<void> {
+  // If the process has exited meanwhile, the run ends below.
+  child.send('changed', () => undefined);
   cancel.addEventListener('abort', () => {
     if (child.kill('SIGTERM')) setTimeout(() => child.kill('SIGKILL'), stopGraceMs).unref();
   });
