@@ -22,6 +22,11 @@ export class FakeLog {
     return this.#base;
   }
 
+  /** The entries after the snapshot. Every change of the log replaces this array. */
+  get entries(): readonly LogEntry[] {
+    return this.#entries;
+  }
+
   get last(): Position {
     const { term } = this.#entries.at(-1) ?? this.#base;
     return { index: this.#base.index + this.#entries.length, term };

@@ -33,6 +33,7 @@ export class NodeStates {
   readonly #claimed = new Map<NodeId, KnownState>();
   readonly #commands: Commands;
   readonly #descriptions = new WeakMap<LogEntry, string>();
+  readonly #logs = new WeakMap<readonly LogEntry[], KnownState['entries']>();
 
   constructor(voters: readonly NodeId[], commands: Commands) {
     this.#shown = new Set(voters);
@@ -72,7 +73,8 @@ export class NodeStates {
     const latest = this.leaders.get(id);
     const leader = latest !== undefined && latest.term >= follower.term ? latest : undefined;
     const { term, log } = leader ?? follower;
-    const previous = Math.max(log.base.index, log.last.index - entriesKept);
+    const entries = this.#logs.get(log.entries) ?? this.describe(log.base.index, log.entries);
+    this.#logs.set(log.entries, entries);
     return {
       id,
       state: 'up',
@@ -81,8 +83,8 @@ export class NodeStates {
       vote: leader === undefined ? follower.vote : id,
       commitIndex: leader?.commitIndex ?? noCommitIndex,
       snapshotIndex: log.base.index,
-      lastIndex: log.last.index,
-      entries: this.describe(previous, log.since(previous + 1)),
+      lastIndex: log.base.index + log.entries.length,
+      entries,
     };
   }
 }

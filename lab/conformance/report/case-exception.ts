@@ -24,7 +24,7 @@ export function caseException(result: HasOutput): Row[] {
 }
 
 /** Leaves out the message if the headline quotes it, and the position if the source line is shown anyway. */
-export function exceptionUnlessSaid(
+export function exceptionUnlessQuoted(
   result: HasOutput,
   headline: string,
   shown: SourceLocation | undefined,

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import type { FailureScreen } from '../../results/report/failure-screen.ts';
 import { replaceFile } from '../../support/replace-file.ts';
-import { caseException, exceptionUnlessSaid, type HasOutput } from './case-exception.ts';
+import { caseException, exceptionUnlessQuoted, type HasOutput } from './case-exception.ts';
 
 /** @param name the name of a test case or a reproducer */
 export function outputFile(folder: string, name: string): string {
@@ -35,6 +35,6 @@ export function withCaseOutput(screen: FailureScreen, result: HasOutput, path?: 
   // A location without an excerpt would only repeat the position of the exception.
   const located = location === undefined || location.excerpt.length === 0 ? screen : { ...screen, location };
   if (output === undefined) return located;
-  const exception = exceptionUnlessSaid(result, screen.headline, located.location);
+  const exception = exceptionUnlessQuoted(result, screen.headline, located.location);
   return { ...located, ...(exception.length > 0 && { exception }), outputPath: path };
 }

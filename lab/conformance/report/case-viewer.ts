@@ -8,7 +8,7 @@ import { untranslated } from '../../results/story/text.ts';
 import { markup, nothing, type Markup } from '../../support/escape.ts';
 import { realNode } from '../harness/settings.ts';
 import type { CrashReport, TestResult } from '../runner/test-result.ts';
-import { exceptionUnlessSaid } from './case-exception.ts';
+import { exceptionUnlessQuoted } from './case-exception.ts';
 import { caseSteps, type Ending } from './case-steps.ts';
 import { failureHeadline, ruleRow, stuckHeadline } from './describe-failure.ts';
 import { renderTranscript } from './transcript-lines.ts';
@@ -52,7 +52,7 @@ export function caseViewer(
     {
       above: [
         heading,
-        definitions(exceptionUnlessSaid(result, caseHeadline(result), locationOf(result))),
+        definitions(exceptionUnlessQuoted(result, caseHeadline(result), locationOf(result))),
         callList(crash),
       ],
       below: [

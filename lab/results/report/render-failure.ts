@@ -3,7 +3,7 @@
  * number of lines, and `claims` decides how the budget is shared among the parts.
  */
 import {
-  actionUnlessSaid,
+  actionUnlessQuoted,
   describeLocation,
   excerptLines,
   type SourceLocation,
@@ -167,7 +167,7 @@ function fitRows(all: readonly Row[], room: number, layout: Layout): string[] {
 }
 
 function fitLocation(location: SourceLocation, headline: string, room: number, layout: Layout): string[] {
-  const text = [describeLocation(location), ...actionUnlessSaid(location, headline)].join(': ');
+  const text = [describeLocation(location), ...actionUnlessQuoted(location, headline)].join(': ');
   const head = fitRows([['shows at', text]], room > 2 ? 2 : 1, layout);
   const code = excerptLines(location, Math.floor((room - head.length - 1) / 2));
   return [...head, ...code.map((line) => quoted(line, ' '.repeat(rowIndent), layout))];

@@ -6,7 +6,7 @@ import { joined, markup, nothing, stacked, type Markup } from '../../support/esc
 import { renderRing } from '../diagram/ring.ts';
 import { renderSpaceTime } from '../diagram/space-time.ts';
 import type { TimeWindow } from '../diagram/moment.ts';
-import { actionUnlessSaid, describeLocation, type SourceLocation } from '../story/source-story.ts';
+import { actionUnlessQuoted, describeLocation, type SourceLocation } from '../story/source-story.ts';
 import { markSigns, type Story, type StoryStep } from '../story/story.ts';
 import { timeOf, type Text } from '../story/text.ts';
 import { bilingual } from './html-page.ts';
@@ -15,7 +15,7 @@ import { nodeTable } from './node-table.ts';
 import { excerptHtml } from './source-section.ts';
 
 export interface ViewerStep extends StoryStep {
-  /** The messages before the step, drawn to scale below the view. */
+  /** The messages before the step, rendered to scale below the view. */
   readonly traffic?: TimeWindow | undefined;
   /** The step's messages, if they are few enough to label. They take the place of the ring of nodes. */
   readonly messages?: LabelledMessages;
@@ -152,7 +152,7 @@ function markLegend({ steps, stateNote }: View): Markup {
 function sourceTile(location: SourceLocation, headline = ''): Markup {
   return joined([
     markup`<section class="fail location"><h2>${bilingual('span', texts.showsAt)} ${describeLocation(location)}</h2>`,
-    markup`<p>${actionUnlessSaid(location, headline).map((action) => `${action}. `)}${bilingual('span', texts.earlier, markup`class="soft"`)}</p>`,
+    markup`<p>${actionUnlessQuoted(location, headline).map((action) => `${action}. `)}${bilingual('span', texts.earlier, markup`class="soft"`)}</p>`,
     location.excerpt.length === 0 ? nothing : markup`<pre tabindex="0">${excerptHtml(location)}</pre>`,
     markup`</section>`,
   ]);

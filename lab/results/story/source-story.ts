@@ -36,8 +36,8 @@ export function describeLocation(at: Pick<SourceLocation, 'file' | 'line' | 'fun
   return `${at.file}:${at.line}${at.function === undefined ? '' : `, in ${at.function}`}`;
 }
 
-/** Returns what the node did at the location, unless the headline has said it. It names the cause of an exit too. */
-export function actionUnlessSaid({ action }: SourceLocation, headline: string): string[] {
+/** Returns what the node did at the location, unless the headline quotes it. It names the cause of an exit too. */
+export function actionUnlessQuoted({ action }: SourceLocation, headline: string): string[] {
   return headline.includes(action.replace(/^\S+ exited: /, '')) ? [] : [action];
 }
 
