@@ -9,7 +9,7 @@ import type { DiskFailure } from '../formats/plan/plan.ts';
 
 /**
  * The state of a node's process. `down` means that the lab killed the node or has not started it. `lost`
- * means that the node crashed or failed to start; such a node is never restarted.
+ * means that the node crashed or failed to start; a run never restarts such a node.
  */
 type State = 'down' | 'starting' | 'up' | 'paused' | 'lost';
 
@@ -120,6 +120,11 @@ export class NodeController implements NodeControl {
     if (this.damaged.has(node) && this.state(node) === 'lost') return;
     entry.state = 'up';
     this.#recorder.observe({ f: 'life', node, value: { life, state: 'up' } });
+  }
+
+  /** Lets `start` try again with a node that has crashed. */
+  allowRestart(node: NodeId): void {
+    if (this.state(node) === 'lost') this.#of(node).state = 'down';
   }
 
   kill(node: NodeId): Promise<void> {

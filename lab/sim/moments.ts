@@ -21,6 +21,13 @@ import { RoleSpans } from '../results/diagram/role-spans.ts';
 import { describeEntry, describeMessage } from './describe-message.ts';
 import type { WorldEvent } from './world/world-event.ts';
 
+/** Nodes other than the reference node have their messages and states described for them. */
+export type MomentEvent =
+  | WorldEvent
+  | ({ readonly kind: 'described' } & Pick<Transmission, 'id' | 'from' | 'to' | 'topic' | 'says'>)
+  | { readonly kind: 'delivered'; readonly id: number }
+  | { readonly kind: 'known'; readonly node: string; readonly fields: Partial<NodeMoment> };
+
 /** Number of events between two checkpoints. */
 const checkpointInterval = 2_000;
 /**
@@ -56,7 +63,7 @@ const copied = ({ nodes, inFlightIds, cuts }: Frame): Frame => ({
 });
 
 export class Moments {
-  readonly #events: { readonly event: WorldEvent; readonly atNs: number }[] = [];
+  readonly #events: { readonly event: MomentEvent; readonly atNs: number }[] = [];
   readonly #present: Frame;
   /** Checkpoint `i` is the state of the cluster after the first `i * checkpointInterval` events. */
   readonly #checkpoints: Frame[] = [];
@@ -64,8 +71,10 @@ export class Moments {
   readonly #transmissions: Transmission[] = [];
   readonly #roleSpans = new RoleSpans();
   readonly #marks: Mark[] = [];
+  readonly #stepsToHeartbeats: boolean;
 
-  constructor(nodes: readonly string[]) {
+  constructor(nodes: readonly string[], { stepsToHeartbeats = false } = {}) {
+    this.#stepsToHeartbeats = stepsToHeartbeats;
     this.#present = {
       nodes: new Map(nodes.map((id) => [id, { ...initialNode(id), writes: [] }])),
       inFlightIds: new Set(),
@@ -73,7 +82,7 @@ export class Moments {
     };
   }
 
-  take(event: WorldEvent, atNs: number): void {
+  take(event: MomentEvent, atNs: number): void {
     if (event.kind === 'trace') return;
     if (this.#events.length % checkpointInterval === 0) this.#checkpoints.push(copied(this.#present));
     this.#events.push({ event, atNs });
@@ -143,13 +152,13 @@ export class Moments {
 
   /**
    * Returns the times of the events that a user can step to: role changes, marked events such as violations,
-   * and the sending and arrival of messages other than heartbeats.
+   * and the sending and arrival of messages. Heartbeats count only with `stepsToHeartbeats`.
    */
   #notableTimes(fromNs: number, toNs: number): number[] {
     const { transmissions, roleSpans, marks } = this.between(fromNs, toNs);
     return [
       ...transmissions
-        .filter(({ topic }) => topic !== 'heartbeat')
+        .filter(({ topic }) => this.#stepsToHeartbeats || topic !== 'heartbeat')
         .flatMap(({ sentNs, endNs, delivery }) =>
           delivery === 'under way' || endNs === undefined ? [sentNs] : [sentNs, endNs],
         ),
@@ -167,14 +176,18 @@ export class Moments {
     return frame;
   }
 
-  #follow(event: WorldEvent, atNs: number): void {
-    if (event.kind === 'sent') {
-      const { id, from, to, message } = event;
+  #follow(event: MomentEvent, atNs: number): void {
+    if (event.kind === 'sent' || event.kind === 'described') {
+      const { id, from, to } = event;
+      const { topic, says } = event.kind === 'sent' ? describeMessage(event.message) : event;
       const inFlight = { sentNs: atNs, endNs: undefined, delivery: 'under way' } as const;
-      this.#transmissions[id - 1] = { id, from, to, ...describeMessage(message), ...inFlight };
+      this.#transmissions[id - 1] = { id, from, to, topic, says, ...inFlight };
     } else if (event.kind === 'due') this.#updateTransmission(event.id, { endNs: event.atNs });
-    else if (event.kind === 'arrived' || event.kind === 'lost')
-      this.#updateTransmission(event.id, { endNs: atNs, delivery: event.kind });
+    else if (event.kind === 'arrived' || event.kind === 'delivered' || event.kind === 'lost')
+      this.#updateTransmission(event.id, {
+        endNs: atNs,
+        delivery: event.kind === 'lost' ? 'lost' : 'arrived',
+      });
     else if (event.kind === 'violation') this.mark({ node: event.node, atNs, kind: 'rule' });
   }
 
@@ -184,7 +197,7 @@ export class Moments {
   }
 }
 
-function advance(frame: Frame, event: WorldEvent, atNs: number): void {
+function advance(frame: Frame, event: MomentEvent, atNs: number): void {
   switch (event.kind) {
     case 'sent':
       frame.inFlightIds.add(event.id);
@@ -194,6 +207,13 @@ function advance(frame: Frame, event: WorldEvent, atNs: number): void {
       frame.inFlightIds.delete(event.id);
       change(frame, event.to, (node) => onVote(node, event.from, event.message));
       return;
+    case 'described':
+      frame.inFlightIds.add(event.id);
+      return;
+    case 'known':
+      change(frame, event.node, () => event.fields);
+      return;
+    case 'delivered':
     case 'lost':
       frame.inFlightIds.delete(event.id);
       return;

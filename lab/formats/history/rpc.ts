@@ -10,7 +10,7 @@ const configuration = z.looseObject({
   learners: names,
   joint: z.looseObject({ outgoing: names }).nullish(),
 });
-const entry = z.looseObject({
+export const logEntrySchema = z.looseObject({
   term: natural,
   command: z.unknown().optional(),
   configuration: configuration.optional(),
@@ -30,7 +30,7 @@ const calls = {
     term: natural,
     prevLogIndex: natural,
     prevLogTerm: natural,
-    entries: z.array(entry),
+    entries: z.array(logEntrySchema),
     leaderCommit: natural,
   }),
   InstallSnapshot: z.looseObject({
@@ -68,7 +68,7 @@ export const rpcResponseSchema = z.looseObject({
 });
 
 export type Configuration = z.infer<typeof configuration>;
-export type LogEntry = z.infer<typeof entry>;
+export type LogEntry = z.infer<typeof logEntrySchema>;
 export type RequestVote = z.infer<typeof calls.RequestVote>;
 export type AppendEntries = z.infer<typeof calls.AppendEntries>;
 export type InstallSnapshot = z.infer<typeof calls.InstallSnapshot>;

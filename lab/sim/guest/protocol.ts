@@ -29,6 +29,8 @@ const responseSchema = z.object({
       lines: z.array(z.string()).default([]),
     })
     .optional(),
+  /** Only the playground reads it. */
+  state: z.unknown().optional(),
 });
 export type GuestResponse = z.infer<typeof responseSchema>;
 

@@ -6,7 +6,7 @@ import { mutantNamed } from '../../support/mutants.ts';
 import { Moments } from '../moments.ts';
 import { simDefaults } from '../sim-plan.ts';
 import { simulate, type SimOutcome } from '../sim-run.ts';
-import type { Alerts } from './experiment.ts';
+import type { Alerts } from './manual-run.ts';
 
 /** Simulates the run up to the first invariant violation, and returns it for read-only playback. */
 export async function generatedRun(seed: number, mutant?: string) {

@@ -16,6 +16,7 @@ import { randomFraction, realConditions } from '../world/conditions.ts';
 import { SimEndpoint } from '../world/sim-endpoint.ts';
 import { SimLinks } from '../world/sim-links.ts';
 import { nsPerMs, VirtualTime } from '../world/virtual-time.ts';
+import type { WorldEvent } from '../world/world-event.ts';
 import type { CourseClusterOptions, CourseContext, Observations } from './course-context.ts';
 import { CourseNetwork } from './course-network.ts';
 import { CourseNode, type NodeEvents } from './course-node.ts';
@@ -114,7 +115,8 @@ export class CourseCluster implements Cluster {
       allowsStall: (id) => stalls === 'all' || allowed.has(id),
     };
     this.#random = seededRandom(forkSeed(seed, 'cluster'));
-    const linkContext = { seed, time, conditions, counts: zeroCounts(), emit: () => undefined };
+    const emit = (event: WorldEvent): void => (event.kind === 'cut' ? options.watch?.(event) : undefined);
+    const linkContext = { seed, time, conditions, counts: zeroCounts(), emit };
     this.links = new SimLinks(linkContext, [...nodes, 'clients'], () => this.#stopFaults());
     this.#network = new CourseNetwork(this.#context, this.links);
     const events = this.#nodeEvents();

@@ -1,8 +1,11 @@
 import type { ClusterOptions } from '../../cluster/cluster.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import type { MessageLine } from '../../formats/history/messages.ts';
+import type { Call } from '../../formats/history/rpc.ts';
 import type { RunDigest } from '../run-digest.ts';
 import type { Conditions } from '../world/conditions.ts';
 import type { VirtualTime } from '../world/virtual-time.ts';
+import type { WorldEvent } from '../world/world-event.ts';
 import type { SimulatedProgram } from './course-program.ts';
 import type {
   AppliedMessage,
@@ -15,6 +18,23 @@ import type {
 } from './course-run.ts';
 import type { Usage } from './limits.ts';
 
+/** What the playground needs to draw a cluster. */
+export type CourseEvent =
+  | Extract<WorldEvent, { readonly kind: 'due' | 'lost' | 'state' | 'cut' }>
+  | {
+      readonly kind: 'sent';
+      readonly id: number;
+      readonly from: NodeId;
+      readonly to: NodeId;
+      readonly line: string;
+      /** Undefined if the request is not valid. */
+      readonly rpc: { readonly request: Call; readonly isResponse: boolean } | undefined;
+    }
+  | { readonly kind: 'delivered'; readonly id: number }
+  | { readonly kind: 'printed'; readonly node: NodeId; readonly text: string }
+  /** The field `state` of a guest's response. */
+  | { readonly kind: 'inspected'; readonly node: NodeId; readonly state: unknown };
+
 export interface CourseClusterOptions
   extends
     Pick<ClusterOptions, 'nodes' | 'voters' | 'heartbeatMs' | 'electionMs' | 'snapshotEntries'>,
@@ -22,6 +42,7 @@ export interface CourseClusterOptions
   readonly program: SimulatedProgram;
   readonly seed: number;
   readonly conditions: Conditions;
+  readonly watch?: (event: CourseEvent) => void;
 }
 
 /** What the nodes and the network of a cluster have observed. `CourseRun` describes the fields. */

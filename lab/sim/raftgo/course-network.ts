@@ -6,7 +6,7 @@ import { crc32 } from 'node:zlib';
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 import type { NodeId } from '../../formats/history/history.ts';
 import { compactRequest, compactResponse, type MessageLine } from '../../formats/history/messages.ts';
-import { rpcRequestSchema, rpcResponseSchema } from '../../formats/history/rpc.ts';
+import { rpcRequestSchema, rpcResponseSchema, type Call } from '../../formats/history/rpc.ts';
 import { parseJson } from '../../support/parse-json.ts';
 import { randomDelayMs, randomFraction } from '../world/conditions.ts';
 import type { Packet } from '../world/sim-flow.ts';
@@ -37,6 +37,7 @@ export class CourseNetwork {
   /** One stream for each sender and receiver, so that a message does not change the delays on other links. */
   readonly #randoms = new Map<string, Random>();
   #lastId = 0;
+  #lastPacket = 0;
   #hasGap = false;
 
   constructor(context: CourseContext, links: SimLinks) {
@@ -123,11 +124,11 @@ export class CourseNetwork {
     from: CourseNode,
     to: CourseNode,
     line: Buffer,
-    forFaults: Pick<Packet, 'rpc' | 'held'>,
+    forFaults: Pick<Packet, 'held'> & { readonly rpc: { request: Call; isResponse: boolean } | undefined },
     lose: () => void,
     deliver: (line: Uint8Array) => void,
   ): void {
-    const { conditions, isFaulty } = this.#context;
+    const { conditions, isFaulty, watch } = this.#context;
     const { lost, reordered, extraDelayMsMax, delayMs: usualMs } = conditions.network;
     const random = this.#randomOf(from, to);
     this.bytesSent.set(from.id, (this.bytesSent.get(from.id) ?? 0) + line.length);
@@ -135,15 +136,25 @@ export class CourseNetwork {
     const delayMs =
       randomDelayMs(random, usualMs) + (overtakes ? randomFraction(random) * extraDelayMsMax : 0);
     const copy = Buffer.from(line);
+    const id = ++this.#lastPacket;
+    watch?.({ kind: 'sent', id, from: from.id, to: to.id, line: copy.toString(), rpc: forFaults.rpc });
     const packet = {
       bytes: copy.length,
       delayMs,
       overtakes,
       ...forFaults,
-      lose,
-      deliver: () => deliver(copy),
+      due: (atNs: number) => watch?.({ kind: 'due', id, atNs }),
+      lose: () => {
+        watch?.({ kind: 'lost', id, reason: 'link' });
+        lose();
+      },
+      deliver: () => {
+        watch?.(to.isUp ? { kind: 'delivered', id } : { kind: 'lost', id, reason: 'receiver' });
+        deliver(copy);
+      },
     };
-    if ((isFaulty && random.chance(lost)) || this.#links.flow(from.id, to.id).send(packet) !== 'sent') lose();
+    if ((isFaulty && random.chance(lost)) || this.#links.flow(from.id, to.id).send(packet) !== 'sent')
+      packet.lose();
   }
 
   #randomOf(from: CourseNode, to: CourseNode): Random {

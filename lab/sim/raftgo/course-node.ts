@@ -55,7 +55,11 @@ export class CourseNode {
     this.id = id;
     this.#context = context;
     this.#events = events;
-    this.output = new NodeOutput(id, () => context.time.nowNs());
+    this.output = new NodeOutput(
+      id,
+      () => context.time.nowNs(),
+      (text) => context.watch?.({ kind: 'printed', node: id, text }),
+    );
   }
 
   get state(): ProcessState {
@@ -75,7 +79,8 @@ export class CourseNode {
   start(onStarted: (isReady: boolean) => void): void {
     const { program } = this.#context;
     this.#starts += 1;
-    [this.#state, this.#onStarted] = ['starting', onStarted];
+    this.#enter('starting');
+    this.#onStarted = onStarted;
     [this.disk.stalledUntilNs, this.disk.failure] = [0, undefined];
     this.output.startIncarnation(this.#starts);
     const host = this.#host();
@@ -89,7 +94,8 @@ export class CourseNode {
   end(): void {
     this.#incarnation?.end();
     const wasStarting = this.#state === 'starting';
-    [this.#state, this.#incarnation, this.#deferred, this.onEffect] = ['down', undefined, [], undefined];
+    this.#enter('down');
+    [this.#incarnation, this.#deferred, this.onEffect] = [undefined, [], undefined];
     this.#cancelTimer();
     for (const { respond, reply } of this.#open.values()) {
       respond?.(undefined);
@@ -100,12 +106,12 @@ export class CourseNode {
   }
 
   pause(): void {
-    if (this.#state === 'up') this.#state = 'paused';
+    if (this.#state === 'up') this.#enter('paused');
   }
 
   resume(): void {
     if (this.#state !== 'paused') return;
-    this.#state = 'up';
+    this.#enter('up');
     for (const step of this.#deferred.splice(0)) this.#context.time.after(0, step);
   }
 
@@ -137,6 +143,11 @@ export class CourseNode {
     if (this.#state !== 'paused') this.#run((incarnation) => incarnation.findDeadlocks(sinceNs));
   }
 
+  #enter(state: ProcessState): void {
+    this.#state = state;
+    this.#context.watch?.({ kind: 'state', node: this.id, state });
+  }
+
   #host(): IncarnationHost {
     const { id, disk, output } = this;
     const context = this.#context;
@@ -150,7 +161,7 @@ export class CourseNode {
       number: this.#starts,
       seed: forkSeed(context.seed, `${id} ${this.#starts}`),
       ready: () => {
-        this.#state = 'up';
+        this.#enter('up');
         this.#onStarted(true);
       },
       send: (to, line, stack) => {

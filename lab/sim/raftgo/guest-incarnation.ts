@@ -49,6 +49,7 @@ export class GuestIncarnation implements Incarnation {
       seed: seed >>> 0,
       journal: records.map((record): unknown => JSON.parse(record)),
       trace: recordsStacks,
+      ...(context.watch && { inspect: true }),
     });
     this.wakeNs = context.time.nowNs() + tickNs;
     this.#guest = typeof launch === 'function' ? launch() : openGuestProcess(launch);
@@ -130,6 +131,8 @@ export class GuestIncarnation implements Incarnation {
       );
     this.#host.output.survived();
     this.#observer.see(event, response);
+    const { state } = response;
+    if (state !== undefined) this.#host.context.watch?.({ kind: 'inspected', node: this.#host.id, state });
     this.#effects = event.event === 'start' ? [...response.effects, 'ready'] : response.effects;
   }
 

@@ -13,13 +13,15 @@ const stampWidth = 12;
 export class NodeOutput {
   readonly #node: NodeId;
   readonly #nowNs: () => number;
+  readonly #onPrint: ((text: string) => void) | undefined;
   readonly #lines: (Print & { readonly isNote: boolean })[] = [];
   #room = keptCharactersMax;
   #unfinished = '';
   #tail = '';
   #fatal: string | undefined;
 
-  constructor(node: NodeId, nowNs: () => number) {
+  constructor(node: NodeId, nowNs: () => number, onPrint?: (text: string) => void) {
+    this.#onPrint = onPrint;
     this.#node = node;
     this.#nowNs = nowNs;
   }
@@ -80,6 +82,7 @@ export class NodeOutput {
     if (this.#room < 0) return;
     this.#room -= text.length + lineOverhead;
     this.#lines.push({ node: this.#node, atNs: this.#nowNs(), text, isNote: false });
+    this.#onPrint?.(text);
     if (this.#room < 0) this.note('[raft-lab] too much was printed; further output is discarded');
   }
 }

@@ -11,6 +11,7 @@ from plumbing.rpc import OnResponse, response_to
 from plumbing.status import status_of
 
 from .loader import load_raft
+from .state import inspect
 from .tracer import Tracer, stack_of
 
 HANDLERS = {
@@ -63,6 +64,7 @@ class SimulatedNode:
         self.calls: dict[int, Callable[[Json], None]] = {}
         self.clients: dict[int, SimulatedClient] = {}
         self.last_id = 0
+        self.last_state = ""
 
     def handle(self, event: Json) -> str:
         """Returns the response to an event, of which the first is the start."""
@@ -77,7 +79,13 @@ class SimulatedNode:
                 sys.settrace(None)
         effects, self.effects = ",".join(self.effects), []
         trace = "" if self.tracer is None else f',"trace":{json.dumps(self.tracer.take())}'
-        return f'{{"effects":[{effects}]{trace}}}'
+        return f'{{"effects":[{effects}]{trace}{self.changed_state()}}}'
+
+    def changed_state(self) -> str:
+        if not self.settings.get("inspect"):
+            return ""
+        before, self.last_state = self.last_state, inspect(self.raft)
+        return "" if self.last_state == before else f',"state":{self.last_state}'
 
     def dispatch(self, event: Json) -> None:
         kind, raft = event["event"], self.raft

@@ -9,6 +9,7 @@ import { responseTo } from '../plumbing/respond.ts';
 import { statusOf } from '../plumbing/status.ts';
 import type { Command, JournalRecord, Members, PeerRequest } from '../plumbing/types.ts';
 import type { Raft } from '../raft.ts';
+import { inspect } from './state.ts';
 import { Tracer } from './tracer.ts';
 
 export interface StartEvent {
@@ -23,6 +24,7 @@ export interface StartEvent {
   seed: number;
   journal: JournalRecord[];
   trace: boolean;
+  inspect?: boolean;
 }
 
 export type NodeEvent = { now: number } & (
@@ -51,6 +53,7 @@ export class SimulatedNode {
   #now: number;
   #seed: number;
   #lastId = 0;
+  #lastState = '';
 
   constructor(start: StartEvent) {
     this.#start = start;
@@ -168,6 +171,13 @@ export class SimulatedNode {
 
   #response(): string {
     const trace = this.#tracer === undefined ? '' : `,"trace":${JSON.stringify(this.#tracer.take())}`;
-    return `{"effects":[${this.#effects.splice(0).join()}]${trace}}`;
+    return `{"effects":[${this.#effects.splice(0).join()}]${trace}${this.#changedState()}}`;
+  }
+
+  #changedState(): string {
+    if (this.#start.inspect !== true) return '';
+    const before = this.#lastState;
+    this.#lastState = inspect(this.#raft, this.#start.id);
+    return this.#lastState === before ? '' : `,"state":${this.#lastState}`;
   }
 }

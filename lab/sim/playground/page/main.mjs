@@ -7,15 +7,21 @@ import { defaultSetup } from '../open-scenario.ts';
 import { mutantNamed } from '../../../support/mutants.ts';
 import { selectCases } from '../../../conformance/cases/all-cases.ts';
 import { runCasesInVirtualTime } from '../../conformance.ts';
+import { NodeWorker } from '../guest/node-worker.ts';
 import { parseLink, linkTo } from '../link.ts';
 import { Player } from './player.mjs';
 import { view } from './view.mjs';
 
-const player = new Player();
+/** Set by `openPlayground` if the page is to run a student's node. */
+const ownNode = window.frameElement?.ownNode;
+if (ownNode?.theme !== undefined) document.documentElement.dataset.theme = ownNode.theme;
+
+const player = new Player(ownNode && new NodeWorker(ownNode));
 const state = {
   player,
   chosen: null,
-  language: navigator.language.startsWith('zh') ? 'zh' : 'en',
+  language: (ownNode?.language ?? navigator.language).startsWith('zh') ? 'zh' : 'en',
+  isBusy: false,
   notice: undefined,
   testResult: undefined,
 };
@@ -25,12 +31,24 @@ const draw = () => {
   render(view({ ...state, handlers }), document.body);
 };
 
+/** How long a handler may take before the page says that it is working. */
+const busyMs = 400;
+
 /** Wraps a possibly asynchronous event handler so that the page is re-rendered after it. */
 const withRender =
   (run) =>
   async (...given) => {
     state.notice = undefined;
-    await run(...given);
+    const busy = setTimeout(() => {
+      state.isBusy = player.isOwn;
+      if (state.isBusy) draw();
+    }, busyMs);
+    try {
+      await run(...given);
+    } finally {
+      clearTimeout(busy);
+      state.isBusy = false;
+    }
     draw();
   };
 
@@ -38,6 +56,7 @@ const seedMax = 1_000_000;
 const handlers = {
   act: withRender((...acts) => player.act(...acts)),
   choose: withRender((node) => (state.chosen = state.chosen === node ? null : node)),
+  close: (line) => ownNode.close(line),
   scenario: withRender((name) => (name === '' ? begin() : open({ scenario: name }))),
   language: withRender((language) => (state.language = language)),
   seek: withRender((atNs) => {
@@ -114,10 +133,18 @@ async function frame(nowMs) {
 }
 
 // Load a scenario or run before installing the keyboard handlers, which would fail without one.
-await follow();
-addEventListener('hashchange', follow);
+if (ownNode === undefined) {
+  await follow();
+  addEventListener('hashchange', follow);
+} else {
+  addEventListener('keydown', ({ key }) => key === 'Escape' && ownNode.close());
+  draw();
+  await begin();
+  draw();
+}
 addEventListener('keydown', (event) => {
-  if (event.target.closest('input,select,button,summary')) return;
+  if (event.target.closest(event.key === ' ' ? 'input,select,button,summary' : 'input,select,.space-time'))
+    return;
   const run = { ' ': handlers.play, ArrowLeft: handlers.back, ArrowRight: handlers.forward }[event.key];
   if (run === undefined) return;
   event.preventDefault();

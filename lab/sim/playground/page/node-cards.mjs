@@ -3,9 +3,18 @@ import { html } from 'lit-html';
 import { unsafeHTML } from 'lit-html/directives/unsafe-html.js';
 import { termColour } from '../../../results/diagram/colours.ts';
 import { renderIndexes, renderLog } from '../../../results/diagram/log-strip.ts';
-import { describeRole } from '../../../results/diagram/moment.ts';
+import { describeRole, unknownTerm } from '../../../results/diagram/moment.ts';
 
 const entriesShown = 18;
+
+function termAndVote({ term, votedFor, unknown }, translate) {
+  const vote = votedFor === null ? [] : [`${translate('votedFor')} ${votedFor}`];
+  const parts = [
+    `${translate('term')} ${term === unknownTerm ? '?' : term}`,
+    ...(unknown?.includes('votedFor') ? [translate('unknownVote')] : vote),
+  ];
+  return parts.join(', ');
+}
 
 export function nodeCards({ nodes, chosen, choose, translate }) {
   const last = Math.max(...nodes.map(({ lastIndex }) => lastIndex));
@@ -22,12 +31,15 @@ export function nodeCards({ nodes, chosen, choose, translate }) {
             @click=${() => choose(node.id)}
           >
             <b>${node.id}</b> <span>${describeRole(node)}</span>
-            <span class="soft"
-              >${translate('term')}
-              ${node.term}${node.votedFor === null ? '' : `, ${translate('votedFor')} ${node.votedFor}`}</span
-            >
+            <span class="soft">${termAndVote(node, translate)}</span>
           </button>
-          ${unsafeHTML(renderLog(node, from, entriesShown).text)}
+          ${
+            node.unknown?.includes('lastIndex')
+              ? html`<span class="soft hint" title=${translate('namesHint')}
+                  >${translate('unknownLog')}</span
+                >`
+              : unsafeHTML(renderLog(node, from, entriesShown).text)
+          }
           <span class="registers"
             >${[...node.registers].map(([key, value]) => html`<code>${key} = ${value}</code> `)}</span
           >

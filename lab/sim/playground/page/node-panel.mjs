@@ -16,14 +16,17 @@ export function nodePanel({ player, chosen, translate, act, choose, nodes }) {
   const value = `v${player.experiment.acts.length + 1}`;
   const actionButton = (name, more = {}) =>
     button(translate(name), () => act({ do: name, node: id, ...more }));
+  // The simulation protocol has no leadership transfer.
+  const has = (feature) =>
+    !player.isOwn || (feature !== 'transfer' && player.experiment.features.includes(feature));
   const running = [
     actionButton('write', { key: 'x', value }),
     actionButton('read', { key: 'x' }),
     actionButton('kill'),
     actionButton('cut-power'),
     actionButton(state === 'paused' ? 'resume' : 'pause'),
-    role === 'leader' ? nothing : actionButton('lead'),
-    actionButton('snapshot'),
+    role === 'leader' || !has('transfer') ? nothing : actionButton('lead'),
+    has('snapshot') ? actionButton('snapshot') : nothing,
   ];
   const isVoter = voters.includes(id);
   const nextVoters = isVoter ? voters.filter((other) => other !== id) : [...voters, id].toSorted();
@@ -31,7 +34,7 @@ export function nodePanel({ player, chosen, translate, act, choose, nodes }) {
     <h2>${id} <button aria-label=${translate('close')} @click=${() => choose(id)}>✕</button></h2>
     <div class="row buttons">
       ${state === 'down' ? actionButton('start') : running} ${actionButton(isOff ? 'rejoin' : 'isolate')}
-      ${button(translate(isVoter ? 'remove' : 'add'), () => act({ do: 'voters', nodes: nextVoters }))}
+      ${has('membership') ? button(translate(isVoter ? 'remove' : 'add'), () => act({ do: 'voters', nodes: nextVoters })) : nothing}
     </div>
     <h3>${translate('links')}</h3>
     <div class="row">

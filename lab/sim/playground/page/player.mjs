@@ -3,7 +3,9 @@
  * reaches the end of what has been simulated so far, the simulation continues.
  */
 import { generatedRun } from '../generated-run.ts';
-import { Experiment, inNs } from '../experiment.ts';
+import { Experiment } from '../experiment.ts';
+import { RemoteExperiment } from '../guest/remote-experiment.ts';
+import { inNs } from '../manual-run.ts';
 import { defaultSetup, openScenario } from '../open-scenario.ts';
 import { scenarios } from '../scenarios/scenarios.ts';
 
@@ -33,9 +35,19 @@ export class Player {
   isPlaying = false;
   factor = 1;
   #queue = Promise.resolve();
+  #worker;
+
+  /** @param worker the `NodeWorker` with a student's node, if the reference node is not to run */
+  constructor(worker) {
+    this.#worker = worker;
+  }
+
+  get isOwn() {
+    return this.#worker !== undefined;
+  }
 
   get isGenerated() {
-    return !(this.experiment instanceof Experiment);
+    return !this.isOwn && !(this.experiment instanceof Experiment);
   }
 
   get endNs() {
@@ -71,16 +83,18 @@ export class Player {
     this.atNs = Math.max(0, (rule ?? client)?.atNs - leadInMs * nsPerMs || 0);
   }
 
-  async openExperiment({ setup = defaultSetup, acts = [], atMs = 0 } = {}) {
-    const made = new Experiment(setup, acts);
-    await made.runTo(inNs(atMs));
-    this.#take(made);
-    this.atNs = inNs(atMs);
+  openExperiment({ setup = defaultSetup, acts = [], atMs = 0 } = {}) {
+    return this.#serialized(async () => {
+      const made = this.isOwn ? new RemoteExperiment(this.#worker, setup, acts) : new Experiment(setup, acts);
+      await made.runTo(inNs(atMs));
+      this.#take(made);
+      this.seek(inNs(atMs));
+    });
   }
 
   /**
    * Performs user actions at the current playback time. If the user has rewound, everything after that time
-   * is discarded.
+   * is discarded. A student who is stepping through their node stays paused.
    */
   async act(...acts) {
     if (this.isGenerated) return;
@@ -89,7 +103,9 @@ export class Player {
       for (const act of acts) this.experiment.do(act);
       this.scenario = null;
       this.steps = [];
-      this.isPlaying = true;
+      if (this.isOwn) await this.experiment.runTo(this.endNs);
+      else this.isPlaying = true;
+      this.seek(this.atNs);
     });
   }
 
@@ -112,11 +128,13 @@ export class Player {
     this.seek(this.experiment.moments.previous(this.atNs) ?? this.atNs - 50 * nsPerMs);
   }
 
-  async forward() {
+  forward() {
     this.isPlaying = false;
-    const aheadNs = this.atNs + 50 * nsPerMs;
-    if (this.experiment.moments.next(this.atNs) === undefined) await this.#simulateTo(aheadNs);
-    this.seek(this.experiment.moments.next(this.atNs) ?? aheadNs);
+    return this.#serialized(async () => {
+      const aheadNs = this.atNs + 50 * nsPerMs;
+      if (this.experiment.moments.next(this.atNs) === undefined) await this.#simulateTo(aheadNs);
+      this.seek(this.experiment.moments.next(this.atNs) ?? aheadNs);
+    });
   }
 
   /**
@@ -124,7 +142,12 @@ export class Player {
    * be re-rendered.
    */
   async frame(tookMs) {
+    return this.isPlaying && this.#serialized(() => this.#play(tookMs));
+  }
+
+  async #play(tookMs) {
     if (!this.isPlaying) return false;
+    const fromNs = this.atNs;
     const pace = this.#playsSlowly() ? slow : quick;
     const toNs = this.atNs + inNs((Math.min(tookMs, frameMsMax) / 1_000) * pace * this.factor);
     const next = this.steps.find(({ atNs }) => atNs > this.atNs);
@@ -135,14 +158,15 @@ export class Player {
       return true;
     }
     await this.#simulateTo(toNs);
-    this.atNs = Math.min(toNs, this.endNs);
+    // The user may have moved the cursor meanwhile.
+    if (this.atNs === fromNs) this.seek(toNs);
     return true;
   }
 
   async #simulateTo(untilNs) {
     if (this.isGenerated || untilNs <= this.endNs) return;
-    if (untilNs > longestMs * nsPerMs) this.isPlaying = false;
-    else await this.#serialized(() => this.experiment.runTo(untilNs));
+    if (untilNs > longestMs * nsPerMs || this.experiment.hasStopped) this.isPlaying = false;
+    else await this.experiment.runTo(untilNs);
   }
 
   #playsSlowly() {

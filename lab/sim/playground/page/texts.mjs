@@ -89,7 +89,42 @@ const words = {
   snapshots: ['Snapshots', '快照'],
   unseen: ['Others', '其他'],
   students: ['Common student bugs', '学生常犯的错误'],
+  ownTitle: ['Your Raft in the playground', '在演示页里运行你的 Raft'],
+  ownIntro: [
+    'Five nodes are running your code. Select a node to send requests, kill it or cut its links. The keys → and ← step one message at a time.',
+    '五个节点正在运行你的代码。点击一个节点，可以发送请求、终止它或切断它的链路。按 → 和 ← 可以逐条消息地前进和后退。',
+  ],
+  toEditor: ['Back to the editor', '返回编辑器'],
+  loading: ['Loading your node…', '正在加载你的节点……'],
+  working: ['Running your code…', '正在运行你的代码……'],
+  sent: ['{from} sends to {to}:', '{from} 发给 {to}：'],
+  arrived: ['{to} receives from {from}:', '{to} 收到 {from} 的消息：'],
+  lost: ['Lost between {from} and {to}:', '从 {from} 到 {to} 的消息丢失：'],
+  unknownVote: ['vote unknown', '投票未知'],
+  unknownLog: ['log unknown', '日志未知'],
+  namesHint: [
+    'The playground reads the field log, which lab 2 adds.',
+    '演示页读取的是字段 log，实验 2 会加入这个字段。',
+  ],
+  unfinished: ['This can happen until you have passed step {step}', '通过步骤 {step} 之前，可能出现这种情况'],
+  unchecked: [
+    'The rules are not checked during a membership change, with one voter, or after an invalid message',
+    '成员变更期间、只有一个投票节点时，或出现无效消息之后，不检查规则',
+  ],
+  crash: ['{nodes} crashed', '{nodes} 崩溃了'],
+  invalidStatus: ['The status of {nodes} is not valid', '{nodes} 的状态无效'],
+  invalidMessage: [
+    '{nodes} sent a message with a missing or invalid field',
+    '{nodes} 发出的消息缺少字段，或字段无效',
+  ],
+  stopped: ['Your code cannot run', '你的代码无法运行'],
+  stuck: ['Your code did not return, and was stopped', '你的代码没有返回，已被终止'],
+  stuckHint: ['Look for a loop that never ends.', '请检查是否有永不结束的循环。'],
+  prints: ['Output', '输出'],
+  printsOf: ['Output of {node}', '{node} 的输出'],
+  noPrints: ['What your code prints appears here.', '你的代码打印的内容会显示在这里。'],
 };
 
-/** Returns a function that looks up a text by name in the given language. */
-export const translatorFor = (language) => (name) => words[name][language === 'zh' ? 1 : 0];
+/** Returns a function that looks up a text by name in the given language, and fills in values such as `{node}`. */
+export const translatorFor = (language) => (name, values) =>
+  words[name][language === 'zh' ? 1 : 0].replaceAll(/\{(\w+)\}/g, (_, key) => values[key]);

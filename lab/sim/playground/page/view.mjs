@@ -10,6 +10,7 @@ import { scenarios } from '../scenarios/scenarios.ts';
 import { narrator } from './narrator.mjs';
 import { nodeCards } from './node-cards.mjs';
 import { nodePanel } from './node-panel.mjs';
+import { messageNarrator, prints, problems } from './own-node.mjs';
 import { rulePanel } from './rule-panel.mjs';
 import { languages, translatorFor } from './texts.mjs';
 
@@ -17,42 +18,60 @@ import { languages, translatorFor } from './texts.mjs';
 const windowNs = 400e6;
 const rates = [0, 10, 50];
 
-export function view({ player, chosen, language, notice, testResult, handlers }) {
-  const translate = translatorFor(language);
-  const { experiment, atNs, scenario } = player;
-  const { nodes } = player.moment;
-  const timeWindow = experiment.moments.between(Math.max(0, atNs - windowNs), Math.max(atNs, windowNs));
-  const shared = { player, chosen, translate, nodes, act: handlers.act, choose: handlers.choose };
+export function view(state) {
+  const translate = translatorFor(state.language);
+  const content =
+    state.player.experiment === null
+      ? html`<main><p role="status">${translate('loading')}</p></main>`
+      : main({ ...state, translate });
+  return html`${header({ ...state, translate })}${content}`;
+}
+
+function header({ player: { isOwn, scenario }, language, translate, handlers }) {
+  const tours = html`<label
+    >${translate('scenarios')}
+    <select id="scenario" @change=${(event) => handlers.scenario(event.target.value)}>
+      <option value="" ?selected=${scenario === null}>${translate('own')}</option>
+      ${scenarios.map(
+        ({ name, title }) =>
+          html`<option value=${name} ?selected=${name === scenario?.name}>${title[language]}</option>`,
+      )}
+    </select></label
+  >`;
   return html`
     <header class="row">
-      <h1>${translate('title')}</h1>
-      <label
-        >${translate('scenarios')}
-        <select id="scenario" @change=${(event) => handlers.scenario(event.target.value)}>
-          <option value="" ?selected=${scenario === null}>${translate('own')}</option>
-          ${scenarios.map(
-            ({ name, title }) =>
-              html`<option value=${name} ?selected=${name === scenario?.name}>${title[language]}</option>`,
-          )}
-        </select></label
-      >
+      <h1>${translate(isOwn ? 'ownTitle' : 'title')}</h1>
+      ${isOwn ? nothing : tours}
       <select aria-label="language / 语言" @change=${(event) => handlers.language(event.target.value)}>
         ${Object.entries(languages).map(
           ([name, label]) => html`<option value=${name} ?selected=${name === language}>${label}</option>`,
         )}
       </select>
-      <button @click=${handlers.link}>${translate('link')}</button>
+      <button @click=${() => (isOwn ? handlers.close() : handlers.link())}>
+        ${translate(isOwn ? 'toEditor' : 'link')}
+      </button>
     </header>
+  `;
+}
+
+function main({ player, chosen, language, notice, testResult, isBusy, translate, handlers }) {
+  const { experiment, atNs, isOwn, isGenerated } = player;
+  const { nodes } = player.moment;
+  const timeWindow = experiment.moments.between(Math.max(0, atNs - windowNs), Math.max(atNs, windowNs));
+  const shared = { ...handlers, player, chosen, translate, nodes, isBusy };
+  return html`
     <main data-digest=${experiment.digest}>
       ${notice === undefined ? nothing : html`<p class="notice" role="status">${translate(notice)}</p>`}
-      ${narrator({ player, language, translate, handlers })}
+      ${isOwn ? messageNarrator(shared) : narrator({ player, language, translate, handlers })}
       <div class="stage">
         <div>
           <div class="ring" @pointerdown=${handlers.press}>${unsafeHTML(renderRing(player.moment).text)}</div>
           ${controls(player, translate, handlers)}
+          ${isOwn ? restart(experiment, translate, handlers) : nothing}
         </div>
         <div class="side">
-          ${nodeCards(shared)} ${nodePanel(shared)} ${alerts(experiment.alerts, atNs, translate, handlers)}
+          ${nodeCards(shared)} ${isOwn ? problems(shared) : nothing} ${nodePanel(shared)}
+          ${alerts(experiment, atNs, translate, handlers)} ${isOwn ? prints(shared) : nothing}
           <section aria-label=${translate('key')}>${unsafeHTML(renderKey(language).text)}</section>
           <section class="panel">
             <h2>${translate('requests')}</h2>
@@ -63,8 +82,8 @@ export function view({ player, chosen, language, notice, testResult, handlers })
         </div>
       </div>
       <div class="space-time" tabindex="0">${unsafeHTML(renderSpaceTime(timeWindow, atNs).text)}</div>
-      ${player.isGenerated ? nothing : rules(experiment, translate, handlers)}
-      ${rulePanel({ testResult, translate, runTest: handlers.runTest })}
+      ${isGenerated || isOwn ? nothing : [rules(experiment, translate, handlers), restart(experiment, translate, handlers)]}
+      ${isOwn ? nothing : rulePanel({ testResult, translate, runTest: handlers.runTest })}
     </main>
   `;
 }
@@ -78,11 +97,13 @@ function requestsAt({ experiment, atNs }) {
   return requests;
 }
 
-function alerts({ rule, client }, atNs, translate, handlers) {
+function alerts({ alerts: { rule, client }, isUnchecked }, atNs, translate, handlers) {
   const alert = (found, broken, holds) => {
     const isOn = found !== undefined && found.atNs <= atNs;
-    return html`<div class=${`alert ${isOn ? 'fail' : 'pass'}`} role="status">
-      <b>${translate(isOn ? broken : holds)}</b>
+    const step = isOn ? found.untilStep : undefined;
+    const isUndecided = isOn ? step !== undefined : holds === 'unchecked';
+    return html`<div class=${`alert ${isUndecided ? 'undecided' : isOn ? 'fail' : 'pass'}`} role="status">
+      <b>${step === undefined ? translate(isOn ? broken : holds) : translate('unfinished', { step })}</b>
       ${
         isOn
           ? html`<p lang="en">
@@ -94,7 +115,7 @@ function alerts({ rule, client }, atNs, translate, handlers) {
     </div>`;
   };
   return html`<div class="row buttons">
-    ${alert(rule, 'rule', 'ruleHolds')} ${alert(client, 'client', 'clientHolds')}
+    ${alert(rule, 'rule', isUnchecked ? 'unchecked' : 'ruleHolds')} ${alert(client, 'client', 'clientHolds')}
   </div>`;
 }
 
@@ -123,29 +144,31 @@ function controls(player, translate, handlers) {
 }
 
 function rules(experiment, translate, handlers) {
-  const { rate } = experiment.setup;
   return html`<details class="rules">
-      <summary>${translate('rules')}</summary>
-      <p class="soft">${translate('rulesHint')}</p>
-      <div lang="en">
-        ${breakableRules.map(
-          ([theme, rules]) =>
-            html`<fieldset>
-              <legend class="soft">${translate(theme)}</legend>
-              ${rules.map((rule) => ruleBox(rule, experiment, handlers))}
-            </fieldset>`,
-        )}
-      </div>
-    </details>
-    <div class="restart row">
-      <label
-        >${translate('clients')}
-        <select id="rate">
-          ${rates.map((value) => html`<option ?selected=${value === rate}>${value}</option>`)}
-        </select></label
-      >
-      <button @click=${handlers.restart}>${translate('restart')}</button>
-    </div>`;
+    <summary>${translate('rules')}</summary>
+    <p class="soft">${translate('rulesHint')}</p>
+    <div lang="en">
+      ${breakableRules.map(
+        ([theme, rules]) =>
+          html`<fieldset>
+            <legend class="soft">${translate(theme)}</legend>
+            ${rules.map((rule) => ruleBox(rule, experiment, handlers))}
+          </fieldset>`,
+      )}
+    </div>
+  </details>`;
+}
+
+function restart({ setup: { rate } }, translate, handlers) {
+  return html`<div class="restart row">
+    <label
+      >${translate('clients')}
+      <select id="rate">
+        ${rates.map((value) => html`<option ?selected=${value === rate}>${value}</option>`)}
+      </select></label
+    >
+    <button @click=${handlers.restart}>${translate('restart')}</button>
+  </div>`;
 }
 
 function ruleBox({ name, does: bug, source }, experiment, handlers) {

@@ -1,0 +1,234 @@
+/** Drives the starters as the page does, but with the worker's side in this thread. */
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, afterEach, expect, test } from '@jest/globals';
+import { seededRandom } from '@raft-lab/workloads';
+import { isNightly } from '../../../support/testing/nightly.ts';
+import { readSteps } from '../../../tutorial/steps.ts';
+import { buildGuest, edited, writeSolution } from '../../../tutorial/testing/solution.ts';
+import { loadProgram } from '../../browser/worker/load-program.ts';
+import type { GuestProgram } from '../../guest/guest.ts';
+import type { Action, Setup } from '../actions.ts';
+import { inNs, nodeNames } from '../manual-run.ts';
+import { defaultSetup } from '../open-scenario.ts';
+import { NodeWorker } from './node-worker.ts';
+import { RemoteExperiment } from './remote-experiment.ts';
+import { serveExperiments } from './serve-experiments.ts';
+
+const root = await mkdtemp(join(tmpdir(), 'raft-lab-own-node-'));
+const workers: NodeWorker[] = [];
+afterEach(() => {
+  for (const worker of workers.splice(0)) worker.terminate();
+});
+afterAll(() => rm(root, { recursive: true }));
+
+const newFolder = (): Promise<string> => mkdtemp(join(root, 'node-'));
+const sourceAt = async (step: string): Promise<string> =>
+  (await writeSolution('typescript', await newFolder(), step)).source;
+const lineOf = (source: string, text: string): number =>
+  source.split('\n').findIndex((line) => line.includes(text)) + 1;
+
+function startWorker() {
+  const { port1, port2 } = new MessageChannel();
+  serveExperiments(port2, (code: string | GuestProgram) =>
+    typeof code === 'string' ? loadProgram('typescript', code, '') : Promise.resolve(code),
+  );
+  return Object.assign(port1, { terminate: () => port1.close() });
+}
+
+/** Runs a cluster for long enough to elect a leader. */
+async function open(code: string | GuestProgram, passedStep?: string, setup: Partial<Setup> = {}) {
+  const worker = new NodeWorker({ code, passedStep, startWorker }, { load: 600_000, run: 600_000 });
+  workers.push(worker);
+  const experiment = new RemoteExperiment(worker, { ...defaultSetup, ...setup });
+  await wait(experiment, 1_500);
+  return experiment;
+}
+
+function wait(experiment: RemoteExperiment, ms: number, ...acts: readonly Action[]): Promise<void> {
+  for (const act of acts) experiment.do(act);
+  return experiment.runTo(experiment.nowNs + inNs(ms));
+}
+
+const nodesOf = ({ moments, nowNs }: RemoteExperiment) => moments.at(nowNs).nodes;
+const leadersOf = (experiment: RemoteExperiment): string[] =>
+  nodesOf(experiment).flatMap(({ id, role, state }) => (role === 'leader' && state === 'up' ? id : []));
+
+test('the bare starter runs, with an unknown vote and log', async () => {
+  const experiment = await open(await sourceAt('none'));
+  await wait(experiment, 50, { do: 'write', node: 'n1', key: 'x', value: 'v1' });
+  for (const node of nodesOf(experiment))
+    expect(node).toMatchObject({
+      state: 'up',
+      role: 'follower',
+      unknown: ['votedFor', 'commitIndex', 'lastIndex'],
+    });
+  expect(experiment.history.map(({ type }) => type)).toEqual(['invoke', 'fail']);
+  expect(experiment).toMatchObject({ problems: [], alerts: { rule: undefined, client: undefined } });
+});
+
+test.each(['typescript', 'python'])('%s shows its votes, logs, registers and timers', async (language) => {
+  const folder = await newFolder();
+  const { source } = await writeSolution(language, folder, '2.6');
+  const experiment = await open(language === 'python' ? (await buildGuest(folder)).program : source, '2.6');
+  const [leader = ''] = leadersOf(experiment);
+  await wait(experiment, 300, { do: 'write', node: leader, key: 'x', value: 'v1' });
+  for (const node of nodesOf(experiment)) {
+    expect(node).toMatchObject({ unknown: [], leader, commitIndex: 2, registers: new Map([['x', 'v1']]) });
+    expect(node.entries).toMatchObject([
+      { index: 1, says: 'no-op' },
+      { index: 2, says: expect.stringContaining('v1') },
+    ]);
+    if (node.id === leader)
+      expect(node).toMatchObject({ votedFor: leader, votes: expect.arrayContaining([leader]) });
+    else expect(node.timer?.endNs).toBeGreaterThan(experiment.nowNs);
+  }
+});
+
+test('fields with other names are unknown, and the status still gives the length of the log', async () => {
+  const source = (await sourceAt('2.6'))
+    .replaceAll('votedFor', 'choice')
+    .replaceAll(/(this\.|^ {2})log\b/gm, '$1history');
+  const experiment = await open(source);
+  for (const node of nodesOf(experiment))
+    expect(node).toMatchObject({ unknown: ['votedFor'], lastIndex: 1, entries: [] });
+});
+
+test('steps through single messages, and a fork repeats the run up to its time', async () => {
+  const experiment = await open(await sourceAt('1.4'), '1.4');
+  const [first = ''] = leadersOf(experiment);
+  await wait(experiment, 2_000, { do: 'isolate', node: first });
+  expect(leadersOf(experiment)).toHaveLength(2);
+  const { moments, nowNs, digest } = experiment;
+  const { transmissions } = moments.between(0, nowNs);
+  const stops = new Set<number>();
+  for (let atNs = moments.next(0); atNs !== undefined; atNs = moments.next(atNs)) stops.add(atNs);
+  const ended = transmissions.filter(({ delivery }) => delivery !== 'under way');
+  expect(ended.filter(({ endNs = 0 }) => !stops.has(endNs))).toEqual([]);
+  const afterCut = ended.filter(({ from, sentNs }) => from === first && sentNs > inNs(1_500));
+  expect(new Set(afterCut.map(({ delivery }) => delivery))).toEqual(new Set(['lost']));
+
+  expect((await experiment.fork(nowNs)).digest).toBe(digest);
+  const earlier = await experiment.fork(inNs(1_400));
+  await wait(earlier, 2_000);
+  expect(leadersOf(earlier)).toEqual([first]);
+});
+
+test('an exception has its line, prints have their node, and the node can be started again', async () => {
+  const failing = "console.log('got', key); throw new RangeError('no reads');";
+  const source = (await sourceAt('1.4')).replace(/onRead\(.*\{/, `$& ${failing}`);
+  const experiment = await open(source);
+  await wait(experiment, 50, { do: 'read', node: 'n2', key: 'x' });
+  const location = { file: 'raft.ts', line: lineOf(source, failing) };
+  expect(experiment.problems).toMatchObject([
+    { kind: 'crash', node: 'n2', message: 'RangeError: no reads', location },
+  ]);
+  expect(experiment.prints[0]).toMatchObject({ node: 'n2', text: 'got x' });
+  expect(nodesOf(experiment)[1]?.state).toBe('down');
+  await wait(experiment, 100, { do: 'start', node: 'n2' });
+  expect(nodesOf(experiment)[1]?.state).toBe('up');
+});
+
+test.each([
+  ['a syntax error', 'let = = 1;'],
+  ['an endless loop', 'while (true) {}'],
+  ['the real clock', 'Date.now();'],
+])('%s stops the experiment, and has its line', async (_, code) => {
+  const source = edited(await sourceAt('none'), 'tick(): void {}', `tick(): void { ${code} }`);
+  const problems = [{ kind: 'stopped', location: { line: lineOf(source, code) } }];
+  expect(await open(source)).toMatchObject({ hasStopped: true, problems });
+});
+
+test('a worker that does not respond is terminated, and a fork gets a new one', async () => {
+  const ports: ReturnType<typeof startWorker>[] = [];
+  let terminated = 0;
+  const start = () => {
+    const port = startWorker();
+    ports.push(port);
+    return Object.assign(port, { terminate: () => (terminated += 1) });
+  };
+  const limitsMs = { load: 600_000, run: 600_000 };
+  const worker = new NodeWorker({ code: await sourceAt('none'), startWorker: start }, limitsMs);
+  workers.push(worker);
+  const experiment = new RemoteExperiment(worker, defaultSetup);
+  await wait(experiment, 100);
+  ports[0]?.close();
+  limitsMs.run = 1;
+  await wait(experiment, 100);
+  expect(experiment).toMatchObject({ hasStopped: true, problems: [{ kind: 'stuck' }] });
+  expect(terminated).toBe(1);
+  limitsMs.run = 600_000;
+  expect(await experiment.fork(inNs(50))).toMatchObject({ hasStopped: false, nowNs: inNs(50) });
+  ports[1]?.close();
+});
+
+test.each([
+  ['2.6', undefined],
+  ['2.5', '2.6'],
+])('after step %s, an early commit is a violation, or excused until %s', async (passedStep, untilStep) => {
+  const source = edited(await sourceAt('2.6'), 'this.isQuorum(holders) && ', '');
+  const experiment = await open(source, passedStep);
+  const [leader = ''] = leadersOf(experiment);
+  await wait(
+    experiment,
+    600,
+    { do: 'isolate', node: leader },
+    { do: 'write', node: leader, key: 'x', value: 'v1' },
+  );
+  expect(experiment.alerts.rule).toMatchObject({ ruleName: 'committed-on-quorum' });
+  expect(experiment.alerts.rule?.untilStep).toBe(untilStep);
+  expect(experiment.moments.marks).toMatchObject([{ node: leader, kind: 'rule' }]);
+});
+
+test('what a node forgets in a restart, and a stale read, are excused until their labs', async () => {
+  const experiment = await open(await sourceAt('2.6'), '2.6');
+  const [leader = ''] = leadersOf(experiment);
+  await wait(experiment, 300, { do: 'write', node: leader, key: 'x', value: 'v1' });
+  await wait(experiment, 10, ...nodeNames.map((node) => ({ do: 'kill', node }) as const));
+  await wait(experiment, 2_000, ...nodeNames.map((node) => ({ do: 'start', node }) as const));
+  await wait(experiment, 100, { do: 'read', node: leadersOf(experiment)[0] ?? '', key: 'x' });
+  expect(experiment.alerts).toMatchObject({ rule: { untilStep: '3.4' }, client: { untilStep: '4.4' } });
+});
+
+test('votes that the monitor cannot read are reported, and do not accuse the leader', async () => {
+  const experiment = await open(edited(await sourceAt('1.4'), 'lastLogIndex: 0,', ''), '1.4');
+  expect(leadersOf(experiment)).toHaveLength(1);
+  expect(experiment).toMatchObject({ isUnchecked: true, problems: [{ kind: 'invalidMessage' }] });
+  expect(experiment.alerts.rule).toBeUndefined();
+});
+
+const steps = isNightly ? (await readSteps()).map(({ id }) => id) : ['1.1', '2.3', '6.5'];
+
+test.each(steps)('random actions do not accuse the solution of step %s', async (step) => {
+  const source = await sourceAt(step);
+  for (let seed = 1; seed <= (isNightly ? 4 : 1); seed += 1) {
+    const random = seededRandom(seed + 100 * Number(step.replace('.', '')));
+    const experiment = await open(source, step, { seed, rate: seed % 2 === 0 ? 10 : 0 });
+    const has = (feature: string): boolean => experiment.features.includes(feature);
+    for (let count = 0; count < 30; count += 1) {
+      const node = random.pick([...nodeNames, ...leadersOf(experiment), ...leadersOf(experiment)]);
+      const link = [node, random.pick(nodeNames.filter((other) => other !== node))] as [string, string];
+      const { state = 'up', voters = [] } = nodesOf(experiment).find(({ id }) => id === node) ?? {};
+      const changed = nodeNames.filter((id) => voters.includes(id) !== (id === link[1]));
+      // Half of the runs have no restart, which would excuse everything before lab 3.
+      const ends = seed > 2 ? (['pause'] as const) : (['pause', 'kill', 'cut-power'] as const);
+      const acts: Action[] = [
+        { do: 'write', node, key: 'x', value: `v${count}` },
+        { do: 'write', node, key: 'x', value: `v${count}` },
+        { do: 'read', node, key: 'x' },
+        { do: random.pick(['isolate', 'rejoin', 'rejoin'] as const), node },
+        { do: random.pick(['cut', 'slow', 'heal'] as const), link },
+        { do: random.pick(ends), node },
+        ...(has('snapshot') ? [{ do: 'snapshot', node } as const] : []),
+        ...(has('membership') && changed.length > 0 ? [{ do: 'voters', nodes: changed } as const] : []),
+      ];
+      const revival = { do: state === 'down' ? 'start' : 'resume', node } as const;
+      await wait(experiment, random.pick([0, 5, 50, 300, 900]), state === 'up' ? random.pick(acts) : revival);
+    }
+    const accusations = Object.values(experiment.alerts).filter((alert) => alert && !alert.untilStep);
+    expect({ seed, accusations }).toEqual({ seed, accusations: [] });
+    expect(experiment.problems.filter(({ kind }) => kind !== 'crash' || step === '6.5')).toEqual([]);
+    expect(experiment.moments.between(0, experiment.nowNs).transmissions.length).toBeGreaterThan(50);
+  }
+});
