@@ -27,7 +27,7 @@ export default {
         'examples/hostile/**/*.mjs',
         'examples/{own-api,rqlite,workloads}/*.ts',
         'examples/released/{run,etcd/serializable}.ts',
-        'examples/starters/typescript/{node,plumbing/index}.ts',
+        'examples/starters/typescript/{node,plumbing/index,simulation/main}.ts',
         'lab/cli/{start,start-command}.cjs',
         'lab/{results/report,sim/playground}/page/*.mjs',
         'lab/**/main.ts',

@@ -9,7 +9,13 @@ import { laterLabAdvice, laterLabStages } from '../stages/later-lab.ts';
 import type { StageGroups } from '../stages/run-stages.ts';
 import type { StageContext } from '../stages/stage.ts';
 import { isExact, resolveStages, standardStages, type StageRequest } from '../stages/standard-stages.ts';
-import { buildForBothClocks, isCoursework, isStarter, type Subject } from '../stages/verify.ts';
+import {
+  buildForBothClocks,
+  isCoursework,
+  isStarter,
+  loadSimulator,
+  type Subject,
+} from '../stages/verify.ts';
 import { flag } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
 import { openExpectedFailures, updateIfRequested } from './expected-failures.ts';
@@ -67,13 +73,7 @@ async function verify(options: VerifyOptions): Promise<number> {
 }
 
 function loadCheckpoints(): Promise<unknown> {
-  return Promise.all([
-    import('./verify-steps.ts'),
-    import('../sim/guest/load-guest.ts'),
-    import('../sim/raftgo/guest-cluster.ts'),
-    import('../sim/raftgo/course-cases.ts'),
-    import('../sim/raftgo-search/locate-case.ts'),
-  ]);
+  return Promise.all([import('./verify-steps.ts'), loadSimulator()]);
 }
 
 async function nodeStages(

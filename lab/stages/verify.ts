@@ -28,7 +28,7 @@ export interface Subject extends Pick<BothClocks, 'course'> {
 
 export const notSimulated: Skip = {
   reason:
-    "the simulator runs only a raft.go of MIT's course or TinyKV, or a node that speaks docs/simulation-protocol.md",
+    "the simulator runs only a raft.go of MIT's course or TinyKV, or a node that implements docs/simulation-protocol.md",
   remedy: 'To search on real clusters, add --for 5m.',
 };
 
@@ -63,6 +63,16 @@ export async function buildForBothClocks(spec: NodeSpec, options: ClockOptions):
   if ('reason' in course.value)
     options.logLine?.(`The tests take minutes of real time, because ${course.value.reason}.`);
   return { node: node.value, course: course.value };
+}
+
+/** Loads the code that the stages in virtual time would otherwise load when they start. */
+export async function loadSimulator(): Promise<void> {
+  await Promise.all([
+    import('../sim/guest/load-guest.ts'),
+    import('../sim/raftgo/guest-cluster.ts'),
+    import('../sim/raftgo/course-cases.ts'),
+    import('../sim/raftgo-search/locate-case.ts'),
+  ]);
 }
 
 /** Whether the node may be a student's unfinished work. */

@@ -1,4 +1,4 @@
-/** Runs the Python and TypeScript starters in virtual time, with mistakes that are not about Raft. */
+/** Runs the Python and TypeScript starters in virtual time, with errors that are not about Raft. */
 import { writeFile } from 'node:fs/promises';
 import { describe, expect, test } from '@jest/globals';
 import { folder, raftLab } from '../cli/testdata/command-line.ts';

@@ -13,8 +13,8 @@ export function describeUnreadField(sources: readonly SourceFile[]): string | un
       const plain = (word: string): string => word.replaceAll('_', '').toLowerCase();
       if (field === undefined || words.indexOf(name) !== words.lastIndexOf(name)) continue;
       const similar = words.find((word) => word !== name && plain(word) === plain(name));
-      const question = similar === undefined ? 'Is it misspelled?' : `Did you mean ${similar}?`;
-      return `${file.path}:${at + 1} sets ${field}, which nothing reads. ${question}`;
+      const guess = similar === undefined ? 'Is it misspelled?' : `Did you mean ${similar}?`;
+      return `${file.path}:${at + 1} sets ${field}, which nothing reads. ${guess}`;
     }
   return undefined;
 }

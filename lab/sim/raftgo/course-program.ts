@@ -7,7 +7,7 @@ import { quotedLine } from '../../formats/history/free-form-lines.ts';
 import type { GuestProgram } from '../guest/guest.ts';
 import { Frame } from './frames.ts';
 import { GoInstance, type CompiledModule } from './go-instance.ts';
-import { ProgramExit } from './incarnation.ts';
+import { ProgramExit } from './program-exit.ts';
 import { limitModule } from './limit-module.ts';
 import { LimitExceeded, Usage } from './limits.ts';
 import { dataFolder, MemoryDisk } from './memory-disk.ts';

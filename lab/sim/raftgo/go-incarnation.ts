@@ -5,13 +5,8 @@ import { traitsPath, type CourseProgram } from './course-program.ts';
 import type { SourceLine } from './course-run.ts';
 import { Frame } from './frames.ts';
 import { GoInstance } from './go-instance.ts';
-import {
-  clusterToken,
-  ProgramExit,
-  type Incarnation,
-  type IncarnationHost,
-  type NodeInput,
-} from './incarnation.ts';
+import { clusterToken, type Incarnation, type IncarnationHost, type NodeInput } from './incarnation.ts';
+import { ProgramExit } from './program-exit.ts';
 import { LimitExceeded, outOfMemory } from './limits.ts';
 import { SourceObserver } from './source-observer.ts';
 

@@ -5,7 +5,7 @@
 import { seededRandom } from '@raft-lab/workloads';
 import { Frame } from './frames.ts';
 import { GuestMemory } from './guest-memory.ts';
-import { ProgramExit } from './incarnation.ts';
+import { ProgramExit } from './program-exit.ts';
 import { fuelPerCall } from './limit-module.ts';
 import { memoryMebibytesMax, type Usage } from './limits.ts';
 import { dataFolder } from './memory-disk.ts';

@@ -9,7 +9,8 @@ import type { HttpReply } from '../world/sim-node.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
 import type { SourceLine } from './course-run.ts';
 import { GuestObserver } from './guest-observer.ts';
-import { ProgramExit, type Incarnation, type IncarnationHost, type NodeInput } from './incarnation.ts';
+import type { Incarnation, IncarnationHost, NodeInput } from './incarnation.ts';
+import { ProgramExit } from './program-exit.ts';
 import { LimitExceeded } from './limits.ts';
 import { dataFolder, type DiskFile } from './memory-disk.ts';
 

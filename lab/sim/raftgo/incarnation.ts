@@ -50,14 +50,4 @@ export interface Incarnation {
   end(): void;
 }
 
-export class ProgramExit extends Error {
-  override readonly name = 'ProgramExit';
-  readonly code: number;
-
-  constructor(code: number) {
-    super(`exit code ${code}`);
-    this.code = code;
-  }
-}
-
 export const clusterToken = 'simulated';

@@ -1,4 +1,4 @@
-"""Loads your files anew for each start of a node, so that they remember nothing."""
+"""Loads your files again for each start of a node, so that they remember nothing."""
 
 import importlib
 import os

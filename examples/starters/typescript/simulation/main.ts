@@ -25,7 +25,7 @@ globalThis.console = new Console(output);
 process.on('SIGQUIT', () => undefined);
 Error.stackTraceLimit = 20;
 
-// Each start loads your files anew, under a URL that ends in its number, so that they remember nothing.
+// Each start loads your files again, under a URL that ends in its number, so that they remember nothing.
 registerHooks({
   resolve(specifier, context, next) {
     const resolved = next(specifier, context);
