@@ -115,7 +115,7 @@ export abstract class ManualRun {
       this.do(next.act);
     }
     await clock.runTo(untilNs);
-    this.nowNs = Math.max(this.nowNs, untilNs);
+    this.nowNs = clock.nowNs();
     const failure = this.#failure;
     this.#failure = undefined;
     if (failure !== undefined) throw failure;

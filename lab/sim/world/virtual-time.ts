@@ -53,7 +53,12 @@ export class VirtualTime implements Clock {
   async runTo(untilNs: number): Promise<void> {
     this.#untilNs = untilNs;
     await (this.#running ??= this.#run());
-    if (untilNs < Infinity) this.#nowNs = Math.max(this.#nowNs, untilNs);
+    if (this.#untilNs < Infinity) this.#nowNs = Math.max(this.#nowNs, this.#untilNs);
+  }
+
+  /** Ends the current `runTo` early, after the events of this instant. */
+  interrupt(): void {
+    this.#untilNs = this.#nowNs;
   }
 
   /**

@@ -28,6 +28,7 @@ export class GuestExperiment extends ManualRun {
   readonly #marks: Mark[] = [];
   #takenHistory = 0;
   #checkedNs = 0;
+  #isStepping = false;
 
   /**
    * @param passedStep the last step of the tutorial that the student has passed
@@ -41,14 +42,19 @@ export class GuestExperiment extends ManualRun {
   ) {
     requireNoForbiddenCall(program);
     const plan = planOf(setup);
-    const watcher = new GuestWatcher(plan);
-    const watch = (event: CourseEvent): void => watcher.see(event, cluster.clock.nowNs());
+    const watch = (event: CourseEvent): void => this.#see(event);
     const cluster: CourseCluster = new CourseCluster({ ...plan, program, conditions, stalls: 'none', watch });
     super(setup, acts, cluster);
     this.#program = program;
     this.#passedStep = passedStep;
     this.#cluster = cluster;
-    this.#watcher = watcher;
+    this.#watcher = new GuestWatcher(plan);
+  }
+
+  /** Stops exactly at the next message, so that an action at that time needs no replay. */
+  async stepTo(untilNs: number): Promise<void> {
+    this.#isStepping = true;
+    await this.runTo(untilNs).finally(() => (this.#isStepping = false));
   }
 
   /**
@@ -86,6 +92,12 @@ export class GuestExperiment extends ManualRun {
 
   protected switchRule(): void {
     throw new Error('only the reference node has rules that can be disabled');
+  }
+
+  #see(event: CourseEvent): void {
+    const { clock } = this.#cluster;
+    this.#watcher.see(event, clock.nowNs());
+    if (this.#isStepping && ['sent', 'delivered', 'lost'].includes(event.kind)) clock.interrupt();
   }
 
   /**

@@ -51,6 +51,7 @@ export class GuestWatcher {
     else if (event.kind === 'sent') this.#seeMessage(event, atNs);
     else this.events.push({ event, atNs });
     if (event.kind === 'delivered') this.#countVote(event.id, atNs);
+    if (event.kind === 'state' && event.state === 'down') this.#setVotes(event.node, unknownTerm, [], atNs);
   }
 
   #seeMessage({ id, from, to, line, rpc }: Extract<CourseEvent, { kind: 'sent' }>, atNs: number): void {

@@ -36,8 +36,13 @@ export type WorkerRequest<Code> =
   | { readonly kind: 'load'; readonly code: Code; readonly passedStep: string | undefined }
   /** Replaces the worker's experiment. */
   | { readonly kind: 'open'; readonly setup: Setup; readonly acts: readonly TimedAction[] }
-  /** Performs the actions, and then advances the time. */
-  | { readonly kind: 'run'; readonly acts: readonly Action[]; readonly untilNs: number };
+  /** Performs the actions, and then advances the time. A step ends early when a message is sent, delivered or lost. */
+  | {
+      readonly kind: 'run';
+      readonly acts: readonly Action[];
+      readonly untilNs: number;
+      readonly isStep: boolean;
+    };
 
 export interface WorkerResponse {
   readonly progress?: Progress;

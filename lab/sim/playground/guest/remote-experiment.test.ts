@@ -1,9 +1,10 @@
 /** Drives the starters as the page does, but with the worker's side in this thread. */
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, expect, test } from '@jest/globals';
 import { seededRandom } from '@raft-lab/workloads';
+import { labRoot } from '../../../support/lab-root.ts';
 import { isNightly } from '../../../support/testing/nightly.ts';
 import { readSteps } from '../../../tutorial/steps.ts';
 import { buildGuest, edited, writeSolution } from '../../../tutorial/testing/solution.ts';
@@ -23,6 +24,7 @@ afterEach(() => {
 });
 afterAll(() => rm(root, { recursive: true }));
 
+const starter = await readFile(join(labRoot, 'examples/starters/typescript/raft.ts'), 'utf8');
 const newFolder = (): Promise<string> => mkdtemp(join(root, 'node-'));
 const sourceAt = async (step: string): Promise<string> =>
   (await writeSolution('typescript', await newFolder(), step)).source;
@@ -56,7 +58,7 @@ const leadersOf = (experiment: RemoteExperiment): string[] =>
   nodesOf(experiment).flatMap(({ id, role, state }) => (role === 'leader' && state === 'up' ? id : []));
 
 test('the bare starter runs, with an unknown vote and log', async () => {
-  const experiment = await open(await sourceAt('none'));
+  const experiment = await open(starter);
   await wait(experiment, 50, { do: 'write', node: 'n1', key: 'x', value: 'v1' });
   for (const node of nodesOf(experiment))
     expect(node).toMatchObject({
@@ -115,6 +117,17 @@ test('steps through single messages, and a fork repeats the run up to its time',
   expect(leadersOf(earlier)).toEqual([first]);
 });
 
+test('a step ends exactly at the next message, and changes nothing in the run', async () => {
+  const experiment = await open(await sourceAt('1.4'));
+  for (let steps = 0; steps < 20; steps += 1) {
+    const fromNs = experiment.nowNs;
+    await experiment.runTo(fromNs + inNs(1_000), true);
+    expect(experiment.moments.next(fromNs)).toBe(experiment.nowNs);
+    if (steps === 10) await wait(experiment, 0, { do: 'kill', node: leadersOf(experiment)[0] ?? '' });
+  }
+  expect((await experiment.fork(experiment.nowNs)).digest).toBe(experiment.digest);
+});
+
 test('an exception has its line, prints have their node, and the node can be started again', async () => {
   const failing = "console.log('got', key); throw new RangeError('no reads');";
   const source = (await sourceAt('1.4')).replace(/onRead\(.*\{/, `$& ${failing}`);
@@ -135,7 +148,7 @@ test.each([
   ['an endless loop', 'while (true) {}'],
   ['the real clock', 'Date.now();'],
 ])('%s stops the experiment, and has its line', async (_, code) => {
-  const source = edited(await sourceAt('none'), 'tick(): void {}', `tick(): void { ${code} }`);
+  const source = edited(starter, 'tick(): void {}', `tick(): void { ${code} }`);
   const problems = [{ kind: 'stopped', location: { line: lineOf(source, code) } }];
   expect(await open(source)).toMatchObject({ hasStopped: true, problems });
 });
@@ -149,7 +162,7 @@ test('a worker that does not respond is terminated, and a fork gets a new one', 
     return Object.assign(port, { terminate: () => (terminated += 1) });
   };
   const limitsMs = { load: 600_000, run: 600_000 };
-  const worker = new NodeWorker({ code: await sourceAt('none'), startWorker: start }, limitsMs);
+  const worker = new NodeWorker({ code: starter, startWorker: start }, limitsMs);
   workers.push(worker);
   const experiment = new RemoteExperiment(worker, defaultSetup);
   await wait(experiment, 100);

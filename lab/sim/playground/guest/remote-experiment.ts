@@ -38,12 +38,17 @@ export class RemoteExperiment {
     this.acts = [...acts];
   }
 
-  async runTo(untilNs: number): Promise<void> {
+  /** @param isStep whether to stop at the next message */
+  async runTo(untilNs: number, isStep = false): Promise<void> {
     if (!this.#isOpen) this.#take(await this.#worker.open(this.setup, this.acts));
     this.#isOpen = true;
+    const fromNs = this.nowNs;
     while (!this.hasStopped && (this.nowNs < untilNs || this.#unsent.length > 0)) {
       const toNs = Math.max(this.nowNs, Math.min(untilNs, this.nowNs + sliceNs));
-      this.#take(await this.#worker.ask({ kind: 'run', acts: this.#unsent.splice(0), untilNs: toNs }));
+      this.#take(
+        await this.#worker.ask({ kind: 'run', acts: this.#unsent.splice(0), untilNs: toNs, isStep }),
+      );
+      if (isStep && this.moments.next(fromNs) !== undefined) return;
     }
   }
 

@@ -26,7 +26,7 @@ export function serveExperiments<Code>(port: Port, load: (code: Code) => Promise
         // A replay does the same between two actions.
         await experiment.runTo(experiment.nowNs);
       }
-      await experiment.runTo(request.untilNs);
+      await (request.isStep ? experiment.stepTo(request.untilNs) : experiment.runTo(request.untilNs));
     }
     return { progress: experiment.takeProgress() };
   }

@@ -7,6 +7,8 @@ import { describeRole, unknownTerm } from '../../../results/diagram/moment.ts';
 
 const entriesShown = 18;
 
+const lacksLog = ({ unknown }) => unknown?.includes('lastIndex');
+
 function termAndVote({ term, votedFor, unknown }, translate) {
   const vote = votedFor === null ? [] : [`${translate('votedFor')} ${votedFor}`];
   const parts = [
@@ -20,7 +22,9 @@ export function nodeCards({ nodes, chosen, choose, translate }) {
   const last = Math.max(...nodes.map(({ lastIndex }) => lastIndex));
   const from = Math.max(1, last - entriesShown + 1);
   return html`<ul class="nodes">
-    <li class="indexes" aria-hidden="true">${unsafeHTML(renderIndexes(from, entriesShown).text)}</li>
+    <li class="indexes" aria-hidden="true">
+      ${nodes.every(lacksLog) ? '' : unsafeHTML(renderIndexes(from, entriesShown).text)}
+    </li>
     ${nodes.map(
       (node) =>
         html`<li>
@@ -34,10 +38,8 @@ export function nodeCards({ nodes, chosen, choose, translate }) {
             <span class="soft">${termAndVote(node, translate)}</span>
           </button>
           ${
-            node.unknown?.includes('lastIndex')
-              ? html`<span class="soft hint" title=${translate('namesHint')}
-                  >${translate('unknownLog')}</span
-                >`
+            lacksLog(node)
+              ? html`<span class="soft hint">${translate('unknownLog')}</span>`
               : unsafeHTML(renderLog(node, from, entriesShown).text)
           }
           <span class="registers"

@@ -10,9 +10,10 @@ const printsMax = 200;
 
 /** Says which messages were sent or received last. That would only flicker during playback. */
 export function messageNarrator({ player, isBusy, translate }) {
-  const sentences = player.isPlaying || isBusy ? [] : latestMessages(player, translate);
+  const hasStopped = player.experiment.hasStopped && player.atNs === player.endNs;
+  const sentences = player.isPlaying || isBusy || hasStopped ? [] : latestMessages(player, translate);
   return html`<section class="narrator panel own" role="status">
-    ${sentences.length > 0 ? sentences : html`<p>${translate(isBusy ? 'working' : 'ownIntro')}</p>`}
+    ${sentences.length > 0 ? sentences : html`<p>${translate(isBusy ? 'working' : hasStopped ? 'correctIt' : 'ownIntro')}</p>`}
   </section>`;
 }
 
@@ -67,7 +68,7 @@ export function prints({ player: { experiment, atNs }, chosen, translate }) {
     const { node, atNs: printedNs, text } = experiment.prints[at];
     if (chosen === null || node === chosen) lines.unshift(`${logTimeOf(printedNs)} ${node}  ${text}`);
   }
-  return html`<section class="panel">
+  return html`<section class="panel prints-panel">
     <h2>${translate(chosen === null ? 'prints' : 'printsOf', { node: chosen })}</h2>
     ${
       lines.length === 0

@@ -25,6 +25,8 @@ const frameMsMax = 100;
 const longestMs = 300_000;
 /** If a generated run violates an invariant, playback starts this long before the violation. */
 const leadInMs = 120;
+/** A student's cluster stops by itself at its next message, so a step can wait for an election. */
+const ownStepMsMax = 1_000;
 
 export class Player {
   experiment = null;
@@ -131,8 +133,8 @@ export class Player {
   forward() {
     this.isPlaying = false;
     return this.#serialized(async () => {
-      const aheadNs = this.atNs + 50 * nsPerMs;
-      if (this.experiment.moments.next(this.atNs) === undefined) await this.#simulateTo(aheadNs);
+      const aheadNs = this.atNs + (this.isOwn ? ownStepMsMax : 50) * nsPerMs;
+      if (this.experiment.moments.next(this.atNs) === undefined) await this.#simulateTo(aheadNs, true);
       this.seek(this.experiment.moments.next(this.atNs) ?? aheadNs);
     });
   }
@@ -163,10 +165,10 @@ export class Player {
     return true;
   }
 
-  async #simulateTo(untilNs) {
+  async #simulateTo(untilNs, isStep = false) {
     if (this.isGenerated || untilNs <= this.endNs) return;
     if (untilNs > longestMs * nsPerMs || this.experiment.hasStopped) this.isPlaying = false;
-    else await this.experiment.runTo(untilNs);
+    else await this.experiment.runTo(untilNs, isStep);
   }
 
   #playsSlowly() {

@@ -94,6 +94,10 @@ const words = {
     'Five nodes are running your code. Select a node to send requests, kill it or cut its links. The keys → and ← step one message at a time.',
     '五个节点正在运行你的代码。点击一个节点，可以发送请求、终止它或切断它的链路。按 → 和 ← 可以逐条消息地前进和后退。',
   ],
+  correctIt: [
+    'Correct your code in the editor, and open the playground again.',
+    '请在编辑器里修改代码，然后重新打开演示页。',
+  ],
   toEditor: ['Back to the editor', '返回编辑器'],
   loading: ['Loading your node…', '正在加载你的节点……'],
   working: ['Running your code…', '正在运行你的代码……'],
@@ -101,11 +105,7 @@ const words = {
   arrived: ['{to} receives from {from}:', '{to} 收到 {from} 的消息：'],
   lost: ['Lost between {from} and {to}:', '从 {from} 到 {to} 的消息丢失：'],
   unknownVote: ['vote unknown', '投票未知'],
-  unknownLog: ['log unknown', '日志未知'],
-  namesHint: [
-    'The playground reads the field log, which lab 2 adds.',
-    '演示页读取的是字段 log，实验 2 会加入这个字段。',
-  ],
+  unknownLog: ['log unknown (read from the field log)', '日志未知（读取的是字段 log）'],
   unfinished: ['This can happen until you have passed step {step}', '通过步骤 {step} 之前，可能出现这种情况'],
   unchecked: [
     'The rules are not checked during a membership change, with one voter, or after an invalid message',

@@ -67,12 +67,14 @@ function main({ player, chosen, language, notice, testResult, isBusy, translate,
         <div>
           <div class="ring" @pointerdown=${handlers.press}>${unsafeHTML(renderRing(player.moment).text)}</div>
           ${controls(player, translate, handlers)}
-          ${isOwn ? restart(experiment, translate, handlers) : nothing}
+          ${isOwn ? [prints(shared), restart(experiment, translate, handlers)] : nothing}
         </div>
         <div class="side">
           ${nodeCards(shared)} ${isOwn ? problems(shared) : nothing} ${nodePanel(shared)}
-          ${alerts(experiment, atNs, translate, handlers)} ${isOwn ? prints(shared) : nothing}
-          <section aria-label=${translate('key')}>${unsafeHTML(renderKey(language).text)}</section>
+          ${alerts(experiment, atNs, translate, handlers)}
+          <section class=${isOwn ? 'last' : ''} aria-label=${translate('key')}>
+            ${unsafeHTML(renderKey(language).text)}
+          </section>
           <section class="panel">
             <h2>${translate('requests')}</h2>
             <table>
@@ -97,9 +99,10 @@ function requestsAt({ experiment, atNs }) {
   return requests;
 }
 
-function alerts({ alerts: { rule, client }, isUnchecked }, atNs, translate, handlers) {
+function alerts({ alerts: { rule, client }, isUnchecked, hasStopped }, atNs, translate, handlers) {
   const alert = (found, broken, holds) => {
     const isOn = found !== undefined && found.atNs <= atNs;
+    if (hasStopped && !isOn) return nothing;
     const step = isOn ? found.untilStep : undefined;
     const isUndecided = isOn ? step !== undefined : holds === 'unchecked';
     return html`<div class=${`alert ${isUndecided ? 'undecided' : isOn ? 'fail' : 'pass'}`} role="status">
