@@ -40,7 +40,7 @@ function latestMessages({ experiment, atNs }, translate) {
   });
 }
 
-/** The same mistake on several nodes is shown once. */
+/** The same problem on several nodes is shown once. */
 export function problems({ player: { experiment, atNs }, translate, close }) {
   const past = experiment.problems.filter((problem) => problem.atNs <= atNs);
   const alike = Map.groupBy(past, ({ kind, message, location }) => `${kind} ${location?.line ?? message}`);
