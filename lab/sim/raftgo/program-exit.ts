@@ -1,0 +1,10 @@
+/** Thrown through a node's code when it exits. */
+export class ProgramExit extends Error {
+  override readonly name = 'ProgramExit';
+  readonly code: number;
+
+  constructor(code: number) {
+    super(`exit code ${code}`);
+    this.code = code;
+  }
+}
