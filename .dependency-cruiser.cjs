@@ -19,6 +19,7 @@ const layers = [
   'sim',
   'stages',
   'tutorial',
+  'browser',
   'grade',
   'testkit',
   'jest',
@@ -105,7 +106,7 @@ module.exports = {
     },
     {
       name: 'entry-points-test-only-through-stages',
-      from: { path: '^lab/(cli|tutorial|grade|testkit|jest)/', pathNot: '\\.test\\.ts$' },
+      from: { path: '^lab/(cli|tutorial|browser|grade|testkit|jest)/', pathNot: '\\.test\\.ts$' },
       to: {
         path: [
           '^lab/results/(run-store/run-into|report/write-reports)\\.ts$',

@@ -90,6 +90,7 @@ check-eslint:
 # TypeScript 7 is much faster, but ESLint and the build need version 6. Both call their program `tsc`, so use its path.
 check-types:
 	node node_modules/typescript-native/bin/tsc --noEmit -p .
+	node node_modules/typescript-native/bin/tsc -p lab/browser/page
 check-languages:
 	tools/lint.sh
 check-format:

@@ -76,5 +76,9 @@ const { packagedPage, playgroundPage } = await import(
   new URL('../dist/sim/playground/build-page.js', import.meta.url).href
 );
 writeFileSync(packagedPage, await playgroundPage());
+const { packagedSite, tutorialSite, writeSite } = await import(
+  new URL('../dist/cli/handout/tutorial-site.js', import.meta.url).href
+);
+await writeSite(await tutorialSite(), packagedSite);
 await buildCommonJs(root, manifest);
 for (const program of Object.values(manifest.bin)) chmodSync(join(root, program), 0o755);

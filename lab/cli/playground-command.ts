@@ -1,11 +1,13 @@
 import type { Command } from 'commander';
 import { openBrowser } from '../results/serve/open-browser.ts';
-import { servePlayground, usualPort } from '../results/serve/playground-server.ts';
+import { servePlayground, tutorialPath, usualPort } from '../results/serve/playground-server.ts';
+import { findPyodide } from '../sim/browser/pyodide-files.ts';
 import { loadPlaygroundPage } from '../sim/playground/build-page.ts';
 import { linkTo } from '../sim/playground/link.ts';
 import { scenarios } from '../sim/playground/scenarios/scenarios.ts';
 import { usage } from '../support/lab-error.ts';
 import { mutantNamed } from '../support/mutants.ts';
+import { loadTutorialSite } from './handout/tutorial-site.ts';
 import { logLine } from './log-line.ts';
 import { numberOption } from './option-values.ts';
 import { untilStopped } from './serve-command.ts';
@@ -20,7 +22,10 @@ const scenarioList = scenarios.map(({ name, title }) => `  ${name.padEnd(22)}${t
 
 export function definePlayground(command: Command): void {
   command
-    .argument('[scenario]', 'the scenario to open, such as figure-8')
+    .argument(
+      '[scenario]',
+      'the scenario to open, such as figure-8; or tutorial, to write a Raft in the browser',
+    )
     .addOption(
       numberOption('--seed <seed>', 'open the run of sim with this seed instead', [
         0,
@@ -39,17 +44,23 @@ export function definePlayground(command: Command): void {
 }
 
 async function playground(scenario: string | undefined, options: PlaygroundOptions): Promise<void> {
-  const fragment = fragmentFor(scenario, options);
-  await using server = await servePlayground(await loadPlaygroundPage(), options.port);
+  const path = pathFor(scenario, options);
+  const tutorial = { files: loadTutorialSite, pyodideFolder: findPyodide };
+  await using server = await servePlayground(await loadPlaygroundPage(), tutorial, options.port);
   const stopped = untilStopped();
-  const link = server.url + fragment;
+  const link = server.url + path;
   logLine(`Open ${link}  (Ctrl-C to stop)`);
+  if (path !== tutorialPath) logLine(`The tutorial, with an editor, is at ${server.url}${tutorialPath}`);
+  else if (options.port === undefined && new URL(link).port !== String(usualPort))
+    logLine(
+      `Port ${usualPort} is taken. The browser shows your saved code only on the port where you wrote it.`,
+    );
   const problem = await openBrowser(link);
   if (problem !== undefined) logLine(`Could not open a browser because ${problem}.`);
   await stopped;
 }
 
-function fragmentFor(scenario: string | undefined, { seed, mutant }: PlaygroundOptions): string {
+function pathFor(scenario: string | undefined, { seed, mutant }: PlaygroundOptions): string {
   if (seed !== undefined) {
     if (scenario !== undefined)
       throw usage('A scenario and --seed both select what to open. Use only one of them.');
@@ -58,6 +69,7 @@ function fragmentFor(scenario: string | undefined, { seed, mutant }: PlaygroundO
   if (mutant !== undefined)
     throw usage('--mutant needs --seed. bench/results/mutants.md lists a seed for each mutant.');
   if (scenario === undefined) return '';
+  if (scenario === 'tutorial') return tutorialPath;
   if (scenarios.some(({ name }) => name === scenario)) return linkTo({ scenario });
   throw usage(`Unknown scenario "${scenario}". The scenarios are:\n${scenarioList}`);
 }

@@ -1,18 +1,25 @@
 import { basename, dirname } from 'node:path';
 import { shellWord } from './shell-word.ts';
 
-const [, program = ''] = process.argv;
-
 /**
  * Whether this process is a program of the lab that was not started from `node_modules/.bin`. That folder is on
  * the PATH only under `npx` and npm scripts, so users of the package and its testkit need the prefix `npx`.
  */
-const isOnPath =
-  !/[\\/]node_modules[\\/]\.bin[\\/]/.test(program) &&
-  (basename(program) === 'raft-lab' || program.startsWith(dirname(import.meta.dirname)));
+function isOnPath(program = ''): boolean {
+  return (
+    !/[\\/]node_modules[\\/]\.bin[\\/]/.test(program) &&
+    (basename(program) === 'raft-lab' || program.startsWith(dirname(import.meta.dirname)))
+  );
+}
 
-/** The command by which the user starts the lab, so that printed commands can be copied and run. */
-export const labCommand = process.env.RAFT_LAB_COMMAND ?? (isOnPath ? 'raft-lab' : 'npx raft-lab');
+const findCommand = (): string =>
+  process.env.RAFT_LAB_COMMAND ?? (isOnPath(process.argv[1]) ? 'raft-lab' : 'npx raft-lab');
+
+/**
+ * The command by which the user starts the lab, so that printed commands can be copied and run. The annotation lets a
+ * bundle for a browser leave it out.
+ */
+export const labCommand = /* @__PURE__ */ findCommand();
 
 /** Returns the command that replays a stored run or a reproducer file. */
 export function replayCommand(path: string): string {

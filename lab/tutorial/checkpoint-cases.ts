@@ -9,7 +9,7 @@ import type { StageResult } from '../stages/result.ts';
 import { runCases } from '../stages/run-cases.ts';
 import type { StageContext } from '../stages/stage.ts';
 import { stepLinks } from './step-links.ts';
-import { isUnmetCase, withUnmetCase } from './unmet-case.ts';
+import { isUnmetCase, withUnmetCase } from '../stages/unmet-case.ts';
 
 export async function checkpointCases(
   node: BuiltNode,

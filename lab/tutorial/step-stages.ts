@@ -1,5 +1,4 @@
 /** Decides which checkpoints `verify` runs, and which step the student works on next. */
-import { join } from 'node:path';
 import { nodesStart } from '../conformance/api/checks/start.ts';
 import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
 import type { Progress } from '../stages/progress.ts';
@@ -121,7 +120,7 @@ export class StepStages {
       run: async (context) => {
         const stop = this.#stop;
         // The reports of the current step's failure must stay.
-        const out = stop === undefined ? context.out : join(context.out, 'earlier-steps');
+        const out = stop === undefined ? context.out : `${context.out}/earlier-steps`;
         const selections = await Promise.all(earlier.map((step) => this.#selectionOf(step)));
         const result = await this.#checkpoints.run({ ...context, out }, pooled(selections));
         for (const step of earlier) this.#results.set(step, result);

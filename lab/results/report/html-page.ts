@@ -3,7 +3,7 @@ import { markup, nothing, stacked, trusted, type Markup } from '../../support/es
 import type { Text } from '../story/text.ts';
 
 /** The base styles of all pages. */
-const baseCss = [
+export const baseCss = [
   '*{box-sizing:border-box}',
   'body{margin:0;background:var(--background);color:var(--text);font:15px/1.5 ui-sans-serif,system-ui,"Segoe UI",Roboto,"DejaVu Sans","Noto Sans CJK SC",sans-serif}',
   'button,select,input[type=search]{max-width:100%;padding:4px 11px;border:1px solid var(--line);border-radius:7px;background:var(--background);color:var(--text);font:inherit;font-size:13px;cursor:pointer}',

@@ -49,9 +49,9 @@ function watchStory(story) {
   return (by) => show(now + by);
 }
 
-/** Swaps in the Chinese texts if the browser prefers Chinese. */
+/** Swaps in the Chinese texts if the browser prefers Chinese, or the page around this one has chosen it. */
 export function translatePage() {
-  if (!navigator.language.startsWith('zh')) return;
+  if (!(document.documentElement.dataset.language ?? navigator.language).startsWith('zh')) return;
   for (const element of document.querySelectorAll('[data-zh]')) {
     if (element.textContent === element.dataset.zh) continue;
     element.textContent = element.dataset.zh;

@@ -4,8 +4,8 @@ import { failureHeadline, stuckHeadline } from '../conformance/report/describe-f
 import { evidenceOf } from '../conformance/report/failure-evidence.ts';
 import type { TestResult } from '../conformance/runner/test-result.ts';
 import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
-import type { ConformanceEvidence } from '../stages/conformance-stage.ts';
-import { outcomeOf, type CheckResult, type StageResult } from '../stages/result.ts';
+import type { ConformanceEvidence } from './conformance-stage.ts';
+import { outcomeOf, type CheckResult, type StageResult } from './result.ts';
 
 type Unmet = Extract<TestResult, { readonly outcome: 'failed' | 'inconclusive' }>;
 

@@ -1,0 +1,249 @@
+/** The state of the page, and everything that changes it. */
+import { isLanguage, languages, type Language } from '../../sim/browser/languages.ts';
+import { openPlayground } from '../../sim/playground/page/open-playground.mjs';
+import type { Content, Section, StepInfo } from '../content.ts';
+import type { Code, Failure, Locale, StageLine } from '../protocol.ts';
+import { Checker, type CheckerEvent } from './checker.ts';
+import { Editor } from './editor.ts';
+import { readUpload } from './files.ts';
+import { startWorker } from './start-worker.ts';
+import { isString, Store } from './store.ts';
+import { textsIn, type Texts } from './texts.ts';
+import { Work, type Reason, type Version } from './work.ts';
+
+export interface Result {
+  readonly failure: Failure | undefined;
+  readonly printed: string;
+}
+
+export type Notice = 'reset' | 'load' | 'restore' | 'followed' | 'conflict' | 'unreadable';
+
+/** The pause in typing after which a check starts. */
+const typingPauseMs = 400;
+
+export class App {
+  readonly content: Content;
+  readonly store = new Store();
+  readonly editor = new Editor((source) => this.#edited(source));
+  work: Work;
+  locale: Locale;
+  /** `edited`: the result is about an earlier text. */
+  status: 'edited' | 'loading' | 'running' | 'done' = 'edited';
+  stages: readonly StageLine[] = [];
+  result: Result | undefined;
+  /** The page of the step-by-step view, while that is open. */
+  viewer: string | undefined;
+  notice: Notice | undefined;
+  showsGuide = false;
+  checksWhileTyping: boolean;
+  readonly #draw: () => void;
+  readonly #checker: Checker;
+  readonly #works = new Map<Language, Work>();
+  #sectionId = '';
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  /** Whether the student asked for the running check. */
+  #wasAsked = false;
+
+  constructor(content: Content, draw: () => void) {
+    this.content = content;
+    this.#draw = draw;
+    this.#checker = new Checker(content.urls.checkWorker, (event) => this.#onCheck(event));
+    this.locale = (this.store.get('locale', isString) ?? navigator.language).startsWith('zh') ? 'zh' : 'en';
+    this.checksWhileTyping = this.store.get('checks', isString) !== 'on-request';
+    this.work = this.#workIn(this.store.get('language', isLanguage) ?? 'typescript');
+    this.editor.open(this.work.language, this.work.source);
+  }
+
+  get texts(): Texts {
+    return textsIn[this.locale];
+  }
+
+  get sections(): readonly Section[] {
+    return this.content.sections[this.locale];
+  }
+
+  get section(): Section {
+    const section = this.sections.find(({ id }) => id === this.#sectionId) ?? this.sections[0];
+    if (section === undefined) throw new Error('the page has no lessons');
+    return section;
+  }
+
+  /** The steps that have passed in a row. */
+  get passed(): readonly StepInfo[] {
+    const { steps } = this.content;
+    const end = steps.findIndex(({ id }) => this.work.outcomes[id] !== 'passed');
+    return end < 0 ? steps : steps.slice(0, end);
+  }
+
+  get currentStep(): StepInfo | undefined {
+    return this.content.steps[this.passed.length];
+  }
+
+  get hasUnstoredWork(): boolean {
+    return (
+      this.store.hasRefused && [...this.#works.values()].some(({ source, starter }) => source !== starter)
+    );
+  }
+
+  /** Shows a section of the lessons. Without a known id, that is where the student has got to. */
+  read(id: string): void {
+    const isNew = this.work.source === this.work.starter;
+    const fallback = isNew ? '' : (this.currentStep ?? this.passed.at(-1))?.id;
+    this.#sectionId = this.sections.some((section) => section.id === id) ? id : (fallback ?? '');
+    this.update({ showsGuide: false, viewer: undefined });
+  }
+
+  update(change: Partial<Pick<App, 'showsGuide' | 'viewer' | 'notice'>>): void {
+    Object.assign(this, change);
+    this.#draw();
+  }
+
+  check(wasAsked = false): void {
+    clearTimeout(this.#timer);
+    this.#wasAsked = wasAsked;
+    [this.status, this.stages] = ['running', []];
+    this.#checker.run({ code: this.#code(), outcomes: this.work.outcomes, locale: this.locale });
+    this.#draw();
+  }
+
+  setLocale(locale: Locale): void {
+    this.locale = locale;
+    this.store.set('locale', locale);
+    this.check();
+  }
+
+  setLanguage(language: Language): void {
+    this.work = this.#workIn(language);
+    this.work.follow();
+    this.store.set('language', language);
+    this.editor.open(language, this.work.source);
+    this.#startOver(undefined);
+  }
+
+  setChecksWhileTyping(isOn: boolean): void {
+    this.checksWhileTyping = isOn;
+    this.store.set('checks', isOn ? 'while-typing' : 'on-request');
+    if (isOn && this.status === 'edited') this.check();
+  }
+
+  reset(): void {
+    this.#replace(this.work.starter, 'reset');
+  }
+
+  restore({ source, outcomes }: Version): void {
+    this.#replace(source, 'restore', outcomes);
+  }
+
+  async load(file: File): Promise<void> {
+    const upload = await readUpload(file);
+    if (upload === undefined) return this.update({ notice: 'unreadable' });
+    if (upload.language !== this.work.language) this.setLanguage(upload.language);
+    this.#replace(upload.source, 'load');
+  }
+
+  /** Takes over what another tab has stored. That tab also checks it. */
+  follow(): void {
+    if (this.work.follow()) {
+      this.editor.replace(this.work.source);
+      this.#cancel();
+      this.notice = 'followed';
+    }
+    this.#draw();
+  }
+
+  openPlayground(): void {
+    openPlayground(this.content.urls.playground, {
+      code: this.#code(),
+      startWorker: () => startWorker(this.content.urls.playgroundWorker),
+      passedStep: this.passed.at(-1)?.id,
+      language: this.locale,
+      showLine: (line) => this.editor.goTo(line),
+    });
+  }
+
+  #workIn(language: Language): Work {
+    const starter = this.content.starters[language].files.find(
+      ({ path }) => path === languages[language].file,
+    );
+    const work = this.#works.get(language) ?? new Work(language, starter?.text ?? '', this.store);
+    this.#works.set(language, work);
+    return work;
+  }
+
+  #code(): Code {
+    const { language, source } = this.work;
+    return { language, source, pyodideUrl: new URL('pyodide/', location.href).href };
+  }
+
+  #replace(source: string, reason: Reason & Notice, outcomes?: Version['outcomes']): void {
+    const isKept = ![source, this.work.starter].includes(this.work.source);
+    this.work.replace(source, reason, outcomes);
+    this.editor.replace(source);
+    this.#startOver(isKept ? reason : undefined);
+  }
+
+  #startOver(notice: Notice | undefined): void {
+    [this.result, this.viewer, this.notice] = [undefined, undefined, notice];
+    this.check();
+  }
+
+  #edited(source: string): void {
+    if (!this.work.edit(source)) this.notice = 'conflict';
+    this.#cancel();
+    if (this.checksWhileTyping) this.#timer = setTimeout(() => this.check(), typingPauseMs);
+    this.#draw();
+  }
+
+  #cancel(): void {
+    clearTimeout(this.#timer);
+    this.#checker.run(undefined);
+    this.status = 'edited';
+    this.stages = this.stages.filter(({ outcome }) => outcome !== 'running');
+  }
+
+  #onCheck(event: CheckerEvent): void {
+    const stopped = (verdict: Failure['verdict'], headline: string, rows: Failure['rows'] = []): void =>
+      this.#finish({ failure: { verdict, headline, rows }, printed: '' });
+    switch (event.kind) {
+      case 'loading':
+      case 'loaded':
+        this.status = event.kind === 'loading' ? 'loading' : 'running';
+        break;
+      case 'stage':
+        this.stages = [...this.stages.filter(({ outcome }) => outcome !== 'running'), event.line];
+        break;
+      case 'progress':
+        this.work.outcomes = event.outcomes;
+        break;
+      case 'done':
+        this.#finish(event);
+        break;
+      case 'no-python':
+        stopped('error', this.texts.noPython, [
+          ['fix', this.texts.getPython(this.content.pyodideVersion)],
+          ['details', event.reason],
+        ]);
+        break;
+      case 'blocked':
+        stopped('unfinished', this.texts.blocked);
+        break;
+      case 'broken':
+        stopped('error', this.texts.broken);
+    }
+    this.#draw();
+  }
+
+  #finish(result: Result): void {
+    const { failure } = result;
+    [this.status, this.result] = ['done', result];
+    this.stages = this.stages.filter(({ outcome }) => outcome !== 'running');
+    this.editor.mark(failure?.line);
+    // After a step has passed, the student needs the next lesson, and not the viewer in its place.
+    const hasAdvanced =
+      this.stages[0]?.outcome === 'passed' && failure?.step !== this.stages[0].name.slice(5);
+    const isWanted = this.#wasAsked && !this.passed.some(({ id }) => id === this.section.id);
+    if (hasAdvanced || failure === undefined) this.viewer = undefined;
+    else if (this.viewer !== undefined || isWanted) this.viewer = failure.viewer ?? this.viewer;
+    if (this.#wasAsked && failure?.line !== undefined) this.editor.scrollTo(failure.line.number);
+  }
+}

@@ -1,0 +1,34 @@
+/** The entry point of the page. */
+import { render } from 'lit-html';
+import type { Content } from '../content.ts';
+import { App } from './app.ts';
+import { applyTheme } from './theme.ts';
+import { view } from './view.ts';
+
+const content = JSON.parse(document.querySelector('#content')?.textContent ?? '') as Content;
+const app = new App(content, () => {
+  document.documentElement.lang = app.locale;
+  document.title = `${app.section.title} · Raft Lab`;
+  render(view(app), document.body);
+});
+
+const readLocation = (): void => app.read(location.hash.slice(1));
+
+addEventListener('hashchange', readLocation);
+addEventListener('storage', () => app.follow());
+// A page in the back-forward cache misses the events of other tabs.
+addEventListener('pageshow', () => app.follow());
+addEventListener('beforeunload', (event) => {
+  if (app.hasUnstoredWork) event.preventDefault();
+});
+addEventListener('keydown', (event) => {
+  // The key that saves a file elsewhere checks it too, as under `verify --watch`.
+  if (!(event.ctrlKey || event.metaKey) || !['Enter', 's'].includes(event.key)) return;
+  event.preventDefault();
+  app.check(event.key === 'Enter');
+});
+
+document.querySelector('#waiting')?.remove();
+applyTheme(app.store);
+readLocation();
+app.check();

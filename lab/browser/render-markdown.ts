@@ -1,0 +1,90 @@
+/** Renders the lessons and the starters' READMEs for a reader who has no terminal. */
+import { posix } from 'node:path';
+import { Marked, type Tokens } from 'marked';
+import { markup, trusted, type Markup } from '../support/escape.ts';
+import type { Locale } from './protocol.ts';
+
+export interface MarkdownOptions {
+  /** The file's path in the repository. */
+  readonly path: string;
+  readonly locale: Locale;
+  /** Returns the URL of a file of the repository. Without one, a link becomes plain text. */
+  readonly urlOf: (path: string, anchor: string) => string | undefined;
+  readonly playground: string;
+}
+
+const texts = {
+  check: { en: 'What the check then reports', zh: '此时检查会报告' },
+  terminal: {
+    en: 'In a terminal, which you do not need here. To try your cluster by hand, use “Run my node”.',
+    zh: '这是终端里的操作，这里用不到。想亲手操作你的集群，请点“运行我的节点”。',
+  },
+  scenario: { en: 'Playground: ', zh: '演示页：' },
+} as const;
+
+const verifyLine = /^\$ \S*raft-lab verify\b.*\n?/;
+
+export function renderMarkdown(text: string, { path, locale, urlOf, playground }: MarkdownOptions): string {
+  const resolved = (href: string): string | undefined => {
+    if (/^[a-z]+:/.test(href)) return href;
+    const [file = '', anchor = ''] = href.split('#');
+    return urlOf(file === '' ? path : posix.join(posix.dirname(path), file), anchor);
+  };
+  const marked = new Marked({
+    renderer: {
+      code: (token) => codeBlock(token, locale).text,
+      codespan({ text: code }) {
+        const [, scenario] = /^\S*raft-lab playground ([\w-]+)$/.exec(code) ?? [];
+        if (scenario === undefined)
+          return markup`<code>${code.replace(/^(?:\.\.\/)+(?=raft-lab)/, '')}</code>`.text;
+        return link(`${playground}#scenario=${scenario}`, markup`${texts.scenario[locale]}${scenario}`).text;
+      },
+      link({ href, tokens }) {
+        const [url, content] = [resolved(href), this.parser.parseInline(tokens)];
+        return url === undefined ? content : link(url, trusted(content)).text;
+      },
+      image({ href, text: alt }) {
+        const url = resolved(href) ?? '';
+        return link(url, markup`<img src="${url}" alt="${alt}">`).text;
+      },
+      // The section's own title is the h2.
+      heading({ tokens }) {
+        return `<h3>${this.parser.parseInline(tokens)}</h3>`;
+      },
+    },
+  });
+  return marked.parse(text, { async: false });
+}
+
+/** Another page opens in a new tab, so that the editor stays. */
+function link(url: string, content: Markup): Markup {
+  return url.startsWith('#')
+    ? markup`<a href="${url}">${content}</a>`
+    : markup`<a href="${url}" target="_blank" rel="noreferrer">${content}</a>`;
+}
+
+function codeBlock({ text, lang = '' }: Pick<Tokens.Code, 'text' | 'lang'>, locale: Locale): Markup {
+  const [kind = ''] = lang.split(' ');
+  if (kind !== 'console' && kind !== 'sh') return listing(text, kind === 'diff');
+  const isCheck = verifyLine.test(text);
+  // The durations, and the line breaks of a wide terminal, mean nothing here.
+  const shown = isCheck
+    ? text
+        .replace(verifyLine, '')
+        .replaceAll(/^(\S (?:step|lab) [\d.]+|\S earlier steps) +\d+ s +/gm, '$1  ')
+        .replaceAll(/\n {5,}(?=[^\s\d>])/g, ' ')
+    : text;
+  return markup`<figure><figcaption>${texts[isCheck ? 'check' : 'terminal'][locale]}</figcaption>${listing(shown, false)}</figure>`;
+}
+
+/** Each line is an element, so that a long one wraps below its own indentation. */
+export function listing(text: string, isDiff: boolean): Markup {
+  const lines = text.split('\n').map((line) => {
+    const style = isDiff ? ({ '+': 'added', '-': 'removed' }[line.charAt(0)] ?? '') : '';
+    const indent = (isDiff ? /^.? */ : /^ */).exec(line)?.[0].length ?? 0;
+    const [, code = line, comment = ''] = /^(.*?\s)(# .*)$/.exec(line) ?? [];
+    const remark = comment === '' ? '' : markup`<i>${comment}</i>`;
+    return markup`<span class="${style}" style="--indent:${indent + 4}ch">${code}${remark}\n</span>`;
+  });
+  return markup`<pre>${lines}</pre>`;
+}
