@@ -6,8 +6,8 @@ const slot = { wait: 0, pid: 1, limitMs: 2 };
 const fired = -1;
 
 /**
- * The thread counts its own pauses instead of reading a clock, so that a suspended lab blames nobody. Go, Java and
- * Python print their stacks after SIGQUIT, and Node after SIGINT.
+ * The thread counts its own pauses instead of reading a clock, so that a suspended lab blames nobody. Go, Java, Python
+ * and Rust print their stacks after SIGQUIT, and Node after SIGINT. Rust needs a while to read its line tables.
  */
 const thread = `
 const { workerData: shared } = require('node:worker_threads');
@@ -20,13 +20,13 @@ for (let last = 0, waitedMs = 0; ; pause(100)) {
   const pid = Atomics.load(shared, ${slot.pid});
   if (waitedMs < Atomics.load(shared, ${slot.limitMs}) || wait <= 0) continue;
   if (Atomics.compareExchange(shared, ${slot.wait}, wait, ${fired}) !== wait || pid === 0) continue;
-  for (const signal of ['SIGQUIT', 'SIGINT', 'SIGKILL']) {
+  for (const [signal, pauseMs] of [['SIGQUIT', 400], ['SIGINT', 2000], ['SIGKILL', 0]]) {
     try {
       process.kill(-pid, signal);
     } catch {
       break;
     }
-    if (signal !== 'SIGKILL') pause(400);
+    pause(pauseMs);
   }
 }`;
 

@@ -13,6 +13,7 @@ import type { Incarnation, IncarnationHost, NodeInput } from './incarnation.ts';
 import { ProgramExit } from './program-exit.ts';
 import { LimitExceeded } from './limits.ts';
 import { dataFolder, type DiskFile } from './memory-disk.ts';
+import { sourcesOf, stuckLine } from './source-lines.ts';
 
 const tickNs = 10 * nsPerMs;
 const clientTimeoutNs = 10_000 * nsPerMs;
@@ -146,7 +147,8 @@ export class GuestIncarnation implements Incarnation {
       if (!(error instanceof GuestEnded)) throw error;
       output.flush();
       if ('code' in error.how) throw new ProgramExit(error.how.code);
-      [this.#lastLine] = linesIn(error.how.stack, this.#program.sources);
+      const { sources } = this.#program;
+      this.#lastLine = stuckLine(sourcesOf(sources), linesIn(error.how.stack, sources));
       throw new LimitExceeded('stuck', `did not return from a method within ${error.how.stuckMs / 1_000} s`);
     }
   }

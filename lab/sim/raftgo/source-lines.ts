@@ -80,6 +80,24 @@ export function declarationOf(sources: Sources, name: RegExp): SourceLine | unde
   return undefined;
 }
 
+/** Matches the head of a loop that does not just go through a collection. */
+const openLoop = /^(?:'?\w+: )?(?:(?:while|loop|do)\b|for (?!.*(?:\b(?:range|in|of)\b| : )))/;
+
+/** Returns the innermost frame in a loop that may never end, because the frames inside it are there by chance. */
+export function stuckLine(sources: Sources, frames: readonly SourceLine[]): SourceLine | undefined {
+  const isInOpenLoop = ({ file, line }: SourceLine): boolean => {
+    const firstLine = functionAt(sources, { file, line })?.firstLine ?? line;
+    for (let at = line, inner = Infinity; at >= firstLine; at -= 1) {
+      const indentation = sources.get(file)?.[at - 1]?.search(/\S/) ?? -1;
+      if (indentation < 0 || indentation >= inner) continue;
+      if (openLoop.test(codeAt(sources, { file, line: at }))) return true;
+      inner = indentation;
+    }
+    return false;
+  };
+  return frames.find(isInOpenLoop) ?? frames[0];
+}
+
 /** Whether a line does more than print, lock or close a block. */
 export function isSignificant(code: string): boolean {
   const isMessage = [...code.matchAll(/"[^"]*"/g)].some(([text]) => /[ %]/.test(text));
