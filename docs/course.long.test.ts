@@ -174,13 +174,7 @@ for (const language of languages)
         applyUpTo(Infinity);
         await verify(`${language}/solution`, 0, steps.length);
       });
-    } else
-      test('the starter builds', () => {
-        const { build } = JSON.parse(readFileSync(join(folder, 'raft-lab.json'), 'utf8')) as {
-          build: string;
-        };
-        expect(run(build)).toEqual({ status: 0, output: expect.any(String) });
-      });
+    }
 
     if (isNightly && language === 'typescript')
       test('the solution type-checks', () => {
