@@ -50,7 +50,7 @@ export class NodeWorker {
   }
 
   /** Only one request may be open at a time. A failure terminates the worker. */
-  ask(request: WorkerRequest<unknown>): Promise<Outcome> {
+  ask(request: WorkerRequest): Promise<Outcome> {
     const [limitMs, failure] =
       request.kind === 'load' ? [this.#limitsMs.load, notLoaded] : [this.#limitsMs.run, stuck];
     return new Promise((resolve) => {

@@ -32,8 +32,8 @@ export interface Progress {
   readonly prints: readonly Print[];
 }
 
-export type WorkerRequest<Code> =
-  | { readonly kind: 'load'; readonly code: Code; readonly passedStep: string | undefined }
+export type WorkerRequest =
+  | { readonly kind: 'load'; readonly code: unknown; readonly passedStep: string | undefined }
   /** Replaces the worker's experiment. */
   | { readonly kind: 'open'; readonly setup: Setup; readonly acts: readonly TimedAction[] }
   /** Performs the actions, and then advances the time. A step ends early when a message is sent, delivered or lost. */

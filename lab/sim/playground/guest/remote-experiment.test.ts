@@ -239,7 +239,9 @@ test.each(steps)('random actions do not accuse the solution of step %s', async (
       const revival = { do: state === 'down' ? 'start' : 'resume', node } as const;
       await wait(experiment, random.pick([0, 5, 50, 300, 900]), state === 'up' ? random.pick(acts) : revival);
     }
-    const accusations = Object.values(experiment.alerts).filter((alert) => alert && !alert.untilStep);
+    const accusations = [experiment.alerts.rule, experiment.alerts.client].filter(
+      (alert) => alert !== undefined && alert.untilStep === undefined,
+    );
     expect({ seed, accusations }).toEqual({ seed, accusations: [] });
     expect(experiment.problems.filter(({ kind }) => kind !== 'crash' || step === '6.5')).toEqual([]);
     expect(experiment.moments.between(0, experiment.nowNs).transmissions.length).toBeGreaterThan(50);

@@ -5,13 +5,13 @@ import { GuestExperiment } from './guest-experiment.ts';
 import type { Port, WorkerRequest, WorkerResponse } from './progress.ts';
 
 /** @param load turns the code that the page was opened with into a program */
-export function serveExperiments<Code>(port: Port, load: (code: Code) => Promise<GuestProgram>): void {
+export function serveExperiments(port: Port, load: (code: never) => Promise<GuestProgram>): void {
   let loaded: { readonly program: GuestProgram; readonly passedStep: string | undefined } | undefined;
   let experiment: GuestExperiment | undefined;
 
-  async function respondTo(request: WorkerRequest<Code>): Promise<WorkerResponse> {
+  async function respondTo(request: WorkerRequest): Promise<WorkerResponse> {
     if (request.kind === 'load') {
-      loaded = { program: await load(request.code), passedStep: request.passedStep };
+      loaded = { program: await load(request.code as never), passedStep: request.passedStep };
       return {};
     }
     if (request.kind === 'open' && loaded !== undefined) {
@@ -32,7 +32,7 @@ export function serveExperiments<Code>(port: Port, load: (code: Code) => Promise
   }
 
   port.addEventListener('message', (event) => {
-    void respondTo((event as { readonly data: WorkerRequest<Code> }).data)
+    void respondTo((event as { readonly data: WorkerRequest }).data)
       .catch((error: unknown): WorkerResponse => ({
         error:
           error instanceof GuestError
