@@ -1,4 +1,4 @@
-/** The starters in Go, Java and Rust in virtual time. The planted mistakes run only at night, because each needs a build. */
+/** The starters in Go, Java and Rust in virtual time. The planted bugs run only at night, because each needs a build. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
@@ -24,7 +24,7 @@ interface Starter {
   /** The first line of the method that starts an election. */
   readonly election: string;
   /** Statements for the start of an election. */
-  readonly mistakes: Readonly<Record<'loop' | 'wait' | 'sleep' | 'panic', string>>;
+  readonly bugs: Readonly<Record<'loop' | 'wait' | 'sleep' | 'panic', string>>;
   readonly votesTwice: Edit;
   readonly commitsTooMuch: Edit;
   /** Sends in the order of a map. Each election prints a count of elections, and each source of randomness. */
@@ -36,7 +36,7 @@ const starters: readonly Starter[] = [
     language: 'go',
     compiler: 'go',
     election: 'func (r *Raft) startElection() {',
-    mistakes: {
+    bugs: {
       loop: 'for len(r.peers()) < 99 {}',
       wait: 'for Now() < r.electionAt+1000 {}',
       sleep: 'time.Sleep(1)',
@@ -66,7 +66,7 @@ const starters: readonly Starter[] = [
     language: 'java',
     compiler: 'javac',
     election: 'private void startElection() {',
-    mistakes: {
+    bugs: {
       loop: 'while (peers().size() < 99) {}',
       wait: 'new java.util.concurrent.Semaphore(0).acquireUninterruptibly();',
       sleep: 'try { Thread.sleep(1); } catch (InterruptedException e) {}',
@@ -93,7 +93,7 @@ const starters: readonly Starter[] = [
     language: 'rust',
     compiler: 'cargo',
     election: 'fn start_election(&mut self) {',
-    mistakes: {
+    bugs: {
       loop: 'while self.peers().len() < 99 {}',
       wait: 'let (_sender, receiver) = std::sync::mpsc::channel::<()>(); let _ = receiver.recv();',
       sleep: 'std::thread::sleep(std::time::Duration::from_millis(1));',
@@ -144,7 +144,7 @@ function printsOf({ launch }: GuestProgram, seed: number, trace: boolean): strin
   return printed.split(';');
 }
 
-for (const { language, compiler, election, mistakes, ...edits } of starters) {
+for (const { language, compiler, election, bugs, ...edits } of starters) {
   const isInstalled = spawnSync('sh', ['-c', `command -v ${compiler}`]).status === 0;
   if (!isInstalled) process.stderr.write(`SKIPPED: the starter in ${language} needs ${compiler}.\n`);
 
@@ -200,29 +200,29 @@ for (const { language, compiler, election, mistakes, ...edits } of starters) {
       async () => {
         const text = edits.usesChance.reduce((result, edit) => edited(result, ...edit), source);
         const program = await build(text);
-        const [count, ...drawn] = printsOf(program, 1, false);
+        const [count, ...chosen] = printsOf(program, 1, false);
         const [, ...others] = printsOf(program, 2, false);
         expect(count).toBe('1');
-        expect(drawn.length).toBeGreaterThan(1);
-        expect(drawn.filter((value, at) => value === others[at])).toEqual([]);
+        expect(chosen.length).toBeGreaterThan(1);
+        expect(chosen.filter((value, at) => value === others[at])).toEqual([]);
         await expectSeedToRepeat(program);
         // By now, the processes have run other nodes.
         for (const trace of [true, false, true, false])
-          expect(printsOf(program, 1, trace)).toEqual([count, ...drawn]);
+          expect(printsOf(program, 1, trace)).toEqual([count, ...chosen]);
       },
     );
 
     nightly.each(['loop', 'wait', 'sleep', 'panic'] as const)('names the line of a %s', async (kind) => {
-      const withMistake = `${election}\n${mistakes[kind]}`;
+      const withBug = `${election}\n${bugs[kind]}`;
       // Go needs the import, which fits on the line of another.
       const edit: Edit =
         kind === 'sleep' && language === 'go'
-          ? [source, edited(source, election, withMistake).replace('"cmp"', '"cmp"; "time"')]
-          : [election, withMistake];
-      // Only the panic is a failure. The other mistakes say nothing about the node's Raft.
+          ? [source, edited(source, election, withBug).replace('"cmp"', '"cmp"; "time"')]
+          : [election, withBug];
+      // Only the panic is a failure. The other bugs say nothing about the node's Raft.
       expect(await verify('1.1', edit)).toMatchObject({
         status: kind === 'panic' ? 1 : 3,
-        code: mistakes[kind],
+        code: bugs[kind],
       });
     });
 
