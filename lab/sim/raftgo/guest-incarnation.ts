@@ -172,7 +172,8 @@ export class GuestIncarnation implements Incarnation {
       case 'send': {
         const stack = this.#observer.stackOf(effect.stack);
         this.#lastLine = stack?.frames[0];
-        return host.send(effect.to, linesOf([effect.message]), stack);
+        host.send(effect.to, linesOf([effect.message]), stack);
+        return;
       }
       case 'respond': {
         const id = Number(effect.message?.re);
@@ -180,16 +181,25 @@ export class GuestIncarnation implements Incarnation {
         if (this.#peerIds.delete(id)) host.respond(id, linesOf([{ ...effect.message, re }]));
         return;
       }
-      case 'reply':
-        return this.#reply(effect.client, effect.status, effect.body);
-      case 'append':
-        return this.#write(this.#journal.data.length, linesOf([effect.record]));
+      case 'reply': {
+        this.#reply(effect.client, effect.status, effect.body);
+        return;
+      }
+      case 'append': {
+        this.#write(this.#journal.data.length, linesOf([effect.record]));
+        return;
+      }
       case 'rewrite':
         this.#write(0, linesOf([]));
         this.#write(0, linesOf(effect.records));
-        return this.#flush(0);
-      case 'flush':
-        return this.#flush(this.#journal.flushed.length);
+        {
+          this.#flush(0);
+          return;
+        }
+      case 'flush': {
+        this.#flush(this.#journal.flushed.length);
+        return;
+      }
     }
   }
 

@@ -116,28 +116,45 @@ export class SimulatedNode {
 
   #dispatch(raft: Raft, event: NodeEvent): void {
     switch (event.event) {
-      case 'tick':
-        return raft.tick();
-      case 'request':
-        return this.#emit({ effect: 'respond', message: responseTo(raft, event.message) });
+      case 'tick': {
+        raft.tick();
+        return;
+      }
+      case 'request': {
+        this.#emit({ effect: 'respond', message: responseTo(raft, event.message) });
+        return;
+      }
       case 'response':
         this.#calls.get(event.message.re)?.(event.message);
         return void this.#calls.delete(event.message.re);
-      case 'write':
-        return raft.onWrite(event.command, this.#newClient(event.client));
-      case 'read':
-        return raft.onRead(event.key, this.#newClient(event.client));
-      case 'change':
-        return raft.onChange(event.members, event.expectedIndex, this.#newClient(event.client));
+      case 'write': {
+        raft.onWrite(event.command, this.#newClient(event.client));
+        return;
+      }
+      case 'read': {
+        raft.onRead(event.key, this.#newClient(event.client));
+        return;
+      }
+      case 'change': {
+        raft.onChange(event.members, event.expectedIndex, this.#newClient(event.client));
+        return;
+      }
       case 'timeout':
         return this.#clients.get(event.client)?.maybe();
-      case 'status':
-        return this.#reply(event.client, statusOf(raft, this.#start.id));
-      case 'membership':
-        return this.#reply(event.client, raft.membership());
+      case 'status': {
+        this.#reply(event.client, statusOf(raft, this.#start.id));
+        return;
+      }
+      case 'membership': {
+        this.#reply(event.client, raft.membership());
+        return;
+      }
       case 'snapshot':
         raft.takeSnapshot();
-        return this.#reply(event.client, {});
+        {
+          this.#reply(event.client, {});
+          return;
+        }
     }
   }
 
