@@ -64,6 +64,16 @@ test('resumes after the steps that passed, and stops at the first that fails', a
   expect(await verify(progress, { '1.3': 'fails' })).toMatchObject({ ran: ['1.3'] });
 });
 
+test('a test case of an earlier step’s line links to that step too', async () => {
+  const stages = new StepStages(steps, {
+    isVirtual: true,
+    run: () => Promise.resolve(results.fails('late-acknowledgement-commits-nothing')),
+    search: () => Promise.resolve(results.passes('seeds')),
+  });
+  await runStages(stages.only(stepsNamed('2.2', steps)), { out: '', signal: new AbortController().signal });
+  expect(stages.explain()?.links).toContainEqual(['taught in', stepsNamed('1.4', steps)[0]?.link]);
+});
+
 test('a regression at the end of a lab moves the student back, and the lab is checked again', async () => {
   const progress = after('1.1,1.2,1.3');
   expect(await verify(progress, { '1.2': 'fails' })).toMatchObject({ ran: ['1.4', 'earlier'], next: '1.2' });

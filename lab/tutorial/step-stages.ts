@@ -16,7 +16,7 @@ import type { Stage } from '../stages/stage.ts';
 import type { CheckpointResult, Checkpoints } from './checkpoint.ts';
 import { labEndSelection, simulatedPart } from './lab-end.ts';
 import { stepSelection, type Step } from './steps.ts';
-import { failureOf, stepListing, stepsTeaching } from './teaching-step.ts';
+import { failureOf, stepCheckedBy, stepListing, stepsTeaching } from './teaching-step.ts';
 
 /** The stages of one call. Each is chosen when the one before it has ended. */
 export class StepStages {
@@ -84,7 +84,9 @@ export class StepStages {
     const { step, result } = this.#stop;
     const at = this.#steps.indexOf(step);
     const teaching = stepsTeaching(this.#steps.slice(0, at + 1), failureOf(result).rule);
-    const other = teaching.includes(step) ? undefined : teaching[0];
+    const other =
+      stepCheckedBy(this.#steps, failureOf(result).name) ??
+      (teaching.includes(step) ? undefined : teaching[0]);
     const links: Row[] = [
       ...this.#stop.result.screen.links,
       ['next step', `${step.id}: ${step.title} (${at + 1} of ${this.#steps.length})`],

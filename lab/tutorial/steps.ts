@@ -26,6 +26,8 @@ const stepSchema = z.strictObject({
   title: z.string().min(1),
   api: namesOf(catalogue, 'API check'),
   cases: namesOf(allCases, 'test case'),
+  /** Test cases of what this step teaches that need later steps to run. Their failures link here. */
+  checkedLater: namesOf(allCases, 'test case'),
   /** A plan of the default rubric. */
   plan: z.string().optional(),
   judgedBy: z.array(propertySchema).default([...propertyNames]),

@@ -15,6 +15,11 @@ labs:
           - time-outs-drawn-anew
           - heartbeats-keep-quiet
           - silence-brings-election
+          - two-of-four-elect-nobody
+          - three-of-five-elect
+          - heartbeats-are-regular
+          - granted-vote-resets-timer
+          - status-names-current-leader
       - title: Vote once per term
         cases:
           - one-vote
@@ -27,9 +32,11 @@ labs:
           - no-vote-for-older-term
           - refusals-tell-the-term
           - old-leader-does-not-keep-quiet
+          - deposed-leader-waits
       - title: Ignore late responses
         cases:
           - old-votes-elect-nobody
+        checkedLater: [late-acknowledgement-commits-nothing, old-acknowledgements-not-counted]
         search:
           seeds: 4
           faults: [partition, pause, message]
@@ -54,6 +61,9 @@ labs:
           - lost-acknowledgements-made-up-for
           - higher-term-ends-leadership
           - earlier-leader-does-not-depose
+          - concurrent-writes-acknowledged
+          - writes-need-no-heartbeat
+          - only-voter-needs-no-response
       - title: Store entries on the followers
         cases:
           - gap-refused
@@ -65,6 +75,10 @@ labs:
           - candidate-follows-leader
           - candidate-ignores-earlier-leader
           - vote-remembered-under-its-leader
+          - empty-follower-refuses
+          - follower-appends-nothing-itself
+          - status-shows-log
+          - late-acknowledgement-commits-nothing
       - title: Repair a follower
         cases:
           - follower-led-back
@@ -73,6 +87,7 @@ labs:
           - conflict-replaced
           - repeated-entries-appended-once
           - applied-in-order
+          - laggard-caught-up-at-once
       - title: Elect only complete logs
         cases:
           - shorter-log-loses
@@ -93,6 +108,7 @@ labs:
           - no-is-never
           - followers-learned-anew
           - works-after-lost-leadership
+          - deposed-leader-ends-writes
         plan: lonely-leader.yaml
         judgedBy: &writes [alive, answers, quorum, status-promises, recovers, linearizable-writes]
         search:
@@ -138,12 +154,15 @@ labs:
       - title: Read only at the leader
         cases:
           - follower-does-not-read-alone
+          - read-before-election-not-stale
       - title: Step down without a quorum
         cases:
           - leader-without-majority-steps-down
+          - slow-majority-keeps-leader
       - title: Confirm your leadership
         cases:
           - read-confirms-leadership
+          - deposed-leader-ends-reads
       - title: Ignore old confirmations
         cases:
           - old-answers-confirm-nothing
@@ -168,9 +187,17 @@ labs:
           - sessions-are-replicated
           - repeated-entry-applied-once
           - repeated-request-answered-by-next-leader
+          - outdated-request-gets-error
         needs: [idempotency]
       - title: Compact the log
         api: [snapshot-compacts, restart-keeps-data]
+        cases:
+          - compacts-when-due
+          - own-snapshot-keeps-term-of-its-end
+          - own-snapshot-leaves-uncommitted-entries
+          - own-snapshot-keeps-vote
+          - own-snapshot-and-log-make-state
+          - entries-behind-own-snapshot-stay
         needs: [snapshot]
       - title: Send a snapshot
         cases:
@@ -179,8 +206,10 @@ labs:
           - snapshot-names-term-of-its-end
           - followers-at-snapshot-end-go-on
           - own-snapshot-keeps-sessions
-          - own-snapshot-and-log-make-state
-          - entries-behind-own-snapshot-stay
+          - response-covers-its-snapshot
+          - old-snapshot-response-ignored
+          - snapshot-response-tells-the-term
+          - old-snapshot-responses-confirm-nothing
         needs: [snapshot]
       - title: Install a snapshot
         cases:
@@ -194,6 +223,10 @@ labs:
           - unfinished-snapshot-gives-way
           - snapshot-survives-restart
           - snapshot-begins-anew-after-restart
+          - repeated-middle-chunk-harmless
+          - chunks-of-two-snapshots-not-mixed
+          - snapshot-counts-as-heartbeat
+          - status-shows-installed-snapshot
         needs: [snapshot]
       - title: Handle late snapshots
         cases:
@@ -201,6 +234,7 @@ labs:
           - old-snapshot-changes-nothing
           - late-snapshot-changes-nothing
           - other-history-discarded
+          - entries-behind-snapshot-applied
           - crash-in-compaction
           - crash-in-snapshot-install
         needs: [snapshot]
@@ -223,6 +257,10 @@ labs:
           - snapshot-brings-configuration
           - snapshot-replaces-configuration
           - works-alone
+          - configuration-needs-no-later-entry
+          - own-snapshot-has-committed-configuration
+          - sent-snapshot-has-its-configuration
+          - newcomer-sends-no-empty-configuration
         needs: [membership]
       - title: Change one server at a time
         api: [membership-in-force, membership-needs-if-match]
@@ -230,15 +268,25 @@ labs:
           - one-change-at-a-time
           - change-needs-own-entry
           - works-after-broken-off-change
+          - two-voters-not-removed-at-once
+          - learner-added-and-removed
+          - follower-refuses-change
+          - new-leader-refuses-change
+          - deposed-leader-ends-change
         needs: [membership]
       - title: Let a new server catch up
         cases:
           - newcomer-catches-up-first
+          - stuck-change-is-given-up
         needs: [membership]
       - title: Remove a server
         cases:
           - removed-leader-leaves
           - leader-defended
+          - campaigns-until-removal-commits
+          - former-voter-does-not-campaign
+          - disruptive-term-ignored
+          - unlisted-node-votes
         needs: [membership]
         plan: joiner-and-leaver.yaml
         judgedBy: &members [alive, answers, quorum, status-promises, recovers, membership, linearizable]

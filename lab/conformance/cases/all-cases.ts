@@ -7,8 +7,10 @@ import { crashPoints } from '../crash/cases.ts';
 import { learnCommands } from '../harness/learn.ts';
 import type { CaseDefinitions, HandwrittenCase, TestCase } from '../harness/test-case.ts';
 import { appends } from './appends.ts';
+import { changes } from './changes.ts';
 import { clients } from './clients.ts';
 import { commits } from './commits.ts';
+import { compaction } from './compaction.ts';
 import { disk } from './disk.ts';
 import { elections } from './elections.ts';
 import { leaders } from './leaders.ts';
@@ -18,10 +20,15 @@ import { ownSnapshots } from './own-snapshots.ts';
 import { readIndexes } from './read-indexes.ts';
 import { reads } from './reads.ts';
 import { recovery } from './recovery.ts';
+import { removals } from './removals.ts';
 import { snapshotChunks } from './snapshot-chunks.ts';
+import { snapshotResponses } from './snapshot-responses.ts';
 import { snapshots } from './snapshots.ts';
+import { status } from './status.ts';
+import { timers } from './timers.ts';
 import { transfers } from './transfers.ts';
 import { votes } from './votes.ts';
+import { waitingClients } from './waiting-clients.ts';
 
 /**
  * The test case for basic leader behaviour. Every test case with writes depends on this behaviour: the lab
@@ -47,6 +54,7 @@ const groups = [
   basics,
   votes,
   elections,
+  timers,
   appends,
   commits,
   leaders,
@@ -54,13 +62,19 @@ const groups = [
   reads,
   readIndexes,
   clients,
+  waitingClients,
   ownSnapshots,
+  compaction,
+  snapshotResponses,
   snapshots,
   snapshotChunks,
   membership,
+  changes,
+  removals,
   nonVoters,
   transfers,
   recovery,
+  status,
   crashPoints,
 ];
 

@@ -13,7 +13,7 @@ import {
   waitForRepair,
 } from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
-import { violation, noEvidence } from '../harness/outcome.ts';
+import { hint, violation, noEvidence } from '../harness/outcome.ts';
 import type { FakeLeader } from '../harness/fake-leader.ts';
 import { entriesShownBy } from '../../check/invariants/messages/rpc-facts.ts';
 import { isGrant } from '../harness/witness.ts';
@@ -50,6 +50,17 @@ export const appends: CaseDefinitions = {
       await leader.replicate();
     },
   },
+  'empty-follower-refuses': {
+    part: 'replication',
+    rule: 'agrees-before-appending',
+    source: 'Raft, figure 2',
+    says: 'A follower with an empty log rejects entries that do not start at the beginning.',
+    async run(harness) {
+      const leader = (await followLeader(harness)).write('x', 'one', 'two');
+      await probeMismatch(leader, leader.lastIndex - 1);
+      await leader.replicate();
+    },
+  },
   'appends-behind-lost-one-refused': {
     part: 'replication',
     rule: 'agrees-before-appending',
@@ -76,7 +87,7 @@ export const appends: CaseDefinitions = {
       const old = await followLeader(harness, 'one', 'two');
       const next = harness.lead('n3').write('x', 'three', 'four', 'one');
       // Test a mismatch both at the last entry of the node's log and at an earlier entry.
-      for (const before of [old.lastIndex, old.lastIndex - 1]) await next.send(before);
+      for (const before of [old.lastIndex, old.lastIndex - 1]) await probeMismatch(next, before);
       await next.replicate();
     },
   },
@@ -282,6 +293,20 @@ export const appends: CaseDefinitions = {
     },
   },
 };
+
+/**
+ * Sends the entries after `previous`, which the node lacks. The monitor reports a success. If the rejection has the
+ * tutorial's field `retryFrom`, a leader that obeys it must get further back, but not before the first entry.
+ */
+async function probeMismatch(leader: FakeLeader, previous: number): Promise<void> {
+  const retryFrom = (await leader.send(previous))?.retryFrom;
+  if (typeof retryFrom === 'number' && (retryFrom < 1 || retryFrom > previous))
+    throw hint(
+      `a retryFrom from 1 to ${previous}, the rejected prevLogIndex`,
+      `n1 responded with ${retryFrom}`,
+      'goes-back-to-agreement',
+    );
+}
 
 /** A faulty node can send any index. */
 const termsShownMax = 50;

@@ -1,7 +1,7 @@
 /** When a leader commits an entry and acknowledges the write (Raft §5.3, §5.4.2). */
 import type { LogEntry } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import { carriesEntries, isAppend } from '../harness/calls.ts';
+import { carriesEntries, isAppend, lastIndexIn } from '../harness/calls.ts';
 import { largeValue } from '../harness/commands.ts';
 import { onlyAppendsTo, type Delivery, type DeliveryFilter } from '../harness/delivery.ts';
 import {
@@ -157,6 +157,45 @@ export const commits: CaseDefinitions = {
       );
     },
   },
+  'late-acknowledgement-commits-nothing': {
+    part: 'replication',
+    rule: 'committed-on-quorum',
+    source: 'Raft §5.1',
+    says: 'A re-elected leader ignores the response to a batch of entries that it sent in an earlier term.',
+    async run(harness) {
+      const { peers, time } = harness;
+      await leadWithAllCaughtUp(harness);
+      const committed = peers.latestLog.copy();
+      const end = committed.last.index + lostWrites.length;
+      // Only n2 gets entries, and n1 learns of all but the last that arrive. That works without pipelining too.
+      peers.deliveryFilter = (to, call) => {
+        if (to !== 'n2') return onlyAppendsTo()(to, call);
+        if (peers.has(to, end)) return 'lost';
+        return isAppend(call) && lastIndexIn(call) >= end ? 'held' : 'delivered';
+      };
+      for (const value of lostWrites) void harness.client.write('x', value);
+      await time.until('n1 sends four writes to n2', () => peers.has('n2', end));
+      const held = peers.received.find(
+        ({ to, call }) => to === 'n2' && isAppend(call) && lastIndexIn(call) >= end,
+      );
+      // The log of n4 ends where that request started, so that its response seems to fit the next request.
+      const start = held !== undefined && isAppend(held.call) ? held.call.prevLogIndex : 0;
+      const values = lostWrites.slice(0, Math.max(1, start - committed.last.index));
+      await harness
+        .lead('n4', committed)
+        .write('y', ...values)
+        .replicate();
+      peers.deliveryFilter = withoutN2(onlyAppendsTo('n3'));
+      await harness.electNode();
+      const write = harness.client.write('z', 'two');
+      await time.wait(2 * harness.heartbeatMs);
+      peers.release();
+      must.leavePending(
+        await prematureResponse(harness, write),
+        'although only n1 and n3 had its entry (the response of n2 is from an earlier term)',
+      );
+    },
+  },
   'followers-learned-anew': {
     part: 'replication',
     rule: 'committed-on-quorum',
@@ -214,6 +253,9 @@ export const commits: CaseDefinitions = {
   },
 };
 
+/** The values of writes that a later leader overwrites. */
+const lostWrites = ['one', 'two', 'three', 'four'];
+
 /** This many writes of large values do not fit into one message in any known implementation. */
 const largeWrites = 24;
 
@@ -268,7 +310,7 @@ async function leadAgain(
     if (!isAppend(call)) return 'delivered';
     return carriesEntries(call) ? deliveryTo(to) : 'lost';
   };
-  const writes = ['one', 'two', 'three', 'four'].map((value) => harness.client.write('x', value));
+  const writes = lostWrites.map((value) => harness.client.write('x', value));
   const end = committed.last.index + writes.length;
   const receivers = harness.peers.voters.filter((peer) => deliveryTo(peer) !== 'lost');
   await waitUntilStored(harness, 'n1 sends four writes', receivers, end).catch((error: unknown) => {

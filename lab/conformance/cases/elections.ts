@@ -1,6 +1,6 @@
 /** When a node starts an election, and when it wins one (Raft §5.2). */
 import type { Position } from '../../check/invariants/term-log.ts';
-import { isCampaign, isPreVote, isVoteRequest } from '../harness/calls.ts';
+import { isCampaign, isPreVote, isVoteRequest, showsLeader } from '../harness/calls.ts';
 import {
   allDelivered,
   allLost,
@@ -77,6 +77,25 @@ export const elections: CaseDefinitions = {
     reports: ['xnnyygn/xraft#27, 2022'],
     withoutWrites: true,
     run: (harness) => losesElection(harness, onlyVotesOf('n2')),
+  },
+  'two-of-four-elect-nobody': {
+    part: 'election',
+    rule: 'elected-by-quorum',
+    says: 'A candidate needs votes from a majority: two of four are not enough.',
+    withoutWrites: true,
+    cluster: { voters: 4 },
+    run: (harness) => losesElection(harness, onlyVotesOf('n2')),
+  },
+  'three-of-five-elect': {
+    part: 'election',
+    rule: 'leader-serves',
+    source: 'Raft §5.2',
+    says: 'A candidate counts its own vote, and wins with two more of five.',
+    withoutWrites: true,
+    async run(harness) {
+      await startCampaign(harness, 0, ['n2', 'n3']);
+      await must.sendRpc(harness, 'a heartbeat, because n2 and n3 vote for it', showsLeader);
+    },
   },
   'own-vote-elects-nobody': {
     part: 'election',
@@ -201,7 +220,8 @@ export const elections: CaseDefinitions = {
     reports: ['databendlabs/openraft#1796, 2026'],
     withoutWrites: true,
     async run(harness) {
-      const later = harness.peers.newTerm();
+      // The node must not get there by counting up its own elections.
+      const later = harness.peers.newTerm() + 1_000;
       for (const peer of harness.peers.voters) harness.peers.follower(peer).enter(later);
       await must.sendRpc(
         harness,
@@ -271,12 +291,20 @@ export const elections: CaseDefinitions = {
     reports: ['redpanda-data/redpanda#31547, 2026'],
     withoutWrites: true,
     async run(harness) {
-      const leader = await followLeader(harness);
+      const leaders = [await followLeader(harness)];
       const since = harness.peers.received.length;
       const [shortest, longest] = harness.settings.electionMs;
-      await harness.time.wait(observedTimeouts * longest);
+      // A node that won would need no further election. So it loses, and n2 is elected again.
+      harness.peers.deliveryFilter = onlyVotesOf();
+      for (const endMs = harness.time.nowMs + observedTimeouts * longest; harness.time.nowMs < endMs;) {
+        await harness.time.wait(harness.heartbeatMs);
+        const { term = 0 } = harness.peers.rpcsSince(since).findLast(isVoteRequest) ?? {};
+        if (leaders.every((leader) => leader.term < term)) leaders.push(harness.lead('n2'));
+      }
       const wasLate = (atMs: number): boolean =>
-        leader.wasSilentFor(shortest / 2, { fromMs: atMs - 2 * longest, toMs: atMs });
+        leaders.some((leader) =>
+          leader.wasSilentFor(shortest / 2, { fromMs: atMs - 2 * longest, toMs: atMs }),
+        );
       const calls = harness.peers.received.slice(since).filter(({ call }) => isCampaign(call));
       const allRounds = calls.filter(
         ({ atMs }, at) => at === 0 || atMs - (calls[at - 1]?.atMs ?? 0) > harness.heartbeatMs,
@@ -301,9 +329,12 @@ export const elections: CaseDefinitions = {
     reports: ['async-raft/async-raft#41, 2020'],
     withoutWrites: true,
     async run(harness) {
-      await followLeader(harness);
+      const { term } = await followLeader(harness);
       harness.stopLeader();
       await must.sendRpc(harness, 'an election, because its leader stopped sending heartbeats', isCampaign);
+      const next = harness.peers.rpcsSince(0).findLast(isCampaign)?.term ?? term;
+      if (next < term)
+        throw hint(`an election after term ${term}, the term of its leader`, `n1 campaigned in term ${next}`);
     },
   },
   'hopeless-candidate-keeps-nobody-quiet': {

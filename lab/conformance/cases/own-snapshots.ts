@@ -1,19 +1,20 @@
 /** Snapshots that the node takes itself and sends to followers (Raft §7). */
+import type { NodeId } from '../../formats/history/history.ts';
 import type { Call } from '../../formats/history/rpc.ts';
 import { takesSnapshot } from '../harness/controls.ts';
 import { allDelivered, allLost, lostTo, once } from '../harness/delivery.ts';
-import { fiveVoters } from '../harness/members.ts';
+import { fiveVoters, fourVoters, replicateConfiguration } from '../harness/members.ts';
 import { clearLog, restartWithoutLeader, waitForRepair } from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
-import { violation, notApplicable } from '../harness/outcome.ts';
+import { hint, violation, notApplicable } from '../harness/outcome.ts';
 import { sendsNoSnapshot } from '../harness/send-snapshot.ts';
 import type { FakeLeader } from '../harness/fake-leader.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 import type { Harness } from '../harness/harness.ts';
 
 /** Commits enough entries for the node to compact its log, and requests a snapshot. */
-async function fillLog(harness: Harness, leader: FakeLeader): Promise<void> {
-  await leader.write('x', ...Array.from({ length: writesToCompact }, () => 'one')).commit();
+export async function fillLog(harness: Harness, leader: FakeLeader): Promise<void> {
+  await leader.write('x', ...fillerValues).commit();
   await harness.client.operate('POST', '/snapshot');
   await harness.time.wait(2 * harness.heartbeatMs);
 }
@@ -21,14 +22,21 @@ async function fillLog(harness: Harness, leader: FakeLeader): Promise<void> {
 /**
  * Makes the node compact its log, elects it, and waits until it sends InstallSnapshot to n5, whose log is
  * empty.
+ * @param lagging the peers with an empty log, which include n5
  */
-async function captureSnapshot(
+export async function captureSnapshot(
   harness: Harness,
+  { lagging = ['n5'] }: { readonly lagging?: readonly NodeId[] } = {},
 ): Promise<{ readonly leader: FakeLeader; readonly call: Call }> {
   const leader = harness.lead('n2');
   await fillLog(harness, leader);
-  const log = clearLog(harness, 'n5');
-  const hasLog = (): boolean => log.last.index >= leader.lastIndex;
+  for (const peer of lagging) clearLog(harness, peer);
+  return { leader, call: await electAndAwaitSnapshot(harness, leader) };
+}
+
+/** Skips the test case if n5 gets the entries of `leader` instead. */
+async function electAndAwaitSnapshot(harness: Harness, leader: FakeLeader): Promise<Call> {
+  const hasLog = (): boolean => harness.peers.has('n5', leader.lastIndex);
   const since = harness.peers.received.length;
   await harness.electNode();
   const snapshot = (): Call | undefined =>
@@ -38,7 +46,18 @@ async function captureSnapshot(
   await waitForRepair(harness, 'n1 sends a snapshot to n5', isSent, 'snapshot-sent');
   const call = snapshot();
   if (call === undefined) throw sendsNoSnapshot();
-  return { leader, call };
+  return call;
+}
+
+function mustCarryVoters(call: Call, votersAt: (index: number) => readonly NodeId[]): void {
+  if (call.type !== 'InstallSnapshot') return;
+  const expected = votersAt(call.lastIncludedIndex).join(', ');
+  const sent = call.configuration?.voters.toSorted().join(', ');
+  if (sent !== expected)
+    throw hint(
+      `a snapshot with the voters ${expected}, as at entry ${call.lastIncludedIndex}`,
+      sent === undefined ? 'n1 sent no configuration' : `n1 sent the voters ${sent}`,
+    );
 }
 
 const needs = ['snapshot'] as const;
@@ -92,9 +111,13 @@ export const ownSnapshots: CaseDefinitions = {
     cluster: { snapshotEntries: 8 },
     async run(harness) {
       const { leader, call } = await captureSnapshot(harness);
-      if (call.type !== 'InstallSnapshot' || call.lastIncludedIndex > leader.lastIndex)
+      if (
+        call.type !== 'InstallSnapshot' ||
+        (call.lastIncludedTerm > leader.term && call.lastIncludedIndex > leader.lastIndex)
+      )
         throw notApplicable('the snapshot of n1 ends with an entry from its own term');
-      const term = leader.log.termAt(call.lastIncludedIndex);
+      // Only the node itself can have appended entries beyond the log of n2.
+      const term = leader.log.termAt(call.lastIncludedIndex) ?? call.term;
       if (call.lastIncludedTerm !== term)
         throw violation(
           { sent: call },
@@ -122,6 +145,47 @@ export const ownSnapshots: CaseDefinitions = {
       harness.peers.deliveryFilter = allLost;
       await harness.restart();
       await must.reportVoters(harness, joint.voters, 'as before the restart', fiveVoters);
+    },
+  },
+  'sent-snapshot-has-its-configuration': {
+    part: 'membership',
+    rule: 'snapshots-are-whole',
+    source: 'Raft §7, thesis §4.1',
+    says: 'InstallSnapshot carries the configuration at the snapshot’s last entry, and not the leader’s latest one.',
+    // Some protocols keep the configuration inside the snapshot's data.
+    isAdvice: true,
+    needs: ['snapshot', 'membership'],
+    cluster: { snapshotEntries: 8 },
+    async run(harness) {
+      const leader = await replicateConfiguration(harness, { voters: fourVoters, learners: ['n5'] });
+      await fillLog(harness, leader);
+      const promotedAt = leader.lastIndex + 1;
+      await replicateConfiguration(harness, { voters: fiveVoters }, { leader, isCommitted: false });
+      clearLog(harness, 'n5');
+      const call = await electAndAwaitSnapshot(harness, leader);
+      mustCarryVoters(call, (index) => (index < promotedAt ? fourVoters : fiveVoters));
+    },
+  },
+  'newcomer-sends-no-empty-configuration': {
+    part: 'membership',
+    rule: 'snapshots-are-whole',
+    source: 'thesis §4.1',
+    says: 'A server that has joined never sends a snapshot from a time at which it knew no configuration.',
+    isAdvice: true,
+    needs: ['snapshot', 'membership'],
+    cluster: { snapshotEntries: 8, voters: 0 },
+    async run(harness) {
+      const { peers, time, judge } = harness;
+      judge.messages.voterConfigs = [];
+      const leader = harness.lead('n2');
+      await fillLog(harness, leader);
+      await replicateConfiguration(harness, { voters: fiveVoters }, { leader });
+      peers.elect(leader.name, leader.term, leader.log);
+      clearLog(harness, 'n5');
+      await harness.electNode();
+      await time.until('n5 catches up with the log', () => peers.has('n5', leader.lastIndex));
+      if (peers.follower('n5').installed?.configuration?.voters.length === 0)
+        throw hint('a snapshot with the voters at its last entry', 'n1 sent one without any voters');
     },
   },
   'own-snapshot-keeps-sessions': {
@@ -217,3 +281,4 @@ export const ownSnapshots: CaseDefinitions = {
  * Enough writes to force log compaction: several times the `snapshotEntries` of 8 that these test cases use.
  */
 const writesToCompact = 43;
+export const fillerValues = Array.from({ length: writesToCompact }, () => 'one');

@@ -44,8 +44,9 @@ async function mustNotReadStale(
   harness: Harness,
   why: string,
   earlier: readonly (string | null)[] = ['one', null],
+  waitMs = readMs,
 ): Promise<void> {
-  const outcome = await prematureResponse(harness, harness.client.read('x'), readMs);
+  const outcome = await prematureResponse(harness, harness.client.read('x'), waitMs);
   const value = valueIn(outcome);
   if (isDefinite(outcome) && value !== undefined && earlier.includes(value))
     throw violation(
@@ -58,12 +59,12 @@ async function mustNotReadStale(
 }
 
 /**
- * Sends a read, delivers the delayed responses to earlier heartbeats while the read is pending, and checks
+ * Sends a read, delivers the delayed responses to earlier requests while the read is pending, and checks
  * that the read does not return a stale value.
  */
-async function mustIgnoreOldResponses(harness: Harness): Promise<void> {
+export async function mustIgnoreOldResponses(harness: Harness, request = 'heartbeat'): Promise<void> {
   await Promise.all([
-    mustNotReadStale(harness, 'on the basis of heartbeat responses that were sent before the read arrived'),
+    mustNotReadStale(harness, `on the basis of ${request} responses that were sent before the read arrived`),
     harness.time.wait(harness.heartbeatMs / 2).then(() => harness.peers.release()),
   ]);
   await servesReads(harness);
@@ -230,6 +231,20 @@ export const reads: CaseDefinitions = {
       await prepareFollowerRead(harness);
       harness.judge.event('n2 commits x = two with the other nodes');
       await mustNotReadStale(harness, 'as a follower, although its leader had committed x = two');
+    },
+  },
+  'read-before-election-not-stale': {
+    part: 'reads',
+    rule: 'reads-need-own-term',
+    says: 'A node that is elected while a read waits does not serve it before it has committed an entry of its own term.',
+    async run(harness) {
+      const leader = await followWithStaleCommitIndex(harness);
+      harness.peers.follower('n2').readIndex = leader.lastIndex;
+      harness.peers.deliveryFilter = onlyAppendsTo();
+      const why = 'although x = two was committed before the read arrived';
+      const waitMs = 2 * harness.settings.electionMs[1];
+      await Promise.all([mustNotReadStale(harness, why, undefined, waitMs), harness.electNode()]);
+      await servesReads(harness);
     },
   },
   'follower-waits-for-read-index': {

@@ -1,13 +1,18 @@
 /** Snapshots that arrive in several chunks, with a fault between two chunks (Raft, figure 13). */
 import { waitOutLeader } from '../harness/actions.ts';
+import { isCampaign } from '../harness/calls.ts';
+import { allLost } from '../harness/delivery.ts';
+import { probeLogEnd } from '../harness/log-end.ts';
 import * as must from '../harness/must.ts';
-import { notApplicable, Inconclusive } from '../harness/outcome.ts';
+import { hint, notApplicable, Inconclusive } from '../harness/outcome.ts';
 import { requiringFeatures, type CaseDefinitions } from '../harness/test-case.ts';
 import {
   install,
   leadFromSnapshot,
+  learnedSnapshot,
   mustAcceptNextEntry,
   mustHoldSnapshot,
+  sendChunk,
   sendSecondChunk,
   sendSnapshot,
 } from '../harness/send-snapshot.ts';
@@ -52,6 +57,29 @@ export const snapshotChunks: CaseDefinitions = requiringFeatures(['snapshot'], {
       await mustAcceptNextEntry(leader, 'after a partial snapshot from n2 and a complete one from n3');
     },
   },
+  'snapshot-counts-as-heartbeat': {
+    part: 'snapshots',
+    rule: 'election-timer-reset',
+    source: 'Raft §5.1, figure 13',
+    says: 'A follower adopts the term of InstallSnapshot, and resets its election timer.',
+    // A leader's heartbeats do the same.
+    isAdvice: true,
+    async run(harness) {
+      const { peers, time, settings, heartbeatMs } = harness;
+      const { log } = await install(harness);
+      harness.stopLeader();
+      peers.deliveryFilter = allLost;
+      const leader = { name: 'n3', term: peers.newTerm() };
+      peers.elect(leader.name, leader.term, log);
+      const response = await sendChunk(harness, leader);
+      if (response !== undefined && response.term < leader.term)
+        throw hint(`a response in term ${leader.term}`, `n1 stayed in term ${response.term}`);
+      const [since, endMs] = [peers.received.length, time.nowMs + settings.electionMs[1] + heartbeatMs];
+      while (time.nowMs < endMs) await Promise.all([sendChunk(harness, leader), time.wait(heartbeatMs)]);
+      if (peers.rpcsSince(since).some(isCampaign))
+        throw hint('no election while n3 keeps sending InstallSnapshot', 'n1 requested votes');
+    },
+  },
   'slow-snapshot-goes-on': {
     part: 'snapshots',
     rule: 'candidates-follow',
@@ -84,6 +112,46 @@ export const snapshotChunks: CaseDefinitions = requiringFeatures(['snapshot'], {
       await sendSecondChunk(harness, leader);
       await install(harness);
       await mustHoldSnapshot(harness);
+    },
+  },
+  'repeated-middle-chunk-harmless': {
+    part: 'snapshots',
+    rule: 'snapshots-are-whole',
+    source: 'Raft, figure 13',
+    says: 'A follower stores a chunk at its offset, so a duplicate in the middle of a transfer does not corrupt the snapshot.',
+    async run(harness) {
+      const leader = leadFromSnapshot(harness);
+      const { data } = learnedSnapshot(harness).call;
+      const size = Math.ceil(data.length / 3);
+      for (const offset of [0, size, size, 2 * size])
+        await sendChunk(harness, leader, {
+          offset,
+          data: data.slice(offset, offset + size),
+          done: offset > size,
+        });
+      await install(harness, leader);
+      await mustHoldSnapshot(harness);
+    },
+  },
+  'chunks-of-two-snapshots-not-mixed': {
+    part: 'snapshots',
+    rule: 'snapshots-are-whole',
+    source: 'Raft, figure 13',
+    says: 'A follower does not complete one snapshot with the delayed last chunk of another.',
+    // Figure 13 does not ask for this, and a leader can avoid it.
+    isAdvice: true,
+    async run(harness) {
+      const leader = leadFromSnapshot(harness);
+      await sendSnapshot(harness, leader, 1);
+      const lastIncludedIndex = leader.lastIndex - 1;
+      await sendSecondChunk(harness, leader, { lastIncludedIndex });
+      harness.stopLeader();
+      if ((await probeLogEnd(harness)).lastLogIndex >= lastIncludedIndex)
+        throw hint(
+          'no installation, because each snapshot lacks a chunk',
+          `n1 joined the chunks of the snapshots up to ${leader.lastIndex} and up to ${lastIncludedIndex}`,
+        );
+      await install(harness);
     },
   },
   'repeated-piece-harmless': {

@@ -35,6 +35,17 @@ function leadAgain(harness: Harness, before: FakeLeader): FakeLeader {
   return leader;
 }
 
+/** Starts a leader whose log leads to the same state as the snapshot, because the node may restore either. */
+function leadWithLogOfSnapshot(harness: Harness): FakeLeader {
+  const { call, holds } = learnedSnapshot(harness);
+  const leader = harness
+    .lead('n2')
+    .write('y', 'four')
+    .write('x', holds.get('x') ?? 'one');
+  const more = call.lastIncludedIndex - leader.lastIndex;
+  return leader.write('y', ...Array.from({ length: more }, () => 'four'));
+}
+
 export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
   'log-goes-on-after-snapshot': {
     part: 'snapshots',
@@ -187,16 +198,22 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
     says: 'If a snapshot covers a prefix of the follower’s log, the follower keeps the entries after it.',
     reports: ['etcd-io/etcd#1763, 2014', 'camunda/camunda#6092, 2021'],
     async run(harness) {
-      const { call, holds } = learnedSnapshot(harness);
-      // The log must lead to the same state as the snapshot, because the node may restore either.
-      const leader = harness
-        .lead('n2')
-        .write('y', 'four')
-        .write('x', holds.get('x') ?? 'one');
-      const more = call.lastIncludedIndex - leader.lastIndex + 2;
-      await leader.write('y', ...Array.from({ length: more }, () => 'four')).replicate();
+      const leader = await leadWithLogOfSnapshot(harness).write('y', 'four', 'four').replicate();
       await sendChunk(harness, leader, { lastIncludedTerm: leader.term });
       await must.retainEntry(harness, leader.log.last, 'after it received a snapshot of a prefix of its log');
+    },
+  },
+  'entries-behind-snapshot-applied': {
+    part: 'snapshots',
+    rule: 'truncates-conflicts-only',
+    source: 'Raft, figure 13',
+    says: 'The entries that a follower keeps after a snapshot stay at their indexes, and are applied once they are committed.',
+    async run(harness) {
+      const leader = await leadWithLogOfSnapshot(harness).write('x', 'three', 'four').replicate();
+      await sendChunk(harness, leader, { lastIncludedTerm: leader.term });
+      await must.reportLogOf(harness, leader, 'as before a snapshot of a prefix of it');
+      await harness.electNodeAndCommit('z', 'one');
+      await must.readValue(harness, 'x', 'four', 'the last write behind the snapshot');
     },
   },
   'snapshot-survives-restart': {

@@ -56,6 +56,11 @@ export class HarnessClient {
     return this.#perform(`GET ${key}`, { f: 'read', key });
   }
 
+  /** Resolves with undefined if the node's status is not that of the contract. */
+  async status(): Promise<Status | undefined> {
+    return statusIn(await this.operate('GET', '/status'));
+  }
+
   /** Requests a leadership transfer. Resolves with undefined on a timeout. */
   requestTransfer(to: NodeId, timeoutMs = limitMs): Promise<EndpointResponse | undefined> {
     const request = { body: { to }, timeoutMs, claim: { successor: to } };

@@ -16,17 +16,27 @@ const probeTimeouts = 4;
 /**
  * Isolates the node, and waits for its next vote or pre-vote request. No fake leader may be sending
  * heartbeats. Throws `Inconclusive` if the node starts no election.
+ * @param termMin requests of earlier terms are ignored, because a node may still be repeating them
  */
 export function probeLogEnd(
   { peers, time }: Context,
   withinMs = time.livenessTimeoutMs,
+  termMin = 0,
 ): Promise<RequestVote> {
   const since = peers.received.length;
   return peers.whileIsolated(() =>
-    time.until('n1 starts an election', () => peers.rpcsSince(since).find(isCampaign), {
-      withinMs,
-      requiredBy: () => 'voters-campaign',
-    }),
+    time.until(
+      'n1 starts an election',
+      () =>
+        peers
+          .rpcsSince(since)
+          .filter(isCampaign)
+          .find(({ term }) => term >= termMin),
+      {
+        withinMs,
+        requiredBy: () => 'voters-campaign',
+      },
+    ),
   );
 }
 

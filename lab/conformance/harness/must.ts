@@ -4,7 +4,7 @@
  * that is added to the failure message.
  */
 import type { RpcResponse, Call } from '../../formats/history/rpc.ts';
-import type { NodeId } from '../../formats/history/history.ts';
+import type { NodeId, Status } from '../../formats/history/history.ts';
 import { hasSameVoters, type VoterConfig } from '../../check/invariants/quorums.ts';
 import type { Outcome } from '../../run/client/outcome.ts';
 import { lateRepair } from '../../check/rules/impacts.ts';
@@ -50,6 +50,12 @@ export function reportLogEnd(call: Call, last: Position, why: string): void {
       `a log that ends at ${last.index} (term ${last.term}), ${why}`,
       `n1 reported that its log ends at ${lastLogIndex} (term ${lastLogTerm})`,
     );
+}
+
+/** Stops the fake leader, and asserts that the node's next election reports the end of that leader's log. */
+export async function reportLogOf(harness: Harness, leader: FakeLeader, why: string): Promise<void> {
+  harness.stopLeader();
+  reportLogEnd(await probeLogEnd(harness, undefined, leader.term), leader.log.last, why);
 }
 
 /**
@@ -308,6 +314,33 @@ export async function notLead(
 const missedHeartbeats = 4;
 /** On an overloaded machine, heartbeats that the node sent before it stepped down can arrive this late. */
 const lateDeliveryMs = 2_000;
+
+/**
+ * Polls GET /status, and gives a hint unless it comes to have the fields that `expectedFor` returns. Fields that the
+ * node omits are not compared.
+ */
+export async function reportStatus(
+  { client, time }: Harness,
+  why: string,
+  expectedFor: (status: Status) => Partial<Status>,
+  withinMs = 1_000,
+): Promise<void> {
+  for (const endMs = time.nowMs + withinMs; ; await time.wait(2 * heartbeatMs)) {
+    const status = await client.status();
+    if (status === undefined) throw notApplicable('n1 does not report a status as in docs/contract.md');
+    const expected = expectedFor(status);
+    const fields = Object.keys(expected) as (keyof Status)[];
+    const reported = fields.filter((field) => status[field] !== undefined);
+    if (reported.length === 0 && fields.length > 0) throw notApplicable(`n1 omits ${fields.join(', ')}`);
+    const wrong = reported.find((field) => status[field] !== expected[field]);
+    if (wrong === undefined) return;
+    if (time.nowMs >= endMs)
+      throw hint(
+        `the status ${wrong} ${JSON.stringify(expected[wrong])} ${why}`,
+        `n1 reported ${JSON.stringify(status[wrong])}`,
+      );
+  }
+}
 
 /** Asserts that GET /membership reports these voters. */
 export async function reportVoters(

@@ -45,7 +45,7 @@ export function leadFromSnapshot(
 /** Sends one InstallSnapshot: the whole snapshot, unless `chunk` overrides its fields. */
 export function sendChunk(
   harness: Harness,
-  { name, term }: FakeLeader,
+  { name, term }: Pick<FakeLeader, 'name' | 'term'>,
   chunk: Partial<InstallSnapshot> = {},
 ): Promise<RpcResponse | undefined> {
   const whole = { type: 'InstallSnapshot', term, offset: 0, done: true } as const;
@@ -63,9 +63,13 @@ export async function sendSnapshot(
   return chunks === 1 ? first : sendSecondChunk(harness, leader);
 }
 
-export function sendSecondChunk(harness: Harness, leader: FakeLeader): Promise<RpcResponse | undefined> {
+export function sendSecondChunk(
+  harness: Harness,
+  leader: FakeLeader,
+  chunk: Partial<InstallSnapshot> = {},
+): Promise<RpcResponse | undefined> {
   const { data } = learnedSnapshot(harness).call;
-  return sendChunk(harness, leader, { data: data.slice(halfOf(data)), offset: halfOf(data) });
+  return sendChunk(harness, leader, { data: data.slice(halfOf(data)), offset: halfOf(data), ...chunk });
 }
 
 const halfOf = (data: string): number => Math.floor(data.length / 2);

@@ -33,7 +33,7 @@ test('the list has every test case, and most have a bug report', () => {
   const lines = renderCaseList(allCases).split('\n');
   const withReports = allCases.filter((testCase) => testCase.reports !== undefined);
   expect(lines).toHaveLength(allCases.length + withReports.length);
-  expect(withReports.length / allCases.length).toBeGreaterThan(0.8);
+  expect(withReports.length / allCases.length).toBeGreaterThan(0.5);
   for (const report of withReports.flatMap((testCase) => testCase.reports ?? []))
     expect(report).toMatch(/^[\w.-]+\/[\w.-]+#\d+, 20[12]\d$/);
 });

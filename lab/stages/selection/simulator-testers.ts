@@ -48,13 +48,16 @@ export class SimulatorTesters {
   /** A screen's field `report` is an index into this list. */
   readonly reports: Report[] = [];
   readonly #language: Language;
+  readonly #locate: typeof locateCaseFailure | undefined;
   readonly #select = selectionRunner(node, {
     api: (context, checks) => this.#api(context, checks),
     cases: (context, cases, _, features) => this.#cases(context, cases, { features }),
     plan: () => Promise.reject(new Error('a plan needs a real cluster')),
   });
 
-  constructor(guest: GuestProgram, language: Language) {
+  /** @param findsLines whether a failed test case is repeated with stacks, to find its source line */
+  constructor(guest: GuestProgram, language: Language, { findsLines = true } = {}) {
+    this.#locate = findsLines ? locateCaseFailure : undefined;
     this.guest = guest;
     this.#language = language;
   }
@@ -108,7 +111,7 @@ export class SimulatorTesters {
     cases: readonly TestCase[],
     starter: Starter,
   ): Promise<StageResult<ConformanceEvidence>> {
-    const results = await untilUnmet(this.guest, cases, starter, signal);
+    const results = await untilUnmet(this.guest, cases, starter, signal, this.#locate);
     if (signal.aborted) throw interrupted('before all test cases had run');
     const evidence = { results, command: '', run: { results, simulated: new Set<string>(), ms: 0 } };
     const stage = {
@@ -141,10 +144,11 @@ async function untilUnmet(
   cases: readonly TestCase[],
   starter: Starter,
   signal: AbortSignal,
+  locate: typeof locateCaseFailure | undefined,
 ): Promise<TestResult[]> {
   const results: TestResult[] = [];
   try {
-    for await (const result of testCourseProgram(guest, cases, signal, locateCaseFailure, starter)) {
+    for await (const result of testCourseProgram(guest, cases, signal, locate, starter)) {
       results.push(result);
       if (isUnmetCase(result)) break;
     }
