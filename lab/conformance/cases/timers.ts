@@ -71,6 +71,7 @@ export const timers: CaseDefinitions = {
     isAdvice: true,
     withoutWrites: true,
     async run(harness) {
+      if (harness.isCourseCode) throw notApplicable('the course follows figure 2, which has no such reset');
       const { peers, time, settings } = harness;
       const [shortest, longest] = settings.electionMs;
       for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
