@@ -118,8 +118,10 @@ const nightly = isNightly ? test : test.skip;
 
 async function outcomesOf(program: GuestProgram, names: readonly string[]): Promise<string[]> {
   const cases = (await readSteps()).flatMap((step) => step.cases).filter(({ name }) => names.includes(name));
-  const results = await Array.fromAsync(testCourseProgram(program, cases, new AbortController().signal));
-  return results.map(({ outcome }) => outcome);
+  const outcomes: string[] = [];
+  for await (const { outcome } of testCourseProgram(program, cases, new AbortController().signal))
+    outcomes.push(outcome);
+  return outcomes;
 }
 
 async function expectSeedToRepeat(program: GuestProgram): Promise<void> {
