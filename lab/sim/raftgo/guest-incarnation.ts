@@ -173,33 +173,28 @@ export class GuestIncarnation implements Incarnation {
         const stack = this.#observer.stackOf(effect.stack);
         this.#lastLine = stack?.frames[0];
         host.send(effect.to, linesOf([effect.message]), stack);
-        return;
+        break;
       }
       case 'respond': {
         const id = Number(effect.message?.re);
         const re = this.#peerIds.get(id);
         if (this.#peerIds.delete(id)) host.respond(id, linesOf([{ ...effect.message, re }]));
-        return;
+        break;
       }
-      case 'reply': {
+      case 'reply':
         this.#reply(effect.client, effect.status, effect.body);
-        return;
-      }
-      case 'append': {
+        break;
+      case 'append':
         this.#write(this.#journal.data.length, linesOf([effect.record]));
-        return;
-      }
+        break;
       case 'rewrite':
         this.#write(0, linesOf([]));
         this.#write(0, linesOf(effect.records));
-        {
-          this.#flush(0);
-          return;
-        }
-      case 'flush': {
+        this.#flush(0);
+        break;
+      case 'flush':
         this.#flush(this.#journal.flushed.length);
-        return;
-      }
+        break;
     }
   }
 

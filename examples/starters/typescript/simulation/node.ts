@@ -116,45 +116,38 @@ export class SimulatedNode {
 
   #dispatch(raft: Raft, event: NodeEvent): void {
     switch (event.event) {
-      case 'tick': {
+      case 'tick':
         raft.tick();
-        return;
-      }
-      case 'request': {
+        break;
+      case 'request':
         this.#emit({ effect: 'respond', message: responseTo(raft, event.message) });
-        return;
-      }
+        break;
       case 'response':
         this.#calls.get(event.message.re)?.(event.message);
-        return void this.#calls.delete(event.message.re);
-      case 'write': {
+        this.#calls.delete(event.message.re);
+        break;
+      case 'write':
         raft.onWrite(event.command, this.#newClient(event.client));
-        return;
-      }
-      case 'read': {
+        break;
+      case 'read':
         raft.onRead(event.key, this.#newClient(event.client));
-        return;
-      }
-      case 'change': {
+        break;
+      case 'change':
         raft.onChange(event.members, event.expectedIndex, this.#newClient(event.client));
-        return;
-      }
+        break;
       case 'timeout':
-        return this.#clients.get(event.client)?.maybe();
-      case 'status': {
+        this.#clients.get(event.client)?.maybe();
+        break;
+      case 'status':
         this.#reply(event.client, statusOf(raft, this.#start.id));
-        return;
-      }
-      case 'membership': {
+        break;
+      case 'membership':
         this.#reply(event.client, raft.membership());
-        return;
-      }
+        break;
       case 'snapshot':
         raft.takeSnapshot();
-        {
-          this.#reply(event.client, {});
-          return;
-        }
+        this.#reply(event.client, {});
+        break;
     }
   }
 
