@@ -57,6 +57,7 @@ const groups: readonly (Readonly<Record<Language, string>> & { readonly pages: r
       'docs/{evidence,found,variants}.md',
       'bench/results/{mutants,power,rules-power}.md',
       'bench/mutation/README.md',
+      'bench/tutorial-mutation/README.md',
     ],
   },
   {

@@ -1,5 +1,6 @@
 # The steps of the tutorial in docs/course, and their checkpoints. A checkpoint needs nothing from a later step.
 # Its first check is one that the previous step's solution fails, and the pages quote that failure.
+# A check is listed again at a later step if it also covers one of that step's lines.
 labs:
   - title: Elections
     page: 1-election.md
@@ -18,6 +19,7 @@ labs:
           - two-of-four-elect-nobody
           - three-of-five-elect
           - heartbeats-are-regular
+          - slow-votes-elect
           - granted-vote-resets-timer
           - status-names-current-leader
       - title: Vote once per term
@@ -76,6 +78,7 @@ labs:
           - candidate-ignores-earlier-leader
           - vote-remembered-under-its-leader
           - empty-follower-refuses
+          - late-append-of-older-entries-deletes-nothing
           - follower-appends-nothing-itself
           - status-shows-log
           - late-acknowledgement-commits-nothing
@@ -88,6 +91,8 @@ labs:
           - repeated-entries-appended-once
           - applied-in-order
           - laggard-caught-up-at-once
+          - other-term-before-refused
+          - empty-follower-refuses
       - title: Elect only complete logs
         cases:
           - shorter-log-loses
@@ -102,6 +107,7 @@ labs:
           - no-read-before-own-entry
           - earlier-terms-not-counted
           - own-term-commits-earlier
+          - reads-need-no-write
       - title: Report unknown outcomes
         cases:
           - replaced-write-not-acknowledged
@@ -159,10 +165,12 @@ labs:
         cases:
           - leader-without-majority-steps-down
           - slow-majority-keeps-leader
+          - slow-votes-elect
       - title: Confirm your leadership
         cases:
           - read-confirms-leadership
           - deposed-leader-ends-reads
+          - only-voter-needs-no-response
       - title: Ignore old confirmations
         cases:
           - old-answers-confirm-nothing
@@ -258,6 +266,7 @@ labs:
           - snapshot-replaces-configuration
           - works-alone
           - configuration-needs-no-later-entry
+          - former-voter-does-not-campaign
           - own-snapshot-has-committed-configuration
           - sent-snapshot-has-its-configuration
           - newcomer-sends-no-empty-configuration

@@ -135,6 +135,18 @@ export const appends: CaseDefinitions = {
       );
     },
   },
+  'late-append-of-older-entries-deletes-nothing': {
+    part: 'replication',
+    rule: 'truncates-conflicts-only',
+    says: 'A follower compares each entry’s own term, so a delayed AppendEntries with inherited entries truncates nothing.',
+    async run(harness) {
+      const old = await followLeader(harness, 'one', 'two');
+      const next = await harness.lead('n3', old.log).write('x', 'three').replicate();
+      const first = sharedPrefixEnd(harness);
+      await next.send(first, first + 1);
+      await must.retainEntry(harness, next.log.last, 'after a duplicate AppendEntries with an entry of n2');
+    },
+  },
   'repeated-entries-appended-once': {
     part: 'replication',
     rule: 'log-matching',

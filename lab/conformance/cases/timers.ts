@@ -1,9 +1,9 @@
 /** When a node resets its timers (Raft §5.2). A timer that runs differently costs only time, so all this is advice. */
-import { getVote, requestVote } from '../harness/actions.ts';
-import { isAppend, isCampaign } from '../harness/calls.ts';
+import { getVote, requestVote, waitForElection } from '../harness/actions.ts';
+import { isAppend, isCampaign, isVoteRequest, showsLeader } from '../harness/calls.ts';
 import { allLost } from '../harness/delivery.ts';
 import * as must from '../harness/must.ts';
-import { hint, noEvidence, notApplicable } from '../harness/outcome.ts';
+import { completes, hint, noEvidence, notApplicable } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 
 /** Some nodes have a timer that runs freely, and may fire at any moment. Only a repeated early election counts. */
@@ -35,6 +35,30 @@ export const timers: CaseDefinitions = {
         if (length === 0 || length > (heartbeatFactorMax * ms) / heartbeatMs)
           throw hint(`a heartbeat every ${heartbeatMs} ms`, `n1 sent ${length} to ${peer} in ${ms} ms`);
       }
+    },
+  },
+  'slow-votes-elect': {
+    part: 'election',
+    rule: 'leader-serves',
+    source: 'Raft §5.2',
+    says: 'A candidate waits for its votes, even if they take a heartbeat interval.',
+    isAdvice: true,
+    withoutWrites: true,
+    async run(harness) {
+      const { peers, time, heartbeatMs } = harness;
+      const since = peers.received.length;
+      peers.deliveryFilter = (_, call) => (isVoteRequest(call) ? 'held' : 'delivered');
+      for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
+        await waitForElection(harness);
+        await time.wait(heartbeatMs);
+        peers.release();
+        const isLeader = (): boolean => peers.rpcsSince(since).some(showsLeader);
+        if (await completes(time.until('n1 leads', isLeader, { withinMs: 4 * heartbeatMs }))) return;
+      }
+      throw hint(
+        'a heartbeat, because all peers voted for it',
+        `n1 ignored votes that took ${heartbeatMs} ms`,
+      );
     },
   },
   'granted-vote-resets-timer': {

@@ -1,5 +1,6 @@
 /** That no client waits longer than it has to. Raft promises no response, so all this is advice. */
 import type { Outcome } from '../../run/client/outcome.ts';
+import { followLeader } from '../harness/actions.ts';
 import { describeOutcome, isServed } from '../harness/client.ts';
 import { allDelivered, allLost, lostTo } from '../harness/delivery.ts';
 import { changeMembers, fourVoters } from '../harness/members.ts';
@@ -68,6 +69,20 @@ export const waitingClients: CaseDefinitions = {
             `n1 responded ${describeOutcome(outcome)}`,
           );
       }
+    },
+  },
+  'reads-need-no-write': {
+    part: 'reads',
+    rule: 'leader-serves',
+    source: 'Raft §8',
+    says: 'A new leader commits its inherited entries by itself, so that it serves reads although no client writes.',
+    isAdvice: true,
+    async run(harness) {
+      await followLeader(harness, 'one');
+      await harness.electNode();
+      const outcome = await harness.retryUntilServed(() => harness.client.read('x'));
+      if (!isServed(outcome))
+        throw hint('a 200 response to a read', `n1 kept responding ${describeOutcome(outcome)}`);
     },
   },
   'slow-majority-keeps-leader': {
