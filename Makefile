@@ -249,6 +249,10 @@ bench-student-bugs: $(RUNTIME) ## time ten typical bugs from the save to the fai
 bench-starter-seeds: $(RUNTIME) ## run seeds on each starter's solution in virtual time, and repeat some in a second process; OPTIONS=
 	node --conditions=raft-lab:source bench/starter-seeds.ts $(OPTIONS)
 
+.PHONY: bench-browser
+bench-browser: $(TOOLS) ## time lab 1 from an edit to its result in the tutorial's page (needs Chromium); fails above 1 s for TypeScript or 5 s for Python; ROUNDS=
+	node --conditions=raft-lab:source bench/browser.ts $(ROUNDS)
+
 .PHONY: bench-verify
 bench-verify: $(RUNTIME) ## time verify at an earlier commit and at HEAD; BASE= ROUNDS= PARTS=failure,pass,python,mutants OPTIONS=
 	node --conditions=raft-lab:source bench/verify.ts $(if $(BASE),--base $(BASE)) $(if $(ROUNDS),--rounds $(ROUNDS)) $(if $(PARTS),--parts $(PARTS)) -- $(OPTIONS)
@@ -299,7 +303,7 @@ site: $(TOOLS) ## build the documentation as a static site in store/site; SITE= 
 	@vitepress build docs --outDir $(or $(SITE),store/site)
 
 .PHONY: pictures
-pictures: $(TOOLS) ## render the tutorial's diagrams, and retake the README's screenshots of a failure report (needs Chromium)
+pictures: $(TOOLS) ## render the tutorial's diagrams, and retake the README's screenshots (needs Chromium)
 	@node --conditions=raft-lab:source docs/pictures/make-pictures.ts
 
 .PHONY: build

@@ -75,7 +75,13 @@ export default tseslint.config(
   {
     // Users' tests load the library on their own Node. Only the command line always has Node 24.
     files: ['{checker,lab,node,workloads}/**/*.ts'],
-    ignores: ['lab/cli/**', 'lab/sim/playground/**', '**/*.test.ts', '**/{testdata,testing}/**'],
+    ignores: [
+      'lab/cli/**',
+      'lab/sim/playground/**',
+      'lab/**/browser/{page,worker}/**',
+      '**/*.test.ts',
+      '**/{testdata,testing}/**',
+    ],
     plugins: { n: nodePlugin },
     rules: {
       'n/no-unsupported-features/node-builtins': [

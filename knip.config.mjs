@@ -2,7 +2,11 @@ import { readFileSync } from 'node:fs';
 
 const manifestIn = (folder) =>
   JSON.parse(readFileSync(new URL(`${folder}/package.json`, import.meta.url), 'utf8'));
-const shared = { ...manifestIn('tools').devDependencies, ...manifestIn('tools/runtime').dependencies };
+const shared = {
+  ...manifestIn('tools').devDependencies,
+  ...manifestIn('tools/browser').devDependencies,
+  ...manifestIn('tools/runtime').dependencies,
+};
 const tests = '**/*.{test,conformance}.ts';
 
 /** @type {import('knip').KnipConfig} */
@@ -31,6 +35,8 @@ export default {
         'lab/cli/{start,start-command}.cjs',
         'lab/{results/report,sim/playground}/page/*.mjs',
         'lab/**/main.ts',
+        'lab/browser/worker/*-worker.ts',
+        'lab/sim/browser/worker/{node-built-ins.ts,polyfills.mjs}',
         'lab/support/polyfills.cjs',
         'lab/**/testdata/*.{ts,mjs}',
       ],

@@ -5,6 +5,7 @@ import { describe, expect, test } from '@jest/globals';
 import { fencesIn, linksIn } from './testing/markdown.ts';
 
 const pages = [
+  'browser.md',
   'students.md',
   ...readdirSync(join(import.meta.dirname, 'course')).map((name) => `course/${name}`),
 ];

@@ -6,6 +6,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Browser, Page } from 'playwright-core';
 import { barriersOn, describeInBrowser, launchBrowser } from '../lab/results/report/testdata/browser.ts';
+import type { Content } from '../lab/browser/content.ts';
+import { pyodideFiles } from '../lab/sim/browser/pyodide-files.ts';
 import { sample } from '../lab/support/testing/nightly.ts';
 
 const limitMs = 1_200_000;
@@ -92,6 +94,25 @@ describeInBrowser('the site', () => {
       await page.waitForURL((url) => url.href !== home);
       await page.getByRole('link', { name: 'Playground', exact: true }).first().click();
       await page.locator('.ring svg').waitFor();
+    },
+    limitMs,
+  );
+
+  test(
+    "the tutorial's page is linked, has Python, and its links lead to pages of the site",
+    async () => {
+      await open(home);
+      await page.getByRole('link', { name: 'Tutorial', exact: true }).first().click();
+      await page.locator('#lesson-text').waitFor();
+      const { sections, urls } = JSON.parse((await page.textContent('#content')) ?? '') as Content;
+      const links = Object.values(sections)
+        .flat()
+        .flatMap(({ html }) =>
+          Array.from(html.matchAll(/ href="(?!https:)([^"#]+)/g), ([, href = '']) => href),
+        );
+      const files = [...links, ...Object.values(urls.help), ...pyodideFiles.map((file) => `pyodide/${file}`)];
+      expect(links.length).toBeGreaterThan(20);
+      expect(files.filter((file) => !existsSync(join(folder, 'docs/tutorial', file)))).toEqual([]);
     },
     limitMs,
   );

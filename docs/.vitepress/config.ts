@@ -9,6 +9,7 @@ const zh: DefaultTheme.Config = {
   nav: [
     { text: '学生', link: '/docs/zh/students' },
     { text: '教师', link: '/docs/zh/instructors' },
+    { text: '在线教程', link: '/docs/tutorial/index.html', target: '_self' },
     { text: '模拟器', link: '/docs/playground/index.html', target: '_self' },
   ],
   sidebar: sidebar('zh'),
@@ -75,6 +76,7 @@ const config = defineConfig({
       { text: 'Instructors', link: '/docs/instructors' },
       { text: 'Engineers', link: '/docs/engineers' },
       { text: 'Reference', link: '/docs/' },
+      { text: 'Tutorial', link: '/docs/tutorial/index.html', target: '_self' },
       { text: 'Playground', link: '/docs/playground/index.html', target: '_self' },
     ],
     sidebar: sidebar('en'),

@@ -1,9 +1,11 @@
 /**
- * Builds the generated content of the site: the playground, example failure reports for well-known bugs, and
- * the list of these reports.
+ * Builds the generated content of the site: the playground, the tutorial's page, example failure reports for
+ * well-known bugs, and the list of these reports.
  */
-import { mkdir, writeFile } from 'node:fs/promises';
+import { cp, mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { tutorialSite, writeSite } from '../../lab/cli/handout/tutorial-site.ts';
+import { findPyodide, pyodideFiles } from '../../lab/sim/browser/pyodide-files.ts';
 import { mutantNamed } from '../../lab/support/mutants.ts';
 import { playgroundPage } from '../../lab/sim/playground/build-page.ts';
 import { sampleReport } from './sample-report.ts';
@@ -32,6 +34,14 @@ async function writeReport(name: string): Promise<string> {
   return [`- ${link} (${mutant.source})`, headline, correctBehaviour].join('\\\n  ');
 }
 
+async function writeTutorial(target: string): Promise<void> {
+  const pyodide = findPyodide();
+  if (pyodide === undefined) throw new Error('Pyodide is not installed. Run make install.');
+  await writeSite(await tutorialSite({ docs: '../*.html', playground: '../playground/index.html' }), target);
+  for (const file of pyodideFiles) await cp(join(pyodide, file), join(target, 'pyodide', file));
+}
+
+await writeTutorial(join(folder, 'files/docs/tutorial'));
 await write('files/docs/playground/index.html', await playgroundPage('../*.html'));
 const items: string[] = [];
 for (const name of knownBugs) items.push(await writeReport(name));

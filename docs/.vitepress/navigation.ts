@@ -20,7 +20,7 @@ const groups: readonly (Readonly<Record<Language, string>> & { readonly pages: r
   {
     en: 'Learning Raft',
     zh: '学习 Raft',
-    pages: ['docs/course/*.md', 'docs/{playground,raft}.md'],
+    pages: ['docs/course/*.md', 'docs/{browser,playground,raft}.md'],
   },
   {
     en: 'Connecting a node',

@@ -1,11 +1,12 @@
 /**
- * Renders the tutorial's diagrams, and takes the README's screenshots of a failure report in the light and the dark
- * theme (`make pictures`).
+ * Renders the tutorial's diagrams, and takes the README's screenshots: a failure report in the light and the dark
+ * theme, and the tutorial's page (`make pictures`).
  */
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { launchBrowser } from '../../lab/results/report/testdata/chromium.ts';
 import { renderPictures } from '../../lab/sim/playground/pictures/pictures.ts';
+import { photographTutorial } from './tutorial-page.ts';
 import { sampleReport } from '../.vitepress/sample-report.ts';
 
 const viewport = { width: 1_000, height: 1_000 };
@@ -29,3 +30,4 @@ for (const colorScheme of ['light', 'dark'] as const) {
     animations: 'disabled',
   });
 }
+await photographTutorial(browser);

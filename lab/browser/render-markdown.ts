@@ -1,6 +1,6 @@
 /** Renders the lessons and the starters' READMEs for a reader who has no terminal. */
 import { posix } from 'node:path';
-import { Marked, type Tokens } from 'marked';
+import { Marked, type Token, type Tokens } from 'marked';
 import { markup, trusted, type Markup } from '../support/escape.ts';
 import type { Locale } from './protocol.ts';
 
@@ -14,15 +14,19 @@ export interface MarkdownOptions {
 }
 
 const texts = {
-  check: { en: 'What the check then reports', zh: '此时检查会报告' },
-  terminal: {
-    en: 'In a terminal, which you do not need here. To try your cluster by hand, use “Run my node”.',
-    zh: '这是终端里的操作，这里用不到。想亲手操作你的集群，请点“运行我的节点”。',
+  check: { en: 'What the check then reports (here for Python)', zh: '此时检查会报告（以 Python 为例）' },
+  terminal: { en: 'In a terminal', zh: '在终端里' },
+  byHand: {
+    en: 'Here you need no terminal for this. In the playground, click the leader and write a value. Then kill it, and read the value from the next leader.',
+    zh: '在这里，这一节不需要终端。在演示页中点击领导者，写入一个值。然后杀死它，再从下一任领导者读出这个值。',
   },
+  run: { en: 'Run my node', zh: '运行我的节点' },
+  enlarge: { en: 'Click the picture to enlarge it.', zh: '点击图片可放大。' },
   scenario: { en: 'Playground: ', zh: '演示页：' },
 } as const;
 
 const verifyLine = /^\$ \S*raft-lab verify\b.*\n?/;
+const shellLanguages = ['bash', 'console', 'sh'];
 
 export function renderMarkdown(text: string, { path, locale, urlOf, playground }: MarkdownOptions): string {
   const resolved = (href: string): string | undefined => {
@@ -45,7 +49,8 @@ export function renderMarkdown(text: string, { path, locale, urlOf, playground }
       },
       image({ href, text: alt }) {
         const url = resolved(href) ?? '';
-        return link(url, markup`<img src="${url}" alt="${alt}">`).text;
+        const picture = link(url, markup`<img src="${url}" alt="${alt}">`);
+        return markup`${picture}<small class="soft">${texts.enlarge[locale]}</small>`.text;
       },
       // The section's own title is the h2.
       heading({ tokens }) {
@@ -53,7 +58,24 @@ export function renderMarkdown(text: string, { path, locale, urlOf, playground }
       },
     },
   });
-  return marked.parse(text, { async: false });
+  const render = (part: string): Markup => trusted(marked.parse(part, { async: false }));
+  const parts = text.split(/^(?=### )/m).map((part) => {
+    const [, heading, rest = ''] = /^(### .*)\n([^]*)$/.exec(part) ?? [];
+    if (heading === undefined || !marked.lexer(rest).some(needsTerminal)) return render(part);
+    return [
+      render(heading),
+      markup`<p>${texts.byHand[locale]}</p><p><button class="run">▶ ${texts.run[locale]}</button></p>`,
+      markup`<details><summary>${texts.terminal[locale]}</summary>${render(rest)}</details>`,
+    ];
+  });
+  return markup`${parts}`.text;
+}
+
+/** Whether a block has commands other than `verify`, which the page runs by itself. */
+function needsTerminal(token: Token): boolean {
+  if (token.type !== 'code') return false;
+  const { lang = '', text } = token as Tokens.Code;
+  return shellLanguages.includes(lang.split(' ')[0] ?? '') && !verifyLine.test(text);
 }
 
 /** Another page opens in a new tab, so that the editor stays. */
@@ -65,7 +87,7 @@ function link(url: string, content: Markup): Markup {
 
 function codeBlock({ text, lang = '' }: Pick<Tokens.Code, 'text' | 'lang'>, locale: Locale): Markup {
   const [kind = ''] = lang.split(' ');
-  if (kind !== 'console' && kind !== 'sh') return listing(text, kind === 'diff');
+  if (!shellLanguages.includes(kind)) return listing(text, kind === 'diff');
   const isCheck = verifyLine.test(text);
   // The durations, and the line breaks of a wide terminal, mean nothing here.
   const shown = isCheck

@@ -14,6 +14,8 @@ import { Work, type Reason, type Version } from './work.ts';
 export interface Result {
   readonly failure: Failure | undefined;
   readonly printed: string;
+  /** The names of the stages that this check passed. */
+  readonly passed: readonly string[];
 }
 
 export type Notice = 'reset' | 'load' | 'restore' | 'followed' | 'conflict' | 'unreadable';
@@ -40,6 +42,8 @@ export class App {
   readonly #checker: Checker;
   readonly #works = new Map<Language, Work>();
   #sectionId = '';
+  /** The stages of the latest check that have ended. */
+  #ended: readonly StageLine[] = [];
   #timer: ReturnType<typeof setTimeout> | undefined;
   /** Whether the student asked for the running check. */
   #wasAsked = false;
@@ -68,15 +72,20 @@ export class App {
     return section;
   }
 
-  /** The steps that have passed in a row. */
   get passed(): readonly StepInfo[] {
-    const { steps } = this.content;
-    const end = steps.findIndex(({ id }) => this.work.outcomes[id] !== 'passed');
-    return end < 0 ? steps : steps.slice(0, end);
+    return this.content.steps.filter(({ id }) => this.work.outcomes[id] === 'passed');
   }
 
+  /** The first step that has not passed. */
   get currentStep(): StepInfo | undefined {
-    return this.content.steps[this.passed.length];
+    return this.content.steps.find(({ id }) => this.work.outcomes[id] !== 'passed');
+  }
+
+  /** Whether the failure is of a step that the student has not got to in the lessons, and so is no bad news. */
+  isAhead({ step }: Failure): boolean {
+    const at = this.sections.findIndex(({ id }) => id === step);
+    const isNew = step === this.content.steps[this.passed.length]?.id && step === this.currentStep?.id;
+    return isNew && (at > this.sections.indexOf(this.section) || this.work.source === this.work.starter);
   }
 
   get hasUnstoredWork(): boolean {
@@ -101,7 +110,7 @@ export class App {
   check(wasAsked = false): void {
     clearTimeout(this.#timer);
     this.#wasAsked = wasAsked;
-    [this.status, this.stages] = ['running', []];
+    [this.status, this.#ended] = ['running', []];
     this.#checker.run({ code: this.#code(), outcomes: this.work.outcomes, locale: this.locale });
     this.#draw();
   }
@@ -155,7 +164,7 @@ export class App {
     openPlayground(this.content.urls.playground, {
       code: this.#code(),
       startWorker: () => startWorker(this.content.urls.playgroundWorker),
-      passedStep: this.passed.at(-1)?.id,
+      passedStep: this.passed.findLast((step, at) => step === this.content.steps[at])?.id,
       language: this.locale,
       showLine: (line) => this.editor.goTo(line),
     });
@@ -198,7 +207,7 @@ export class App {
     clearTimeout(this.#timer);
     this.#checker.run(undefined);
     this.status = 'edited';
-    this.stages = this.stages.filter(({ outcome }) => outcome !== 'running');
+    this.stages = this.#ended;
   }
 
   #onCheck(event: CheckerEvent): void {
@@ -210,7 +219,8 @@ export class App {
         this.status = event.kind === 'loading' ? 'loading' : 'running';
         break;
       case 'stage':
-        this.stages = [...this.stages.filter(({ outcome }) => outcome !== 'running'), event.line];
+        this.stages = [...this.#ended, event.line];
+        if (event.line.outcome !== 'running') this.#ended = this.stages;
         break;
       case 'progress':
         this.work.outcomes = event.outcomes;
@@ -233,17 +243,14 @@ export class App {
     this.#draw();
   }
 
-  #finish(result: Result): void {
-    const { failure } = result;
-    [this.status, this.result] = ['done', result];
-    this.stages = this.stages.filter(({ outcome }) => outcome !== 'running');
+  #finish({ failure, printed }: Omit<Result, 'passed'>): void {
+    this.stages = this.#ended;
+    const passed = this.stages.filter(({ outcome }) => outcome === 'passed').map(({ name }) => name);
+    [this.status, this.result] = ['done', { failure, printed, passed }];
     this.editor.mark(failure?.line);
     // After a step has passed, the student needs the next lesson, and not the viewer in its place.
-    const hasAdvanced =
-      this.stages[0]?.outcome === 'passed' && failure?.step !== this.stages[0].name.slice(5);
-    const isWanted = this.#wasAsked && !this.passed.some(({ id }) => id === this.section.id);
-    if (hasAdvanced || failure === undefined) this.viewer = undefined;
-    else if (this.viewer !== undefined || isWanted) this.viewer = failure.viewer ?? this.viewer;
+    if (failure === undefined || this.isAhead(failure)) this.viewer = undefined;
+    else if (this.viewer !== undefined || this.#wasAsked) this.viewer = failure.viewer ?? this.viewer;
     if (this.#wasAsked && failure?.line !== undefined) this.editor.scrollTo(failure.line.number);
   }
 }

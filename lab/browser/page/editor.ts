@@ -53,6 +53,16 @@ const markedLine = StateField.define({
   provide: (field) => EditorView.decorations.from(field),
 });
 
+/** Indents the continuation of a wrapped line more deeply than its start. */
+const hangingIndent = EditorView.decorations.compute(['doc'], ({ doc }) => {
+  const marks = Array.from({ length: doc.lines }, (_, at) => {
+    const { from, text } = doc.line(at + 1);
+    const style = `--indent:${Math.max(0, text.search(/[^ ]/)) + 4}ch`;
+    return Decoration.line({ attributes: { style } }).range(from);
+  });
+  return Decoration.set(marks);
+});
+
 export class Editor {
   readonly #view = new EditorView();
   readonly #onEdit: (source: string) => void;
@@ -71,7 +81,7 @@ export class Editor {
       modes[language],
       [lineNumbers(), lintGutter(), highlightActiveLineGutter(), markedLine, EditorView.lineWrapping],
       [history(), indentOnInput(), bracketMatching(), closeBrackets(), highlightSelectionMatches()],
-      syntaxHighlighting(colours),
+      [syntaxHighlighting(colours), hangingIndent],
       // Without a selected suggestion, Enter still starts a new line.
       autocompletion({ override: [completeAnyWord], selectOnOpen: false, icons: false }),
       keymap.of([

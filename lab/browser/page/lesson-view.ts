@@ -25,11 +25,14 @@ export function lessonView(app: App): TemplateResult {
     >
       ${text}
     </button>`;
+  const runNode = ({ target }: MouseEvent): void => {
+    if ((target as Element).matches('button.run')) app.openPlayground();
+  };
   return html`<section id="lesson" class="pane" aria-label=${texts.lesson}>
     <div class="bar">${tab(false, texts.lesson)}${tab(true, texts.guide(languages[work.language].name))}</div>
     ${keyed(
       section.id,
-      html`<article id="lesson-text" class="text" tabindex="0" ?hidden=${showsGuide}>
+      html`<article id="lesson-text" class="text" tabindex="0" ?hidden=${showsGuide} @click=${runNode}>
         <h2>${section.title}</h2>
         ${section === app.sections[0] ? welcome(app) : nothing} ${unsafeHTML(section.html)} ${neighbours(app)}
       </article>`,

@@ -32,7 +32,6 @@ export function resultView(app: App): TemplateResult {
       </ul>
       <div class=${status === 'done' ? '' : 'stale'}>
         ${result === undefined ? nothing : result.failure === undefined ? completed(app) : failureView(app, result.failure)}
-        ${result === undefined || result.failure?.verdict === 'invalid' ? nothing : printedView(app, result.printed)}
       </div>
       ${leftOver(app)}
     </div>
@@ -53,8 +52,8 @@ function titleOf({ sections }: App, id: string): string {
 function passedBanner(app: App): Part {
   const { section, sections, passed, texts } = app;
   const next = sections[sections.indexOf(section) + 1];
-  const isDoubtful = app.result === undefined || app.result.failure?.verdict === 'invalid';
-  if (next === undefined || isDoubtful || !passed.some(({ id }) => id === section.id)) return nothing;
+  const isChecked = [`step ${section.id}`, 'earlier steps'].some((name) => app.result?.passed.includes(name));
+  if (next === undefined || !isChecked || !passed.some(({ id }) => id === section.id)) return nothing;
   return html`<div class="card pass" id="passed">
     <b>✓ ${texts.stepPasses(section.id)}</b>
     ${sectionLink(app, next.id, `${next.title} →`, 'button primary')}
@@ -76,41 +75,41 @@ function stageLine(app: App, { name, outcome, skipped }: StageLine): TemplateRes
 function completed(app: App): TemplateResult {
   const { texts, currentStep } = app;
   return html`<div class="card pass" id="completed">
-    <b>${texts.completed}</b>
-    ${currentStep === undefined ? nothing : html`<p>${texts.optional} ${sectionLink(app, currentStep.id, titleOf(app, currentStep.id))}</p>`}
-  </div>`;
+      <b>${texts.completed}</b>
+      ${currentStep === undefined ? nothing : html`<p>${texts.optional} ${sectionLink(app, currentStep.id, titleOf(app, currentStep.id))}</p>`}
+    </div>
+    ${printedView(app)}`;
 }
 
 function failureView(app: App, failure: Failure): TemplateResult {
-  const { texts, section, work } = app;
+  const { texts, section } = app;
   const { verdict, headline, step, taughtIn, line, viewer, rows = [], check } = failure;
-  // The student has not read this step yet, so its failure is no bad news.
-  const isAhead =
-    verdict !== 'error' &&
-    step !== undefined &&
-    (work.source === work.starter || (step === app.currentStep?.id && app.passed.at(-1)?.id === section.id));
+  const printed = app.result?.printed ?? '';
+  const isSilent = printed === '' && !['invalid', 'error'].includes(verdict);
+  const ahead = verdict !== 'error' && app.isAhead(failure) ? step : undefined;
   const reading = [step, taughtIn].filter((id) => id !== undefined).filter((id) => id !== section.id);
   return html`<div
       id="failure"
-      class="card ${isAhead ? 'undecided' : styles[verdict]}"
+      class="card ${ahead === undefined ? styles[verdict] : 'undecided'}"
       data-verdict=${verdict}
       data-step=${step ?? ''}
       data-check=${check ?? ''}
     >
-      <small>${isAhead ? texts.ahead(step) : texts.verdicts[verdict]}</small>
+      <small>${ahead === undefined ? texts.verdicts[verdict] : texts.ahead(ahead)}</small>
       <b class="headline">${headline}</b>
       ${line === undefined ? nothing : html`<p><button class="link" id="line" @click=${() => app.editor.goTo(line.number)}>${texts.line(line.number)}</button>${headline.includes(line.action) ? '' : `: ${line.action}`}</p>`}
       ${viewer === undefined ? nothing : html`<button id="open-viewer" @click=${() => openViewer(app, viewer)}>${texts.openViewer}</button>`}
     </div>
     ${reading.map((id) => html`<p>${id === step ? texts.read : texts.taughtIn} ${sectionLink(app, id, titleOf(app, id))}</p>`)}
+    ${printedView(app)} ${eventsView(app, failure)}
     <dl>
       ${rows.map(
         ([label, text]) =>
           html`<dt>${texts.labels[label] ?? label}</dt>
-            <dd>${text}</dd>`,
+            <dd data-label=${label}>${text}</dd>`,
       )}
     </dl>
-    ${eventsView(app, failure)}`;
+    ${isSilent ? html`<p class="soft">${texts.nothingPrinted(app.work.language === 'python' ? 'print' : 'console.log')}</p>` : nothing}`;
 }
 
 function openViewer(app: App, viewer: string): void {
@@ -137,9 +136,10 @@ function eventsView({ texts }: App, { events = [] }: Failure): Part {
     </ol>`;
 }
 
-function printedView({ texts, work }: App, printed: string): TemplateResult {
+function printedView({ texts, result }: App): Part {
+  if (result === undefined || result.printed === '') return nothing;
   return html`<h3>${texts.printed}</h3>
-    ${printed === '' ? html`<p class="soft">${texts.nothingPrinted(work.language === 'python' ? 'print' : 'console.log')}</p>` : html`<pre id="printed" tabindex="0">${printed}</pre>`}`;
+    <pre id="printed" tabindex="0">${result.printed}</pre>`;
 }
 
 /** Lists what the passed steps still need on a real machine. */

@@ -31,7 +31,7 @@ export function describeFailure(
   const [thrown] = linesIn(exception.map(([, text]) => text).join('\n'), sources);
   const rows: Row[] = [
     ...exception.filter(([label]) => label === 'exception'),
-    ['translation', report?.translation ?? ''],
+    ...(report?.rows ?? []),
     ...facts.filter(([label]) => label !== 'shows at'),
     ['faults', screen.faults?.join('\n') ?? ''],
     ['details', screen.output?.join('\n') ?? ''],

@@ -42,7 +42,7 @@ const labFiles = isCheckout
       ],
       ignored: /^(?:\..*|dist|node_modules|store|testdata|testing|.*\.test\.ts)$/,
     }
-  : { paths: ['dist'], ignored: /\.(?:d\.ts|map|tsbuildinfo)$/ };
+  : { paths: ['dist'], ignored: /^site$|\.(?:d\.ts|map|tsbuildinfo)$/ };
 
 export async function packAutograder(options: AutograderOptions): Promise<Buffer> {
   const { rubric, skeleton, step, part } = options;

@@ -24,6 +24,10 @@ export async function expectPlayground(program: string, options: SpawnOptions): 
     expect((await get('/')).includes('figure-8-held')).toBe(true);
     for (const folder of ['course', 'zh/course'])
       expect(await get(`${folder}/2-replication.md`)).toMatch(/^# /);
+    const tutorial = await get('tutorial/');
+    const [, worker = ''] = /"checkWorker":"([^"]+)"/.exec(tutorial) ?? [];
+    expect((await get(`tutorial/${worker}`)).includes('old-votes-elect-nobody')).toBe(true);
+    expect(await get('browser.md')).toMatch(/^# /);
   } finally {
     child.kill('SIGTERM');
     await closed;

@@ -12,6 +12,7 @@ import type { Starter } from '../../conformance/runner/node-profiles.ts';
 import { NodeNotTestable } from '../../conformance/runner/node-not-testable.ts';
 import type { TestResult } from '../../conformance/runner/test-result.ts';
 import type { NodeLogs } from '../../formats/history/free-form-lines.ts';
+import type { Row } from '../../results/report/failure-screen.ts';
 import { runViewerPage } from '../../results/report/run-viewer.ts';
 import type { Language } from '../../results/story/text.ts';
 import type { GuestProgram } from '../../sim/guest/guest.ts';
@@ -37,8 +38,8 @@ import { isUnmetCase, withUnmetCase } from '../unmet-case.ts';
 export interface Report {
   readonly logs: NodeLogs;
   readonly viewer?: () => string | undefined;
-  /** The violated rule in the reader's language, if the screen is in another. */
-  readonly translation?: string | undefined;
+  /** What the screen lacks: the seed of a run, or the rule of a test case in the reader's language. */
+  readonly rows?: readonly Row[];
 }
 
 const node = { program: { kind: 'command' } } as const;
@@ -89,10 +90,10 @@ export class SimulatorTesters {
       const info = {
         ...({ runId: '', node: '', directory: '', command: '', cluster: 'sim', source } as const),
         durationsMs: { start: 0, run: 0, check: 0 },
-        notes: [`seed ${seed}, digest ${digest}`],
       };
       const viewer = (): string | undefined => runViewerPage(judgement, source);
-      const result = this.#withReport(runResult(judgement, info, this.#language), { logs, viewer });
+      const rows = [['seed', `${seed}, digest ${digest}`]] as const;
+      const result = this.#withReport(runResult(judgement, info, this.#language), { logs, viewer, rows });
       if (judgement.verdict !== 'undecided') return result;
       inconclusive ??= result;
     }
@@ -129,7 +130,7 @@ export class SimulatorTesters {
     return this.#withReport(withUnmetCase(stage, last), {
       logs: new Map([['n1', last.output ?? '']]),
       viewer: () => caseViewerPage(last),
-      translation: this.#language === 'zh' ? raftRules[rule].correct.zh : undefined,
+      rows: this.#language === 'zh' ? [['translation', raftRules[rule].correct.zh]] : [],
     });
   }
 

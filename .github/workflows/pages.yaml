@@ -1,0 +1,33 @@
+# Publishes the site, with the tutorial's page, to GitHub Pages. docs/browser.md says how to turn it on.
+name: pages
+on:
+  push: { branches: [main] }
+  workflow_dispatch:
+permissions: { contents: read }
+concurrency:
+  group: pages
+  cancel-in-progress: false
+jobs:
+  build:
+    # Without Pages, every push would fail.
+    if: github.event_name == 'workflow_dispatch' || github.event.repository.has_pages
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with: { node-version: 24, cache: npm }
+      - run: make site
+      - uses: actions/upload-pages-artifact@v4
+        with: { path: store/site }
+  deploy:
+    needs: build
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    permissions: { pages: write, id-token: write }
+    environment:
+      name: github-pages
+      url: ${{ steps.deployment.outputs.page_url }}
+    steps:
+      - id: deployment
+        uses: actions/deploy-pages@v4
