@@ -126,11 +126,40 @@ describeInBrowser("the tutorial's page", () => {
     }
   }
 
+  /** Cancels each check after its first step, because the earlier steps and the searches take minutes in all. */
+  async function expectEachStepPasses(tab: TutorialPage): Promise<void> {
+    const { page } = tab;
+    let previous = await tab.source();
+    for (const [at, { id }] of steps.entries()) {
+      const outcomes = JSON.stringify(
+        Object.fromEntries(steps.slice(0, at).map((step) => [step.id, 'passed'])),
+      );
+      const line = `[data-stage="step ${id}"]`;
+      const outcomeOf = async (source: string, ended: string): Promise<string | null> => {
+        await tab.paste(source);
+        await page.evaluate(`localStorage.setItem('raft-lab:tutorial:typescript:outcomes', '${outcomes}');
+          dispatchEvent(new Event('storage'))`);
+        await page.keyboard.press('Control+s');
+        await page.waitForSelector(`${line}${ended}, [data-status=done]`);
+        return page.getAttribute(line, 'data-outcome');
+      };
+      const solution = await solutionOf('typescript', id);
+      expect([id, await outcomeOf(previous, ':not([data-outcome=running])')]).toEqual([
+        id,
+        expect.stringMatching(/failed|inconclusive|skipped/),
+      ]);
+      expect([id, await outcomeOf(solution, '[data-outcome=passed]')]).toEqual([id, 'passed']);
+      previous = solution;
+    }
+    expect(await tab.result()).toMatchObject({ verdict: undefined });
+  }
+
   test(
     "in TypeScript, each step's solution passes that step and not the next",
     async () => {
       const tab = await open();
-      await expectSolutionsPass(tab, 'typescript', steps);
+      if (isNightly) await expectSolutionsPass(tab, 'typescript', steps);
+      else await expectEachStepPasses(tab);
       const left = await tab.page.locator('#left-over li').allTextContents();
       const crashPoints = steps
         .flatMap(({ cases }) => cases)
@@ -187,7 +216,7 @@ describeInBrowser("the tutorial's page", () => {
     const tab = await open();
     for (const [step, from, to] of [
       ['1.2', 'this.votedFor = ME;', ''],
-      ['1.3', 'this.votes = new Set();', ''],
+      ['1.3', 'this.votes.clear();', ''],
       ['1.3', 'this.leader = ME;', 'this.leader = ME; Date.now();'],
     ] as const) {
       const { cwd, source } = await starterWith('typescript', step, from, to);
