@@ -60,7 +60,7 @@ export function clientEvent({
 }: EndpointRequest): GuestEvent | 'unsupported' | 'precondition-required' {
   const header = (name: string): string | undefined =>
     Object.entries(headers).find(([key]) => key.toLowerCase() === name)?.[1];
-  const json = (parseJson(body ?? '') ?? {}) as Readonly<Record<string, unknown>>;
+  const json = (body === undefined ? {} : (parseJson(body) ?? {})) as Readonly<Record<string, unknown>>;
   const [route = ''] = path.split('?');
   const [, encodedKey, cas] = /^\/registers\/([^/]*)(\/cas)?$/.exec(route) ?? [];
   if (encodedKey !== undefined) {
