@@ -1,7 +1,7 @@
 /**
  * Follows the course as a student does, on Node 20: creates a starter, applies each step's patch from
- * `examples/solved`, runs `verify`, and compares its output with the page. Except in the nightly run, only a few
- * steps run.
+ * `examples/solved`, runs `verify`, and compares its output with the page. It also runs the cluster that a student
+ * starts by hand. Except in the nightly run, only a few steps run.
  *
  * The full output of each step is kept in `store/course/<language>/<step>.txt`. To run one step:
  *
@@ -17,6 +17,8 @@ import { readProgress } from '../lab/stages/progress.ts';
 import { labRoot } from '../lab/support/lab-root.ts';
 import { isNightly, sample } from '../lab/support/testing/nightly.ts';
 import { retryIf, retryTest } from '../lab/support/testing/retry-test.ts';
+import { writeSolution } from '../lab/tutorial/testing/solution.ts';
+import { byHandStep, runByHand } from './testing/by-hand.ts';
 import {
   applyPatch,
   bareStarter,
@@ -28,7 +30,7 @@ import {
   steps,
   stepwiseLanguages,
 } from './testing/course.ts';
-import { firstMismatch } from './testing/excerpt.ts';
+import { firstMismatch, withoutLanguage } from './testing/excerpt.ts';
 import { commandsIn, fencesIn } from './testing/markdown.ts';
 
 /** One command may run the whole course. */
@@ -38,8 +40,8 @@ const attemptsMax = 3;
 
 /** The steps that run for every change. */
 const sampled: Readonly<Record<string, readonly string[]>> = {
-  python: ['1.4', '5.1'],
-  typescript: ['1.1'],
+  python: ['1.1', '1.4', '3.2'],
+  typescript: ['1.1', '5.1'],
 };
 
 /** The commands of the student guide that create a node and test it for the first time. */
@@ -99,41 +101,42 @@ function succeed(command: string, cwd = folder): string {
  * Runs `verify`, expects exactly the first `solved` steps to have passed afterwards, and returns the output. The
  * stored progress is first set to `passed` steps, so that a step's test does not depend on the one before.
  */
-function verify(name: string, passed: number, solved: number): Promise<string> {
+async function verify(name: string, passed: number, solved: number): Promise<string> {
   const progress = () => readProgress(join(folder, 'store'), folder);
-  return retryTest(attemptsMax, async () => {
-    const before = await progress();
-    before.outcomes.clear();
-    for (const { id } of steps.slice(0, passed)) before.outcomes.set(id, 'passed');
-    await before.save();
+  const before = await progress();
+  before.outcomes.clear();
+  for (const { id } of steps.slice(0, passed)) before.outcomes.set(id, 'passed');
+  await before.save();
 
-    const { status, output: printed } = run(stepCommand);
-    // A terminal erases the progress lines, and a student's folder is in the real checkout.
-    const output = printed.replaceAll(/^… .*\n/gm, '').replaceAll(/(?<= )[./]\S*\/docs\//g, '../docs/');
-    writeFileSync(inNewFolder(join(labRoot, `store/course/${name}.txt`)), output);
-    retryIf(/^UNDECIDED /m.test(output), `inconclusive\n${output}`);
+  const { status, output: printed } = run(stepCommand);
+  // A terminal erases the progress lines, and a student's folder is in the real checkout.
+  const output = printed.replaceAll(/^… .*\n/gm, '').replaceAll(/(?<= )[./]\S*\/docs\//g, '../docs/');
+  writeFileSync(inNewFolder(join(labRoot, `store/course/${name}.txt`)), output);
+  retryIf(/^UNDECIDED /m.test(output), `inconclusive\n${output}`);
 
-    const { outcomes } = await progress();
-    const next = steps.slice(solved).find(({ optional }) => !optional);
-    const solvedIds = steps.slice(0, solved).map(({ id }) => id);
-    try {
-      expect([...outcomes.keys()].filter((id) => outcomes.get(id) === 'passed')).toEqual(solvedIds);
-      // A step also passes if some of its checks were skipped. It is then listed under "Not tested".
-      expect(solvedIds.filter((id) => output.includes(`\n  step ${id} `))).toEqual([]);
-      expect(/^ *next step +([\d.]+):/m.exec(output)?.[1]).toBe(next?.id);
-      expect(next === undefined ? [0] : [1, 2, 3]).toContain(status);
-    } catch (cause) {
-      throw new Error(`expected exactly ${solved} steps to pass:\n${output}`, { cause });
-    }
-    return output;
-  });
+  const { outcomes } = await progress();
+  const next = steps.slice(solved).find(({ optional }) => !optional);
+  const solvedIds = steps.slice(0, solved).map(({ id }) => id);
+  try {
+    expect([...outcomes.keys()].filter((id) => outcomes.get(id) === 'passed')).toEqual(solvedIds);
+    // A stage also passes if some of its checks were skipped. It is then listed under "Not tested".
+    expect(solvedIds.filter((id) => output.includes(`\n  step ${id} `))).toEqual([]);
+    expect(output).not.toMatch(/^ {2}(?:earlier steps|lab \d) /m);
+    expect(/^ *next step +([\d.]+):/m.exec(output)?.[1]).toBe(next?.id);
+    expect(next === undefined ? [0] : [1, 2, 3]).toContain(status);
+  } catch (cause) {
+    throw new Error(`expected exactly ${solved} steps to pass:\n${output}`, { cause });
+  }
+  return output;
 }
 
-function expectAsOnPage(id: string, output: string): void {
+function expectAsOnPage(language: string, id: string, output: string): void {
   const example = examples.find((each) => each.id === id);
   if (example?.command !== stepCommand) throw new Error(`no page shows ${stepCommand} for ${id}`);
-  // The pages show the starter in Python.
-  const line = firstMismatch(example.output, output.replaceAll('starter in TypeScript', 'starter in Python'));
+  const line =
+    language === 'python'
+      ? firstMismatch(example.output, output)
+      : firstMismatch(withoutLanguage(example.output), withoutLanguage(output));
   if (line !== undefined)
     throw new Error(`the page has this line:\n${line}\n\nbut the output is:\n${output}`);
 }
@@ -163,16 +166,26 @@ for (const language of languages)
         test(`${id === bareStarter ? 'the starter' : `step ${id}`} gets exactly as far as its page shows`, async () => {
           const solved = walk.indexOf(id);
           applyUpTo(solved);
-          expectAsOnPage(id, await verify(`${language}/${id}`, Math.max(0, solved - 1), solved));
+          const attempt = () => verify(`${language}/${id}`, Math.max(0, solved - 1), solved);
+          // Only a lab's last step runs in real time too.
+          const attempts = steps[solved - 1]?.endsLab === true ? attemptsMax : 1;
+          expectAsOnPage(language, id, await retryTest(attempts, attempt));
+        });
+
+      if (isNightly || language === 'python')
+        test(`the cluster that step ${byHandStep} starts by hand responds as its page shows`, async () => {
+          const node = join(checkout, `by-hand-${language}`);
+          await writeSolution(language, node, byHandStep);
+          await runByHand(node);
         });
     } else if (isNightly) {
       test('the starter builds, and stops at the first step', async () => {
-        await verify(`${language}/${bareStarter}`, 0, 0);
+        await retryTest(attemptsMax, () => verify(`${language}/${bareStarter}`, 0, 0));
       });
 
       test('the solution passes the course', async () => {
         applyUpTo(Infinity);
-        await verify(`${language}/solution`, 0, steps.length);
+        await retryTest(attemptsMax, () => verify(`${language}/solution`, 0, steps.length));
       });
     }
 

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { firstMismatch } from './excerpt.ts';
+import { firstMismatch, withoutLanguage } from './excerpt.ts';
 
 const output = '✓ step 1.1   12 s\n✗ step 1.2    1 s\n\nFAIL  one-vote\n  310 ms  n1 → n2  term 12\n';
 
@@ -14,4 +14,15 @@ test.each([
   ['another term', 'n2 term 1', 'n2 term 1'],
 ])('an excerpt with %s', (_, excerpt, mismatch) => {
   expect(firstMismatch(excerpt, output)).toBe(mismatch);
+});
+
+test.each([
+  ['the same method and peers', 'onWrite', 'n2, n3', true],
+  ['another method', 'onRead', 'n2, n3', false],
+  ['other peers', 'onWrite', 'n2, n4', false],
+])('an output in another language with %s', (_, method, peers, isEqual) => {
+  const indent = ' '.repeat(16);
+  const python = `shows at raft.py:8, in on_write: sent\n${indent}> 8  self.send()\nn1 → n3, n2`;
+  const typescript = `shows at raft.ts:12, in ${method}: sent\n${indent}> 12  this.send();\nn1 → ${peers}`;
+  expect(withoutLanguage(typescript) === withoutLanguage(python)).toBe(isEqual);
 });

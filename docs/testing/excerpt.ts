@@ -13,6 +13,18 @@ function normalized(text: string): string {
   return varying.reduce((result, [pattern, name]) => result.replaceAll(pattern, name), spaced);
 }
 
+/**
+ * Removes what depends on a starter's language: its name, file extension, line numbers and quoted source, the
+ * spelling of its methods, and the order in which it sends to its peers. Which method shows a bug must still agree.
+ */
+export function withoutLanguage(text: string): string {
+  return text
+    .replaceAll(/starter in \w+/g, 'starter')
+    .replaceAll(/^ {16,}(?:> )?\d+(?: {2}.*)?\n/gm, '')
+    .replaceAll(/\braft\.\w+:\d+, in (\w+)/g, (_, name: string) => name.replaceAll('_', '').toLowerCase())
+    .replaceAll(/\bn\d(?:, n\d)+/g, (names) => names.split(', ').toSorted().join(', '));
+}
+
 function contains(output: string, excerpt: string): boolean {
   let from = 0;
   return normalized(excerpt)
