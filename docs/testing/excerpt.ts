@@ -20,8 +20,9 @@ function normalized(text: string): string {
 export function withoutLanguage(text: string): string {
   return text
     .replaceAll(/starter in \w+/g, 'starter')
-    .replaceAll(/^ {16,}(?:> )?\d+(?: {2}.*)?\n/gm, '')
-    .replaceAll(/\braft\.\w+:\d+, in (\w+)/g, (_, name: string) => name.replaceAll('_', '').toLowerCase())
+    .replaceAll(/^ {16,}(?:> )?\d+(?: {2}.*)?$/gm, '')
+    .replaceAll(/\braft\.\w+:\d+/g, '<line>')
+    .replaceAll(/(?<=\bin\s+)\w+(?=:|,\s+at\b)/g, (method) => method.replaceAll('_', '').toLowerCase())
     .replaceAll(/\bn\d(?:, n\d)+/g, (names) => names.split(', ').toSorted().join(', '));
 }
 

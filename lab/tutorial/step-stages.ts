@@ -126,8 +126,9 @@ export class StepStages {
         const selections = await Promise.all(earlier.map((step) => this.#selectionOf(step)));
         const result = await this.#checkpoints.run({ ...context, out }, pooled(selections));
         for (const step of earlier) this.#results.set(step, result);
+        const verb = earlier.length === 1 ? 'passes' : 'pass';
         if (!isUnmet(result))
-          return { ...result, summary: `${describeSteps(earlier, this.#steps)} still pass` };
+          return { ...result, summary: `${describeSteps(earlier, this.#steps)} still ${verb}` };
         const step = stepListing(earlier, failureOf(result).name);
         if (step !== undefined || stop === undefined) this.#stop = { step: step ?? current, result };
         return step === undefined ? result : { ...result, summary: `step ${step.id} no longer passes` };
