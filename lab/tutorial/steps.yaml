@@ -90,9 +90,9 @@ labs:
           - conflict-replaced
           - repeated-entries-appended-once
           - applied-in-order
-          - laggard-caught-up-at-once
           - other-term-before-refused
           - empty-follower-refuses
+          - laggard-caught-up-at-once
       - title: Elect only complete logs
         cases:
           - shorter-log-loses
@@ -164,13 +164,13 @@ labs:
       - title: Step down without a quorum
         cases:
           - leader-without-majority-steps-down
-          - slow-majority-keeps-leader
           - slow-votes-elect
+          - slow-majority-keeps-leader
       - title: Confirm your leadership
         cases:
           - read-confirms-leadership
-          - deposed-leader-ends-reads
           - only-voter-needs-no-response
+          - deposed-leader-ends-reads
       - title: Ignore old confirmations
         cases:
           - old-answers-confirm-nothing
