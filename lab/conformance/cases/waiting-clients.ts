@@ -97,8 +97,10 @@ export const waitingClients: CaseDefinitions = {
         call.type === 'AppendEntries' && reachable(to, call) === 'delivered' ? 'held' : reachable(to, call);
       const term = await harness.electNode();
       // A node may wait for two maximum timeouts before it gives up.
-      for (const endMs = time.nowMs + 2.5 * settings.electionMs[1]; time.nowMs < endMs; peers.release())
+      for (const endMs = time.nowMs + 2.5 * settings.electionMs[1]; time.nowMs < endMs;) {
         await time.wait(harness.heartbeatMs);
+        peers.release();
+      }
       const next = await peers.waitForRpc('n1 sends its next RPC', () => true);
       if (next.type !== 'AppendEntries' || next.term !== term)
         throw hint(`heartbeats of term ${term}, because n2 and n3 keep responding`, 'n1 stepped down');

@@ -325,7 +325,8 @@ export async function reportStatus(
   expectedFor: (status: Status) => Partial<Status>,
   withinMs = 1_000,
 ): Promise<void> {
-  for (const endMs = time.nowMs + withinMs; ; await time.wait(2 * heartbeatMs)) {
+  const endMs = time.nowMs + withinMs;
+  for (;;) {
     const status = await client.status();
     if (status === undefined) throw notApplicable('n1 does not report a status as in docs/contract.md');
     const expected = expectedFor(status);
@@ -339,6 +340,7 @@ export async function reportStatus(
         `the status ${wrong} ${JSON.stringify(expected[wrong])} ${why}`,
         `n1 reported ${JSON.stringify(status[wrong])}`,
       );
+    await time.wait(2 * heartbeatMs);
   }
 }
 
