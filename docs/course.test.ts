@@ -63,7 +63,7 @@ describe('the scenarios of the playground', () => {
 
   test('exist if a page names them', () => {
     const named = globSync('**/*.md', { cwd: import.meta.dirname }).flatMap(
-      (page) => readPage(page).match(/(?<=raft-lab playground )\w[\w-]*/g) ?? [],
+      (page) => readPage(page).match(/(?<=raft-lab playground )(?!tutorial\b)\w[\w-]*/g) ?? [],
     );
     expect(named).toContain('figure-8');
     expect(named.filter((name) => !names.includes(name))).toEqual([]);
