@@ -12,6 +12,7 @@ export async function photographTutorial(browser: Browser): Promise<void> {
     0,
   );
   await using context = await browser.newContext({ viewport: laptop, deviceScaleFactor: 1.5 });
+  context.setDefaultTimeout(120_000);
   const tab = await TutorialPage.open(context, `${server.url}${tutorialPath}#1.2`);
   const { line } = await tab.check(await solutionOf('typescript', '1.1'));
   if (line === undefined) throw new Error('The failure of step 1.2 has no line.');

@@ -260,6 +260,7 @@ describeInBrowser("the tutorial's page", () => {
       line,
     });
     expect(await tab.page.textContent('#printed')).toMatch(/\{ a: 1 \}[^]*ReferenceError/);
+    expect(await tab.page.textContent('#hint')).toContain('this.b');
     expect(await tab.check(inTick(starter, 'for (;;) {}'))).toMatchObject({ verdict: 'unfinished', line });
     // This match takes years, and has no loop that could be stopped.
     const blocking = inTick(starter, "console.log(/(a+)+b/.test('a'.repeat(60)));");

@@ -46,6 +46,7 @@ const examples: Readonly<Record<string, readonly Example[]>> = {
   ],
   playground: [
     ['Start with the first election:', ''],
+    ['Write your own Raft in the browser:', 'tutorial'],
     ['Watch figure 8 of the Raft paper:', 'figure-8'],
     ['Watch a simulated run with a known bug:', '--mutant votes-twice --seed 1'],
   ],

@@ -212,7 +212,7 @@ describe.each(sample(sources, 1))('installed from $source', ({ source, lab, chec
 
   test('every import resolves to a file, or to a library that loads', () => {
     const imports = readdirSync(built, { recursive: true, encoding: 'utf8' })
-      .filter((file) => file.endsWith('.js'))
+      .filter((file) => file.endsWith('.js') && !file.startsWith('browser/site/'))
       .flatMap((file) => {
         const found = readFileSync(join(built, file), 'utf8').matchAll(importPattern);
         return [...found].map(([, path = '']) => ({ folder: join(built, dirname(file)), path }));
@@ -221,10 +221,10 @@ describe.each(sample(sources, 1))('installed from $source', ({ source, lab, chec
     expect(relative.length).toBeGreaterThan(100);
     expect(relative.filter(({ folder, path }) => !existsSync(join(folder, path)))).toEqual([]);
 
-    // Jest provides @jest/globals, and only a checkout uses esbuild.
+    // Jest provides @jest/globals, and only a checkout uses esbuild and marked.
     const names = imports
       .map(({ path }) => path)
-      .filter((path) => !/^(\.|@jest\/globals$|esbuild$)/.test(path));
+      .filter((path) => !/^(\.|@jest\/globals$|esbuild$|marked$)/.test(path));
     expect(names).toEqual(expect.arrayContaining(['bullmq', 'testcontainers', 'pino']));
     const code = [...new Set(names)].map((name) => `import '${name}';`).join('');
     succeed(`node --input-type=module --eval "${code}"`, { cwd: built, node: oldestNode });

@@ -84,6 +84,7 @@ function completed(app: App): TemplateResult {
 function failureView(app: App, failure: Failure): TemplateResult {
   const { texts, section } = app;
   const { verdict, headline, step, taughtIn, line, viewer, rows = [], check } = failure;
+  const [, unknown] = /(\w+)'? is not defined/.exec(line?.action ?? '') ?? [];
   const printed = app.result?.printed ?? '';
   const isSilent = printed === '' && !['invalid', 'error'].includes(verdict);
   const ahead = verdict !== 'error' && app.isAhead(failure) ? step : undefined;
@@ -95,11 +96,14 @@ function failureView(app: App, failure: Failure): TemplateResult {
       data-step=${step ?? ''}
       data-check=${check ?? ''}
     >
-      <small>${ahead === undefined ? texts.verdicts[verdict] : texts.ahead(ahead)}</small>
+      <small
+        >${ahead === undefined ? texts.verdicts[verdict] : `${texts.ahead(ahead)}${verdict === 'unfinished' ? ` (${texts.outcomes.inconclusive})` : ''}`}</small
+      >
       <b class="headline">${headline}</b>
       ${line === undefined ? nothing : html`<p><button class="link" id="line" @click=${() => app.editor.goTo(line.number)}>${texts.line(line.number)}</button>${headline.includes(line.action) ? '' : `: ${line.action}`}</p>`}
       ${viewer === undefined ? nothing : html`<button id="open-viewer" @click=${() => openViewer(app, viewer)}>${texts.openViewer}</button>`}
     </div>
+    ${unknown === undefined ? nothing : html`<p id="hint">${texts.unknownName(unknown, app.work.language === 'python' ? 'self' : 'this')}</p>`}
     ${reading.map((id) => html`<p>${id === step ? texts.read : texts.taughtIn} ${sectionLink(app, id, titleOf(app, id))}</p>`)}
     ${printedView(app)} ${eventsView(app, failure)}
     <dl>

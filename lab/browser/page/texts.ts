@@ -62,6 +62,8 @@ const en = {
     error: 'The check could not run',
   },
   line: (number: number) => `Line ${number}`,
+  unknownName: (name: string, self: string) =>
+    `If ${name} is from the plumbing, add it to the import at the top; the guide lists those names. If it is your own field or method, write ${self}.${name}.`,
   read: 'Read',
   taughtIn: 'Taught in',
   labels: {} as Readonly<Partial<Record<string, string>>>,
@@ -166,6 +168,8 @@ const zh: Texts = {
     error: '检查未能运行',
   },
   line: (number) => `第 ${number} 行`,
+  unknownName: (name, self) =>
+    `如果 ${name} 来自起始代码的 plumbing，请把它加到文件开头的 import 里；指南列出了这些名字。如果它是你自己的字段或方法，请写成 ${self}.${name}。`,
   read: '请阅读',
   taughtIn: '讲解见',
   labels: {

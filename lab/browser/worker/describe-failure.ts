@@ -30,7 +30,8 @@ export function describeFailure(
   const location = screen.location ?? stage?.findings?.[0]?.location;
   const [thrown] = linesIn(exception.map(([, text]) => text).join('\n'), sources);
   const rows: Row[] = [
-    ...exception.filter(([label]) => label === 'exception'),
+    // Without a location, the line's action is the exception.
+    ...(location === undefined && thrown !== undefined ? [] : exception.slice(0, 1)),
     ...(report?.rows ?? []),
     ...facts.filter(([label]) => label !== 'shows at'),
     ['faults', screen.faults?.join('\n') ?? ''],
