@@ -47,6 +47,7 @@ export default {
       ignoreDependencies: ['pino', 'pure-rand'],
       ignoreBinaries: [
         'cc',
+        'diff',
         'etcd',
         'go',
         'make',
@@ -56,7 +57,6 @@ export default {
         'redis-server',
         'sinfo',
         'umount',
-        'unzip',
       ],
     },
     tools: { entry: ['*.mjs'], ignoreBinaries: ['go'] },

@@ -103,7 +103,7 @@ describeInBrowser('the site', () => {
     async () => {
       await open(home);
       await page.getByRole('link', { name: 'Tutorial', exact: true }).first().click();
-      await page.locator('#lesson-text').waitFor();
+      await page.locator('#chapter-text').waitFor();
       const { sections, urls } = JSON.parse((await page.textContent('#content')) ?? '') as Content;
       const links = Object.values(sections)
         .flat()

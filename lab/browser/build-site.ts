@@ -12,7 +12,7 @@ import { markup, stacked, trusted } from '../support/escape.ts';
 import { labRoot } from '../support/lab-root.ts';
 import { readSteps } from '../tutorial/steps.ts';
 import type { Content, Starter, StarterFile } from './content.ts';
-import { docsUrl, readGuide, readLessons, type Neighbours } from './lessons.ts';
+import { docsUrl, readGuide, readChapters, type Neighbours } from './chapters.ts';
 import { licencesOf } from './licences.ts';
 
 /** The text of each file, by its path. Pyodide is not among them. */
@@ -29,8 +29,8 @@ export async function buildSite(
   const [page, workers, en, zh] = await Promise.all([
     bundle(['page/main.ts'], { inject: [] }),
     bundle(['worker/check-worker.ts', 'worker/playground-worker.ts']),
-    readLessons(steps, 'en', neighbours),
-    readLessons(steps, 'zh', neighbours),
+    readChapters(steps, 'en', neighbours),
+    readChapters(steps, 'zh', neighbours),
   ]);
   const scripts = new Map([...page.files, ...workers.files]);
   const script = (name: string): string => [...scripts.keys()].find((file) => file.startsWith(name)) ?? '';

@@ -1,4 +1,4 @@
-/** Renders the lessons and the starters' READMEs for a reader who has no terminal. */
+/** Renders the chapters and the starters' READMEs for a reader who has no terminal. */
 import { posix } from 'node:path';
 import { Marked, type Token, type Tokens } from 'marked';
 import { markup, trusted, type Markup } from '../support/escape.ts';

@@ -80,7 +80,7 @@ describeInBrowser("the tutorial's page", () => {
   const open = (section = ''): Promise<TutorialPage> =>
     TutorialPage.open(context, `${server.url}${base}#${section}`);
 
-  /** The node of the command line, with the same mistake. */
+  /** The node of the command line, with the same bug. */
   async function starterWith(language: Language, step: string, from: string, to: string) {
     const cwd = await folder();
     const solution = await writeSolution(language, cwd, step);
@@ -129,7 +129,8 @@ describeInBrowser("the tutorial's page", () => {
   /** Cancels each check after its first step, because the earlier steps and the searches take minutes in all. */
   async function expectEachStepPasses(tab: TutorialPage): Promise<void> {
     const { page } = tab;
-    let previous = await tab.source();
+    const sources = [await tab.source()];
+    for (const { id } of steps) sources.push(await solutionOf('typescript', id));
     for (const [at, { id }] of steps.entries()) {
       const outcomes = JSON.stringify(
         Object.fromEntries(steps.slice(0, at).map((step) => [step.id, 'passed'])),
@@ -143,13 +144,12 @@ describeInBrowser("the tutorial's page", () => {
         await page.waitForSelector(`${line}${ended}, [data-status=done]`);
         return page.getAttribute(line, 'data-outcome');
       };
-      const solution = await solutionOf('typescript', id);
+      const [previous = '', solution = ''] = sources.slice(at);
       expect([id, await outcomeOf(previous, ':not([data-outcome=running])')]).toEqual([
         id,
         expect.stringMatching(/failed|inconclusive|skipped/),
       ]);
       expect([id, await outcomeOf(solution, '[data-outcome=passed]')]).toEqual([id, 'passed']);
-      previous = solution;
     }
     expect(await tab.result()).toMatchObject({ verdict: undefined });
   }
@@ -212,7 +212,7 @@ describeInBrowser("the tutorial's page", () => {
     await expectSameDigest(await open(), 'typescript', 'term: this.currentTerm, leader', lie);
   });
 
-  test('a mistake gets the verdict, step and line of the command line', async () => {
+  test('a bug gets the verdict, step and line of the command line', async () => {
     const tab = await open();
     for (const [step, from, to] of [
       ['1.2', 'this.votedFor = ME;', ''],
@@ -247,7 +247,7 @@ describeInBrowser("the tutorial's page", () => {
     await page.keyboard.press('ArrowLeft');
     await viewer.locator('[data-picture="0"]').waitFor();
     await page.keyboard.press('Escape');
-    await page.locator('#lesson').waitFor();
+    await page.locator('#chapter').waitFor();
   });
 
   test('a syntax error, an exception, a loop and a blocked worker each get a message', async () => {
@@ -264,8 +264,7 @@ describeInBrowser("the tutorial's page", () => {
     expect(await tab.check(inTick(starter, 'for (;;) {}'))).toMatchObject({ verdict: 'unfinished', line });
     // This match takes years, and has no loop that could be stopped.
     const blocking = inTick(starter, "console.log(/(a+)+b/.test('a'.repeat(60)));");
-    if (isNightly)
-      expect(await tab.check(blocking)).toMatchObject({ verdict: 'unfinished', line: undefined });
+    if (isNightly) expect(await tab.check(blocking)).toMatchObject({ verdict: 'undecided', line: undefined });
     await tab.paste(blocking);
     await tab.page.locator('[data-outcome=running]').waitFor();
     expect(await tab.check(await solutionOf('typescript', '1.1'))).toMatchObject({ step: '1.2' });

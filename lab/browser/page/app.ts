@@ -45,8 +45,8 @@ export class App {
   /** The stages of the latest check that have ended. */
   #ended: readonly StageLine[] = [];
   #timer: ReturnType<typeof setTimeout> | undefined;
-  /** Whether the student asked for the running check. */
-  #wasAsked = false;
+  /** Whether the student requested the running check. */
+  #wasRequested = false;
 
   constructor(content: Content, draw: () => void) {
     this.content = content;
@@ -68,7 +68,7 @@ export class App {
 
   get section(): Section {
     const section = this.sections.find(({ id }) => id === this.#sectionId) ?? this.sections[0];
-    if (section === undefined) throw new Error('the page has no lessons');
+    if (section === undefined) throw new Error('the page has no chapters');
     return section;
   }
 
@@ -81,7 +81,7 @@ export class App {
     return this.content.steps.find(({ id }) => this.work.outcomes[id] !== 'passed');
   }
 
-  /** Whether the failure is of a step that the student has not got to in the lessons, and so is no bad news. */
+  /** Whether the failure is of a step that the student has not got to in the chapters, and so is no bad news. */
   isAhead({ step }: Failure): boolean {
     const at = this.sections.findIndex(({ id }) => id === step);
     const isNew = step === this.content.steps[this.passed.length]?.id && step === this.currentStep?.id;
@@ -94,7 +94,7 @@ export class App {
     );
   }
 
-  /** Shows a section of the lessons. Without a known id, that is where the student has got to. */
+  /** Shows a section of the chapters. Without a known id, that is where the student has got to. */
   read(id: string): void {
     const isNew = this.work.source === this.work.starter;
     const fallback = isNew ? '' : (this.currentStep ?? this.passed.at(-1))?.id;
@@ -107,9 +107,9 @@ export class App {
     this.#draw();
   }
 
-  check(wasAsked = false): void {
+  check(wasRequested = false): void {
     clearTimeout(this.#timer);
-    this.#wasAsked = wasAsked;
+    this.#wasRequested = wasRequested;
     [this.status, this.#ended] = ['running', []];
     this.#checker.run({ code: this.#code(), outcomes: this.work.outcomes, locale: this.locale });
     this.#draw();
@@ -145,7 +145,10 @@ export class App {
 
   async load(file: File): Promise<void> {
     const upload = await readUpload(file);
-    if (upload === undefined) return this.update({ notice: 'unreadable' });
+    if (upload === undefined) {
+      this.update({ notice: 'unreadable' });
+      return;
+    }
     if (upload.language !== this.work.language) this.setLanguage(upload.language);
     this.#replace(upload.source, 'load');
   }
@@ -235,7 +238,7 @@ export class App {
         ]);
         break;
       case 'blocked':
-        stopped('unfinished', this.texts.blocked);
+        stopped('undecided', this.texts.blocked);
         break;
       case 'broken':
         stopped('error', this.texts.broken);
@@ -248,9 +251,9 @@ export class App {
     const passed = this.stages.filter(({ outcome }) => outcome === 'passed').map(({ name }) => name);
     [this.status, this.result] = ['done', { failure, printed, passed }];
     this.editor.mark(failure?.line);
-    // After a step has passed, the student needs the next lesson, and not the viewer in its place.
+    // After a step has passed, the student needs the next section, and not the viewer in its place.
     if (failure === undefined || this.isAhead(failure)) this.viewer = undefined;
-    else if (this.viewer !== undefined || this.#wasAsked) this.viewer = failure.viewer ?? this.viewer;
-    if (this.#wasAsked && failure?.line !== undefined) this.editor.scrollTo(failure.line.number);
+    else if (this.viewer !== undefined || this.#wasRequested) this.viewer = failure.viewer ?? this.viewer;
+    if (this.#wasRequested && failure?.line !== undefined) this.editor.scrollTo(failure.line.number);
   }
 }

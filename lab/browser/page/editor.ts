@@ -45,7 +45,7 @@ const markLine = StateEffect.define<number | undefined>();
 const markedLine = StateField.define({
   create: () => Decoration.none,
   update(marks, { effects, changes }) {
-    const effect = effects.find((each) => each.is(markLine)) as StateEffect<number | undefined> | undefined;
+    const effect = effects.find((each): each is StateEffect<number | undefined> => each.is(markLine));
     if (effect === undefined) return marks.map(changes);
     const line = Decoration.line({ class: 'marked-line' });
     return effect.value === undefined ? Decoration.none : Decoration.set(line.range(effect.value));

@@ -18,6 +18,10 @@ addEventListener('hashchange', readLocation);
 addEventListener('storage', () => app.follow());
 // A page in the back-forward cache misses the events of other tabs.
 addEventListener('pageshow', () => app.follow());
+// The result may be about the text before another tab's change.
+addEventListener('focus', () => {
+  if (app.checksWhileTyping && app.status === 'edited') app.check();
+});
 addEventListener('beforeunload', (event) => {
   if (app.hasUnstoredWork) event.preventDefault();
 });

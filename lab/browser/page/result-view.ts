@@ -2,7 +2,7 @@
 import { html, nothing, type TemplateResult } from 'lit-html';
 import type { Failure, StageLine } from '../protocol.ts';
 import type { App } from './app.ts';
-import { sectionLink } from './lesson-view.ts';
+import { sectionLink } from './chapter-view.ts';
 
 type Part = TemplateResult | typeof nothing;
 

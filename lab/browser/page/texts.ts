@@ -15,16 +15,16 @@ const en = {
   licences: 'Licences',
   close: 'Close',
 
-  lesson: 'Lesson',
-  lessonWidth: 'Width of the lesson',
+  chapter: 'Tutorial',
+  chapterWidth: 'Width of the tutorial',
   back: 'Back',
   guide: (language: string) => `${language} guide`,
   guideHint: 'This is the README of your starter. What your node prints appears under the result.',
   welcomeTitle: 'You need no terminal here.',
   welcome: [
     'Your node is already created: its one file is in the editor, and is saved in this browser as you type.',
-    'The guide above shows how the pseudocode looks in your language. The lessons call it the README.',
-    'Where a lesson runs “verify”, just look at the result. It follows each edit.',
+    'The guide above shows how the pseudocode looks in your language. The tutorial calls it the README.',
+    'Where the tutorial runs “verify”, just look at the result. It follows each edit.',
   ],
 
   editor: 'Editor',
@@ -76,7 +76,7 @@ const en = {
   leftOverHint:
     'These need real sockets and disks, so they have not run. Download your folder, and run raft-lab verify in it.',
   blocked:
-    'Your node did not return from a method, so the check was stopped. Look for a wait, or for a call that never ends.',
+    'The check stopped responding, and was ended. If your computer was busy, press Check. Otherwise look for a wait, or for a call that never returns.',
   broken: 'The checks did not load. Reload the page, or try a current version of Chrome or Firefox.',
   noPython: 'Python did not load. TypeScript works without it.',
   getPython: (version: string) =>
@@ -84,7 +84,7 @@ const en = {
 
   viewer: 'The failure, step by step',
   openViewer: 'Step through it',
-  closeViewer: 'Lesson and result',
+  closeViewer: 'Tutorial and result',
 
   refused:
     'This browser refuses to store your work, so it is lost when you close or reload the tab. Download it to keep it.',
@@ -127,8 +127,8 @@ const zh: Texts = {
   licences: '许可证',
   close: '关闭',
 
-  lesson: '课文',
-  lessonWidth: '课文的宽度',
+  chapter: '课文',
+  chapterWidth: '课文的宽度',
   back: '上一节',
   guide: (language) => `${language} 指南`,
   guideHint: '这是起始代码的 README（英文）。节点打印的内容显示在结果下方。',
@@ -194,7 +194,7 @@ const zh: Texts = {
   crashPoints: (id, names) => `步骤 ${id}：崩溃点（${names}）`,
   realCluster: (id) => `步骤 ${id}：真实集群`,
   leftOverHint: '这些检查需要真实的套接字和磁盘，所以没有运行。请下载文件夹，在其中运行 raft-lab verify。',
-  blocked: '你的节点没有从某个方法返回，检查已停止。请查找等待，或永不结束的调用。',
+  blocked: '检查没有响应，已被终止。如果刚才电脑很忙，请点“检查”。否则请查找等待，或永不返回的调用。',
   broken: '检查程序没有加载。请刷新页面，或改用新版的 Chrome 或 Firefox。',
   noPython: 'Python 没有加载。TypeScript 不需要它。',
   getPython: (version) =>

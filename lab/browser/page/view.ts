@@ -5,7 +5,7 @@ import { isLanguage, languages } from '../../sim/browser/languages.ts';
 import type { App } from './app.ts';
 import { divider } from './divider.ts';
 import { download } from './files.ts';
-import { lessonView } from './lesson-view.ts';
+import { chapterView } from './chapter-view.ts';
 import { resultView, statusText } from './result-view.ts';
 import { switchTheme } from './theme.ts';
 
@@ -18,7 +18,7 @@ export function view(app: App): TemplateResult {
     <main>
       ${notices(app)}
       <div class="panes ${viewer === undefined ? '' : 'with-viewer'}">
-        ${lessonView(app)} ${divider('left', texts.lessonWidth, 34)} ${editorPane(app)}
+        ${chapterView(app)} ${divider('left', texts.chapterWidth, 34)} ${editorPane(app)}
         ${divider('right', texts.resultWidth, 25)} ${resultView(app)}
         ${viewer === undefined ? nothing : viewerPane(app, viewer)}
       </div>
@@ -136,7 +136,7 @@ function editorPane(app: App): TemplateResult {
   </section>`;
 }
 
-/** The viewer takes the room of the lesson and the result, so that the code stays beside it. */
+/** The viewer takes the room of the chapter and the result, so that the code stays beside it. */
 function viewerPane(app: App, page: string): TemplateResult {
   const { texts, locale, result } = app;
   const close = (): void => {

@@ -25,7 +25,10 @@ export async function runCheck(request: CheckRequest, signal: AbortSignal, emit:
   const outcomes = new Map(Object.entries(request.outcomes));
   const progress: Progress = {
     outcomes,
-    save: () => Promise.resolve(emit({ kind: 'progress', outcomes: Object.fromEntries(outcomes) })),
+    save() {
+      emit({ kind: 'progress', outcomes: Object.fromEntries(outcomes) });
+      return Promise.resolve();
+    },
   };
   const verdict = await runStages(stages.resume(progress), { out: '', signal }, observer(emit));
   if (signal.aborted) return;

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import type { Site } from '../../browser/build-site.ts';
 import type { StarterFile } from '../../browser/content.ts';
-import type { Neighbours } from '../../browser/lessons.ts';
+import type { Neighbours } from '../../browser/chapters.ts';
 import { LabError, messageOf } from '../../support/lab-error.ts';
 import { labRoot } from '../../support/lab-root.ts';
 import { writeStarter } from './starter.ts';

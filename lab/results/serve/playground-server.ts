@@ -49,7 +49,10 @@ function tutorialRoutes({ files, pyodideFolder }: Tutorial): Router {
     })
     .get(/.*/, async ({ path, originalUrl }, response, next) => {
       // The page's URLs are relative to its folder.
-      if (!originalUrl.startsWith(`/${tutorialPath}`)) return response.redirect(`/${tutorialPath}`);
+      if (!originalUrl.startsWith(`/${tutorialPath}`)) {
+        response.redirect(`/${tutorialPath}`);
+        return;
+      }
       const name = path === '/' ? 'index.html' : path.slice(1);
       try {
         const text = (await (site ??= files())).get(name);

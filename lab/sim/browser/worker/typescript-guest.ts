@@ -10,7 +10,7 @@ import { formatPrint } from './print-format.ts';
 import { stuckMs, TimeLimit } from './time-limit.ts';
 
 type RaftClass = Parameters<SimulatedNode['start']>[0];
-/** Evaluates the student's file anew, so that it remembers nothing. */
+/** Evaluates the student's file for each start, so that it remembers nothing. */
 type Module = (plumbing: object, poll: () => void, math: Math, console: object) => RaftClass;
 
 const anyStart = { now: 0, electionMs: [0, 0] } as StartEvent;

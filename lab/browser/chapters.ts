@@ -19,7 +19,7 @@ export interface Neighbours {
 const stepHeading = /^## (?:Step|步骤) (\d+\.\d+)/;
 
 /** Returns the sections, and the paths of the pictures that they show. */
-export async function readLessons(
+export async function readChapters(
   steps: readonly Step[],
   locale: Locale,
   { docs, playground }: Neighbours,

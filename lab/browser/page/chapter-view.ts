@@ -1,4 +1,4 @@
-/** The left pane: a section of the lessons, or the guide to the language. */
+/** The left pane: a section of the chapters, or the guide to the language. */
 import { html, nothing, type TemplateResult } from 'lit-html';
 import { keyed } from 'lit-html/directives/keyed.js';
 import { unsafeHTML } from 'lit-html/directives/unsafe-html.js';
@@ -10,12 +10,12 @@ import type { App } from './app.ts';
 export function sectionLink(app: App, id: string, text: string, style = ''): TemplateResult {
   const open = (): void => {
     app.read(id);
-    document.querySelector<HTMLElement>('#lesson-text')?.focus();
+    document.querySelector<HTMLElement>('#chapter-text')?.focus();
   };
   return html`<a class=${style} href="#${id}" @click=${open}>${text}</a>`;
 }
 
-export function lessonView(app: App): TemplateResult {
+export function chapterView(app: App): TemplateResult {
   const { texts, section, showsGuide, work } = app;
   const tab = (isGuide: boolean, text: string): TemplateResult =>
     html`<button
@@ -28,11 +28,13 @@ export function lessonView(app: App): TemplateResult {
   const runNode = ({ target }: MouseEvent): void => {
     if ((target as Element).matches('button.run')) app.openPlayground();
   };
-  return html`<section id="lesson" class="pane" aria-label=${texts.lesson}>
-    <div class="bar">${tab(false, texts.lesson)}${tab(true, texts.guide(languages[work.language].name))}</div>
+  return html`<section id="chapter" class="pane" aria-label=${texts.chapter}>
+    <div class="bar">
+      ${tab(false, texts.chapter)}${tab(true, texts.guide(languages[work.language].name))}
+    </div>
     ${keyed(
       section.id,
-      html`<article id="lesson-text" class="text" tabindex="0" ?hidden=${showsGuide} @click=${runNode}>
+      html`<article id="chapter-text" class="text" tabindex="0" ?hidden=${showsGuide} @click=${runNode}>
         <h2>${section.title}</h2>
         ${section === app.sections[0] ? welcome(app) : nothing} ${unsafeHTML(section.html)} ${neighbours(app)}
       </article>`,
