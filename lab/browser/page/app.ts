@@ -21,7 +21,7 @@ export interface Result {
 export type Notice = 'reset' | 'load' | 'restore' | 'followed' | 'conflict' | 'unreadable';
 
 /** The pause in typing after which a check starts. */
-const typingPauseMs = 400;
+const typingPauseMs = 300;
 
 export class App {
   readonly content: Content;
