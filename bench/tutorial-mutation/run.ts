@@ -61,7 +61,7 @@ function check({ end }: Lab, source: string, first = end): Promise<Unmet | undef
 }
 
 const chosen = new Set(chosenMutants().map(({ id }) => id));
-const trials: { mutant: string; isAtOwnStep: boolean; killedBy: Unmet | undefined }[] = [];
+const trials: { mutant: string; line: number; isAtOwnStep: boolean; killedBy: Unmet | undefined }[] = [];
 for (const lab of labs) {
   const mutants = lab.mutants.filter(({ id }) => chosen.has(id)).toSorted((a, b) => a.start - b.start);
   if (values.list) for (const mutant of mutants) print(describe(lab, mutant));
@@ -71,7 +71,12 @@ for (const lab of labs) {
     throw new Error(`the solution of step ${lab.end.id} fails ${control.check}: ${control.seen}`);
   for (const mutant of mutants) {
     const killedBy = await check(lab, applyEdit(lab.source, mutant), mutant.step);
-    trials.push({ mutant: describe(lab, mutant), isAtOwnStep: killedBy?.step === mutant.step.id, killedBy });
+    trials.push({
+      mutant: describe(lab, mutant),
+      line: mutant.line,
+      isAtOwnStep: killedBy?.step === mutant.step.id,
+      killedBy,
+    });
     print(`${describe(lab, mutant)}\t${killedBy ? `${killedBy.step} ${killedBy.check}` : 'SURVIVED'}`);
   }
 }
@@ -79,7 +84,14 @@ if (!values.list) {
   const kills = trials.filter(({ killedBy }) => killedBy !== undefined);
   const bySearch = kills.filter(({ killedBy }) => killedBy?.check === 'search').length;
   const atOwnStep = kills.filter(({ isAtOwnStep, killedBy }) => isAtOwnStep && killedBy?.check !== 'search');
-  const totals = { mutants: trials.length, killed: kills.length, atOwnStep: atOwnStep.length, bySearch };
+  const withLine = kills.filter(({ killedBy }) => killedBy?.line !== undefined).length;
+  const totals = {
+    mutants: trials.length,
+    killed: kills.length,
+    atOwnStep: atOwnStep.length,
+    bySearch,
+    withLine,
+  };
   const commit = run('git', ['describe', '--always', '--dirty', '--exclude=*']).trim();
   writeResults(join(values.out, `${half}.json`), { commit, machine, ...totals, trials });
   print(JSON.stringify(totals));

@@ -34,6 +34,8 @@ test('the list has every test case, and most have a bug report', () => {
   const withReports = allCases.filter((testCase) => testCase.reports !== undefined);
   expect(lines).toHaveLength(allCases.length + withReports.length);
   expect(withReports.length / allCases.length).toBeGreaterThan(0.5);
+  // The test cases for single lines of the tutorial have none, but no other may lose its report.
+  expect(withReports.length).toBeGreaterThanOrEqual(155);
   for (const report of withReports.flatMap((testCase) => testCase.reports ?? []))
     expect(report).toMatch(/^[\w.-]+\/[\w.-]+#\d+, 20[12]\d$/);
 });

@@ -13,6 +13,9 @@ export interface Unmet {
   readonly check: string | undefined;
   readonly rule: string | undefined;
   readonly seen: string | undefined;
+  /** The source line that the failure names. */
+  readonly line: number | undefined;
+  readonly method: string | undefined;
 }
 
 /** Runs the API checks and test cases of the steps in turn, and then the search of `labEnd`. */
@@ -21,7 +24,7 @@ export async function firstUnmet(
   steps: readonly Step[],
   labEnd?: Step,
 ): Promise<Unmet | undefined> {
-  const checkpoints = checkpointsWith(new SimulatorTesters(program, 'en', { findsLines: false }));
+  const checkpoints = checkpointsWith(new SimulatorTesters(program, 'en'));
   const context = { out: '', signal: new AbortController().signal, virtual: program };
   for (const step of steps) {
     const result = await checkpoints.run(context, simulatedPart(step));
@@ -34,5 +37,6 @@ export async function firstUnmet(
 
 function unmetAt({ id }: Step, result: CheckpointResult): Unmet {
   const { name, rule } = failureOf(result);
-  return { step: id, check: name, rule, seen: result.screen?.headline };
+  const { headline, location } = result.screen ?? {};
+  return { step: id, check: name, rule, seen: headline, line: location?.line, method: location?.function };
 }
