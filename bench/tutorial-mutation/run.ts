@@ -57,7 +57,7 @@ function describe({ source }: Lab, mutant: StepMutant): string {
 function check({ end }: Lab, source: string, first = end): Promise<Unmet | undefined> {
   const soFar = steps.slice(0, steps.indexOf(end) + 1);
   const labEnd = values['no-search'] ? undefined : end;
-  return firstUnmet(threadGuest(source), [...new Set([first, ...soFar])], labEnd);
+  return firstUnmet(threadGuest(source), [...new Set([first, ...soFar])], labEnd, { findsLines: true });
 }
 
 const chosen = new Set(chosenMutants().map(({ id }) => id));

@@ -60,6 +60,14 @@ describe('available', () => {
     expect(summaryOf(result)).toMatch(mentioning('7.92 s', '19 s'));
   });
 
+  test('does not blame a leader that got no request before the one that ended the gap', () => {
+    const run = load(isolated(), ['n2', 'n3'], 1_100, 8_000, 'ok');
+    run.read('a', { process: 30, node: 'n2', from: 12_919, to: 12_925 });
+    run.write('w', { process: 31, node: 'n2', from: 12_919, to: 12_925 });
+    load(run, ['n3'], 8_000, 13_000, 'fail');
+    expect(available(load(run, ['n2'], 13_000, 19_000, 'ok').build())).not.toMatchObject({ verdict: 'fail' });
+  });
+
   test('does not count responses from the minority', () => {
     const run = load(isolated(), ['n1'], 1_100, 19_000, 'ok');
     expect(available(load(run, ['n2', 'n3'], 1_100, 19_000, 'fail').build())).toMatchObject({

@@ -157,7 +157,8 @@ function outagesOf(interval: Span, served: readonly number[], graceNs: number): 
 /**
  * Returns whether every voter received a request during the outage. Requests early in the outage do not
  * count, because an election may still be running. Nor do requests at its very end, which had no time for a
- * response. Scripted operations do not count either: they are too sparse to show that an outage lasted.
+ * response, or one that succeeded promptly. Scripted operations do not count either: they are too sparse to
+ * show that an outage lasted.
  */
 function everyVoterGotRequest(
   { voters }: ServingInterval,
@@ -170,11 +171,17 @@ function everyVoterGotRequest(
   const targets = new Set<NodeId>(
     operations
       .filter(({ invoke }) => !isScripted(invoke))
-      .flatMap(requestTargets)
+      .flatMap((operation) =>
+        requestTargets(operation).filter(({ node, time }) => !wasServed(operation, node, time + graceNs / 2)),
+      )
       .filter(({ time }) => time >= fromNs && time <= toNs)
       .map(({ node }) => node),
   );
   return voters.every((node) => targets.has(node));
+}
+
+function wasServed({ completion, endNs }: Operation, node: NodeId, byNs: number): boolean {
+  return completion?.type === 'ok' && completion.node === node && endNs <= byNs;
 }
 
 function evidenceOf(

@@ -23,8 +23,9 @@ export async function firstUnmet(
   program: GuestProgram,
   steps: readonly Step[],
   labEnd?: Step,
+  { findsLines = false } = {},
 ): Promise<Unmet | undefined> {
-  const checkpoints = checkpointsWith(new SimulatorTesters(program, 'en'));
+  const checkpoints = checkpointsWith(new SimulatorTesters(program, 'en', { findsLines }));
   const context = { out: '', signal: new AbortController().signal, virtual: program };
   for (const step of steps) {
     const result = await checkpoints.run(context, simulatedPart(step));
