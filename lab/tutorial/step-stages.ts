@@ -83,10 +83,11 @@ export class StepStages {
     if (this.#stop?.result.screen === undefined) return undefined;
     const { step, result } = this.#stop;
     const at = this.#steps.indexOf(step);
-    const teaching = stepsTeaching(this.#steps.slice(0, at + 1), failureOf(result).rule);
+    // After a regression, the student has also read steps beyond the one that fails.
+    const read = this.#steps.slice(0, this.#steps.findLastIndex((each) => this.#results.has(each)) + 1);
+    const teaching = stepsTeaching(read, failureOf(result).rule);
     const other =
-      stepCheckedBy(this.#steps, failureOf(result).name) ??
-      (teaching.includes(step) ? undefined : teaching[0]);
+      stepCheckedBy(this.#steps, failureOf(result)) ?? (teaching.includes(step) ? undefined : teaching[0]);
     const links: Row[] = [
       ...this.#stop.result.screen.links,
       ['next step', `${step.id}: ${step.title} (${at + 1} of ${this.#steps.length})`],

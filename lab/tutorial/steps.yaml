@@ -66,6 +66,7 @@ labs:
           - concurrent-writes-acknowledged
           - writes-need-no-heartbeat
           - only-voter-needs-no-response
+        checkedLater: [followers-learned-anew]
       - title: Store entries on the followers
         cases:
           - gap-refused

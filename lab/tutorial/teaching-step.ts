@@ -46,9 +46,14 @@ export function stepListing(steps: readonly Step[], name: string | undefined): S
   return steps.find(({ api, cases }) => [...api, ...cases].some((check) => check.name === name));
 }
 
-/** Returns the step that teaches what a test case checks, if only a later step can run that test case. */
-export function stepCheckedBy(steps: readonly Step[], name: string | undefined): Step | undefined {
-  return steps.find(({ checkedLater }) => checkedLater.some((testCase) => testCase.name === name));
+/**
+ * Returns the step that teaches what a test case checks, if only a later step can run that test case. A violation of
+ * another rule than the test case's own has nothing to do with that step.
+ */
+export function stepCheckedBy(steps: readonly Step[], { name, rule }: Failure): Step | undefined {
+  return steps.find(({ checkedLater }) =>
+    checkedLater.some((testCase) => testCase.name === name && testCase.rule === (rule ?? testCase.rule)),
+  );
 }
 
 /** Returns the steps that teach a rule. That of the rule table comes before those that have a test case for it. */
@@ -67,7 +72,7 @@ export function teachingStep(steps: readonly Step[], { name, rule }: Failure): S
   // A later lab extends many rules, for example to snapshots.
   const isInPart = ({ cases }: Step): boolean => cases.some(({ part }) => part === testCase?.part);
   return (
-    stepCheckedBy(steps, name) ??
+    stepCheckedBy(steps, { name, rule }) ??
     teaching.find((step) => step === listing) ??
     teaching.find(isInPart) ??
     teaching[0] ??
