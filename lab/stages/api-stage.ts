@@ -96,8 +96,8 @@ async function examineInVirtualTime(
   logDirectory: string,
 ): Promise<ApiEvidence> {
   // Loaded lazily, because the simulator is slow to load.
-  const { examineGuest } = await import('../sim/raftgo/guest-cluster.ts');
-  const { logs, ...evidence } = await examineGuest(program, checks, signal);
+  const { examineAndLocate } = await import('../sim/raftgo-search/locate-api.ts');
+  const { logs, ...evidence } = await examineAndLocate(program, checks, signal);
   await writeLogs(logDirectory, logs);
   return evidence;
 }

@@ -2,14 +2,12 @@
 import { withCaseOutput } from '../conformance/report/case-output.ts';
 import { failureHeadline, stuckHeadline } from '../conformance/report/describe-failure.ts';
 import { evidenceOf } from '../conformance/report/failure-evidence.ts';
-import type { TestResult } from '../conformance/runner/test-result.ts';
+import type { TestResult, UnmetResult } from '../conformance/runner/test-result.ts';
 import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
 import type { ConformanceEvidence } from './conformance-stage.ts';
 import { outcomeOf, type CheckResult, type StageResult } from './result.ts';
 
-type Unmet = Extract<TestResult, { readonly outcome: 'failed' | 'inconclusive' }>;
-
-export function isUnmetCase(result: TestResult | undefined): result is Unmet {
+export function isUnmetCase(result: TestResult | undefined): result is UnmetResult {
   return result?.outcome === 'failed' || result?.outcome === 'inconclusive';
 }
 
@@ -32,7 +30,7 @@ export function withUnmetCase(
 }
 
 /** Explains a test case that did not hold, although the node violated no rule. */
-function unmetScreen(result: Unmet, report: string | undefined): FailureScreen {
+function unmetScreen(result: UnmetResult, report: string | undefined): FailureScreen {
   const { name, says, source } = result.testCase;
   const facts: Row[] = [['test', `${name}: ${says.replace(/\.$/, '')} (${source}).`]];
   const screen = {

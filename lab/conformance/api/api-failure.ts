@@ -39,6 +39,8 @@ export function apiFailure(
     replay: command,
     links: [[first.hasAdapter === true ? 'read' : 'contract', link]],
   };
+  // The location of an exit already quotes the exception.
+  if (first.location !== undefined) return { ...screen, location: first.location, outputPath: output.path };
   return withNodeOutput(screen, { ...output, atExit: { output: first.output ?? '' } });
 }
 

@@ -1,4 +1,5 @@
 /** The result of one check of the stage `api`. */
+import type { SourceLocation } from '../../results/story/source-story.ts';
 import type { Examined } from '../../support/check-outcome.ts';
 import type { Exchange } from './exchange.ts';
 
@@ -26,6 +27,8 @@ export interface FailedCheck extends CheckInfo {
   readonly hint: string;
   /** The output of a node that exited during the check, or failed to start. */
   readonly output?: string;
+  /** Where the failure shows in the source of a node in virtual time. */
+  readonly location?: SourceLocation | undefined;
   /** Set for a store with an adapter, which the contract does not bind. */
   readonly hasAdapter?: true;
 }

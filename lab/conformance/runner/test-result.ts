@@ -72,6 +72,8 @@ interface PreconditionNotMet {
   readonly isTimeout?: true;
   /** The Raft rule, if any, that requires a correct node to make `precondition` happen. */
   readonly requiredBy?: RaftRuleName | undefined;
+  /** How far the node got in its source. Set only in a checkpoint of the tutorial. */
+  readonly location?: SourceLocation | undefined;
 }
 
 export interface CrashReport extends DescribedCalls {
@@ -95,6 +97,8 @@ export type TestResult<Rule extends CheckName = RaftRuleName> = {
 } & TestOutcome<Rule>;
 
 export type FailedResult<Rule extends CheckName = RaftRuleName> = TestResult<Rule> & Failed<Rule>;
+
+export type UnmetResult = Extract<TestResult, { readonly outcome: 'failed' | 'inconclusive' }>;
 
 /** Returns the result of a test case that was never started. */
 export function resultWithoutRun<Rule extends CheckName>(

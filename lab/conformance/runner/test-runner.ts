@@ -151,7 +151,7 @@ export function resultIfNotRunnable<Rule extends CheckName>(
       skipCause: 'node',
     });
   if (failure === undefined || testCase.withoutWrites === true) return undefined;
-  const reason = { precondition: 'the lab has learned how n1 encodes its commands', seen: failure.why };
+  const reason = { precondition: 'n1 serves its first requests', seen: failure.why };
   return resultWithoutRun(testCase, {
     outcome: 'inconclusive',
     ...reason,

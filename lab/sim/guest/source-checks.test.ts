@@ -16,7 +16,8 @@ test.each([
 });
 
 test('names a field that is only assigned, and the field that was meant', () => {
-  const text = 'self.commit_index = 0\nself.commitIndex = max(self.commit_index, 1)';
+  const text =
+    'self.commit_index = 0\nself.commitIndex = max(self.commit_index, 1)\nstatus = {"commitIndex": 0}';
   expect(describeUnreadField([{ path: 'raft.py', text }])).toMatch(/^raft\.py:2 .* commit_index\?$/);
   expect(
     describeUnreadField([{ path: 'raft.py', text: `${text}\nprint(self.commitIndex)` }]),

@@ -6,7 +6,8 @@ import { codeLines } from './code-lines.ts';
  * misspelled name, and the node then just does nothing.
  */
 export function describeUnreadField(sources: readonly SourceFile[]): string | undefined {
-  const words = sources.flatMap(({ text }) => text.match(/\w+/g) ?? []);
+  // A key of a message, such as "commitIndex", does not read the field of that name.
+  const words = sources.flatMap(({ text }) => text.match(/(?<=\.)\w+/g) ?? []);
   for (const file of sources.filter(({ path }) => /\.(?:py|ts)$/.test(path)))
     for (const [at, line] of codeLines(file).entries()) {
       const [, field, name = ''] = /^\s*((?:self|this)\.(\w+)) = /.exec(line) ?? [];

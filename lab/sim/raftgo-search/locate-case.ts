@@ -1,12 +1,13 @@
 /** Finds the source line at which the failure of a conformance test case shows. */
 import type { RaftRuleName } from '../../check/rules/rules.ts';
 import { realNode } from '../../conformance/harness/settings.ts';
-import type { FailedResult } from '../../conformance/runner/test-result.ts';
+import type { FailedResult, UnmetResult } from '../../conformance/runner/test-result.ts';
 import type { SourceMap } from '../../raftgo/source-map.ts';
 import type { Call } from '../../formats/history/rpc.ts';
 import type { SourceLocation } from '../../results/story/source-story.ts';
 import type { NodeStep, SourceLine, SourceTrace } from '../raftgo/course-run.ts';
 import { actionAt, locationOf, type Action } from './action.ts';
+import { furthestLine, lastClientRequest, replyTo } from './guest-progress.ts';
 import { crashActions, deadlockActions, describeResponse } from './locate-failure.ts';
 import {
   acceptance,
@@ -32,20 +33,42 @@ import {
 /** Returns undefined if no statement shows the failure, as for a node that does nothing. */
 export function locateCaseFailure(
   program: Pick<SourceMap, 'sources'>,
-  { rule, isCrash, isTimeout }: FailedResult,
+  result: UnmetResult,
   trace: SourceTrace,
 ): SourceLocation | undefined {
   const sources = sourcesOf(program.sources ?? []);
-  const { steps, crashes, deadlocks } = trace;
   const [action] =
-    isCrash === true
-      ? crashes.flatMap((crash) => crashActions(crash, trace, sources))
-      : firstOf(
-          isTimeout === true ? deadlocks.flatMap(deadlockActions) : changeBehind(rule, steps, sources),
-          (finders[rule] ?? (isTimeout === true ? lastMessage : lastLogUpdate))(steps, sources),
-          lastEffect(steps),
-        );
+    result.outcome === 'failed' ? violation(result, trace, sources) : standstill(trace, sources);
   return action && locationOf(action, realNode, sources);
+}
+
+function violation(
+  { rule, isCrash, isTimeout }: FailedResult,
+  trace: SourceTrace,
+  sources: Sources,
+): Action[] {
+  const { steps, crashes, deadlocks, reached = [] } = trace;
+  if (isCrash === true) return crashes.flatMap((crash) => crashActions(crash, trace, sources));
+  return firstOf(
+    isTimeout === true ? deadlocks.flatMap(deadlockActions) : changeBehind(rule, steps, sources),
+    (finders[rule] ?? (isTimeout === true ? lastMessage : lastLogUpdate))(steps, sources),
+    lastEffect(steps),
+    reached.length > 0 ? lastMessage(steps, sources) : [],
+  );
+}
+
+/** For a test case that got stuck, shows what became of the last request that the node received. */
+function standstill(trace: SourceTrace, sources: Sources): Action[] {
+  const { steps, crashes } = trace;
+  const last = steps.findLast(({ request, asked }) => (request ?? asked) !== undefined);
+  const isServed = last?.asked?.kind !== 'change' && last && replyTo(last, steps)?.status === 200;
+  const isAccepted = last?.response?.success ?? last?.response?.voteGranted;
+  return firstOf(
+    crashes.flatMap((crash) => crashActions(crash, trace, sources)),
+    last?.asked === undefined || isServed === true ? [] : lastClientRequest(trace, sources),
+    isAccepted === true ? [] : handled(last, sources),
+    furthestLine(trace),
+  );
 }
 
 /** A guest may report no changes and no lines, but only the stacks of its effects. */

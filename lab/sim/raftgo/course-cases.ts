@@ -3,11 +3,7 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import type { TestCase } from '../../conformance/harness/test-case.ts';
 import { starterProfile, type ProbedProfile, type Starter } from '../../conformance/runner/node-profiles.ts';
 import { runSuite } from '../../conformance/runner/run-suite.ts';
-import {
-  resultWithoutRun,
-  type FailedResult,
-  type TestResult,
-} from '../../conformance/runner/test-result.ts';
+import { resultWithoutRun, type TestResult, type UnmetResult } from '../../conformance/runner/test-result.ts';
 import { needsSnapshot, TestRunner } from '../../conformance/runner/test-runner.ts';
 import { isGuest } from '../guest/guest.ts';
 import { nextTurn, nsPerMs } from '../world/virtual-time.ts';
@@ -17,12 +13,13 @@ import type { ExceededLimit, SourceTrace } from './course-run.ts';
 import { nondeterminism, requireNoForbiddenCall, requireWithinLimits } from './guest-errors.ts';
 
 const seed = 1;
+const emptyTrace: SourceTrace = { steps: [], applied: [], crashes: [], deadlocks: [] };
 
 type Locate = (
   program: SimulatedProgram,
-  failure: FailedResult,
+  failure: UnmetResult,
   trace: SourceTrace,
-) => FailedResult['location'];
+) => UnmetResult['location'];
 type Ended<Result> = { readonly result: Result } | { readonly limit: ExceededLimit };
 
 /** By whether the profile has a snapshot. The checkpoints of one call share them. */
@@ -68,12 +65,29 @@ export async function* testCourseProgram(
       runAlone({ program, starter, recordsStacks }, probe.result, chosen, signal);
     const result = await run(testCase, false);
     if (result === undefined) return;
-    // A checkpoint requires what is otherwise only advice.
-    const counts = result.testCase.isAdvice !== true || starter !== undefined;
-    yield result.outcome === 'failed' && counts && locate !== undefined
-      ? await located(program, result, testCase, run, locate)
-      : result;
+    const { failure } = probe.result;
+    if (locate === undefined || !isShown(result, starter)) yield result;
+    else if (result.outcome === 'inconclusive' && failure !== undefined) {
+      // The test case has not run, so the evidence is that of the probe.
+      const { transcript, output } = failure;
+      const location = locate(program, result, await traceOfProbe({ program, starter }));
+      yield { ...result, transcript, output, ms: transcript.at(-1)?.atMs ?? 0, location };
+    } else yield await located(program, result, testCase, run, locate);
   }
+}
+
+/** A checkpoint requires what is otherwise only advice, and also stops at a test case that gets stuck. */
+function isShown(result: TestResult, starter: Starter | undefined): result is UnmetResult {
+  if (result.outcome === 'failed') return starter !== undefined || result.testCase.isAdvice !== true;
+  return result.outcome === 'inconclusive' && starter !== undefined;
+}
+
+async function traceOfProbe(options: RunnerOptions): Promise<SourceTrace> {
+  const end = await withNewRunner({ ...options, recordsStacks: true }, async (runner, clusters) => {
+    await runner.profiles.standard(false);
+    return clusters.at(-1)?.observed ?? emptyTrace;
+  });
+  return 'limit' in end ? emptyTrace : end.result;
 }
 
 /** Resolves with undefined if it is interrupted. */
@@ -102,14 +116,14 @@ async function runAlone(
 /** Repeats a failed test case with stacks. Course code may then end otherwise, because recording counts as work. */
 async function located(
   program: SimulatedProgram,
-  failure: FailedResult,
+  failure: UnmetResult,
   testCase: TestCase,
   run: RunCase,
   locate: Locate,
-): Promise<FailedResult> {
+): Promise<UnmetResult> {
   const { result, trace } = await traceOf(testCase, run);
   if (result === undefined) return failure;
-  if (result.outcome === 'failed' && result.ms === failure.ms && trace !== undefined)
+  if (result.outcome === failure.outcome && result.ms === failure.ms && trace !== undefined)
     return { ...failure, location: locate(program, failure, trace) ?? failure.location };
   if (!isGuest(program)) return failure;
   throw await nondeterminism(program, async () => (await traceOf(testCase, run)).trace?.steps ?? []);
@@ -129,18 +143,18 @@ async function traceOf(
   const result = await run({ ...testCase, run: noting }, true);
   const { cluster, startNs = 0 } = attempts.at(-1) ?? {};
   if (result === undefined) return { result };
-  if (!(cluster instanceof CourseCluster))
-    return { result, trace: { steps: [], applied: [], crashes: [], deadlocks: [] } };
+  if (!(cluster instanceof CourseCluster)) return { result, trace: emptyTrace };
   const { ms, transcript } = result;
   const until =
     (endMs: number) =>
     ({ atNs }: { readonly atNs: number }): boolean =>
       atNs > startNs && atNs <= startNs + endMs * nsPerMs;
-  const { steps, applied, crashes, deadlocks } = cluster.observed;
+  const { steps, reached, applied, crashes, deadlocks } = cluster.observed;
   const inAttempt = until(ms + 1);
   const trace = {
     // The transcript ends with the violation.
     steps: steps.filter('isTimeout' in result ? inAttempt : until(transcript.at(-1)?.atMs ?? ms)),
+    reached: reached.filter(inAttempt),
     applied: applied.filter(inAttempt),
     crashes: crashes.filter(inAttempt),
     deadlocks: deadlocks.filter(inAttempt),
@@ -154,7 +168,7 @@ async function traceOf(
  */
 async function withNewRunner<Result>(
   { program, starter, recordsStacks = false }: RunnerOptions,
-  use: (runner: TestRunner) => Promise<Result>,
+  use: (runner: TestRunner, clusters: readonly CourseCluster[]) => Promise<Result>,
 ): Promise<Ended<Result>> {
   const clusters: CourseCluster[] = [];
   const open = courseSingleNode(program, seed, recordsStacks);
@@ -169,7 +183,7 @@ async function withNewRunner<Result>(
     },
     { isUnfinished: starter !== undefined },
   );
-  const [end] = await Promise.allSettled([use(runner)]);
+  const [end] = await Promise.allSettled([use(runner, clusters)]);
   const limit = clusters.find((cluster) => cluster.limit !== undefined)?.limit;
   requireWithinLimits(program, limit);
   if (limit !== undefined) return { limit };

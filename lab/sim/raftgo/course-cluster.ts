@@ -102,6 +102,7 @@ export class CourseCluster implements Cluster {
       sent: [],
       applied: [],
       steps: [],
+      reached: [],
       crashes: [],
       deadlocks: [],
     };

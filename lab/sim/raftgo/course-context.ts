@@ -13,6 +13,7 @@ import type {
   Crash,
   Deadlock,
   NodeStep,
+  ReachedLine,
   SentRequest,
   Stall,
 } from './course-run.ts';
@@ -53,6 +54,7 @@ export interface Observations {
   readonly sent: SentRequest[];
   readonly applied: AppliedMessage[];
   readonly steps: NodeStep[];
+  readonly reached: ReachedLine[];
   readonly crashes: Crash[];
   readonly deadlocks: Deadlock[];
   readonly blockCounts: Uint32Array;

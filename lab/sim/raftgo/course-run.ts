@@ -81,9 +81,14 @@ export interface NodeStep extends NodeEvent {
   readonly response: RpcResponse | undefined;
   readonly changes: readonly StateChange[];
   readonly sent: readonly { readonly call: Call; readonly stack: GoStack | undefined }[];
+  /** Only for a guest: the `read`, `write` or `change` that began the step. */
+  readonly asked?: { readonly kind: string; readonly client: unknown } | undefined;
+  /** Only for a guest: whether a peer's response began the step. */
+  readonly isResponse?: boolean;
   /** Only for a guest: its replies to a `read`, `write` or `change`. */
   readonly replies?: readonly {
     readonly to: string;
+    readonly client: unknown;
     readonly status: number;
     readonly stack: GoStack | undefined;
   }[];
@@ -91,6 +96,11 @@ export interface NodeStep extends NodeEvent {
   readonly writes?: readonly (GoStack | undefined)[];
   /** The blocks of statements that ran. */
   readonly blocks: readonly (SourceLine & { readonly endLine: number })[];
+}
+
+/** The first time that an incarnation of a guest ran a line, after its start. */
+export interface ReachedLine extends NodeEvent {
+  readonly at: SourceLine;
 }
 
 /** A node that exited by itself: it panicked, called `log.Fatal`, or delivered entries out of order. */
@@ -155,6 +165,8 @@ export interface CourseRun {
   readonly applied: readonly AppliedMessage[];
   /** The steps with a message or a change. Empty unless the run records stacks. */
   readonly steps: readonly NodeStep[];
+  /** Empty unless the run records the stacks of a guest. */
+  readonly reached?: readonly ReachedLine[] | undefined;
   readonly crashes: readonly Crash[];
   readonly deadlocks: readonly Deadlock[];
   readonly limit: ExceededLimit | undefined;
@@ -163,4 +175,4 @@ export interface CourseRun {
 }
 
 /** What relates a failure to source lines, in a run or in a test case. */
-export type SourceTrace = Pick<CourseRun, 'steps' | 'applied' | 'crashes' | 'deadlocks'>;
+export type SourceTrace = Pick<CourseRun, 'steps' | 'reached' | 'applied' | 'crashes' | 'deadlocks'>;

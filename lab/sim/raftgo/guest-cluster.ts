@@ -8,6 +8,7 @@ import type { NodeLogs } from '../../formats/history/free-form-lines.ts';
 import type { GuestProgram } from '../guest/guest.ts';
 import { realConditions } from '../world/conditions.ts';
 import { CourseCluster } from './course-cluster.ts';
+import type { SourceTrace } from './course-run.ts';
 import { nondeterminism, requireNoForbiddenCall, requireWithinLimits } from './guest-errors.ts';
 
 function openCluster(program: GuestProgram, recordsStacks = false): CourseCluster {
@@ -15,11 +16,15 @@ function openCluster(program: GuestProgram, recordsStacks = false): CourseCluste
   return new CourseCluster({ ...examinedCluster, ...options });
 }
 
+/** Tracing is slow, and only repeats a known failure, so it does not wait long for a response. */
+const tracedCallMs = 1_000;
+
 export interface ExaminedGuest {
   /** Ends with the first failure. */
   readonly findings: readonly CheckFinding[];
   readonly features: readonly Feature[];
   readonly logs: NodeLogs;
+  readonly trace: SourceTrace;
 }
 
 /**
@@ -30,15 +35,16 @@ export async function examineGuest(
   program: GuestProgram,
   checks: readonly Check[],
   signal: AbortSignal,
+  { recordsStacks = false } = {},
 ): Promise<ExaminedGuest> {
   requireNoForbiddenCall(program);
-  await using cluster = openCluster(program);
+  await using cluster = openCluster(program, recordsStacks);
   const findings: CheckFinding[] = [];
   const exceeded = new AbortController();
   void cluster.exceededLimit.then(() => exceeded.abort());
   const options = {
     checks,
-    limits: { leaderMs: courseworkLeaderMs },
+    limits: { leaderMs: courseworkLeaderMs, ...(recordsStacks && { callMs: tracedCallMs }) },
     signal: AbortSignal.any([signal, exceeded.signal]),
   };
   for await (const finding of examine(cluster, options)) {
@@ -50,6 +56,7 @@ export async function examineGuest(
   return {
     findings,
     features,
+    trace: cluster.observed,
     logs: new Map(cluster.nodes.map((node) => [node, cluster.outputOf(node).log])),
   };
 }

@@ -6,9 +6,11 @@ import { linesIn } from '../guest/stack-lines.ts';
 import type { GoStack, NodeStep, StateChange } from './course-run.ts';
 import { findAssignment } from './find-assignment.ts';
 import type { IncarnationHost } from './incarnation.ts';
-import { sourcesOf, type Sources } from './source-lines.ts';
+import { nameOf, sourcesOf, type Sources } from './source-lines.ts';
 
 const routineEvents = new Set(['tick', 'status', 'membership', 'timeout']);
+const eventsWithoutProgress = new Set(['start', 'status', 'membership']);
+const clientRequests = new Set(['read', 'write', 'change']);
 
 export class GuestObserver {
   readonly #program: GuestProgram;
@@ -16,6 +18,8 @@ export class GuestObserver {
   readonly #values = new Map<string, string>();
   /** The event with which each client's request came. */
   readonly #asked = new Map<unknown, string>();
+  readonly #seenStacks = new Set<string>();
+  readonly #reached = new Set<string>();
   #sources: Sources | undefined;
 
   constructor(program: GuestProgram, host: IncarnationHost) {
@@ -31,8 +35,10 @@ export class GuestObserver {
   see(event: GuestEvent, { effects, trace }: GuestResponse): void {
     const { id: node, context } = this.#host;
     if (context.recordsStacks !== true) return;
-    if (event.event === 'read' || event.event === 'write' || event.event === 'change')
-      this.#asked.set(event.client, event.event);
+    const asked = clientRequests.has(event.event) ? { kind: event.event, client: event.client } : undefined;
+    if (asked !== undefined) this.#asked.set(asked.client, asked.kind);
+    if (!eventsWithoutProgress.has(event.event))
+      this.#noteReached([...(trace?.lines ?? []), ...effects.flatMap(({ stack }) => stack ?? [])]);
     const changes = (trace?.changes ?? []).map(({ variable, value: to, stack, since }): StateChange => {
       const from = this.#values.get(variable);
       this.#values.set(variable, to);
@@ -58,6 +64,8 @@ export class GuestObserver {
       request: call && { ...call, from: String(call.from) },
       response: rpcResponseSchema.safeParse(effects.find((effect) => effect.effect === 'respond')?.message)
         .data,
+      asked,
+      isResponse: event.event === 'response',
       changes,
       sent: effects.flatMap((effect) => this.#sent(effect)),
       replies: effects.flatMap((effect) => this.#replies(effect)),
@@ -66,6 +74,19 @@ export class GuestObserver {
         .map(({ stack }) => this.stackOf(stack)),
       blocks: lines.map((line) => ({ ...line, endLine: line.line })),
     });
+  }
+
+  #noteReached(stacks: readonly string[]): void {
+    const { id: node, context } = this.#host;
+    for (const stack of stacks) {
+      if (this.#seenStacks.has(stack)) continue;
+      this.#seenStacks.add(stack);
+      for (const at of linesIn(stack, this.#program.sources).toReversed()) {
+        if (this.#reached.has(nameOf(at))) continue;
+        this.#reached.add(nameOf(at));
+        context.observed.reached.push({ node, atNs: context.time.nowNs(), at });
+      }
+    }
   }
 
   #sent(effect: Effect): NodeStep['sent'] {
@@ -77,6 +98,8 @@ export class GuestObserver {
     if (effect.effect !== 'reply') return [];
     const to = this.#asked.get(effect.client);
     this.#asked.delete(effect.client);
-    return to === undefined ? [] : [{ to, status: effect.status, stack: this.stackOf(effect.stack) }];
+    return to === undefined
+      ? []
+      : [{ to, client: effect.client, status: effect.status, stack: this.stackOf(effect.stack) }];
   }
 }

@@ -16,10 +16,10 @@ import type { Row } from '../../results/report/failure-screen.ts';
 import { runViewerPage } from '../../results/report/run-viewer.ts';
 import type { Language } from '../../results/story/text.ts';
 import type { GuestProgram } from '../../sim/guest/guest.ts';
+import { examineAndLocate } from '../../sim/raftgo-search/locate-api.ts';
 import { locateCaseFailure } from '../../sim/raftgo-search/locate-case.ts';
 import { testCourseProgram } from '../../sim/raftgo/course-cases.ts';
 import type { CoursePlanOptions } from '../../sim/raftgo/course-plan.ts';
-import { examineGuest } from '../../sim/raftgo/guest-cluster.ts';
 import { requireWithinLimits } from '../../sim/raftgo/guest-errors.ts';
 import { simulateCourse } from '../../sim/raftgo/simulate-course.ts';
 import { sourceOf } from '../../sim/search/failure-source.ts';
@@ -101,7 +101,7 @@ export class SimulatorTesters {
   }
 
   async #api({ signal }: StageContext, checks: Selection['api']) {
-    const { logs, ...evidence } = await examineGuest(this.guest, checks, signal);
+    const { logs, ...evidence } = await examineAndLocate(this.guest, checks, signal);
     if (signal.aborted) throw interrupted('before all API checks had run');
     const result = apiResult(node, evidence.findings, { logs }, { isCoursework: true, command: '' });
     return this.#withReport({ ...result, evidence }, { logs });
