@@ -3,7 +3,7 @@ import { listed } from '../check/format.ts';
 import { catalogue } from '../conformance/api/catalogue.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 import { GuestError, type GuestProgram } from '../sim/guest/guest.ts';
-import { describeUnreadField } from '../sim/guest/unread-field.ts';
+import { describeUnboundCallback, describeUnreadField } from '../sim/guest/source-hints.ts';
 import type { CoursePlanOptions } from '../sim/raftgo/course-plan.ts';
 import { guestErrorStage } from '../stages/guest-error.ts';
 import { inconclusiveStage, isUnmet, type StageResult } from '../stages/result.ts';
@@ -47,7 +47,7 @@ export function checkpointsWith(testers: CheckpointTesters): Checkpoints {
         const result = asCheckpoint(
           await testers.select({ ...context, virtual: guest && context.virtual }, { ...selection, api }),
         );
-        if (guest !== undefined && isUnmet(result)) return withUnreadField(result, guest);
+        if (guest !== undefined && isUnmet(result)) return withSourceHint(result, guest);
         if (guest === undefined || isDeterministic) return result;
         const { requireDeterministic } = await import('../sim/raftgo/guest-cluster.ts');
         await requireDeterministic(guest);
@@ -62,8 +62,8 @@ export function checkpointsWith(testers: CheckpointTesters): Checkpoints {
   };
 }
 
-function withUnreadField(result: CheckpointResult, { sources }: GuestProgram): CheckpointResult {
-  const [{ screen }, note] = [result, describeUnreadField(sources)];
+function withSourceHint(result: CheckpointResult, { sources }: GuestProgram): CheckpointResult {
+  const [{ screen }, note] = [result, describeUnboundCallback(sources) ?? describeUnreadField(sources)];
   if (screen === undefined || note === undefined) return result;
   return { ...result, screen: { ...screen, facts: [...(screen.facts ?? []), ['note', note]] } };
 }

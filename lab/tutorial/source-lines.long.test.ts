@@ -20,6 +20,7 @@ test.each([
   ['2.1', 'client?.respond(result);', '', 'commit'],
   ['2.1', 'client.respond(this.registers.read(key));', '', 'onRead'],
   ['2.2', 'previous, request.prevLogTerm', 'previous, this.currentTerm', 'onAppendEntries'],
+  ['2.3', '> this.matchIndexOf(peer)', '> this.matchIndex.get(peer)', 'onAppendResponse'],
   ['3.1', 'this.log.push(...record.entries);', '', 'onWrite'],
   ['4.3', 'this.reads[0] && ', '', 'serveReads'],
 ])('at step %s, replacing "%s" with "%s" shows in %s', async (step, from, to, method) => {

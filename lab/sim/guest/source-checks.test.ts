@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { findForbiddenCall } from './forbidden-calls.ts';
 import { clientEvent, parseResponse } from './protocol.ts';
 import { linesIn } from './stack-lines.ts';
-import { describeUnreadField } from './unread-field.ts';
+import { describeUnboundCallback, describeUnreadField } from './source-hints.ts';
 
 test.each([
   ['raft.py', '"""never sleep(1)\n"""\nx = "time.time()"  # sleep(1)\ntime.sleep(1)'],
@@ -45,4 +45,13 @@ test('passes on the session of a request, and refuses a change without an ETag',
     command: { op: 'cas', key: 'x', from: null, value: 'a', clientId: 'c', sequence: 7 },
   });
   expect(clientEvent({ ...request, method: 'PUT', path: '/membership' })).toBe('precondition-required');
+});
+
+test.each([
+  ['send(peer, request, this.onVote);', true],
+  ['send(peer, request, this.onVote.bind(this));', false],
+  ['send(peer, request, this.onVote);\nonVote = () => {};', false],
+  ['send(peer, request, () => count(peer, this.term));', false],
+])('%s has an unbound callback: %s', (text, isUnbound) => {
+  expect(describeUnboundCallback([{ path: 'raft.ts', text }]) !== undefined).toBe(isUnbound);
 });

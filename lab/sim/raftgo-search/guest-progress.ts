@@ -5,12 +5,20 @@
 import type { NodeStep, SourceLine, SourceTrace } from '../raftgo/course-run.ts';
 import { declarationOf, functionAt, type Sources } from '../raftgo/source-lines.ts';
 import { actionAt, type Action } from './action.ts';
-import { actionOf, changesOf, firstOf } from './state-changes.ts';
+import { actionOf, changesOf, firstOf, type Finder } from './state-changes.ts';
 
 /** @param trace that of one node */
 export function furthestLine({ reached = [] }: SourceTrace): Action[] {
   return reached.slice(-1).map(({ atNs, at }) => ({ atNs, at, did: 'got as far as this line' }));
 }
+
+/** Finds where the handler ended, if the node sent nothing when its entries were last rejected. */
+export const ignoredRejection: Finder = (steps, sources) => {
+  const step = steps.findLast(({ received }) => received?.success === false);
+  const at = step?.blocks.findLast((line) => /response|reply/i.test(functionAt(sources, line)?.name ?? ''));
+  if (step === undefined || at === undefined || step.sent.length > 0) return [];
+  return [{ atNs: step.atNs, at, did: 'got as far as this line with a rejection, and did not retry' }];
+};
 
 /** Returns the reply to the client's request that began a step. */
 export function replyTo(
@@ -77,7 +85,7 @@ function stalledWrite(write: NodeStep, steps: readonly NodeStep[], sources: Sour
       `moved its commit index to ${committed.to}, but did not respond to a write`,
     );
   return shown(
-    lastInCommit(later.slice(sending).filter(({ isResponse }) => isResponse)) ??
+    lastInCommit(later.slice(sending).filter(({ received }) => received !== undefined)) ??
       declarationOf(sources, /^advance_?commit$/i),
     'sent the entry of a write, but never moved its commit index',
   );

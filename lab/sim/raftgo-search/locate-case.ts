@@ -7,7 +7,7 @@ import type { Call } from '../../formats/history/rpc.ts';
 import type { SourceLocation } from '../../results/story/source-story.ts';
 import type { NodeStep, SourceLine, SourceTrace } from '../raftgo/course-run.ts';
 import { actionAt, locationOf, type Action } from './action.ts';
-import { furthestLine, lastClientRequest, replyTo } from './guest-progress.ts';
+import { furthestLine, ignoredRejection, lastClientRequest, replyTo } from './guest-progress.ts';
 import { crashActions, deadlockActions, describeResponse } from './locate-failure.ts';
 import {
   acceptance,
@@ -282,7 +282,8 @@ const finders: Readonly<Partial<Record<RaftRuleName, Finder>>> = {
   'steps-down': lastSend,
   'time-outs-drawn': lastSend,
   'voters-campaign': (steps, sources) => firstOf(timerReset(steps, sources), lastMessage(steps, sources)),
-  'goes-back-to-agreement': lastSend,
+  'goes-back-to-agreement': (steps, sources) =>
+    firstOf(ignoredRejection(steps, sources), lastSend(steps, sources)),
   'entries-keep-term': wrongEntryTerm,
   'followers-catch-up': lastSend,
   'retries-calls': lastSend,

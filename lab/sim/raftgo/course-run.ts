@@ -83,8 +83,8 @@ export interface NodeStep extends NodeEvent {
   readonly sent: readonly { readonly call: Call; readonly stack: GoStack | undefined }[];
   /** Only for a guest: the `read`, `write` or `change` that began the step. */
   readonly asked?: { readonly kind: string; readonly client: unknown } | undefined;
-  /** Only for a guest: whether a peer's response began the step. */
-  readonly isResponse?: boolean;
+  /** Only for a guest: the peer's response that began the step. */
+  readonly received?: RpcResponse | undefined;
   /** Only for a guest: its replies to a `read`, `write` or `change`. */
   readonly replies?: readonly {
     readonly to: string;

@@ -65,7 +65,7 @@ export class GuestObserver {
       response: rpcResponseSchema.safeParse(effects.find((effect) => effect.effect === 'respond')?.message)
         .data,
       asked,
-      isResponse: event.event === 'response',
+      received: event.event === 'response' ? rpcResponseSchema.safeParse(event.message).data : undefined,
       changes,
       sent: effects.flatMap((effect) => this.#sent(effect)),
       replies: effects.flatMap((effect) => this.#replies(effect)),

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { excerptOf, responseLine, sourcesOf } from './source-lines.ts';
+import { excerptOf, functionAt, responseLine, sourcesOf } from './source-lines.ts';
 
 const text = `package raft
 func (rf *Raft) sendRequestVote(peer int) {
@@ -30,4 +30,16 @@ test('an excerpt ends with the file', () => {
   expect(excerptOf(sources, { file: 'raft.go', line: 12 }).map(({ line }) => line)).toEqual([
     8, 9, 10, 11, 12, 13,
   ]);
+});
+
+test.each([
+  ['  tick(): void {}', 'tick'],
+  ['  lastIndex() { return this.log.length }', 'lastIndex'],
+  ['  get peers() {', 'peers'],
+  ['  private onVote = (peer, request): void => {', 'onVote'],
+  ['    send(peer, request, () => {', 'before'],
+  ['    if (isDone) { return }', 'before'],
+])('the TypeScript line "%s" is in %s', (line, name) => {
+  const file = sourcesOf([{ path: 'raft.ts', text: `  before() {\n${line}` }]);
+  expect(functionAt(file, { file: 'raft.ts', line: 2 })?.name).toBe(name);
 });

@@ -63,7 +63,7 @@ const declarations: Readonly<Partial<Record<string, RegExp>>> = {
   go: /^func ?(?:\([^)]*\) ?)?([\p{L}\p{N}_]+)/u,
   py: /^\s*def (\w+)/,
   rs: /^\s*(?:pub\S* )?fn (\w+)/,
-  ts: /^(?:(?:export )?function |(?: {2}| {4}|\t)(?:private |public |static )*#?)(?!(?:if|for|while|switch|return)\b)(\w+)\((?:.*\{)?$/,
+  ts: /^(?:(?:export )?function |(?: {2}| {4}|\t)(?:private |public |static |readonly |get )*#?)(?!(?:if|for|while|switch|return)\b)(\w+)(?:\((?:$|.*\)(?::[^=]*)? ?\{)| = \(.*=>)/,
   java: /^(?: {2}| {4}|\t)(?!\s|(?:if|for|while|switch|return|else|new|record)\b)(?:[\w<>[\],?. ]+ )?(\w+)\((?:.*[{,])?$/,
 };
 

@@ -1,3 +1,4 @@
+/** Finds mistakes of the language that may explain a failure. They are only notes, and never decide a verdict. */
 import type { SourceFile } from '../../raftgo/course-folder.ts';
 import { codeLines } from './code-lines.ts';
 
@@ -17,5 +18,19 @@ export function describeUnreadField(sources: readonly SourceFile[]): string | un
       const guess = similar === undefined ? 'Is it misspelled?' : `Did you mean ${similar}?`;
       return `${file.path}:${at + 1} sets ${field}, which nothing reads. ${guess}`;
     }
+  return undefined;
+}
+
+/** Describes the first TypeScript method that is passed to `send` as the pseudocode has it, and so loses its `this`. */
+export function describeUnboundCallback(sources: readonly SourceFile[]): string | undefined {
+  for (const file of sources.filter(({ path }) => path.endsWith('.ts'))) {
+    const lines = codeLines(file);
+    for (const [at, line] of lines.entries()) {
+      const [, name] = /(?<![.\w])send\(.*,\s*this\.(#?\w+)\s*\);?\s*$/.exec(line) ?? [];
+      // An assigned callback is an arrow function, or was bound in the constructor.
+      if (name === undefined || new RegExp(`${name}\\s*[:=]`).test(lines.join('\n'))) continue;
+      return `${file.path}:${at + 1} passes this.${name}, which is then called without "this". Pass this.${name}.bind(this).`;
+    }
+  }
   return undefined;
 }
