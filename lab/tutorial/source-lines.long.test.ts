@@ -30,3 +30,10 @@ test.each([
   const unmet = await firstUnmet(program, stepsNamed(step, steps), undefined, { findsLines: true });
   expect(unmet).toMatchObject({ method });
 });
+
+test('a wrong response that the search finds shows in its handler', async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-slip-'));
+  const { source } = await writeSolution('typescript', folder.path, '2.3');
+  const unmet = await firstUnmet(threadGuest(source), [], stepsNamed('2.6', steps)[0]);
+  expect(unmet).toMatchObject({ rule: 'votes-for-newer-logs', method: 'onRequestVote' });
+});

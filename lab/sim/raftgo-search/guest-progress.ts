@@ -3,7 +3,7 @@
  * time is usually the condition that never held, or the place of the missing call.
  */
 import type { NodeStep, SourceLine, SourceTrace } from '../raftgo/course-run.ts';
-import { declarationOf, functionAt, type Sources } from '../raftgo/source-lines.ts';
+import { declarationOf, functionAt, handlerName, type Sources } from '../raftgo/source-lines.ts';
 import { actionAt, type Action } from './action.ts';
 import { actionOf, changesOf, firstOf, type Finder } from './state-changes.ts';
 
@@ -48,8 +48,7 @@ export function lastClientRequest({ steps, reached = [] }: SourceTrace, sources:
   const first = requests[requests.findLastIndex((step) => replied(step).length > 0) + 1];
   if (first === undefined) return replied(last);
   const at =
-    reached.findLast(({ atNs }) => atNs >= first.atNs)?.at ??
-    declarationOf(sources, new RegExp(`^on_?${kind}$`, 'i'));
+    reached.findLast(({ atNs }) => atNs >= first.atNs)?.at ?? declarationOf(sources, handlerName(kind));
   const did = `got as far as this line, and did not respond to a ${kind}`;
   return firstOf(
     kind === 'write' ? stalledWrite(first, steps, sources) : [],
@@ -71,7 +70,7 @@ function stalledWrite(write: NodeStep, steps: readonly NodeStep[], sources: Sour
   const [appended] = changesOf('log', later);
   if (appended === undefined)
     return shown(
-      declarationOf(sources, /^on_?write$/i),
+      declarationOf(sources, handlerName('write')),
       'received a write, but did not append it to its log',
     );
   const sending = later.findIndex(({ sent }) =>

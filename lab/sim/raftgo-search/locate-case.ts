@@ -14,6 +14,7 @@ import {
   codeAt,
   declarationOf,
   functionAt,
+  handlerName,
   isSignificant,
   sourcesOf,
   type Sources,
@@ -95,16 +96,16 @@ function handlerLines({ blocks }: NodeStep, type: Call['type'], sources: Sources
   const ran = [...Map.groupBy(lines, (at) => functionAt(sources, at)?.name ?? '')].toSorted(
     ([, a], [, b]) => b.length - a.length,
   );
-  const named = ran.find(
-    ([name]) => topics[type]?.test(name) === true && !/^(?:send|persist|reset)/i.test(name),
-  );
+  const named =
+    ran.find(([name]) => handlerName(type).test(name)) ??
+    ran.find(([name]) => topics[type]?.test(name) === true && !/^(?:send|persist|reset)/i.test(name));
   return (named ?? ran.find(([name]) => !/persist|encode|ready|advance/i.test(name)))?.[1] ?? [];
 }
 
 /** Returns the first line of a starter's handler, for a guest that does not report which lines ran. */
 function handlerOf({ request, writes }: NodeStep, sources: Sources): SourceLine | undefined {
   if (request === undefined || writes === undefined) return undefined;
-  return declarationOf(sources, new RegExp(`^on${request.type.replaceAll(/(?=[A-Z])/g, '_?')}$`, 'i'));
+  return declarationOf(sources, handlerName(request.type));
 }
 
 /** Shows a request at the line that accepted it, or else at the last condition that its handler tested. */

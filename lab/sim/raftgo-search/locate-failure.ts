@@ -1,11 +1,19 @@
 /** Finds the source line of a failure in a run with recorded stacks, and describes what happened there. */
 import type { Call, RpcResponse } from '../../formats/history/rpc.ts';
 import type { RaftRuleName } from '../../check/rules/rules.ts';
-import type { CourseRun, Crash, Deadlock, SourceTrace } from '../raftgo/course-run.ts';
+import type { CourseRun, Crash, Deadlock, NodeStep, SourceLine, SourceTrace } from '../raftgo/course-run.ts';
 import { actionAt, type Action } from './action.ts';
 import type { Failure, RuleViolation } from './identify-failure.ts';
 import { sharedSlice } from './shared-slice.ts';
-import { applyCaseLine, nameOf, responseLine, type Sources } from '../raftgo/source-lines.ts';
+import {
+  applyCaseLine,
+  declarationOf,
+  functionAt,
+  handlerName,
+  nameOf,
+  responseLine,
+  type Sources,
+} from '../raftgo/source-lines.ts';
 import { changeBehind } from './state-changes.ts';
 
 const waitersMax = 3;
@@ -59,11 +67,14 @@ function violationActions({ node, atNs, rule }: RuleViolation, run: CourseRun, s
     const request = 'answer' in line ? requests.get(line.re) : undefined;
     if (!('answer' in line) || request?.to !== node) return [];
     const { method = request.call.type } = run.sent.find(({ id }) => id === request.id) ?? {};
-    const at = responseLine(
-      sources,
-      method,
-      line.answer.voteGranted === true || line.answer.success === true,
-    );
+    const at =
+      responseLine(sources, method, line.answer.voteGranted === true || line.answer.success === true) ??
+      guestResponseLine(
+        run.steps.find(
+          (step) => step.node === node && step.atNs === atNs && step.request?.from === request.from,
+        ),
+        sources,
+      );
     const did = `${describeResponse(request.from, request.call, line.answer)}${clause}`;
     return at === undefined ? [] : [{ atNs, at, did }];
   });
@@ -72,6 +83,16 @@ function violationActions({ node, atNs, rule }: RuleViolation, run: CourseRun, s
   return applied
     ? actionAt(applied.stack, applied.atNs, `applied entry ${applied.index} before a majority had it`)
     : [];
+}
+
+/** Returns the last line that a starter's handler ran, or its first line if the guest reports none. */
+function guestResponseLine(step: NodeStep | undefined, sources: Sources): SourceLine | undefined {
+  if (step?.request === undefined) return undefined;
+  const name = handlerName(step.request.type);
+  return (
+    step.blocks.findLast((at) => name.test(functionAt(sources, at)?.name ?? '')) ??
+    declarationOf(sources, name)
+  );
 }
 
 export function describeResponse(peer: string, { type, term }: Call, response: RpcResponse): string {

@@ -80,6 +80,11 @@ export function declarationOf(sources: Sources, name: RegExp): SourceLine | unde
   return undefined;
 }
 
+/** Matches the name of a starter's method for a type of request, in any language's spelling. */
+export function handlerName(type: string): RegExp {
+  return new RegExp(`^on_?${type.replaceAll(/(?=[A-Z])/g, '_?')}$`, 'i');
+}
+
 /** Matches the head of a loop that does not just go through a collection. */
 const openLoop = /^(?:'?\w+: )?(?:(?:while|loop|do)\b|for (?!.*(?:\b(?:range|in|of)\b| : )))/;
 

@@ -38,6 +38,6 @@ export async function firstUnmet(
 
 function unmetAt({ id }: Step, result: CheckpointResult): Unmet {
   const { name, rule } = failureOf(result);
-  const { headline, location } = result.screen ?? {};
+  const { headline, location = result.findings?.[0]?.location } = result.screen ?? {};
   return { step: id, check: name, rule, seen: headline, line: location?.line, method: location?.function };
 }
