@@ -281,11 +281,12 @@ export class Clients implements ClientControl {
 
   async #perform(
     process: number,
-    request: RegisterRequest,
+    wanted: RegisterRequest,
     policy: RetryPolicy,
     origin?: { readonly scripted: true },
   ): Promise<OperationResult> {
-    const { key } = request;
+    const { key } = wanted;
+    const request: RegisterRequest = this.#settings.readOnly === true ? { f: 'read', key } : wanted;
     const { recorder } = this.#context;
     const invoked = registerOperations.invocation(request);
     recorder.record({ process, type: 'invoke', ...invoked, key, node: policy.first, ...origin });

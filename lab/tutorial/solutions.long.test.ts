@@ -26,3 +26,15 @@ describe.each(sample(['typescript', 'python'], 1))('in %s', (language) => {
     },
   );
 });
+
+/** A student who has lost the stored progress, or loads a file into the page, passes the finished labs again. */
+const halfDone = steps.filter(({ lab, endsLab }) => lab > 1 && !endsLab);
+test.each(sample(halfDone, ({ id }) => id === '2.1' || id === '5.2'))(
+  'the solution of step $id still passes the search of the lab before',
+  async ({ id, lab }) => {
+    await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-solution-'));
+    const { source } = await writeSolution('typescript', folder.path, id);
+    const labEnd = steps.findLast((step) => step.lab < lab);
+    expect(await firstUnmet(threadGuest(source), [], labEnd)).toBeUndefined();
+  },
+);

@@ -37,6 +37,7 @@ const stepSchema = z.strictObject({
       seeds: z.int().min(1),
       faults: z.array(z.enum(faultKinds)).optional(),
       features: z.array(z.enum(features)),
+      readOnly: z.boolean().optional(),
       judgedBy: z.array(propertySchema),
     })
     .optional(),

@@ -43,6 +43,8 @@ labs:
           seeds: 4
           faults: [partition, pause, message]
           features: [rpc]
+          # With writes, a node in the middle of lab 2 would violate rules that its author has yet to learn.
+          readOnly: true
           judgedBy: [alive, answers, status-promises, messages]
 
   - title: Replication

@@ -125,6 +125,8 @@ const workloadSchema = z.strictObject({
    * `idempotency` feature. Default true.
    */
   retries: z.boolean().optional(),
+  /** Whether clients read a key instead of changing it. */
+  readOnly: z.boolean().optional(),
   /** Random bytes that are written to an unchecked key before the faults begin, so that the log spans files. */
   ballastBytes: z
     .int()

@@ -17,6 +17,8 @@ export interface CoursePlanOptions {
   readonly kinds?: readonly FaultKind[] | undefined;
   /** Only for a guest: the features that the faults may use. By default, those of a finished starter. */
   readonly features?: readonly string[] | undefined;
+  /** Only for a guest: whether its clients send no writes. */
+  readonly readOnly?: boolean | undefined;
   /** Only for a guest: the properties that decide the verdict. By default, all. */
   readonly judgedBy?: readonly string[] | undefined;
 }
@@ -28,14 +30,22 @@ const recoverWithinMs = 10_000;
 
 /** Faults that need a feature which the guest lacks are skipped. */
 const starterFeatures = ['rpc', 'snapshot', 'membership', 'joint'];
+/** No run reaches this threshold. A student may have written the compaction, but not yet the transfer of snapshots. */
+const withoutSnapshots = { snapshotEntries: 100_000 };
 
 export function generateGuestPlan({
   features = starterFeatures,
   judgedBy,
+  readOnly,
   ...options
 }: CoursePlanOptions): Plan {
   const plan = generateTriggeredPlan({ ...options, features, duplicates: false });
-  return judgedBy === undefined ? plan : { ...plan, judgedBy: [...judgedBy] };
+  return {
+    ...plan,
+    ...(!features.includes('snapshot') && withoutSnapshots),
+    ...(readOnly === true && { workload: { ...plan.workload, readOnly } }),
+    ...(judgedBy && { judgedBy: [...judgedBy] }),
+  };
 }
 
 export function generateCoursePlan({
