@@ -180,6 +180,8 @@ export class Operator implements ClusterOperator {
     if (to.voters.length === 0) return { type: 'fail', error: 'no voter would be left' };
     const { index: onTopOf, voters, learners, etag } = now;
     const from = { voters, learners };
+    if (this.#context.configurations.repeatsReplaced({ from, to, onTopOf }))
+      return { type: 'fail', error: `${node} reports a configuration that has been replaced` };
     const value = { ...this.#requestFor(step, goal), onTopOf, from, to };
     this.#firstEtag ??= etag;
     return this.#recorded({ f: 'change-membership', node, value }, () =>

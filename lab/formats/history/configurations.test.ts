@@ -46,6 +46,13 @@ describe('possible configurations', () => {
     expect(possible(settled)).toEqual([old]);
   });
 
+  test('a deposed leader that confirms its own configuration does not undo a later one', () => {
+    const confirmed = run()
+      .change(10, 20, { from: five, to: four, onTopOf: 0 })
+      .change(30, 40, { from: five, to: five, onTopOf: 0 });
+    expect(possible(confirmed)).toEqual([smaller]);
+  });
+
   test('a status that reports it as committed resolves an unknown single-voter change', () => {
     const requested = () => run().change(10, 20, { from: five, to: four, outcome: 'info', onTopOf: 3 });
     const reported = (configIndex: number, commitIndex: number, voters = four) =>

@@ -17,6 +17,8 @@ interface PendingChange {
 /** Tracks the possible configurations. It must be fed every event of the history, in order. */
 export class Configurations {
   #base: Membership;
+  /** The index of the latest configuration that is known to have been replaced. */
+  #replacedIndex = -1;
   readonly #pending = new Map<number, PendingChange>();
   #possible: readonly Membership[];
 
@@ -34,6 +36,14 @@ export class Configurations {
   /** The active configuration, if only one is possible. */
   get certain(): Membership | undefined {
     return this.#possible.length === 1 ? this.#possible[0] : undefined;
+  }
+
+  /**
+   * Returns whether a request only repeats a configuration that has been replaced. A deposed leader accepts that
+   * without a quorum, so its response proves nothing.
+   */
+  repeatsReplaced({ from, to, onTopOf }: Pick<ChangeEvent['value'], 'from' | 'to' | 'onTopOf'>): boolean {
+    return onTopOf <= this.#replacedIndex && isSameMembership(from, to) && !isSameMembership(to, this.#base);
   }
 
   /** Processes the next event. Returns whether the set of possible configurations changed. */
@@ -62,6 +72,8 @@ export class Configurations {
         return;
       case 'ok':
         this.#pending.delete(request);
+        if (this.repeatsReplaced(value)) return;
+        if (!isSameMembership(from, to)) this.#replacedIndex = onTopOf;
         this.#settle(sorted(answer ?? to));
     }
   }
@@ -77,6 +89,7 @@ export class Configurations {
     const reportedName = nameOf(sorted({ voters, learners: learners ?? [] }));
     for (const { to, onTopOf, isSingle, state } of this.#pending.values()) {
       if (state !== 'unknown' || !isSingle || configIndex <= onTopOf || nameOf(to) !== reportedName) continue;
+      this.#replacedIndex = onTopOf;
       this.#settle(to);
       return true;
     }
