@@ -12,7 +12,7 @@ concurrency:
 jobs:
   check-and-test:
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 150 || 75 }}
+    timeout-minutes: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 350 || 75 }}
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5

@@ -3,6 +3,7 @@ import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
+import { sample } from '../support/testing/nightly.ts';
 import { readSteps, stepsNamed } from './steps.ts';
 import { firstUnmet } from './testing/first-unmet.ts';
 import { edited, writeSolution } from './testing/solution.ts';
@@ -10,7 +11,7 @@ import { threadGuest } from './testing/thread-guest.ts';
 
 const steps = await readSteps();
 
-test.each([
+const slips = [
   ['1.1', 'this.startElection();', '', 'tick'],
   ['1.1', "this.role = 'candidate';", '', 'onVoteResponse'],
   ['2.1', 'client?.respond(result);', 'client.reply(result);', 'commit'],
@@ -23,13 +24,18 @@ test.each([
   ['2.3', '> this.matchIndexOf(peer)', '> this.matchIndex.get(peer)', 'onAppendResponse'],
   ['3.1', 'this.log.push(...record.entries);', '', 'onWrite'],
   ['4.3', 'this.reads[0] && ', '', 'serveReads'],
-])('at step %s, replacing "%s" with "%s" shows in %s', async (step, from, to, method) => {
-  await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-slip-'));
-  const { source } = await writeSolution('typescript', folder.path, step);
-  const program = threadGuest(edited(source, from, to));
-  const unmet = await firstUnmet(program, stepsNamed(step, steps), undefined, { findsLines: true });
-  expect(unmet).toMatchObject({ method });
-});
+] as const;
+
+test.each(sample(slips, (_, at) => at % 3 === 2 || at === 0))(
+  'at step %s, replacing "%s" with "%s" shows in %s',
+  async (step, from, to, method) => {
+    await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-slip-'));
+    const { source } = await writeSolution('typescript', folder.path, step);
+    const program = threadGuest(edited(source, from, to));
+    const unmet = await firstUnmet(program, stepsNamed(step, steps), undefined, { findsLines: true });
+    expect(unmet).toMatchObject({ method });
+  },
+);
 
 test('a wrong response that the search finds shows in its handler', async () => {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-slip-'));
