@@ -1,4 +1,4 @@
-/** Finds mistakes of the language that may explain a failure. They are only notes, and never decide a verdict. */
+/** Finds typical bugs in a language that may explain a failure. They are only notes, and never decide a verdict. */
 import type { SourceFile } from '../../raftgo/course-folder.ts';
 import { codeLines } from './code-lines.ts';
 

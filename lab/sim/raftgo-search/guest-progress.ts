@@ -56,7 +56,7 @@ export function lastClientRequest({ steps, reached = [] }: SourceTrace, sources:
   );
 }
 
-/** A write is appended, sent, committed and answered. Finds the first of these that did not happen. */
+/** A write is appended, sent, committed and acknowledged. Finds the first of these that did not happen. */
 function stalledWrite(write: NodeStep, steps: readonly NodeStep[], sources: Sources): Action[] {
   const known = new Set(steps.flatMap(({ changes }) => changes.map(({ variable }) => variable)));
   if (!known.has('log') || !known.has('commit')) return [];

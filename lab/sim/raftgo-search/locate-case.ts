@@ -38,8 +38,7 @@ export function locateCaseFailure(
   trace: SourceTrace,
 ): SourceLocation | undefined {
   const sources = sourcesOf(program.sources ?? []);
-  const [action] =
-    result.outcome === 'failed' ? violation(result, trace, sources) : standstill(trace, sources);
+  const [action] = result.outcome === 'failed' ? violation(result, trace, sources) : stall(trace, sources);
   return action && locationOf(action, realNode, sources);
 }
 
@@ -59,7 +58,7 @@ function violation(
 }
 
 /** For a test case that got stuck, shows what became of the last request that the node received. */
-function standstill(trace: SourceTrace, sources: Sources): Action[] {
+function stall(trace: SourceTrace, sources: Sources): Action[] {
   const { steps, crashes } = trace;
   const last = steps.findLast(({ request, asked }) => (request ?? asked) !== undefined);
   const isServed = last?.asked?.kind !== 'change' && last && replyTo(last, steps)?.status === 200;
