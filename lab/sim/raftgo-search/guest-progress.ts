@@ -3,7 +3,7 @@
  * time is usually the condition that never held, or the place of the missing call.
  */
 import type { NodeStep, SourceLine, SourceTrace } from '../raftgo/course-run.ts';
-import { declarationOf, functionAt, handlerName, type Sources } from '../raftgo/source-lines.ts';
+import { declarationOf, handlerName, lastLineIn, type Sources } from '../raftgo/source-lines.ts';
 import { actionAt, type Action } from './action.ts';
 import { actionOf, changesOf, firstOf, type Finder } from './state-changes.ts';
 
@@ -15,7 +15,7 @@ export function furthestLine({ reached = [] }: SourceTrace): Action[] {
 /** Finds where the handler ended, if the node sent nothing when its entries were last rejected. */
 export const ignoredRejection: Finder = (steps, sources) => {
   const step = steps.findLast(({ received }) => received?.success === false);
-  const at = step?.blocks.findLast((line) => /response|reply/i.test(functionAt(sources, line)?.name ?? ''));
+  const at = step && lastLineIn(sources, /response|reply/i, step.blocks);
   if (step === undefined || at === undefined || step.sent.length > 0) return [];
   return [{ atNs: step.atNs, at, did: 'got as far as this line with a rejection, and did not retry' }];
 };
@@ -64,7 +64,7 @@ function stalledWrite(write: NodeStep, steps: readonly NodeStep[], sources: Sour
     at === undefined ? [] : [{ atNs: write.atNs, at, did }];
   const lastInCommit = (some: readonly NodeStep[]): SourceLine | undefined => {
     const lines = some.flatMap(({ blocks }) => blocks);
-    return lines.findLast((at) => /commit|apply/i.test(functionAt(sources, at)?.name ?? '')) ?? lines.at(-1);
+    return lastLineIn(sources, /commit|apply/i, lines) ?? lines.at(-1);
   };
   const later = steps.slice(steps.indexOf(write));
   const [appended] = changesOf('log', later);

@@ -8,8 +8,8 @@ import { sharedSlice } from './shared-slice.ts';
 import {
   applyCaseLine,
   declarationOf,
-  functionAt,
   handlerName,
+  lastLineIn,
   nameOf,
   responseLine,
   type Sources,
@@ -89,10 +89,7 @@ function violationActions({ node, atNs, rule }: RuleViolation, run: CourseRun, s
 function guestResponseLine(step: NodeStep | undefined, sources: Sources): SourceLine | undefined {
   if (step?.request === undefined) return undefined;
   const name = handlerName(step.request.type);
-  return (
-    step.blocks.findLast((at) => name.test(functionAt(sources, at)?.name ?? '')) ??
-    declarationOf(sources, name)
-  );
+  return lastLineIn(sources, name, step.blocks) ?? declarationOf(sources, name);
 }
 
 export function describeResponse(peer: string, { type, term }: Call, response: RpcResponse): string {

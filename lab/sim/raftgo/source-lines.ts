@@ -80,6 +80,15 @@ export function declarationOf(sources: Sources, name: RegExp): SourceLine | unde
   return undefined;
 }
 
+/** Returns the last of the lines that is in a function whose name matches. */
+export function lastLineIn(
+  sources: Sources,
+  name: RegExp,
+  lines: readonly SourceLine[],
+): SourceLine | undefined {
+  return lines.findLast((at) => name.test(functionAt(sources, at)?.name ?? ''));
+}
+
 /** Matches the name of a starter's method for a type of request, in any language's spelling. */
 export function handlerName(type: string): RegExp {
   return new RegExp(`^on_?${type.replaceAll(/(?=[A-Z])/g, '_?')}$`, 'i');
