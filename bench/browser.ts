@@ -10,6 +10,7 @@ import { servePlayground, tutorialPath } from '../lab/results/serve/playground-s
 import { findPyodide } from '../lab/sim/browser/pyodide-files.ts';
 import { readSteps } from '../lab/tutorial/steps.ts';
 import { print } from './commits.ts';
+import { median } from './session.ts';
 
 const limitsMs = { typescript: 1_000, python: 5_000 };
 const rounds = Number(process.argv[2] ?? 3);
@@ -17,10 +18,6 @@ if (!Number.isInteger(rounds) || rounds < 1) throw new Error('ROUNDS must be a p
 
 const steps = (await readSteps()).map(({ id }) => id);
 const lab = steps.filter((id) => id.startsWith('1.'));
-const median = (values: readonly number[]): number => {
-  const sorted = values.toSorted((a, b) => a - b);
-  return ((sorted[(sorted.length - 1) >> 1] ?? NaN) + (sorted[sorted.length >> 1] ?? NaN)) / 2;
-};
 
 /** Records the time between each paste and the end of its check, in the page. */
 const stopwatch = `{
