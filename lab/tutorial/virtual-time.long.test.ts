@@ -92,3 +92,10 @@ describe.each(Object.entries(languages))('in %s', (language, lines) => {
     expect(await run(true)).toEqual({ ...(await run(false)), verdict: 'pass' });
   });
 });
+
+test('verify passes the end of lab 1 for a node in the middle of lab 2', async () => {
+  const cwd = await folder();
+  await writeSolution('python', cwd, '2.1');
+  const { stdout } = await raftLab(['verify', '--step', '1.4', '--json'], cwd);
+  expect(JSON.parse(stdout)).toMatchObject({ exitCode: 0 });
+});

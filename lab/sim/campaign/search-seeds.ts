@@ -31,14 +31,14 @@ const bySeverity = ['fail', 'error', 'undecided', 'pass'] as const;
 
 export async function searchSeeds(program: SearchProgram, options: SearchOptions): Promise<SearchResult> {
   const { firstSeed, stalls, ignoredRules, expected, isTimeUp, onRun } = options;
-  const { nodes, durationMs, rate, kinds, features, judgedBy } = options;
+  const { nodes, durationMs, rate, kinds, features, readOnly, judgedBy } = options;
   const seeds = Math.min(options.seeds ?? Infinity, seedMax + 1 - firstSeed);
   function* tasks(): Generator<SearchTask> {
     for (let seed = firstSeed; seed < firstSeed + seeds && (seed === firstSeed || !isTimeUp()); seed += 1)
       yield {
         seed,
         program,
-        plan: searchPlan(program, { seed, nodes, durationMs, rate, kinds, features, judgedBy }),
+        plan: searchPlan(program, { seed, nodes, durationMs, rate, kinds, features, readOnly, judgedBy }),
         stalls,
         ignoredRules,
         expected,
