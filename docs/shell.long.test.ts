@@ -123,10 +123,13 @@ let checkout: string;
  * submissions to grade.
  */
 let readerFolder: string;
+/** An instructor's copy of the course has the course's tests, which `--skeleton` requires. */
+let instructorFolder: string;
 
 beforeAll(async () => {
   checkout = mkdtempSync(join(tmpdir(), 'raft-lab-shell-'));
   readerFolder = join(checkout, 'own');
+  instructorFolder = join(checkout, 'instructor');
   const leftOut = ['node_modules', 'dist', 'store', '.cache', '.git'];
   const filter = (source: string) => !leftOut.includes(basename(source));
   // Preserves timestamps, so that make considers everything installed.
@@ -140,6 +143,9 @@ beforeAll(async () => {
   }
   writeFileSync(join(checkout, 'my-bug.json'), JSON.stringify(reproducer));
   await writeSolution(join(readerFolder, '6.5840'));
+  const skeleton = join(instructorFolder, '6.5840');
+  await writeSolution(skeleton, { year: 2018 });
+  cpSync(join(home, 'lab/raftgo/go-test/testdata/one-process'), join(skeleton, 'src'), { recursive: true });
   cpSync(join(home, 'examples/tinykv'), join(readerFolder, 'tinykv'), { recursive: true });
 });
 beforeEach(() => rmSync(join(checkout, 'store'), { recursive: true, force: true }));
@@ -162,8 +168,9 @@ function runCommands(commands: readonly string[]): void {
     const [, made] = /raft-lab new \S+ (\S+)/.exec(command) ?? [];
     if (made !== undefined) rmSync(join(cwd, made), { recursive: true, force: true });
     const [, flags = ''] = shortenedBy.find(([pattern]) => pattern.test(command)) ?? [];
+    const userFolder = command.includes(' --skeleton ') ? instructorFolder : readerFolder;
     // Another HOME would lose Go's build cache.
-    const line = `exec 2>&1; ${command.replaceAll('~/', `${readerFolder}/`)} ${flags}`;
+    const line = `exec 2>&1; ${command.replaceAll('~/', `${userFolder}/`)} ${flags}`;
     const args = [
       '--signal=INT',
       `--kill-after=${killAfterSeconds}`,
