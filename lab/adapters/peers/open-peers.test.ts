@@ -171,3 +171,26 @@ test.each(['etcd', 'hashicorp-raft'] as const)('a snapshot arrives intact with %
   expect(response).toEqual({ term: 3 });
   expect(received).toMatchObject([{ ...snapshot, data: 'state\xff', done: true }]);
 });
+
+test.each([
+  ['the same snapshot', {}, ['ab']],
+  ['another snapshot', { lastIncludedIndex: 8 }, []],
+  ['another term', { term: 4 }, []],
+])('a last chunk of %s completes only its own transfer', async (_, changes, expected) => {
+  const library = { library: 'hashicorp-raft' } as const;
+  const snapshots: string[] = [];
+  await using mock = await withMockNode(library, (socket) => {
+    const codec = hashicorpRaft(new Map(), library).open({ from: 'n2', to: 'n1' });
+    socket.on('error', () => undefined);
+    socket.on('data', (bytes) => {
+      for (const { id, call } of codec.readCalls(bytes)) {
+        if (call.type === 'InstallSnapshot') snapshots.push(call.data);
+        socket.write(codec.writeResponse(id, { term: call.term }));
+      }
+    });
+  });
+  const snapshot = { type: 'InstallSnapshot', term: 3, lastIncludedIndex: 9, lastIncludedTerm: 2 } as const;
+  await mock.peers.call('n2', { ...snapshot, offset: 0, data: 'a', done: false });
+  await mock.peers.call('n2', { ...snapshot, offset: 1, data: 'b', done: true, ...changes });
+  expect(snapshots).toEqual(expected);
+});

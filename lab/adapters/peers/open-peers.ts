@@ -24,12 +24,13 @@ export async function openPeers(
  * For each earlier chunk, it sends a heartbeat instead.
  */
 function withWholeSnapshots(peers: PeerSimulator): PeerSimulator {
-  const partial = new Map<NodeId, string>();
+  const partial = new Map<string, string>();
   const call = async (from: NodeId, call: Call, isHeartbeat = false): Promise<RpcResponse | undefined> => {
     if (call.type !== 'InstallSnapshot') return peers.call(from, call, isHeartbeat);
-    const before = call.offset === 0 ? '' : (partial.get(from) ?? '');
+    const transfer = `${from} ${call.term} ${call.lastIncludedIndex}`;
+    const before = call.offset === 0 ? '' : (partial.get(transfer) ?? '');
     const isNext = call.offset === before.length;
-    if (isNext) partial.set(from, before + call.data);
+    if (isNext) partial.set(transfer, before + call.data);
     if (isNext && call.done) return peers.call(from, { ...call, offset: 0, data: before + call.data });
     const nothing = { prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 };
     const response = await peers.call(from, { type: 'AppendEntries', term: call.term, ...nothing }, true);
