@@ -19,6 +19,7 @@ import type { TestResult } from '../conformance/runner/test-result.ts';
 import { selectCases, allCases, casesWithoutCrashPoints } from '../conformance/cases/all-cases.ts';
 import { renderSuiteResult } from '../conformance/report/render-results.ts';
 import type { Harness } from '../conformance/harness/harness.ts';
+import { heartbeatMs } from '../conformance/harness/settings.ts';
 import { runCasesInVirtualTime } from './conformance.ts';
 import { bugReports } from './testdata/bug-reports/bug-reports.ts';
 import { sample } from '../support/testing/nightly.ts';
@@ -50,6 +51,22 @@ function expectListedDurations(results: readonly TestResult[]): void {
   const isFarOff = (a: number, b: number): boolean => Math.max(a, b) > 2 * Math.min(a, b) + 1;
   expect(measured.filter(([name, seconds]) => isFarOff(seconds, caseDurations[name] ?? 0))).toEqual([]);
 }
+
+test("a leader may wait the contract's 30 s for a new server", async () => {
+  class Patient extends Raft {
+    constructor(options: RaftOptions) {
+      const catchUpTicks = (30_000 / heartbeatMs) * options.timing.heartbeatTicks;
+      super({ ...options, timing: { ...options.timing, catchUpTicks } });
+    }
+  }
+  const [result] = await runCasesInVirtualTime({
+    seed: 1,
+    mutant: { name: 'patient', parts: withCore(Patient) },
+    cases: selectCases('stuck-change-is-given-up'),
+  });
+  expect(result?.outcome).toBe('passed');
+  expect(result?.ms).toBeGreaterThan(30_000);
+});
 
 test('a voter that rejects a log equal to its own fails', async () => {
   const mutant = {

@@ -1,4 +1,5 @@
 /** Which membership changes a node accepts, and what it tells the operator (thesis §4.1, §4.2). */
+import { catchUpMs } from '../../check/properties/membership/stuck-changes.ts';
 import { followLeader } from '../harness/actions.ts';
 import { ownConfigurationsIn } from '../harness/calls.ts';
 import { lostTo, onlyAppendsTo } from '../harness/delivery.ts';
@@ -106,7 +107,7 @@ export const changes: CaseDefinitions = requiringFeatures(['membership'], {
       await harness.electNodeAndCommit();
       harness.peers.deliveryFilter = lostTo('n6');
       const waitMs = 2 * harness.heartbeatMs;
-      const stuck = changeMembers(harness, harness.time.livenessTimeoutMs, [...fiveVoters, 'n6']);
+      const stuck = changeMembers(harness, catchUpMs, [...fiveVoters, 'n6']);
       if ((await harness.time.within(stuck, waitMs)) === undefined)
         await mustRefuseChange(harness, 'because it is still adding n6');
       await stuck;

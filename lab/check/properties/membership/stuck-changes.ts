@@ -10,7 +10,7 @@ import { withoutChange } from '../skips.ts';
 import { counted, listed, nsPerMs, seconds } from '../../format.ts';
 
 /** The contract's time limit for a new voter to catch up. */
-const catchUpMs = 30_000;
+export const catchUpMs = 30_000;
 const storeMayRefuse =
   'However, a store may reject a change, or the repetition of one. Give the adapter a member list, or let it accept that response.';
 
