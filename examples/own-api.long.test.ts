@@ -218,9 +218,16 @@ testWith('etcd')('etcd passes the conformance tests, and fails them without fsyn
   using _disks = selectDisks('loop');
   const withOutcome = runSuite('etcd', 'etcd', ...(isNightly ? [] : ['--only', '5.2']));
   expect(withOutcome('kept').length).toBeGreaterThan(isNightly ? 100 : 10);
-  // etcd resets its election timer for every higher term. Without PreVote, the default until 3.5, that earns a hint.
+  const knownHints = [
+    // etcd resets its election timer for every higher term, and has no PreVote by default until 3.5.
+    'hopeless-candidate-keeps-nobody-quiet',
+    // It does not tell a client that a proposal was ignored or overwritten. The request times out instead.
+    'new-leader-refuses-change',
+    'deposed-leader-ends-writes',
+    'deposed-leader-ends-change',
+  ];
   const unexpected = withOutcome('broken').filter(
-    ({ name, isAdvice }) => !(isAdvice === true && name === 'hopeless-candidate-keeps-nobody-quiet'),
+    ({ name, isAdvice }) => !(isAdvice === true && knownHints.includes(name)),
   );
   expect(unexpected.map(({ name, seen }) => ({ name, seen }))).toEqual([]);
   // A stall of the lab during the restart makes the test case inconclusive.

@@ -15,7 +15,8 @@ export async function openPeers(
   if (protocol !== 'etcd')
     return withWholeSnapshots(await openTcpPeers(addresses, events, protocolFor(protocol, cluster.names)));
   const { openEtcdPeers } = await import('./etcd-peers.ts');
-  return withWholeSnapshots(await openEtcdPeers(addresses, events, cluster));
+  const peers = withWholeSnapshots(await openEtcdPeers(addresses, events, cluster));
+  return { ...peers, dropsForwardedRequests: true };
 }
 
 /**

@@ -26,6 +26,8 @@ export interface PeerSimulator extends AsyncDisposable {
   call(from: NodeId, call: Call, isHeartbeat?: boolean): Promise<RpcResponse | undefined>;
   /** Closes every connection between a peer and the node. The next RPC reconnects. */
   hangUp(peer: NodeId): void;
+  /** Set if followers forward client requests through the peer protocol. A fake leader never responds to those. */
+  readonly dropsForwardedRequests?: true;
 }
 
 export interface PeerAddresses {

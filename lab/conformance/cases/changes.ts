@@ -80,6 +80,8 @@ export const changes: CaseDefinitions = requiringFeatures(['membership'], {
     says: 'A follower does not keep a request for a membership change waiting.',
     isAdvice: true,
     async run(harness) {
+      if (harness.peers.dropsForwardedRequests)
+        throw notApplicable('n1 may forward the request, and a fake leader would not respond to it');
       await harness.lead('n2').write('x', 'one').commit();
       await mustRefuseChange(harness, 'because n2 is the leader');
     },

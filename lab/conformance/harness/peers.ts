@@ -82,6 +82,10 @@ export class FakePeers {
     });
   }
 
+  get dropsForwardedRequests(): boolean {
+    return this.#connections?.dropsForwardedRequests === true;
+  }
+
   /** The most up-to-date log among the peers. It contains every entry that the node has committed. */
   get latestLog(): FakeLog {
     const logs = [...this.#followers.values()].map(({ log }) => log);
