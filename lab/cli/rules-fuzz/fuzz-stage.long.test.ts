@@ -59,10 +59,13 @@ test(
 if (isNightly)
   test(
     'a failure is shrunk to a reproducer',
-    async () => {
-      const { failure } = await fuzz(limitMs / 2, 'forgets-log');
-      expect(failure?.run).toContain('shrunk');
-      expect((await readReproducer(file)).steps).not.toEqual([]);
-    },
-    limitMs,
+    () =>
+      retryTest(3, async () => {
+        const { failure } = await fuzz(limitMs / 2, 'forgets-log');
+        // In real time, a plan can fail by luck, and none of the smaller ones then fails again.
+        retryIf(failure?.run === `seed-${failure?.seed}`, 'no smaller plan failed');
+        expect(failure?.run).toContain('shrunk');
+        expect((await readReproducer(file)).steps).not.toEqual([]);
+      }),
+    3 * limitMs,
   );
