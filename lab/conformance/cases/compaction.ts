@@ -1,6 +1,8 @@
 /**
  * What a node keeps when it compacts its own log (Raft §7). The tutorial teaches that before a node can send a
  * snapshot, so most of these test cases leave the feature out of `needs`, which would make the lab record one.
+ *
+ * A test case that expects a certain log drops the node's RPCs. A late heartbeat could otherwise get the node elected.
  */
 import { afterRestart, getVote, requestVoteIn } from '../harness/actions.ts';
 import { takesSnapshot } from '../harness/controls.ts';
@@ -48,6 +50,7 @@ export const compaction: CaseDefinitions = {
     says: 'A snapshot keeps the term of its last entry, even if the node takes it in a later term.',
     cluster: { snapshotEntries: 8 },
     async run(harness) {
+      harness.peers.deliveryFilter = allLost;
       const old = await harness
         .lead('n2')
         .write('x', ...fillerValues)
@@ -65,13 +68,13 @@ export const compaction: CaseDefinitions = {
     says: 'Uncommitted entries stay in the log when a node takes a snapshot: they survive a restart, and can be overwritten.',
     cluster: { snapshotEntries: 8, powerCuts: true },
     async run(harness) {
+      harness.peers.deliveryFilter = allLost;
       const old = harness.lead('n2');
       await fillLog(harness, old);
       const committed = (await old.write('x', 'two').commit()).log.copy();
       old.appendLocally(...['three', 'four'].map((value) => harness.replayed.replay(old.term, 'x', value)));
       await old.replicate();
       await compact(harness);
-      harness.peers.deliveryFilter = allLost;
       await must.reportLogOf(harness, old, 'as before it took a snapshot');
       await harness.restart();
       await must.reportLogOf(harness, old, 'as before its snapshot and restart');
@@ -106,6 +109,7 @@ export const compaction: CaseDefinitions = {
     needs: ['snapshot', 'membership'],
     cluster: { snapshotEntries: 8 },
     async run(harness) {
+      harness.peers.deliveryFilter = allLost;
       const old = await replicateConfiguration(harness, { voters: fourVoters });
       await fillLog(harness, old);
       const committed = (await old.write('x', 'two').commit()).log.copy();

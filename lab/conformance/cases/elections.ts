@@ -16,6 +16,7 @@ import {
   followLeader,
   getVote,
 } from '../harness/actions.ts';
+import { hasGap } from '../harness/gaps.ts';
 import * as must from '../harness/must.ts';
 import { hint, violation, noEvidence, notApplicable, Inconclusive } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
@@ -301,10 +302,9 @@ export const elections: CaseDefinitions = {
         const { term = 0 } = harness.peers.rpcsSince(since).findLast(isVoteRequest) ?? {};
         if (leaders.every((leader) => leader.term < term)) leaders.push(harness.lead('n2'));
       }
+      const sentMs = [...leaders.flatMap((leader) => leader.heartbeatTimesMs), harness.time.nowMs];
       const wasLate = (atMs: number): boolean =>
-        leaders.some((leader) =>
-          leader.wasSilentFor(shortest / 2, { fromMs: atMs - 2 * longest, toMs: atMs }),
-        );
+        hasGap(sentMs, shortest / 2, { fromMs: atMs - 2 * longest, toMs: atMs });
       const calls = harness.peers.received.slice(since).filter(({ call }) => isCampaign(call));
       const allRounds = calls.filter(
         ({ atMs }, at) => at === 0 || atMs - (calls[at - 1]?.atMs ?? 0) > harness.heartbeatMs,

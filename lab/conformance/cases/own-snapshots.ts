@@ -29,7 +29,8 @@ export async function captureSnapshot(
   { lagging = ['n5'] }: { readonly lagging?: readonly NodeId[] } = {},
 ): Promise<{ readonly leader: FakeLeader; readonly call: Call }> {
   const leader = harness.lead('n2');
-  await fillLog(harness, leader);
+  // If the node were elected now, the peers would lose entries that they have acknowledged.
+  await harness.peers.whileIsolated(() => fillLog(harness, leader));
   for (const peer of lagging) clearLog(harness, peer);
   return { leader, call: await electAndAwaitSnapshot(harness, leader) };
 }

@@ -2,6 +2,7 @@
 import { waitOutLeader } from '../harness/actions.ts';
 import { isCampaign } from '../harness/calls.ts';
 import { allLost } from '../harness/delivery.ts';
+import { requirePunctual } from '../harness/gaps.ts';
 import { probeLogEnd } from '../harness/log-end.ts';
 import * as must from '../harness/must.ts';
 import { hint, notApplicable, Inconclusive } from '../harness/outcome.ts';
@@ -71,13 +72,18 @@ export const snapshotChunks: CaseDefinitions = requiringFeatures(['snapshot'], {
       peers.deliveryFilter = allLost;
       const leader = { name: 'n3', term: peers.newTerm() };
       peers.elect(leader.name, leader.term, log);
+      const sentMs = [time.nowMs];
       const response = await sendChunk(harness, leader);
       if (response !== undefined && response.term < leader.term)
         throw hint(`a response in term ${leader.term}`, `n1 stayed in term ${response.term}`);
       const [since, endMs] = [peers.received.length, time.nowMs + settings.electionMs[1] + heartbeatMs];
-      while (time.nowMs < endMs) await Promise.all([sendChunk(harness, leader), time.wait(heartbeatMs)]);
-      if (peers.rpcsSince(since).some(isCampaign))
-        throw hint('no election while n3 keeps sending InstallSnapshot', 'n1 requested votes');
+      while (time.nowMs < endMs) {
+        sentMs.push(time.nowMs);
+        await Promise.all([sendChunk(harness, leader), time.wait(heartbeatMs)]);
+      }
+      if (!peers.rpcsSince(since).some((call) => isCampaign(call) && call.term >= leader.term)) return;
+      requirePunctual(harness, [...sentMs, time.nowMs], heartbeatMs);
+      throw hint('no election while n3 keeps sending InstallSnapshot', 'n1 requested votes');
     },
   },
   'slow-snapshot-goes-on': {

@@ -2,6 +2,7 @@
 import { getVote, requestVote, waitForElection } from '../harness/actions.ts';
 import { isAppend, isCampaign, isVoteRequest, showsLeader } from '../harness/calls.ts';
 import { allLost } from '../harness/delivery.ts';
+import { requirePunctual } from '../harness/gaps.ts';
 import * as must from '../harness/must.ts';
 import { completes, hint, noEvidence, notApplicable } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
@@ -28,10 +29,16 @@ export const timers: CaseDefinitions = {
       await time.wait(longest);
       if (peers.rpcsSince(since).some((call) => call.term > term)) throw noEvidence('n1 lost its leadership');
       const ms = Math.round(time.nowMs - startMs);
-      for (const peer of peers.voters) {
-        const { length } = peers.received
+      const countFor = (peer: string): number =>
+        peers.received
           .slice(since)
-          .filter(({ to, call }) => to === peer && isAppend(call));
+          .filter(({ to, call }) => to === peer && isAppend(call) && call.term === term).length;
+      for (const peer of peers.voters) {
+        const length = countFor(peer);
+        if (length === 0) {
+          await time.wait(longest);
+          if (countFor(peer) > 1) throw noEvidence(`the heartbeats to ${peer} may only have been delayed`);
+        }
         if (length === 0 || length > (heartbeatFactorMax * ms) / heartbeatMs)
           throw hint(`a heartbeat every ${heartbeatMs} ms`, `n1 sent ${length} to ${peer} in ${ms} ms`);
       }
@@ -72,14 +79,17 @@ export const timers: CaseDefinitions = {
       const { peers, time, settings, heartbeatMs } = harness;
       peers.deliveryFilter = allLost;
       for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
-        await getVote(harness, 'n2');
+        const term = await getVote(harness, 'n2');
+        const votesMs = [time.nowMs];
         const [since, endMs] = [peers.received.length, time.nowMs + settings.electionMs[1] + 2 * heartbeatMs];
         while (time.nowMs < endMs) {
           await time.wait(2 * heartbeatMs);
           if ((await requestVote(harness, 'n2', peers.newTerm()))?.voteGranted !== true)
             throw notApplicable('n1 does not vote again so soon after a vote');
+          votesMs.push(time.nowMs);
         }
-        if (!peers.rpcsSince(since).some(isCampaign)) return;
+        if (!peers.rpcsSince(since).some((call) => isCampaign(call) && call.term >= term)) return;
+        requirePunctual(harness, votesMs, 2 * heartbeatMs);
       }
       throw hint(
         'no election',

@@ -3,6 +3,7 @@ import type { Outcome } from '../../run/client/outcome.ts';
 import { followLeader } from '../harness/actions.ts';
 import { describeOutcome, isServed } from '../harness/client.ts';
 import { allDelivered, allLost, lostTo } from '../harness/delivery.ts';
+import { requirePunctual } from '../harness/gaps.ts';
 import { changeMembers, fourVoters } from '../harness/members.ts';
 import { hint, noEvidence, notApplicable } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
@@ -96,14 +97,18 @@ export const waitingClients: CaseDefinitions = {
       peers.deliveryFilter = (to, call) =>
         call.type === 'AppendEntries' && reachable(to, call) === 'delivered' ? 'held' : reachable(to, call);
       const term = await harness.electNode();
+      const first = peers.received.find(({ call }) => call.type === 'AppendEntries' && call.term === term);
+      const releasesMs = [first?.atMs ?? time.nowMs];
       // A node may wait for two maximum timeouts before it gives up.
       for (const endMs = time.nowMs + 2.5 * settings.electionMs[1]; time.nowMs < endMs;) {
         await time.wait(harness.heartbeatMs);
         peers.release();
+        releasesMs.push(time.nowMs);
       }
       const next = await peers.waitForRpc('n1 sends its next RPC', () => true);
-      if (next.type !== 'AppendEntries' || next.term !== term)
-        throw hint(`heartbeats of term ${term}, because n2 and n3 keep responding`, 'n1 stepped down');
+      if (next.type === 'AppendEntries' && next.term === term) return;
+      requirePunctual(harness, releasesMs, harness.heartbeatMs);
+      throw hint(`heartbeats of term ${term}, because n2 and n3 keep responding`, 'n1 stepped down');
     },
   },
   'deposed-leader-ends-writes': {

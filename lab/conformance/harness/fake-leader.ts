@@ -45,12 +45,12 @@ export class FakeLeader {
   isSilent = false;
   /** Sends the leader's snapshot again. Set once the leader has sent it for the first time. */
   resendSnapshot: (() => Promise<unknown>) | undefined;
+  readonly heartbeatTimesMs: number[] = [];
   readonly #harness: LeaderContext;
   readonly #transport: LeaderTransport;
   #isStopped = false;
   /** The index before `nextIndex`: the end of the log at the election, or the last entry sent since. */
   #sentIndex: number;
-  readonly #heartbeatTimesMs: number[] = [];
 
   constructor(
     harness: LeaderContext,
@@ -87,17 +87,6 @@ export class FakeLeader {
 
   stop(): void {
     this.#isStopped = true;
-  }
-
-  /**
-   * Returns whether two consecutive heartbeats of this leader were more than `ms` apart, at any time from
-   * `fromMs` to `toMs`. Such gaps occur on an overloaded machine.
-   */
-  wasSilentFor(ms: number, { fromMs, toMs }: { readonly fromMs: number; readonly toMs: number }): boolean {
-    return this.#heartbeatTimesMs.some((timeMs, index) => {
-      const previousMs = this.#heartbeatTimesMs[index - 1] ?? timeMs;
-      return timeMs - previousMs > ms && timeMs > fromMs && previousMs < toMs;
-    });
   }
 
   /** Appends entries to the leader's log only. */
@@ -240,7 +229,7 @@ export class FakeLeader {
 
   async #sendHeartbeats(): Promise<void> {
     while (!this.#isStopped) {
-      this.#heartbeatTimesMs.push(this.#harness.time.nowMs);
+      this.heartbeatTimesMs.push(this.#harness.time.nowMs);
       if (!this.isSilent) this.#transport.sendHeartbeat(this).catch(ignoreTestEnd);
       await this.#harness.time.wait(heartbeatMs);
     }
