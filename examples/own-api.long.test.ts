@@ -230,6 +230,11 @@ testWith('etcd')('etcd passes the conformance tests, and fails them without fsyn
     ({ name, isAdvice }) => !(isAdvice === true && knownHints.includes(name)),
   );
   expect(unexpected.map(({ name, seen }) => ({ name, seen }))).toEqual([]);
+  // etcd runs only once it has been added. On a busy machine, waiting for it would merely be inconclusive.
+  if (isNightly)
+    expect(withOutcome('not-asked').map(({ name }) => name)).toContain(
+      'newcomer-sends-no-empty-configuration',
+    );
   // A stall of the lab during the restart makes the test case inconclusive.
   await retryTest(attemptsMax, () => {
     const withoutFsync = runSuite('etcd', 'etcd --unsafe-no-fsync', '--only', 'log-survives-restart');

@@ -1,5 +1,7 @@
 /** Nodes that are not voters, or have only just become voters (thesis §4.2). */
+import type { Outcome } from '../../run/client/outcome.ts';
 import { isAppend, isVoteRequest } from '../harness/calls.ts';
+import { wasSent } from '../harness/client.ts';
 import { fiveVoters, replicateConfiguration } from '../harness/members.ts';
 import { requestVote, waitOutLeader } from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
@@ -8,6 +10,12 @@ import { requiringFeatures, type CaseDefinitions } from '../harness/test-case.ts
 
 /** How long a node without a configuration is observed, in maximum election timeouts. */
 const observedTimeouts = 4;
+
+/** Skips a test case without initial voters if the outcome of a request shows that the node is not running yet. */
+export function requireStarted(outcome: Outcome): void {
+  if (!wasSent(outcome))
+    throw notApplicable('this system starts a node only after it has been added to the cluster');
+}
 
 export const nonVoters: CaseDefinitions = requiringFeatures(['membership'], {
   'waits-to-be-added': {
@@ -21,8 +29,7 @@ export const nonVoters: CaseDefinitions = requiringFeatures(['membership'], {
       const write = harness.client.write('x', 'one');
       await harness.time.wait(observedTimeouts * harness.settings.electionMs[1]);
       const outcome = await write;
-      if (outcome.type === 'fail' && outcome.error === 'not-sent')
-        throw notApplicable('this system starts a node only after it has been added to the cluster');
+      requireStarted(outcome);
       must.notAcknowledge(outcome, 'by a node that had not been added to the cluster');
       const premature = harness.peers.received.find(({ call }) => isVoteRequest(call) || isAppend(call));
       if (premature !== undefined)

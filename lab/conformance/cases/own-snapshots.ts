@@ -11,6 +11,7 @@ import { sendsNoSnapshot } from '../harness/send-snapshot.ts';
 import type { FakeLeader } from '../harness/fake-leader.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 import type { Harness } from '../harness/harness.ts';
+import { requireStarted } from './non-voters.ts';
 
 /** Commits enough entries for the node to compact its log, and requests a snapshot. */
 export async function fillLog(harness: Harness, leader: FakeLeader): Promise<void> {
@@ -178,6 +179,7 @@ export const ownSnapshots: CaseDefinitions = {
     async run(harness) {
       const { peers, time, judge } = harness;
       judge.messages.voterConfigs = [];
+      requireStarted(await harness.client.read('x'));
       const leader = harness.lead('n2');
       await fillLog(harness, leader);
       await replicateConfiguration(harness, { voters: fiveVoters }, { leader });

@@ -84,7 +84,9 @@ export class TestRunner implements AsyncDisposable {
     { profile, habits, signal }: Pick<HarnessOptions, 'profile' | 'habits' | 'signal'>,
     repeat: RepeatOptions & CrashOptions,
   ): Promise<TestResult<Rule>> {
-    const needsOwnSnapshot = profile.commands.hasOwnEntries && needsSnapshot(testCase);
+    // Without initial voters, the node cannot lead the trial run that records a snapshot.
+    const needsOwnSnapshot =
+      profile.commands.hasOwnEntries && needsSnapshot(testCase) && testCase.cluster?.voters !== 0;
     const snapshotEntries = needsOwnSnapshot ? earlySnapshotEntries : defaultHarnessSettings.snapshotEntries;
     const settings = { ...defaultHarnessSettings, snapshotEntries, ...testCase.cluster };
     const { labSyncsWrites, stalls } = this.#target;
