@@ -41,14 +41,15 @@ containerCases('in a container', (echoImage) => {
     test('drills the Python starter in place, and leaves no extra files', () => {
       raftLab(['new', 'python', 'mine']);
       const cwd = join(directory, 'mine');
-      const created = readdirSync(cwd);
       const { stdout } = raftLab(['drill', ...inImage], { cwd });
       expect(stdout).toContain(`python3 node.py in ${image}`);
       expect(stdout).toContain('one-leader');
       expect(stdout).toContain(`./raft-lab verify --cmd 'python3 node.py' --image ${image}`);
       // Ignore `__pycache__`, which Python itself creates for the module that node.py imports.
       const left = readdirSync(cwd).filter((name) => name !== '__pycache__');
-      expect(left.sort()).toEqual([...created, 'store'].sort());
+      expect(left.sort()).toEqual(
+        [...readdirSync(join(home, 'examples/starters/python')), '.github', '.gitignore', 'store'].sort(),
+      );
     });
 
   test('a correct node passes and a faulty node fails', () => {

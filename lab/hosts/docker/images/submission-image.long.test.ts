@@ -77,19 +77,20 @@ containerCases('the image of a submission', (echoImage) => {
     expect(flood.problem).toMatch(/\b0\.125 MiB/);
     const endless = await build(run('sleep 600'), { timeMs: 3_000 });
     expect(endless.problem).toMatch(/\b3 s$/);
-    // These two limits apply only once the engine has responded to the lab, which takes longer on a busy machine.
-    const repeat = (command: string) =>
-      run(`i=0; while [ $((i += 1)) -le 200 ]; do ${command}; sleep 0.2; done`);
-    const large = await build(repeat('head -c 1000000 /dev/zero >> /tmp/large'), {
+    const large = await build(run('sleep 1; head -c 9000000 /dev/zero > /tmp/large; sleep 600'), {
       diskBytes: 4 * 2 ** 20,
     });
     expect(large.problem).toMatch(/\b4 MiB/);
-    const many = await build(repeat('{ sleep 600 & }'), { processes: 8 });
+    // The lab sets this limit after the command has started, which can take seconds on a busy machine.
+    const many = await build(
+      run('sleep 5; for i in 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9; do sleep 600 & done; exit 0'),
+      { processes: 8 },
+    );
     expect(many.output).toMatch(/cannot fork/i);
     // The aborted builds must leave no container behind.
     await eventually(async () => {
       const containers = await (await requireEngine()).listContainers({ all: true });
-      expect(containers.filter(({ Command }) => /sleep 600|large|more and more/.test(Command))).toEqual([]);
+      expect(containers.filter(({ Command }) => /sleep 600|more and more/.test(Command))).toEqual([]);
     });
   });
 
