@@ -155,7 +155,12 @@ const foundByRun: Partial<Record<BugName, readonly [faults: string, code: number
   'sends-in-later-term': ['partition', 1, /"rule": ?"elected-by-quorum"/],
   'applies-from-zero': ['snapshot,kill', 1, /index out of range \[-\d+\]/],
   'applies-twice': ['snapshot', 1, /apply\s+out\s+of\s+order/],
-  'applies-with-lock': ['snapshot', 2, new RegExp(String.raw`\[chan send\] raft1/raft\.go:${sendLine}\b`)],
+  // Go adds the duration to a wait of a minute or more, and this run takes about a minute.
+  'applies-with-lock': [
+    'snapshot',
+    2,
+    new RegExp(String.raw`\[chan send(?:, \d+ minutes)?\] raft1/raft\.go:${sendLine}\b`),
+  ],
 };
 
 test('every bug has a test', () => {
