@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import type { NodeId, Status } from '../../../formats/history/history.ts';
 import type { MessageLine } from '../../../formats/history/messages.ts';
 import type { Call, RpcResponse } from '../../../formats/history/rpc.ts';
+import { mentioning } from '../../testdata/evidence.ts';
 import { cutBetween, RunBuilder } from '../../testdata/run-builder.ts';
 import { judge } from '../../verdict.ts';
 import { converges } from './converges.ts';
@@ -48,6 +49,21 @@ function append(prevLogIndex: number, leaderCommit = 5): Call {
 test('a phase passes only with a write', () => {
   expect(check(written(quietRun()))).toMatchObject({ verdict: 'pass' });
   expect(check(quietRun())).toMatchObject({ verdict: 'fail', concern: 'liveness' });
+});
+
+test('a voter without a status is not reported as having another term', () => {
+  const run = new RunBuilder().allUp(0).phase(1, 'faults');
+  run.step(1_000, 9_000, 'q', fault, { nodes: majority, rules: cutBetween(majority, ['n3']) });
+  run.status(500, 'n2', { role: 'follower', leader: 'n1' });
+  for (const ms of [500, ...times(100)]) run.status(ms, 'n1', { role: 'leader', leader: 'n1' });
+  expect(check(run)).toMatchObject({
+    verdict: 'fail',
+    evidence: [{ summary: expect.stringMatching(mentioning('but n2', 'status')) }],
+  });
+  expect(check(quietRun((node) => ({ term: node === 'n1' ? 2 : 1 })))).toMatchObject({
+    verdict: 'fail',
+    evidence: [{ summary: expect.stringMatching(mentioning('terms')) }],
+  });
 });
 
 test('a follower may lag until the first write of its leader, but not after it', () => {

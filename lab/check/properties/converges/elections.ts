@@ -21,9 +21,11 @@ export function explainNoLeader(view: PhaseView): Explanation {
   const { facts, phase, span } = view;
   const isIdle = view.exchanges().length > 0 && voteRequests(view, phase.sinceNs).length === 0;
   const isLeaderless = phase.statuses.values().every(({ value }) => value.status.role !== 'leader');
+  const missing = phase.voters.filter((node) => !phase.statuses.has(node));
+  const disagreement = missing.length > 0 ? `${listed(missing)} reported no status` : 'their terms differed';
   return {
     expected: 'agree on a leader',
-    actual: `${phase.leader === undefined ? 'none was elected' : 'their terms differed'} for ${seconds(span.toNs - phase.sinceNs)}`,
+    actual: `${phase.leader === undefined ? 'none was elected' : disagreement} for ${seconds(span.toNs - phase.sinceNs)}`,
     details: lostElections(facts, span),
     ...(isIdle && isLeaderless && { rule: 'voters-campaign' }),
   };
