@@ -4,6 +4,10 @@
  */
 'use strict';
 
+// Node 20 has these symbols only in its main context, and Jest 28 does not pass them on. Timers and servers use Node's keys.
+for (const name of ['dispose', 'asyncDispose'])
+  if (!Symbol[name]) Object.defineProperty(Symbol, name, { value: Symbol.for(`nodejs.${name}`) });
+
 if (!Map.groupBy) require('core-js/es/map/group-by');
 if (!Object.groupBy) require('core-js/es/object/group-by');
 if (!Promise.withResolvers) require('core-js/es/promise/with-resolvers');
