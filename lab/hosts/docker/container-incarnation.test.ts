@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { incarnationOf } from './container-incarnation.ts';
+import { engineStatus } from './engine.ts';
 import { mockEngine } from './testdata/engine-mock.ts';
 
 /**
@@ -26,3 +27,21 @@ test('distinguishes a node that exits from a node that the engine kills while sh
   // the same error code, but with a connection error as the `cause`.
   expect(stopped.failure?.cause).toBeUndefined();
 });
+
+test.each([
+  ['pause', 'exited', undefined],
+  ['pause', 'paused', undefined],
+  ['pause', 'running', 500],
+  ['resume', 'exited', undefined],
+  ['resume', 'running', undefined],
+  ['resume', 'paused', 500],
+] as const)(
+  'if Podman refuses to %s a container that is %s, the error is %s',
+  async (call, Status, status) => {
+    await using mock = await mockEngine((path) =>
+      path.endsWith('/json') ? { State: { Status } } : undefined,
+    );
+    const running = incarnationOf(mock.engine, mock.engine.getContainer('x'), new Promise(() => undefined));
+    expect(await running[call]().catch(engineStatus)).toBe(status);
+  },
+);

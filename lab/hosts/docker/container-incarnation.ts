@@ -39,9 +39,23 @@ export function incarnationOf(
       await tolerate(container.unpause(), ...notPaused);
       await tolerate(container.stop({ t: stopLimitMs / 1_000 }), 304, 404);
     },
-    pause: () => tolerate(container.pause(), 409),
-    resume: () => tolerate(container.unpause(), 409),
+    pause: () => setPaused(container, true),
+    resume: () => setPaused(container, false),
   };
+}
+
+/**
+ * If the container has exited or is in the wanted state, Docker responds with 409. Podman responds with 500, as it does
+ * to a real failure, so the container's state decides.
+ */
+async function setPaused(container: Docker.Container, isPaused: boolean): Promise<void> {
+  try {
+    await tolerate(isPaused ? container.pause() : container.unpause(), 409);
+  } catch (error) {
+    if (engineStatus(error) !== 500) throw error;
+    const { State } = await container.inspect();
+    if (State.Status === (isPaused ? 'running' : 'paused')) throw error;
+  }
 }
 
 export async function restartContainer(
