@@ -9,6 +9,7 @@ import { adapterFor } from '../adapters/load-adapter.ts';
 import type { CreateCluster, NodeSource } from '../cluster/cluster.ts';
 import { imageFor } from '../cluster/image-for.ts';
 import type { NodeSpec, Program } from '../cluster/node-spec.ts';
+import { rootlessLoss } from './docker/rootless.ts';
 import { createProcessCluster } from './process/process-cluster.ts';
 import { withTypeScriptNode } from './process/typescript-command.ts';
 import { referenceCommand, referenceNodeDirectory } from './reference-node.ts';
@@ -103,8 +104,8 @@ async function place(spec: NodeSpec, program: Runnable, preferences: ClusterPref
     return program.kind === 'image' || program.kind === 'compose' || clusterKindOf(spec) === 'docker'
       ? inContainers(program, preferences)
       : inProcesses(program);
-  const { whyNoEngine } = await import('./docker/engine.ts');
-  const reason = await whyNoEngine();
+  const { requireEngine, whyNoEngine } = await import('./docker/engine.ts');
+  const reason = (await whyNoEngine()) ?? (await rootlessLoss(await requireEngine()));
   if (reason !== undefined) return inProcesses(program, reason);
   try {
     return await inContainers(program, preferences);
@@ -150,6 +151,9 @@ async function inContainers(
   const { requireIsolation } = await import('./docker/isolation.ts');
   const engine = await requireEngine();
   await requireIsolation(engine, isUntrusted, logLine);
+  const loss = await rootlessLoss(engine);
+  if (loss !== undefined)
+    logLine(`${loss} To get both, use --cluster process, or an engine that runs as root.`);
   const { createDockerCluster } = await import('./docker/docker-cluster.ts');
   const base = { kind: 'docker', create: createDockerCluster } as const;
   if (program.kind === 'reference') {

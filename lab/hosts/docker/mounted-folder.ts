@@ -3,6 +3,7 @@ import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type Docker from 'dockerode';
 import type { MountSettings } from 'dockerode';
+import { isRootless } from './rootless.ts';
 
 export interface MountedFolder {
   readonly WorkingDir: string;
@@ -51,8 +52,4 @@ export function userIn(
   engineOptions: readonly string[],
 ): string {
   return isRootless(engineOptions) ? '0:0' : `${owner.uid}:${owner.gid}`;
-}
-
-export function isRootless(engineOptions: readonly string[]): boolean {
-  return engineOptions.some((option) => option.includes('name=rootless'));
 }

@@ -6,7 +6,7 @@ import type Docker from 'dockerode';
 import { messageOf, usage } from '../../../support/lab-error.ts';
 import { entriesOf } from '../../compose/folder-contents.ts';
 import { isWithin, type FreshVolume } from '../../compose/storage.ts';
-import { isRootless } from '../mounted-folder.ts';
+import { isRootless } from '../rootless.ts';
 import { tarMember, type TarAttributes } from '../tar.ts';
 
 const copyMebibytesMax = 512;
