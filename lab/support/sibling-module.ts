@@ -10,8 +10,11 @@ export function siblingModule(moduleUrl: string, name: string): string {
 
 /**
  * Returns the Node options for a worker thread that runs `file`. From TypeScript source, it must load the workspace
- * packages from source too. This process does not always have that option, for example under Jest.
+ * packages from source too. This process's own options are left out, because `Worker` rejects those that apply to
+ * the whole process, such as V8's.
  */
 export function threadArguments(file: string): string[] {
-  return file.endsWith('.ts') ? [...process.execArgv, '--conditions=raft-lab:source'] : process.execArgv;
+  return file.endsWith('.ts')
+    ? ['--conditions=raft-lab:source', '--disable-warning=ExperimentalWarning']
+    : [];
 }
