@@ -1,8 +1,17 @@
-/** Programs written against the first release must still compile (`make check` verifies this) and run. */
+/** Programs written against earlier releases must still compile (`make check` verifies this) and run. */
 import { expect, test } from '@jest/globals';
 import { referenceComposition, runNode, type Composition } from '@raft-lab/node';
 import { checkOperations, drawHistory, type Model, type Operation, register } from 'porcupine-ts';
-import type { Cluster, createProcessCluster } from 'raft-lab';
+import {
+  adapterFor,
+  generatePlan,
+  judge,
+  type BasicAdapter,
+  type Cluster,
+  type createProcessCluster,
+  type Judgement,
+  type NodeHandle,
+} from 'raft-lab';
 
 type Input = { readonly f: 'read' } | { readonly f: 'write'; readonly value: number };
 
@@ -42,4 +51,35 @@ test('a cluster still has the member `door`', () => {
   type DoorOfTheLab = Awaited<ReturnType<typeof createProcessCluster>>['door'];
   const given = (door: DoorOfTheLab): Cluster['door'] => door;
   expect(given).toBeDefined();
+});
+
+test('a basic adapter may omit methods of `members` (7a3bd828), and a program may call them unchecked (6ee7f8c3)', async () => {
+  const removed: unknown[] = [];
+  const full: BasicAdapter = await adapterFor('etcd');
+  const partial: BasicAdapter = {
+    ...full,
+    members: {
+      rejoin: 'never',
+      add: (node, name, address, change) =>
+        Promise.reject(new Error([node.id, name, address, ...change.voters].join())),
+      remove: (_, member) => Promise.resolve(void removed.push(member)),
+    },
+  };
+  const listing: BasicAdapter = {
+    ...partial,
+    members: { ...partial.members, list: () => Promise.resolve({ voters: ['n1'], learners: [] }) },
+  };
+  const { members } = await adapterFor(listing);
+  const node = {} as NodeHandle;
+  expect((await members?.list(node))?.voters.map((voter) => voter.toUpperCase())).toEqual(['N1']);
+  await members?.remove(node, 'n1');
+  expect(removed).toEqual(['n1']);
+});
+
+test('a judgement may omit `ignored` (6ee7f8c3), and a program may read it unchecked (7a3bd828)', () => {
+  const plan = generatePlan({ seed: 1, nodes: 3, durationMs: 1_000, kinds: [], rate: 1 });
+  const { ignored, ...former } = judge({ plan, history: [] });
+  const own: Judgement = former;
+  const namesIn = (judgement: Judgement): string[] => judgement.ignored.map(({ name }) => name);
+  expect(namesIn({ ...own, ignored })).toEqual([]);
 });

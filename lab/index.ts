@@ -8,13 +8,8 @@ export type {
 } from './cluster/custom-cluster.ts';
 export { createDockerCluster } from './hosts/create-docker-cluster.ts';
 export { createProcessCluster } from './hosts/process/process-cluster.ts';
-export type {
-  FullAdapter as Adapter,
-  Adapter as BasicAdapter,
-  LaunchSettings,
-  NodeHandle,
-} from './adapters/adapter.ts';
-export { adapterFor } from './adapters/public-loader.ts';
+export type { FullAdapter as Adapter, LaunchSettings, NodeHandle } from './adapters/adapter.ts';
+export { adapterFor, type BasicAdapter } from './adapters/public-loader.ts';
 export type { HistoryEvent } from './formats/history/history.ts';
 export { readHistory } from './formats/history/read-history.ts';
 export { LabError, type LabErrorCode } from './support/lab-error.ts';
@@ -23,7 +18,7 @@ export type { Fault, Plan, Step } from './formats/plan/plan.ts';
 export { readPlan } from './formats/plan/read-plan.ts';
 export { run, type RunOutcome, type RunSettings } from './run/run.ts';
 export type { PropertyResult } from './check/property.ts';
-export { judge, type Judgement } from './check/verdict.ts';
+export { judge, type ExportedJudgement as Judgement } from './check/verdict.ts';
 
 // Former names of the exports, kept so that programs written for an earlier release still work.
 export type {

@@ -1,4 +1,5 @@
 /** Checks all properties of a run, and derives the overall verdict and the exit code. */
+import type { Omittable } from '../support/omittable.ts';
 import { alive } from './properties/alive.ts';
 import { allData } from './properties/all-data.ts';
 import { workload } from './properties/workload.ts';
@@ -59,6 +60,9 @@ export interface Judgement {
   /** Set together with `comparison`: the judgement of the same run without the expected failures. */
   readonly remaining?: Judgement;
 }
+
+/** A program that builds a `Judgement` itself may leave out `ignored`. */
+export type ExportedJudgement = Omit<Judgement, 'ignored'> & Omittable<'ignored', Judgement['ignored']>;
 
 /** The properties by name, each with a one-line description for reports. */
 const properties: Readonly<Record<string, readonly [property: Property, description: string]>> = {
