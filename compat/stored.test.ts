@@ -6,6 +6,7 @@ import { basename, join, resolve } from 'node:path';
 import { Readable } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { run as checkHistory } from '../checker/cli/run.ts';
+import { adapterFor } from '../lab/adapters/load-adapter.ts';
 import { grade } from '../lab/grade/grade.ts';
 import { formerDigest } from '../lab/grade/rubric/former-digest.ts';
 import { readRubric } from '../lab/grade/rubric/read-rubric.ts';
@@ -21,6 +22,7 @@ const stored = join(import.meta.dirname, 'testdata');
 const first = join(stored, '7d7b012');
 const second = join(stored, 'd14cd4e');
 const third = join(stored, '6d462f2c');
+const withRounds = join(stored, '7a3bd828');
 const entriesOf = (...folders: string[]): [name: string, path: string][] =>
   folders.flatMap((folder) =>
     readdirSync(folder).map((name): [string, string] => [
@@ -33,7 +35,7 @@ let copy: string;
 beforeEach(async () => (copy = await mkdtemp(join(tmpdir(), 'raft-lab-released-'))));
 afterEach(() => rm(copy, { recursive: true, force: true }));
 
-test.each(entriesOf(...[first, second, third].map((version) => join(version, 'runs'))))(
+test.each(entriesOf(...[first, second, third, withRounds].map((version) => join(version, 'runs'))))(
   'the run %s',
   async (_, folder) => {
     await cp(folder, copy, { recursive: true });
@@ -49,10 +51,13 @@ test.each(entriesOf(...[first, second, third].map((version) => join(version, 'ru
   },
 );
 
-test.each(entriesOf(join(first, 'plans'), join(second, 'plans')))('the plan %s', (_, file) => {
-  const base = generatePlan({ seed: 1, nodes: 5, durationMs: 10_000, kinds: [], rate: 100 });
-  expect(readPlan(readFileSync(file, 'utf8'), file, base).schedule).not.toEqual([]);
-});
+test.each(entriesOf(join(first, 'plans'), join(second, 'plans'), join(withRounds, 'plans')))(
+  'the plan %s',
+  (_, file) => {
+    const base = generatePlan({ seed: 1, nodes: 5, durationMs: 10_000, kinds: [], rate: 100 });
+    expect(readPlan(readFileSync(file, 'utf8'), file, base).schedule).not.toEqual([]);
+  },
+);
 
 /** Each history file is named after its model and its expected verdict: MODEL.VERDICT.edn. */
 test.each(entriesOf(join(first, 'histories')))('the history %s', async (_, file) => {
@@ -93,33 +98,39 @@ describe('rubrics', () => {
   });
 });
 
-test.each(['7d7b012', 'd14cd4e', '6d462f2c'])(
-  'a class that version %s graded is not graded again',
-  async (version) => {
-    const grades = join(stored, version, 'grades');
-    await cp(grades, copy, { recursive: true });
-    const environment = { ...process.env, [keyVariable]: '0123456789abcdef'.repeat(2) };
-    const replaced = jest.replaceProperty(process, 'env', environment);
-    const stopping = new AbortController();
-    try {
-      await grade({
-        submissions: await findSubmissions(join(stored, 'class'), copy),
-        rubric: await readRubric(join(stored, 'class-rubric.yaml')),
-        out: copy,
-        workers: 1,
-        queue: undefined,
-        cluster: 'process',
-        signal: stopping.signal,
-        // The grader calibrates the machine only if it has a job to run. All jobs here are already finished,
-        // so stop if it starts to calibrate.
-        logLine: (line) => line.startsWith('Calibrating') && stopping.abort(),
-      });
-    } finally {
-      replaced.restore();
-    }
-    expect(stopping.signal.aborted).toBe(false);
-    expect(await readFile(join(copy, 'grades.csv'), 'utf8')).toBe(
-      await readFile(join(grades, 'grades.csv'), 'utf8'),
-    );
-  },
-);
+test('a YAML adapter with members and actions', async () => {
+  expect(await adapterFor(join(withRounds, 'adapters/members.yaml'))).toMatchObject({
+    members: { list: expect.any(Function), remove: expect.any(Function) },
+  });
+});
+
+test.each([
+  ...['7d7b012', 'd14cd4e', '6d462f2c'].map((version) => [version, 'class', 'class-rubric.yaml']),
+  ['7a3bd828', '7a3bd828/class', '7a3bd828/rubric/rubric.yaml'],
+])('a class that version %s graded is not graded again', async (version, submissions, rubric) => {
+  const grades = join(stored, version, 'grades');
+  await cp(grades, copy, { recursive: true });
+  const environment = { ...process.env, [keyVariable]: '0123456789abcdef'.repeat(2) };
+  const replaced = jest.replaceProperty(process, 'env', environment);
+  const stopping = new AbortController();
+  try {
+    await grade({
+      submissions: await findSubmissions(join(stored, submissions), copy),
+      rubric: await readRubric(join(stored, rubric)),
+      out: copy,
+      workers: 1,
+      queue: undefined,
+      cluster: 'process',
+      signal: stopping.signal,
+      // The grader calibrates the machine only if it has a job to run. All jobs here are already finished,
+      // so stop if it starts to calibrate.
+      logLine: (line) => line.startsWith('Calibrating') && stopping.abort(),
+    });
+  } finally {
+    replaced.restore();
+  }
+  expect(stopping.signal.aborted).toBe(false);
+  expect(await readFile(join(copy, 'grades.csv'), 'utf8')).toBe(
+    await readFile(join(grades, 'grades.csv'), 'utf8'),
+  );
+});
