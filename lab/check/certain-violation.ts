@@ -14,13 +14,17 @@ import { messages } from './properties/messages.ts';
 import { quorum } from './properties/quorum.ts';
 import { responseFormat } from './properties/response-format.ts';
 import { statusInvariantsIfReported } from './properties/status/status-invariants.ts';
-import type { Property } from './property.ts';
+import type { Property, PropertyResult } from './property.ts';
 
 /** The time for the next statuses to show that the nodes bypass the lab's links. */
 const bypassShownNs = 500 * nsPerMs;
 
 /** The properties that can stop a run, the cheapest first, each with the time up to which its evidence is final. */
-const properties: readonly (readonly [name: string, Property, untilNs: (facts: Facts) => number])[] = [
+export const stoppingProperties: readonly (readonly [
+  name: string,
+  Property,
+  untilNs: (facts: Facts) => number,
+])[] = [
   ['alive', alive, ({ endNs }) => endNs],
   ['answers', responseFormat, faultsKnownNs],
   ['status-promises', statusInvariantsIfReported, ({ endNs }) => endNs],
@@ -32,16 +36,20 @@ const properties: readonly (readonly [name: string, Property, untilNs: (facts: F
 /** @param run the beginning of a run, before the phase `heal`. Its messages may lag behind its history. */
 export function certainViolation(run: Run): CertainViolation | undefined {
   const facts = factsOf(run);
-  for (const [property, check, untilNs] of properties) {
+  for (const [property, check, untilNs] of stoppingProperties) {
     if (run.plan.judgedBy?.includes(property) === false) continue;
     const stoppedAt = { property, until: Math.max(0, untilNs(facts)) };
     const result = check({ ...facts, stoppedAt });
-    if (!isViolated(result) || result.concern !== 'safety') continue;
+    if (!isUnsafe(result)) continue;
     const isFinal = (index: number): boolean => (run.history[index]?.time ?? Infinity) <= stoppedAt.until;
     if (result.evidence[0]?.events.every(isFinal) === true)
       return findBypass(facts) === undefined ? stoppedAt : undefined;
   }
   return undefined;
+}
+
+export function isUnsafe(result: ReturnType<Property>): result is PropertyResult {
+  return isViolated(result) && result.concern === 'safety';
 }
 
 /** A fault can truncate a response before the history names the links that it affects. */

@@ -9,7 +9,7 @@ export interface NewRecords {
   readonly messages: readonly MessageLine[];
 }
 
-/** Adds the records to the earlier ones, and checks them all. Calls never overlap. */
+/** Checks the records that follow the earlier ones. Calls never overlap. */
 export type LiveCheck = (records: NewRecords) => Promise<CertainViolation | undefined>;
 
 /** A shorter plan would end only seconds sooner, which is not worth the CPU time. */
@@ -66,8 +66,8 @@ export async function startLiveCheck(
 }
 
 /**
- * Each check starts from the beginning, so the interval grows with the run. All checks together then cost about three
- * times as much as the last one.
+ * Each check compares all statuses, and reads the whole run if it has a suspicion. So the interval grows with the run,
+ * which keeps the total cost linear.
  */
 function intervalNs(elapsedNs: number): number {
   return Math.max(intervalNsMin, elapsedNs / (elapsedNs < earlyNs ? 4 : 2));

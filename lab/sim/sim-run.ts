@@ -10,7 +10,7 @@ import type { Plan } from '../formats/plan/plan.ts';
 import { isClientEvent } from '../formats/history/operations.ts';
 import { run } from '../run/run.ts';
 import type { LiveCheck } from '../run/live-check.ts';
-import { certainViolation } from '../check/certain-violation.ts';
+import { LiveChecker } from '../check/live-checker.ts';
 import { judge, type ExitCode, type Judgement, type OverallVerdict } from '../check/verdict.ts';
 import type { PropertyResult } from '../check/property.ts';
 import type { Counts } from './counters.ts';
@@ -165,10 +165,10 @@ export async function simulateReference(
 
 /** @param messages grows during the run */
 function liveCheckOf(plan: Plan, messages: readonly MessageLine[]): LiveCheck {
-  let history: readonly HistoryEvent[] = [];
+  const checker = new LiveChecker(plan, messages);
   return ({ events }) => {
-    history = history.concat(events);
-    return Promise.resolve(certainViolation({ plan, history, messages }));
+    checker.add(events);
+    return Promise.resolve(checker.check());
   };
 }
 

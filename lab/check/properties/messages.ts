@@ -16,6 +16,8 @@ import {
   type OperatorResponse,
   type WriteResponse,
 } from '../invariants/messages/check-responses.ts';
+import type { MessageIndex } from '../invariants/messages/message-index.ts';
+import type { VoterConfig } from '../invariants/quorums.ts';
 import type { VoterSets } from '../invariants/messages/timeline.ts';
 import { isSameMembership } from '../../formats/history/configurations.ts';
 import { allOf, notApplicable, property, violation, type Finding } from '../property.ts';
@@ -33,30 +35,11 @@ export const messages = property('messages', 'safety', (whole) => {
       facts.hasAdapter === true ? unknownProtocol : { ...withoutFeature('rpc'), remedy: useRpc },
     );
   if (facts.captureSkipped !== undefined) return { skipped: facts.captureSkipped };
-  const first = { voters: plan.voters.toSorted(), outgoing: [] };
   // Events and responses are only compared with messages, so a run without messages does not need them.
   const hasMessages = captured.length > 0;
-  const events = (
-    hasMessages
-      ? [exemptions, restartsOf, requestedChanges, reportedConfigurations, statusesOf].flatMap((of) =>
-          of(facts),
-        )
-      : []
-  ).toSorted((a, b) => a.timeNs - b.timeNs);
-  const responses = (hasMessages ? [...writeResponses(facts), ...operatorResponses(facts)] : []).filter(
-    ({ node }) => !fakePeers.includes(node),
-  );
-  // If the history records which proxy was used, then messages and history events were timed by the same
-  // clock. No allowance for clock error is needed in that case.
-  const clockErrorNs = facts.proxy === undefined ? undefined : 0;
-  const { index, violations: ofRules } = checkCapture(captured, first, events);
-  const outdated = outdatedVoters(facts);
-  const { violations, compared } = checkResponses(
-    index,
-    responses,
-    (fromNs, toNs) => [...configurationsBetween(facts, fromNs, toNs), ...outdated],
-    clockErrorNs,
-  );
+  const events = hasMessages ? nodeEventsOf(facts) : [];
+  const { index, violations: ofRules } = checkCapture(captured, initialConfigOf(facts), events);
+  const { violations, compared } = compareResponses(facts, index, hasMessages ? responsesOf(facts) : []);
   const findingsOf = (all: readonly Violation[]): Finding[] =>
     all.filter(({ node }) => !fakePeers.includes(node)).map(findingOf);
   const calls = captured.filter((line) => 'call' in line).length;
@@ -85,6 +68,40 @@ export const messages = property('messages', 'safety', (whole) => {
   if (gap !== undefined) return { findings, skipped: gap };
   return { ...checks, findings, skipKind: plan.nodes.length === 1 ? 'not-applicable' : 'not-checked' };
 });
+
+export function initialConfigOf({ plan }: Facts): VoterConfig {
+  return { voters: plan.voters.toSorted(), outgoing: [] };
+}
+
+/** Returns what the history says about the nodes, sorted by time. */
+export function nodeEventsOf(facts: Facts): readonly NodeEvent[] {
+  return [exemptions, restartsOf, requestedChanges, reportedConfigurations, statusesOf]
+    .flatMap((of) => of(facts))
+    .toSorted((a, b) => a.timeNs - b.timeNs);
+}
+
+export function responsesOf(facts: Facts): readonly (WriteResponse | OperatorResponse)[] {
+  const { played: fakePeers = [] } = facts;
+  return [...writeResponses(facts), ...operatorResponses(facts)].filter(
+    ({ node }) => !fakePeers.includes(node),
+  );
+}
+
+export function compareResponses(
+  facts: Facts,
+  index: MessageIndex,
+  responses: readonly (WriteResponse | OperatorResponse)[],
+): ReturnType<typeof checkResponses> {
+  const outdated = outdatedVoters(facts);
+  return checkResponses(
+    index,
+    responses,
+    (fromNs, toNs) => [...configurationsBetween(facts, fromNs, toNs), ...outdated],
+    // If the history records which proxy was used, then messages and history events were timed by the same
+    // clock. No allowance for clock error is needed in that case.
+    facts.proxy === undefined ? undefined : 0,
+  );
+}
 
 /**
  * If the messages have stopped the run, only those that did so count. The checks give up some evidence when a value

@@ -33,53 +33,85 @@ const soundAfterGap: ReadonlySet<RaftRuleName> = new Set([
 ]);
 
 /**
- * Replays the captured messages, and returns the first violation of each rule by each node, in order of time.
- *
+ * Replays the captured messages of a whole run.
  * @param events what the lab observed about the nodes, sorted by time
  */
 export function checkCapture(
   lines: readonly MessageLine[],
   initialConfig: VoterConfig,
   events: readonly NodeEvent[],
-): { readonly violations: readonly Violation[]; readonly index: MessageIndex } {
-  // Look ahead, because a leader can use a configuration before it sends it.
-  const configurations = new Configurations();
-  for (const [at, line] of lines.entries()) if ('call' in line) configurations.add(line.call, at);
-  const usable = new UsableConfigurations(initialConfig, configurations);
-  const index = new MessageIndex({
-    isTracked: () => true,
-    voterConfigs: usable.configs,
-    initialEntries: countInitialEntries(lines),
-    hasDeliveries: lines.some((line) => 'delivered' in line),
-    isCompact: true,
-  });
-  const [inMessages, inStatuses] = [new Map<string, Violation>(), new Map<string, Violation>()];
-  const keep = (found: Map<string, Violation>, violation: Violation | undefined, atNs: number): void => {
-    if (violation === undefined || (index.hasGap && !soundAfterGap.has(violation.rule))) return;
+): CaptureReplay {
+  const replay = new CaptureReplay(lines, initialConfig);
+  replay.advance(lines, events);
+  return replay;
+}
+
+/** Replays captured messages in batches. It looks ahead only within a batch, so a verdict needs them all in one. */
+export class CaptureReplay {
+  readonly index: MessageIndex;
+  readonly #configurations = new Configurations();
+  readonly #usable: UsableConfigurations;
+  readonly #inMessages = new Map<string, Violation>();
+  readonly #inStatuses = new Map<string, Violation>();
+  #lineCount = 0;
+  #replayedNs = -Infinity;
+
+  /** @param firstLines the beginning of the capture, with at least the first election */
+  constructor(firstLines: readonly MessageLine[], initialConfig: VoterConfig) {
+    this.#usable = new UsableConfigurations(initialConfig, this.#configurations);
+    this.index = new MessageIndex({
+      isTracked: () => true,
+      voterConfigs: this.#usable.configs,
+      initialEntries: countInitialEntries(firstLines),
+      hasDeliveries: firstLines.some((line) => 'delivered' in line),
+      isCompact: true,
+    });
+  }
+
+  /** The number of lines that have been replayed. */
+  get lineCount(): number {
+    return this.#lineCount;
+  }
+
+  /** The first violation of each rule by each node, in order of time. */
+  get violations(): readonly Violation[] {
+    const inOrder = [...this.#inMessages.values()].toSorted((a, b) => (a.atNs ?? 0) - (b.atNs ?? 0));
+    // A message is the better evidence: reports can show it, and find the line that sent it.
+    return inOrder.length > 0 ? inOrder : [...this.#inStatuses.values()];
+  }
+
+  /** @param events sorted by time. Those before the end of the previous batch are ignored. */
+  advance(lines: readonly MessageLine[], events: readonly NodeEvent[]): void {
+    const { index } = this;
+    // Look ahead, because a leader can use a configuration before it sends it.
+    for (const [at, line] of lines.entries())
+      if ('call' in line) this.#configurations.add(line.call, this.#lineCount + at);
+    const candidacies: { readonly violation: Violation; readonly term: number; readonly atNs: number }[] = [];
+    const pendingEvents = events.filter(({ timeNs }) => timeNs > this.#replayedNs).values();
+    let event = pendingEvents.next().value;
+    for (const line of lines) {
+      this.#usable.advanceTo(this.#lineCount++);
+      this.#replayedNs = line.time;
+      // A gap may have begun at any time since the previous line, so it comes before the events of that time.
+      if (!('unheard' in line))
+        for (; event !== undefined && event.timeNs <= line.time; event = pendingEvents.next().value)
+          this.#keep(this.#inStatuses, applyEvent(index, this.#usable, event), event.timeNs);
+      const message = index.addLine(line);
+      if (message === undefined) continue;
+      for (const violation of checkMessage(index, message))
+        if (violation.rule === 'one-vote-a-term' && message.response === undefined)
+          candidacies.push({ violation, term: message.exchange.request.term, atNs: line.time });
+        else this.#keep(this.#inMessages, withObservedImpact(index, message, violation), line.time);
+    }
+    for (const { violation, term, atNs } of candidacies)
+      this.#keep(this.#inMessages, withOutcomeOfElection(index, term, violation), atNs);
+  }
+
+  #keep(found: Map<string, Violation>, violation: Violation | undefined, atNs: number): void {
+    if (violation === undefined || (this.index.hasGap && !soundAfterGap.has(violation.rule))) return;
     const key = `${violation.node} ${violation.rule} ${violation.impact?.severity}`;
     if (!found.has(key)) found.set(key, { ...violation, atNs });
-  };
-  const candidacies: { readonly violation: Violation; readonly term: number; readonly atNs: number }[] = [];
-  const pendingEvents = events.values();
-  let event = pendingEvents.next().value;
-  for (const [at, line] of lines.entries()) {
-    usable.advanceTo(at);
-    // A gap may have begun at any time since the previous line, so it comes before the events of that time.
-    if (!('unheard' in line))
-      for (; event !== undefined && event.timeNs <= line.time; event = pendingEvents.next().value)
-        keep(inStatuses, applyEvent(index, usable, event), event.timeNs);
-    const message = index.addLine(line);
-    if (message === undefined) continue;
-    for (const violation of checkMessage(index, message))
-      if (violation.rule === 'one-vote-a-term' && message.response === undefined)
-        candidacies.push({ violation, term: message.exchange.request.term, atNs: line.time });
-      else keep(inMessages, withObservedImpact(index, message, violation), line.time);
   }
-  for (const { violation, term, atNs } of candidacies)
-    keep(inMessages, withOutcomeOfElection(index, term, violation), atNs);
-  const inOrder = [...inMessages.values()].toSorted((a, b) => (a.atNs ?? 0) - (b.atNs ?? 0));
-  // A message is the better evidence: reports can show it, and find the line that sent it.
-  return { violations: inOrder.length > 0 ? inOrder : [...inStatuses.values()], index };
 }
 
 function applyEvent(

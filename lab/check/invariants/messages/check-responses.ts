@@ -10,7 +10,7 @@ import {
   checkRejectedWriteNotCommitted,
 } from '../rules/client-responses.ts';
 import type { Violation } from '../violation.ts';
-import { votersKey, type SentEntry } from './entries.ts';
+import type { SentEntry } from './entries.ts';
 import type { MessageIndex } from './message-index.ts';
 import type { Timeline, VoterSets } from './timeline.ts';
 
@@ -84,9 +84,8 @@ export function checkResponses(
     responses.filter((response) => 'value' in response),
     ({ value }) => value,
   );
-  const [byValue, byVoters] = [entries.byValue(new Set(writesByValue.keys())), entries.byVoters()];
   const entriesOf = (response: WriteResponse | ChangeResponse): readonly SentEntry[] =>
-    ('voters' in response ? byVoters.get(votersKey(response.voters)) : byValue.get(response.value)) ?? [];
+    'voters' in response ? entries.withVoters(response.voters) : entries.withValue(response.value);
   const check = (response: WriteResponse | OperatorResponse): Violation | undefined => {
     if ('successor' in response) return checkTransfer(capture, response);
     const voterSets = voterSetsBetween(response.sentNs, response.timeNs + errorNs);
@@ -122,9 +121,8 @@ export function writesWithKnownOutcome(
   { entries, timeline }: MessageIndex,
   pending: readonly WriteRequest[],
 ): readonly WriteRequest[] {
-  const byValue = entries.byValue(new Set(pending.map(({ value }) => value)));
   return pending.filter((write) => {
-    const own = createdBy(write, byValue.get(write.value) ?? [], estimatedClockErrorNs).filter(
+    const own = createdBy(write, entries.withValue(write.value), estimatedClockErrorNs).filter(
       ({ term }) => write.request !== undefined || timeline.leaderOf(term) === write.node,
     );
     return own.length > 0 && own.every(({ index }) => timeline.hasLearnedCommit(write.node, index));

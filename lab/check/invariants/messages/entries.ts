@@ -22,6 +22,9 @@ export class Entries {
   readonly #all: SentEntry[] = [];
   /** The entries by log index. Faulty nodes may send different contents for the same index and term. */
   readonly #versions = new Map<number, SentEntry[]>();
+  readonly #byWord = new Map<string, SentEntry[]>();
+  readonly #byVoters = new Map<string, SentEntry[]>();
+  #indexed = 0;
 
   /** Returns the entries of the request that no node has sent before. */
   add(sender: NodeId, request: Call, timeNs: number): readonly SentEntry[] {
@@ -71,39 +74,43 @@ export class Entries {
     return log.toReversed();
   }
 
-  /** Maps each of `values` to the entries whose command contains that value as a word. Scans all entries. */
-  byValue(values: ReadonlySet<string>): ReadonlyMap<string, readonly SentEntry[]> {
-    return this.#groupBy((entry) =>
-      entry.configuration === undefined ? wordsIn(entry).filter((word) => values.has(word)) : [],
-    );
+  /** Returns the entries whose command contains `value` as a word. */
+  withValue(value: string): readonly SentEntry[] {
+    this.#indexContents();
+    return merged(this.#byWord.get(value) ?? []);
   }
 
-  /** Returns the configuration entries, except joint ones, keyed by `votersKey`. Scans all entries. */
-  byVoters(): ReadonlyMap<string, readonly SentEntry[]> {
-    return this.#groupBy(({ configuration }) =>
-      configuration !== undefined && (configuration.joint ?? null) === null
-        ? [votersKey(configuration.voters)]
-        : [],
-    );
+  /** Returns the configuration entries with these voters, except joint ones. */
+  withVoters(voters: readonly NodeId[]): readonly SentEntry[] {
+    this.#indexContents();
+    return merged(this.#byVoters.get(votersKey(voters)) ?? []);
   }
 
-  /** Groups the entries by `keysOf`. Within a group, entries with the same log index and term are merged. */
-  #groupBy(keysOf: (entry: LogEntry) => readonly string[]): ReadonlyMap<string, readonly SentEntry[]> {
-    const groups = new Map<string, Map<string, SentEntry>>();
-    for (const sent of this.#all)
-      for (const key of keysOf(sent.entry)) {
-        const group = groups.get(key) ?? new Map<string, SentEntry>();
-        groups.set(key, group);
-        const first = group.get(keyOf(sent));
-        group.set(
-          keyOf(sent),
-          first === undefined
-            ? sent
-            : { ...first, leaderTerms: new Set([...first.leaderTerms, ...sent.leaderTerms]) },
-        );
-      }
-    return new Map([...groups].map(([key, group]) => [key, [...group.values()]]));
+  /** Indexes the entries that are new since the previous search. */
+  #indexContents(): void {
+    for (const sent of this.#all.slice(this.#indexed)) {
+      const { configuration } = sent.entry;
+      if (configuration === undefined)
+        for (const word of wordsIn(sent.entry)) append(this.#byWord, word, sent);
+      else if ((configuration.joint ?? null) === null)
+        append(this.#byVoters, votersKey(configuration.voters), sent);
+    }
+    this.#indexed = this.#all.length;
   }
+}
+
+function append(groups: Map<string, SentEntry[]>, key: string, sent: SentEntry): void {
+  const group = groups.get(key);
+  if (group === undefined) groups.set(key, [sent]);
+  else group.push(sent);
+}
+
+/** Merges the entries with the same log index and term. */
+function merged(entries: readonly SentEntry[]): readonly SentEntry[] {
+  if (entries.length < 2) return entries;
+  return [...Map.groupBy(entries, keyOf).values()].map((versions) =>
+    versions.reduce((first, sent) => ({ ...first, leaderTerms: first.leaderTerms.union(sent.leaderTerms) })),
+  );
 }
 
 export const votersKey = (voters: readonly NodeId[]): string => voters.toSorted().join(', ');
@@ -128,7 +135,7 @@ function hasSameContent(a: LogEntry, b: LogEntry): boolean {
  * Compares JSON values without serializing them, because every entry that a leader sends again is compared
  * with its first copy. A node may serialize the fields of a command in any order.
  */
-function isSameJson(a: unknown, b: unknown): boolean {
+export function isSameJson(a: unknown, b: unknown): boolean {
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null)
     return (a ?? null) === (b ?? null);
   if (a === b) return true;

@@ -1,17 +1,17 @@
 /** The entry point of a `CheckThread`. */
 import { parentPort, workerData } from 'node:worker_threads';
-import { certainViolation } from '../../../check/certain-violation.ts';
-import type { HistoryEvent } from '../../../formats/history/history.ts';
+import { LiveChecker } from '../../../check/live-checker.ts';
 import type { MessageLine } from '../../../formats/history/messages.ts';
 import type { Plan } from '../../../formats/plan/plan.ts';
 import type { NewRecords } from '../../../run/live-check.ts';
 
-const run = { plan: workerData as Plan, history: [] as HistoryEvent[], messages: [] as MessageLine[] };
+const messages: MessageLine[] = [];
+const checker = new LiveChecker(workerData as Plan, messages);
 
 parentPort?.on('message', (request: NewRecords | 'check') => {
-  if (request === 'check') parentPort?.postMessage(certainViolation(run));
+  if (request === 'check') parentPort?.postMessage(checker.check());
   else {
-    run.history.push(...request.events);
-    run.messages.push(...request.messages);
+    checker.add(request.events);
+    messages.push(...request.messages);
   }
 });
