@@ -58,8 +58,8 @@ export class HarnessJudge {
   /** The first violation. */
   violation: ViolationError | undefined;
   /**
-   * Set once a message could not be mapped to or from the node's own types. The test case ends then, and
-   * nothing that happens afterwards counts against the node.
+   * Set once a message could not be mapped to or from the node's own types, or could not be kept. The test
+   * case ends then, and nothing that happens afterwards counts against the node.
    */
   unmapped: Error | undefined;
   /** True while the harness only probes the node or sets it up. The node's messages are not checked then. */

@@ -127,7 +127,7 @@ export function describeInconclusive({
  * - `disk-faults`: this machine cannot inject the required power cut or disk fault.
  * - `no-evidence`: the test case ran, but the situation that it checks never arose.
  * - `unmapped`: the test case needs a message that cannot be mapped to or from the node's own types, or
- *   another part of course code whose design the lab does not support.
+ *   the lab does not support another part of the node's design, such as its amount of traffic.
  */
 export type SkipCause = 'node' | 'disk-faults' | 'no-evidence' | 'unmapped';
 

@@ -3,6 +3,7 @@
  * RPCs as correct followers.
  */
 import type { Cluster } from '../../cluster/cluster.ts';
+import { UnsupportedDesign } from '../../cluster/unsupported-design.ts';
 import type { PeerSimulator } from '../../adapters/peers/peer-simulator.ts';
 import { isUnmapped, Undecodable } from '../../adapters/protocols/peer-protocol.ts';
 import type { RpcResponse, Call } from '../../formats/history/rpc.ts';
@@ -17,6 +18,7 @@ import { FakeLog } from './fake-log.ts';
 import type { HarnessEvidence } from './evidence.ts';
 import type { HarnessJudge } from './judge.ts';
 import type { ReplayedWrites } from './replayed-writes.ts';
+import { RetainedCalls, tooMuchTraffic } from './retained-calls.ts';
 import { realNode, type HarnessSettings } from './settings.ts';
 import type { HarnessTime, WaitOptions } from './time.ts';
 
@@ -55,6 +57,7 @@ export class FakePeers {
   readonly #harness: HarnessContext;
   readonly #followers: ReadonlyMap<NodeId, FakeFollower>;
   readonly #heldResponses: (() => void)[] = [];
+  readonly #retained = new RetainedCalls();
   #connections: PeerSimulator | undefined;
   #term = firstTerm - termStep;
 
@@ -73,7 +76,11 @@ export class FakePeers {
     const { cluster, judge } = this.#harness;
     if (cluster.playPeers === undefined) throw usage('this kind of cluster does not support fake peers');
     this.#connections = await cluster.playPeers(realNode, {
-      onCall: (to, call, response, lose) => this.#onCall(to, call, response, lose),
+      onCall: (to, call, response, lose) => {
+        const retained = this.#retained.add(call);
+        if (retained !== undefined) this.#onCall(to, retained, response, lose);
+        else if (judge.violation === undefined) judge.unmapped ??= new UnsupportedDesign(tooMuchTraffic);
+      },
       onBadLine: (to, problem, error) => {
         // Bytes that the lab cannot decode may be correct in a format that the lab does not know.
         if (judge.violation !== undefined) return;
