@@ -5,8 +5,8 @@
 import { createInterface } from 'node:readline';
 import { Toxiproxy } from 'toxiproxy-node-client';
 import type { HttpClient, HttpResponse } from 'toxiproxy-node-client/dist/HttpClient.js';
-import { Agent, fetch, request, type Response } from 'undici';
-import { LabError } from '../support/lab-error.ts';
+import { Agent, request } from 'undici';
+import { LabError, messageOf } from '../support/lab-error.ts';
 import { parseJson } from '../support/parse-json.ts';
 
 /**
@@ -58,7 +58,7 @@ export async function streamJson(url: string, listener: (value: unknown) => void
   const limits = { headersTimeout: callTimeoutMs, bodyTimeout: 0 };
   const { statusCode: status, body } = await request(url, { dispatcher, ...limits }).catch(
     (cause: unknown) => {
-      throw new ProxyCallError(`${label} failed: ${describe(cause)}`, { cause });
+      throw new ProxyCallError(`${label} failed: ${messageOf(cause)}`, { cause });
     },
   );
   if (status !== 200)
@@ -85,23 +85,18 @@ async function call(timeoutMs: number, method: string, url: string, body?: unkno
   const label = `${method} ${url} on the network proxy`;
   const signal = AbortSignal.timeout(timeoutMs);
   const json = { body: JSON.stringify(body), headers: { 'content-type': 'application/json' } };
-  let response: Response;
+  let status: number;
   let text: string;
   try {
-    response = await fetch(url, { method, signal, dispatcher, ...(body !== undefined && json) });
-    text = await response.text();
+    // `fetch` would cost several times as much CPU, and one partition takes dozens of calls.
+    const response = await request(url, { method, signal, dispatcher, ...(body !== undefined && json) });
+    status = response.statusCode;
+    text = await response.body.text();
   } catch (cause) {
     const timedOut = signal.aborted;
-    const reason = timedOut ? `no response within ${timeoutMs} ms` : describe(cause);
+    const reason = timedOut ? `no response within ${timeoutMs} ms` : messageOf(cause);
     throw new ProxyCallError(`${label} failed: ${reason}`, { cause, timedOut });
   }
-  if (response.ok) return text;
-  const { status } = response;
+  if (status < 300) return text;
   throw new ProxyCallError(`${label} was refused with ${status}: ${text.trim().slice(0, 500)}`, { status });
-}
-
-/** Prefers the message of the error's cause, because `fetch` itself only reports "fetch failed". */
-function describe(error: unknown): string {
-  const { message, cause } = error as Partial<Error> & { readonly cause?: Partial<Error> };
-  return cause?.message ?? message ?? String(error);
 }

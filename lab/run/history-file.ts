@@ -1,6 +1,7 @@
 import { createWriteStream } from 'node:fs';
 import { readHistory } from '../formats/history/read-history.ts';
 import { writeError, type LabError } from '../support/lab-error.ts';
+import { writeBatched } from '../support/write-batched.ts';
 import type { HistorySink } from './recorder.ts';
 
 /**
@@ -17,7 +18,7 @@ export function historyFile(path: string, onFailure: (error: LabError) => void):
   });
   return {
     append(line) {
-      if (failure === undefined) stream.write(`${line}\n`);
+      if (failure === undefined) writeBatched(stream, `${line}\n`);
     },
     async close() {
       if (failure === undefined) {

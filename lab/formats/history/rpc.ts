@@ -82,6 +82,14 @@ const line = z.union([
   z.looseObject({ re: natural }),
 ]);
 
+const compile = () => ({
+  line: z.compile(line),
+  request: z.compile(rpcRequestSchema),
+  response: z.compile(rpcResponseSchema),
+});
+/** Compiled on first use, because most commands parse no RPC. */
+let compiled: ReturnType<typeof compile> | undefined;
+
 export type RpcLine =
   | { readonly kind: 'call'; readonly id: number; readonly from: string; readonly call: Call }
   /** An implementation-specific RPC that `docs/rpc.md` does not define. */
@@ -92,12 +100,13 @@ export type RpcLine =
  * Parses one line of the peer protocol. If it violates `docs/rpc.md`, throws an error that names the field.
  */
 export function readRpcLine(text: string): RpcLine {
-  const value = line.parse(JSON.parse(text));
+  compiled ??= compile();
+  const value = compiled.line.parse(JSON.parse(text));
   if ('re' in value)
-    return { kind: 'answer', re: value.re as number, answer: rpcResponseSchema.parse(value) };
+    return { kind: 'answer', re: value.re as number, answer: compiled.response.parse(value) };
   const { type, id, from } = value as { type: string; id: number; from: string };
   if (!isCall(type)) return { kind: 'own-call' };
-  return { kind: 'call', id, from, call: rpcRequestSchema.parse(value) };
+  return { kind: 'call', id, from, call: compiled.request.parse(value) };
 }
 
 /** Returns whether `docs/rpc.md` defines an RPC of this type. */

@@ -127,7 +127,8 @@ function toxiproxyContainer(
     .withName(`raft-lab-${options.runId}-toxiproxy`)
     .withLabels(labelsOf(options.runId))
     .withCommand([`-host=${networks.front.subnet.proxy}`, `-port=${adminPort}`])
-    .withEnvironment({ LOG_LEVEL: 'fatal' });
+    // Each chunk passes several goroutines. On one thread, that wakes no other CPU.
+    .withEnvironment({ LOG_LEVEL: 'fatal', GOMAXPROCS: '1' });
   if (router !== undefined) return container.withNetworkOf(router);
   const ports = publishedPorts(networks, options);
   return container

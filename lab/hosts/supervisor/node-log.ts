@@ -2,6 +2,7 @@ import { createWriteStream, type WriteStream } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ClusterOptions } from '../../cluster/cluster.ts';
+import { writeBatched } from '../../support/write-batched.ts';
 import { MonotonicClock } from './monotonic-clock.ts';
 
 /** How much of the latest output is kept in memory for error reports. */
@@ -105,6 +106,6 @@ export class NodeLog implements AsyncDisposable {
     const stamped = Buffer.from(this.#isInsideLine ? lines : `${stamp}${lines}`, 'latin1');
     this.#isInsideLine = !lines.endsWith('\n');
     this.#fileBytes += stamped.length;
-    this.#file.write(stamped);
+    writeBatched(this.#file, stamped);
   }
 }
