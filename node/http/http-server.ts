@@ -1,6 +1,6 @@
 /** The HTTP server, which connects the network to the routes. */
 import { once } from 'node:events';
-import { createServer } from 'node:http';
+import { createServer, IncomingMessage, ServerResponse, type Server } from 'node:http';
 import express, { type Express, type Request } from 'express';
 import type { Address } from '../transport/transport.ts';
 import type { HttpResponse } from './exchange.ts';
@@ -45,9 +45,21 @@ export function createApp(respond: Respond): Express {
   return app;
 }
 
+/**
+ * Express replaces the prototype of each request and response, which makes V8 drop its fast paths for them. This server
+ * creates them with the right prototypes.
+ */
+function serverFor(app: Express): Server {
+  class AppRequest extends IncomingMessage {}
+  class AppResponse<Incoming extends IncomingMessage> extends ServerResponse<Incoming> {}
+  app.request = Object.setPrototypeOf(AppRequest.prototype, app.request) as Express['request'];
+  app.response = Object.setPrototypeOf(AppResponse.prototype, app.response) as Express['response'];
+  return createServer({ ...serverOptions, IncomingMessage: AppRequest, ServerResponse: AppResponse }, app);
+}
+
 /** Resolves once the port is bound, and rejects if binding fails. */
 export async function openHttpServer(options: HttpServerOptions): Promise<AsyncDisposable> {
-  const server = createServer(serverOptions, createApp(options.respond));
+  const server = serverFor(createApp(options.respond));
   server.maxConnections = maxConnections;
   await once(server.listen(options.listen.port, options.listen.host), 'listening');
   return {

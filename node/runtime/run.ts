@@ -1,6 +1,7 @@
 /** Runs a node as a process: reads the environment, handles signals and sets the exit code. */
 import modules from 'node:module';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
 import { pino } from 'pino';
 import { InvariantViolation } from '../core/assert.ts';
 import { readSettings, type Settings, SettingsError } from '../settings.ts';
@@ -38,8 +39,12 @@ export async function runNode(own: OwnComposition): Promise<never> {
   (modules as Partial<typeof modules>).flushCompileCache?.();
   const logger = pino({ base: { node: settings.id } });
   try {
-    const parts = settings.trace ? traced(composition, print) : composition;
+    const parts = settings.trace ? traced(composition, tracePrinter()) : composition;
     const { node, resources, failure } = await startNode(settings, parts, logger);
+    // Under test, a node lives for seconds, which is too short to repay V8's most expensive compiler for all but the
+    // hottest code. On the command line, this flag would invalidate the compile cache.
+    if (Number.parseInt(process.versions.node) >= 22)
+      setFlagsFromString('--invocation-count-for-turbofan=30000');
     const signal = new Promise<'stop'>((resolve) => {
       for (const name of ['SIGTERM', 'SIGINT'] as const) process.once(name, () => resolve('stop'));
     });
@@ -62,9 +67,21 @@ export async function runNode(own: OwnComposition): Promise<never> {
   }
 }
 
-/** Prints trace lines with a single synchronous write, so that none is lost if the process is killed. */
-function print(lines: readonly TraceLine[]): void {
-  process.stdout.write(lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
+/**
+ * Returns a function that prints trace lines synchronously, so that none is lost if the process is killed. The entries
+ * that are applied together take one write. Their responses wait for promises, so the lines still come first.
+ */
+function tracePrinter(): (lines: readonly TraceLine[]) => void {
+  let waiting = '';
+  const flush = (): void => {
+    if (waiting !== '') process.stdout.write(waiting);
+    waiting = '';
+  };
+  return (lines) => {
+    if (waiting === '') queueMicrotask(flush);
+    for (const line of lines) waiting += `${JSON.stringify(line)}\n`;
+    if (lines.some(({ raft }) => raft !== 'apply')) flush();
+  };
 }
 
 function describe(error: unknown): string {
