@@ -10,7 +10,7 @@ const remove: Fault = { kind: 'membership', change: 'remove', target: 'leader' }
 const kill: Fault = { kind: 'kill', target: 'followers:1' };
 const pause: Fault = { kind: 'pause', target: 'leader' };
 
-/** Returns the remaining-time text that the live screen shows `seconds` after the fault phase began. */
+/** Returns the text that the live screen shows `seconds` after the fault phase began. */
 function phaseAfter(seconds: number): string | undefined {
   const schedule = [
     { id: 'one', afterMs: 1_000, forMs: 1_000, fault: kill },
@@ -33,17 +33,17 @@ function phaseAfter(seconds: number): string | undefined {
   return rows.find((row) => row.startsWith('  phase'))?.split(phaseLabels.faults)[1];
 }
 
-test('shows the remaining time and, after it, the steps that are still running', () => {
+test('counts the faults and, after the planned time, names the one that is awaited', () => {
   const rows = [4, 11, 13.5, 14.7, 15.2, 16.5].map((seconds) => phaseAfter(seconds) ?? '');
-  expect(rows.map((row) => row.match(/\d+ s\b|remove|pause/g))).toEqual([
-    ['6 s'],
-    ['remove', 'pause'],
-    ['remove', 'pause'],
-    ['remove', 'pause'],
-    ['remove'],
-    ['0 s'],
+  expect(rows.map((row) => row.match(/\d of 3|remove|pause/g))).toEqual([
+    ['1 of 3'],
+    ['2 of 3', 'remove'],
+    ['2 of 3', 'remove'],
+    ['2 of 3', 'remove'],
+    ['3 of 3', 'remove'],
+    ['3 of 3'],
   ]);
-  expectGolden(`${rows.join('\n')}\n`, new URL('testdata/time-left.golden.txt', import.meta.url));
+  expectGolden(`${rows.join('\n')}\n`, new URL('testdata/faults-so-far.golden.txt', import.meta.url));
 });
 
 test('the screen of an interrupted run shows how to exit immediately', () => {

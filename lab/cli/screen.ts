@@ -1,8 +1,8 @@
 import { styleText } from 'node:util';
 import { createLogUpdate } from 'log-update';
-import type { Phase } from '../formats/history/history.ts';
 import { describeFault } from '../formats/plan/describe-fault.ts';
 import type { Plan, Step } from '../formats/plan/plan.ts';
+import { describePosition } from '../run/describe-position.ts';
 import { phaseLabels, type Progress } from '../run/progress.ts';
 
 /** Shows a run's progress until it is closed. */
@@ -49,7 +49,8 @@ export function frame(plan: Plan, title: string, progress: Progress, nowNs: numb
   const row = (name: string, value: string) => `  ${styleText('dim', name.padEnd(8))} ${value}`;
   return [
     styleText('bold', title),
-    row('phase', `${phaseLabels[progress.phase]}${timeLeft(plan, progress, nowNs)}`),
+    row('phase', `${phaseOf(plan, progress)}${overdue(plan, progress, nowNs)}`),
+    row('elapsed', `${Math.floor(nowNs / 1e9)} s`),
     row(
       'clients',
       `${progress.okPerSecond(nowNs)} ok/s   ${counts.ok} ok, ${counts.fail} refused, ${counts.info} unknown`,
@@ -65,49 +66,54 @@ export function frame(plan: Plan, title: string, progress: Progress, nowNs: numb
   ].join('\n');
 }
 
-/** Prints a plain line at each new phase and every five seconds, for logs and pipes. */
+/** Prints a plain line at each new phase or round, and every five seconds, for logs and pipes. */
 function plainLines({ plan, title, progress, stream, nowNs }: ScreenOptions): Screen {
   stream.write(`${title}\n`);
-  let phase: Phase | undefined;
+  let printed = '';
   let printedAtMs = 0;
   const timer = setInterval(() => {
     const now = nowNs();
-    if (progress.phase === phase && now / 1e6 - printedAtMs < lineEveryMs) return;
-    phase = progress.phase;
+    const { phase, steps } = progress;
+    const position = `${phase} ${plan.schedule.findLast(({ id, round }) => round !== undefined && steps.has(id))?.round}`;
+    if (position === printed && now / 1e6 - printedAtMs < lineEveryMs) return;
+    printed = position;
     printedAtMs = now / 1e6;
     const { counts } = progress;
     const leader = progress.leader === undefined ? 'no leader' : `${progress.leader} leads${progress.inTerm}`;
-    const faults = progress.faults.size === 0 ? '' : `; ${[...progress.faults.values()].join(' · ')}`;
+    // A round's description stands for its faults.
+    const isInRound = plan.schedule.some(({ id, round }) => round !== undefined && progress.faults.has(id));
+    const faults =
+      progress.faults.size === 0 || isInRound ? '' : `; ${[...progress.faults.values()].join(' · ')}`;
     const done = `${counts.ok} ok, ${counts.fail} refused, ${counts.info} unknown`;
     stream.write(
-      `${(now / 1e9).toFixed(1).padStart(6)} s  ${phaseLabels[phase]}${timeLeft(plan, progress, now)}: ${done}${progress.knowsLeader ? `; ${leader}` : ''}${faults}\n`,
+      `${(now / 1e9).toFixed(1).padStart(6)} s  ${phaseOf(plan, progress)}${overdue(plan, progress, now)} (${done}${progress.knowsLeader ? `; ${leader}` : ''}${faults})\n`,
     );
   }, redrawEveryMs);
   return { close: () => clearInterval(timer) };
 }
 
-function timeLeft(plan: Plan, progress: Progress, nowNs: number): string {
-  if (progress.isInterrupted) return '; interrupted, press Ctrl-C again to exit immediately';
-  if (progress.phase !== 'faults') return '';
-  if (progress.isOpenEnded) return ', until Ctrl-C';
-  // The schedule waits for slow restarts, so count from the latest step that has begun.
-  const latest = plan.schedule.findLast(({ id, on }) => on === undefined && progress.beganNs.has(id));
-  const sinceNs = (latest && progress.beganNs.get(latest.id)) ?? progress.phaseBeganNs;
-  const next = latest && plan.schedule[plan.schedule.indexOf(latest) + 1];
-  // A round may take longer than its estimate, and the countdown must not jump back.
-  const untilMs = next !== undefined && (latest?.round ?? next.round) !== undefined ? next.afterMs : Infinity;
-  const leftMs = plan.durationMs - Math.min(untilMs, (latest?.afterMs ?? 0) + (nowNs - sinceNs) / 1e6);
-  if (leftMs > 0) return `, ${Math.ceil(leftMs / 1_000)} s left`;
-  const awaited = plan.schedule.flatMap((step) => awaitedOf(step, progress));
-  return awaited.length === 0 ? ', 0 s left' : `; time is up, waiting for ${awaited.join(', ')}`;
+function phaseOf(plan: Plan, progress: Progress): string {
+  const label = phaseLabels[progress.phase];
+  if (progress.isInterrupted) return `${label}; interrupted, press Ctrl-C again to exit immediately`;
+  return progress.isOpenEnded && progress.phase === 'faults'
+    ? `${label}, until Ctrl-C`
+    : describePosition(plan, progress);
+}
+
+/** Names what a plan without rounds still waits for, once its duration has passed. */
+function overdue(plan: Plan, progress: Progress, nowNs: number): string {
+  const isLate = progress.phase === 'faults' && nowNs - progress.phaseBeganNs > plan.durationMs * 1e6;
+  if (!isLate || progress.isOpenEnded || plan.schedule.some(({ round }) => round !== undefined)) return '';
+  const [first] = plan.schedule.flatMap((step) => awaitedOf(step, progress));
+  return first === undefined ? '' : `; waiting for ${first}`;
 }
 
 /**
  * Describes what an unfinished plan step is waiting for. A step can outlast the plan's duration, for example
  * if there is no leader to target yet, or a membership change is still pending.
  */
-function awaitedOf({ id, on, round, fault }: Step, progress: Progress): string[] {
-  if ((on ?? round) !== undefined && !progress.steps.has(id)) return [];
+function awaitedOf({ id, on, fault }: Step, progress: Progress): string[] {
+  if (on !== undefined && !progress.steps.has(id)) return [];
   const { stage, what } = progress.steps.get(id) ?? { stage: 'waits', what: describeFault(fault, []) };
   const rest = awaited[stage];
   return rest === undefined ? [] : [`${what} ${rest}`];

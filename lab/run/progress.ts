@@ -35,8 +35,6 @@ export class Progress {
     string,
     { readonly stage: NemesisEvent['value']['stage']; readonly what: string }
   >();
-  /** When each plan step began, by step id. */
-  readonly beganNs = new Map<string, number>();
   /**
    * Messages about events that are certain to fail the run, such as a node crash. They are shown immediately.
    */
@@ -47,7 +45,6 @@ export class Progress {
     if (event.process === 'nemesis') {
       const { step, stage, fault, nodes } = event.value;
       this.steps.set(step, { stage, what: describeFault(fault, nodes) });
-      if (stage === 'begins' && !this.beganNs.has(step)) this.beganNs.set(step, event.time);
       if (stage === 'in-force') this.faults.set(step, describeFault(fault, nodes));
       if (stage === 'over' || stage === 'failed') this.faults.delete(step);
       return;

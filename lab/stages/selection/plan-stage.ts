@@ -6,7 +6,8 @@ import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { describeNode } from '../../cluster/node-spec.ts';
 import { faultTraits } from '../../formats/plan/plan.ts';
 import { nodeRecord, testedNode } from '../../results/run-store/node-record.ts';
-import { phaseLabels, Progress } from '../../run/progress.ts';
+import { describePosition } from '../../run/describe-position.ts';
+import { Progress } from '../../run/progress.ts';
 import { labCommand, replayCommand } from '../../support/lab-command.ts';
 import { checkRun } from '../check-run.ts';
 import type { CheckedRun } from '../run-result.ts';
@@ -63,15 +64,14 @@ async function inRealTime(
 ): Promise<StageResult<PlanEvidence>> {
   const plan = selected.realPlan ?? selected.plan;
   const progress = new Progress();
+  let position = '';
   const checked = await clusterStage(node, context, {
     ...selected,
     plan,
     onEvent(event) {
       progress.see(event);
-      const limit = progress.phase === 'faults' ? ` for at least ${plan.durationMs / 1_000} s` : '';
-      context.onProgress?.(
-        `${phaseLabels[progress.phase]}${limit}: ${countOf(progress.counts.ok, 'operation')}`,
-      );
+      if (event.process === 'nemesis' || event.f === 'phase') position = describePosition(plan, progress);
+      context.onProgress?.(`${position} (${countOf(progress.counts.ok, 'operation')})`);
     },
   });
   if (outcomeOf(checked) !== 'failed' && context.signal.aborted) throw interrupted('during a run');
