@@ -18,8 +18,9 @@ export function checksOfItem(
   { questions, isWeighted }: RulesItem,
   progress: SubmissionProgress,
 ): CheckResult[] {
+  const names = new Set(questions);
   return checksOf(progress, 'rules')
-    .filter(({ check }) => questions.includes(check))
+    .filter(({ check }) => names.has(check))
     .map((check) => {
       const rule = isWeighted && check.diagnosis?.rule;
       return rule === undefined ? check : { ...check, outcome: 'fail', section: rule };
