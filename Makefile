@@ -82,28 +82,32 @@ install: $(TOOLS) ## install all dependencies; other targets install what they n
 check: $(TOOLS) ## check types, lint, formatting, import rules and unused code (needs python3 and Go)
 	@$(MAKE) --no-print-directory --jobs 2 --keep-going --output-sync $(CHECKS)
 
-# ESLint takes about as long as all others together, so it starts first.
-CHECKS := check-eslint check-types check-languages check-format check-others
+CHECKS := check-oxlint check-languages check-eslint check-others check-format check-types
+ESLINT := eslint --cache --cache-strategy content --cache-location .cache/check/eslint
+PRETTIER := prettier --cache --cache-location .cache/check/prettier --log-level warn
 .PHONY: $(CHECKS)
+check-oxlint:
+	oxlint --type-aware
 check-eslint:
-	eslint .
+	$(ESLINT) .
 # TypeScript 7 is much faster, but ESLint and the build need version 6. Both call their program `tsc`, so use its path.
 check-types:
-	node node_modules/typescript-native/bin/tsc --noEmit -p .
+	node node_modules/typescript-native/bin/tsc --noEmit -p . --incremental --tsBuildInfoFile .cache/check/types
 	node node_modules/typescript-native/bin/tsc -p lab/browser/page
 check-languages:
 	tools/lint.sh
 check-format:
-	prettier --check --log-level warn .
+	$(PRETTIER) --check .
 check-others:
 	depcruise checker workloads node lab --config .dependency-cruiser.cjs
-	knip --config knip.config.mjs
+	knip --config knip.config.mjs --cache --cache-location .cache/check/knip
 	node tools/vocabulary.mjs
 
 .PHONY: fmt
 fmt: $(TOOLS) ## format, and apply the linters' fixes (needs python3 and Go)
-	prettier --write --log-level warn .
-	eslint --fix .
+	$(ESLINT) --fix .
+	oxlint --type-aware --fix
+	$(PRETTIER) --write .
 	tools/lint.sh --fix
 
 .PHONY: test-long

@@ -1,3 +1,4 @@
+// The rules that need no types, whose results can be cached by file. oxlint.config.ts has the others.
 import nodePlugin from 'eslint-plugin-n';
 import tseslint from 'typescript-eslint';
 import manifest from './package.json' with { type: 'json' };
@@ -22,30 +23,11 @@ const sentenceInMatcher = {
 
 export default tseslint.config(
   { ignores: ['**/dist/', '**/node_modules/', 'store/', '.cache/', 'examples/runners/', 'compat/testdata/'] },
-  ...tseslint.configs.strictTypeChecked,
-  ...tseslint.configs.stylisticTypeChecked,
+  ...tseslint.configs.strict,
+  ...tseslint.configs.stylistic,
   {
-    languageOptions: {
-      parserOptions: {
-        projectService: { allowDefaultProject: ['*.mjs', '*.cjs'] },
-        tsconfigRootDir: import.meta.dirname,
-      },
-    },
     rules: {
       '@typescript-eslint/consistent-type-definitions': ['error', 'interface'],
-      // This rule is slow, and the code may declare no enums.
-      '@typescript-eslint/no-unsafe-enum-assignment': 'off',
-      '@typescript-eslint/no-non-null-assertion': 'error',
-      '@typescript-eslint/switch-exhaustiveness-check': [
-        'error',
-        { considerDefaultExhaustiveForUnions: true },
-      ],
-      '@typescript-eslint/restrict-template-expressions': [
-        'error',
-        { allowNumber: true, allowBoolean: true, allowNullish: true },
-      ],
-      '@typescript-eslint/no-confusing-void-expression': ['error', { ignoreArrowShorthand: true }],
-      '@typescript-eslint/no-unnecessary-condition': ['error', { allowConstantLoopConditions: true }],
       '@typescript-eslint/no-unused-vars': [
         'error',
         { argsIgnorePattern: '^_', varsIgnorePattern: '^_', caughtErrorsIgnorePattern: '^_' },
@@ -91,19 +73,10 @@ export default tseslint.config(
     },
   },
   {
-    files: ['**/*.test.ts', '**/*.conformance.ts'],
+    files: ['**/*.test.ts', '**/*.conformance.ts', '**/{testdata,testing}/*-tests.ts'],
     rules: {
-      '@typescript-eslint/no-floating-promises': [
-        'error',
-        { allowForKnownSafeCalls: ['test', 'it', 'describe'] },
-      ],
       'no-restricted-syntax': ['error', ...restrictedSyntax, sentenceInMatcher],
     },
-  },
-  {
-    // These tests use deprecated names on purpose, as programs written for earlier releases do.
-    files: ['compat/programs.test.ts'],
-    rules: { '@typescript-eslint/no-deprecated': 'off' },
   },
   {
     // Students fill in the empty handlers.
@@ -111,9 +84,9 @@ export default tseslint.config(
     rules: { '@typescript-eslint/no-unused-vars': 'off', '@typescript-eslint/no-empty-function': 'off' },
   },
   {
-    files: ['*.mjs', '**/*.config.mjs', '**/*.mjs', '**/*.cjs'],
-    ...tseslint.configs.disableTypeChecked,
-    rules: { ...tseslint.configs.disableTypeChecked.rules, 'no-restricted-syntax': 'off' },
+    // Other tools load these by their default export.
+    files: ['*.config.ts', 'tools/test/{pools,reporter,run-file}.ts', '**/*.mjs', '**/*.cjs'],
+    rules: { 'no-restricted-syntax': 'off' },
   },
   {
     files: ['**/*.cjs'],

@@ -89,11 +89,8 @@ lint_go() {
   # Go compiles its standard library once for each combination of settings. These are the ones of the lab's own builds.
   export CGO_ENABLED=0
   for module in "${files[@]}"; do
-    # This benchmark driver needs much of etcd, which takes minutes to compile.
-    if [[ $module == bench/peers/etcd/go.mod && ${RAFT_LAB_NIGHTLY:-} != 1 ]]; then
-      echo "tools/lint.sh: skipped go vet in bench/peers/etcd; RAFT_LAB_NIGHTLY=1 includes it."
-      continue
-    fi
+    # This benchmark driver needs much of etcd, which takes minutes to compile. Its soak test vets it.
+    [[ $module != bench/peers/etcd/go.mod ]] || continue
     run go vet -C "$(dirname "$module")" -trimpath ./...
   done
   run node --conditions=raft-lab:source tools/vet-overlays.mjs
@@ -133,6 +130,24 @@ lint_c() {
   done
 }
 
+# Lints a language, unless it has passed before with the same files, settings and compilers.
+# The further arguments are the git pathspecs of the files that decide the result.
+lint_if_changed() {
+  local language=$1 stamp=.cache/check/$1 failed_before=$failed inputs digest
+  inputs=$(sources "${@:2}" 'tools/lint*')
+  digest=$({
+    echo "$inputs"
+    git hash-object --stdin-paths <<<"$inputs"
+    go version || true
+    cc --version || true
+  } 2>&1 | git hash-object --stdin)
+  if [[ -f $stamp && $(<"$stamp") == "$digest" ]]; then return; fi
+  failed=0
+  "lint_$language"
+  if [[ $failed == 0 ]] && ! $fix; then mkdir -p .cache/check && echo "$digest" >"$stamp"; fi
+  failed=$((failed | failed_before))
+}
+
 fix=false
 if [[ ${1:-} == --fix ]]; then
   fix=true
@@ -142,10 +157,10 @@ fi
 need git 'Install git.'
 for language in "$@"; do
   case $language in
-    python) lint_python ;;
-    go) lint_go ;;
+    python) lint_if_changed python '*.py' '*ruff.toml' mypy.ini ;;
+    go) lint_if_changed go '*.go' '*/go.mod' '*/go.sum' lab/raftgo examples/mit examples/tinykv tools/vet-overlays.mjs ;;
     shell) lint_shell ;;
-    c) lint_c ;;
+    c) lint_if_changed c '*.c' '*.h' ;;
     *) fail "expected python, go, shell or c, saw $language" ;;
   esac
 done

@@ -122,7 +122,7 @@ describe('the visualization', () => {
 
   test('is self-contained, and its script parses', () => {
     expect(page).not.toMatch(/(src|href)=|https?:|import\(/);
-    // eslint-disable-next-line @typescript-eslint/no-implied-eval -- it is only parsed, not run
+    // oxlint-disable-next-line typescript/no-implied-eval -- it is only parsed, not run
     expect(() => new Function(pageScript)).not.toThrow();
   });
 });

@@ -160,7 +160,7 @@ describe('with a running cluster,', () => {
 
   test('a method can be a callback', async () => {
     await using cluster = await simulatedCluster();
-    // eslint-disable-next-line @typescript-eslint/unbound-method -- the cluster binds its methods
+    // oxlint-disable-next-line typescript/unbound-method -- the cluster binds its methods
     const { kill, stop } = cluster;
     const faults = await Promise.all(['n1', 'n2'].map(kill));
     expect(faults.map(({ nodes }) => nodes)).toEqual([['n1'], ['n2']]);
