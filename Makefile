@@ -15,7 +15,9 @@ RUNTIME := node_modules/.installed-runtime
 BROWSER := node_modules/.installed-browser
 TOOLS := node_modules/.installed
 RAFT_LAB := ./raft-lab
-JEST := NODE_OPTIONS="--experimental-vm-modules --disable-warning=ExperimentalWarning" jest
+JEST := node --min-semi-space-size=32 --experimental-vm-modules --disable-warning=ExperimentalWarning --conditions=raft-lab:source node_modules/jest/bin/jest.js
+# Runs the test files of some tiers. tools/test/filter.ts reads the variables.
+run-tiers = TIERS='$(1)' $(JEST) $(if $(FAILED)$(CHANGED)$(RESUME),--passWithNoTests) $(TESTS)
 
 # Variables of `make jepsen`.
 CLUSTER ?= auto
@@ -56,8 +58,8 @@ fetch-images:
 	@node tools/fetch-images.mjs
 
 .PHONY: test
-test: $(TOOLS) ## run the short tests; TESTS= selects files or folders
-	@$(JEST) $(TESTS)
+test: $(TOOLS) ## run the short tests; TESTS= FAILED=1 CHANGED=1 RESUME=1
+	@$(call run-tiers,short)
 
 .PHONY: grade
 grade: $(RUNTIME) ## grade examples/class; CLASS= RUBRIC= OUT= JOBS= CLUSTER=
@@ -111,8 +113,8 @@ fmt: $(TOOLS) ## format, and apply the linters' fixes (needs python3 and Go)
 	tools/lint.sh --fix
 
 .PHONY: test-long
-test-long: $(TOOLS) ## run the end-to-end tests; TESTS= selects files or folders
-	@$(JEST) $(foreach path,$(or $(TESTS),.),'^(?=.*$(path)).*.long.test')
+test-long: $(TOOLS) ## run the simulation and system tests; TESTS= and so on
+	@$(call run-tiers,sim system)
 
 .PHONY: bench
 BENCHMARKS = $(shell sed -n 's/^bench-\([a-z-]*\):.*/\1/p' Makefile)
@@ -131,10 +133,15 @@ clean: ## remove dependencies, build output and stored runs
 
 ##@ More tests
 
-.PHONY: test-nightly
-test-nightly: export RAFT_LAB_NIGHTLY := 1
-test-nightly: $(TOOLS) ## run the short and the long tests with all their repetitions: every mutant, language and way to install; TESTS=
-	@$(JEST) $(foreach path,$(or $(TESTS),.),'^(?=.*$(path)).*(.long.test|.test)')
+.PHONY: test-sim test-system test-soak test-nightly
+test-sim: $(TOOLS) ## run the tests that compute for long, mostly in virtual time; TESTS= FAILED=1 CHANGED=1 RESUME=1
+	@$(call run-tiers,sim)
+test-system: $(TOOLS) ## run the tests with real clusters, stores, browsers and installations; variables as above
+	@$(call run-tiers,system)
+test-soak: $(TOOLS) ## run fresh seeds and cross products, which CI leaves out; variables as above, and FIRST_SEED=
+	@$(call run-tiers,soak)
+test-nightly: $(TOOLS) ## run all four tiers; TESTS= and the other variables as above
+	@$(call run-tiers,short sim system soak)
 
 .PHONY: golden
 golden: $(TOOLS) ## rewrite the golden files; review every changed line before you commit
@@ -151,11 +158,11 @@ go: ## run the tests of the Go bridge to course code # SEEDS= is accepted and ig
 
 .PHONY: java
 java: $(TOOLS) ## run the tutorial on the Java starter and its solution (needs a JDK, 17 or newer) # SEEDS= is accepted and ignored
-	@RAFT_LAB_NIGHTLY=1 $(JEST) docs/course.long.test -t 'in java'
+	@$(JEST) docs/course.system.test docs/course.soak.test -t 'in java'
 
 .PHONY: starters
 starters: $(TOOLS) ## run the whole tutorial on every starter and its solution (needs Go, Rust, a JDK, python3)
-	@RAFT_LAB_NIGHTLY=1 $(JEST) docs/course.long.test
+	@$(JEST) docs/course.system.test docs/course.soak.test
 
 .PHONY: grade-hostile
 grade-hostile: $(RUNTIME) ## grade the class in examples/hostile, whose submissions attack the grader, in containers; OUT=

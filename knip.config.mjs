@@ -14,13 +14,13 @@ export default {
   // The development tools and the links to our own packages are declared once, in tools/. Every workspace
   // may use them.
   ignoreDependencies: Object.keys(shared).filter(
-    (name) => !['knip', 'typescript', '@types/node'].includes(name),
+    (name) => !['knip', 'typescript', '@types/node'].includes(name) && !/^@?jest[/-]/.test(name),
   ),
   workspaces: {
     '.': {
       entry: [
         '*.config.mjs',
-        '.ci/*.mjs',
+        'oxlint.config.ts',
         '.dependency-cruiser.cjs',
         `{bench,compat,docker,docs,examples,lab}/${tests}`,
         'bench/**/*.ts',
@@ -59,7 +59,10 @@ export default {
         'umount',
       ],
     },
-    tools: { entry: ['*.mjs'], ignoreBinaries: ['go'] },
+    tools: {
+      entry: ['*.mjs', 'test/{filter,globals,pools,reporter,run-file}.ts', tests],
+      ignoreBinaries: ['go'],
+    },
     checker: { entry: ['cli/main.ts', 'workers/thread.ts', tests] },
     workloads: { entry: [tests] },
     node: { entry: [tests], includeEntryExports: true, ignoreBinaries: ['mount', 'umount'] },

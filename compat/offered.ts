@@ -156,7 +156,7 @@ async function commandLines(): Promise<string[]> {
 
 /** Make targets that only benchmark or test this project, and are therefore not public. */
 const internalTargets =
-  /^(bench|fuzz)-|^(golden|power|mine|sim-mutants|toxiproxy|slurm|pack|build|version|offered|test-long)$/;
+  /^(bench|fuzz)-|^(golden|power|mine|sim-mutants|toxiproxy|slurm|pack|build|version|offered|test-(long|sim|system|soak))$/;
 
 /**
  * Returns the public make targets and their variables. Deprecated aliases of targets always count as public.

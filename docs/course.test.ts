@@ -1,4 +1,4 @@
-/** Checks that the course's pages, steps and solutions agree. `course.long.test.ts` runs them. */
+/** Checks that the course's pages, steps and solutions agree. `course.system.test.ts` runs them. */
 import { cpSync, globSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Checks that mutants.md lists every mutant. `mutants.long.test.ts` reruns them. */
+/** Checks that mutants.md lists every mutant. `mutants.sim.test.ts` reruns them. */
 import { describe, expect, test } from '@jest/globals';
 import { mutants } from '../lab/support/mutants.ts';
 import { outOfReach } from '../lab/sim/measure/out-of-reach.ts';

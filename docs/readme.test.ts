@@ -46,7 +46,7 @@ test("the failure in the README's transcript is the one that its mutant has in v
   for (const part of shown.split('  …\n')) expect(printed).toContain(part);
 });
 
-test("the README's adapter is the one that examples/consul.long.test.ts runs", () => {
+test("the README's adapter is the one that examples/consul.system.test.ts runs", () => {
   const shown = fencesIn('../README.md').filter(({ language }) => language === 'yaml');
   expect(shown.map(({ text }): unknown => parse(text))).toEqual([
     parse(read('../examples/consul/consul.yaml')),

@@ -2,7 +2,7 @@ name: ci
 on:
   push: { branches: [main] }
   pull_request:
-  # The nightly run adds the exhaustive repetitions. Start it by hand before a release.
+  # The nightly run adds the soak tests. Start it by hand before a release.
   schedule: [{ cron: '17 2 * * *' }]
   workflow_dispatch:
 permissions: { contents: read }
@@ -49,7 +49,7 @@ jobs:
       - uses: actions/setup-go@v6
         with: { go-version: stable, cache: false }
       - run: make jepsen
-      - run: make test TESTS=lab/hosts/process/without-linux.test.ts
+      - run: make test TESTS=lab/hosts/process/without-linux.system.test.ts
       - run: ./raft-lab verify examples/python
       - run: ./raft-lab verify examples/mit --part 3b
       - if: always()

@@ -1,6 +1,6 @@
 /**
  * The crash model (docs/crash-points.md): the directories that a power cut can leave after each operation of
- * a record. `crash-states.long.test.ts` compares the model with a real ext4.
+ * a record. `crash-states.system.test.ts` compares the model with a real ext4.
  */
 import type { DirectoryState } from './record/directory-state.ts';
 import { carries, isChange, pageBytes, remainsOfLost, type Change, type Write } from './record/operation.ts';

@@ -1,4 +1,4 @@
-/** Follows a student through the tutorial. The checkpoints are fakes; `lab/cli/verify-steps.long.test.ts` runs real ones. */
+/** Follows a student through the tutorial. The checkpoints are fakes; `lab/cli/verify-steps.system.test.ts` runs real ones. */
 import { mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -48,11 +48,13 @@ export async function jepsen(plan: string, ...args: string[]): Promise<Results> 
       out,
       ...args,
     ],
-    { stdio: ['ignore', 'pipe', 'inherit'] },
+    { stdio: ['ignore', 'pipe', 'pipe'] },
   );
-  let stdout = '';
+  let [stdout, stderr] = ['', ''];
+  child.stderr.on('data', (chunk) => (stderr += String(chunk)));
   child.stdout.on('data', (chunk) => (stdout += String(chunk)));
   await new Promise((done) => child.on('close', done));
+  if (stdout === '') throw new Error(stderr);
   return { ...(JSON.parse(stdout) as Results), directory: join(out, 'latest') };
 }
 

@@ -1,4 +1,4 @@
-"""Sequences of file operations for crash-states.long.test.ts. Usage: sequences.py NAME DIRECTORY
+"""Sequences of file operations for crash-states.system.test.ts. Usage: sequences.py NAME DIRECTORY
 
 Each sequence starts with the flushed files `db` and `log`, and gets an open descriptor of `db`.
 """

@@ -1,3 +1,4 @@
+/** @isolated because Testcontainers remembers the first engine that it finds. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { createServer, type AddressInfo, type Server } from 'node:net';
 import { tmpdir } from 'node:os';

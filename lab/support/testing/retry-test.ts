@@ -13,7 +13,7 @@ export function retryIf(condition: boolean, reason: string): void {
 
 /**
  * Runs `attempt` again if it calls for that with `retryIf`, at most `attemptsMax` times in all. Any other error, such
- * as a failed assertion, fails the test at once. Each retry is listed in Jest's summary (`.ci/summary-reporter.mjs`),
+ * as a failed assertion, fails the test at once. Each retry is listed in Jest's summary (`tools/test/reporter.ts`),
  * so that a test that gets flakier is noticed.
  */
 export function retryTest<Result>(

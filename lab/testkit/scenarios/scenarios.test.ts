@@ -1,4 +1,4 @@
-/** Runs the ready-made scenarios in the simulator. `real-clusters.long.test.ts` runs them with real processes. */
+/** Runs the ready-made scenarios in the simulator. `real-clusters.system.test.ts` runs them with real processes. */
 import { describe, expect, test } from '@jest/globals';
 import { assertPassed } from '../assertions.ts';
 import { runScenarioOn, type ScenarioResult } from '../run-scenario.ts';

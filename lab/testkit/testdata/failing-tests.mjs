@@ -1,4 +1,4 @@
-/** Tests that fail on purpose, for Jest or for `node:test`. `red-tests.long.test.ts` runs them. */
+/** Tests that fail on purpose, for Jest or for `node:test`. `red-tests.system.test.ts` runs them. */
 import { join } from 'node:path';
 import { startCluster } from '../index.ts';
 

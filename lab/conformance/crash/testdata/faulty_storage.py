@@ -1,4 +1,4 @@
-"""The Python node with one bug in its storage, for crash.long.test.ts. Usage: faulty_storage.py BUG"""
+"""The Python node with one bug in its storage, for crash.system.test.ts. Usage: faulty_storage.py BUG"""
 
 import contextlib
 import os

@@ -1,3 +1,4 @@
+/** @isolated because Testcontainers reads Docker's credentials only once. */
 import { Readable } from 'node:stream';
 import { expect, test } from '@jest/globals';
 import Docker from 'dockerode';

@@ -1,0 +1,4 @@
+/** @background Opens every page of the site. */
+import { describeSite } from './testing/site-tests.ts';
+
+describeSite(1);

@@ -1,0 +1,157 @@
+/** Shared by `site.browser.system.test.ts` and `site.browser.soak.test.ts`. */
+import { execFileSync } from 'node:child_process';
+import { existsSync, globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import type { Browser, Page } from 'playwright-core';
+import { barriersOn, describeInBrowser, launchBrowser } from '../../lab/results/report/testdata/browser.ts';
+import type { Content } from '../../lab/browser/content.ts';
+import { pyodideFiles } from '../../lab/sim/browser/pyodide-files.ts';
+
+const limitMs = 1_200_000;
+const playground = 'docs/playground/index.html';
+/** The test intercepts all requests, so this host is never contacted. */
+const home = 'http://site.test/any/where/';
+
+/** @param stride of this many pages, one is opened */
+export function describeSite(stride: number): void {
+  describeInBrowser('the site', () => {
+    const folder = mkdtempSync(join(tmpdir(), 'raft-lab-site-'));
+    let browser: Browser;
+    let page: Page;
+    let pages: readonly string[] = [];
+    const problems: string[] = [];
+
+    beforeAll(async () => {
+      execFileSync('make', ['site', `SITE=${folder}`], {
+        cwd: join(import.meta.dirname, '../..'),
+        stdio: 'pipe',
+      });
+      pages = globSync('**/*.html', { cwd: folder }).filter(
+        (file) => file !== '404.html' && file !== playground,
+      );
+      browser = await launchBrowser();
+      page = await browser.newPage({ viewport: { width: 1_280, height: 900 } });
+      page.on('pageerror', (error) => problems.push(`${page.url()}: ${error.message}`));
+      page.on('console', (message) => problems.push(`${page.url()}: ${message.text()}`));
+      await page.route('**', async (route) => {
+        const url = route
+          .request()
+          .url()
+          .replace(/[?#].*$/, '')
+          .replace(/\/$/, '/index.html');
+        const file = join(folder, url.replace(home, ''));
+        if (url.startsWith(home) && existsSync(file)) return route.fulfill({ path: file });
+        problems.push(`${page.url()} requests the missing file ${url}`);
+        return route.fulfill({ status: 404 });
+      });
+    }, limitMs);
+    afterAll(async () => {
+      await browser.close();
+      rmSync(folder, { recursive: true });
+    });
+
+    const open = async (url: string): Promise<void> => {
+      await page.goto(url);
+      await page.waitForFunction("document.querySelector('#app')?.__vue_app__ !== null");
+    };
+
+    test('every link points to an existing page and anchor', () => {
+      const textOf = (file: string): string => readFileSync(join(folder, file), 'utf8');
+      const broken = pages.flatMap((file) =>
+        [...textOf(file).matchAll(/<a [^>]*href="([^"]+)"/g)].flatMap(([, href = '']) => {
+          const { origin, pathname, hash } = new URL(href, `${home}${file}`);
+          if (origin !== new URL(home).origin) return [];
+          const target = pathname.replace(new URL(home).pathname, '').replace(/(^|\/)$/, '$1index.html');
+          const exists = existsSync(join(folder, target));
+          // The playground's URL fragment names a tour, not an anchor.
+          const hasAnchor =
+            hash === '' ||
+            target === playground ||
+            textOf(target).includes(` id="${decodeURIComponent(hash.slice(1))}"`);
+          return exists && hasAnchor ? [] : [`${file}: ${href}`];
+        }),
+      );
+      expect(broken).toEqual([]);
+    });
+
+    test(
+      'pages load without errors or console messages',
+      async () => {
+        // Pages that only show a file's text have no scripts, so they are not opened.
+        const appPages = pages.filter((file) =>
+          readFileSync(join(folder, file), 'utf8').includes('id="app"'),
+        );
+        expect(appPages.length).toBeGreaterThan(50);
+        for (const file of appPages.filter((_, at) => at % stride === 0)) await open(`${home}${file}`);
+        expect(problems).toEqual([]);
+      },
+      limitMs,
+    );
+
+    test(
+      'search finds a page, and the playground opens from that page',
+      async () => {
+        await open(home);
+        await page.keyboard.press('Control+k');
+        await page.getByRole('searchbox').fill('linearizability');
+        await page.locator('.result').first().click();
+        await page.waitForURL((url) => url.href !== home);
+        await page.getByRole('link', { name: 'Playground', exact: true }).first().click();
+        await page.locator('.ring svg').waitFor();
+      },
+      limitMs,
+    );
+
+    test(
+      "the tutorial's page is linked, has Python, and its links lead to pages of the site",
+      async () => {
+        await open(home);
+        await page.getByRole('link', { name: 'Tutorial', exact: true }).first().click();
+        await page.locator('#chapter-text').waitFor();
+        const { sections, urls } = JSON.parse((await page.textContent('#content')) ?? '') as Content;
+        const links = Object.values(sections)
+          .flat()
+          .flatMap(({ html }) =>
+            Array.from(html.matchAll(/ href="(?!https:)([^"#]+)/g), ([, href = '']) => href),
+          );
+        const files = [
+          ...links,
+          ...Object.values(urls.help),
+          ...pyodideFiles.map((file) => `pyodide/${file}`),
+        ];
+        expect(links.length).toBeGreaterThan(20);
+        expect(files.filter((file) => !existsSync(join(folder, 'docs/tutorial', file)))).toEqual([]);
+      },
+      limitMs,
+    );
+
+    test(
+      'a report on a known bug opens',
+      async () => {
+        await open(`${home}docs/results.html`);
+        await page.locator('main li a[href*="reports/"]').first().click();
+        await page.getByText('What Raft does').waitFor();
+        expect(await page.locator('.steps button').count()).toBeGreaterThan(1);
+      },
+      limitMs,
+    );
+
+    test.each([
+      ['', 1_280, 'light'],
+      ['docs/course/1-election.html', 390, 'dark'],
+      ['docs/results.html', 390, 'light'],
+      ['docs/openapi.yaml.html', 1_280, 'dark'],
+    ] as const)(
+      'has no accessibility violations: /%s, %i px, %s',
+      async (path, width, colorScheme) => {
+        await page.emulateMedia({ colorScheme });
+        await page.setViewportSize({ width, height: 800 });
+        await open(`${home}${path}`);
+        expect(await barriersOn(page)).toEqual([]);
+      },
+      limitMs,
+    );
+  });
+}

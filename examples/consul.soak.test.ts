@@ -1,0 +1,9 @@
+/** Consul under the faults that CI tests on etcd. */
+import { expect } from '@jest/globals';
+import { retryTest } from '../lab/support/testing/retry-test.ts';
+import { test, attemptsMax, runWith } from './testing/consul-tests.ts';
+
+test('Consul passes a partition and a kill of its leader', () =>
+  retryTest(attemptsMax, async () => {
+    expect(await runWith('consistent')).toMatchObject({ linearizable: 'pass', coverage: 'pass' });
+  }));

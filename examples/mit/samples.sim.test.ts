@@ -1,0 +1,128 @@
+/** Runs conformance test cases on the changes of `samples.ts`, in virtual time. */
+import { spawnSync } from 'node:child_process';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, test } from '@jest/globals';
+import { allCases } from '../../lab/conformance/cases/all-cases.ts';
+import type { TestResult } from '../../lab/conformance/runner/test-result.ts';
+import { buildCourseWasm, canSimulate } from '../../lab/raftgo/build-wasm.ts';
+import { temporaryFolder } from '../../lab/raftgo/temporary-folder.ts';
+import { unsupportedDesign } from '../../lab/formats/history/limits.ts';
+import { testCourseProgram } from '../../lab/sim/raftgo/course-cases.ts';
+import { generateCoursePlan } from '../../lab/sim/raftgo/course-plan.ts';
+import { loadCourseProgram, type CourseProgram } from '../../lab/sim/raftgo/course-program.ts';
+import { simulateCourse } from '../../lab/sim/raftgo/simulate-course.ts';
+import { findingsOf } from '../../lab/conformance/runner/findings.ts';
+import { locateCaseFailure } from '../../lab/sim/raftgo-search/locate-case.ts';
+import { samples } from './samples.ts';
+import { writeSolution } from './write-solution.ts';
+
+const [, goMinor] = /go1\.(\d+)/.exec(String(spawnSync('go', ['version']).stdout)) ?? [];
+const hasGo = canSimulate(Number(goMinor));
+if (!hasGo) process.stderr.write('\nSKIPPED: the course samples did not run. They need Go 1.24.\n\n');
+
+(hasGo ? describe : describe.skip)('a solution', () => {
+  let built: CourseProgram;
+  beforeAll(async () => {
+    await using folder = await temporaryFolder(join(tmpdir(), 'raft-lab-samples-'));
+    built = loadCourseProgram(await buildCourseWasm(await writeSolution(folder.path, { patches: samples })));
+  });
+  const programWith = (names: string): CourseProgram => ({ ...built, env: { SAMPLES: names } });
+
+  async function resultOf(
+    names: string,
+    caseName: string,
+    locate?: typeof locateCaseFailure,
+  ): Promise<TestResult> {
+    const cases = allCases.filter(({ name }) => name === caseName);
+    for await (const result of testCourseProgram(
+      programWith(names),
+      cases,
+      new AbortController().signal,
+      locate,
+    ))
+      return { ...result, transcript: [] };
+    throw new Error(`${caseName} has no result`);
+  }
+
+  test.each([
+    ['slow-to-n2', 'followers-learned-anew'],
+    ['slow-to-n2', 'hopeless-candidate-keeps-nobody-quiet'],
+    ['short-timeouts', 'own-vote-remembered-under-a-leader'],
+    ['erases-snapshot persister-ignores-nil', 'snapshot-survives-restart'],
+    ['broadcasts-snapshots', 'other-history-discarded'],
+  ])('with %s passes %s', async (names, caseName) => {
+    expect(await resultOf(names, caseName)).toMatchObject({ outcome: 'passed' });
+  });
+
+  test.each([
+    ['keeps-match-index slow-to-n2', 'followers-learned-anew', { rule: 'committed-on-quorum' }],
+    ['counts-old-votes long-timeouts', 'old-votes-elect-nobody', { rule: 'elected-by-quorum' }],
+    ['counts-old-replies long-timeouts', 'old-acknowledgements-not-counted', {}],
+    ['matches-whole-log fast-to-n2', 'acknowledgement-covers-its-append', {}],
+    ['silent-when-reelected', 'followers-learned-anew', { rule: 'leader-serves' }],
+    ['silent-when-reelected', 'follower-of-later-term-brought-back', { rule: 'leader-serves' }],
+    ['loses-snapshot-term', 'snapshot-brings-state', {}],
+    ['leader-clears-vote', 'leader-keeps-its-vote', { rule: 'one-vote-a-term' }],
+    ['keeps-conflicts', 'other-history-discarded', { seen: expect.stringMatching(/\d+–\d+/) }],
+    ['erases-snapshot', 'snapshot-survives-restart', { seen: expect.stringContaining('Persister') }],
+    ['no-snapshot-flag', 'snapshot-brings-state', { seen: expect.stringContaining('SnapshotValid') }],
+    ['no-snapshot-index', 'snapshot-brings-state', { seen: expect.stringContaining('SnapshotIndex') }],
+    ['no-snapshot-data', 'snapshot-brings-state', { seen: expect.stringContaining('SnapshotValid') }],
+  ])('with %s fails %s', async (names, caseName, details) => {
+    const result = await resultOf(names, caseName);
+    expect(result).toMatchObject({ outcome: 'failed', ...details });
+    expect(result.testCase.isAdvice).toBeUndefined();
+  });
+
+  test.each([
+    ['resets-timer', 'hopeless-candidate-keeps-nobody-quiet'],
+    ['commits-to-log-end', 'commits-known-entries-only'],
+  ])('with %s gets a hint from %s', async (names, caseName) => {
+    expect(await resultOf(names, caseName)).toMatchObject({
+      outcome: 'failed',
+      testCase: { isAdvice: true },
+    });
+  });
+
+  test.each([
+    ['sends-when-deposed', 'works-after-lost-leadership', 'harmless', 'replicate'],
+    ['repairs-on-write', 'follower-led-back', 'harmless', 'replicate'],
+    ['never-repairs', 'follower-led-back', 'progress', 'replicate'],
+    ['loser-clears-vote', 'own-vote-remembered-under-a-leader', 'harmless', 'AppendEntries'],
+    ['heartbeat-clears-vote', 'own-vote-remembered-under-a-leader', 'data', 'AppendEntries'],
+  ])('with %s has a finding in %s of severity %s, in %s', async (names, caseName, severity, name) => {
+    const result = await resultOf(names, caseName, locateCaseFailure);
+    expect(findingsOf([result], 'course')).toMatchObject([{ severity, location: { function: name } }]);
+  });
+
+  test('whose Start returns wrong indexes exits, which explains why no snapshot was recorded', async () => {
+    expect(await resultOf('relative-start-index', 'snapshot-brings-state')).toMatchObject({
+      outcome: 'inconclusive',
+      seen: expect.stringMatching(/\bStart\b/),
+    });
+  });
+
+  test('whose followers reject appends below their snapshots is shown the rejected request', async () => {
+    const program = programWith('rejects-below-snapshot probes-from-snapshot leader-keeps-log');
+    const stalling = generateCoursePlan({ seed: 1, nodes: 3, durationMs: 6_000 });
+    const { exitCode, properties } = (await simulateCourse(program, { plan: stalling })).judgement;
+    expect(exitCode).toBe(2);
+    for (const { evidence } of properties.filter(({ verdict }) => verdict === 'fail'))
+      expect(evidence[0]?.details?.join()).toMatch(/AppendEntries.*prevLogIndex.*snapshot/);
+  });
+
+  const plan = generateCoursePlan({ seed: 1, durationMs: 3_000 });
+
+  test('is not blamed for a panic in the bridge', async () => {
+    const names = 'panics-in-bridge';
+    expect(await resultOf(names, 'one-vote')).toMatchObject({ outcome: 'skipped', skipCause: 'unmapped' });
+    const { verdict, facts } = (await simulateCourse(programWith(names), { plan })).judgement;
+    expect(verdict).toBe('undecided');
+    expect(facts.history.find(({ f }) => f === 'limit')?.value).toMatchObject({ kind: unsupportedDesign });
+  });
+
+  test('is blamed for a panic in its own code that the bridge has called', async () => {
+    expect((await simulateCourse(programWith('panics-in-start'), { plan })).judgement.exitCode).toBe(1);
+  });
+});

@@ -1,0 +1,247 @@
+/** Tests `raft-lab sim --course` on the sample solution, with and without its rare bugs. */
+import { spawn, spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { afterAll, describe, expect, test } from '@jest/globals';
+import type { Judgement } from '../../lab/check/verdict.ts';
+import { buildCourseWasm, canSimulate } from '../../lab/raftgo/build-wasm.ts';
+import { allCases } from '../../lab/conformance/cases/all-cases.ts';
+import { judgeItem } from '../../lab/grade/score/judge-item.ts';
+import type { Results } from '../../lab/results/report/results.ts';
+import { testCourseProgram } from '../../lab/sim/raftgo/course-cases.ts';
+import { generateCoursePlan } from '../../lab/sim/raftgo/course-plan.ts';
+import { loadCourseProgram, type CourseProgram } from '../../lab/sim/raftgo/course-program.ts';
+import { simulateCourse } from '../../lab/sim/raftgo/simulate-course.ts';
+import { explainFailure } from '../../lab/sim/raftgo-search/explain-failure.ts';
+import { leadsToLine, rareBugs, type RareBugName } from './bugs.ts';
+import { writeSolution } from './write-solution.ts';
+
+const root = resolve(import.meta.dirname, '../..');
+const directory = mkdtempSync(join(tmpdir(), 'raft-lab-sim-course-'));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
+
+const [, goMinor] = /go1\.(\d+)/.exec(String(spawnSync('go', ['version']).stdout)) ?? [];
+const hasGo = canSimulate(Number(goMinor));
+if (!hasGo) process.stderr.write('\nSKIPPED: the tests of sim --course did not run. They need Go 1.24.\n\n');
+const describeWithGo = hasGo ? describe : describe.skip;
+
+/** @param interruptAt sends SIGINT once standard error matches it */
+function raftLab(args: readonly string[], interruptAt?: RegExp) {
+  return new Promise<{ code: number | null; stdout: string; stderr: string }>((done) => {
+    const lab = spawn(join(root, 'raft-lab'), args, { cwd: directory });
+    const output = { stdout: '', stderr: '' };
+    for (const stream of ['stdout', 'stderr'] as const)
+      lab[stream].on('data', (text) => {
+        output[stream] += String(text);
+        if (!lab.killed && interruptAt?.test(output.stderr) === true) lab.kill('SIGINT');
+      });
+    lab.on('close', (code) => done({ code, ...output }));
+  });
+}
+
+const latest = () =>
+  JSON.parse(readFileSync(join(directory, 'store/latest/results.json'), 'utf8')) as Results;
+
+/** A seed that exposes each bug with the Go version of CI. */
+const knownSeeds: Readonly<Record<RareBugName, number>> = {
+  'goroutine-uses-current-term': 2,
+  'heartbeat-uses-current-term': 1,
+  'counts-stale-entries': 18,
+  'entries-overtake-snapshot': 6,
+  'truncates-at-absolute-index': 1,
+  'forgets-vote-in-term': 7,
+  'returns-with-lock': 2,
+  'blocks-with-lock': 1,
+  'shares-entries': 2,
+};
+/** Another version of Go, or a change of the simulator, gives each seed another run. The test then tries this many. */
+const seedsMax = 150;
+
+/** Returns the bug's folder, and the first seed from the known one whose failure leads to the bug's line. */
+async function search(bug: RareBugName): Promise<{ course: string; seed: number | undefined }> {
+  const course = await writeSolution(join(directory, bug), { bug });
+  const program = loadCourseProgram(await buildCourseWasm(course));
+  for (let seed = knownSeeds[bug]; seed < knownSeeds[bug] + seedsMax; seed += 1) {
+    const plan = generateCoursePlan({ seed });
+    // Stacks are slow to record, so any other seed must first fail without them.
+    if (seed !== knownSeeds[bug] && (await simulateCourse(program, { plan })).judgement.verdict !== 'fail')
+      continue;
+    const run = await simulateCourse(program, { plan, recordsStacks: true });
+    if (leadsToLine(await explainFailure(program, run, { shrinks: false }), bug)) return { course, seed };
+  }
+  return { course, seed: undefined };
+}
+
+const race = 'goroutine-uses-current-term';
+
+describeWithGo('a rare bug', () => {
+  test.each(Object.keys(rareBugs).filter((bug) => bug !== race) as RareBugName[])(
+    '%s leads to its line',
+    async (bug) => {
+      expect(await search(bug)).toMatchObject({ seed: expect.any(Number) });
+    },
+  );
+
+  test(`${race} leads to its stall, and its stored run can be checked and replayed with prints`, async () => {
+    const { course, seed } = await search(race);
+    const args = ['sim', '--course', course, '--first-seed', String(seed), '--workers', '1'];
+    const { code, stdout, stderr } = await raftLab(args);
+    expect({ code, isOneScreen: stdout.split('\n').length <= 41 }).toEqual({ code: 1, isOneScreen: true });
+    const found = latest();
+    expect(leadsToLine(found.source, race)).toBe(true);
+    expect(found.source?.steps.map(({ kind }) => kind)).toContain('stall');
+
+    expect(await raftLab(['check', 'store/latest'])).toMatchObject({ code: 1 });
+    expect(latest()).toMatchObject({ source: found.source, cause: found.cause, replay: found.replay });
+
+    const file = join(course, 'replication.go');
+    const printing = '\tprintln("marker", rf.currentTerm)\n\tterm = rf.currentTerm\n';
+    writeFileSync(file, readFileSync(file, 'utf8').replace('\tterm = rf.currentTerm\n', printing));
+    const again = await raftLab(['replay', 'store/latest', '--no-shrink']);
+    const [digest] = /digest\s\w+/.exec(stderr) ?? [];
+    expect(again).toMatchObject({ code: 1, stderr: expect.stringContaining(String(digest)) });
+    expect(
+      latest()
+        .source?.steps.flatMap(({ printed }) => printed)
+        .join(),
+    ).toContain('marker');
+  });
+});
+
+const load = async (course: string) => loadCourseProgram(await buildCourseWasm(course));
+
+async function outcomeOf(program: CourseProgram, name: string): Promise<string | undefined> {
+  const cases = allCases.filter((testCase) => testCase.name === name);
+  const { signal } = new AbortController();
+  for await (const result of testCourseProgram(program, cases, signal)) return result.outcome;
+  return undefined;
+}
+
+describeWithGo('snapshots are sent and installed', () => {
+  const quirks = ['snapshots-from-zero', 'appends-from-zero', 'no-term-at-snapshot'] as const;
+  test.each(quirks)('by a solution with %s', async (quirk) => {
+    const program = await load(await writeSolution(join(directory, quirk), { quirk }));
+    for (const name of ['lagging-follower-brought-back', 'log-goes-on-after-snapshot'])
+      expect([name, await outcomeOf(program, name)]).toEqual([name, 'passed']);
+  });
+});
+
+describeWithGo('a gap in applyCh after a restart', () => {
+  const quirk = 'persists-last-applied';
+
+  test('is a limit of the lab if the tests of its year allow it', async () => {
+    const program = await load(await writeSolution(join(directory, 'resumes'), { year: 2021, quirk }));
+    expect(await outcomeOf(program, 'state-survives-restart')).toBe('skipped');
+    expect(await outcomeOf(program, 'vote-survives-restart')).toBe('passed');
+
+    const plan = {
+      ...generateCoursePlan({ seed: 1, durationMs: 6_000, rate: 10 }),
+      snapshotEntries: 1_000,
+    };
+    const schedule = [
+      { id: 'all', afterMs: 3_000, fault: { kind: 'kill', target: 'all' }, forMs: 400 },
+    ] as const;
+    const { judgement } = await simulateCourse(program, { plan: { ...plan, schedule: [...schedule] } });
+    expect(judgement.verdict).toBe('undecided');
+    expect(judgeItem(judgement, { run: '', replay: '' }).verdict).toBe('skipped');
+  });
+
+  test('fails if the tests of its year forbid it', async () => {
+    const program = await load(await writeSolution(join(directory, 'resumes-2025'), { quirk }));
+    expect(await outcomeOf(program, 'state-survives-restart')).toBe('failed');
+  });
+
+  test('fails in any year if the snapshot was lost', async () => {
+    const course = await writeSolution(join(directory, 'loses-snapshot'), { year: 2021 });
+    const file = join(course, 'raft.go');
+    writeFileSync(
+      file,
+      readFileSync(file, 'utf8').replace('state.Bytes(), rf.snapshot', 'state.Bytes(), nil'),
+    );
+    expect(await outcomeOf(await load(course), 'own-snapshot-and-log-make-state')).toBe('failed');
+  });
+});
+
+describeWithGo('a term that is lost in a restart', () => {
+  const kill = { kind: 'kill', target: 'all' } as const;
+  // Each crash after the first comes when the restarted nodes begin an election.
+  const schedule = [2_000, 700, 800, 900, 700, 800, 900].map((afterMs, nth) => ({
+    id: `kill-${nth}`,
+    afterMs,
+    fault: kill,
+    forMs: 100,
+  }));
+
+  /** Returns the judgement of the first seed in which a node reports a lower term than before. */
+  async function judgeLoss(course: string): Promise<Judgement | undefined> {
+    const program = loadCourseProgram(await buildCourseWasm(course));
+    for (let seed = 1; seed <= seedsMax; seed += 1) {
+      const plan = { ...generateCoursePlan({ seed, durationMs: 8_000 }), schedule };
+      const { judgement } = await simulateCourse(program, { plan, stalls: 'none' });
+      const terms = [...judgement.facts.pollsByNode.values()].map((polls) =>
+        polls.map(({ status }) => status.term),
+      );
+      if (terms.some((own) => own.some((term, nth) => term < (own[nth - 1] ?? 0)))) return judgement;
+    }
+    return undefined;
+  }
+
+  test('passes if no message was sent in it', async () => {
+    const course = await writeSolution(join(directory, 'lazy'), { quirk: 'persists-before-sending' });
+    expect((await judgeLoss(course))?.verdict).toBe('pass');
+  });
+
+  test('fails if the node has responded in it, even if the lab cannot read the messages', async () => {
+    const course = await writeSolution(join(directory, 'forgets-term'), { quirk: 'unreadable' });
+    const file = join(course, 'raft.go');
+    writeFileSync(file, readFileSync(file, 'utf8').replace('Encode(rf.currentTerm)', 'Encode(0)'));
+    const status = (await judgeLoss(course))?.properties.find(({ name }) => name === 'status-promises');
+    expect(status?.evidence.map(({ rule }) => rule)).toContain('term-remembered');
+  });
+});
+
+describeWithGo('the correct solution', () => {
+  test('passes, and the blocks of Kill are unreached', async () => {
+    const course = await writeSolution(join(directory, 'correct'));
+    expect(
+      await raftLab(['sim', '--course', course, '--seeds', '2', '--time', '5', '--workers', '1']),
+    ).toMatchObject({ code: 0 });
+    const lines = readFileSync(join(course, 'raft.go'), 'utf8').split('\n');
+    const { runs, unreached = [] } = latest().search ?? {};
+    const code = unreached.flatMap(({ file, from, to }) =>
+      file === 'raft.go' ? lines.slice(from - 1, to) : [],
+    );
+    expect(runs).toBe(2);
+    expect(code.join()).toContain('StoreInt32');
+    expect(code.join()).not.toContain('rf.startElection');
+  });
+
+  test('starts an election if it sleeps until its deadline, and then tests whether that has passed', async () => {
+    const course = await writeSolution(join(directory, 'sleeps'));
+    const file = join(course, 'raft.go');
+    const sleep =
+      'rf.mu.Lock(); rf.resetElectionTimer(); at := rf.electionAt; rf.mu.Unlock(); time.Sleep(time.Until(at))';
+    const [polling, text] = ['time.Sleep(10 * time.Millisecond)', readFileSync(file, 'utf8')];
+    expect(text.split(polling)).toHaveLength(2);
+    writeFileSync(file, text.replace(polling, sleep));
+    const args = ['sim', '--course', course, '--rules', '--only', 'candidate-votes-for-itself-only'];
+    expect(await raftLab(args)).toMatchObject({ code: 0 });
+  });
+
+  test('is inconclusive if the search is interrupted', async () => {
+    const course = await writeSolution(join(directory, 'correct'));
+    const args = ['sim', '--course', course, '--for', '10m', '--workers', '1'];
+    expect(await raftLab(args, /Searching/)).toMatchObject({ code: 3, stdout: '' });
+  });
+
+  test('without persistence fails at a restart, and passes with the suggested faults', async () => {
+    const course = await writeSolution(join(directory, 'volatile'));
+    const file = join(course, 'raft.go');
+    writeFileSync(file, readFileSync(file, 'utf8').replace('rf.persister.Save(', '// rf.persister.Save('));
+    const args = ['sim', '--course', course, '--time', '8', '--workers', '1', '--no-shrink'];
+    expect(await raftLab([...args, '--seeds', String(seedsMax)])).toMatchObject({ code: 1 });
+    const [, faults = ''] = /--nemesis\s([\w,]+)/.exec(latest().notes.join()) ?? [];
+    expect(await raftLab([...args, '--seed', '1', '--nemesis', faults])).toMatchObject({ code: 0 });
+  });
+});

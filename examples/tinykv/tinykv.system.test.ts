@@ -1,0 +1,88 @@
+/** Builds and tests the sample solution for TinyKV's course, and checks that an injected bug is reported. */
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { buildCourse } from '../../lab/raftgo/build-course.ts';
+import { buildCourseWasm } from '../../lab/raftgo/build-wasm.ts';
+import { runWorkload, startCluster } from '../../lab/jest/index.ts';
+import { generateCoursePlan } from '../../lab/sim/raftgo/course-plan.ts';
+import { loadCourseProgram } from '../../lab/sim/raftgo/course-program.ts';
+import { simulateCourse } from '../../lab/sim/raftgo/simulate-course.ts';
+import {
+  testWithGo,
+  hasSimulator,
+  course,
+  timeoutMs,
+  out,
+  changed,
+  runSuite,
+  testConformance,
+} from '../testing/tinykv-tests.ts';
+
+const testWithSimulator = hasSimulator ? test : test.skip;
+
+testConformance(['--only', '5.2'], 10);
+
+testWithGo(
+  'the solution stays linearizable when its leader is isolated and a follower is killed',
+  async () => {
+    await using cluster = await startCluster({ course, nodes: 3, cluster: 'process', out, seed: 1 });
+    const history = await runWorkload(cluster, {
+      rate: 60,
+      async during() {
+        await cluster.partition('leader', { cut: 'hold' });
+        await cluster.sleep(2_000);
+        await cluster.heal();
+        await cluster.kill('followers:1');
+        await cluster.sleep(1_000);
+        await cluster.restart();
+      },
+    });
+    expect(history).toBeLinearizable();
+    expect(history).toHaveOneLeaderPerTerm();
+  },
+  timeoutMs,
+);
+
+testWithGo(
+  'a vote that is missing from HardState is reported',
+  async () => {
+    const folder = await changed('forgets', 'Vote: r.Vote, Commit', 'Commit');
+    expect(runSuite(folder, '--only', 'vote-survives-restart')).toMatchObject({
+      status: 1,
+      results: [{ outcome: 'broken', rule: 'votes-remembered' }],
+    });
+  },
+  timeoutMs,
+);
+
+testWithSimulator(
+  'the simulator passes the solution, repeats a seed exactly, and fails a commit without a quorum',
+  async () => {
+    const load = async (folder: string) => loadCourseProgram(await buildCourseWasm(folder));
+    const plan = generateCoursePlan({ seed: 1 });
+    const program = await load(course);
+    const [first, second] = [
+      await simulateCourse(program, { plan }),
+      await simulateCourse(program, { plan }),
+    ];
+    expect(first.judgement.verdict).toBe('pass');
+    expect(second.digest).toBe(first.digest);
+    const wrong = await load(
+      await changed('commits-alone', 'matches[(len(matches)-1)/2]', 'matches[len(matches)-1]'),
+    );
+    expect((await simulateCourse(wrong, { plan })).judgement.verdict).toBe('fail');
+  },
+  timeoutMs,
+);
+
+testWithGo(
+  'a missing module is reported, with the command that fetches it',
+  async () => {
+    const folder = await changed('lacks', 'import (', 'import (\n\t_ "example.com/missing"');
+    await expect(buildCourse(folder, join(out, 'node'))).rejects.toMatchObject({
+      code: 'environment',
+      message: expect.stringMatching(/go build -mod=mod \.\/raft\n[^]*example\.com\/missing/),
+    });
+  },
+  timeoutMs,
+);

@@ -1,0 +1,119 @@
+/** Tests the archive of `new gradescope`, and `run_autograder` on uploads that start no node. */
+import { execFileSync, spawnSync } from 'node:child_process';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { defaultRubric, readRubric } from '../../grade/rubric/read-rubric.ts';
+import { isRoot } from '../../os/sandbox-user.ts';
+import { labRoot } from '../../support/lab-root.ts';
+import { digestOfSources, labDigest } from '../../support/lab-version.ts';
+import { packAutograder, type AutograderOptions } from './autograder.ts';
+
+const directory = mkdtempSync(join(tmpdir(), 'raft-lab-gradescope-'));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
+
+const at = (...path: string[]): string => join(directory, ...path);
+const read = (path: string): string => readFileSync(at(path), 'utf8');
+
+function write(folder: string, files: Readonly<Record<string, string>>): void {
+  for (const [path, text] of Object.entries(files)) {
+    mkdirSync(dirname(at(folder, path)), { recursive: true });
+    writeFileSync(at(folder, path), text);
+  }
+}
+
+async function unpack(folder: string, options: AutograderOptions): Promise<void> {
+  writeFileSync(at('autograder.zip'), await packAutograder(options));
+  execFileSync('unzip', ['-q', at('autograder.zip'), '-d', at(folder)]);
+}
+
+beforeAll(async () => {
+  const rubric = readFileSync(defaultRubric, 'utf8').replaceAll(
+    /\bplan: /g,
+    `plan: ${dirname(defaultRubric)}/`,
+  );
+  write('.', { 'mine.yaml': rubric });
+  await unpack('source', { rubric: at('mine.yaml'), part: 'election,reads', languages: 'python' });
+}, 60_000);
+
+test('has executable scripts, and the code of this lab without the solutions', () => {
+  for (const script of ['setup.sh', 'run_autograder']) {
+    expect(statSync(at('source', script)).mode & 0o100).toBe(0o100);
+    execFileSync('bash', ['-n', at('source', script)]);
+  }
+  expect(read('source/setup.sh')).toContain('languages=(python)');
+  expect(digestOfSources(at('source/raft-lab'))).toBe(labDigest());
+  expect(readdirSync(at('source/raft-lab'))).not.toContain('examples');
+});
+
+test('has the rubric, with its plans from other folders', async () => {
+  expect(read('source/run_autograder')).toContain("--rubric rubric.yaml --part 'election,reads'\n");
+  expect(read('source/rubric.yaml')).not.toContain(labRoot);
+  expect(await readRubric(at('source/rubric.yaml'))).toEqual(await readRubric(defaultRubric));
+});
+
+test("has the skeleton's whole module", async () => {
+  const files = {
+    'go.mod': 'module 6.5840\n',
+    'labrpc/labrpc.go': 'package labrpc\n',
+    'raft/raft.go': 'package raft\nimport "6.5840/labrpc"\n',
+    'raft/test_test.go': 'package raft\nfunc TestElection3A(t *testing.T) {}\n',
+  };
+  write('handout', { ...files, '.git/config': '' });
+  await unpack('course', { skeleton: at('handout/raft'), part: '3a' });
+  for (const [path, text] of Object.entries(files)) expect(read(`course/skeleton/src/${path}`)).toBe(text);
+  expect(existsSync(at('course/skeleton/src/.git'))).toBe(false);
+  expect(read('course/run_autograder')).toContain('--skeleton skeleton/src/raft --part 3a\n');
+  expect(read('course/setup.sh')).toContain('languages=(go)');
+}, 60_000);
+
+test.each(['step', 'part', 'rubric', 'skeleton', 'languages'])('rejects an invalid --%s', async (name) => {
+  await expect(packAutograder({ [name]: 'nonesuch' })).rejects.toMatchObject({
+    code: 'usage',
+    message: expect.stringContaining('nonesuch'),
+  });
+});
+
+if (!isRoot()) process.stderr.write('SKIPPED: run_autograder needs root.\n');
+
+(isRoot() ? describe : describe.skip)('run_autograder', () => {
+  beforeAll(() => {
+    symlinkSync(join(labRoot, 'node_modules'), at('source/raft-lab/node_modules'));
+    cpSync(at('source/run_autograder'), at('run_autograder'));
+  });
+
+  function grade(files: Readonly<Record<string, string>>): { status: number | null; score: unknown } {
+    for (const folder of ['submission', 'results']) rmSync(at(folder), { recursive: true, force: true });
+    mkdirSync(at('submission'));
+    write('submission', files);
+    const { status } = spawnSync(at('run_autograder'));
+    const { score, output } = JSON.parse(read('results/results.json')) as Record<string, unknown>;
+    expect(output).toEqual(expect.any(String));
+    expect(statSync(at('results')).mode & 0o077).toBe(0);
+    return { status, score };
+  }
+
+  test.each([
+    ['no files', {}],
+    ['only hidden files', { '.gitignore': '' }],
+    ['no node', { 'results.json': '{"score": 100}' }],
+    ['the reference node', { 'a/raft-lab.json': '{"name": "a", "reference": true}' }],
+  ])('gives no points for %s', (_, files) => expect(grade(files)).toEqual({ status: 0, score: 0 }), 60_000);
+
+  test('writes a result without a score if grading fails', () => {
+    rmSync(at('source/plans'), { recursive: true });
+    expect(grade({ 'notes.txt': '' })).toEqual({ status: 1, score: undefined });
+  }, 60_000);
+});

@@ -1,0 +1,4 @@
+/** @exclusive Runs `make jepsen` as a non-root user, with every kind of fault. */
+import { testInProcesses } from './testdata/ordinary-user-jepsen-tests.ts';
+
+testInProcesses('TIME=40');

@@ -1,0 +1,144 @@
+/**
+ * Runs the lab's commands and its Jest API as a non-root user. Power cuts then use the recorder, and must
+ * expose a node that never flushes. Without the recorder, a check that needs a power cut must not pass or earn
+ * points.
+ */
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { parse } from 'csv-parse/sync';
+import { writeClass } from '../grade/testdata/write-class.ts';
+import { referenceCommand } from '../hosts/reference-node.ts';
+import { retryIf, retryTest } from '../support/testing/retry-test.ts';
+import { inconclusiveExitCode } from './exit-codes.ts';
+import { user, rules } from './testdata/ordinary-user-tests.ts';
+
+const read = (file: string): string => readFileSync(join(user.checkout, file), 'utf8');
+const diskSkip = expect.objectContaining({
+  reason: expect.stringContaining('power'),
+  remedy: expect.stringContaining('root'),
+});
+
+const rubric = `version: 1
+title: Disks
+parts:
+  - name: persistence
+    says: Flushes.
+    judgedBy: [alive, linearizable]
+    items:
+      - { name: vote, points: 2, says: Persists its vote., rules: [vote-survives-restart] }
+      - { name: log, points: 3, says: Persists its log., plan: lab/grade/rubric/default/power-cut.yaml, seeds: [1] }
+  - name: elections
+    says: Votes.
+    items:
+      - { name: once, points: 1, says: Votes once., rules: [one-vote] }
+`;
+
+async function grade(variables = '') {
+  const { exitCode } = await user.run(
+    `${variables} ./raft-lab grade class --rubric rubric.yaml --cluster process --out grades -j 1`,
+  );
+  return { exitCode, rows: parse(read(`grades/grades.csv`), { columns: true }) };
+}
+
+// This test comes first, because the recorder must not have been built yet.
+test('without a C compiler, rules skips the test cases that need a power cut, and passes others', async () => {
+  const links =
+    'mkdir ~/bin && ln -s /usr/bin/* ~/bin && ln -sf /usr/local/bin/* ~/bin && rm -f ~/bin/cc ~/bin/gcc ~/bin/clang';
+  expect(await user.run(links)).toMatchObject({ exitCode: 0 });
+  const skipped = {
+    reason: expect.stringContaining('compiler'),
+    remedy: expect.stringContaining('compiler'),
+  };
+  expect(await rules('--mutant never-flushes --only vote-survives-restart', 'PATH=~/bin')).toMatchObject({
+    exitCode: 3,
+    answers: [{ outcome: 'not-asked', skipped }],
+  });
+  expect(await rules('--mutant never-flushes --only one-vote', 'PATH=~/bin')).toMatchObject({
+    exitCode: 0,
+    answers: [{ outcome: 'kept' }],
+  });
+});
+
+test('rules fails a node that never flushes', async () => {
+  expect(await rules('--mutant never-flushes --only log-survives-restart')).toMatchObject({
+    exitCode: 1,
+    answers: [{ outcome: 'broken' }],
+  });
+});
+
+test('verify gives a starter in a read-only folder its first task, and writes nothing there', async () => {
+  await user.run('./raft-lab new typescript mine && chmod a-w mine');
+  const before = readdirSync(join(user.checkout, 'mine'));
+  const verify = 'PATH="$PWD/node_modules/.bin:$PATH" && cd mine && TMPDIR=~ ../raft-lab verify --json';
+  // On an overloaded machine, the wait for a leader can be inconclusive.
+  const result = await retryTest(2, async () => {
+    const { exitCode, stdout } = await user.run(verify);
+    retryIf(exitCode === inconclusiveExitCode, `inconclusive\n${stdout}`);
+    return { exitCode, ...(JSON.parse(stdout) as object) };
+  }).finally(() => user.run('chmod u+w mine'));
+  expect(result).toMatchObject({ exitCode: 1, stages: [{ name: 'step 1.1', failed: 'one-leader' }] });
+  expect(readdirSync(join(user.checkout, 'mine'))).toEqual(before);
+});
+
+test('test fails a node that never flushes', async () => {
+  const { exitCode, stdout } = await user.run(
+    './raft-lab test --cluster process --mutant never-flushes --nodes 3 --rate 100 --seed 1 --time 6 --nemesis power-cut --no-shrink --json',
+  );
+  expect({ exitCode, results: JSON.parse(stdout) as unknown }).toMatchObject({
+    exitCode: 1,
+    results: { verdict: 'fail' },
+  });
+});
+
+test('grade fails items that need a power cut, but leaves them ungraded without disks', async () => {
+  await writeClass(user.checkout, { a: { name: 'A', mutant: 'never-flushes' } }, rubric);
+  expect(await grade('RAFT_LAB_DISKS=none')).toMatchObject({
+    exitCode: 3,
+    rows: [{ score: '1', maximum: '1', persistence: '', elections: '1' }],
+  });
+  expect(await grade()).toMatchObject({
+    exitCode: 0,
+    rows: [{ score: '1', maximum: '6', persistence: '0', elections: '1' }],
+  });
+});
+
+test('a node whose file operations the recorder cannot follow neither passes nor fails', async () => {
+  const [node, ...words] = referenceCommand(
+    join(user.checkout, 'node_modules/.bin/node'),
+    join(user.checkout, '.cache/reference-node'),
+    'never-flushes',
+  );
+  const script = `touch "$RAFT_DATA/../moved" && mv "$RAFT_DATA/../moved" "$RAFT_DATA" && exec ${node} ${words.join(' ')}`;
+  writeFileSync(join(user.checkout, 'moves-a-file.sh'), script);
+  expect(await rules("--cmd 'sh moves-a-file.sh' --only log-survives-restart")).toMatchObject({
+    exitCode: 3,
+    answers: [{ outcome: 'not-asked', skipped: diskSkip }],
+  });
+});
+
+test('a Jest test can cut the power, and sees that a node which never flushes loses writes', async () => {
+  writeFileSync(
+    join(user.checkout, 'lab/mine.test.ts'),
+    `import { expect, test } from '@jest/globals';
+import { runWorkload, startCluster } from 'raft-lab/jest';
+
+test('power cut', async () => {
+  await using cluster = await startCluster({ cluster: 'process', nodes: 3, mutant: 'never-flushes' });
+  const history = await runWorkload(cluster, {
+    async during() {
+      await cluster.leader();
+      await cluster.sleep(2000);
+      await cluster.cutPower('all');
+      await cluster.restart();
+      await cluster.leader();
+      await cluster.sleep(2000);
+    },
+  });
+  expect(history).not.toBeLinearizable();
+});
+`,
+  );
+  const { stdout, stderr } = await user.run('make test TESTS=lab/mine.test.ts');
+  expect({ stdout, stderr }).toMatchObject({ stdout: expect.stringContaining('\n1 passed, 0 failed') });
+});

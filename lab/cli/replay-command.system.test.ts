@@ -1,0 +1,59 @@
+/**
+ * Tests how `replay` decides whether its arguments are a stored run or reproducer files.
+ * `replay.system.test.ts` replays real runs.
+ */
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { beforeAll, expect, test } from '@jest/globals';
+import { createReproducer, writeReproducer } from '../conformance/reproducer/reproducer.ts';
+import { directory, raftLab } from './testdata/command-line.ts';
+
+beforeAll(async () => {
+  await mkdir(join(directory, 'a-run'));
+  await writeFile(join(directory, 'empty.json'), '{}');
+  await writeReproducer(
+    join(directory, 'bug.json'),
+    createReproducer({
+      mistake: 'log-remembered',
+      seen: '',
+      voters: 5,
+      snapshotEntries: 8,
+      node: undefined,
+      steps: [{ do: 'append', writes: 1, peers: 'all' }, { do: 'restart' }],
+    }),
+  );
+});
+
+test.each([
+  [['bug.json', '--keep-going'], /--keep-going.*bug\.json/],
+  [['bug.json', '--no-shrink'], /--no-shrink.*bug\.json/],
+  [['bug.json', '--shrink'], /--shrink.*bug\.json/],
+  [['a-run', '--shrink', '--json'], /--json.*--shrink/],
+  [['a-run', '--for', '1m'], /--for.*--shrink/],
+  [['a-run', '--times', '2'], /--times.*a-run/],
+  [['a-run', '--junit', 'junit.xml'], /--junit.*a-run/],
+  [['bug.json', 'a-run'], /a-run.*reproducer/],
+])('replay %j is a usage error', async (args, data) => {
+  expect(await raftLab(['replay', ...args])).toMatchObject({
+    exitCode: 64,
+    stderr: expect.stringMatching(data),
+  });
+});
+
+test.each(['missing.json', 'empty.json', 'bug.json'])(
+  'replay and again reject %s without a node in the same way',
+  async (file) => {
+    const replay = await raftLab(['replay', file]);
+    expect(replay).toMatchObject({ exitCode: 64, stderr: expect.stringContaining(file) });
+    expect(await raftLab(['again', file])).toEqual(replay);
+  },
+);
+
+test.each(['replay', 'again'])('%s fails for each reproducer whose bug the node has', async (command) => {
+  const flags = ['--mutant', 'forgets-log', '--times', '1', '--junit', `${command}.xml`];
+  const { exitCode, stdout } = await raftLab([command, 'bug.json', 'bug.json', ...flags]);
+  expect(stdout.match(/^bug\.json: failed$/gm)).toHaveLength(2);
+  expect(stdout.match(/^FAIL /gm)).toHaveLength(1);
+  expect(await readFile(join(directory, `${command}.xml`), 'utf8')).toContain('failures="2"');
+  expect(exitCode).toBe(1);
+});

@@ -1,0 +1,44 @@
+/** Searches for reproducers from the command line, against real processes. */
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { readReproducer } from '../conformance/reproducer/reproducer.ts';
+import { brief, folder, latest, raftLab } from './testdata/command-line.ts';
+
+test('shrink confirms a failed test case against the node that `rules` recorded', async () => {
+  const cwd = await folder();
+  const only = ['--only', 'one-vote', '--cluster', 'process'];
+  expect(await raftLab(['rules', ...only, '--mutant', 'votes-twice'], cwd)).toMatchObject({ exitCode: 1 });
+  const file = join(cwd, 'store/rules/rules.json');
+  expect(await raftLab(['replay', '--shrink', 'store/rules'], cwd)).toMatchObject({ exitCode: 0 });
+  const { node } = await readReproducer(join(cwd, 'my-bug.json'));
+  expect(node?.node).toEqual({ kind: 'reference', mutant: 'votes-twice' });
+
+  // Simulate a fix, by changing the recorded node to a mutant that does not have this bug.
+  await writeFile(file, (await readFile(file, 'utf8')).replace('votes-twice', 'stale-reads'));
+  expect(await raftLab(['shrink', 'store/rules', '--out', 'fixed.json'], cwd)).toMatchObject({
+    exitCode: 3,
+  });
+  await expect(readFile(join(cwd, 'fixed.json'))).rejects.toThrow('ENOENT');
+});
+
+test('Ctrl-C ends the search for a reproducer without changing the verdict', async () => {
+  const cwd = await folder();
+  let isInterrupted = false;
+  const result = await raftLab(
+    ['test', '--cluster', 'process', '--mutant', 'elected-by-half', ...brief, '--nodes', '3'],
+    cwd,
+    (pid, _, stderr) => {
+      if (isInterrupted || !stderr().includes('--no-shrink')) return;
+      isInterrupted = true;
+      process.kill(pid, 'SIGINT');
+    },
+  );
+  expect(result).toMatchObject({
+    exitCode: 1,
+    stderr: expect.stringContaining('SIGINT'),
+  });
+  expect(result.stdout).toMatch(/^FAIL /m);
+  expect(JSON.parse(await latest(cwd, 'results.json'))).toMatchObject({ exitCode: 1 });
+  await expect(latest(cwd, 'small-test.json')).rejects.toThrow('ENOENT');
+});

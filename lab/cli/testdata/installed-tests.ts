@@ -1,0 +1,294 @@
+/** Shared by `installed.system.test.ts` and `installed.soak.test.ts`. */
+import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join, resolve } from 'node:path';
+import { fencesIn } from '../../../docs/testing/markdown.ts';
+import { labDigest, labVersion } from '../../support/lab-version.ts';
+import { retryIf, retryTest } from '../../support/testing/retry-test.ts';
+import { inconclusiveExitCode } from '../exit-codes.ts';
+import { nodes } from './nodes.ts';
+import {
+  failedPropertiesIn,
+  run,
+  runConclusively,
+  runUntilFailure,
+  succeed,
+  userEnvironment,
+} from './user-shell.ts';
+import { expectPlayground } from './visit-playground.ts';
+
+// Installing takes a minute, and several on a busy machine.
+jest.setTimeout(1_800_000);
+
+const attemptsMax = 3;
+
+export const root = resolve(import.meta.dirname, '../../..');
+export const directory = mkdtempSync(join(tmpdir(), 'raft-lab-installed-'));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
+
+/** A copy of the working tree in a new repository. */
+export const checkout = join(directory, 'repository');
+export const oldestNode = nodes.at(-1)?.node ?? process.execPath;
+
+export function createCheckout(targets: string): void {
+  const files = succeed('git ls-files -z --cached --others --exclude-standard', { cwd: root });
+  for (const file of new Set(files.split('\0')))
+    if (file !== '') cpSync(join(root, file), join(checkout, file), { recursive: true, force: true });
+  const author = { GIT_AUTHOR_NAME: 'test', GIT_AUTHOR_EMAIL: 'test@localhost' };
+  const env = { ...author, GIT_COMMITTER_NAME: 'test', GIT_COMMITTER_EMAIL: 'test@localhost' };
+  succeed(`git init -q . && git add -A && git commit -qm all && make --silent ${targets}`, {
+    cwd: checkout,
+    node: oldestNode,
+    env,
+  });
+}
+
+/** Returns a code block of docs/jest.md, by its position among the blocks of that language. */
+function printed(language: string, position = 0): string {
+  const fence = fencesIn('jest.md').filter((each) => each.language === language)[position];
+  if (fence === undefined) throw new Error(`docs/jest.md has too few ${language} blocks.`);
+  return `${fence.text}\n`;
+}
+
+const importPattern = /(?:^(?:import|export) .*\bfrom |^import |\bimport\()['"]([^'"]+)['"]/gm;
+
+export const tarball = (name: string): string => join(checkout, `.cache/packs/${name}-${labVersion()}.tgz`);
+export const sources = [
+  {
+    source: 'the tarball',
+    lab: tarball('raft-lab'),
+    checker: `git+file://${checkout}#porcupine-ts`,
+  },
+  {
+    source: 'the git URL',
+    lab: `git+file://${checkout}`,
+    checker: tarball('porcupine-ts'),
+  },
+];
+
+export function describeInstalled(selected: typeof sources, versions: typeof nodes): void {
+  describe.each(selected)('installed from $source', ({ source, lab, checker }) => {
+    const project = join(directory, source.replaceAll(' ', '-'));
+    const built = join(project, 'node_modules/raft-lab/dist');
+    /** A project inside `project` that installs the checker on its own. */
+    const checkerProject = join(project, 'checker');
+    /** The unchanged examples/ci of an earlier release. */
+    const releasedExample = `${project}-example`;
+    let installOutput: string;
+    beforeAll(() => {
+      mkdirSync(checkerProject, { recursive: true });
+      cpSync(join(root, 'compat/testdata/b3c47a54/example-ci'), releasedExample, { recursive: true });
+      // Without Python, node-gyp cannot compile the optional native code. The lab must work all the same.
+      const user = { node: oldestNode, env: { LAB: lab, NODE_GYP_FORCE_PYTHON: 'false' } };
+      installOutput = succeed(printed('sh'), { ...user, cwd: project });
+      succeed('npm install --save-dev "$LAB"', { ...user, cwd: releasedExample });
+      succeed(`npm install --prefix . '${checker}'`, { cwd: checkerProject, node: oldestNode });
+    });
+
+    test('every library supports the oldest Node', () => {
+      expect(installOutput).not.toContain('EBADENGINE');
+    });
+
+    test('npm knows the libraries, and the package contains only our own', () => {
+      const { dependencies } = JSON.parse(succeed('npm ls --json --depth 1 --silent', { cwd: project })) as {
+        dependencies: Record<string, { dependencies: object }>;
+      };
+      expect(Object.keys(dependencies['raft-lab']?.dependencies ?? {})).toEqual(
+        expect.arrayContaining(['dockerode', 'express', 'jest', 'testcontainers', 'toxiproxy-node-client']),
+      );
+      expect(readdirSync(join(built, 'node_modules'))).toEqual(['@raft-lab', 'porcupine-ts']);
+    });
+
+    test('the package has the course, its diagrams and its solutions', () => {
+      const files = succeed("git ls-files docs/course docs/zh/course 'docs/pictures/*.svg' examples/solved", {
+        cwd: checkout,
+      })
+        .trim()
+        .split('\n');
+      expect(files).toContain('docs/pictures/lab-1.svg');
+      expect(files.filter((file) => !existsSync(join(built, '..', file)))).toEqual([]);
+    });
+
+    test('the package shares a grading queue with the checkout that it was built from', () => {
+      const code = `import('./support/lab-version.js').then(({ labDigest }) => console.log(labDigest()))`;
+      expect(succeed(`node --eval "${code}"`, { cwd: built })).toBe(`${labDigest()}\n`);
+    });
+
+    test('the exports have type declarations', () => {
+      writeFileSync(
+        join(checkerProject, 'types.mts'),
+        `import { generatePlan, type Plan } from 'raft-lab';
+      import { startCluster, type TestCluster } from 'raft-lab/jest';
+      import { checkOperations, register, type CheckResult } from 'porcupine-ts';
+      export const plan: Plan = generatePlan({ seed: 1, nodes: 3, durationMs: 1_000, kinds: [], rate: 10 });
+      export const cluster: Promise<TestCluster> = startCluster({ nodes: 3 });
+      export const result: CheckResult = checkOperations(register({ initial: '' }), []);
+      // @ts-expect-error: without types, this would compile.
+      checkOperations(1);
+      // @ts-expect-error: as above
+      startCluster(1);`,
+      );
+      writeFileSync(
+        join(checkerProject, 'types.cts'),
+        `import porcupine = require('porcupine-ts');
+      export const result: porcupine.CheckResult = porcupine.checkOperations(porcupine.register({ initial: '' }), []);
+      // @ts-expect-error: without types, this would compile.
+      porcupine.checkOperations(1);`,
+      );
+      const types = `--typeRoots ${join(root, 'node_modules/@types')} --types node`;
+      const options = `--noEmit --strict --skipLibCheck --module node20 --target es2024 --lib es2024,esnext.disposable ${types}`;
+      const compiler = join(root, 'node_modules/typescript/bin/tsc');
+      expect(run(`node ${compiler} ${options} types.mts types.cts`, { cwd: checkerProject })).toEqual({
+        status: 0,
+        output: '',
+      });
+    });
+
+    test.each(['commonjs', 'node16'])('TypeScript 5 finds the types with --module %s', (module) => {
+      writeFileSync(
+        join(project, 'types.ts'),
+        `import { expect } from '@jest/globals';
+      import { generatePlan } from 'raft-lab';
+      import { runWorkload } from 'raft-lab/jest';
+      import { startCluster } from 'raft-lab/testkit';
+      export async function check(): Promise<void> {
+        expect(await runWorkload(await startCluster())).toBeLinearizable();
+      }
+      // @ts-expect-error: without types, this would compile.
+      generatePlan(1);`,
+      );
+      const options = `--noEmit --strict --esModuleInterop --module ${module} --target es2022 --types node`;
+      expect(run(`npx tsc ${options} types.ts`, { cwd: project })).toEqual({ status: 0, output: '' });
+    });
+
+    test('every import resolves to a file, or to a library that loads', () => {
+      const imports = readdirSync(built, { recursive: true, encoding: 'utf8' })
+        .filter((file) => file.endsWith('.js') && !file.startsWith('browser/site/'))
+        .flatMap((file) => {
+          const found = readFileSync(join(built, file), 'utf8').matchAll(importPattern);
+          return [...found].map(([, path = '']) => ({ folder: join(built, dirname(file)), path }));
+        });
+      const relative = imports.filter(({ path }) => path.startsWith('.'));
+      expect(relative.length).toBeGreaterThan(100);
+      expect(relative.filter(({ folder, path }) => !existsSync(join(folder, path)))).toEqual([]);
+
+      // Jest provides @jest/globals, and only a checkout uses esbuild and marked.
+      const names = imports
+        .map(({ path }) => path)
+        .filter((path) => !/^(\.|@jest\/globals$|esbuild$|marked$)/.test(path));
+      expect(names).toEqual(expect.arrayContaining(['bullmq', 'testcontainers', 'pino']));
+      const code = [...new Set(names)].map((name) => `import '${name}';`).join('');
+      succeed(`node --input-type=module --eval "${code}"`, { cwd: built, node: oldestNode });
+    });
+
+    describe.each(versions)('on $name', ({ name, node }) => {
+      const user = { cwd: project, node };
+
+      test('raft-lab test passes', async () => {
+        const { status, output } = await retryTest(attemptsMax, () => {
+          const result = run('npx raft-lab test --nodes 3 --time 8', user);
+          retryIf(result.status === inconclusiveExitCode, `inconclusive\n${result.output}`);
+          return result;
+        });
+        expect(output).toMatch(/^PASS /m);
+        expect(status).toBe(0);
+      });
+
+      test('raft-lab playground serves its page', () =>
+        expectPlayground('node_modules/.bin/raft-lab', { cwd: project, env: userEnvironment(node) }));
+
+      test('a new node gets a link to its first step', () => {
+        const folder = `node-${name.replaceAll(' ', '-')}`;
+        succeed(`npx raft-lab new typescript ${folder}`, user);
+        const verify = run('npx raft-lab verify', { cwd: join(project, folder), node });
+        // Otherwise, the next `raft-lab test` in the project would find this node.
+        rmSync(join(project, folder), { recursive: true });
+        expect(verify.output).toContain('one-leader');
+        const page = /\S+(?=#step-11-)/.exec(verify.output)?.[0] ?? 'no link';
+        expect(existsSync(resolve(project, folder, page))).toBe(true);
+        expect(verify.status).toBe(1);
+      });
+
+      /** Runs the first example of docs/jest.md, with a program of the reference node as `./my-node`. */
+      function runFirstExample(program: string): ReturnType<typeof run> {
+        writeFileSync(join(project, 'jest.config.mjs'), printed('js'));
+        writeFileSync(join(project, 'raft.test.ts'), printed('ts'));
+        const script = `#!/bin/sh\nexec node ${built}/node_modules/@raft-lab/node/dist/${program}\n`;
+        writeFileSync(join(project, 'my-node'), script, { mode: 0o755 });
+        return run(printed('sh', 1), user);
+      }
+
+      test('the first example of docs/jest.md passes with the reference node', async () => {
+        const result = await runConclusively(() => runFirstExample('main.js'));
+        expect(result).toEqual({ status: 0, output: expect.stringContaining('1 passed, 1 total') });
+        expect(result.output).not.toMatch(/TS151\d+/);
+      });
+
+      test('the first example of docs/jest.md fails with stale reads', async () => {
+        const result = await runUntilFailure(() => runFirstExample('mutants/run.js stale-reads'));
+        expect(result).toEqual({ status: 1, output: expect.stringMatching(/store\/\S+\/report\.html/) });
+        expect(failedPropertiesIn(project)).toContain('linearizable');
+      });
+
+      test("the project's own scripts keep their Node, also after the lab has run", () => {
+        succeed(`npx raft-lab --version && npm pkg set scripts.version-of-node='node --version'`, user);
+        expect(succeed('npm run --silent version-of-node', user)).toBe(succeed(`${node} --version`, user));
+      });
+
+      test('the examples/ci of b3c47a54 passes a plain npm test', async () => {
+        // The example has two tests, and only one may be repeated at a time.
+        for (const file of ['by-hand', 'recorded']) {
+          const result = await runConclusively(() => run(`npm test ${file}`, { cwd: releasedExample, node }));
+          expect(result).toEqual({ status: 0, output: expect.stringContaining('1 passed, 1 total') });
+        }
+        expect(existsSync(join(releasedExample, 'node_modules/raft-lab/.cache'))).toBe(false);
+      });
+
+      test('raft-lab-exec runs a command on Node 24', () => {
+        expect(succeed('npx raft-lab-exec node --version', user)).toMatch(/^v24\./m);
+      });
+
+      test.each(['import', 'require'])('%s loads the library and the testkit', (load) => {
+        const { status, output } = run(
+          `node --eval "${load}('raft-lab'); ${load}('raft-lab/testkit')"`,
+          user,
+        );
+        expect({ status, output }).toMatchObject({ status: 0 });
+      });
+
+      test('the polyfills provide the built-ins that the source may use', () => {
+        const code = `require('./support/polyfills.cjs');
+        console.log([Map.groupBy, Object.groupBy, Promise.withResolvers, ArrayBuffer.prototype.transfer,
+          new Set().isSubsetOf, [].values().toArray, Iterator.from, SuppressedError,
+          new DisposableStack()[Symbol.dispose], new AsyncDisposableStack()[Symbol.asyncDispose],
+        ].findIndex((each) => typeof each !== 'function'))`;
+        expect(succeed(`node --eval "${code}"`, { cwd: built, node })).toBe('-1\n');
+      });
+
+      test('porcupine-ts works with import, with require and as a command', () => {
+        const check = `console.log(checkOperations(register({ initial: 0 }), []).verdict)`;
+        const imported = `import { checkOperations, register } from 'porcupine-ts'; ${check}`;
+        const required = `const { checkOperations, register } = require('porcupine-ts'); ${check}`;
+        for (const [type, code] of [
+          ['module', imported],
+          ['commonjs', required],
+        ] as const)
+          expect(succeed(`node --input-type=${type} --eval "${code}"`, { cwd: checkerProject, node })).toBe(
+            'linearizable\n',
+          );
+        for (const cwd of [project, checkerProject])
+          expect(succeed('npx porcupine-ts --help', { cwd, node })).toMatch(/^porcupine-ts check FILE/);
+      });
+    });
+  });
+}

@@ -1,0 +1,238 @@
+import { once } from 'node:events';
+import { createServer, type Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { describe, expect, test } from '@jest/globals';
+import { exitCodeOfFindings } from '../../stages/testdata/exit-codes.ts';
+import { NodeStartError } from '../../cluster/cluster.ts';
+import { catalogue } from './catalogue.ts';
+import type { Check } from './check.ts';
+import { connectionChecks } from './checks/connections.ts';
+import { followerChecks } from './checks/followers.ts';
+import { examine, type ExamineOptions } from './examine.ts';
+import type { CheckFinding } from './finding.ts';
+import { plantedFaults, problem, refusing } from './testdata/faults.ts';
+import { FaultyCluster } from './testdata/faulty-cluster.ts';
+import { allowedVariants } from './testdata/allowed-variants.ts';
+
+async function findingsOf(cluster: FaultyCluster, options?: ExamineOptions): Promise<CheckFinding[]> {
+  const findings: CheckFinding[] = [];
+  for await (const finding of examine(cluster, options)) findings.push(finding);
+  return findings;
+}
+
+/**
+ * The checks that are skipped in these tests. The connection checks need sockets, which the simulator does
+ * not have. `refusal-names-the-leader` needs a follower to reject a write, but the reference node forwards
+ * writes to the leader instead.
+ */
+const notApplicable = [...connectionChecks.map(({ name }) => name), 'refusal-names-the-leader'];
+const isApplicable = ({ check }: CheckFinding): boolean => !notApplicable.includes(check);
+const passedIn = (findings: readonly CheckFinding[]): string[] =>
+  findings.flatMap(({ outcome, check }) => (outcome === 'passed' ? check : []));
+
+describe('the doctor passes a node that', () => {
+  test.each(Object.entries({ 'is the reference node': {}, ...allowedVariants }))(
+    '%s',
+    async (_name, variant) => {
+      await using cluster = new FaultyCluster(variant);
+      const findings = await findingsOf(cluster);
+      expect(findings.filter(isApplicable).filter(({ outcome }) => outcome !== 'passed')).toEqual([]);
+      expect(findings.map(({ check }) => check)).toEqual(catalogue.map(({ name }) => name));
+      expect(exitCodeOfFindings(findings)).toBe(0);
+    },
+  );
+});
+
+/** Simulated nodes have no sockets, so the connection checks run against a plain HTTP server. */
+const connections: readonly (readonly [name: string, change: (server: Server) => void, fails: string[]])[] = [
+  ['kept alive', () => undefined, []],
+  ['closed after each response', (server) => (server.maxRequestsPerSocket = 1), ['keep-alive']],
+  ['limited to 100', (server) => (server.maxConnections = 100), ['many-connections']],
+];
+
+describe('connection checks, when connections are', () => {
+  test.each(connections)('%s', async (_name, change, fails) => {
+    const server = createServer((_request, response) => response.end('{}'));
+    using cleanup = new DisposableStack();
+    cleanup.defer(() => server.close().closeAllConnections());
+    change(server);
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const { port } = server.address() as AddressInfo;
+    // Virtual time keeps advancing while the real server responds, so the timeouts must be long.
+    const limits = { callMs: 60_000, checkMs: Infinity };
+    await using cluster = new FaultyCluster({ origin: `http://127.0.0.1:${port}` });
+    const findings = await findingsOf(cluster, { checks: connectionChecks, limits });
+    expect(findings.filter(({ outcome }) => outcome !== 'passed').map(({ check }) => check)).toEqual(fails);
+  });
+});
+
+describe('planted faults', () => {
+  test.each(Object.entries(plantedFaults))(
+    'detects a node that %s',
+    async (_name, { fails, hint, ...fault }) => {
+      await using cluster = new FaultyCluster(fault);
+      const findings = await findingsOf(cluster);
+      const failed = findings.filter((finding) => finding.outcome === 'failed');
+      expect(failed.map(({ check }) => check)).toEqual(fails);
+      if (hint !== undefined) expect(failed.map((finding) => finding.hint)).toEqual(fails.map(() => hint));
+      expect(findings.map(({ check }) => check)).toEqual(catalogue.map(({ name }) => name));
+      expect(exitCodeOfFindings(findings)).toBe(1);
+    },
+  );
+
+  test('every check detects at least one planted fault', () => {
+    const found = new Set([
+      ...Object.values(plantedFaults).flatMap(({ fails }) => fails),
+      ...connections.flatMap(([, , fails]) => fails),
+    ]);
+    expect(catalogue.map(({ name }) => name).filter((name) => !found.has(name))).toEqual([]);
+  });
+});
+
+describe('no check passes without evidence:', () => {
+  test('a node that never starts passes none', async () => {
+    await using cluster = new FaultyCluster({
+      start: (node) => new NodeStartError(node, 'exited', 'n1 exited', ''),
+    });
+    expect(passedIn(await findingsOf(cluster))).toEqual([]);
+  });
+
+  test('a node that serves only /status passes no register or error check', async () => {
+    await using cluster = new FaultyCluster({
+      reply: (request, forward) =>
+        request.path === '/status' ? forward() : { status: 500, headers: {}, body: '' },
+    });
+    expect(passedIn(await findingsOf(cluster)).filter((name) => !name.includes('status'))).toEqual([
+      ...['starts', 'one-leader', 'sigterm-ends-it', 'calls-are-answered', 'content-type-of-answers'],
+    ]);
+  });
+
+  test('followers that only respond with "maybe" pass no follower check', async () => {
+    await using cluster: FaultyCluster = new FaultyCluster({
+      reply: (request, forward, node) =>
+        request.path === '/status' || node === cluster.leader
+          ? forward()
+          : problem('maybe', 'unknown outcome'),
+    });
+    const findings = await findingsOf(cluster, { checks: followerChecks });
+    expect(findings).toMatchObject(
+      followerChecks.map(() => ({ cause: 'no-evidence', remedy: expect.any(String) })),
+    );
+  });
+
+  test('the leader name is checked only if a follower responds with not-leader', async () => {
+    const checks = followerChecks.filter(({ name }) => name === 'refusal-names-the-leader');
+    await using forwards = new FaultyCluster();
+    expect(await findingsOf(forwards, { checks })).toMatchObject([
+      { outcome: 'skipped', cause: 'no-evidence' },
+    ]);
+    await using refuses = new FaultyCluster({
+      reply: refusing((_, leader) => problem('not-leader', '', { leader })),
+    });
+    expect(await findingsOf(refuses, { checks })).toMatchObject([
+      { outcome: 'passed', examined: { refusals: 2 } },
+    ]);
+  });
+});
+
+describe('an examination', () => {
+  test('continues after an error in the lab, and reports that error', async () => {
+    await using cluster = new FaultyCluster();
+    const message = 'the Docker engine is unreachable';
+    cluster.stop = () => Promise.reject(new Error(message));
+    const findings = await findingsOf(cluster);
+    const skipped = findings.filter(isApplicable).filter(({ outcome }) => outcome === 'skipped');
+    expect(skipped).toMatchObject([
+      { check: 'sigterm-ends-it', cause: 'lab', reason: expect.stringContaining(message) },
+      { check: 'restart-keeps-data', cause: 'lab' },
+    ]);
+    expect(exitCodeOfFindings(findings)).toBe(4);
+  });
+
+  test('throws if the lab cannot start the nodes', async () => {
+    await using cluster = new FaultyCluster();
+    const error = new Error('no port is free');
+    cluster.start = () => Promise.reject(error);
+    await expect(findingsOf(cluster)).rejects.toBe(error);
+  });
+
+  test('stops early if requests keep timing out', async () => {
+    await using cluster: FaultyCluster = new FaultyCluster({
+      reply: (request, forward) => (request.path === '/status' ? forward() : cluster.silence(request)),
+    });
+    const findings = await findingsOf(cluster);
+    const skipped = findings.flatMap((finding) => (finding.outcome === 'skipped' ? [finding] : []));
+    expect(skipped.findLast(({ cause }) => cause !== 'no-evidence')).toMatchObject({
+      cause: 'earlier-failure',
+      // The reason must state how many requests timed out (twenty-odd), and the timeout (5 s).
+      reason: expect.stringMatching(/^2\d\b.*\b5 s\b/),
+    });
+    expect(exitCodeOfFindings(findings)).toBe(1);
+    expect(cluster.clock.nowNs() / 1e9).toBeLessThan(180);
+  });
+
+  test('skips the checks of features that the node does not list', async () => {
+    await using cluster = new FaultyCluster({
+      reply: async (request, forward) => {
+        const response = await forward();
+        if (request.path !== '/status' || request.method !== 'GET') return response;
+        const { id, role, term, leader } = JSON.parse(response.body) as Record<string, unknown>;
+        return { ...response, body: JSON.stringify({ id, role, term, leader, features: [] }) };
+      },
+    });
+    const findings = await findingsOf(cluster);
+    expect(findings.filter(({ outcome }) => outcome === 'failed')).toEqual([]);
+    const skipped = findings.filter(isApplicable).filter((finding) => finding.outcome === 'skipped');
+    expect(new Set(skipped.map(({ cause }) => cause))).toEqual(new Set(['feature', 'unreported']));
+    expect(skipped.map(({ check }) => check)).toEqual(
+      [
+        'status-log-places',
+        'status-applied-hash',
+        'status-counters',
+        ...catalogue.filter(({ feature }) => feature !== undefined).map(({ name }) => name),
+      ].sort(byCatalogue),
+    );
+    expect(exitCodeOfFindings(findings)).toBe(0);
+  });
+
+  test('can be interrupted', async () => {
+    await using cluster = new FaultyCluster();
+    const interrupt = new AbortController();
+    const findings: CheckFinding[] = [];
+    for await (const finding of examine(cluster, { signal: interrupt.signal })) {
+      findings.push(finding);
+      if (findings.length === 3) interrupt.abort();
+    }
+    expect(findings.slice(0, 3).map(({ outcome }) => outcome)).toEqual(['passed', 'passed', 'passed']);
+    expect(new Set(findings.slice(3).map(({ outcome }) => outcome))).toEqual(new Set(['skipped']));
+    expect(findings).toHaveLength(catalogue.length);
+  });
+
+  test('an interrupt ends the running check, and does not blame the killed nodes', async () => {
+    await using cluster = new FaultyCluster();
+    const interrupt = new AbortController();
+    let polls = 0;
+    const waiting: Check = {
+      name: 'waits',
+      says: '',
+      section: 'status',
+      hint: '',
+      async run(nodes) {
+        await nodes.eventually(60_000, async () => {
+          polls += 1;
+          interrupt.abort();
+          await nodes.statuses();
+          return false;
+        });
+      },
+    };
+    const first = await examine(cluster, { checks: [waiting], signal: interrupt.signal }).next();
+    expect(first).toMatchObject({ value: { outcome: 'skipped', cause: 'lab' } });
+    expect({ polls, running: cluster.running.size }).toEqual({ polls: 1, running: 0 });
+  });
+});
+
+function byCatalogue(a: string, b: string): number {
+  const position = (name: string): number => catalogue.findIndex((check) => check.name === name);
+  return position(a) - position(b);
+}

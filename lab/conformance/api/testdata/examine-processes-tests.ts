@@ -1,0 +1,50 @@
+/** Shared by `examine-processes.system.test.ts` and `examine-processes.soak.test.ts`. */
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, beforeAll, expect, test as jestTest } from '@jest/globals';
+import { createProcessCluster } from '../../../hosts/process/process-cluster.ts';
+import { catalogue } from '../catalogue.ts';
+import { examine, examinedEnvironment } from '../examine.ts';
+import type { FailedCheck, CheckFinding } from '../finding.ts';
+import type { DoctorLimits } from '../limits.ts';
+
+/** These tests mostly wait, so they run concurrently, each with its own cluster. */
+export const test = jestTest.concurrent;
+
+export const pathOf = (relative: string): string => fileURLToPath(new URL(`../${relative}`, import.meta.url));
+
+let logs: string;
+beforeAll(async () => {
+  logs = await mkdtemp(join(tmpdir(), 'raft-lab-doctor-test-'));
+});
+afterAll(() => rm(logs, { recursive: true, force: true }));
+
+let runs = 0;
+export async function findingsOf(
+  argv: readonly string[],
+  readyTimeoutMs: number,
+  limits: Partial<DoctorLimits> = {},
+): Promise<CheckFinding[]> {
+  runs += 1;
+  await using cluster = await createProcessCluster({
+    runId: `doctor-test-${process.pid}-${runs}`,
+    source: { kind: 'command', argv: [process.execPath, ...argv] },
+    nodes: ['n1', 'n2', 'n3'],
+    voters: ['n1', 'n2', 'n3'],
+    logDirectory: await mkdtemp(join(logs, 'run-')),
+    env: examinedEnvironment,
+    heartbeatMs: 50,
+    electionMs: [150, 300],
+    snapshotEntries: 100,
+    readyTimeoutMs,
+  });
+  const findings: CheckFinding[] = [];
+  for await (const finding of examine(cluster, { limits })) findings.push(finding);
+  expect(findings.map(({ check }) => check)).toEqual(catalogue.map(({ name }) => name));
+  return findings;
+}
+
+export const failuresIn = (findings: readonly CheckFinding[]): FailedCheck[] =>
+  findings.filter((finding): finding is FailedCheck => finding.outcome === 'failed');

@@ -1,0 +1,230 @@
+/**
+ * Runs scenario steps in virtual time. Each mutant must violate the expected rule, and a correct node must
+ * pass every sequence of steps.
+ */
+import { expect, test } from '@jest/globals';
+import { readFileSync } from 'node:fs';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { mutantNamed } from '../../support/mutants.ts';
+import { simulatedSingleNode } from '../../sim/conformance.ts';
+import { bugReports } from '../../sim/testdata/bug-reports/bug-reports.ts';
+import { rejectsConflicts } from '../../sim/testdata/course-bugs.ts';
+import type { CheckName } from '../harness/outcome.ts';
+import { replayOn } from '../reproducer/replay.ts';
+import type { TestResult } from '../runner/test-result.ts';
+import { TestRunner } from '../runner/test-runner.ts';
+import { stepsCase } from './steps-case.ts';
+import type { Step } from './steps.ts';
+
+const all = ['n2', 'n3', 'n4', 'n5'];
+const write = (peers: 'all' | 'most' | 'one' | 'none', writes = 1): Step => ({ do: 'append', writes, peers });
+
+const bugs: readonly [mutant: string, rule: CheckName, steps: readonly Step[]][] = [
+  ['votes-for-any-log', 'votes-for-newer-logs', [write('most'), { do: 'ask', peer: 'n5' }]],
+  [
+    'votes-twice',
+    'one-vote-a-term',
+    [
+      { do: 'ask', peer: 'n2' },
+      { do: 'ask', peer: 'n3', term: 'same' },
+    ],
+  ],
+  ['forgets-log', 'log-remembered', [write('all'), { do: 'restart' }]],
+  ['elected-by-half', 'elected-by-quorum', [{ do: 'elect', by: ['n3'] }]],
+  ['applies-last-only', 'answers', [write('all', 2)]],
+  [
+    'never-truncates',
+    'log-matching',
+    [
+      { do: 'connect', to: ['n2'] },
+      write('none'),
+      { do: 'connect', to: all },
+      { do: 'lead', peer: 'n3' },
+      write('all'),
+    ],
+  ],
+  [
+    'stale-reads',
+    'answers',
+    [{ do: 'elect', by: ['n3', 'n5'] }, { do: 'connect', to: [] }, write('all'), { do: 'read', key: 'x' }],
+  ],
+  [
+    'stale-reads',
+    'answers',
+    // There are four voters, so the three peers form a quorum only if all of them take part.
+    [
+      { do: 'members', voters: ['n1', 'n2', 'n3', 'n5'], learners: ['n4'] },
+      { do: 'elect', by: ['n3', 'n5'] },
+      { do: 'connect', to: [] },
+      write('most'),
+      { do: 'read', key: 'x' },
+    ],
+  ],
+  [
+    'reads-at-followers',
+    'answers',
+    [write('all'), { do: 'connect', to: [] }, write('all'), { do: 'read', key: 'x' }],
+  ],
+  [
+    'applies-twice',
+    'answers',
+    [
+      { do: 'elect', by: all },
+      { do: 'write', key: 'x' },
+      { do: 'write', key: 'x' },
+      { do: 'retry', back: 1 },
+      { do: 'read', key: 'x' },
+    ],
+  ],
+  [
+    'early-ack',
+    'answered-when-committed',
+    [
+      { do: 'elect', by: ['n2', 'n3'] },
+      { do: 'connect', to: [] },
+      { do: 'write', key: 'x' },
+    ],
+  ],
+  [
+    'leads-until-next-write',
+    'runs-on',
+    [
+      { do: 'elect', by: all },
+      { do: 'write', key: 'x' },
+      { do: 'connect', to: [], hears: ['n2'] },
+      { do: 'lead', peer: 'n2' },
+      { do: 'write', key: 'y' },
+    ],
+  ],
+  ['counts-pre-votes', 'elected-by-quorum', [{ do: 'elect', by: [], late: ['n4', 'n5'] }]],
+  [
+    'counts-old-votes',
+    'elected-by-quorum',
+    [
+      { do: 'elect', by: ['n3'], late: ['n3'] },
+      { do: 'elect', by: ['n2'] },
+    ],
+  ],
+  [
+    'compares-logs-by-length',
+    'votes-for-newer-logs',
+    [
+      { do: 'connect', to: [] },
+      write('none', 3),
+      { do: 'connect', to: all },
+      { do: 'lead', peer: 'n3' },
+      write('most'),
+      { do: 'ask', peer: 'n2' },
+    ],
+  ],
+  [
+    'installs-without-restoring',
+    'answers',
+    // The snapshot contains the sessions of earlier clients. This write also checks that the lab's new client
+    // does not reuse one of those sessions.
+    [{ do: 'behind' }, { do: 'elect', by: ['n2', 'n3'] }, { do: 'write', key: 'x' }],
+  ],
+  ['installs-old-snapshots', 'runs-on', [{ do: 'behind' }, write('all', 2), { do: 'install' }]],
+  [
+    'elected-by-union',
+    'elected-by-quorum',
+    [
+      { do: 'members', voters: ['n1', 'n2', 'n3'], half: true },
+      { do: 'elect', by: ['n4', 'n5'] },
+    ],
+  ],
+  [
+    'commits-with-learners',
+    'committed-on-quorum',
+    [
+      { do: 'members', voters: ['n1', 'n2', 'n3', 'n4'], learners: ['n5'] },
+      { do: 'elect', by: ['n2', 'n3'] },
+      { do: 'connect', to: ['n2', 'n5'] },
+      { do: 'write', key: 'x' },
+    ],
+  ],
+  [
+    'removed-leader-stays',
+    'removed-leader-leaves',
+    [
+      { do: 'elect', by: ['n2', 'n3'] },
+      { do: 'members', voters: all },
+    ],
+  ],
+  [
+    'swaps-voters-at-once',
+    'quorums-intersect',
+    [
+      { do: 'elect', by: ['n2', 'n3'] },
+      { do: 'members', voters: ['n1', 'n2', 'n6'] },
+    ],
+  ],
+  ['stays-joint', 'joint-ends', [{ do: 'members', voters: ['n1', 'n2', 'n3'], half: true }]],
+  [
+    'begins-with-first-configuration',
+    'log-matching',
+    [{ do: 'members', voters: ['n1', 'n2', 'n3', 'n4'] }, write('all', 9), { do: 'restart' }],
+  ],
+];
+
+const scenarioOf = (steps: readonly Step[]) => ({ voters: 5, snapshotEntries: 8, steps });
+
+async function run(steps: readonly Step[], mutant?: string): Promise<TestResult<CheckName>> {
+  const parts = mutant === undefined ? {} : (bugReports[mutant] ?? mutantNamed(mutant));
+  const node = { seed: 1, mutant: mutant === undefined ? undefined : { ...parts, name: mutant } };
+  await using runner = new TestRunner({ open: simulatedSingleNode(node) });
+  return await runner.run(stepsCase(scenarioOf(steps)), { confirms: false });
+}
+
+test.each(bugs)('%s violates %s', async (mutant, rule, steps) => {
+  expect(await run(steps, mutant)).toMatchObject({ outcome: 'failed', rule });
+  expect(await run(steps)).toMatchObject({ outcome: 'passed' });
+});
+
+test('a follower that rejects a conflicting entry forever fails, although its log is intact', async () => {
+  const steps: Step[] = [write('none'), { do: 'lead', peer: 'n3' }, write('all')];
+  await using runner = new TestRunner({
+    open: simulatedSingleNode({ seed: 1, mutant: { name: 'stuck', parts: rejectsConflicts } }),
+  });
+  const result = await runner.run(stepsCase(scenarioOf(steps)), { confirms: false });
+  expect(result).toMatchObject({ outcome: 'failed', rule: 'takes-entries' });
+});
+
+test('the transcript ends with the stale read', async () => {
+  const [, , steps] = bugs.find(([mutant]) => mutant === 'stale-reads') ?? [];
+  const { transcript } = await run(steps ?? [], 'stale-reads');
+  const requests = transcript.filter(({ from }) => from === 'client').map(({ says }) => says);
+  expect(requests).toEqual(['GET x']);
+});
+
+/** Sequences such as those in the reproducers that earlier releases found by fuzzing. */
+const randomSteps = readFileSync(new URL('testdata/random-steps.jsonl', import.meta.url), 'utf8');
+
+test.each(randomSteps.trim().split('\n'))('a correct node passes the random sequence %#', async (line) => {
+  expect(await run(JSON.parse(line) as Step[])).toMatchObject({ outcome: 'passed' });
+});
+
+test('a step that needs a missing feature is skipped by the runner, and is a usage error in a replay', async () => {
+  const open = simulatedSingleNode({ seed: 1, wrapCluster: withoutIdempotency });
+  const scenario = scenarioOf([
+    { do: 'write', key: 'x' },
+    { do: 'retry', back: 0 },
+  ]);
+  await using runner = new TestRunner({ open });
+  expect(await runner.run(stepsCase(scenario))).toMatchObject({ outcome: 'skipped', skipCause: 'node' });
+  await expect(replayOn({ open }, scenario)).rejects.toMatchObject({
+    code: 'usage',
+    message: expect.stringMatching(/\b2\b.*"retry".*idempotency/),
+  });
+});
+
+function withoutIdempotency(cluster: Cluster): Cluster {
+  const endpoint = cluster.endpoint.bind(cluster);
+  cluster.endpoint = (node, via) => ({
+    async send(request) {
+      const response = await endpoint(node, via).send(request);
+      return { ...response, body: response.body.replace('"idempotency",', '') };
+    },
+  });
+  return cluster;
+}

@@ -1,0 +1,38 @@
+/** Shared by `other-design.system.test.ts` and `other-design.soak.test.ts`. */
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { nodeSpec } from '../../cluster/node-spec.ts';
+import { buildNode } from '../../prepare/build-node.ts';
+import { allCases } from '../cases/all-cases.ts';
+import type { TestResult } from '../runner/test-result.ts';
+import { failedCases } from '../runner/suite-result.ts';
+import { testNode } from '../runner/test-node.ts';
+import { renderSuiteResult } from '../report/render-results.ts';
+
+const limitMs = 600_000;
+/**
+ * More than this many test cases must pass. Not all of them can: some need a feature that this node
+ * does not have.
+ */
+const passedMin = 95;
+const canRun = process.platform === 'linux' && spawnSync('python3', ['--version']).status === 0;
+if (!canRun)
+  process.stderr.write(
+    '\nSKIPPED: the node with a different design was not tested, because it needs Linux and python3.\n\n',
+  );
+
+export function testVariants(...rows: [variant: string, cases: typeof allCases][]): void {
+  (canRun ? test : test.skip).each(rows)(
+    'a correct node with a different design passes %s',
+    async (variant, cases) => {
+      const command = `python3 ${join(import.meta.dirname, 'other-design.py')} ${variant}`;
+      const node = await buildNode(nodeSpec({ cluster: 'process', cmd: command }));
+      const results: TestResult[] = [];
+      for await (const result of testNode(node, { cases })) results.push(result);
+      expect(failedCases(results).map((result) => renderSuiteResult([result], 'raft-lab'))).toEqual([]);
+      expect(results.filter(({ outcome }) => outcome === 'passed').length).toBeGreaterThan(passedMin);
+    },
+    limitMs,
+  );
+}

@@ -1,0 +1,6 @@
+/** @background The one sweep of all test cases over every mutant and variant. */
+import { mutantImplementations } from '../../sim/mutant-implementations.ts';
+import { variants } from '../../support/variants.ts';
+import { testGrades } from './testdata/detection-tests.ts';
+
+testGrades([...mutantImplementations.keys()], variants);

@@ -1,0 +1,5 @@
+/** @background Random failures under each built-in rubric, with fresh seeds. */
+import { freshSeeds } from '../../support/testing/fresh-seeds.ts';
+import { describeRubrics } from './testdata/part-scores-tests.ts';
+
+describeRubrics(freshSeeds(4));

@@ -1,0 +1,5 @@
+/** @background An overloaded machine, with fresh seeds. */
+import { freshSeeds } from '../support/testing/fresh-seeds.ts';
+import { testOverload } from './testdata/conformance-overload-tests.ts';
+
+testOverload(freshSeeds(20));

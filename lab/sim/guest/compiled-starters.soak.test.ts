@@ -1,0 +1,4 @@
+/** @background Each kind of bug in the other compiled languages. */
+import { describeStarters } from './testdata/compiled-starters-tests.ts';
+
+describeStarters(['java', 'rust']);

@@ -1,0 +1,8 @@
+/** @background Random actions on the solution of every step. */
+import { readSteps } from '../../../tutorial/steps.ts';
+import { testRandomActions } from './testdata/remote-experiment-tests.ts';
+
+testRandomActions(
+  (await readSteps()).map(({ id }) => id),
+  4,
+);

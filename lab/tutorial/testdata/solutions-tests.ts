@@ -1,0 +1,42 @@
+/** Shared by `solutions.sim.test.ts` and `solutions.soak.test.ts`. */
+import { mkdtempDisposable } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, test } from '@jest/globals';
+import { readSteps } from '../steps.ts';
+import { firstUnmet } from '../testing/first-unmet.ts';
+import { buildGuest, writeSolution } from '../testing/solution.ts';
+import { threadGuest } from '../testing/thread-guest.ts';
+
+export const steps = await readSteps();
+
+export function testCheckpoints(repeatsEarlier: (at: number, language: string) => boolean): void {
+  describe.each(['typescript', 'python'])('in %s', (language) => {
+    test.each(steps.map(({ id }, at) => [id, at] as const))(
+      'the solution of step %s passes its checkpoint and the earlier ones, but not the next',
+      async (id, at) => {
+        await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-solution-'));
+        const { source } = await writeSolution(language, folder.path, id);
+        const program =
+          language === 'typescript' ? threadGuest(source) : (await buildGuest(folder.path)).program;
+        const first = repeatsEarlier(at, language) ? 0 : at;
+        const unmet = await firstUnmet(program, steps.slice(first, at + 2));
+        expect([unmet?.step, unmet]).toEqual([steps[at + 1]?.id, unmet]);
+      },
+    );
+  });
+}
+
+/** A student who has lost the stored progress, or loads a file into the page, passes the finished labs again. */
+export const halfDone = steps.filter(({ lab, endsLab }) => lab > 1 && !endsLab);
+export function testEarlierSearch(selected: typeof halfDone): void {
+  test.each(selected)(
+    'the solution of step $id still passes the search of the lab before',
+    async ({ id, lab }) => {
+      await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-solution-'));
+      const { source } = await writeSolution('typescript', folder.path, id);
+      const labEnd = steps.findLast((step) => step.lab < lab);
+      expect(await firstUnmet(threadGuest(source), [], labEnd)).toBeUndefined();
+    },
+  );
+}

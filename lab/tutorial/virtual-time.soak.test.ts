@@ -1,0 +1,4 @@
+/** @background Each bug in each language. */
+import { describeBugs } from './testdata/virtual-time-tests.ts';
+
+describeBugs({});

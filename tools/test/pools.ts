@@ -1,0 +1,62 @@
+/**
+ * Jest's `runner`, with two pools of workers. Tests with real clusters often wait. The simulation tier runs beside
+ * them at a lower priority, and uses the idle time.
+ */
+import { getPriority, setPriority } from 'node:os';
+import * as jestRunner from 'jest-runner';
+import {
+  EmittingTestRunner,
+  type Test,
+  type TestEvents,
+  type TestRunnerOptions,
+  type TestWatcher,
+} from 'jest-runner';
+import { outcomeOf, storeResult } from './results.ts';
+import { hasTag, tierOf } from './tiers.ts';
+
+// The types describe the CommonJS build, in which the class is one level deeper.
+const TestRunner = jestRunner.default as unknown as typeof jestRunner.default.default;
+
+/** Gives a simulation a sixth of the CPU share of another process. */
+const nicer = 8;
+const nicest = 19;
+
+export default class Pools extends EmittingTestRunner {
+  readonly #runner = new TestRunner(this._globalConfig, this._context);
+  /** If a listener throws, Jest's runner silently drops the remaining files of its pool. */
+  readonly #listenerErrors: unknown[] = [];
+
+  on<Name extends keyof TestEvents>(
+    event: Name,
+    listener: (data: TestEvents[Name]) => void | Promise<void>,
+  ): () => void {
+    return this.#runner.on(event, async (data) => {
+      try {
+        await listener(data);
+      } catch (error) {
+        this.#listenerErrors.push(error);
+        throw error;
+      }
+    });
+  }
+
+  async runTests(tests: Test[], watcher: TestWatcher, options: TestRunnerOptions): Promise<void> {
+    for (const { path } of tests) if (outcomeOf(path) === 'passed') storeResult(path, { outcome: 'pending' });
+    const run = async (pool: Test[] = []): Promise<void> => {
+      if (pool.length > 0) await this.#runner.runTests(pool, watcher, options);
+    };
+    if (options.serial) return run(tests);
+    const { foreground, background, exclusive = [] } = Object.groupBy(tests, poolOf);
+    for (const test of exclusive) await run([test]);
+    const running = run(foreground);
+    // Workers inherit this process's priority when they start, so those above keep theirs.
+    if (background !== undefined) setPriority(Math.min(getPriority() + nicer, nicest));
+    await Promise.all([running, run(background)]);
+    if (this.#listenerErrors.length > 0) throw this.#listenerErrors[0];
+  }
+}
+
+function poolOf({ path }: Test): 'foreground' | 'background' | 'exclusive' {
+  if (hasTag(path, '@exclusive')) return 'exclusive';
+  return tierOf(path) === 'sim' || hasTag(path, '@background') ? 'background' : 'foreground';
+}

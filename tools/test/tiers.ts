@@ -1,0 +1,14 @@
+/** A test file's name gives its tier, and the tags in its first comment say what else it needs (CONTRIBUTING.md). */
+import { readFileSync } from 'node:fs';
+
+export const tiers = ['short', 'sim', 'system', 'soak'] as const;
+export type Tier = (typeof tiers)[number];
+
+export function tierOf(file: string): Tier {
+  return tiers.find((tier) => file.endsWith(`.${tier}.test.ts`)) ?? 'short';
+}
+
+export function hasTag(file: string, tag: '@background' | '@exclusive' | '@isolated'): boolean {
+  const [comment = ''] = /^\/\*\*.*?\*\//s.exec(readFileSync(file, 'utf8')) ?? [];
+  return comment.includes(tag);
+}
