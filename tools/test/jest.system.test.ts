@@ -50,7 +50,7 @@ test('every kind of failure fails its file, once, and FAILED runs only those fil
     before: "beforeAll(() => expect(1).toBe(2)); test('t', () => {})",
     empty: '',
     loading: 'throw new Error()',
-    rejection: `test('t', () => (Promise.reject(new Error()), ${later}))`,
+    rejection: "test('t', () => void Promise.reject(new Error()))",
     timeout: "test('t', () => new Promise(() => {}), 10)",
     uncaught: `test('t', () => (setTimeout(() => expect(1).toBe(2)), ${later}))`,
   };

@@ -4,6 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { createRequire, registerHooks } from 'node:module';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { jestExpect } from '@jest/expect';
 import { createEmptyTestResult, type AssertionResult, type TestResult } from '@jest/test-result';
@@ -114,9 +115,11 @@ function assertionResultOf({ testPath, status, errors, duration = null }: Circus
   };
 }
 
-// Golden files and `retryTest` use the name of the running test.
-circus.addEventHandler((event) => {
+circus.addEventHandler(async (event) => {
+  // Node reports an unhandled rejection only between tasks, when the next test or file could already be running.
+  if (event.name === 'test_fn_success' || event.name === 'run_finish') await nextTurn();
   if (event.name !== 'test_start') return;
+  // Golden files and `retryTest` use the name of the running test.
   const names = [event.test.name];
   for (let block = event.test.parent; block.parent !== undefined; block = block.parent)
     names.unshift(block.name);
