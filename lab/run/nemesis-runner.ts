@@ -1,4 +1,5 @@
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
+import { possibleVoters } from '../formats/history/configurations.ts';
 import type { NemesisEvent, NodeId } from '../formats/history/history.ts';
 import { LabError, messageOf } from '../support/lab-error.ts';
 import { fallbackFor, fallbackId } from './nemesis/disks.ts';
@@ -174,9 +175,20 @@ export class NemesisRunner {
       if (isTriggered(step) || !needsOfFault(step.fault).some((name) => wanted.includes(name))) continue;
       // A store may need longer to recover from the previous fault than a step waits for its target.
       if (hasAdapter && !(await this.context.untilWritten(keeper.running))) return;
-      await this.runStep({ ...step, id: again(step.id), afterMs: 0 }, clock.nowNs(), signal);
+      const fault = this.#followsFormerVoter(step.fault)
+        ? { ...step.fault, target: 'followers:1' }
+        : step.fault;
+      await this.runStep({ ...step, id: again(step.id), afterMs: 0, fault }, clock.nowNs(), signal);
       wanted = lacking();
     }
+  }
+
+  /** Whether the fault targets the node of an earlier step, and a membership change has removed that node since. */
+  #followsFormerVoter({ kind, target }: Fault): boolean {
+    if (kind === 'membership' || !target.startsWith('like:')) return false;
+    const { plan, configurations } = this.context;
+    const former = new Set(plan.voters).difference(new Set(possibleVoters(configurations.possible)));
+    return this.#targets.get(stepNamed(target) ?? '')?.every((node) => former.has(node)) === true;
   }
 
   /**

@@ -28,12 +28,8 @@ const replace = (target: string): Step => ({
 });
 const both = ['cut, again', 'change, again'];
 
-test.each([
-  ['repeats a change that missed its partition', [...obstacle, ...steps], both],
-  ['repeats it after a spare has replaced n1', [...obstacle, ...steps, replace('n1')], both],
-  ['repeats it after a spare has replaced n3', [...obstacle, ...steps, replace('n3')], both],
-  ['repeats nothing if the change met its partition', steps, []],
-])('a long run %s', async (_, schedule, repeated) => {
+/** @param unmet the coverage requirements that stay unmet */
+async function simulated(schedule: Step[], unmet: string[] = []) {
   const generated = generatePlan({ seed: 1, nodes: 5, durationMs: 40_000, kinds: ['membership'], rate: 20 });
   const plan = { ...generated, snapshotEntries: 2, schedule };
   const cluster = new SimCluster({ ...plan, conditions: realConditions, checksInvariants: false });
@@ -45,11 +41,35 @@ test.each([
     openHistory: () => ({ append: () => undefined, close: () => Promise.resolve() }),
     signal: new AbortController().signal,
     virtualClock: cluster.clock,
+    lacking: () => unmet,
     checkNeeds: (events) => checkNeeds({ plan, history: events }),
   });
+  return { plan, history };
+}
+
+test.each([
+  ['repeats a change that missed its partition', [...obstacle, ...steps], both],
+  ['repeats it after a spare has replaced n1', [...obstacle, ...steps, replace('n1')], both],
+  ['repeats it after a spare has replaced n3', [...obstacle, ...steps, replace('n3')], both],
+  ['repeats nothing if the change met its partition', steps, []],
+])('a long run %s', async (_, schedule, repeated) => {
+  const { plan, history } = await simulated(schedule);
   const begun = history.flatMap((event) =>
     event.process === 'nemesis' && event.value.stage === 'begins' ? [event.value.step] : [],
   );
   expect(begun.slice(schedule.length)).toEqual(repeated);
   expect(checkNeeds({ plan, history })).toEqual({ quietMs: 0, changeWithoutQuorum: false });
+});
+
+test('a retried fault gets another target if its node has left the cluster', async () => {
+  const schedule: Step[] = [
+    { id: 'old', afterMs: 500, forMs: 1, fault: { kind: 'burst', target: 'n1', of: 'read', count: 1 } },
+    { id: 'back', afterMs: 1_000, forMs: 1, fault: { kind: 'transfer', target: 'like:old' } },
+    replace('n1'),
+  ];
+  const { history } = await simulated(schedule, ['fault:transfer']);
+  const retries = history.filter(
+    (event) => event.f === 'transfer-leadership' && event.value.step === 'back, again',
+  );
+  expect(retries.at(-1)?.type).toBe('ok');
 });
