@@ -1,4 +1,7 @@
-/** @background Opens every page of the site. */
+/**
+ * Opens every page of the site.
+ * @background
+ */
 import { describeSite } from './testing/site-tests.ts';
 
 describeSite(1);

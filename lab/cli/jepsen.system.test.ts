@@ -1,6 +1,6 @@
 /**
- * End-to-end runs of the example plans, with real nodes and real faults. The reference node passes, and each
- * mutant is caught. The quickest runs are in `jepsen.test.ts`.
+ * End-to-end runs of the example plans, with real nodes and real faults. The quickest runs are in
+ * `jepsen.test.ts`, and the other plans and mutants in `jepsen.soak.test.ts`.
  */
 import { describe, expect, test } from '@jest/globals';
 import { decided, propertyOf, troubles } from './testdata/jepsen-run.ts';

@@ -1,4 +1,4 @@
-import { beforeEach, expect, jest, test } from '@jest/globals';
+import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { Command } from 'commander';
 import { defineGrade } from './grade-command.ts';
 import { defineWorker } from './worker-command.ts';
@@ -6,6 +6,8 @@ import { defineWorker } from './worker-command.ts';
 const workForQueue = jest.fn();
 jest.unstable_mockModule('../grade/queue/queue-worker.ts', () => ({ workForQueue }));
 beforeEach(() => void workForQueue.mockClear());
+beforeEach(() => void jest.spyOn(process.stderr, 'write').mockReturnValue(true));
+afterEach(() => void jest.restoreAllMocks());
 
 async function run(line: string): Promise<void> {
   const program = new Command().exitOverride().configureOutput({ writeErr: () => undefined });

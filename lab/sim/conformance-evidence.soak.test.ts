@@ -1,4 +1,7 @@
-/** @background Every test case against each node that does nothing useful. */
+/**
+ * Every test case against each node that does nothing useful.
+ * @background
+ */
 import { casesWithoutCrashPoints } from '../conformance/cases/all-cases.ts';
 import { describeUselessNodes } from './testdata/conformance-evidence-tests.ts';
 

@@ -1,4 +1,7 @@
-/** @background An overloaded machine, with fresh seeds. */
+/**
+ * An overloaded machine, with fresh seeds.
+ * @background
+ */
 import { freshSeeds } from '../support/testing/fresh-seeds.ts';
 import { testOverload } from './testdata/conformance-overload-tests.ts';
 

@@ -1,4 +1,7 @@
-/** @background File damage beside other faults, with fresh seeds. */
+/**
+ * File damage beside other faults, with fresh seeds.
+ * @background
+ */
 import { freshSeeds } from '../support/testing/fresh-seeds.ts';
 import { testSurvival } from './testdata/damage-tests.ts';
 

@@ -1,4 +1,7 @@
-/** @background Fresh combinations of variants. */
+/**
+ * Fresh combinations of variants.
+ * @background
+ */
 import { freshSeeds } from '../support/testing/fresh-seeds.ts';
 import { testCombinations } from './testdata/variants-tests.ts';
 

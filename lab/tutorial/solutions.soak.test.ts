@@ -1,4 +1,7 @@
-/** @background The solution of each step against every earlier checkpoint. */
+/**
+ * The solution of each step against every earlier checkpoint.
+ * @background
+ */
 import { testCheckpoints, halfDone, testEarlierSearch } from './testdata/solutions-tests.ts';
 
 testCheckpoints(() => true);

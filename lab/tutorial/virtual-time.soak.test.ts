@@ -1,4 +1,7 @@
-/** @background Each bug in each language. */
+/**
+ * Each bug in each language.
+ * @background
+ */
 import { describeBugs } from './testdata/virtual-time-tests.ts';
 
 describeBugs({});

@@ -1,4 +1,7 @@
-/** @background The one sweep of all test cases over every mutant and variant. */
+/**
+ * The one sweep of all test cases over every mutant and variant.
+ * @background
+ */
 import { mutantImplementations } from '../../sim/mutant-implementations.ts';
 import { variants } from '../../support/variants.ts';
 import { testGrades } from './testdata/detection-tests.ts';

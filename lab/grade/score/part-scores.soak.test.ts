@@ -1,4 +1,7 @@
-/** @background Random failures under each built-in rubric, with fresh seeds. */
+/**
+ * Random failures under each built-in rubric, with fresh seeds.
+ * @background
+ */
 import { freshSeeds } from '../../support/testing/fresh-seeds.ts';
 import { describeRubrics } from './testdata/part-scores-tests.ts';
 

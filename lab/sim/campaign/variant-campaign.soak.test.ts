@@ -1,4 +1,7 @@
-/** @background Many combinations of variants against the test cases. */
+/**
+ * Many combinations of variants against the test cases.
+ * @background
+ */
 import { expect, test } from '@jest/globals';
 import { campaign } from './testdata/variant-campaign-tests.ts';
 

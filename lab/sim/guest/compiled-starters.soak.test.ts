@@ -1,4 +1,7 @@
-/** @background Each kind of bug in the other compiled languages. */
+/**
+ * Each kind of bug in the other compiled languages.
+ * @background
+ */
 import { describeStarters } from './testdata/compiled-starters-tests.ts';
 
 describeStarters(['java', 'rust']);

@@ -1,4 +1,7 @@
-/** @background Random actions on the solution of every step. */
+/**
+ * Random actions on the solution of every step.
+ * @background
+ */
 import { readSteps } from '../../../tutorial/steps.ts';
 import { testRandomActions } from './testdata/remote-experiment-tests.ts';
 
