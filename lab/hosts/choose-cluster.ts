@@ -9,7 +9,7 @@ import { adapterFor } from '../adapters/load-adapter.ts';
 import type { CreateCluster, NodeSource } from '../cluster/cluster.ts';
 import { imageFor } from '../cluster/image-for.ts';
 import type { NodeSpec, Program } from '../cluster/node-spec.ts';
-import { rootlessLoss } from './docker/rootless.ts';
+import { rootlessLoss } from './docker/security-options.ts';
 import { createProcessCluster } from './process/process-cluster.ts';
 import { withTypeScriptNode } from './process/typescript-command.ts';
 import { referenceCommand, referenceNodeDirectory } from './reference-node.ts';

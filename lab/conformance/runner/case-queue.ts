@@ -3,7 +3,7 @@ import type { TestCase } from '../harness/test-case.ts';
 import listedDurations from './case-durations.json' with { type: 'json' };
 
 /**
- * How many seconds each test case takes with the reference node in virtual time. `lab/sim/conformance.sim.test.ts`
+ * How many seconds each test case takes with the reference node in virtual time. `lab/sim/conformance.test.ts`
  * fails if an entry is missing or far off, and `make golden` rewrites the file.
  */
 export const caseDurations: Readonly<Record<string, number>> = listedDurations;

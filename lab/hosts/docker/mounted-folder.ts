@@ -3,7 +3,7 @@ import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type Docker from 'dockerode';
 import type { MountSettings } from 'dockerode';
-import { isRootless } from './rootless.ts';
+import { isRootless, securityOptionsOf } from './security-options.ts';
 
 export interface MountedFolder {
   readonly WorkingDir: string;
@@ -28,13 +28,13 @@ export async function mountedFolder(
   directory: string,
   target: string,
 ): Promise<MountedFolder> {
-  const { SecurityOptions: options } = (await engine.info()) as { SecurityOptions?: readonly string[] };
+  const options = await securityOptionsOf(engine);
   return {
     WorkingDir: target,
-    User: userIn(await stat(directory), options ?? []),
+    User: userIn(await stat(directory), options),
     Mounts: [{ Type: 'bind', Source: resolve(directory), Target: target }],
     // SELinux would deny the container access to the folder. Relabelling would change the user's files.
-    SecurityOpt: usesSeLinux(options ?? []) ? ['label=disable'] : [],
+    SecurityOpt: usesSeLinux(options) ? ['label=disable'] : [],
   };
 }
 

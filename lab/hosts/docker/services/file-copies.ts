@@ -6,7 +6,7 @@ import type Docker from 'dockerode';
 import { messageOf, usage } from '../../../support/lab-error.ts';
 import { entriesOf } from '../../compose/folder-contents.ts';
 import { isWithin, type FreshVolume } from '../../compose/storage.ts';
-import { isRootless } from '../rootless.ts';
+import { isRootless, securityOptionsOf } from '../security-options.ts';
 import { tarMember, type TarAttributes } from '../tar.ts';
 
 const copyMebibytesMax = 512;
@@ -19,7 +19,7 @@ export async function copyOf(
   { copied, except = [] }: Pick<FreshVolume, 'copied' | 'except'> = { copied: 'all' },
 ): Promise<Buffer[]> {
   if (!existsSync(source)) return [tarMember(name)];
-  const { SecurityOptions: options = [] } = (await engine.info()) as { SecurityOptions?: string[] };
+  const options = await securityOptionsOf(engine);
   const isWanted = (path: string): boolean =>
     !except.includes(dirname(path)) &&
     (copied === 'all' || copied.some((kept) => isWithin(path, kept) || isWithin(kept, path)));

@@ -1,15 +1,22 @@
-/** A rootless engine keeps its bridges and mounts in namespaces of its own, which the lab cannot reach. */
 import type Docker from 'dockerode';
+
+export async function securityOptionsOf(engine: Docker): Promise<readonly string[]> {
+  const { SecurityOptions: options } = (await engine.info()) as { SecurityOptions?: readonly string[] };
+  return options ?? [];
+}
 
 /** @param engineOptions the `SecurityOptions` of the container engine's `/info` response */
 export function isRootless(engineOptions: readonly string[]): boolean {
   return engineOptions.some((option) => option.includes('name=rootless'));
 }
 
-/** Returns what a run loses on this engine, or undefined if the engine is not rootless. */
+/**
+ * Returns what a run loses on this engine, or undefined if the engine is not rootless. A rootless one keeps its bridges
+ * and mounts in namespaces of its own, which the lab cannot reach.
+ */
 export async function rootlessLoss(engine: Docker): Promise<string | undefined> {
-  const { SecurityOptions: options } = (await engine.info()) as { SecurityOptions?: readonly string[] };
-  return isRootless(options ?? [])
+  const options = await securityOptionsOf(engine);
+  return isRootless(options)
     ? 'The container engine is rootless, so the lab cannot capture messages or cut the power in its containers.'
     : undefined;
 }
