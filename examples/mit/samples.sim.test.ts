@@ -72,7 +72,6 @@ if (!hasGo) process.stderr.write('\nSKIPPED: the course samples did not run. The
   ])('with %s fails %s', async (names, caseName, details) => {
     const result = await resultOf(names, caseName);
     expect(result).toMatchObject({ outcome: 'failed', ...details });
-    expect(result.testCase.isAdvice).toBeUndefined();
   });
 
   test.each([
@@ -80,8 +79,7 @@ if (!hasGo) process.stderr.write('\nSKIPPED: the course samples did not run. The
     ['commits-to-log-end', 'commits-known-entries-only'],
   ])('with %s gets a hint from %s', async (names, caseName) => {
     expect(await resultOf(names, caseName)).toMatchObject({
-      outcome: 'failed',
-      testCase: { isAdvice: true },
+      outcome: 'advice',
     });
   });
 

@@ -14,3 +14,45 @@ const precedence = [1, 4, 2, 3] as const;
 export function worstExitCode(codes: readonly ExitCode[]): ExitCode {
   return precedence.find((code) => codes.includes(code)) ?? 0;
 }
+
+/** What the exit code needs to know about a check of any kind. */
+export type CheckStatus =
+  | { readonly outcome: 'passed' }
+  | {
+      readonly outcome: 'failed';
+      readonly concern: 'safety' | 'liveness';
+      /** Set if the user's file of expected failures lists the failure. It then does not fail the stage. */
+      readonly isExpected?: boolean;
+    }
+  | {
+      readonly outcome: 'skipped';
+      /** Set if the user asked for this check. The result is then no pass. */
+      readonly isRequired?: boolean;
+    }
+  | {
+      readonly outcome: 'inconclusive';
+      /** `lab` is an error in the lab or its environment. `node` means that the node did too little for a verdict. */
+      readonly cause: 'lab' | 'overload' | 'node';
+    };
+
+export function exitCodeOfChecks(checks: readonly CheckStatus[]): ExitCode {
+  return worstExitCode(checks.map(exitCodeOfCheck));
+}
+
+/** The exit code of everything that the user asked for, which is no pass if no check ran. */
+export function exitCodeOfVerdict(checks: readonly CheckStatus[]): ExitCode {
+  return checks.every(({ outcome }) => outcome === 'skipped') ? 3 : exitCodeOfChecks(checks);
+}
+
+function exitCodeOfCheck(check: CheckStatus): ExitCode {
+  switch (check.outcome) {
+    case 'passed':
+      return 0;
+    case 'failed':
+      return check.isExpected === true ? 0 : failureCodes[check.concern];
+    case 'skipped':
+      return check.isRequired === true ? 3 : 0;
+    case 'inconclusive':
+      return check.cause === 'lab' ? 4 : 3;
+  }
+}

@@ -8,7 +8,7 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { withoutDiskFaults } from '../support/check-outcome.ts';
 import { LabError } from '../support/lab-error.ts';
 import { mutantNamed } from '../support/mutants.ts';
-import { exitCodeOf } from '../conformance/runner/suite-result.ts';
+import { exitCodeOfCases } from '../conformance/runner/suite-result.ts';
 import { needsDiskFaults, type TestCase } from '../conformance/harness/test-case.ts';
 import { selectCases, casesWithoutCrashPoints } from '../conformance/cases/all-cases.ts';
 import { withoutRoot } from './testdata/without-root.ts';
@@ -99,7 +99,7 @@ describe('on a machine without disk faults', () => {
         skipCause: 'disk-faults',
         skipped: withoutDiskFaults('no root'),
       });
-    expect(exitCodeOf(results)).toBe(3);
+    expect(exitCodeOfCases(results)).toBe(3);
   });
 
   test('a node that loses its vote in a kill still fails', async () => {

@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { allCases, selectCases } from '../conformance/cases/all-cases.ts';
 import { findingsOf } from '../conformance/runner/findings.ts';
-import { exitCodeOf } from '../conformance/runner/suite-result.ts';
+import { exitCodeOfCases } from '../conformance/runner/suite-result.ts';
 import { runCasesInVirtualTime } from './conformance.ts';
 import { withBugs } from './testdata/with-bugs.ts';
 
@@ -47,5 +47,5 @@ test('a refused vote stops progress, and is a liveness failure', async () => {
     mutant: withBugs('compares-logs-by-length'),
   });
   expect(findingsOf(results)).toMatchObject([{ symptom: 'votes-for-newer-logs', severity: 'progress' }]);
-  expect(exitCodeOf(results)).toBe(2);
+  expect(exitCodeOfCases(results)).toBe(2);
 });

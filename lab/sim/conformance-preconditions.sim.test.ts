@@ -7,7 +7,7 @@ import { expect, test } from '@jest/globals';
 import type { Message } from '@raft-lab/node/core/messages.ts';
 import type { Mutation } from '@raft-lab/node/mutants/mutant.ts';
 import { rewriteIncoming, rewriteOutgoing } from '@raft-lab/node/mutants/interceptors.ts';
-import { exitCodeOf } from '../conformance/runner/suite-result.ts';
+import { exitCodeOfCases } from '../conformance/runner/suite-result.ts';
 import type { TestResult } from '../conformance/runner/test-result.ts';
 import { allCases } from '../conformance/cases/all-cases.ts';
 import { runCasesInVirtualTime } from './conformance.ts';
@@ -79,7 +79,7 @@ test('a node that never becomes leader is still tested on votes', async () => {
     ['one-vote', 'passed'],
     ['applied-in-order', 'inconclusive'],
   ]);
-  expect(exitCodeOf(results)).toBe(2);
+  expect(exitCodeOfCases(results)).toBe(2);
 });
 
 test('a candidate that ignores its votes fails a liveness rule, not the rule about majorities', async () => {

@@ -26,7 +26,7 @@ function run(node: Node, ...names: readonly string[]): Promise<readonly TestResu
 /** Returns the violated rule of each failure, and the outcome of every other test case, by name. */
 async function verdicts(node: Node, ...names: readonly string[]): Promise<Record<string, string>> {
   const verdictOf = (result: TestResult): string =>
-    result.outcome !== 'failed' ? result.outcome : result.testCase.isAdvice === true ? 'hint' : result.rule;
+    result.outcome === 'failed' ? result.rule : result.outcome === 'advice' ? 'hint' : result.outcome;
   const results = await run(node, ...names);
   return Object.fromEntries(results.map((result) => [result.testCase.name, verdictOf(result)]));
 }

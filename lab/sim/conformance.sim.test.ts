@@ -6,17 +6,15 @@ import { describe, expect, test } from '@jest/globals';
 import type { Position } from '@raft-lab/node/core/entry.ts';
 import { Raft } from '@raft-lab/node/core/raft.ts';
 import type { RaftOptions } from '@raft-lab/node/core/state.ts';
-import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
-import { withCore } from '@raft-lab/node/mutants/interceptors.ts';
+import { rewriteOutgoing, withCore } from '@raft-lab/node/mutants/interceptors.ts';
+import type { ChangeParts, Mutant } from '@raft-lab/node/mutants/mutant.ts';
 import { Registers } from '@raft-lab/node/registers/registers.ts';
-import type { ChangeParts } from '@raft-lab/node/mutants/mutant.ts';
-import { rewriteOutgoing } from '@raft-lab/node/mutants/interceptors.ts';
-import { mutantNamed } from '../support/mutants.ts';
-import { failedCases, exitCodeOf } from '../conformance/runner/suite-result.ts';
-import { selectCases, casesWithoutCrashPoints } from '../conformance/cases/all-cases.ts';
-import { renderSuiteResult } from '../conformance/report/render-results.ts';
+import { casesWithoutCrashPoints, selectCases } from '../conformance/cases/all-cases.ts';
 import type { Harness } from '../conformance/harness/harness.ts';
 import { heartbeatMs } from '../conformance/harness/settings.ts';
+import { renderSuiteResult } from '../conformance/report/render-results.ts';
+import { exitCodeOfCases, failedCases } from '../conformance/runner/suite-result.ts';
+import { mutantNamed } from '../support/mutants.ts';
 import { runCasesInVirtualTime } from './conformance.ts';
 import { bugReports } from './testdata/bug-reports/bug-reports.ts';
 
@@ -95,7 +93,7 @@ test('a node that commits to the end of its log gets only a hint if, as leader, 
     const mutant = { ...mutantNamed('commits-beyond-what-it-knows'), parts };
     const cases = selectCases('commits-known-entries-only');
     const [result] = await runCasesInVirtualTime({ seed: 1, mutant, cases });
-    return { outcome: result?.outcome, isAdvice: result?.testCase.isAdvice };
+    return { outcome: result?.outcome };
   };
   expect(await runWith(() => ({}))).toEqual({ outcome: 'failed' });
   const namesNoLaterCommits = rewriteOutgoing((outgoing) => {
@@ -104,7 +102,7 @@ test('a node that commits to the end of its log gets only a hint if, as leader, 
     const end = message.previous.index + message.entries.length;
     return { ...outgoing, message: { ...message, commit: Math.min(message.commit, end) } };
   });
-  expect(await runWith(namesNoLaterCommits)).toEqual({ outcome: 'failed', isAdvice: true });
+  expect(await runWith(namesNoLaterCommits)).toEqual({ outcome: 'advice' });
 });
 
 describe('a mutant fails with the rule that it violates', () => {
@@ -134,7 +132,7 @@ describe('a mutant fails with the rule that it violates', () => {
       cases: selectCases(caseName),
     });
     expect(failedCases(results).map((failed) => failed.rule)).toEqual([rule]);
-    expect(exitCodeOf(results)).toBe(1);
+    expect(exitCodeOfCases(results)).toBe(1);
     expect(renderSuiteResult(results, 'raft-lab rules')).toContain(`raft-lab rules --only ${caseName}`);
     const transcript = failedCases(results)[0]?.transcript ?? [];
     expect(transcript.length).toBeGreaterThan(0);

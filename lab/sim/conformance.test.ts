@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { caseDurations } from '../conformance/runner/case-queue.ts';
-import { exitCodeOf } from '../conformance/runner/suite-result.ts';
+import { exitCodeOfCases } from '../conformance/runner/suite-result.ts';
 import type { TestResult } from '../conformance/runner/test-result.ts';
 import { selectCases, allCases } from '../conformance/cases/all-cases.ts';
 import { runCasesInVirtualTime } from './conformance.ts';
@@ -15,7 +15,7 @@ test('the reference node passes every test case, and those with crash points are
     selectCases('crash-consistency').map(() => ({ outcome: 'skipped', skipCause: 'disk-faults' })),
   );
   expect(results).toHaveLength(allCases.length);
-  expect(exitCodeOf(results)).toBe(0);
+  expect(exitCodeOfCases(results)).toBe(0);
   expectListedDurations(results.filter((result) => !hasCrashPoints(result)));
 });
 

@@ -1,5 +1,4 @@
 /** Converts the results of test cases and reproducers into the checks of a stage. */
-import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { NodeStartError } from '../cluster/cluster.ts';
 import { describeInconclusive, type CheckName } from '../conformance/harness/outcome.ts';
 import type { TestCase } from '../conformance/harness/test-case.ts';
@@ -10,11 +9,13 @@ import { renderTranscript } from '../conformance/report/transcript-lines.ts';
 import { failsAsExpected } from '../conformance/runner/expected-results.ts';
 import type { CaseGroup } from '../conformance/runner/findings.ts';
 import type { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
-import { concernOf } from '../conformance/runner/severity.ts';
+import { concernOf, failureOfCase } from '../conformance/runner/severity.ts';
+import { statusOfCase } from '../conformance/runner/suite-result.ts';
 import { resultWithoutRun, type TestResult } from '../conformance/runner/test-result.ts';
+import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 import type { CheckResult, Finding } from './result.ts';
-import { featureSkip, type TestedProgram, type StageContext } from './stage.ts';
+import { featureSkip, type StageContext, type TestedProgram } from './stage.ts';
 
 const skipCauses = {
   node: 'feature',
@@ -28,12 +29,17 @@ export function checkOfCase(
   { expected }: Pick<StageContext, 'expected'>,
   result: TestResult<CheckName>,
 ): CheckResult {
-  const { name, isAdvice } = result.testCase;
+  const { name } = result.testCase;
   switch (result.outcome) {
     case 'passed':
       return { name, outcome: 'passed' };
+    case 'advice': {
+      const [status, headline] = [statusOfCase(result), failureHeadline(result)];
+      return status.outcome === 'inconclusive'
+        ? { name, ...status, reason: headline }
+        : { name, outcome: 'passed', hint: headline };
+    }
     case 'failed': {
-      if (isAdvice === true) return { name, outcome: 'passed', hint: failureHeadline(result) };
       const isExpected = failsAsExpected(expected, result);
       const { rule, seen, crash, transcript } = result;
       const details = [
@@ -42,7 +48,12 @@ export function checkOfCase(
         ...(crash?.calls ?? []),
         ...renderTranscript(transcript),
       ];
-      return { name, outcome: 'failed', concern: concernOf(result), rule, seen, details, isExpected };
+      const { severity, consequence } = failureOfCase(
+        result,
+        result.isCourseCode === true ? 'course' : 'general',
+      );
+      const impact = { severity, consequence };
+      return { name, outcome: 'failed', concern: concernOf(result), rule, seen, details, impact, isExpected };
     }
     case 'skipped': {
       const cause = skipCauses[result.skipCause];
@@ -84,14 +95,6 @@ export function failedToStart({ spec }: BuiltNode, { cause, wasOverloaded }: Nod
   return cause.reason === 'exited' || (!wasOverloaded && spec.adapter === undefined);
 }
 
-/** Returns the test case without the mark that makes its failure a mere hint. */
-export function asDecisive<Rule extends CheckName>({
-  isAdvice: _,
-  ...testCase
-}: TestCase<Rule>): TestCase<Rule> {
-  return testCase;
-}
-
 /** Returns the result of a test case that did not run, because the node could not be tested. */
 export function resultNotRun<Rule extends CheckName>(
   testCase: TestCase<Rule>,
@@ -106,7 +109,7 @@ export function resultNotRun<Rule extends CheckName>(
       wasOverloaded,
     });
   return {
-    testCase: asDecisive(testCase),
+    testCase,
     ms: 0,
     transcript: [],
     outcome: 'failed',

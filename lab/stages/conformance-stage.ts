@@ -230,7 +230,7 @@ function summarize(
     results.filter((result) => result.outcome === outcome);
   const [passed, open] = [having('passed'), having('inconclusive').length];
   const isVirtual = passed.length > 0 && passed.every(({ testCase }) => simulated.has(testCase.name));
-  const hints = having('failed').length - failedCases(results).length;
+  const hints = having('advice').length;
   return [
     `${countOf(passed.length, 'test case')} passed${isVirtual ? ' in virtual time' : ''}`,
     ...(open > 0 ? [`${open} proved nothing`] : []),

@@ -58,8 +58,7 @@ async function replaySaved(
     return notReplayed(obstacle instanceof NodeNotTestable ? obstacle.why : obstacle.reason);
   if (result.outcome === 'skipped') return { ...stage, summary: result.skipped.reason };
   if (result.outcome === 'inconclusive') return { ...stage, summary: stage.screen?.headline ?? '' };
-  if (outcomeOf(stage) === 'failed' && result.testCase.isAdvice !== true)
-    return { ...stage, summary: `not fixed: ${failed}`, failed };
+  if (outcomeOf(stage) === 'failed') return { ...stage, summary: `not fixed: ${failed}`, failed };
   await deleteSavedFailure(saved);
   const summary = `${countExpected(stage) > 0 ? 'fails as expected' : 'fixed'}: ${failed}`;
   return { checks: [{ name: file, outcome: 'passed' }], summary, evidence: stage.evidence };

@@ -1,6 +1,5 @@
 /** The stage that replays a reproducer. */
 import { basename, join } from 'node:path';
-import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { describeNode, unrecordedArguments } from '../cluster/node-spec.ts';
 import { describeInconclusive, type CheckName } from '../conformance/harness/outcome.ts';
 import { saveOutput, withCaseOutput } from '../conformance/report/case-output.ts';
@@ -13,10 +12,11 @@ import { failsAsExpected } from '../conformance/runner/expected-results.ts';
 import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
 import { failureOfCase } from '../conformance/runner/severity.ts';
 import { resultWithoutRun, type TestResult } from '../conformance/runner/test-result.ts';
+import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 import { nodeRecord } from '../results/run-store/node-record.ts';
 import { replayCommand } from '../support/lab-command.ts';
-import { asDecisive, checkOfCase, explainNotTestable, failedToStart, resultNotRun } from './case-checks.ts';
+import { checkOfCase, explainNotTestable, failedToStart, resultNotRun } from './case-checks.ts';
 import { outcomeOf, type CheckResult, type StageResult } from './result.ts';
 import { inVirtualTime, obstacleOf, whyNoFakePeers, type CaseRun } from './run-cases.ts';
 import { writeStageReports } from './stage-reports.ts';
@@ -43,8 +43,8 @@ export async function replayStage(
   const evidence = await replay(node, context, options);
   const { result, obstacle } = evidence;
   const isDown = obstacle instanceof NodeNotTestable && failedToStart(node, obstacle);
-  // A reproducer names its test case on purpose, so even a hint fails it.
-  const counted = { ...result, testCase: { ...asDecisive(result.testCase), name: file } };
+  // A reproducer asks for this behaviour on purpose, so advice is no pass.
+  const counted = { ...result, isRequired: true, testCase: { ...result.testCase, name: file } } as const;
   const check: CheckResult = {
     ...checkOfCase(node, {}, counted),
     ...(!isDown && failsAsExpected(context.expected, result) && { isExpected: true }),
@@ -67,7 +67,7 @@ export async function replayStage(
     ...expectedFlag(context),
   ];
   const found =
-    result.outcome === 'failed' && result.testCase.isAdvice !== true && !isDown
+    result.outcome === 'failed' && !isDown
       ? {
           ...failureOfCase(result, node.labSyncsWrites === true ? 'course' : 'general'),
           name: result.testCase.name,
@@ -122,7 +122,8 @@ async function explain(
   const output = 'output' in result ? result : {};
   const path = await saveOutput(folder, 'replay', output);
   const failure = replayFailure(reproducer, result, undefined, path);
-  if (failure !== undefined) return failure;
+  if (failure !== undefined)
+    return result.outcome === 'advice' ? { ...failure, verdict: 'undecided' } : failure;
   const why = result.outcome === 'inconclusive' ? describeInconclusive(result) : result.outcome;
   const headline = `The replay of ${file} proved nothing: ${why}`;
   return withCaseOutput({ verdict: 'undecided', headline, links: [] }, output, path);

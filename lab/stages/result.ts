@@ -1,27 +1,27 @@
 /** The result of a stage, and the exit code that follows from it. Every entry point gets its verdict from here. */
-import { failureCodes, worstExitCode, type ExitCode } from '../check/exit-code.ts';
+import { exitCodeOfChecks, type CheckStatus, type ExitCode } from '../check/exit-code.ts';
 import type { Comparison } from '../check/expected/expected-failures.ts';
-import type { RaftRuleName } from '../check/rules/rules.ts';
 import type { Failure } from '../check/rules/group-failures.ts';
+import type { Impact } from '../check/rules/impacts.ts';
+import type { RaftRuleName } from '../check/rules/rules.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 import type { SourceLocation } from '../results/story/source-story.ts';
 import type { Skip } from '../support/check-outcome.ts';
 
-interface Passed {
-  readonly outcome: 'passed';
+type Status<Name> = Extract<CheckStatus, { readonly outcome: Name }>;
+
+interface Passed extends Status<'passed'> {
   /** What the node did that is legal, but probably unintended. */
   readonly hint?: string;
 }
 
-interface Failed {
-  readonly outcome: 'failed';
-  readonly concern: 'safety' | 'liveness';
+interface Failed extends Status<'failed'> {
   readonly seen: string;
   readonly rule?: string | undefined;
   /** The check's own evidence, for JUnit. */
   readonly details?: readonly string[];
-  /** Set if the user's file of expected failures lists the failure. It then does not fail the stage. */
-  readonly isExpected?: boolean;
+  /** Set for a test case. */
+  readonly impact?: Impact;
 }
 
 /**
@@ -32,17 +32,11 @@ interface Failed {
  */
 type SkipCause = 'feature' | 'machine' | 'no-evidence' | 'earlier-failure';
 
-interface Skipped extends Skip {
-  readonly outcome: 'skipped';
+interface Skipped extends Status<'skipped'>, Skip {
   readonly cause: SkipCause;
-  /** Set if the user asked for this check. The result is then no pass. */
-  readonly isRequired?: boolean;
 }
 
-interface Inconclusive {
-  readonly outcome: 'inconclusive';
-  /** `lab` is an error in the lab or its environment. `node` means that the node did too little for a verdict. */
-  readonly cause: 'lab' | 'overload' | 'node';
+interface Inconclusive extends Status<'inconclusive'> {
   readonly reason: string;
 }
 
@@ -110,20 +104,7 @@ export function failedName(result: Checks & Pick<StageResult, 'failed'>): string
 }
 
 export function exitCodeOf({ checks }: Checks): ExitCode {
-  return worstExitCode(checks.map(exitCodeOfCheck));
-}
-
-function exitCodeOfCheck(check: CheckResult): ExitCode {
-  switch (check.outcome) {
-    case 'passed':
-      return 0;
-    case 'failed':
-      return check.isExpected === true ? 0 : failureCodes[check.concern];
-    case 'skipped':
-      return check.isRequired === true ? 3 : 0;
-    case 'inconclusive':
-      return check.cause === 'lab' ? 4 : 3;
-  }
+  return exitCodeOfChecks(checks);
 }
 
 export function outcomeOf(result: Checks): Outcome {

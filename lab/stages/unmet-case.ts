@@ -2,14 +2,15 @@
 import { withCaseOutput } from '../conformance/report/case-output.ts';
 import { failureHeadline, stuckHeadline } from '../conformance/report/describe-failure.ts';
 import { evidenceOf } from '../conformance/report/failure-evidence.ts';
-import type { TestResult, UnmetResult } from '../conformance/runner/test-result.ts';
+import {
+  isDeviation,
+  isUnmetCase,
+  type TestResult,
+  type UnmetResult,
+} from '../conformance/runner/test-result.ts';
 import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
 import type { ConformanceEvidence } from './conformance-stage.ts';
 import { outcomeOf, type CheckResult, type StageResult } from './result.ts';
-
-export function isUnmetCase(result: TestResult | undefined): result is UnmetResult {
-  return result?.outcome === 'failed' || result?.outcome === 'inconclusive';
-}
 
 /**
  * @param stage the result of the test cases up to and including `first`
@@ -40,7 +41,7 @@ function unmetScreen(result: UnmetResult, report: string | undefined): FailureSc
     report,
     links: [],
   } as const;
-  if (result.outcome === 'failed')
+  if (isDeviation(result))
     return {
       ...screen,
       headline: failureHeadline(result),

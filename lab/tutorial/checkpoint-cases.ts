@@ -1,15 +1,15 @@
 /** Runs the test cases of a checkpoint in parallel, and reports them as if they had run in turn. */
 import { join } from 'node:path';
-import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import type { TestCase } from '../conformance/harness/test-case.ts';
 import { outputFile } from '../conformance/report/case-output.ts';
-import type { TestResult } from '../conformance/runner/test-result.ts';
+import { isUnmetCase, type TestResult } from '../conformance/runner/test-result.ts';
+import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { concludeCases, type ConformanceEvidence } from '../stages/conformance-stage.ts';
 import type { StageResult } from '../stages/result.ts';
 import { runCases } from '../stages/run-cases.ts';
 import type { StageContext } from '../stages/stage.ts';
+import { withUnmetCase } from '../stages/unmet-case.ts';
 import { stepLinks } from './step-links.ts';
-import { isUnmetCase, withUnmetCase } from '../stages/unmet-case.ts';
 
 export async function checkpointCases(
   node: BuiltNode,

@@ -82,7 +82,7 @@ function asCheckpoint(result: SelectionResult): CheckpointResult {
   const { screen, evidence } = result;
   if (evidence.missing !== undefined) return notStarted(evidence.missing);
   if (screen === undefined || evidence.run !== undefined) return result;
-  const hasHint = evidence.cases?.evidence.results.some(({ outcome }) => outcome === 'failed') === true;
+  const hasHint = evidence.cases?.evidence.results.some(({ outcome }) => outcome === 'advice') === true;
   return {
     ...result,
     screen: forOneStep(screen),

@@ -4,7 +4,7 @@
  */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { TestResult } from '../conformance/runner/test-result.ts';
+import { isDeviation, isUnmetCase, type TestResult } from '../conformance/runner/test-result.ts';
 import { htmlPage } from '../results/report/html-page.ts';
 import type { ViewerLink } from '../results/report/viewer.ts';
 import { markup } from '../support/escape.ts';
@@ -23,10 +23,10 @@ export async function stepLinks(
   folder: string,
   results: readonly TestResult[],
 ): Promise<(result: TestResult) => ViewerLink | undefined> {
-  const unmet = results.filter(({ outcome }) => outcome === 'failed' || outcome === 'inconclusive');
+  const unmet = results.filter(isUnmetCase);
   const steps = unmet.length === 0 ? [] : await readSteps();
   const stepOf = (result: TestResult): Step | undefined => {
-    const rule = result.outcome === 'failed' && result.isCrash !== true ? result.rule : undefined;
+    const rule = isDeviation(result) && result.isCrash !== true ? result.rule : undefined;
     return teachingStep(steps, { name: result.testCase.name, rule });
   };
   for (const step of new Set(unmet.map(stepOf)))

@@ -146,6 +146,7 @@ export const snapshotChunks: CaseDefinitions = requiringFeatures(['snapshot'], {
     says: 'A follower does not complete one snapshot with the delayed last chunk of another.',
     // Figure 13 does not ask for this, and a leader can avoid it.
     isAdvice: true,
+    excusesExit: true,
     async run(harness) {
       const leader = leadFromSnapshot(harness);
       await sendSnapshot(harness, leader, 1);

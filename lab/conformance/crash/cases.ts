@@ -43,6 +43,7 @@ export const crashPoints: CaseDefinitions = {
       says: 'A node starts again after a power cut at any point of its first start.',
       reports: ['etcd-io/etcd#16596, 2023'],
       isAdvice: true,
+      excusesExit: true,
     },
   ),
   'crash-in-vote': crashCase(

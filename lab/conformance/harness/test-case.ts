@@ -33,9 +33,12 @@ export interface TestCase<Rule extends CheckName = RaftRuleName> {
   /** The test case is skipped unless the node lists all of these features. */
   readonly needs?: readonly Feature[];
   /**
-   * True for a recommendation that the paper does not require. A violation gives a hint instead of a failure.
+   * True for a recommendation that the paper does not require. A node that misses the test case's own expectation
+   * gets advice. A crash, or a violation of another rule or of an invariant, still fails it.
    */
   readonly isAdvice?: true;
+  /** With `isAdvice`: true if a correct node may exit when it does not follow the recommendation. */
+  readonly excusesExit?: true;
   /** True if the test case can run on a node that holds elections but cannot commit writes yet. */
   readonly withoutWrites?: true;
   /** Overrides of the default cluster settings. */
@@ -68,11 +71,6 @@ export interface TestCase<Rule extends CheckName = RaftRuleName> {
    * violation is reported as a hint instead of a failure.
    */
   readonly doesHarm?: (harness: Harness) => Promise<boolean>;
-}
-
-/** Returns the test case as advice, so that its failure is reported as a hint. */
-export function asAdvice<Rule extends CheckName>(testCase: TestCase<Rule>): TestCase<Rule> {
-  return { ...testCase, isAdvice: true };
 }
 
 /**

@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import { sourcesOf } from '../../check/invariants/testdata/deciders.ts';
 import { Untranslatable } from '../../adapters/protocols/peer-protocol.ts';
 import { runCasesInVirtualTime } from '../../sim/conformance.ts';
-import { exitCodeOf } from '../runner/suite-result.ts';
+import { exitCodeOfCases } from '../runner/suite-result.ts';
 import { carriesEntries } from './calls.ts';
 import * as must from './must.ts';
 import { hint, Inconclusive } from './outcome.ts';
@@ -12,7 +12,7 @@ import { isDefinite, isGrant, type Witness } from './witness.ts';
 
 async function exitCodeWith(run: TestCase['run']): Promise<number> {
   const cases = [{ name: 'scripted', rule: 'takes-entries', source: 'Raft §5', says: '', run } as const];
-  return exitCodeOf(await runCasesInVirtualTime({ seed: 1, cases }));
+  return exitCodeOfCases(await runCasesInVirtualTime({ seed: 1, cases }));
 }
 
 test('a rejection, a silence and an unknown outcome are not witnesses', () => {

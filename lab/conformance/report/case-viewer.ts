@@ -7,7 +7,7 @@ import type { SourceLocation } from '../../results/story/source-story.ts';
 import { untranslated } from '../../results/story/text.ts';
 import { markup, nothing, type Markup } from '../../support/escape.ts';
 import { realNode } from '../harness/settings.ts';
-import type { CrashReport, TestResult } from '../runner/test-result.ts';
+import { isDeviation, type CrashReport, type TestResult } from '../runner/test-result.ts';
 import { exceptionUnlessQuoted } from './case-exception.ts';
 import { caseSteps, type Ending } from './case-steps.ts';
 import { failureHeadline, ruleRow, stuckHeadline } from './describe-failure.ts';
@@ -25,7 +25,7 @@ const texts = {
 /** Returns the view of one result as a self-contained page. */
 export function caseViewerPage(result: TestResult, link?: ViewerLink): string {
   const { outcome, testCase, output } = result;
-  const verdict = outcome === 'passed' ? 'pass' : isViolation(result) ? 'fail' : 'undecided';
+  const verdict = outcome === 'passed' ? 'pass' : result.outcome === 'failed' ? 'fail' : 'undecided';
   const printed = output === undefined ? nothing : folded(`What ${realNode} printed`, output);
   return viewerPage({ headline: untranslated(caseHeadline(result)), verdict }, [
     caseViewer(result, { link, rows: [['test case', testCase.name]], output: printed }),
@@ -73,12 +73,10 @@ export function caseHeadline(result: TestResult): string {
     case 'inconclusive':
       return stuckHeadline(result);
     case 'failed':
+    case 'advice':
       return failureHeadline(result);
   }
 }
-
-export const isViolation = ({ outcome, testCase }: TestResult): boolean =>
-  outcome === 'failed' && testCase.isAdvice !== true;
 
 function caseView(result: TestResult): View {
   const steps = caseSteps(result.transcript, endingOf(result));
@@ -107,9 +105,9 @@ function endingOf(result: TestResult): Ending | undefined {
     const sentence = `The test case stops waiting for "${result.precondition}".`;
     return { mark: 'symptom', isMessage: false, atMs, title: 'the test case gives up', sentence };
   }
-  if (result.outcome !== 'failed') return undefined;
+  if (!isDeviation(result)) return undefined;
   const { isCrash, isTimeout, seen } = result;
-  const mark = isViolation(result) ? 'violation' : 'symptom';
+  const mark = result.outcome === 'failed' ? 'violation' : 'symptom';
   if (isCrash === true)
     return { mark, isMessage: false, atMs, title: 'n1 exits', sentence: 'n1 exits.', hasExited: true };
   const sentence = `The test case ends: ${seen.replace(/\.$/, '')}.`;
@@ -123,7 +121,7 @@ function sidesOf(result: TestResult): Side[] {
     sentence: untranslated(text),
   });
   const { says, source, rule } = result.testCase;
-  if (result.outcome !== 'failed') return [side(texts.test, `${says.replace(/\.$/, '')} (${source}).`)];
+  if (!isDeviation(result)) return [side(texts.test, `${says.replace(/\.$/, '')} (${source}).`)];
   const [label, text] = ruleRow(result);
   // A test case can end with the violation of another rule than its own.
   const isOtherRule = label === 'rule' && result.rule !== rule;

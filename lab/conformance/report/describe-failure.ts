@@ -1,11 +1,11 @@
 /** The text of a failure, shared by the terminal output and the reports. */
+import { severityLabels, type Impact } from '../../check/rules/impacts.ts';
 import { describeRule, raftRules, type RaftRuleName } from '../../check/rules/rules.ts';
 import { describeLocation } from '../../results/story/source-story.ts';
 import { raftRuleOf, type CheckName } from '../harness/outcome.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
 import type { CaseGroup } from '../runner/findings.ts';
-import { severityLabels, type Impact } from '../../check/rules/impacts.ts';
-import type { CrashReport, FailedResult } from '../runner/test-result.ts';
+import type { CrashReport, DeviationResult, FailedResult } from '../runner/test-result.ts';
 import { describeReports, reportsOf } from './bug-reports.ts';
 
 export interface FailureDescription {
@@ -75,7 +75,7 @@ export function severityRow({ severity, consequence }: Impact): readonly [string
  * A timeout does not violate a safety rule. Nor does it show which rule is violated if it ends a test case before
  * the situation that the test case is about.
  */
-export function titleOf({ rule: check, testCase, isCrash, isTimeout }: FailedResult<CheckName>): string {
+export function titleOf({ rule: check, testCase, isCrash, isTimeout }: DeviationResult<CheckName>): string {
   const [rule, target] = [raftRuleOf(check), raftRuleOf(testCase.rule)];
   const isViolated =
     rule !== undefined && rule === (target ?? rule) && raftRules[rule].impact.severity !== 'data';
@@ -86,7 +86,7 @@ export function titleOf({ rule: check, testCase, isCrash, isTimeout }: FailedRes
  * Says once what the node should have done. A test case words its own rule more precisely than the catalogue,
  * but says nothing about another rule.
  */
-export function ruleRow(result: FailedResult<CheckName>, isHandwritten = true): readonly [string, string] {
+export function ruleRow(result: DeviationResult<CheckName>, isHandwritten = true): readonly [string, string] {
   const { rule, testCase, isCrash } = result;
   const title = titleOf(result);
   const namesRule = title !== titleWithoutRule && title !== titleOfTimeout;

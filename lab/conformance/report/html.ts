@@ -1,22 +1,22 @@
 /** Renders the conformance results as an HTML page. The findings come first, and then the test cases by section. */
-import { describeExamined } from '../../support/check-outcome.ts';
-import { joined, markup, nothing, stacked, type Markup } from '../../support/escape.ts';
+import type { Comparison } from '../../check/expected/expected-failures.ts';
+import { comparisonCss, comparisonHtml } from '../../results/report/comparison.ts';
+import type { Row } from '../../results/report/failure-screen.ts';
 import { definitions } from '../../results/report/finding-html.ts';
 import { viewerPage } from '../../results/report/viewer-page.ts';
 import type { ViewerLink } from '../../results/report/viewer.ts';
 import { untranslated } from '../../results/story/text.ts';
+import { describeExamined } from '../../support/check-outcome.ts';
+import { joined, markup, nothing, stacked, type Markup } from '../../support/escape.ts';
 import { describeInconclusive } from '../harness/outcome.ts';
-import { outputFile } from './case-output.ts';
-import { callList, caseHeadline, caseViewer, isViolation } from './case-viewer.ts';
-import { describeFinding } from './describe-failure.ts';
-import type { Row } from '../../results/report/failure-screen.ts';
-import { exitCodeOf } from '../runner/suite-result.ts';
-import type { TestResult } from '../runner/test-result.ts';
-import { countCrashPoints, countResults } from './render-results.ts';
-import { skippedCases, type SkippedCases } from '../runner/skipped-cases.ts';
-import type { Comparison } from '../../check/expected/expected-failures.ts';
-import { comparisonCss, comparisonHtml } from '../../results/report/comparison.ts';
 import { expectedIn, newFindings } from '../runner/expected-results.ts';
+import { skippedCases, type SkippedCases } from '../runner/skipped-cases.ts';
+import { exitCodeOfCases } from '../runner/suite-result.ts';
+import type { TestResult } from '../runner/test-result.ts';
+import { outputFile } from './case-output.ts';
+import { callList, caseHeadline, caseViewer } from './case-viewer.ts';
+import { describeFinding } from './describe-failure.ts';
+import { countCrashPoints, countResults } from './render-results.ts';
 import { groupBySection } from './sections.ts';
 import { suiteHeadline } from './suite-headline.ts';
 
@@ -67,7 +67,7 @@ export function resultsPage(
     .map((result) => ({ result, rows: [] }));
   const stopped = notRun === 0 ? '' : ` The suite stopped early, and ${notRun} more did not run.`;
   const headline = untranslated(supplement?.headline ?? suiteHeadline(results, comparison));
-  const isPass = unmet.length === 0 && supplement === undefined && exitCodeOf(results) === 0;
+  const isPass = unmet.length === 0 && supplement === undefined && exitCodeOfCases(results) === 0;
   const verdict = findings.length > 0 ? 'fail' : isPass ? 'pass' : 'undecided';
   const content = [
     ...[...findings, ...unmet].map(({ result, rows }) => caseSection(result, rows, linkOf?.(result))),
@@ -87,7 +87,7 @@ export function resultsPage(
 
 /** Whether the test case did not hold, although the node violated no rule. */
 function isUnmet(result: TestResult): boolean {
-  return result.outcome === 'inconclusive' || (result.outcome === 'failed' && !isViolation(result));
+  return result.outcome === 'inconclusive' || result.outcome === 'advice';
 }
 
 function caseSection(result: TestResult, rows: readonly Row[], link: ViewerLink | undefined): Markup {
@@ -96,7 +96,7 @@ function caseSection(result: TestResult, rows: readonly Row[], link: ViewerLink 
   return caseViewer(result, {
     link,
     rows,
-    heading: markup`<h2 class="finding ${isViolation(result) ? 'fail' : 'undecided'}">${caseHeadline(result)} <code>${name}</code></h2>`,
+    heading: markup`<h2 class="finding ${result.outcome === 'failed' ? 'fail' : 'undecided'}">${caseHeadline(result)} <code>${name}</code></h2>`,
     output:
       result.output === undefined ? nothing : markup`<p>The node's output: <a href="${file}">${file}</a></p>`,
   });
@@ -156,10 +156,11 @@ function caseRow(result: TestResult, comparison: Comparison | undefined): CaseRo
   switch (result.outcome) {
     case 'passed':
       return { result, outcome: 'passed', detail: `examined ${describeExamined(result.examined)}` };
+    case 'advice':
+      return { result, outcome: 'hint', detail: result.seen };
     case 'failed': {
-      const outcome = result.testCase.isAdvice === true ? 'hint' : 'failed';
       const isExpected = expectedIn(comparison, result) !== undefined;
-      return { result, outcome: isExpected ? 'expected' : outcome, detail: result.seen };
+      return { result, outcome: isExpected ? 'expected' : 'failed', detail: result.seen };
     }
     case 'inconclusive':
       return { result, outcome: 'inconclusive', detail: describeInconclusive(result) };

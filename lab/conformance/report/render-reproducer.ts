@@ -1,15 +1,15 @@
 /** Renders a reproducer and the result of its replay for the terminal. */
-import { describeExamined } from '../../support/check-outcome.ts';
 import type { FailureScreen } from '../../results/report/failure-screen.ts';
+import { describeExamined } from '../../support/check-outcome.ts';
 import { replayCommand } from '../../support/lab-command.ts';
+import { describeInconclusive, type CheckName } from '../harness/outcome.ts';
+import { isDeviation, type TestResult } from '../runner/test-result.ts';
+import type { Scenario } from '../steps/steps.ts';
 import { withCaseOutput } from './case-output.ts';
+import { failureHeadline, ruleRow } from './describe-failure.ts';
+import { describeSteps } from './describe-steps.ts';
 import { evidenceOf } from './failure-evidence.ts';
 import { renderSkip } from './render-results.ts';
-import { failureHeadline, ruleRow } from './describe-failure.ts';
-import type { Scenario } from '../steps/steps.ts';
-import { describeInconclusive, type CheckName } from '../harness/outcome.ts';
-import type { TestResult } from '../runner/test-result.ts';
-import { describeSteps } from './describe-steps.ts';
 
 const msPerSecond = 1_000;
 
@@ -30,7 +30,7 @@ export function replayFailure(
   file?: string,
   outputPath?: string,
 ): FailureScreen | undefined {
-  if (result.outcome !== 'failed') return undefined;
+  if (!isDeviation(result)) return undefined;
   const { crash, transcript } = result;
   const sentences = describeSteps(steps);
   const isTestCase = steps.length === 1 && steps[0]?.do === 'question';
@@ -52,6 +52,8 @@ export function renderReplay(result: TestResult<CheckName>, ms: number, isExpect
       return `ok    no violation ${duration}\n      examined ${describeExamined(result.examined)}`;
     case 'failed':
       return `${isExpected ? 'xfail' : 'FAIL '} ${result.seen} ${duration}`;
+    case 'advice':
+      return `hint  ${result.seen} ${duration}`;
     case 'skipped':
       return renderSkip(
         `no violation was found, but part of the reproducer could not run ${duration}`,

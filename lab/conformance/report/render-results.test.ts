@@ -7,7 +7,7 @@ import { expectGolden } from '../../support/testing/golden.ts';
 import { renderReplay } from './render-reproducer.ts';
 import { withoutDiskFaults } from '../../support/check-outcome.ts';
 import { resultsPage } from './html.ts';
-import { exitCodeOf } from '../runner/suite-result.ts';
+import { exitCodeOfCases } from '../runner/suite-result.ts';
 import type { PassedOrSkipped, TestResult } from '../runner/test-result.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
@@ -51,8 +51,8 @@ test('JSON keeps the released fields of a skipped case, and includes what a pass
 });
 
 test('a run in which nothing passed is inconclusive', () => {
-  expect([exitCodeOf(skipped), exitCodeOf([])]).toEqual([3, 3]);
-  expect(exitCodeOf(both)).toBe(0);
+  expect([exitCodeOfCases(skipped), exitCodeOfCases([])]).toEqual([3, 3]);
+  expect(exitCodeOfCases(both)).toBe(0);
   expect(resultsPage(skipped, 'a node')).toMatch(/<h1[^>]*>Inconclusive/);
 });
 
@@ -146,7 +146,7 @@ test('the wording of the terminal output', () => {
     },
     { ...common, testCase: testCase('c'), outcome: 'inconclusive', ...unmet },
     { ...common, testCase: testCase('d'), outcome: 'skipped', skipped, skipCause: 'node' },
-    { ...failure, testCase: testCase('e', { isAdvice: true }) },
+    { ...failure, outcome: 'advice', testCase: testCase('e') },
   ];
   const withMore = [...results, ...['f', 'g'].map((name) => ({ ...failure, testCase: testCase(name) }))];
   const entries = [{ case: 'g', rule: violation.rule, reason: '<reason>' }];

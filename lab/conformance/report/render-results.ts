@@ -4,7 +4,7 @@ import type { Row } from '../../results/report/failure-screen.ts';
 import { caseException } from './case-exception.ts';
 import { mostInformative, outputFile } from './case-output.ts';
 import type { Skip } from '../../support/check-outcome.ts';
-import { failedCases, exitCodeOf } from '../runner/suite-result.ts';
+import { failedCases, exitCodeOfCases } from '../runner/suite-result.ts';
 import { toStoredCaseResult, toStoredFinding } from '../runner/stored-result.ts';
 import { describeInconclusive } from '../harness/outcome.ts';
 import { listNames } from './describe-failure.ts';
@@ -33,12 +33,11 @@ export function renderCaseList(testCases: readonly TestCase[]): string {
 
 /** Returns the progress line for a finished test case. */
 export function renderCaseLine({ outcome, testCase }: TestResult, isExpected = false): string {
-  const isHint = outcome === 'failed' && testCase.isAdvice === true;
-  const mark = isExpected ? 'xfail' : isHint ? 'hint' : marks[outcome];
+  const mark = isExpected ? 'xfail' : marks[outcome];
   return `${mark.padEnd(markWidth)}${testCase.source.padEnd(sourceWidth)}  ${testCase.says}`;
 }
 
-const marks = { passed: 'ok', failed: 'FAIL', inconclusive: '?', skipped: 'skip' } as const;
+const marks = { passed: 'ok', failed: 'FAIL', advice: 'hint', inconclusive: '?', skipped: 'skip' } as const;
 const markWidth = 6;
 const sourceWidth = 24;
 
@@ -57,9 +56,7 @@ export function renderSuiteResult(
   const failure = suiteFailure({ results, command, comparison, report });
   if (failure !== undefined) return renderFailure(failure);
   const bySection = countPassed(results);
-  const advice = results
-    .filter((result) => result.outcome === 'failed')
-    .filter(({ testCase }) => testCase.isAdvice === true);
+  const advice = results.filter((result) => result.outcome === 'advice');
   const inconclusive = results.filter((result) => result.outcome === 'inconclusive');
   return [
     ...renderSkipped(results),
@@ -171,7 +168,7 @@ export function suiteToJson(
     .map(toStoredCaseResult)
     .map(({ question: testCase, ...rest }) => ({ ...caseToJson(testCase), ...rest }));
   const stored = {
-    exitCode: exitCodeOf(results),
+    exitCode: exitCodeOfCases(results),
     findings: newFindings(results, comparison).map(toStoredFinding),
     expectedFailures: comparison,
     answers: records,

@@ -55,7 +55,7 @@ export function findingScreen(finding: CaseGroup, outcome: SuiteOutcome): Failur
   const { name, headline, rows } = failure;
   const labelled = (...labels: string[]): Row[] =>
     labels.flatMap((wanted) => rows.filter(([label]) => label === wanted));
-  const hints = results.filter((result) => result.outcome === 'failed' && result.testCase.isAdvice === true);
+  const hints = results.filter((result) => result.outcome === 'advice');
   const screen: FailureScreen = {
     headline,
     ...evidenceOf(failure),

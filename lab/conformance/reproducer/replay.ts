@@ -1,17 +1,17 @@
 /** Replays a reproducer against a real node. */
+import type { ExpectedFailures } from '../../check/expected/expected-failures.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { usage } from '../../support/lab-error.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
+import { failsAsExpected, runPastExpected } from '../runner/expected-results.ts';
 import { NodeLauncher } from '../runner/node-launcher.ts';
-import type { TestResult } from '../runner/test-result.ts';
+import { isDeviation, type TestResult } from '../runner/test-result.ts';
 import { TestRunner, type TestTarget } from '../runner/test-runner.ts';
 import { stepsCase } from '../steps/steps-case.ts';
 import { crashPointOf, isHandwritten, missingFeature, type Scenario } from '../steps/steps.ts';
-import { defaultReplays } from './reproducer.ts';
 import { caseNamed } from './replay-case.ts';
-import type { ExpectedFailures } from '../../check/expected/expected-failures.ts';
-import { failsAsExpected, runPastExpected } from '../runner/expected-results.ts';
+import { defaultReplays } from './reproducer.ts';
 
 interface ReplayOptions {
   /**
@@ -78,7 +78,7 @@ export async function replayOn(
   );
   const worst =
     results.find(isNew) ??
-    results.find(({ outcome }) => outcome === 'failed') ??
+    results.find(isDeviation) ??
     results.find(({ outcome }) => outcome !== 'passed') ??
     results[0];
   if (worst === undefined) throw new RangeError('a reproducer must be replayed at least once');

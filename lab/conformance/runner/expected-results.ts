@@ -11,7 +11,7 @@ import {
 import { allCases } from '../cases/all-cases.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import { stepsCaseName } from '../steps/steps-case.ts';
-import { exitCodeOf, failedCases } from './suite-result.ts';
+import { exitCodeOfCases, failedCases } from './suite-result.ts';
 import type { FailedResult, TestResult } from './test-result.ts';
 import { findingsOf, type CaseGroup } from './findings.ts';
 
@@ -23,9 +23,7 @@ function failureOf({ testCase, rule, seen, isCrash, ownResult }: FailedResult<Ch
 }
 
 export function failsAsExpected(list: ExpectedFailures | undefined, result: TestResult<CheckName>): boolean {
-  return (
-    result.outcome === 'failed' && result.testCase.isAdvice !== true && isExpected(list, failureOf(result))
-  );
+  return result.outcome === 'failed' && isExpected(list, failureOf(result));
 }
 
 /** Returns the expected failure that a result counts as, if there is one. */
@@ -92,10 +90,9 @@ function compare(
   results: readonly TestResult<CheckName>[],
   failed: readonly FailedResult<CheckName>[],
 ): Comparison {
-  const unexpected = failed.filter((result) => !isExpected(list, failureOf(result)));
   return {
     ...compareFailures(list, failed.map(failureOf), (entry) => hasPassed(entry, results)),
-    exitCode: exitCodeOf(results, unexpected),
+    exitCode: exitCodeOfCases(results, (result) => failsAsExpected(list, result)),
   };
 }
 

@@ -10,7 +10,7 @@ import type { NodeHabits, NodeProfile } from '../harness/profile.ts';
 import { defaultHarnessSettings } from '../harness/settings.ts';
 import type { ClusterPool } from './cluster-pool.ts';
 import { noSnapshotEntries } from './node-profiles.ts';
-import type { TestResult } from './test-result.ts';
+import { isDeviation, type TestResult } from './test-result.ts';
 
 type Result = TestResult<CheckName>;
 
@@ -61,14 +61,14 @@ export class HabitProbes {
 
 /** A stale read depends on the timeouts too, because they limit how long a leader may serve reads from a lease. */
 function dependsOnTimeouts(result: Result): boolean {
-  if (result.outcome === 'failed') return !result.isTimingIndependent || result.rule === 'answers';
+  if (isDeviation(result)) return !result.isTimingIndependent || result.rule === 'answers';
   return (
     result.outcome === 'inconclusive' || (result.outcome === 'skipped' && result.skipCause === 'no-evidence')
   );
 }
 
 function dependsOnLeaderCommit(result: Result): boolean {
-  return result.outcome === 'failed' && result.hasSentCommitBeyondEntries === true;
+  return isDeviation(result) && result.hasSentCommitBeyondEntries === true;
 }
 
 /** Returns whether the test case ran without adapting to a habit that is now known, and that matters to it. */

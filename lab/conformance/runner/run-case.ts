@@ -5,11 +5,11 @@
 import { ViolationError } from '../../check/invariants/violation.ts';
 import { confirm, loadCouldExplain, type Attempt } from '../../support/overload.ts';
 import { Harness, type HarnessOptions } from '../harness/harness.ts';
-import { isNoResponse, Inconclusive, type CheckName } from '../harness/outcome.ts';
+import { Inconclusive, isNoResponse, type CheckName } from '../harness/outcome.ts';
 import { realNode } from '../harness/settings.ts';
-import { asAdvice, type TestCase } from '../harness/test-case.ts';
+import type { TestCase } from '../harness/test-case.ts';
 import { runOnce } from './run-once.ts';
-import type { TestResult } from './test-result.ts';
+import { asAdvice, isDeviation, type TestResult } from './test-result.ts';
 
 export interface RepeatOptions {
   /**
@@ -51,8 +51,8 @@ export async function runCase<Rule extends CheckName>(
       () => (isUnfinished ? runUnfinished : runOnce)(testCase, options),
       repeat,
     );
-    if (result.outcome === 'failed') onSuspicion?.(result);
-    if (!isInconclusive || result.outcome !== 'failed') return result;
+    if (isDeviation(result)) onSuspicion?.(result);
+    if (!isInconclusive || !isDeviation(result)) return result;
     const { ms, transcript, output } = result;
     const reason = {
       precondition: 'the lab runs without stalling',
@@ -73,8 +73,7 @@ export async function runCase<Rule extends CheckName>(
   if (isUnfinished && hasTimedOut(result)) return result;
   const mayFail =
     result.outcome === 'failed' || (result.outcome === 'inconclusive' && result.requiredBy !== undefined);
-  if (mayFail && !(await doesHarm(testCase, options)))
-    return { ...failIfRequired(result), testCase: asAdvice(testCase) };
+  if (mayFail && !(await doesHarm(testCase, options))) return asAdvice(failIfRequired(result));
   return confirms && !isProvisional ? failIfRequired(result) : result;
 }
 
@@ -99,7 +98,7 @@ async function runUnfinished<Rule extends CheckName>(
       : first.timingFailures.some(loadCouldExplain);
   const last = hasTimedOut(first.result) && wasOverloaded ? await runOnce(testCase, options) : first;
   if (!hasTimedOut(last.result)) return last;
-  return { result: { ...last.result, testCase: asAdvice(testCase) }, timingFailures: [] };
+  return { result: asAdvice(last.result), timingFailures: [] };
 }
 
 async function repeatUntilConfirmed<Rule extends CheckName>(
@@ -116,11 +115,12 @@ async function repeatUntilConfirmed<Rule extends CheckName>(
       if (result.skipCause === 'no-evidence' && attemptsWithoutEvidence < attemptsMax) continue;
       return result;
     }
-    if (result.outcome === 'failed' ? result.isTimingIndependent : wasSpoiledByStall(result)) return result;
+    if (isDeviation(result) ? result.isTimingIndependent : wasSpoiledByStall(result)) return result;
     unconfirmed.push(result);
     const agreeing = unconfirmed.filter(({ outcome }) => outcome === result.outcome);
     if (agreeing.length < agreeingAttempts && unconfirmed.length < attemptsMax) continue;
-    if (result.outcome === 'failed') return result;
+    // Three different outcomes confirm no failure.
+    if (isDeviation(result)) return agreeing.length < agreeingAttempts ? asAdvice(result) : result;
     // If `requiredBy` is set, `failIfRequired` later reports this result as a violation of that liveness
     // rule. So keep it only if all inconclusive attempts named the same rule, and none ran on an overloaded
     // machine.
@@ -148,7 +148,8 @@ export function failIfRequired<Rule extends CheckName>(result: TestResult<Rule>)
     ms,
     transcript,
     output,
-    outcome: 'failed',
+    // What an advisory test case waits for is a part of its own expectation.
+    outcome: testCase.isAdvice === true ? 'advice' : 'failed',
     rule: requiredBy,
     expected: precondition,
     seen: `n1 got stuck at the step "${precondition}": ${result.seen}; ${lastMessage}`,

@@ -2,8 +2,8 @@
  * Runs a crash-point test case (docs/crash-points.md). The recording and each restart run as test cases of
  * their own, so they are confirmed and protected from overload like any other.
  */
-import type { RaftRuleName } from '../../check/rules/rules.ts';
 import { nsPerMs } from '../../check/format.ts';
+import type { RaftRuleName } from '../../check/rules/rules.ts';
 import { conclude } from '../../support/check-outcome.ts';
 import { checkRecovery } from '../crash/check-recovery.ts';
 import { crashesOf, faultsOf, sampleEveryClass, type Crash } from '../crash/choose-crashes.ts';
@@ -13,10 +13,10 @@ import type { CrashPlan, CrashPoint } from '../harness/crash-plan.ts';
 import type { Harness, HarnessOptions } from '../harness/harness.ts';
 import { notApplicable, type CheckName } from '../harness/outcome.ts';
 import { realNode } from '../harness/settings.ts';
-import { asAdvice, type TestCase } from '../harness/test-case.ts';
+import type { TestCase } from '../harness/test-case.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
 import { runCase, type RepeatOptions } from './run-case.ts';
-import type { TestResult } from './test-result.ts';
+import { isDeviation, type TestResult } from './test-result.ts';
 
 export interface CrashOptions {
   /** Whether to try every fault and every crash state, without a time limit. */
@@ -92,8 +92,7 @@ export class CrashCaseRun<Rule extends CheckName> {
     )) {
       const { result, run } = await this.#record(fault);
       // A script may note that it could not finish, which is expected after a fault.
-      if (run === undefined || result.outcome === 'failed' || result.outcome === 'inconclusive')
-        return result;
+      if (run === undefined || isDeviation(result) || result.outcome === 'inconclusive') return result;
       if (run.points !== undefined) this.#counts.diskFaultsTried += 1;
       const problem = await this.#tryCrashes(run, rank);
       if (problem !== undefined) return problem;
@@ -124,10 +123,10 @@ export class CrashCaseRun<Rule extends CheckName> {
       this.#counts.crashStatesTried += 1;
       if (result.outcome === 'passed') continue;
       if (!crash.isPosixOnly) return result;
-      if (result.outcome !== 'failed') this.#counts.crashStatesTried -= 1;
+      if (!isDeviation(result)) this.#counts.crashStatesTried -= 1;
       else {
         const seen = `${result.seen} (in a state that POSIX allows, but that ext4 does not leave)`;
-        this.#hint = { ...result, testCase: asAdvice(this.#testCase), isHint: true, seen };
+        this.#hint = { ...result, outcome: 'advice', seen };
       }
     }
     return undefined;
@@ -171,7 +170,7 @@ export class CrashCaseRun<Rule extends CheckName> {
       this.#runPart(options, (harness) => checkRecovery(harness, run, crash));
     const first = await restart();
     // The runner does not repeat a test case in which the node exited, but here every failure must repeat.
-    const result = first.outcome === 'failed' && first.isTimingIndependent ? await restart() : first;
+    const result = isDeviation(first) && first.isTimingIndependent ? await restart() : first;
     if (result.outcome === 'passed' || result.outcome === 'skipped') return result;
     const shown = {
       transcript: joinTranscripts(run, crash, result.transcript),
@@ -188,7 +187,7 @@ export class CrashCaseRun<Rule extends CheckName> {
   ): Promise<TestResult<Rule>> {
     const part = { ...this.#testCase, hasOwnFinalChecks: true, run } as const;
     const result = await runCase(part, options, this.#options);
-    return { ...result, testCase: result.testCase === part ? this.#testCase : asAdvice(this.#testCase) };
+    return { ...result, testCase: this.#testCase };
   }
 
   get #elapsedMs(): number {

@@ -1,7 +1,7 @@
 /** Runs a test case once, in a fresh harness, and converts the test case's exceptions into a result. */
+import { isUnmapped, Untranslatable } from '../../adapters/protocols/peer-protocol.ts';
 import { ViolationError } from '../../check/invariants/violation.ts';
 import { RecorderLimit } from '../../disks/recording.ts';
-import { isUnmapped, Untranslatable } from '../../adapters/protocols/peer-protocol.ts';
 import { exitLocation } from '../../results/report/node-output.ts';
 import { loadCouldExplain, type Attempt } from '../../support/overload.ts';
 import { compareWithLog, mayContradictLog } from '../harness/compare-with-log.ts';
@@ -10,9 +10,9 @@ import {
   CaseViolation,
   ignoreNoResponse,
   ignoreTestEnd,
+  Inconclusive,
   isNoResponse,
   notApplicable,
-  Inconclusive,
   raftRuleOf,
   Skipped,
   unmappedMessage,
@@ -20,9 +20,15 @@ import {
 } from '../harness/outcome.ts';
 import { realNode } from '../harness/settings.ts';
 import { explainedBySilence } from '../harness/silent-leader.ts';
-import { asAdvice, type TestCase } from '../harness/test-case.ts';
+import type { TestCase } from '../harness/test-case.ts';
 import { messageOf, type Timeout } from '../harness/witness.ts';
-import { interruptedResult, type PassedOrSkipped, type TestOutcome, type TestResult } from './test-result.ts';
+import {
+  interruptedResult,
+  isDeviation,
+  type PassedOrSkipped,
+  type TestOutcome,
+  type TestResult,
+} from './test-result.ts';
 
 export async function runOnce<Rule extends CheckName>(
   testCase: TestCase<Rule>,
@@ -40,14 +46,8 @@ export async function runOnce<Rule extends CheckName>(
   // After an abort the fake peers stop responding, so the outcome shows nothing about the node.
   if (outcome === undefined || isAborted()) return interrupted;
   const { time, judge } = harness;
-  const dependsOnOrder = outcome.outcome === 'failed' && !outcome.isTimingIndependent;
-  const reported = outcome.outcome === 'failed' && outcome.isHint === true ? asAdvice(testCase) : testCase;
-  const result = {
-    testCase: reported,
-    ms: Math.round(time.nowMs),
-    transcript: judge.transcript.lines,
-    ...outcome,
-  };
+  const dependsOnOrder = isDeviation(outcome) && !outcome.isTimingIndependent;
+  const result = { testCase, ms: Math.round(time.nowMs), transcript: judge.transcript.lines, ...outcome };
   const timingFailures = dependsOnOrder ? [{ kind: 'ordering', load: time.loadWhileConnected } as const] : [];
   if (outcome.outcome === 'passed' || outcome.outcome === 'skipped') return { result, timingFailures };
   const output = await harness.output();
@@ -132,12 +132,12 @@ function failure<Rule extends CheckName>(
   ownResult: PassedOrSkipped | undefined,
 ): TestOutcome<Rule> {
   const { violation } = error;
-  const isHint = error instanceof CaseViolation && error.witness === undefined;
+
   const isTimeout = error instanceof CaseViolation && 'timedOut' in (error.witness ?? {});
   const named = raftRuleOf(violation.rule) ?? testCase.otherChecks?.find((check) => check === violation.rule);
   const rule = named ?? testCase.rule;
   return {
-    outcome: 'failed',
+    outcome: isExcused(testCase, error) ? 'advice' : 'failed',
     rule,
     expected: violation.expected ?? 'no violation',
     seen: violation.message,
@@ -148,13 +148,21 @@ function failure<Rule extends CheckName>(
     ...(violation.rule === 'runs-on' && { isCrash: true }),
     ...(judge.messages.incarnation > 1 && { hasRestarted: true }),
     ...(hasSentCommitBeyondEntries && { hasSentCommitBeyondEntries }),
-    ...(isHint && { isHint }),
+
     ...(isTimeout && { isTimeout }),
     ...(violation.impact && { impact: violation.impact }),
     ...(violation.isRefusedVote && { isRefusedVote: true }),
     ...(error instanceof CaseViolation && violation.rule !== 'runs-on' && { needsExpected: true }),
     ...(ownResult !== undefined && rule !== testCase.rule && { ownResult }),
   };
+}
+
+/** Whether a correct node could cause the error: it has no witness, or it is an advisory test case's own expectation. */
+function isExcused({ rule, isAdvice, excusesExit }: TestCase<CheckName>, error: ViolationError): boolean {
+  if (error instanceof CaseViolation && error.witness === undefined) return true;
+  if (isAdvice !== true) return false;
+  const violated = error.violation.rule ?? rule;
+  return violated === 'runs-on' ? excusesExit === true : error instanceof CaseViolation && violated === rule;
 }
 
 function inconclusive(

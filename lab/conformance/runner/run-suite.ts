@@ -67,8 +67,7 @@ export function endsSuite(
   result: TestResult<CheckName>,
   { stopsAtFailure, expected }: SuiteOptions,
 ): boolean {
-  const isFailure = result.outcome === 'failed' && result.testCase.isAdvice !== true;
-  return stopsAtFailure === true && isFailure && !failsAsExpected(expected, result);
+  return stopsAtFailure === true && result.outcome === 'failed' && !failsAsExpected(expected, result);
 }
 
 async function* finalResults(

@@ -9,7 +9,7 @@ import type { SkipCause } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
 import type { CaseGroup } from './findings.ts';
-import type { CrashReport, PassedOrSkipped, TestResult } from './test-result.ts';
+import { isDeviation, type CrashReport, type PassedOrSkipped, type TestResult } from './test-result.ts';
 
 interface StoredRun {
   readonly ms: number;
@@ -49,7 +49,11 @@ export type StoredCaseResult = { readonly question: TestCase } & StoredRun &
   );
 
 export function toStoredCaseResult(result: TestResult): StoredCaseResult {
-  const { testCase: question, ms, transcript, crash } = result;
+  const { ms, transcript, crash } = result;
+  const { isAdvice: _, ...decisive } = result.testCase;
+  // The format has no outcome for advice: `broken` is a failure unless its test case has the mark.
+  const marked = { failed: decisive, advice: { ...decisive, isAdvice: true } } as const;
+  const question = isDeviation(result) ? marked[result.outcome] : result.testCase;
   const common = {
     question,
     ms,
@@ -60,7 +64,8 @@ export function toStoredCaseResult(result: TestResult): StoredCaseResult {
     case 'passed':
     case 'skipped':
       return { ...common, ...toStoredPassOrSkip(result) };
-    case 'failed': {
+    case 'failed':
+    case 'advice': {
       const { rule, expected, seen, location } = result;
       const ownResult = result.ownResult && toStoredPassOrSkip(result.ownResult);
       return {

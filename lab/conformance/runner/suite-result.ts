@@ -1,12 +1,12 @@
 /** The overall result of the conformance suite. */
-import { failureCodes, worstExitCode, type ExitCode } from '../../check/exit-code.ts';
+import { exitCodeOfVerdict, type CheckStatus, type ExitCode } from '../../check/exit-code.ts';
 import { allCases } from '../cases/all-cases.ts';
+import type { CheckName } from '../harness/outcome.ts';
 import { concernOf } from './severity.ts';
 import type { FailedResult, TestResult } from './test-result.ts';
-import type { CheckName } from '../harness/outcome.ts';
 
 /**
- * Returns the failed test cases, except those that check only a recommendation. They are in suite order,
+ * Returns the failed test cases in suite order,
  * which puts causes before their consequences. Test cases that failed on a rule other than their own come
  * last, because they locate the bug less precisely.
  */
@@ -15,21 +15,28 @@ export function failedCases(results: readonly TestResult[]): readonly FailedResu
     allCases.findIndex((known) => known === testCase) + (rule === testCase.rule ? 0 : allCases.length);
   return results
     .filter((result) => result.outcome === 'failed')
-    .filter(({ testCase }) => testCase.isAdvice !== true)
+
     .toSorted((a, b) => rank(a) - rank(b));
 }
 
-/**
- * Returns the exit code that `rules.json` stores. Without any test case that ran, the result is inconclusive.
- * @param failures the failures that count
- */
-export function exitCodeOf(
+/** Returns how a test case counts towards a verdict. */
+export function statusOfCase(result: TestResult<CheckName>, isExpected = false): CheckStatus {
+  switch (result.outcome) {
+    case 'passed':
+    case 'skipped':
+      return { outcome: result.outcome };
+    case 'failed':
+      return { outcome: 'failed', concern: concernOf(result), isExpected };
+    case 'advice':
+      return result.isRequired === true ? { outcome: 'inconclusive', cause: 'node' } : { outcome: 'passed' };
+    case 'inconclusive':
+      return { outcome: 'inconclusive', cause: result.wasOverloaded ? 'overload' : 'node' };
+  }
+}
+
+export function exitCodeOfCases(
   results: readonly TestResult<CheckName>[],
-  failures: readonly FailedResult<CheckName>[] = results
-    .filter((result) => result.outcome === 'failed')
-    .filter(({ testCase }) => testCase.isAdvice !== true),
+  isExpected?: (result: TestResult<CheckName>) => boolean,
 ): ExitCode {
-  const outcomes = results.map(({ outcome }) => outcome);
-  const isOpen = outcomes.includes('inconclusive') || outcomes.every((outcome) => outcome === 'skipped');
-  return worstExitCode([isOpen ? 3 : 0, ...failures.map((failure) => failureCodes[concernOf(failure)])]);
+  return exitCodeOfVerdict(results.map((result) => statusOfCase(result, isExpected?.(result))));
 }

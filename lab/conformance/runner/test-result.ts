@@ -22,8 +22,8 @@ interface NotRun {
 
 export type PassedOrSkipped = Passed | NotRun;
 
-interface Failed<Rule> {
-  readonly outcome: 'failed';
+/** What the node did instead of what was expected. */
+interface Deviation<Rule> {
   readonly rule: RaftRuleName | Rule;
   readonly expected: string;
   readonly seen: string;
@@ -31,8 +31,7 @@ interface Failed<Rule> {
   readonly needsExpected?: true | undefined;
   /** True if the evidence does not depend on message order or timing, so that one run is enough. */
   readonly isTimingIndependent: boolean;
-  /** Set if the test case had no witness. The result's `testCase` is then marked as advice. */
-  readonly isHint?: true;
+
   /** Set if a scenario sent the node a commit index that some correct nodes do not expect (`NodeHabits`). */
   readonly hasSentCommitBeyondEntries?: true;
   /**
@@ -59,6 +58,17 @@ interface Failed<Rule> {
   readonly ownResult?: PassedOrSkipped | undefined;
 }
 
+interface Failed<Rule> extends Deviation<Rule> {
+  readonly outcome: 'failed';
+}
+
+/** A deviation that a correct node could show too. Reports call it a hint. */
+interface Advice<Rule> extends Deviation<Rule> {
+  readonly outcome: 'advice';
+  /** Set if the selection requires the recommended behaviour, as a checkpoint does. The result is then no pass. */
+  readonly isRequired?: true;
+}
+
 interface PreconditionNotMet {
   readonly outcome: 'inconclusive';
   /** The event that the test case waited for in vain, such as "n1 leads". */
@@ -80,7 +90,7 @@ export interface CrashReport extends DescribedCalls {
   readonly point: CrashPoint;
 }
 
-export type TestOutcome<Rule> = PassedOrSkipped | Failed<Rule> | PreconditionNotMet;
+export type TestOutcome<Rule> = PassedOrSkipped | Failed<Rule> | Advice<Rule> | PreconditionNotMet;
 
 export type TestResult<Rule extends CheckName = RaftRuleName> = {
   readonly testCase: TestCase<Rule>;
@@ -98,7 +108,25 @@ export type TestResult<Rule extends CheckName = RaftRuleName> = {
 
 export type FailedResult<Rule extends CheckName = RaftRuleName> = TestResult<Rule> & Failed<Rule>;
 
-export type UnmetResult = Extract<TestResult, { readonly outcome: 'failed' | 'inconclusive' }>;
+export type DeviationResult<Rule extends CheckName = RaftRuleName> = TestResult<Rule> &
+  (Failed<Rule> | Advice<Rule>);
+
+export type UnmetResult = Extract<TestResult, { readonly outcome: 'failed' | 'advice' | 'inconclusive' }>;
+
+export function isDeviation<Result extends TestOutcome<CheckName>>(
+  result: Result,
+): result is Extract<Result, { readonly outcome: 'failed' | 'advice' }> {
+  return result.outcome === 'failed' || result.outcome === 'advice';
+}
+
+export function isUnmetCase(result: TestResult | undefined): result is UnmetResult {
+  return result !== undefined && (isDeviation(result) || result.outcome === 'inconclusive');
+}
+
+/** Turns a failure into advice, because its evidence does not prove a bug. */
+export function asAdvice<Rule extends CheckName>(result: TestResult<Rule>): TestResult<Rule> {
+  return result.outcome === 'failed' ? { ...result, outcome: 'advice' } : result;
+}
 
 /** Returns the result of a test case that was never started. */
 export function resultWithoutRun<Rule extends CheckName>(

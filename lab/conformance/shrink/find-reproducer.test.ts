@@ -3,7 +3,7 @@ import { setImmediate } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
 import type { CheckName } from '../harness/outcome.ts';
 import { caseNamed } from '../reproducer/replay-case.ts';
-import type { TestResult } from '../runner/test-result.ts';
+import { asAdvice, type TestResult } from '../runner/test-result.ts';
 import type { Step } from '../steps/steps.ts';
 import { examinedOf } from '../testdata/examined.ts';
 import type { Candidate } from './candidates.ts';
@@ -119,7 +119,7 @@ test('does not shrink into a different violation', async () => {
 });
 
 test('a failed advisory test case is not a reproducer', async () => {
-  const hint: Result = { ...failed(1), testCase: { ...common.testCase, isAdvice: true } };
+  const hint: Result = asAdvice(failed(1));
   expect(await search([[testCase('a')]], () => hint)).toMatchObject({ tried: 1, otherViolations: [] });
 });
 

@@ -74,7 +74,7 @@ function summarize(
   options: SearchOptions,
 ): Omit<NotFound, 'overloadedReplays'> {
   const failed = results.filter((result) => result.outcome === 'failed');
-  const rules = failed.filter(({ testCase }) => testCase.isAdvice !== true).map(({ rule }) => rule);
+  const rules = failed.map(({ rule }) => rule);
   const skipped = results.filter((result) => result.outcome === 'skipped');
   return {
     wasStopped: options.stop.aborted,

@@ -34,5 +34,5 @@ export function reproduces(
   result: TestResult<CheckName>,
   { violations }: Pick<SearchOptions, 'violations'>,
 ): result is FailedResult<CheckName> {
-  return result.outcome === 'failed' && result.testCase.isAdvice !== true && violations.includes(result.rule);
+  return result.outcome === 'failed' && violations.includes(result.rule);
 }

@@ -91,14 +91,12 @@ export function toCheckResult(result: TestResult, node: TestedNode): CheckResult
     case 'passed':
     case 'skipped':
       return withoutViolation(testCase, result);
+    case 'advice':
+      return result.ownResult === undefined
+        ? { ...aboutOf(testCase), outcome: 'pass', text: result.seen, examined: { hints: 1 } }
+        : withoutViolation(testCase, result.ownResult, result.seen);
     case 'failed': {
-      const { rule, seen, ownResult } = result;
-      // An advisory test case checks recommended behaviour. Failing it costs no points here, because
-      // `doesHarm` found that a cluster of such nodes would still be safe.
-      if (testCase.isAdvice === true)
-        return ownResult === undefined
-          ? { ...aboutOf(testCase), outcome: 'pass', text: seen, examined: { hints: 1 } }
-          : withoutViolation(testCase, ownResult, seen);
+      const { rule, ownResult } = result;
       // The node violated a different Raft rule than the one that this test case is about. Whether that costs
       // points depends on the rubric (`checksOfItem`).
       if (ownResult !== undefined)

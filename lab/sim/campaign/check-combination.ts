@@ -6,17 +6,17 @@ import { allCases } from '../../conformance/cases/all-cases.ts';
 import type { CheckName } from '../../conformance/harness/outcome.ts';
 import { NodeNotTestable } from '../../conformance/runner/node-not-testable.ts';
 import { runSuite } from '../../conformance/runner/run-suite.ts';
-import type { TestResult } from '../../conformance/runner/test-result.ts';
+import { isDeviation, type TestResult } from '../../conformance/runner/test-result.ts';
 import { TestRunner } from '../../conformance/runner/test-runner.ts';
 import { violationOf } from '../../conformance/shrink/shrink-plan.ts';
 import { failureToExplain } from '../../results/story/build-story.ts';
 import { removeChunks } from '../../support/remove-chunks.ts';
+import { withVariants } from '../changed-node.ts';
+import { simulatedSingleNode } from '../conformance.ts';
 import { searchPlan } from '../search/search-seed.ts';
 import { searchSetup } from '../sim-plan.ts';
 import { simulateReference } from '../sim-run.ts';
 import type { ChangedNode } from '../world/world.ts';
-import { withVariants } from '../changed-node.ts';
-import { simulatedSingleNode } from '../conformance.ts';
 
 /** The name under which a seed of the search is listed among the test cases. */
 export const searchCaseName = 'simulation';
@@ -42,7 +42,8 @@ export interface Accusation {
 }
 
 /** `hint` is the failure of a test case that checks only a recommendation. It is no accusation. */
-export type CaseOutcome = TestResult['outcome'] | 'hint';
+/** `sim-variants.json` calls advice a hint. */
+export type CaseOutcome = Exclude<TestResult['outcome'], 'advice'> | 'hint';
 
 export interface CombinationResult {
   readonly seed: number;
@@ -139,11 +140,11 @@ async function runSearch(seed: number, node: ChangedNode): Promise<CaseResult> {
 }
 
 function summarize(result: TestResult<CheckName>): CaseResult {
-  const { name: testCase, isAdvice } = result.testCase;
-  if (result.outcome !== 'failed') return { testCase, outcome: result.outcome, rule: '', seen: '' };
+  const testCase = result.testCase.name;
+  if (!isDeviation(result)) return { testCase, outcome: result.outcome, rule: '', seen: '' };
   return {
     testCase,
-    outcome: isAdvice === true ? 'hint' : 'failed',
+    outcome: result.outcome === 'advice' ? 'hint' : 'failed',
     rule: result.rule,
     seen: result.seen,
   };

@@ -119,9 +119,7 @@ async function testMutant(mutant: NamedMutant) {
       .map(({ testCase, rule }) => ({ testCase, rule })),
     findings: findings.length,
     /** The advisory test cases that the mutant failed. The suite reports these as hints, not as failures. */
-    hints: results.flatMap(({ outcome, testCase }) =>
-      outcome === 'failed' && testCase.isAdvice === true ? testCase.name : [],
-    ),
+    hints: results.flatMap(({ outcome, testCase }) => (outcome === 'advice' ? testCase.name : [])),
   };
 }
 

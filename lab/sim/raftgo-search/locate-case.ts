@@ -1,14 +1,11 @@
 /** Finds the source line at which the failure of a conformance test case shows. */
 import type { RaftRuleName } from '../../check/rules/rules.ts';
 import { realNode } from '../../conformance/harness/settings.ts';
-import type { FailedResult, UnmetResult } from '../../conformance/runner/test-result.ts';
-import type { SourceMap } from '../../raftgo/source-map.ts';
+import { isDeviation, type DeviationResult, type UnmetResult } from '../../conformance/runner/test-result.ts';
 import type { Call } from '../../formats/history/rpc.ts';
+import type { SourceMap } from '../../raftgo/source-map.ts';
 import type { SourceLocation } from '../../results/story/source-story.ts';
 import type { NodeStep, SourceLine, SourceTrace } from '../raftgo/course-run.ts';
-import { actionAt, locationOf, type Action } from './action.ts';
-import { furthestLine, ignoredRejection, lastClientRequest, replyTo } from './guest-progress.ts';
-import { crashActions, deadlockActions, describeResponse } from './locate-failure.ts';
 import {
   acceptance,
   codeAt,
@@ -19,6 +16,9 @@ import {
   sourcesOf,
   type Sources,
 } from '../raftgo/source-lines.ts';
+import { actionAt, locationOf, type Action } from './action.ts';
+import { furthestLine, ignoredRejection, lastClientRequest, replyTo } from './guest-progress.ts';
+import { crashActions, deadlockActions, describeResponse } from './locate-failure.ts';
 import {
   actionOf,
   becameLeader,
@@ -38,12 +38,12 @@ export function locateCaseFailure(
   trace: SourceTrace,
 ): SourceLocation | undefined {
   const sources = sourcesOf(program.sources ?? []);
-  const [action] = result.outcome === 'failed' ? violation(result, trace, sources) : stall(trace, sources);
+  const [action] = isDeviation(result) ? violation(result, trace, sources) : stall(trace, sources);
   return action && locationOf(action, realNode, sources);
 }
 
 function violation(
-  { rule, isCrash, isTimeout }: FailedResult,
+  { rule, isCrash, isTimeout }: DeviationResult,
   trace: SourceTrace,
   sources: Sources,
 ): Action[] {

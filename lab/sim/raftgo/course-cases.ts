@@ -3,7 +3,12 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import type { TestCase } from '../../conformance/harness/test-case.ts';
 import { starterProfile, type ProbedProfile, type Starter } from '../../conformance/runner/node-profiles.ts';
 import { runSuite } from '../../conformance/runner/run-suite.ts';
-import { resultWithoutRun, type TestResult, type UnmetResult } from '../../conformance/runner/test-result.ts';
+import {
+  isUnmetCase,
+  resultWithoutRun,
+  type TestResult,
+  type UnmetResult,
+} from '../../conformance/runner/test-result.ts';
 import { needsSnapshot, TestRunner } from '../../conformance/runner/test-runner.ts';
 import { isGuest } from '../guest/guest.ts';
 import { nextTurn, nsPerMs } from '../world/virtual-time.ts';
@@ -78,8 +83,7 @@ export async function* testCourseProgram(
 
 /** A checkpoint requires what is otherwise only advice, and also stops at a test case that gets stuck. */
 function isShown(result: TestResult, starter: Starter | undefined): result is UnmetResult {
-  if (result.outcome === 'failed') return starter !== undefined || result.testCase.isAdvice !== true;
-  return result.outcome === 'inconclusive' && starter !== undefined;
+  return starter === undefined ? result.outcome === 'failed' : isUnmetCase(result);
 }
 
 async function traceOfProbe(options: RunnerOptions): Promise<SourceTrace> {

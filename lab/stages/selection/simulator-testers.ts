@@ -8,9 +8,9 @@ import type { TestCase } from '../../conformance/harness/test-case.ts';
 import { caseViewerPage } from '../../conformance/report/case-viewer.ts';
 import { findingScreen, suiteFailure } from '../../conformance/report/suite-failure.ts';
 import { newFindings } from '../../conformance/runner/expected-results.ts';
-import type { Starter } from '../../conformance/runner/node-profiles.ts';
 import { NodeNotTestable } from '../../conformance/runner/node-not-testable.ts';
-import type { TestResult } from '../../conformance/runner/test-result.ts';
+import type { Starter } from '../../conformance/runner/node-profiles.ts';
+import { isDeviation, isUnmetCase, type TestResult } from '../../conformance/runner/test-result.ts';
 import type { NodeLogs } from '../../formats/history/free-form-lines.ts';
 import type { Row } from '../../results/report/failure-screen.ts';
 import { runViewerPage } from '../../results/report/run-viewer.ts';
@@ -30,10 +30,10 @@ import type { ConformanceEvidence } from '../conformance-stage.ts';
 import type { StageResult } from '../result.ts';
 import { runResult } from '../run-result.ts';
 import { addRun, concludeSearch, emptyTally } from '../search/tally.ts';
+import { interrupted, type StageContext } from '../stage.ts';
+import { withUnmetCase } from '../unmet-case.ts';
 import { selectionRunner, type SelectionResult } from './run-selection.ts';
 import type { Selection } from './selection.ts';
-import { interrupted, type StageContext } from '../stage.ts';
-import { isUnmetCase, withUnmetCase } from '../unmet-case.ts';
 
 export interface Report {
   readonly logs: NodeLogs;
@@ -126,7 +126,7 @@ export class SimulatorTesters {
     };
     const last = results.at(-1);
     if (!isUnmetCase(last)) return stage;
-    const rule = last.outcome === 'failed' && last.isCrash !== true ? last.rule : last.testCase.rule;
+    const rule = isDeviation(last) && last.isCrash !== true ? last.rule : last.testCase.rule;
     return this.#withReport(withUnmetCase(stage, last), {
       logs: new Map([['n1', last.output ?? '']]),
       viewer: () => caseViewerPage(last),

@@ -1,0 +1,33 @@
+/** What an advisory test case excuses. The node is simulated. */
+import { expect, test } from '@jest/globals';
+import { ViolationError } from '../../check/invariants/violation.ts';
+import { runCasesInVirtualTime } from '../../sim/conformance.ts';
+import { hint, violation } from '../harness/outcome.ts';
+import type { TestCase } from '../harness/test-case.ts';
+import { suiteToJson } from '../report/render-results.ts';
+
+const witness = { granted: { term: 1, voteGranted: true } } as const;
+const ofMonitor = new ViolationError({ rule: 'steps-down', node: 'n1', message: 'n1 stayed' });
+const exit = violation(witness, 'no exit', 'n1 exited', 'runs-on');
+
+test.each<[string, string, Error, Partial<TestCase>]>([
+  ['its own expectation', 'advice', violation(witness, 'a wait', 'n1 campaigned'), {}],
+  ['a suspicion without a witness', 'advice', hint('a vote', 'none came', 'votes-answered'), {}],
+  ['another rule', 'failed', violation(witness, 'one vote', 'n1 gave two', 'one-vote-a-term'), {}],
+  ['a wrong response', 'failed', violation(witness, 'the value', 'n1 gave another', 'answers'), {}],
+  ['an invariant, even of its own rule', 'failed', ofMonitor, {}],
+  ['a crash', 'failed', exit, {}],
+  ['a crash that it allows', 'advice', exit, { excusesExit: true }],
+])('in an advisory test case, %s gives the outcome %s', async (_, outcome, error, fields) => {
+  const about = { name: 'advisory', rule: 'steps-down', source: '', says: '', isAdvice: true } as const;
+  const results = await runCasesInVirtualTime({
+    seed: 1,
+    cases: [{ ...about, ...fields, run: () => Promise.reject(error) }],
+  });
+  expect(results).toMatchObject([{ outcome }]);
+  // In `rules.json`, only the mark tells a hint from a failure.
+  expect(JSON.parse(suiteToJson(results))).toMatchObject({
+    exitCode: outcome === 'failed' ? 1 : 0,
+    answers: [{ outcome: 'broken', isAdvice: outcome === 'advice' }],
+  });
+});
