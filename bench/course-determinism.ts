@@ -5,11 +5,12 @@
  */
 import { Worker } from 'node:worker_threads';
 import { writeSolution } from '../examples/mit/write-solution.ts';
+import { searchPlan } from '../lab/formats/plan/generate/plan-shape.ts';
 import { buildCourseWasm } from '../lab/raftgo/build-wasm.ts';
-import { generateCoursePlan } from '../lab/sim/raftgo/course-plan.ts';
 import { loadCourseProgram } from '../lab/sim/raftgo/course-program.ts';
 import { simulateCourse } from '../lab/sim/raftgo/simulate-course.ts';
 import { addPrints } from '../lab/sim/raftgo/testdata/with-prints.ts';
+import { coursePlanLimits } from '../lab/sim/simulator/go-simulator.ts';
 import { temporaryDirectory } from './session.ts';
 
 const durationMs = 1_000 * Number(process.argv[2] ?? 20);
@@ -21,7 +22,7 @@ async function digestsOf(bytes: Uint8Array, seeds: number): Promise<string[]> {
   const digests: string[] = [];
   for (let seed = 1; seed <= seeds; seed += 1) {
     const { digest, judgement } = await simulateCourse(program, {
-      plan: generateCoursePlan({ seed, durationMs }),
+      plan: searchPlan(coursePlanLimits, seed, { durationMs }),
     });
     if (judgement.verdict !== 'pass') process.stdout.write(`Seed ${seed} did not pass.\n`);
     digests.push(digest);

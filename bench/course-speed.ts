@@ -7,10 +7,11 @@
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { searchPlan } from '../lab/formats/plan/generate/plan-shape.ts';
 import { buildCourseWasm } from '../lab/raftgo/build-wasm.ts';
-import { generateCoursePlan } from '../lab/sim/raftgo/course-plan.ts';
 import { loadCourseProgram } from '../lab/sim/raftgo/course-program.ts';
 import { simulateCourse } from '../lab/sim/raftgo/simulate-course.ts';
+import { coursePlanLimits } from '../lab/sim/simulator/go-simulator.ts';
 import { LabError } from '../lab/support/lab-error.ts';
 import { home, machine, median, writeResults } from './session.ts';
 
@@ -35,7 +36,7 @@ async function measure(number: number, folder: string): Promise<number> {
   let [runs, passed, virtualSeconds] = [0, 0, 0];
   for (; cpuSeconds() - began < Number(values.seconds); runs += 1) {
     const run = await simulateCourse(program, {
-      plan: generateCoursePlan({ seed: Number(values.seed) + runs }),
+      plan: searchPlan(coursePlanLimits, Number(values.seed) + runs),
     });
     virtualSeconds += run.virtualSeconds;
     passed += Number(run.judgement.verdict === 'pass');

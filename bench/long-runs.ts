@@ -8,9 +8,9 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { requestedPlan } from '../lab/formats/plan/generate/requested-plan.ts';
 import { generatedKinds } from '../lab/formats/plan/plan.ts';
-import { storeCourseRun } from '../lab/sim/raftgo/store-course-run.ts';
 import { simulateReference } from '../lab/sim/sim-run.ts';
 import { realConditions } from '../lab/sim/world/conditions.ts';
+import { writeSimulatedRun } from '../lab/stages/testbed/write-simulated-run.ts';
 import { costOfCheck, printRow, type Cost } from './cost-of-check.ts';
 import { temporaryDirectory } from './session.ts';
 
@@ -26,7 +26,7 @@ async function measure(seconds: number): Promise<Cost> {
       { hasNemesisOption: false, hasTimeOption: true },
     );
     const run = await simulateReference(undefined, { plan, conditions: realConditions, usesRpc: true });
-    await storeCourseRun(directory, { ...run, logs: new Map() });
+    await writeSimulatedRun(directory, { ...run, logs: new Map() });
     if (run.verdict === 'fail') throw new Error(`The reference node failed: ${run.finding?.message}`);
     await writeFile(planFile, JSON.stringify(plan));
   }

@@ -15,12 +15,11 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { leadsToLine, rareBugs, type RareBugName } from '../examples/mit/bugs.ts';
 import { writeSolution } from '../examples/mit/write-solution.ts';
-import { buildForSim } from '../lab/cli/sim-search-run.ts';
-import type { BuiltCourse } from '../lab/sim/raftgo/build-for-simulator.ts';
-import { generateCoursePlan } from '../lab/sim/raftgo/course-plan.ts';
-import { simulateCourse } from '../lab/sim/raftgo/simulate-course.ts';
-import { explainFailure } from '../lab/sim/raftgo-search/explain-failure.ts';
-import { searchSeeds } from '../lab/sim/campaign/search-seeds.ts';
+import { nodeSpec } from '../lab/cluster/node-spec.ts';
+import type { Simulator } from '../lab/sim/simulator/simulator.ts';
+import type { Simulation } from '../lab/stages/search/simulated-run.ts';
+import { buildVirtualTestbed } from '../lab/stages/testbed/build-testbed.ts';
+import { searchForCpuTime } from './cpu-search.ts';
 import { median } from './session.ts';
 
 const cpuSecondsMax = 120;
@@ -50,24 +49,17 @@ interface Result {
 
 const { signal } = new AbortController();
 
-async function measure({ program }: BuiltCourse, bug: RareBugName, search: number): Promise<Result> {
-  const began = process.cpuUsage();
-  const elapsed = (): number => {
-    const { user, system } = process.cpuUsage(began);
-    return Math.round((user + system) / 1e5) / 10;
-  };
-  const { worst, info } = await searchSeeds(program, {
-    workers: 1,
-    signal,
-    firstSeed: firstSeed + search * seedsPerSearch,
-    seeds: seedsPerSearch,
-    isTimeUp: () => elapsed() >= cpuSecondsMax,
-  });
-  const result = { bug, search, runs: info.runs, cpuSeconds: elapsed(), isRightLine: false };
-  if (worst?.verdict !== 'fail' || result.cpuSeconds > cpuSecondsMax) return result;
-  const { seed } = worst;
-  const run = await simulateCourse(program, { plan: generateCoursePlan({ seed }), recordsStacks: true });
-  const source = await explainFailure(program, run, { shrinks: false });
+async function measure(simulator: Simulator, bug: RareBugName, search: number): Promise<Result> {
+  const { evidence, seconds } = await searchForCpuTime(
+    simulator,
+    firstSeed + search * seedsPerSearch,
+    cpuSecondsMax,
+  );
+  const [run] = evidence.runs;
+  const runs = run?.info.search?.runs ?? evidence.passed;
+  const result = { bug, search, runs, cpuSeconds: Math.round(10 * seconds) / 10, isRightLine: false };
+  if (run?.judgement.verdict !== 'fail' || seconds > cpuSecondsMax) return result;
+  const [{ seed }, { source }] = [run.judgement.facts.plan, run.info];
   return { ...result, seed, headline: source?.headline, isRightLine: leadsToLine(source, bug) };
 }
 
@@ -77,11 +69,14 @@ const lines = existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(0,
 const results = lines.map((line) => JSON.parse(line) as Result);
 const bugs = options.only.split(',') as RareBugName[];
 for (const bug of bugs) {
-  let built: BuiltCourse | undefined;
+  let built: Simulation | undefined;
   for (let search = 0; search < Number(options.searches); search += 1) {
     if (results.some((result) => result.bug === bug && result.search === search)) continue;
-    built ??= await buildForSim({ course: await writeSolution(join(options.out, bug), { bug }) }, signal);
-    const result = await measure(built, bug, search);
+    built ??= await buildVirtualTestbed(
+      nodeSpec({ course: await writeSolution(join(options.out, bug), { bug }) }),
+      { signal },
+    );
+    const result = await measure(built.simulator, bug, search);
     results.push(result);
     appendFileSync(file, `${JSON.stringify(result)}\n`);
   }

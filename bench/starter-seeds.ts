@@ -8,7 +8,9 @@ import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { languages } from '../lab/cli/handout/starter.ts';
-import { runSearchSeed, searchPlan, type SeedResult } from '../lab/sim/search/search-seed.ts';
+import { searchPlan } from '../lab/formats/plan/generate/plan-shape.ts';
+import { guestPlanLimits, guestSimulator } from '../lab/sim/simulator/guest-simulator.ts';
+import { seedResult, type SeedResult } from '../lab/sim/simulator/seed-result.ts';
 import { buildGuest, writeSolution } from '../lab/tutorial/testing/solution.ts';
 import { print } from './commits.ts';
 
@@ -25,12 +27,19 @@ const { values } = parseArgs({
   },
 });
 
-async function runSeeds(folder: string, count: number): Promise<SeedResult[] & { seconds: number }> {
-  const { program } = await buildGuest(folder);
-  const durationMs = values.time === undefined ? undefined : 1_000 * Number(values.time);
-  const [beganMs, results] = [performance.now(), [] as SeedResult[]];
-  for (let seed = Number(values.first); results.length < count; seed += 1)
-    results.push(await runSearchSeed({ seed, program, plan: searchPlan(program, { seed, durationMs }) }));
+type Result = SeedResult & { readonly virtualSeconds: number };
+
+async function runSeeds(folder: string, count: number): Promise<Result[] & { seconds: number }> {
+  const simulator = guestSimulator((await buildGuest(folder)).program);
+  const shape = values.time === undefined ? {} : { durationMs: 1_000 * Number(values.time) };
+  const [beganMs, results] = [performance.now(), [] as Result[]];
+  for (let seed = Number(values.first); results.length < count; seed += 1) {
+    const run = await simulator.run({
+      plan: searchPlan(guestPlanLimits, seed, shape),
+      mode: { stalls: true },
+    });
+    results.push({ ...seedResult(run), virtualSeconds: run.virtualSeconds });
+  }
   return Object.assign(results, { seconds: (performance.now() - beganMs) / 1_000 });
 }
 
@@ -50,8 +59,7 @@ async function measure(language: string): Promise<boolean> {
   const again = execFileSync(process.execPath, args, { encoding: 'utf8' }).split('\n');
   const repeated = results.slice(0, count).filter(({ digest }, at) => digest === again[at]).length;
   const others = results.filter(({ verdict }) => verdict !== 'pass');
-  for (const { seed, verdict, violation, doubt } of others)
-    print(`  seed ${seed}: ${verdict}, ${violation ?? ''} ${doubt}`);
+  for (const { seed, verdict, doubt } of others) print(`  seed ${seed}: ${verdict}, ${doubt}`);
   const simulated = results.reduce((sum, { virtualSeconds }) => sum + virtualSeconds, 0);
   const speed = `${simulated.toFixed(0)} simulated s in ${results.seconds.toFixed(0)} s, ${(simulated / results.seconds).toFixed(1)} per second`;
   const passed = `${results.length - others.length} of ${results.length} seeds passed`;

@@ -4,11 +4,12 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
+import { searchPlan } from '../lab/formats/plan/generate/plan-shape.ts';
 import { buildCourseWasm, canSimulate } from '../lab/raftgo/build-wasm.ts';
 import type { Results } from '../lab/results/report/results.ts';
-import { generateCoursePlan } from '../lab/sim/raftgo/course-plan.ts';
 import { loadCourseProgram } from '../lab/sim/raftgo/course-program.ts';
 import { simulateCourse } from '../lab/sim/raftgo/simulate-course.ts';
+import { coursePlanLimits } from '../lab/sim/simulator/go-simulator.ts';
 import { retryIf, retryTest } from '../lab/support/testing/retry-test.ts';
 import { writeSolution } from './mit/write-solution.ts';
 
@@ -41,7 +42,7 @@ const seedsMax = 150;
     });
     const program = loadCourseProgram(await buildCourseWasm(course));
     const judge = async (seed: number) =>
-      (await simulateCourse(program, { plan: generateCoursePlan({ seed }) })).judgement;
+      (await simulateCourse(program, { plan: searchPlan(coursePlanLimits, seed) })).judgement;
     let judgement = await judge(knownSeed);
     for (let n = 1; n < seedsMax && judgement.verdict !== 'fail'; n += 1)
       judgement = await judge(knownSeed + n);

@@ -9,7 +9,7 @@ import { shellWord } from '../../lab/support/shell-word.ts';
 import { temporaryDirectory } from '../session.ts';
 import { selectMutant, writeJoinedSolution } from './course-module.ts';
 import { applyEdit } from './edit.ts';
-import { importFrom } from './lab-modules.ts';
+import type * as buildWasm from '../../lab/raftgo/build-wasm.ts';
 import { mutantsOf, readSource, type Mutant, type Subject } from './mutants.ts';
 import { control, virtualStages, type Measured, type Stage, type VirtualTask } from './trial.ts';
 
@@ -43,7 +43,8 @@ export class TrialRunner {
     const seconds = extraSecondsMax + (stage === 'simulation' ? this.#searchSeconds : 0);
     const argv = [
       ...this.#nodeCommand(mutant),
-      join(import.meta.dirname, 'virtual-trial.ts'),
+      // Each commit has a script for its own modules.
+      join(this.#lab, 'bench/mutation/virtual-trial.ts'),
       JSON.stringify(task),
     ];
     const { status, signal, stdout, stderr } = await this.#spawn('bash', [
@@ -91,7 +92,9 @@ export class TrialRunner {
   }
 
   async #writeWasm(mutant: Mutant | undefined): Promise<string> {
-    const { buildCourseWasm } = await importFrom(this.#lab, 'raftgo/build-wasm');
+    const { buildCourseWasm } = (await import(
+      join(this.#lab, 'lab/raftgo/build-wasm.ts')
+    )) as typeof buildWasm;
     this.#joined ??= await buildCourseWasm(
       await writeJoinedSolution(join(this.#work, 'joined'), mutantsOf('course')),
     );

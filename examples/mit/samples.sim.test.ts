@@ -4,16 +4,17 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { allCases } from '../../lab/conformance/cases/all-cases.ts';
+import { findingsOf } from '../../lab/conformance/runner/findings.ts';
 import type { TestResult } from '../../lab/conformance/runner/test-result.ts';
+import { unsupportedDesign } from '../../lab/formats/history/limits.ts';
+import { searchPlan } from '../../lab/formats/plan/generate/plan-shape.ts';
 import { buildCourseWasm, canSimulate } from '../../lab/raftgo/build-wasm.ts';
 import { temporaryFolder } from '../../lab/raftgo/temporary-folder.ts';
-import { unsupportedDesign } from '../../lab/formats/history/limits.ts';
+import { locateCaseFailure } from '../../lab/sim/raftgo-search/locate-case.ts';
 import { testCourseProgram } from '../../lab/sim/raftgo/course-cases.ts';
-import { generateCoursePlan } from '../../lab/sim/raftgo/course-plan.ts';
 import { loadCourseProgram, type CourseProgram } from '../../lab/sim/raftgo/course-program.ts';
 import { simulateCourse } from '../../lab/sim/raftgo/simulate-course.ts';
-import { findingsOf } from '../../lab/conformance/runner/findings.ts';
-import { locateCaseFailure } from '../../lab/sim/raftgo-search/locate-case.ts';
+import { coursePlanLimits } from '../../lab/sim/simulator/go-simulator.ts';
 import { samples } from './samples.ts';
 import { writeSolution } from './write-solution.ts';
 
@@ -103,14 +104,14 @@ if (!hasGo) process.stderr.write('\nSKIPPED: the course samples did not run. The
 
   test('whose followers reject appends below their snapshots is shown the rejected request', async () => {
     const program = programWith('rejects-below-snapshot probes-from-snapshot leader-keeps-log');
-    const stalling = generateCoursePlan({ seed: 1, nodes: 3, durationMs: 6_000 });
+    const stalling = searchPlan(coursePlanLimits, 1, { nodes: 3, durationMs: 6_000 });
     const { exitCode, properties } = (await simulateCourse(program, { plan: stalling })).judgement;
     expect(exitCode).toBe(2);
     for (const { evidence } of properties.filter(({ verdict }) => verdict === 'fail'))
       expect(evidence[0]?.details?.join()).toMatch(/AppendEntries.*prevLogIndex.*snapshot/);
   });
 
-  const plan = generateCoursePlan({ seed: 1, durationMs: 3_000 });
+  const plan = searchPlan(coursePlanLimits, 1, { durationMs: 3_000 });
 
   test('is not blamed for a panic in the bridge', async () => {
     const names = 'panics-in-bridge';

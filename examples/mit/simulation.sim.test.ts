@@ -5,15 +5,16 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
 import type { Judgement } from '../../lab/check/verdict.ts';
-import { buildCourseWasm, canSimulate } from '../../lab/raftgo/build-wasm.ts';
 import { allCases } from '../../lab/conformance/cases/all-cases.ts';
+import { searchPlan } from '../../lab/formats/plan/generate/plan-shape.ts';
 import { judgeItem } from '../../lab/grade/score/judge-item.ts';
+import { buildCourseWasm, canSimulate } from '../../lab/raftgo/build-wasm.ts';
 import type { Results } from '../../lab/results/report/results.ts';
+import { explainFailure } from '../../lab/sim/raftgo-search/explain-failure.ts';
 import { testCourseProgram } from '../../lab/sim/raftgo/course-cases.ts';
-import { generateCoursePlan } from '../../lab/sim/raftgo/course-plan.ts';
 import { loadCourseProgram, type CourseProgram } from '../../lab/sim/raftgo/course-program.ts';
 import { simulateCourse } from '../../lab/sim/raftgo/simulate-course.ts';
-import { explainFailure } from '../../lab/sim/raftgo-search/explain-failure.ts';
+import { coursePlanLimits } from '../../lab/sim/simulator/go-simulator.ts';
 import { leadsToLine, rareBugs, type RareBugName } from './bugs.ts';
 import { writeSolution } from './write-solution.ts';
 
@@ -63,7 +64,7 @@ async function search(bug: RareBugName): Promise<{ course: string; seed: number 
   const course = await writeSolution(join(directory, bug), { bug });
   const program = loadCourseProgram(await buildCourseWasm(course));
   for (let seed = knownSeeds[bug]; seed < knownSeeds[bug] + seedsMax; seed += 1) {
-    const plan = generateCoursePlan({ seed });
+    const plan = searchPlan(coursePlanLimits, seed);
     // Stacks are slow to record, so any other seed must first fail without them.
     if (seed !== knownSeeds[bug] && (await simulateCourse(program, { plan })).judgement.verdict !== 'fail')
       continue;
@@ -136,7 +137,7 @@ describeWithGo('a gap in applyCh after a restart', () => {
     expect(await outcomeOf(program, 'vote-survives-restart')).toBe('passed');
 
     const plan = {
-      ...generateCoursePlan({ seed: 1, durationMs: 6_000, rate: 10 }),
+      ...searchPlan(coursePlanLimits, 1, { durationMs: 6_000, rate: 10 }),
       snapshotEntries: 1_000,
     };
     const schedule = [
@@ -177,7 +178,7 @@ describeWithGo('a term that is lost in a restart', () => {
   async function judgeLoss(course: string): Promise<Judgement | undefined> {
     const program = loadCourseProgram(await buildCourseWasm(course));
     for (let seed = 1; seed <= seedsMax; seed += 1) {
-      const plan = { ...generateCoursePlan({ seed, durationMs: 8_000 }), schedule };
+      const plan = { ...searchPlan(coursePlanLimits, seed, { durationMs: 8_000 }), schedule };
       const { judgement } = await simulateCourse(program, { plan, stalls: 'none' });
       const terms = [...judgement.facts.pollsByNode.values()].map((polls) =>
         polls.map(({ status }) => status.term),

@@ -1,21 +1,22 @@
 /** Builds and tests the sample solution for TinyKV's course, and checks that an injected bug is reported. */
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
+import { searchPlan } from '../../lab/formats/plan/generate/plan-shape.ts';
+import { runWorkload, startCluster } from '../../lab/jest/index.ts';
 import { buildCourse } from '../../lab/raftgo/build-course.ts';
 import { buildCourseWasm } from '../../lab/raftgo/build-wasm.ts';
-import { runWorkload, startCluster } from '../../lab/jest/index.ts';
-import { generateCoursePlan } from '../../lab/sim/raftgo/course-plan.ts';
 import { loadCourseProgram } from '../../lab/sim/raftgo/course-program.ts';
 import { simulateCourse } from '../../lab/sim/raftgo/simulate-course.ts';
+import { coursePlanLimits } from '../../lab/sim/simulator/go-simulator.ts';
 import {
-  testWithGo,
-  hasSimulator,
-  course,
-  timeoutMs,
-  out,
   changed,
+  course,
+  hasSimulator,
+  out,
   runSuite,
   testConformance,
+  testWithGo,
+  timeoutMs,
 } from '../testing/tinykv-tests.ts';
 
 const testWithSimulator = hasSimulator ? test : test.skip;
@@ -59,7 +60,7 @@ testWithSimulator(
   'the simulator passes the solution, repeats a seed exactly, and fails a commit without a quorum',
   async () => {
     const load = async (folder: string) => loadCourseProgram(await buildCourseWasm(folder));
-    const plan = generateCoursePlan({ seed: 1 });
+    const plan = searchPlan(coursePlanLimits, 1);
     const program = await load(course);
     const [first, second] = [
       await simulateCourse(program, { plan }),

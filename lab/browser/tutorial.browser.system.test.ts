@@ -7,21 +7,23 @@ import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from '@jest/globals';
-import express from 'express';
 import type { Browser, BrowserContext } from 'playwright-core';
 import { writeStarter } from '../cli/handout/starter.ts';
 import { tutorialSite, writeSite } from '../cli/handout/tutorial-site.ts';
 import { directory, folder, raftLab } from '../cli/testdata/command-line.ts';
+import { searchPlan } from '../formats/plan/generate/plan-shape.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 import { barriersOn, describeInBrowser, launchBrowser } from '../results/report/testdata/browser.ts';
 import { listen, type LocalServer } from '../results/serve/listen.ts';
 import type { Language } from '../sim/browser/languages.ts';
 import { findPyodide } from '../sim/browser/pyodide-files.ts';
 import { playgroundPage } from '../sim/playground/build-page.ts';
-import { runSearchSeed, searchPlan } from '../sim/search/search-seed.ts';
+import { guestPlanLimits, guestSimulator } from '../sim/simulator/guest-simulator.ts';
+import { seedResult } from '../sim/simulator/seed-result.ts';
 import { readSteps } from '../tutorial/steps.ts';
 import { buildGuest, edited, writeSolution } from '../tutorial/testing/solution.ts';
 import { laptop, solutionOf, TutorialPage } from './testing/tutorial-page.ts';
+import express from 'express';
 
 const base = 'any/where/';
 const steps = await readSteps();
@@ -100,9 +102,10 @@ describeInBrowser("the tutorial's page", () => {
   ): Promise<void> {
     const { cwd, source } = await starterWith(language, '1.4', from, to);
     const { program } = await buildGuest(cwd);
-    const { faults: kinds, ...shape } = steps.find(({ id }) => id === '1.4')?.search ?? {};
-    const plan = searchPlan(program, { ...shape, kinds, seed: 1 });
-    const { verdict, digest } = await runSearchSeed({ seed: 1, program, plan, stalls: 'all' });
+    const plan = searchPlan(guestPlanLimits, 1, steps.find(({ id }) => id === '1.4')?.search?.shape);
+    const { verdict, digest } = seedResult(
+      await guestSimulator(program).run({ plan, mode: { stalls: true } }),
+    );
     expect(await tab.check(source)).toMatchObject({ step: '1.4', verdict });
     expect(await tab.page.textContent('[data-label=seed]')).toBe(`1, digest ${digest}`);
     await tab.page.click('#open-viewer');

@@ -13,6 +13,7 @@ import { findNode } from '../prepare/find-node.ts';
 import { openStore } from '../prepare/own-folders.ts';
 import { apiStage } from '../stages/api-stage.ts';
 import { asRequired, exitCodeOf } from '../stages/result.ts';
+import { testbedOf } from '../stages/testbed/build-testbed.ts';
 import { interruptSignal } from './interrupt.ts';
 import { logLine, printerFor, printLine } from './log-line.ts';
 import { clusterOption } from './option-values.ts';
@@ -45,7 +46,7 @@ async function doctor(options: DoctorOptions): Promise<number> {
   print(
     `Testing the API of ${describeNode(spec)}, ${node.kind === 'docker' ? 'in three containers' : 'as three processes'}`,
   );
-  const result = await apiStage(node, context, {
+  const result = await apiStage(await testbedOf(node), context, {
     onFinding(finding) {
       // Failures are logged in full, because the screen explains only the first one.
       const render = finding.outcome === 'failed' ? renderFinding : renderCheckLine;

@@ -125,7 +125,7 @@ export function defineGrade(command: Command, finish: (exitCode: number) => void
     .addOption(
       new Option(
         '--clock <kind>',
-        "the time in which students' raft.go files run (default: as before in --out, or else virtual)",
+        'the time in which raft.go files and starters run (default: as before in --out, or else virtual)',
       ).choices(clocks),
     )
     .addOption(

@@ -109,18 +109,21 @@ async function replayRun(path: string, options: ReplayOptions): Promise<number> 
   const record = await recordOfRun(run);
   if (record?.simulated !== undefined && options.cluster === undefined) {
     const spec = await nodeOfRun(run, record, options);
-    const { program, env } = spec;
+    const { program } = spec;
     const isCourse = program.kind === 'course' && record.simulated.invariants !== true;
     if (program.kind === 'reference' || program.kind === 'project' || isCourse) {
       // Loaded lazily, because the simulator is slow to load.
       const { replaySimulatedRun } = await import('./sim-search-run.ts');
-      const choice = program.kind === 'course' ? { course: program.folder, hint: program.hint, env } : spec;
-      return replaySimulatedRun(run, program.kind === 'reference' ? program : choice, {
-        ...options,
-        ...record.simulated,
-        expected: await openExpectedFailures(options),
-        out: await openStore(options.out),
-      });
+      return replaySimulatedRun(
+        run,
+        { ...spec, cluster: 'auto' },
+        {
+          ...options,
+          mode: record.simulated,
+          expected: await openExpectedFailures(options),
+          out: await openStore(options.out),
+        },
+      );
     }
   }
   const { plan, pins, diskFaultsOptional } = await readRecorded(run);

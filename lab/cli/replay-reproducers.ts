@@ -8,7 +8,6 @@ import { caseNamed } from '../conformance/reproducer/replay-case.ts';
 import { defaultReplays, readReproducer, type Reproducer } from '../conformance/reproducer/reproducer.ts';
 import { compareReplays } from '../conformance/runner/expected-results.ts';
 import { absentPeers } from '../conformance/steps/absent-peers.ts';
-import { buildNode } from '../prepare/build-node.ts';
 import { openStore } from '../prepare/own-folders.ts';
 import { comparisonLines, comparisonRows } from '../results/report/comparison.ts';
 import { linkRows, untestedRow, type FailureScreen } from '../results/report/failure-screen.ts';
@@ -18,6 +17,7 @@ import { asRequired, countExpected, exitCodeOf, outcomeOf, type StageResult } fr
 import { requireFakePeers } from '../stages/run-cases.ts';
 import { verdictOf, type EndedStage } from '../stages/run-stages.ts';
 import { reproducersFormat, toJunit } from '../stages/stage-junit.ts';
+import { buildTestbed } from '../stages/testbed/build-testbed.ts';
 import { usage } from '../support/lab-error.ts';
 import { openOutputFile } from '../support/open-output-file.ts';
 import { replaceFile } from '../support/replace-file.ts';
@@ -73,7 +73,7 @@ export async function replayReproducers(
     for (const { message } of absentPeers(reproducer.voters, reproducer.steps)) logLine(`Note: ${message}.`);
     if (reproducer.node !== undefined && !namesProgram(options)) logLine(recordedNotice(file, spec));
     const startMs = performance.now();
-    const stage = await replayStage(await buildNode(spec, context), context, {
+    const stage = await replayStage(await buildTestbed(spec, context), context, {
       file,
       reproducer,
       times: options.times,

@@ -4,11 +4,11 @@ import type { Command } from 'commander';
 import type { NodeOptions } from '../cluster/node-spec.ts';
 import { selectCases } from '../conformance/cases/all-cases.ts';
 import { randomSeed, seedMax } from '../formats/plan/generate/generate-plan.ts';
-import { buildNode } from '../prepare/build-node.ts';
 import { findNode } from '../prepare/find-node.ts';
 import { openStore } from '../prepare/own-folders.ts';
 import { runReproducer } from '../stages/cluster-stage.ts';
 import { junitFile, summaryFile } from '../stages/stage-reports.ts';
+import { buildTestbed } from '../stages/testbed/build-testbed.ts';
 import { usage } from '../support/lab-error.ts';
 import { openOutput } from '../support/make-folder.ts';
 import { openOutputFile } from '../support/open-output-file.ts';
@@ -27,9 +27,9 @@ import { addAdapterOption, addFolderArgument, addNodeOptions } from './run-optio
 import { showCases } from './show-cases.ts';
 
 interface RulesOptions extends NodeOptions, ExpectedFailuresOptions {
-  readonly only?: string;
-  readonly list: boolean;
-  readonly thorough: boolean;
+  readonly only?: string | undefined;
+  readonly list?: boolean;
+  readonly thorough?: boolean;
   readonly fuzz?: number;
   readonly seed?: number;
   readonly out?: string;
@@ -63,8 +63,8 @@ export function defineRules(command: Command, finish: (exitCode: number) => void
   addFlagAlias(command, '--fuzz', '--for');
 }
 
-async function rules(options: RulesOptions): Promise<number> {
-  if (options.list) return listCases(options);
+export async function rules(options: RulesOptions): Promise<number> {
+  if (options.list === true) return listCases(options);
   if (options.seed !== undefined && options.fuzz === undefined)
     throw usage('--seed applies only to fuzzing. Add a duration, such as --fuzz 30s.');
   // With --seed, fuzzing starts at once and no test cases run. If --only is also given, the selected test
@@ -87,5 +87,5 @@ async function rules(options: RulesOptions): Promise<number> {
   const context = { out, expected, logLine, isThorough: options.thorough, signal: interrupt.signal };
   const { json, verbose, seed: firstSeed = randomSeed() } = options;
   const fuzz = options.fuzz === undefined ? undefined : { ms: options.fuzz, firstSeed };
-  return await showCases(await buildNode(spec, context), context, { cases, folder, fuzz, json, verbose });
+  return await showCases(await buildTestbed(spec, context), context, { cases, folder, fuzz, json, verbose });
 }

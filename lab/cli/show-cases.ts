@@ -1,5 +1,4 @@
 /** Runs the stages of the aliases `rules` and `sim --rules`, and shows the results in their released formats. */
-import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { describeNode } from '../cluster/node-spec.ts';
 import {
   countResults,
@@ -19,6 +18,7 @@ import { verdictOf } from '../stages/run-stages.ts';
 import { casesFormat } from '../stages/stage-junit.ts';
 import { writeCiReports } from '../stages/stage-reports.ts';
 import type { StageContext } from '../stages/stage.ts';
+import type { Testbed } from '../stages/testbed/testbed.ts';
 import { updateIfRequested } from './expected-failures.ts';
 import { logLine, printLine } from './log-line.ts';
 import { printCase, printFailure, testedLine, type CaseOptions } from './print-failure.ts';
@@ -27,12 +27,13 @@ import { fuzzStage, type FuzzRequest } from './rules-fuzz/fuzz-stage.ts';
 
 /** @returns the exit code */
 export async function showCases(
-  node: BuiltNode,
+  testbed: Testbed,
   context: StageContext,
   options: ConformanceOptions & CaseOptions & { readonly fuzz?: FuzzRequest | undefined },
 ): Promise<number> {
+  const { node } = testbed;
   const { expected } = context;
-  const cases = await conformanceStage(node, context, {
+  const cases = await conformanceStage(testbed, context, {
     ...options,
     onResult(result) {
       // The summary lists the skipped test cases, with the reasons.
@@ -46,7 +47,7 @@ export async function showCases(
   const { folder } = options;
   const record = nodeRecord(node);
   const goesOn = outcomeOf(cases) !== 'failed' && notTestable === undefined;
-  const fuzz = goesOn ? options.fuzz && (await fuzzStage(node, context, folder, options.fuzz)) : undefined;
+  const fuzz = goesOn ? options.fuzz && (await fuzzStage(testbed, context, folder, options.fuzz)) : undefined;
   const stage = fuzz === undefined ? asRequired(cases) : withFuzzing(cases, fuzz, expected);
   const { comparison } = stage;
   const supplement = fuzz && fuzzSupplement(stage, fuzz);

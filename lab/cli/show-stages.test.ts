@@ -5,7 +5,6 @@ import { expect, jest, test } from '@jest/globals';
 import type { Severity } from '../check/rules/impacts.ts';
 import type { Stage } from '../stages/stage.ts';
 import { commandNode } from '../stages/testdata/nodes.ts';
-import { notSimulated } from '../stages/verify.ts';
 import { showStages } from './show-stages.ts';
 
 function failing(name: string, severity: Severity): Stage {
@@ -31,7 +30,7 @@ test.each([
     await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-show-'));
     using write = jest.spyOn(process.stdout, 'write').mockReturnValue(true);
     await showStages(
-      { node: commandNode('./mine'), course: notSimulated },
+      { node: commandNode('./mine') },
       [[failing('a', 'progress')], [failing('b', severity)]],
       { out: folder.path, signal: new AbortController().signal },
       { title: '', json: false, rerun: '', afterPass: [] },

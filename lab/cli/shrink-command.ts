@@ -2,45 +2,46 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
-import * as z from 'zod';
+import { reportedJudgement, withExpectedFailures } from '../check/expected/compare-run.ts';
+import { describeNode, namesProgram, type NodeOptions } from '../cluster/node-spec.ts';
 import { describeSteps } from '../conformance/report/describe-steps.ts';
 import { notTestableScreen } from '../conformance/report/suite-failure.ts';
-import { numberedSteps } from '../results/report/failure-screen.ts';
 import { caseNamed } from '../conformance/reproducer/replay-case.ts';
 import { checkNameSchema, scenarioOfCase, writeReproducer } from '../conformance/reproducer/reproducer.ts';
 import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
-import { describeNoReproducer, type NoReproducer } from '../conformance/shrink/no-reproducer.ts';
 import { failedRun } from '../conformance/shrink/failed-run.ts';
+import { describeNoReproducer, type NoReproducer } from '../conformance/shrink/no-reproducer.ts';
 import {
   reproducerOfCase,
   shrinkCandidates,
   shrinkRun,
-  type Shrunk,
   type ShrinkRunOptions,
+  type Shrunk,
 } from '../conformance/shrink/shrink-run.ts';
-import type { BuiltNode } from '../hosts/choose-cluster.ts';
-import { describeNode, namesProgram, type NodeOptions } from '../cluster/node-spec.ts';
-import { buildNode } from '../prepare/build-node.ts';
-import { requireFakePeers, whyNoFakePeers } from '../stages/run-cases.ts';
+import { crashPointSchema } from '../conformance/steps/steps.ts';
 import { readHistory } from '../formats/history/read-history.ts';
 import { readStoredPlan } from '../formats/plan/read-plan-file.ts';
+import type { BuiltNode } from '../hosts/choose-cluster.ts';
+import { buildNode } from '../prepare/build-node.ts';
+import { numberedSteps } from '../results/report/failure-screen.ts';
 import { nodeRecord, nodeRecordSchema, type NodeRecord } from '../results/run-store/node-record.ts';
+import { readStoredResults } from '../results/run-store/stored-results.ts';
 import { judgeStored } from '../results/run-store/stored-run.ts';
+import { nodeOfRun, recordedNotice, recordOfRun } from '../stages/recorded-node.ts';
+import { requireFakePeers } from '../stages/run-cases.ts';
+import { whyNoFakePeers } from '../stages/testbed/real-host.ts';
 import { replayCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
 import { openOutputFile } from '../support/open-output-file.ts';
 import { parseJson } from '../support/parse-json.ts';
 import { readText } from '../support/read-text.ts';
-import { crashPointSchema } from '../conformance/steps/steps.ts';
-import { nodeOfRun, recordedNotice, recordOfRun } from '../stages/recorded-node.ts';
 import { addFlagAlias } from './flag-alias.ts';
 import { interruptSignal } from './interrupt.ts';
-import { clusterOption, durationOption } from './option-values.ts';
-import { addNodeOptions, addAdapterOption } from './run-options.ts';
 import { logLine } from './log-line.ts';
+import { clusterOption, durationOption } from './option-values.ts';
 import { printFailure } from './print-failure.ts';
-import { reportedJudgement, withExpectedFailures } from '../check/expected/compare-run.ts';
-import { readStoredResults } from '../results/run-store/stored-results.ts';
+import { addAdapterOption, addNodeOptions } from './run-options.ts';
+import * as z from 'zod';
 
 interface ShrinkOptions extends NodeOptions {
   readonly out: string;

@@ -1,12 +1,11 @@
 /** The hidden alias `sim`: validates its released flags, and passes them to a stage. */
 import { availableParallelism } from 'node:os';
 import { Option, type Command } from 'commander';
+import { describeNode, nodeSpec, optionsOf, type NodeSpec } from '../cluster/node-spec.ts';
 import { seedMax } from '../formats/plan/generate/generate-plan.ts';
-import { commandFor, describeNode } from '../cluster/node-spec.ts';
 import { findNode } from '../prepare/find-node.ts';
-import { labCommand } from '../support/lab-command.ts';
-import { usage } from '../support/lab-error.ts';
 import { simDefaults } from '../sim/sim-plan.ts';
+import { usage } from '../support/lab-error.ts';
 import { durationOption, environmentEntry, nemesisList, numberOption, rateOption } from './option-values.ts';
 import { verboseOption } from './print-failure.ts';
 import { msPerSecond, type SimCommandOptions } from './sim-options.ts';
@@ -143,24 +142,25 @@ async function sim(
     (option) => command.getOptionValueSource(option.attributeName()) === 'cli',
   );
   const flags = new Set(given.map(({ long }) => long));
-  const course = await findCourse(folder, options, flags);
-  if (options.blackBox && course === undefined) {
+  const spec = await nodeOf(folder, options, flags);
+  const isReference = spec.program.kind === 'reference';
+  if (options.blackBox && isReference) {
     const other = [...flags].find((flag) => !blackBoxFlags.includes(flag ?? ''));
     if (other !== undefined) throw usage(`${other} has no effect with --black-box. Omit one of them.`);
-    return (await import('./sim-search.ts')).simSearch(options, flags);
+    return (await import('./sim-search.ts')).simSearch(spec, options, flags);
   }
   const misplaced = given.find(
     ({ long = '', helpGroupHeading }) =>
-      !sharedFlags.includes(long) && (helpGroupHeading === courseGroup) !== (course !== undefined),
+      !sharedFlags.includes(long) && (helpGroupHeading === courseGroup) === isReference,
   );
   if (misplaced !== undefined)
     throw usage(
-      course === undefined
+      isReference
         ? `${misplaced.long} applies only to a raft.go. Run the command in its folder, or name that folder with --course.`
-        : `${misplaced.long} applies only to the reference node, and not to the raft.go in ${course}.`,
+        : `${misplaced.long} applies only to the reference node, and not to ${describeNode(spec)}.`,
     );
   // Loaded lazily, because the simulator is slow to load.
-  if (course !== undefined) return simOfCourse({ ...options, course }, flags);
+  if (!isReference) return simOfOwnNode(spec, options, flags);
   rejectUnusedFlags(options);
   const { seed, mutants, power, rules, variants, mine } = options;
   if (seed === undefined && (mutants || power || rules || variants || mine))
@@ -168,35 +168,25 @@ async function sim(
   return (await import('./sim-reference.ts')).simReference(options);
 }
 
-/** Returns the folder of the raft.go to test, or undefined for the reference node. */
-async function findCourse(
+async function nodeOf(
   folder: string | undefined,
   options: SimCommandOptions,
   given: ReadonlySet<string | undefined>,
-): Promise<string | undefined> {
+): Promise<NodeSpec> {
   if ((folder ?? options.course) === undefined && maintainerFlags.some((flag) => given.has(flag)))
-    return undefined;
-  const spec = await findNode(
+    return nodeSpec({});
+  return await findNode(
     { ...options, folder },
     { command: 'verify', acceptsLaterLab: options.goTest !== undefined },
   );
-  const { program } = spec;
-  if (program.kind === 'course') return program.folder;
-  if (program.kind === 'reference') return undefined;
-  throw usage(
-    [
-      `${describeNode(spec)} cannot be simulated: the simulator runs only a raft.go for MIT's course or TinyKV.`,
-      `  to test it under the same faults in real time:  ${commandFor('test', spec)}`,
-      `  to simulate the lab's reference node instead:   ${labCommand} verify --reference --stage search`,
-    ].join('\n'),
-  );
 }
 
-async function simOfCourse(
-  options: SimCommandOptions & { readonly course: string },
+async function simOfOwnNode(
+  spec: NodeSpec,
+  options: SimCommandOptions,
   given: ReadonlySet<string | undefined>,
 ): Promise<number> {
-  const { goTest, rules, only } = options;
+  const { goTest, rules, only, json, verbose } = options;
   const allowOnly = (mode: string, ...flags: string[]): void => {
     const other = [...given].find(
       (flag) => !['--course', '--env', '--json', '--verbose', mode, ...flags].includes(flag ?? ''),
@@ -204,16 +194,20 @@ async function simOfCourse(
     if (other !== undefined) throw usage(`${other} has no effect with ${mode}. Omit one of them.`);
   };
   if (goTest !== undefined) {
+    if (spec.program.kind !== 'course') throw usage("--go-test needs a raft.go of MIT's course or TinyKV.");
     const seeds = given.has('--seed') ? ['--seed'] : ['--seeds', '--first-seed', '--workers'];
     allowOnly('--go-test', '--no-stalls', ...seeds);
-    return (await import('./go-test-command.ts')).goTest({ ...options, goTest }, given);
+    return (await import('./go-test-command.ts')).goTest(
+      { ...options, goTest, course: spec.program.folder },
+      given,
+    );
   }
   if (rules) {
     allowOnly('--rules', '--only', '--hint');
-    return (await import('./sim-course-rules.ts')).simCourseRules(options);
+    return (await import('./rules-command.ts')).rules({ ...optionsOf(spec), only, json, verbose });
   }
   if (only !== undefined) throw usage('--only needs --rules.');
-  return (await import('./sim-search.ts')).simSearch(options, given);
+  return (await import('./sim-search.ts')).simSearch(spec, options, given);
 }
 
 /** Rejects flags that the chosen mode would silently ignore. */

@@ -1,8 +1,9 @@
 /** The stage `search` on the reference node, end to end. */
 import { expect, test } from '@jest/globals';
+import { searchPlan } from '../formats/plan/generate/plan-shape.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
-import { searchPlan } from '../sim/search/search-seed.ts';
+import { referencePlanLimits } from '../sim/simulator/reference-simulator.ts';
 import { folder, latest, raftLab } from './testdata/command-line.ts';
 
 test('verify shrinks the plan of a failed seed, and its replay command repeats the run exactly', async () => {
@@ -14,7 +15,7 @@ test('verify shrinks the plan of a failed seed, and its replay command repeats t
   expect(verified.exitCode).toBe(1);
   const { failure } = JSON.parse(verified.stdout) as { failure: FailureScreen };
   const { seed, schedule } = JSON.parse(await latest(cwd, 'plan.json')) as Plan;
-  expect(schedule.length).toBeLessThan(searchPlan({ kind: 'reference' }, { seed }).schedule.length / 2);
+  expect(schedule.length).toBeLessThan(searchPlan(referencePlanLimits(seed), seed).schedule.length / 2);
   expect(failure.faults?.length).toBeGreaterThan(0);
 
   const files = () => Promise.all(['history.jsonl', 'nodes/messages.jsonl'].map((file) => latest(cwd, file)));

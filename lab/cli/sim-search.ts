@@ -1,47 +1,60 @@
-/** The alias `sim` on a raft.go, or with `--black-box`: the stage `search`, or one of its runs. */
-import { readPlanFile } from '../formats/plan/read-plan-file.ts';
+/** The alias `sim` on the user's node, or with `--black-box`: the stage `search`, or one of its runs. */
+import type { NodeSpec } from '../cluster/node-spec.ts';
+import type { FaultKind } from '../formats/plan/fault.ts';
+import { searchPlan, type PlanShape } from '../formats/plan/generate/plan-shape.ts';
 import { generatedKinds, storageKinds } from '../formats/plan/plan.ts';
+import { readPlanFile } from '../formats/plan/read-plan-file.ts';
 import { openStore } from '../prepare/own-folders.ts';
-import { courseKinds } from '../sim/raftgo/course-plan.ts';
-import { searchPlan } from '../sim/search/search-seed.ts';
-import { programOf, type SearchSubject } from '../sim/search/subject.ts';
+import { coursePlanLimits } from '../sim/simulator/go-simulator.ts';
 import { exitCodeOf, inconclusiveStage } from '../stages/result.ts';
+import { searchStage } from '../stages/search/search-stage.ts';
+import type { Search } from '../stages/search/search.ts';
 import type { SearchResult } from '../stages/search/tally.ts';
-import { searchInVirtualTime } from '../stages/search/virtual-search.ts';
 import type { StageContext } from '../stages/stage.ts';
+import { buildVirtualTestbed } from '../stages/testbed/build-testbed.ts';
+import type { Testbed } from '../stages/testbed/testbed.ts';
 import { LabError, usage } from '../support/lab-error.ts';
 import { interruptSignal } from './interrupt.ts';
 import { logLine } from './log-line.ts';
 import { progressLine } from './progress-line.ts';
 import { printRun } from './report.ts';
-import { reportSimulatedRun, subjectOf } from './sim-search-run.ts';
 import { msPerSecond, type SimCommandOptions } from './sim-options.ts';
+import { reportSimulatedRun } from './sim-search-run.ts';
 
 /** The flags that the user typed. */
 type GivenFlags = ReadonlySet<string | undefined>;
 
 const searchMsDefault = 60_000;
 
-export async function simSearch(options: SimCommandOptions, given: GivenFlags): Promise<number> {
+export async function simSearch(
+  spec: NodeSpec,
+  options: SimCommandOptions,
+  given: GivenFlags,
+): Promise<number> {
   rejectUnusedFlags(given);
-  const shape = planShape(options, given);
-  const { seed, plan: file, firstSeed, course, mutant, variant, json } = options;
+  const shape = planShape(spec, options, given);
+  const { seed, plan: file, firstSeed, json, stalls, shrink, reliable } = options;
   const out = await openStore(given.has('--out') ? options.out : undefined);
   using interrupt = interruptSignal('stopping');
   const { signal } = interrupt;
-  const subject = await subjectOf(
-    course === undefined ? { kind: 'reference', mutant, variant } : { ...options, course },
-    signal,
-  );
+  const testbed = await buildVirtualTestbed(spec, { logLine, signal });
   const context = { out, signal, logLine };
   if (file !== undefined || seed !== undefined) {
-    const generated = searchPlan(programOf(subject), { ...shape, seed: seed ?? firstSeed });
+    const chosen = seed ?? firstSeed;
+    const generated = searchPlan(testbed.simulator.planLimits(chosen), chosen, shape);
+    const mode = { stalls, ...(reliable === true && { reliable }) };
     const plan = file === undefined ? generated : await readPlanFile(file, generated);
-    return await reportSimulatedRun(subject, context, plan, { ...options, keepsPlan: file !== undefined });
+    return await reportSimulatedRun(testbed, context, plan, {
+      mode,
+      shrink,
+      json,
+      keepsPlan: file !== undefined,
+    });
   }
-  const result = await search(subject, context, options, given);
-  if (result?.evidence.run !== undefined)
-    return await printRun({ ...result, evidence: result.evidence.run }, { json });
+  const result = await search(testbed, context, { ...options, shape }, given);
+  const [run] = result?.evidence.runs ?? [];
+  if (result !== undefined && run !== undefined)
+    return await printRun({ ...result, evidence: run }, { json });
   const runs = result?.evidence.passed;
   const next = runs === undefined ? '' : ` To continue it, add --first-seed ${firstSeed + runs}.`;
   const stopped = inconclusiveStage(
@@ -67,29 +80,34 @@ function rejectUnusedFlags(given: GivenFlags): void {
 }
 
 /** Returns the options of the plans. The seed chooses those that the user has omitted. */
-function planShape({ nodes, time, rate, nemesis, course }: SimCommandOptions, given: GivenFlags) {
+function planShape(
+  { program }: NodeSpec,
+  { nodes, time, rate, nemesis }: SimCommandOptions,
+  given: GivenFlags,
+): PlanShape {
   const kinds = nemesis === generatedKinds ? undefined : nemesis;
   const real = kinds?.find((kind) => storageKinds.includes(kind));
   if (real !== undefined)
     throw usage(`The search has no fault "${real}". Use raft-lab test --nemesis ${real}.`);
-  const unsupported = kinds?.find((kind) => course !== undefined && !courseKinds.includes(kind));
+  const courseKinds: readonly FaultKind[] = coursePlanLimits.kinds;
+  const unsupported = kinds?.find((kind) => program.kind === 'course' && !courseKinds.includes(kind));
   if (unsupported !== undefined)
     throw usage(
       `The simulator has no fault "${unsupported}" for a raft.go. --nemesis takes all, none, or a list of: ${courseKinds.join(', ')}.`,
     );
   return {
-    nodes: given.has('--nodes') ? nodes : undefined,
-    durationMs: given.has('--time') ? time * msPerSecond : undefined,
-    rate: given.has('--rate') ? rate : undefined,
+    ...(given.has('--nodes') && { nodes }),
+    ...(given.has('--time') && { durationMs: time * msPerSecond }),
+    ...(given.has('--rate') && { rate }),
     kinds,
   };
 }
 
 /** After Ctrl-C, the result is undefined or has no run, unless a seed has failed. */
 async function search(
-  subject: SearchSubject,
+  testbed: Testbed,
   context: StageContext,
-  options: SimCommandOptions,
+  options: SimCommandOptions & Pick<Search, 'shape'>,
   given: GivenFlags,
 ): Promise<SearchResult | undefined> {
   const seeds = given.has('--seeds') ? options.seeds : undefined;
@@ -98,18 +116,13 @@ async function search(
     ...options,
     ms,
     seeds,
-    shape: planShape(options, given),
-    storesPass: true,
+    reportsPass: true,
     onDigest: logLine,
   };
   let progress = '0 seeds';
   using _ = progressLine(() => `Searching from seed ${options.firstSeed}: ${progress}`);
   try {
-    return await searchInVirtualTime(
-      subject,
-      { ...context, onProgress: (text) => (progress = text) },
-      settings,
-    );
+    return await searchStage(testbed, { ...context, onProgress: (text) => (progress = text) }, settings);
   } catch (error) {
     if (error instanceof LabError && error.code === 'interrupted') return undefined;
     throw error;

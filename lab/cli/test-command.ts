@@ -4,19 +4,20 @@ import { generatePlan, randomSeed, seedMax } from '../formats/plan/generate/gene
 import { requestedPlan } from '../formats/plan/generate/requested-plan.ts';
 import {
   defaultWorkload,
-  workloadNames,
   generatedKinds,
   selectableKinds,
+  workloadNames,
   type FaultKind,
 } from '../formats/plan/plan.ts';
 import { readPlanFile } from '../formats/plan/read-plan-file.ts';
 import { findNode } from '../prepare/find-node.ts';
 import { selectWorkload } from '../run/workload/custom-workload.ts';
-import { defaultRun, planRequest } from '../stages/random-runs.ts';
 import type { ClusterEvidence } from '../stages/cluster-stage.ts';
-import { exitCodeOf, type StageResult } from '../stages/result.ts';
-import { defaultSearchMs } from '../stages/search/budget.ts';
+import { defaultRun, planRequest } from '../stages/random-runs.ts';
+import { exitCodeOf, outcomeOf, type StageResult } from '../stages/result.ts';
+import { clusterSeedRun } from '../stages/search/cluster-search.ts';
 import { searchRuns } from '../stages/search/search-runs.ts';
+import { defaultSearchMs, type Searcher } from '../stages/search/search.ts';
 import { usage } from '../support/lab-error.ts';
 import { runAndPrint, type ExecuteOptions } from './execute-run.ts';
 import { addExpectedFailuresOptions } from './expected-failures.ts';
@@ -137,14 +138,14 @@ async function search(spec: NodeSpec, options: TestOptions): Promise<StageResult
   // On a terminal, the summaries of passed runs would push a later failure off the screen.
   const isQuietIfPassed = process.stdout.isTTY && !json;
   const shown: { runs: number; last?: StageResult<ClusterEvidence> } = { runs: 0 };
-  const result = await searchRuns({
+  const searcher: Searcher = {
     ms,
     firstSeed,
-    signal: stop.signal,
+    lanes: 1,
     // A long --time alone may use up the default budget.
     runsMin: options.for === undefined ? 2 : 1,
-    isEachRequired: true,
-    async runSeed(seed, leftMs) {
+    requiresEach: true,
+    async run(seed, { leftMs }) {
       shown.runs += 1;
       logLine(`Run ${shown.runs}, with ${Math.max(0, Math.round(leftMs / 1_000))} s of the search left`);
       // Open the browser only once. The page of the first run links to the others.
@@ -156,10 +157,13 @@ async function search(spec: NodeSpec, options: TestOptions): Promise<StageResult
         isQuietIfPassed,
         onInterrupt: () => stop.abort(),
       });
-      return shown.last;
+      // The run's screen must stay in view.
+      if (outcomeOf(shown.last) !== 'passed') stop.abort();
+      return clusterSeedRun(shown.last);
     },
-  });
-  if (result.evidence.run !== undefined) return result;
+  };
+  const result = await searchRuns(searcher, {}, stop.signal);
+  if (result.evidence.runs.length > 0) return result;
   if (isQuietIfPassed && shown.last !== undefined) await printRun(shown.last, { json });
   const next = (firstSeed + result.evidence.passed) % (seedMax + 1);
   logLine(`The search has ended: ${result.summary}. A pass is no proof; to continue, use --seed ${next}.`);

@@ -1,6 +1,6 @@
 /** `raft-lab verify`: finds and builds the user's node, and runs the tests that its flags select. */
 import type { Command } from 'commander';
-import { commandFor, describeNode, type NodeSpec } from '../cluster/node-spec.ts';
+import { commandFor, describeNode, isCoursework, isStarter, type NodeSpec } from '../cluster/node-spec.ts';
 import { findNode } from '../prepare/find-node.ts';
 import { openStore } from '../prepare/own-folders.ts';
 import type { Row } from '../results/report/failure-screen.ts';
@@ -9,13 +9,8 @@ import { laterLabAdvice, laterLabStages } from '../stages/later-lab.ts';
 import type { StageGroups } from '../stages/run-stages.ts';
 import type { StageContext } from '../stages/stage.ts';
 import { isExact, resolveStages, standardStages, type StageRequest } from '../stages/standard-stages.ts';
-import {
-  buildForBothClocks,
-  isCoursework,
-  isStarter,
-  loadSimulator,
-  type Subject,
-} from '../stages/verify.ts';
+import { buildTestbed, loadGuestModules } from '../stages/testbed/build-testbed.ts';
+import type { Subject } from '../stages/verify.ts';
 import { flag } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
 import { openExpectedFailures, updateIfRequested } from './expected-failures.ts';
@@ -73,7 +68,7 @@ async function verify(options: VerifyOptions): Promise<number> {
 }
 
 function loadCheckpoints(): Promise<unknown> {
-  return Promise.all([import('./verify-steps.ts'), loadSimulator()]);
+  return Promise.all([import('./verify-steps.ts'), loadGuestModules()]);
 }
 
 async function nodeStages(
@@ -84,14 +79,14 @@ async function nodeStages(
 ): Promise<Planned> {
   // A wrong name is reported before the build.
   resolveStages(spec, request);
-  const built = await buildForBothClocks(spec, context);
-  const groups = await standardStages(built, context.out, request);
+  const testbed = await buildTestbed(spec, context);
+  const groups = await standardStages(testbed, context.out, request);
   const firstPart = `--part ${spec.program.kind === 'course' ? '3a' : 'election'}`;
   const mayBeUnfinished =
     (request.stages ?? request.only) === undefined && isCoursework(spec) && !isStarter(spec);
   return {
-    subject: { ...built, explain: isStarter(spec) ? await linkToSteps() : undefined },
-    groups: isExact(request) ? groups : await withSavedReproducers(built.node, context.out, groups),
+    subject: { node: testbed.node, explain: isStarter(spec) ? await linkToSteps() : undefined },
+    groups: isExact(request) ? groups : await withSavedReproducers(testbed, context.out, groups),
     advice: await laterLabAdvice(spec),
     afterFailure: mayBeUnfinished
       ? [['unfinished?', commandFor('verify', spec, ...flag('--out', out), firstPart)]]

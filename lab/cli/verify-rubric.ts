@@ -1,18 +1,19 @@
 /** `raft-lab verify --part` and `verify --rubric`: runs the tests that grade a node, without points. */
-import type { BuiltNode } from '../hosts/choose-cluster.ts';
-import { commandFor, describeNode, nodeArguments, type NodeSpec } from '../cluster/node-spec.ts';
+import { commandFor, describeNode, isStarter, nodeArguments, type NodeSpec } from '../cluster/node-spec.ts';
 import { diskFaultItems, diskFaultNotice } from '../grade/disk-fault-items.ts';
-import { readSteps } from '../tutorial/steps.ts';
-import { withTeachingStep } from '../tutorial/teaching-step.ts';
 import { partsLeft, partStages, rubricFor } from '../grade/rubric/part-stages.ts';
 import { partsNamed, type Part } from '../grade/rubric/rubric.ts';
+import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { withSavedReproducers } from '../stages/last-failure.ts';
 import { probeDisks } from '../stages/probe-disks.ts';
 import { readRubricProgress, type Progress } from '../stages/progress.ts';
 import type { StageContext } from '../stages/stage.ts';
-import { buildForBothClocks, isStarter, type Subject } from '../stages/verify.ts';
+import { buildTestbed } from '../stages/testbed/build-testbed.ts';
+import type { Subject } from '../stages/verify.ts';
 import type { Skip } from '../support/check-outcome.ts';
 import { flag } from '../support/lab-command.ts';
+import { readSteps } from '../tutorial/steps.ts';
+import { withTeachingStep } from '../tutorial/teaching-step.ts';
 import { printerFor } from './log-line.ts';
 import { showStages } from './show-stages.ts';
 
@@ -36,16 +37,16 @@ export async function verifyRubric(
   const only = partsNamed(options.part, rubric);
   const progress = await progressOf(spec, context.out, options);
   const isResuming = only === undefined && progress?.outcomes.size !== 0;
-  const built = await buildForBothClocks(spec, { ...context, prefersContainers, asGraded: true });
-  const noDiskFaults = await announceSkips(partsLeft(rubric, { only, progress }), built.node, json);
-  const parts = partStages(built.node, rubric, { only, progress, noDiskFaults });
-  const groups = fromStart ? parts : await withSavedReproducers(built.node, context.out, parts);
+  const testbed = await buildTestbed(spec, { ...context, prefersContainers });
+  const noDiskFaults = await announceSkips(partsLeft(rubric, { only, progress }), testbed.node, json);
+  const parts = partStages(testbed, rubric, { only, progress, noDiskFaults });
+  const groups = fromStart ? parts : await withSavedReproducers(testbed, context.out, parts);
   const steps = await readSteps();
   const explain: Subject['explain'] =
     spec.program.kind === 'course' ? undefined : (verdict) => withTeachingStep(steps, verdict);
   const command = commandFor('verify', spec, ...flag('--out', options.out));
   const resuming = '\nResuming after the items that have passed. Use --from-start to start over.';
-  const { exitCode, screen } = await showStages({ ...built, explain }, groups, context, {
+  const { exitCode, screen } = await showStages({ node: testbed.node, explain }, groups, context, {
     title: `Verifying ${describeNode(spec)}${isResuming ? resuming : ''}`,
     rerun: [command, ...flag('--rubric', options.rubric), ...flag('--part', only?.join())].join(' '),
     afterPass: ['', `To run all stages: ${command}${isStarter(spec) ? ' --all-stages' : ''}`],

@@ -1,13 +1,14 @@
 /** `raft-lab verify` in a starter, and `verify --step`: runs checkpoints of the tutorial, and shows the progress. */
 import { commandFor, describeNode, type NodeSpec } from '../cluster/node-spec.ts';
-import { checkpointsOf } from '../tutorial/node-checkpoints.ts';
 import { readProgress } from '../stages/progress.ts';
-import { describeSteps, StepStages } from '../tutorial/step-stages.ts';
-import { readSteps, stepsNamed } from '../tutorial/steps.ts';
 import type { Verdict } from '../stages/run-stages.ts';
 import type { StageContext } from '../stages/stage.ts';
-import { buildForBothClocks } from '../stages/verify.ts';
+import { buildTestbed } from '../stages/testbed/build-testbed.ts';
 import { flag } from '../support/lab-command.ts';
+import { checkpointsOf } from '../tutorial/checkpoint.ts';
+import { stepLinks } from '../tutorial/step-links.ts';
+import { describeSteps, StepStages } from '../tutorial/step-stages.ts';
+import { readSteps, stepsNamed } from '../tutorial/steps.ts';
 import { printerFor } from './log-line.ts';
 import { showStages } from './show-stages.ts';
 
@@ -27,10 +28,10 @@ export async function verifySteps(
   const progress = await readProgress(context.out, 'folder' in spec.program ? spec.program.folder : '.');
   const earlier =
     selected === undefined ? steps.filter(({ id }) => progress.outcomes.get(id) === 'passed') : [];
-  const built = await buildForBothClocks(spec, context);
-  const stages = new StepStages(steps, checkpointsOf(built));
+  const testbed = await buildTestbed(spec, context);
+  const stages = new StepStages(steps, checkpointsOf(testbed, { saveLinked: stepLinks }));
   const groups = selected === undefined ? stages.resume(progress) : stages.only(selected);
-  const subject = { ...built, explain: ({ screen }: Verdict) => stages.explain() ?? screen };
+  const subject = { node: testbed.node, explain: ({ screen }: Verdict) => stages.explain() ?? screen };
   const command = commandFor('verify', spec, ...flag('--out', out));
   const resumed = earlier.length === 0 ? '' : `\nPassed earlier: ${describeSteps(earlier, steps)}`;
   const { exitCode, screen } = await showStages(subject, groups, context, {

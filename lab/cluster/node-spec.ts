@@ -188,10 +188,10 @@ export function optionsOf({ program, ...rest }: NodeSpec): NodeOptions {
 export function nodeArguments(spec: NodeSpec): string[] {
   const options: NodeOptions = spec.isNamedByAdapter === true ? {} : optionsOf(spec);
   const { folder, cmd, compose, course, hint, image, mutant, variant, reference } = options;
-  const { cluster, adapter, env } = spec;
+  const { adapter, env } = spec;
   return [
     ...(folder === undefined ? [] : [shellWord(folder)]),
-    ...flag('--cluster', cluster === 'auto' ? undefined : cluster),
+    ...clusterFlag(spec),
     ...flag('--course', course),
     ...flag('--hint', hint),
     ...flag('--cmd', cmd && commandLineOf(argvOf(cmd))),
@@ -205,6 +205,10 @@ export function nodeArguments(spec: NodeSpec): string[] {
       flag('--env', `${name}=${isSecret(name) ? '…' : value}`),
     ),
   ];
+}
+
+export function clusterFlag({ cluster }: NodeSpec): string[] {
+  return flag('--cluster', cluster === 'auto' ? undefined : cluster);
 }
 
 /** Returns the arguments that a replay needs besides a stored run or reproducer, because they cannot be stored. */
@@ -270,4 +274,14 @@ function commandLineOf(argv: Argv): string {
   const quoted = (word: string): string => (word.includes('"') ? `'${word}'` : `"${word}"`);
   const isIntact = (word: string): boolean => parseArgsStringToArgv(`${word} .`)[0] === word;
   return argv.map((word) => (isIntact(word) ? word : quoted(word))).join(' ');
+}
+
+/** Whether the node may be a student's unfinished work. */
+export function isCoursework({ program, adapter }: NodeSpec): boolean {
+  return (program.kind === 'course' || program.kind === 'project') && adapter === undefined;
+}
+
+/** Whether the node follows the steps of the tutorial. */
+export function isStarter({ program, adapter }: NodeSpec): boolean {
+  return program.kind === 'project' && program.manifest.steps === true && adapter === undefined;
 }

@@ -1,8 +1,9 @@
-/** Determines whether the raft.go files of a class are graded in virtual or in real time. */
+/** Determines whether a class is graded in virtual or in real time. */
 import { usage } from '../support/lab-error.ts';
 import { gradedSoFar, type ClassRubricOptions } from './class-rubric.ts';
 import { isCourse } from './disk-fault-items.ts';
-import type { GradedClass } from './work/journal-lines.ts';
+import { isSimulatedStarter } from './submission/submission.ts';
+import type { GradedClass, JobLine } from './work/journal-lines.ts';
 import type { GradingClock } from './work/task.ts';
 
 /**
@@ -18,7 +19,14 @@ export async function classClock(
   const recorded = gradedClass?.clock;
   if (jobs.length === 0) return wanted ?? recorded ?? 'virtual';
   const clock = recorded ?? 'real';
-  if (!submissions.some(isCourse)) return clock;
+  // Earlier releases ran starters in real time, whatever the clock of their class was.
+  const starters = (gradedClass?.submissions ?? []).filter(isSimulatedStarter).map(({ digest }) => digest);
+  const ranInRealTime = ({ job, digest, outcome }: JobLine): boolean =>
+    job === 'prepare' &&
+    starters.includes(digest) &&
+    outcome.verdict === 'pass' &&
+    (outcome.isSimulated ?? outcome.whyRealTime) === undefined;
+  if (!submissions.some(isCourse)) return jobs.some(ranInRealTime) ? 'real' : clock;
   if (wanted !== undefined && wanted !== clock)
     throw usage(
       `${out} was graded in ${clock} time. To grade the class in ${wanted} time, choose a new --out.`,

@@ -1,23 +1,35 @@
 /** Turns a job into a task, which has everything that a worker on another machine needs. */
 import { join } from 'node:path';
 import { nodesElectLeader, nodesStart } from '../conformance/api/checks/start.ts';
-import type { Starter } from '../conformance/runner/node-profiles.ts';
 import { features } from '../formats/history/features.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import type { Skeleton } from '../raftgo/go-test/skeleton.ts';
 import { runReproducer } from '../stages/cluster-stage.ts';
-import { casesNamed } from '../stages/selection/selection.ts';
+import { clusterPlan } from '../stages/random-runs.ts';
 import { labCommand, replayCommand } from '../support/lab-command.ts';
 import { shellWord } from '../support/shell-word.ts';
 import { isCourse } from './disk-fault-items.ts';
 import { apiChecksOf } from './rubric/item-selection.ts';
-import { caseNamesOf, itemFileName, type Rubric, type Search } from './rubric/rubric.ts';
-import { clusterPlan } from './rubric/search-plans.ts';
+import {
+  caseNamesOf,
+  hasCheckpoints,
+  itemFileName,
+  stepOf,
+  type PartSearch,
+  type Rubric,
+} from './rubric/rubric.ts';
 import { featuresOf } from './score/item-jobs.ts';
 import { gradedItems, implementedParts } from './score/required-jobs.ts';
-import type { Submission } from './submission/submission.ts';
+import { isLabNode, isSimulatedStarter, type Submission } from './submission/submission.ts';
 import { jobKey, type Job, type SubmissionProgress } from './work/job.ts';
-import { buildLogOf, type GradingClock, type GradingCluster, type PlanTask, type Task } from './work/task.ts';
+import {
+  buildLogOf,
+  type ChecksTask,
+  type GradingClock,
+  type GradingCluster,
+  type PlanTask,
+  type Task,
+} from './work/task.ts';
 
 export interface TaskSettings {
   readonly skeleton?: Skeleton | undefined;
@@ -41,7 +53,7 @@ export function taskOf(
     submission: { id, digest, manifest },
     cluster,
     buildSeconds: rubric.buildSeconds,
-    ...(clock === 'virtual' && simulationOf(submission, progress)),
+    ...(clock === 'virtual' && simulationOf(submission, progress, copy)),
   };
   const parts = implementedParts(rubric, { submission, progress });
   const stored = (folder: string): Pick<PlanTask, 'run' | 'replay'> => {
@@ -62,7 +74,7 @@ export function taskOf(
     case 'prepare':
       return { kind: 'prepare', log: buildLogOf(id), ...about };
     case 'contract':
-      return { kind: 'contract', checks: apiChecksFor(rubric, submission), ...about };
+      return { kind: 'contract', checks: apiChecksFor(rubric, submission), ...stepsOf(rubric), ...about };
     case 'course-tests':
       return { ...job, ...about };
     case 'skeleton-tests': {
@@ -72,14 +84,15 @@ export function taskOf(
     }
     case 'rules': {
       const names = job.only ?? caseNamesOf(rubric.caps ? { parts } : rubric);
-      return { kind: 'rules', questions: names, ...starterOf(rubric, submission, progress), ...about };
+      const listed = features.filter((feature) => featuresOf(progress).includes(feature));
+      return { kind: 'rules', questions: names, features: listed, ...stepsOf(rubric), ...about };
     }
     case 'search': {
       const cases = progress.get('rules')?.outcome;
       const ignoredRules = cases?.verdict === 'examined' ? (cases.harmlessRules ?? []) : [];
       return {
         kind: 'search',
-        search: fitted(job.search, progress),
+        search: hasCheckpoints(rubric) ? job.search : fitted(job.search, progress),
         ignoredRules,
         ...stored(`${job.part}-search`),
         ...about,
@@ -110,39 +123,38 @@ function apiChecksFor({ parts, caps }: Rubric, submission: Submission): string[]
   return [...essential, ...selected].map(({ name }) => name);
 }
 
-function hasCheckpoints({ parts }: Rubric): boolean {
-  return parts.some(({ items }) => items.some(({ checkpoint }) => checkpoint !== undefined));
-}
-
-/** An unfinished starter is tested as in `verify --step`. */
-function starterOf(
-  rubric: Rubric,
-  { manifest }: Submission,
-  progress: SubmissionProgress,
-): { starter?: Starter } {
-  const isEarly =
-    hasCheckpoints(rubric) || casesNamed(caseNamesOf(rubric)).every(({ withoutWrites }) => withoutWrites);
-  if (!isEarly || 'problem' in manifest || manifest.steps !== true) return {};
-  return { starter: { features: features.filter((feature) => featuresOf(progress).includes(feature)) } };
-}
-
 /** A feature that the node lacks needs no restriction, and each seed then gives the same run as in `verify`. */
-function fitted(search: Search, progress: SubmissionProgress): Search {
+function fitted(search: PartSearch, progress: SubmissionProgress): PartSearch {
   return {
     ...search,
-    without: search.without.filter((each) => ['restarts', ...featuresOf(progress)].includes(each)),
+    without: search.without?.filter((each) => ['restarts', ...featuresOf(progress)].includes(each)),
   };
+}
+
+function stepsOf(rubric: Rubric): Pick<ChecksTask, 'steps'> {
+  const listed = rubric.parts
+    .flatMap(({ items }) => items)
+    .flatMap((item) => {
+      const names = item.kind === 'rules' ? item.questions : apiChecksOf(item).map(({ name }) => name);
+      return names.map((name) => [name, stepOf(item) ?? ''] as const);
+    });
+  return hasCheckpoints(rubric) ? { steps: Object.fromEntries(listed.toReversed()) } : {};
 }
 
 function simulationOf(
-  { manifest, directory }: Submission,
+  submission: Submission,
   progress: SubmissionProgress,
+  copy: string,
 ): Pick<Task, 'simulation'> {
-  if ('problem' in manifest || manifest.course === undefined) return {};
-  // A submission whose first build fell back to real time stays there, even if it is rebuilt elsewhere.
-  if (progress.get('prepare')?.outcome.whyRealTime !== undefined) return {};
+  const { manifest, directory } = submission;
+  if (isLabNode(submission)) return { simulation: { folder: copy } };
+  const build = progress.get('prepare')?.outcome;
+  // A submission that was first built for real time stays there, even if it is rebuilt elsewhere.
+  if ('problem' in manifest || build?.whyRealTime !== undefined) return {};
+  if (manifest.course === undefined) {
+    const isReal = build?.verdict === 'pass' && build.isSimulated !== true;
+    return isSimulatedStarter(submission) && !isReal ? { simulation: { folder: copy } } : {};
+  }
   const folder = join(directory, manifest.course);
-  return {
-    simulation: { folder, replayCase: `${labCommand} verify --course ${shellWord(folder)} --only` },
-  };
+  return { simulation: { folder, replayCase: `${labCommand} verify --course ${shellWord(folder)} --only` } };
 }

@@ -65,6 +65,12 @@ export function environmentFor(user: SandboxUser | undefined, directory: string)
   return user === undefined ? process.env : { ...process.env, HOME: resolve(directory) };
 }
 
+/** Like `environmentFor`, without the lab's own variables. */
+export function submissionEnvironment(user: SandboxUser | undefined, directory: string): NodeJS.ProcessEnv {
+  const variables = Object.entries(environmentFor(user, directory));
+  return Object.fromEntries(variables.filter(([name]) => !/^(RAFT_|NODE_OPTIONS$|NODE_CHANNEL_)/.test(name)));
+}
+
 /**
  * Wraps a command in a shell that limits its user's number of processes. The `ulimit` flag is `-u` or `-p`,
  * depending on the shell.

@@ -2,11 +2,12 @@
 import { hash } from 'node:crypto';
 import { cp, realpath, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import type { BuildEnd } from '../hosts/build-watch.ts';
-import type { BuiltNode, Runnable } from '../hosts/choose-cluster.ts';
 import { imageFor } from '../cluster/image-for.ts';
 import { argvOf, type Project } from '../cluster/node-spec.ts';
 import type { Manifest } from '../formats/manifest.ts';
+import type { BuildEnd } from '../hosts/build-watch.ts';
+import type { BuiltNode, Runnable } from '../hosts/choose-cluster.ts';
+import { sandboxUserOf } from '../os/sandbox-user.ts';
 import { LabError, messageOf, usage } from '../support/lab-error.ts';
 import { makeFolder, makeFoldersWritable } from '../support/make-folder.ts';
 import { reportProgress, type LogLine } from '../support/report-progress.ts';
@@ -30,8 +31,10 @@ export async function buildProject(
   { logLine, signal, out }: ProjectBuild,
 ): Promise<Runnable> {
   const { folder, manifest } = project;
-  const { name, command, build, dockerfile } = manifest;
+  const { name, command, dockerfile } = manifest;
   const source = resolve(folder);
+  // The graded copy of a submission is built already, and its code must stay with its sandbox user.
+  const build = (await sandboxUserOf(source)) === undefined ? manifest.build : undefined;
   const directory = build === undefined || (await isOwnFolder(source)) ? source : await copyOf(source, out);
   const tag = imageOf(hash('sha256', source).slice(0, 16));
   const hasOwnImage = cluster === 'docker' && project.image === undefined && manifest.image !== undefined;

@@ -5,11 +5,11 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { BuildWatch, type BuildEnd, type BuildLimits } from '../hosts/build-watch.ts';
-import { diskUseOf } from '../os/disk-bytes.ts';
-import { boundedCommand, environmentFor, killUser, sandboxUserOf } from '../os/sandbox-user.ts';
-import { killGroup, processGroupOf } from '../os/process-group.ts';
-import { killMarked } from '../os/kill-all.ts';
 import { whyNotRunnable } from '../hosts/process/why-not-runnable.ts';
+import { diskUseOf } from '../os/disk-bytes.ts';
+import { killMarked } from '../os/kill-all.ts';
+import { killGroup, processGroupOf } from '../os/process-group.ts';
+import { boundedCommand, killUser, sandboxUserOf, submissionEnvironment } from '../os/sandbox-user.ts';
 import { Watchdog } from '../os/watchdog/watchdog.ts';
 import { captureOutput } from './capture-output.ts';
 
@@ -40,11 +40,7 @@ export async function limitedCommand(
   await using watchdog = await Watchdog.start();
   watchdog.guard({ kind: 'environment', variable: mark });
   if (user !== undefined) watchdog.guard({ kind: 'user', uid: user.uid });
-  const environment = Object.fromEntries(
-    Object.entries(environmentFor(user, directory)).filter(
-      ([variable]) => !/^(RAFT_|NODE_OPTIONS$|NODE_CHANNEL_)/.test(variable),
-    ),
-  );
+  const environment = submissionEnvironment(user, directory);
   const numbers = [
     limits.memoryBytes / kibibyte,
     limits.fileBytes / fileBlockBytes,

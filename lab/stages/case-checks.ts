@@ -2,9 +2,7 @@
 import { NodeStartError } from '../cluster/cluster.ts';
 import { describeInconclusive, type CheckName } from '../conformance/harness/outcome.ts';
 import type { TestCase } from '../conformance/harness/test-case.ts';
-import { saveOutput } from '../conformance/report/case-output.ts';
 import { failureHeadline, locationRows, titleOf } from '../conformance/report/describe-failure.ts';
-import { notTestableScreen } from '../conformance/report/suite-failure.ts';
 import { renderTranscript } from '../conformance/report/transcript-lines.ts';
 import { failsAsExpected } from '../conformance/runner/expected-results.ts';
 import type { CaseGroup } from '../conformance/runner/findings.ts';
@@ -90,7 +88,10 @@ export function findingOfCases(
  * Whether the node itself failed to start, which fails it in every stage. A system with an adapter is not bound by
  * the contract, and may stay unready because of its fake peers.
  */
-export function failedToStart({ spec }: BuiltNode, { cause, wasOverloaded }: NodeNotTestable): boolean {
+export function failedToStart(
+  { spec }: Pick<BuiltNode, 'spec'>,
+  { cause, wasOverloaded }: NodeNotTestable,
+): boolean {
   if (!(cause instanceof NodeStartError)) return false;
   return cause.reason === 'exited' || (!wasOverloaded && spec.adapter === undefined);
 }
@@ -121,15 +122,4 @@ export function resultNotRun<Rule extends CheckName>(
     isTimingIndependent: true,
     stepsRun: 0,
   };
-}
-
-/** Saves the output of a node that could not be tested into `folder`, and explains why. */
-export async function explainNotTestable(
-  node: BuiltNode,
-  error: NodeNotTestable,
-  folder: string,
-): Promise<FailureScreen> {
-  const screen = notTestableScreen(error, await saveOutput(folder, 'start', error));
-  if (!failedToStart(node, error)) return screen;
-  return { ...screen, verdict: 'fail', headline: `starts: ${error.reason}` };
 }

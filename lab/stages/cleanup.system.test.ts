@@ -3,11 +3,11 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { nodeSpec } from '../cluster/node-spec.ts';
 import { nodesStart } from '../conformance/api/doctor.ts';
 import { selectCases } from '../conformance/cases/all-cases.ts';
 import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
+import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { buildNode } from '../prepare/build-node.ts';
 import { LabError } from '../support/lab-error.ts';
 import { apiStage } from './api-stage.ts';
@@ -15,17 +15,21 @@ import { clusterStage } from './cluster-stage.ts';
 import { conformanceStage } from './conformance-stage.ts';
 import { exitCodeOf, type StageResult } from './result.ts';
 import type { StageContext } from './stage.ts';
+import { testbedOf } from './testbed/build-testbed.ts';
 
 const error = new LabError('engine', 'the network is still in use');
 const plan = generatePlan({ seed: 1, nodes: 1, durationMs: 1_000, kinds: [], rate: 200 });
 
 test.each<[string, (node: BuiltNode, context: StageContext) => Promise<StageResult>, number]>([
-  ['api', (node, context) => apiStage(node, context, { checks: [nodesStart] }), 0],
+  ['api', async (node, context) => apiStage(await testbedOf(node), context, { checks: [nodesStart] }), 0],
   ['cluster', (node, context) => clusterStage(node, context, { plan }), 0],
   [
     'conformance',
-    (node, context) =>
-      conformanceStage(node, context, { cases: selectCases('one-vote'), folder: context.out }),
+    async (node, context) =>
+      conformanceStage(await testbedOf(node), context, {
+        cases: selectCases('one-vote'),
+        folder: context.out,
+      }),
     1,
   ],
 ])('the stage %s keeps its verdict', async (_name, stage, exitCode) => {

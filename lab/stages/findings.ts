@@ -1,5 +1,6 @@
 /** Combines the findings of several stages into one list. */
 import { groupFailures } from '../check/rules/group-failures.ts';
+import type { RaftRuleName } from '../check/rules/rules.ts';
 import { listedFinding, type FailureScreen, type ListedFinding } from '../results/report/failure-screen.ts';
 import { countOf, type Finding, type StageResult } from './result.ts';
 
@@ -55,4 +56,11 @@ export function withoutRepeating(
     others: findings.flatMap(({ related = [] }) => related.map(describeRelated)),
     links: screen.links,
   };
+}
+
+/** Returns the rules that the search goes on past, because an earlier stage has shown their violation to be harmless. */
+export function harmlessRules({ findings = [] }: Pick<StageResult, 'findings'>): RaftRuleName[] {
+  const rules = findings.flatMap(({ harmlessRule }) => harmlessRule ?? []);
+  // A second vote is reported under the other rule if the node has restarted since the first.
+  return rules.includes('one-vote-a-term') ? [...rules, 'votes-remembered'] : rules;
 }

@@ -2,7 +2,10 @@ import type { GuestError } from '../sim/guest/guest.ts';
 import { inconclusiveStage, type StageResult } from './result.ts';
 
 /** Returns the result of a stage that a guest has stopped, for example with an endless loop. */
-export function guestErrorStage(name: string, { message, problem, location }: GuestError): StageResult {
+export function guestErrorStage(
+  name: string,
+  { message, problem, location }: GuestError,
+): StageResult<undefined> {
   const stage = inconclusiveStage(name, 'node', message);
   return {
     ...stage,

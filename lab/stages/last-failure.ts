@@ -1,5 +1,4 @@
 /** Tries the failure of an earlier call first, and says whether it is fixed. */
-import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
 import { nodeRecord } from '../results/run-store/node-record.ts';
 import { LabError } from '../support/lab-error.ts';
@@ -15,25 +14,26 @@ import {
   type SavedReproducer,
 } from './saved-failures.ts';
 import type { Stage, StageContext } from './stage.ts';
+import type { LocalTestbed } from './testbed/testbed.ts';
 
 type RecordedNode = Parameters<typeof nodeRecord>[0];
 
 /** Puts a replay before the stages for each reproducer that one of them saved in an earlier call. */
 export async function withSavedReproducers(
-  node: BuiltNode,
+  testbed: LocalTestbed,
   out: string,
   groups: StageGroups,
 ): Promise<StageGroups> {
   const names = groups.flat().flatMap(({ name, savedAs = [name] }) => savedAs);
-  const saved = await savedReproducersOf(out, nodeRecord(node), names);
+  const saved = await savedReproducersOf(out, nodeRecord(testbed.node), names);
   const replays = saved.map((each): Stage[] => [
-    { name: 'last failure', run: (context) => replaySaved(node, context, each) },
+    { name: 'last failure', run: (context) => replaySaved(testbed, context, each) },
   ]);
   return [...replays, ...groups];
 }
 
 async function replaySaved(
-  node: BuiltNode,
+  testbed: LocalTestbed,
   context: StageContext,
   saved: SavedReproducer,
 ): Promise<StageResult> {
@@ -48,7 +48,7 @@ async function replaySaved(
     });
   let stage;
   try {
-    stage = await replayStage(node, context, { file, reproducer });
+    stage = await replayStage(testbed, context, { file, reproducer });
   } catch (error) {
     if (error instanceof LabError && error.code === 'usage') return notReplayed(error.message);
     throw error;

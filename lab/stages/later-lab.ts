@@ -9,7 +9,7 @@ import { withReruns } from './last-failure.ts';
 import type { StageGroups } from './run-stages.ts';
 import type { Stage } from './stage.ts';
 import { isExact, requestedCourseTests, type StageRequest } from './standard-stages.ts';
-import { notSimulated, type Subject } from './verify.ts';
+import type { Subject } from './verify.ts';
 
 /**
  * Returns undefined if the node is no later lab.
@@ -43,7 +43,7 @@ export async function laterLabStages(
     );
   const groups = [[{ name, run }]];
   return {
-    subject: { node: { spec }, course: notSimulated, description: await describeCourseCode(course) },
+    subject: { node: { spec }, description: await describeCourseCode(course) },
     groups: isExact(request) ? groups : await withReruns({ spec, program, kind: 'process' }, out, groups),
   };
 }

@@ -7,13 +7,13 @@ import {
   unsupportedFaultsOf,
 } from '../adapters/load-adapter.ts';
 import { allowsAnyChange } from '../adapters/membership/steps.ts';
-import type { BuiltNode } from '../hosts/choose-cluster.ts';
-import { allowsSpares, defaultSizeOf } from '../hosts/cluster-size.ts';
 import type { NodeSpec } from '../cluster/node-spec.ts';
 import { randomSeed, type PlanOptions, type StoreRounds } from '../formats/plan/generate/generate-plan.ts';
+import { shapedPlan, type PlanShape } from '../formats/plan/generate/plan-shape.ts';
 import { requestedPlan } from '../formats/plan/generate/requested-plan.ts';
 import { storeRoundSizes } from '../formats/plan/generate/store-rounds.ts';
-import { generatedKinds, type FaultKind } from '../formats/plan/plan.ts';
+import { generatedKinds, type FaultKind, type Plan } from '../formats/plan/plan.ts';
+import { allowsSpares, defaultSizeOf } from '../hosts/cluster-size.ts';
 import type { Skip } from '../support/check-outcome.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
@@ -22,6 +22,7 @@ import { savedReproducerFile } from './saved-failures.ts';
 import { selectionStage } from './selection/selection-stage.ts';
 import { selectionOf } from './selection/selection.ts';
 import type { StageContext } from './stage.ts';
+import type { Testbed } from './testbed/testbed.ts';
 
 export const defaultRun = { nodes: 5, durationMs: 60_000, rate: 400 };
 
@@ -104,16 +105,30 @@ async function impossibleFaults(spec: NodeSpec): Promise<Omission[]> {
   return kinds.length === 0 ? [] : [{ kinds, reason: 'the adapter has no such operation', remedy }];
 }
 
+/** Returns the plan of the stage `cluster` for a node that implements the contract. */
+export function clusterPlan(shape: PlanShape, seed: number): Plan {
+  const asked = { hasNemesisOption: false, hasTimeOption: false };
+  return shapedPlan(
+    shape,
+    generatedKinds,
+    (kinds) => requestedPlan({ ...defaultRun, ...shape, seed, kinds }, asked).plan,
+  );
+}
+
 export async function randomRunsStage(
-  node: BuiltNode,
+  testbed: Testbed,
   context: StageContext,
   seed = randomSeed(),
 ): Promise<StageResult> {
-  const { options, leftOut } = await planRequest(node.spec, { ...defaultRun, nodes: undefined, seed });
+  const { options, leftOut } = await planRequest(testbed.node.spec, {
+    ...defaultRun,
+    nodes: undefined,
+    seed,
+  });
   const { plan } = requestedPlan(options, { hasNemesisOption: false, hasTimeOption: false });
-  const result = await selectionStage(node)(
-    { ...context, virtual: undefined },
-    selectionOf({ plans: [{ plan, diskFaultsOptional: true }] }),
+  const result = await selectionStage(testbed)(
+    context,
+    selectionOf({ plans: [{ plan, diskFaultsOptional: true }], isEndToEnd: true }),
     { name: 'cluster', reproducerFile: savedReproducerFile(context.out, 'cluster') },
   );
   const skips = leftOut.flatMap(({ kinds, ...skip }) =>

@@ -1,6 +1,6 @@
 /** The stage that replays a reproducer. */
 import { basename, join } from 'node:path';
-import { describeNode, unrecordedArguments } from '../cluster/node-spec.ts';
+import { clusterFlag, describeNode, unrecordedArguments } from '../cluster/node-spec.ts';
 import { describeInconclusive, type CheckName } from '../conformance/harness/outcome.ts';
 import { saveOutput, withCaseOutput } from '../conformance/report/case-output.ts';
 import { severityRow } from '../conformance/report/describe-failure.ts';
@@ -11,16 +11,18 @@ import { writeReproducer, type Reproducer } from '../conformance/reproducer/repr
 import { failsAsExpected } from '../conformance/runner/expected-results.ts';
 import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
 import { failureOfCase } from '../conformance/runner/severity.ts';
-import { resultWithoutRun, type TestResult } from '../conformance/runner/test-result.ts';
-import type { BuiltNode } from '../hosts/choose-cluster.ts';
+import { interruptedResult, resultWithoutRun, type TestResult } from '../conformance/runner/test-result.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 import { nodeRecord } from '../results/run-store/node-record.ts';
 import { replayCommand } from '../support/lab-command.ts';
-import { checkOfCase, explainNotTestable, failedToStart, resultNotRun } from './case-checks.ts';
+import { checkOfCase, failedToStart, resultNotRun } from './case-checks.ts';
+import { explainNotTestable, startOutput } from './case-screens.ts';
+import type { CaseRun } from './evidence.ts';
 import { outcomeOf, type CheckResult, type StageResult } from './result.ts';
-import { inVirtualTime, obstacleOf, whyNoFakePeers, type CaseRun } from './run-cases.ts';
+import { obstacleOf, runCases } from './run-cases.ts';
 import { writeStageReports } from './stage-reports.ts';
 import { expectedFlag, toleratingCleanup, withNode, type StageContext } from './stage.ts';
+import { clockFor, type LocalTestbed } from './testbed/testbed.ts';
 
 interface ReplayOptions {
   readonly file: string;
@@ -35,12 +37,13 @@ export interface ReplayEvidence extends Pick<CaseRun, 'obstacle'> {
 
 /** The output and the reports of a replay that does not pass are in `<out>/replay-<name of the file>`. */
 export async function replayStage(
-  node: BuiltNode,
+  testbed: LocalTestbed,
   context: StageContext,
   options: ReplayOptions,
 ): Promise<StageResult<ReplayEvidence>> {
+  const { node } = testbed;
   const { file, reproducer } = options;
-  const evidence = await replay(node, context, options);
+  const evidence = await replay(testbed, context, options);
   const { result, obstacle } = evidence;
   const isDown = obstacle instanceof NodeNotTestable && failedToStart(node, obstacle);
   // A reproducer asks for this behaviour on purpose, so advice is no pass.
@@ -55,7 +58,7 @@ export async function replayStage(
   const folder = join(context.out, `replay-${basename(file, '.json')}`);
   const explained =
     obstacle instanceof NodeNotTestable
-      ? await explainNotTestable(node, obstacle, folder)
+      ? explainNotTestable(node, obstacle, await saveOutput(folder, startOutput, obstacle))
       : await explain(reproducer, result, file, folder);
   // The copy records this node, which need not be the one that `file` records.
   const copy = join(folder, 'reproducer.json');
@@ -63,6 +66,7 @@ export async function replayStage(
   const isRecorded = JSON.stringify(reproducer.node) === JSON.stringify(nodeRecord(node));
   const command = [
     replayCommand(isRecorded ? file : copy),
+    ...clusterFlag(node.spec),
     ...unrecordedArguments(node.spec),
     ...expectedFlag(context),
   ];
@@ -83,17 +87,22 @@ export async function replayStage(
 }
 
 async function replay(
-  node: BuiltNode,
+  testbed: LocalTestbed,
   context: StageContext,
   { reproducer, times }: ReplayOptions,
 ): Promise<ReplayEvidence> {
   const { signal, expected } = context;
   const [first] = reproducer.steps;
-  let obstacle: CaseRun['obstacle'];
+  const { node } = testbed;
+  const named = first?.do === 'question' ? caseNamed(first.name) : undefined;
+  let obstacle: CaseRun['obstacle'] = testbed.noFakePeers;
+  // A list of actions, and a crash point, depend on the timing and the files of a real node.
+  if (named !== undefined && clockFor(testbed, { kind: 'case', testCase: named }) === 'virtual') {
+    const run = await runCases(testbed, context, [named]);
+    if (run.obstacle === undefined) return { result: run.results[0] ?? interruptedResult(named) };
+    ({ obstacle } = run);
+  }
   try {
-    if (first?.do === 'question')
-      for await (const result of inVirtualTime(context, [caseNamed(first.name)])) return { result };
-    obstacle = await whyNoFakePeers(node);
     if (obstacle === undefined)
       return {
         result: await replayReproducer(reproducer, toleratingCleanup(node, context), {

@@ -1,67 +1,45 @@
-/** Runs conformance test cases on a node: in virtual time where that is possible, and otherwise in real time. */
-import { adapterFor, withoutPeerProtocol } from '../adapters/load-adapter.ts';
-import type { BuiltNode } from '../hosts/choose-cluster.ts';
+/** Runs conformance test cases, each on the first host that decides it. */
 import { NodeStartError } from '../cluster/cluster.ts';
-import { commandFor } from '../cluster/node-spec.ts';
-import { protocolNames } from '../adapters/protocols/known-protocols.ts';
 import type { TestCase } from '../conformance/harness/test-case.ts';
 import { NodeNotTestable, NoPeerProtocol } from '../conformance/runner/node-not-testable.ts';
 import { endsSuite } from '../conformance/runner/run-suite.ts';
-import { testNode } from '../conformance/runner/test-node.ts';
-import type { TestResult } from '../conformance/runner/test-result.ts';
-import type { Skip } from '../support/check-outcome.ts';
-import { LabError, usage } from '../support/lab-error.ts';
-import { readyTimeoutMs, toleratingCleanup, type StageContext } from './stage.ts';
+import { isUnmetCase, type TestResult } from '../conformance/runner/test-result.ts';
+import type { Feature } from '../formats/history/features.ts';
+import { LabError } from '../support/lab-error.ts';
+import type { CaseRun } from './evidence.ts';
+import type { Purpose } from './selection/selection.ts';
+import type { StageContext } from './stage.ts';
+import type { Host } from './testbed/host.ts';
+import { isHost, requireHost, type Testbed } from './testbed/testbed.ts';
 
-/** Why fake peers cannot talk to a node. A command that runs only test cases throws `error`; `verify` goes on. */
-export interface NoFakePeers extends Skip {
-  readonly error: LabError;
-}
-
-export interface CaseRun {
-  /** Incomplete if the run was aborted, stopped at a failure, or has an obstacle. */
-  readonly results: readonly TestResult[];
-  /** The names of the test cases that virtual time decided. */
-  readonly simulated: ReadonlySet<string>;
-  readonly obstacle?: NodeNotTestable | NoFakePeers | undefined;
-  readonly ms: number;
+export interface CaseRunOptions extends Purpose {
+  /** The features that the node lists. A checkpoint needs them, because an unfinished starter cannot be probed. */
+  readonly features?: readonly Feature[] | undefined;
+  readonly onResult?: ((result: TestResult) => void) | undefined;
 }
 
 export async function runCases(
-  node: BuiltNode,
+  testbed: Testbed,
   context: StageContext,
   cases: readonly TestCase[],
-  onResult?: (result: TestResult) => void,
+  options: CaseRunOptions = {},
 ): Promise<CaseRun> {
-  const { signal, expected, isThorough, stopsAtFailure, onProgress } = context;
+  const { signal, onProgress } = context;
   const beganMs = performance.now();
   const results: TestResult[] = [];
   const simulated = new Set<string>();
-  const options = { signal, expected, isThorough, stopsAtFailure: stopsAtFailure === true };
-  const isOver = (): boolean =>
-    signal.aborted || results.length === cases.length || results.some((result) => endsSuite(result, options));
-  const add = (result: TestResult): void => {
-    results.push(node.labSyncsWrites === true ? { ...result, isCourseCode: true } : result);
-    onResult?.(result);
-    onProgress?.(`${results.length} of ${cases.length} test cases`);
-  };
-  let obstacle: CaseRun['obstacle'];
+  let obstacle: CaseRun['obstacle'] = testbed.noFakePeers;
   try {
-    for await (const result of inVirtualTime(context, cases)) {
-      simulated.add(result.testCase.name);
-      add(result);
-    }
-    obstacle = isOver() && cases.length > 0 ? undefined : await whyNoFakePeers(node);
-    if (!isOver() && obstacle === undefined) {
-      const rest = cases.filter(({ name }) => !simulated.has(name));
-      const limit = readyTimeoutMs(context);
-      for await (const result of testNode(toleratingCleanup(node, context), {
-        ...options,
-        cases: rest,
-        starter: context.starter,
-        readyTimeoutMs: limit,
-      }))
-        add(result);
+    for await (const [host, found] of obstacle ? [] : decidedResults(testbed, context, cases, options)) {
+      const result: TestResult = {
+        ...found,
+        ...(testbed.node.labSyncsWrites === true && { isCourseCode: true }),
+        ...(options.isCheckpoint === true && found.outcome === 'advice' && { isRequired: true }),
+      };
+      if (host.clock === 'virtual') simulated.add(result.testCase.name);
+      results.push(result);
+      options.onResult?.(result);
+      onProgress?.(`${results.length} of ${cases.length} test cases`);
     }
   } catch (error) {
     obstacle = obstacleOf(error);
@@ -70,22 +48,35 @@ export async function runCases(
   return { results, simulated, obstacle, ms: performance.now() - beganMs };
 }
 
-/**
- * Yields the results that the simulator can decide. It leaves out those that need a real disk or exceed one of its
- * limits, and all of them if the node does not start in it.
- */
-export async function* inVirtualTime(
-  { virtual, signal, starter }: StageContext,
+/** What the simulator leaves open joins the test cases that need real nodes, so that they share one pool. */
+async function* decidedResults(
+  testbed: Testbed,
+  context: StageContext,
   cases: readonly TestCase[],
-): AsyncGenerator<TestResult> {
-  const possible = cases.filter(({ crashPlan }) => crashPlan === undefined);
-  if (virtual === undefined || possible.length === 0) return;
-  // Loaded lazily, because the simulator is slow to load.
-  const { testCourseProgram } = await import('../sim/raftgo/course-cases.ts');
-  const { locateCaseFailure } = await import('../sim/raftgo-search/locate-case.ts');
+  { features = [], ...purpose }: CaseRunOptions,
+): AsyncGenerator<[Host, TestResult]> {
+  const starter = purpose.isCheckpoint === true && testbed.isStarter ? { features } : undefined;
+  const hosts = [testbed.virtual, testbed.real].filter(isHost);
+  const left = new Map(cases.map((testCase) => [testCase.name, testCase]));
+  let hasEnded = false;
+  for (const [at, host] of hosts.entries()) {
+    const own = [...left.values()].filter(
+      (testCase) => requireHost(testbed, { ...purpose, kind: 'case', testCase }, hosts.slice(0, at)) === host,
+    );
+    if (own.length === 0 || hasEnded || context.signal.aborted) continue;
+    const results = host.testCases(context, own, starter);
+    for await (const result of host === hosts.at(-1) ? results : onlyDecided(results)) {
+      left.delete(result.testCase.name);
+      hasEnded ||= endsSuite(result, context);
+      yield [host, result];
+    }
+  }
+}
+
+/** Leaves out the test cases that need a real disk or exceed a limit of the simulator, and all if the node does not start. */
+async function* onlyDecided(results: AsyncIterable<TestResult>): AsyncGenerator<TestResult> {
   try {
-    for await (const result of testCourseProgram(virtual, possible, signal, locateCaseFailure, starter))
-      if (isDecided(result)) yield result;
+    for await (const result of results) if (isDecided(result)) yield result;
   } catch (error) {
     const needsRealNode =
       error instanceof NoPeerProtocol ||
@@ -99,24 +90,27 @@ function isDecided(result: TestResult): boolean {
   return result.outcome !== 'inconclusive' || !result.wasOverloaded;
 }
 
-export async function whyNoFakePeers({ spec, unmapped }: BuiltNode): Promise<NoFakePeers | undefined> {
-  if (unmapped !== undefined)
-    return {
-      reason: 'the lab cannot tell what the fields of your RPC messages mean',
-      remedy: `Describe them in a file for --hint. To see which fields are unclear: ${commandFor('verify', spec, '--only one-vote')}`,
-      error: usage(`${unmapped}\n`),
-    };
-  if (spec.program.kind === 'compose') {
-    const reason = 'a service of a Compose file cannot run among fake peers';
-    const remedy = `If the lab knows their peer protocol (${protocolNames.join(', ')}), use --image with an adapter that names it.`;
-    return { reason, remedy, error: usage(`These tests cannot run, because ${reason}. ${remedy}`) };
-  }
-  if (spec.adapter === undefined || (await adapterFor(spec.adapter)).wire !== undefined) return undefined;
-  return {
-    reason: 'the adapter names no peer protocol',
-    remedy: `If the nodes use one that the lab knows (${protocolNames.join(', ')}), name it in the field "wire" (docs/adapter.md). Other stores cannot have these tests.`,
-    error: withoutPeerProtocol(spec.adapter),
-  };
+/** Runs the test cases in parallel, and returns those up to the first unmet one, as if they had run in turn. */
+export async function runUntilUnmet(
+  testbed: Testbed,
+  context: StageContext,
+  all: readonly TestCase[],
+  options: CaseRunOptions,
+): Promise<{ readonly cases: readonly TestCase[]; readonly run: CaseRun }> {
+  const results: (TestResult | undefined)[] = all.map(() => undefined);
+  const firstOpen = (): TestResult | undefined =>
+    results.find((result) => result === undefined || isUnmetCase(result));
+  const decided = new AbortController();
+  const signal = AbortSignal.any([context.signal, decided.signal]);
+  const run = await runCases(testbed, { ...context, signal, stopsAtFailure: false }, all, {
+    ...options,
+    onResult(result) {
+      results[all.findIndex(({ name }) => name === result.testCase.name)] = result;
+      if (isUnmetCase(firstOpen())) decided.abort();
+    },
+  });
+  const first = firstOpen();
+  return { cases: first === undefined ? all : all.slice(0, results.indexOf(first) + 1), run };
 }
 
 export function obstacleOf(error: unknown): CaseRun['obstacle'] {

@@ -12,6 +12,7 @@ import { renderResults, type Results } from '../results/report/results.ts';
 import { runFailure } from '../results/report/run-failure.ts';
 import { testedOf, type RunInfo } from '../results/report/run-info.ts';
 import type { Language } from '../results/story/text.ts';
+import type { SimulatedRun } from '../sim/simulator/simulator.ts';
 import { countOf, type CheckResult, type StageResult } from './result.ts';
 import { findingOfRun } from './run-finding.ts';
 
@@ -22,6 +23,8 @@ export interface CheckedRun {
   readonly judgement: Judgement;
   readonly info: RunInfo;
   readonly results: Results;
+  /** Set if the run is not stored in a folder. */
+  readonly inMemory?: Pick<SimulatedRun, 'logs' | 'digest'>;
 }
 
 export function runResult(

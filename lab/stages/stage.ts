@@ -1,10 +1,8 @@
-/** What all stages have in common. A stage tests a built node, writes its reports, and prints nothing. */
+/** What all stages have in common. A stage tests a node, writes its reports, and prints nothing. */
 import type { ExpectedFailures } from '../check/expected/expected-failures.ts';
-import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { describeNode } from '../cluster/node-spec.ts';
-import type { Starter } from '../conformance/runner/node-profiles.ts';
+import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
-import type { SimulatedProgram } from '../sim/raftgo/course-program.ts';
 import type { Skip } from '../support/check-outcome.ts';
 import { flag } from '../support/lab-command.ts';
 import { firstCause, LabError, messageOf } from '../support/lab-error.ts';
@@ -20,14 +18,12 @@ export interface StageContext {
   readonly isThorough?: boolean | undefined;
   /** Whether the stage starts nothing more in real time after its first failure. */
   readonly stopsAtFailure?: boolean | undefined;
-  /** Set in a checkpoint of a starter. */
-  readonly starter?: Starter | undefined;
+
   /** What the earlier stages have found. */
   readonly findings?: readonly Finding[] | undefined;
   /** The factor by which time limits are extended on a slow machine. */
   readonly limitFactor?: number | undefined;
-  /** If set, the stage runs in virtual time, and in real time only where the simulator cannot decide. */
-  readonly virtual?: SimulatedProgram | undefined;
+
   /** Receives warnings, and progress that is worth a line of its own. */
   readonly logLine?: LogLine | undefined;
   /** Receives the text for the stage's line while it runs. */

@@ -1,8 +1,6 @@
 /** The stages of `verify`, and what each of them selects. */
-import { join } from 'node:path';
 import { unsupportedFaultsOf } from '../adapters/load-adapter.ts';
-import type { BuiltNode } from '../hosts/choose-cluster.ts';
-import type { NodeSpec } from '../cluster/node-spec.ts';
+import { isCoursework, type NodeSpec } from '../cluster/node-spec.ts';
 import type { CheckFinding } from '../conformance/api/finding.ts';
 import { allCases } from '../conformance/cases/all-cases.ts';
 import type { TestCase } from '../conformance/harness/test-case.ts';
@@ -10,18 +8,17 @@ import { resultWithoutRun } from '../conformance/runner/test-result.ts';
 import type { Skip } from '../support/check-outcome.ts';
 import { usage } from '../support/lab-error.ts';
 import { applicableChecks } from './api-stage.ts';
-import { concludeCases } from './conformance-stage.ts';
+import type { CaseRun } from './evidence.ts';
 import { withReruns } from './last-failure.ts';
 import { randomRunsStage } from './random-runs.ts';
 import { asRequired, skippedStage, type StageResult } from './result.ts';
-import { requireFakePeers, runCases, whyNoFakePeers, type CaseRun } from './run-cases.ts';
+import { requireFakePeers, runCases } from './run-cases.ts';
 import type { StageGroups } from './run-stages.ts';
 import { savedReproducerFile } from './saved-failures.ts';
-import { searchesInVirtualTime, searchStage } from './search/search-stage.ts';
 import { selectionStage } from './selection/selection-stage.ts';
 import { selectionNamed, selectionOf, type Selection } from './selection/selection.ts';
 import type { Stage, StageContext } from './stage.ts';
-import { isCoursework, notSimulated, type BothClocks } from './verify.ts';
+import { clockFor, type Testbed } from './testbed/testbed.ts';
 
 export const stageNames = [
   'api',
@@ -92,31 +89,31 @@ export function resolveStages(
  * API checks. A cluster needs all cores, and virtual time blocks this process, so those stages run alone.
  */
 export async function standardStages(
-  built: BothClocks,
+  testbed: Testbed,
   out: string,
   request: StageRequest = {},
 ): Promise<StageGroups> {
-  const order: readonly (readonly StageName[])[] =
-    'program' in built.course
-      ? [['conformance'], ['search'], ['course-tests'], ['api', 'crash-points'], ['cluster']]
-      : [['api', 'conformance', 'crash-points'], ['search'], ['course-tests'], ['cluster']];
-  const { names, selections } = resolveStages(built.node.spec, request);
+  const isVirtual = clockFor(testbed, { kind: 'case' }) === 'virtual';
+  const order: readonly (readonly StageName[])[] = isVirtual
+    ? [['conformance'], ['search'], ['course-tests'], ['api', 'crash-points'], ['cluster']]
+    : [['api', 'conformance', 'crash-points'], ['search'], ['course-tests'], ['cluster']];
+  const { names, selections } = resolveStages(testbed.node.spec, request);
   const isNamed = (request.stages ?? request.only) !== undefined;
   const groups = order
     .map((group) => group.filter((name) => names.includes(name)))
     .filter(({ length }) => length > 0)
     .map((group) => {
-      const runs = { ...fixedRuns(built.node, group, selections, request), ...seededRuns(built, request) };
+      const runs = { ...fixedRuns(testbed, group, selections, request), ...seededRuns(testbed, request) };
       return group.map((name): Stage => ({
         name,
-        isVirtual: 'program' in built.course && virtualStages.includes(name),
+        isVirtual: isVirtual && virtualStages.includes(name),
         async run(context, seed) {
           const result = await runs[name](context, request.seed ?? seed);
           return isNamed ? asRequired(result) : result;
         },
       }));
     });
-  return isExact(request) ? groups : withReruns(built.node, out, groups);
+  return isExact(request) ? groups : withReruns(testbed.node, out, groups);
 }
 
 /** Whether the user has named a test or a seed. An earlier failure is then neither tried first nor forgotten. */
@@ -128,12 +125,12 @@ const virtualStages: readonly StageName[] = ['conformance', 'search', 'course-te
 
 /** The test cases of the stages in `group` share one pool of nodes. */
 function fixedRuns(
-  node: BuiltNode,
+  testbed: Testbed,
   group: readonly string[],
   selections: Record<FixedStage, Selection>,
   { only }: StageRequest,
 ): Record<FixedStage, Stage['run']> {
-  const run = selectionStage(node);
+  const run = selectionStage(testbed);
   // The API checks explain best why a node does not start, so the test cases report only after the first of them.
   const started = Promise.withResolvers<undefined>();
   const onStart = (): void => started.resolve(undefined);
@@ -141,28 +138,24 @@ function fixedRuns(
   const pooled = Object.entries(selections).flatMap(([name, { cases }]) =>
     group.includes(name) ? cases : [],
   );
-  let obstacle: ReturnType<typeof whyNoFakePeers> | undefined;
+
   let pool: Promise<CaseRun> | undefined;
   const casesOf =
     (name: FixedStage): Stage['run'] =>
     (outer) =>
       run(outer, selections[name], {
         name,
-        async runCases(context, cases) {
+        folder: name,
+        reproducerFile: savedReproducerFile(outer.out, name),
+        async runCases(context) {
           // A stage that does not apply to the node ends at once, and shows no progress.
-          const applies = (await (obstacle ??= whyNoFakePeers(node))) === undefined;
+          const applies = testbed.noFakePeers === undefined;
           if (pool !== undefined && applies) context.onProgress?.('counted with the test cases above');
-          pool ??= (only === undefined ? runPromisedCases : runCases)(node, context, pooled).finally(
+          pool ??= (only === undefined ? runPromisedCases : runCases)(testbed, context, pooled).finally(
             () => applies && started.promise,
           );
           if (only !== undefined) requireFakePeers(await pool);
-          const reproducerFile = savedReproducerFile(context.out, name);
-          return concludeCases(
-            node,
-            context,
-            { name, cases, folder: join(context.out, name), reproducerFile },
-            await pool,
-          );
+          return pool;
         },
       });
   return {
@@ -173,7 +166,7 @@ function fixedRuns(
       };
       return run(context, selections.api, {
         name: 'api',
-        isCoursework: isCoursework(node.spec),
+        isCoursework: isCoursework(testbed.node.spec),
         onFinding,
       }).finally(onStart);
     },
@@ -182,25 +175,23 @@ function fixedRuns(
   };
 }
 
-const withEnvironment: Skip = {
-  ...notSimulated,
-  reason: 'the simulated reference node has no environment variables',
-};
-
 function seededRuns(
-  { node, course }: BothClocks,
+  testbed: Testbed,
   request: StageRequest,
 ): Record<Exclude<StageName, FixedStage>, Stage['run']> {
   const { stages, searchMs: ms, stalls = true } = request;
   return {
-    async search(context, firstSeed) {
-      const isWanted = (stages ?? ms) !== undefined || context.isThorough === true;
-      if (isWanted || searchesInVirtualTime(node, context) || !('reason' in course))
-        return searchStage(node, context, { ms, firstSeed, stalls });
-      return skippedStage('search', 'machine', node.program.kind === 'reference' ? withEnvironment : course);
+    search(context, firstSeed) {
+      const isOptional = (stages ?? ms) === undefined && context.isThorough !== true;
+      return selectionStage(testbed)(
+        context,
+        selectionOf({ search: { ms, firstSeed, stalls, isOptional } }),
+        { name: 'search' },
+      );
     },
-    'course-tests': (context, firstSeed) => requestedCourseTests(node.spec, context, request, { firstSeed }),
-    cluster: (context, seed) => randomRunsStage(node, context, seed),
+    'course-tests': (context, firstSeed) =>
+      requestedCourseTests(testbed.node.spec, context, request, { firstSeed }),
+    cluster: (context, seed) => randomRunsStage(testbed, context, seed),
   };
 }
 
@@ -235,14 +226,14 @@ const noPowerCuts: Skip = {
 
 /** Skips the test cases with power cuts, if the adapter says that its system need not survive them. */
 async function runPromisedCases(
-  node: BuiltNode,
+  testbed: Testbed,
   context: StageContext,
   cases: readonly TestCase[],
 ): Promise<CaseRun> {
-  const isExempt = (await unsupportedFaultsOf(node.spec.adapter)).includes('power-cut');
+  const isExempt = (await unsupportedFaultsOf(testbed.node.spec.adapter)).includes('power-cut');
   const leftOut = cases.filter(({ cluster }) => isExempt && cluster?.powerCuts === true);
   const run = await runCases(
-    node,
+    testbed,
     context,
     cases.filter((testCase) => !leftOut.includes(testCase)),
   );

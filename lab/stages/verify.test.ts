@@ -7,9 +7,10 @@ import type { Adapter } from '../adapters/adapter.ts';
 import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { outcomeOf } from './result.ts';
 import type { Stage } from './stage.ts';
-import { commandNode } from './testdata/nodes.ts';
 import { standardStages, type StageName } from './standard-stages.ts';
-import { notSimulated, verifyStages } from './verify.ts';
+import { testbedOf } from './testbed/build-testbed.ts';
+import { commandNode } from './testdata/nodes.ts';
+import { verifyStages } from './verify.ts';
 
 let out: string;
 beforeEach(async () => {
@@ -28,7 +29,7 @@ async function verify(fields: Partial<Adapter>, only: readonly StageName[]) {
   const adapter = { launch: unused, read: unused, write: unused, status: unused, ...fields };
   const described = commandNode('store');
   const node = { ...described, spec: { ...described.spec, adapter } } as unknown as BuiltNode;
-  const built = { node, course: notSimulated };
+  const built = await testbedOf(node);
   const groups = [
     ...(await standardStages(built, out, { stages: only })),
     [{ name: 'cluster', run: passes }],

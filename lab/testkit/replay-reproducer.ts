@@ -56,13 +56,15 @@ export async function replayReproducer(
   settings: Omit<ConformanceSettings, 'only'> = {},
 ): Promise<ReproducerResult> {
   const reproducer = await readReproducer(file);
-  return withNode(settings, async (node, context) => {
-    const stage = await replayStage(node, context, { file, reproducer });
+  return withNode(settings, async (testbed, context) => {
+    const stage = await replayStage(testbed, context, { file, reproducer });
     requireTestable(stage, stage.evidence);
     const { result } = stage.evidence;
     printComparison(compareReplays(context.expected, [result]));
     const outcome = renderReplay(result, result.ms, countExpected(stage) > 0);
-    const plain = [renderSteps(reproducer), outcome, `      tested ${describeNode(node.spec)}`].join('\n');
+    const plain = [renderSteps(reproducer), outcome, `      tested ${describeNode(testbed.node.spec)}`].join(
+      '\n',
+    );
     return new ReproducerResult(stage, stage.screen === undefined ? plain : renderScreen(stage.screen));
   });
 }

@@ -1,15 +1,16 @@
 /** Runs the Raft conformance tests from a user's test, against one real node with simulated peers. */
 import { join } from 'node:path';
-import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { describeNode } from '../cluster/node-spec.ts';
 import { selectCases } from '../conformance/cases/all-cases.ts';
 import { renderSkipped, renderSuiteResult } from '../conformance/report/render-results.ts';
 import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
-import { buildNode } from '../prepare/build-node.ts';
 import { conformanceStage } from '../stages/conformance-stage.ts';
+import type { CaseRun } from '../stages/evidence.ts';
 import { asRequired, exitCodeOf, outcomeOf, skippedChecks, type StageResult } from '../stages/result.ts';
-import { requireFakePeers, type CaseRun } from '../stages/run-cases.ts';
+import { requireFakePeers } from '../stages/run-cases.ts';
 import type { StageContext } from '../stages/stage.ts';
+import { buildTestbed } from '../stages/testbed/build-testbed.ts';
+import type { LocalTestbed } from '../stages/testbed/testbed.ts';
 import type { Skip } from '../support/check-outcome.ts';
 import { usage } from '../support/lab-error.ts';
 import { nameOfTest } from './open-run.ts';
@@ -68,9 +69,10 @@ export async function runConformanceTests({
   ...settings
 }: ConformanceSettings = {}): Promise<ConformanceResults> {
   const cases = selectCases(only);
-  return withNode(settings, async (node, context) => {
+  return withNode(settings, async (testbed, context) => {
+    const { node } = testbed;
     const folder = join(context.out, `rules-${nameOfTest() ?? node.name}`);
-    const stage = await conformanceStage(node, { ...context, isThorough }, { cases, folder });
+    const stage = await conformanceStage(testbed, { ...context, isThorough }, { cases, folder });
     const { run, results, command, report, comparison } = stage.evidence;
     requireTestable(stage, run);
     // Print the skipped test cases, because a test runner shows no message for a passing test.
@@ -101,13 +103,13 @@ export function requireTestable({ screen }: StageResult, run: Pick<CaseRun, 'obs
 /** Builds the node and passes it to `work`, with a signal that aborts shortly before the test times out. */
 export async function withNode<Result>(
   settings: NodeSettings,
-  work: (node: BuiltNode, context: StageContext) => Promise<Result>,
+  work: (testbed: LocalTestbed, context: StageContext) => Promise<Result>,
 ): Promise<Result> {
   using time = outOfTime();
   const spec = await specFrom(settings);
   const context = await contextFrom(settings, time.signal);
   try {
-    return await work(await buildNode(spec, context), context);
+    return await work(await buildTestbed(spec, context), context);
   } finally {
     time.signal.throwIfAborted();
   }

@@ -4,8 +4,10 @@ import { withSavedReproducers } from '../stages/last-failure.ts';
 import { outcomeOf, type Outcome } from '../stages/result.ts';
 import type { StageGroups, Verdict } from '../stages/run-stages.ts';
 import { stageLine, verdictLines } from '../stages/stage-lines.ts';
-import { buildForBothClocks, verifyStages, type BothClocks } from '../stages/verify.ts';
 import { stageNamed, standardStages, type AcceptedStageName } from '../stages/standard-stages.ts';
+import { buildTestbed } from '../stages/testbed/build-testbed.ts';
+import type { Testbed } from '../stages/testbed/testbed.ts';
+import { verifyStages } from '../stages/verify.ts';
 import { storedStageName } from '../support/former-names.ts';
 import { usage } from '../support/lab-error.ts';
 import { renderScreen } from './run-history.ts';
@@ -53,21 +55,21 @@ export async function verify(settings: VerifySettings = {}): Promise<VerifyResul
   using time = outOfTime();
   const spec = await specFrom(settings, true);
   const context = { ...(await contextFrom(settings, time.signal)), isThorough: settings.thorough };
-  const built = await buildForBothClocks(spec, { ...context, asGraded: settings.part !== undefined });
+  const testbed = await buildTestbed(spec, context);
   const groups = await withSavedReproducers(
-    built.node,
+    testbed,
     context.out,
-    await stagesFor(built, context.out, settings),
+    await stagesFor(testbed, context.out, settings),
   );
-  const verdict = await verifyStages(built, groups, context);
+  const verdict = await verifyStages(testbed, groups, context);
   time.signal.throwIfAborted();
   return new VerifyResult(describeNode(spec), verdict);
 }
 
-async function stagesFor(built: BothClocks, out: string, settings: VerifySettings): Promise<StageGroups> {
+async function stagesFor(testbed: Testbed, out: string, settings: VerifySettings): Promise<StageGroups> {
   const { part, stage } = settings;
   if (part === undefined)
-    return standardStages(built, out, {
+    return standardStages(testbed, out, {
       stages: stage === undefined ? undefined : [stage].flat().map(stageNamed),
     });
   const other = (['stage', 'thorough', 'adapter', 'expectedFailures'] as const).find((name) =>
@@ -80,6 +82,6 @@ async function stagesFor(built: BothClocks, out: string, settings: VerifySetting
   // Loaded lazily, because most tests need no rubric.
   const { partStages, rubricFor } = await import('../grade/rubric/part-stages.ts');
   const { partsNamed } = await import('../grade/rubric/rubric.ts');
-  const rubric = await rubricFor(built.node.spec);
-  return partStages(built.node, rubric, { only: partsNamed(part, rubric) });
+  const rubric = await rubricFor(testbed.node.spec);
+  return partStages(testbed, rubric, { only: partsNamed(part, rubric) });
 }

@@ -2,86 +2,78 @@
 import { listed } from '../check/format.ts';
 import { catalogue } from '../conformance/api/catalogue.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
-import { GuestError, type GuestProgram } from '../sim/guest/guest.ts';
-import { describeUnboundCallback, describeUnreadField } from '../sim/guest/source-hints.ts';
-import type { CoursePlanOptions } from '../sim/raftgo/course-plan.ts';
+import { GuestError } from '../sim/guest/guest.ts';
 import { guestErrorStage } from '../stages/guest-error.ts';
 import { inconclusiveStage, isUnmet, type StageResult } from '../stages/result.ts';
-import type { SelectionResult } from '../stages/selection/run-selection.ts';
+import type { Search } from '../stages/search/search.ts';
+import {
+  selectionStage,
+  type SelectionEvidence,
+  type SelectionOptions,
+  type SelectionResult,
+} from '../stages/selection/selection-stage.ts';
 import type { Selection } from '../stages/selection/selection.ts';
 import type { StageContext } from '../stages/stage.ts';
-import type { Step } from './steps.ts';
+import type { Host, Test } from '../stages/testbed/host.ts';
+import { clockFor, simulatorIn, type Testbed } from '../stages/testbed/testbed.ts';
+import { jobAttemptsMax } from '../support/overload.ts';
 
-export interface CheckpointResult extends StageResult {
+export interface CheckpointResult extends StageResult<Readonly<SelectionEvidence> | undefined> {
   /** Set if the result is inconclusive for a reason that no earlier step explains. */
   readonly lacks?: 'feature' | 'behaviour' | undefined;
 }
 
 export interface Checkpoints {
-  /** Whether the node runs in virtual time. Starters of earlier releases do not. */
-  readonly isVirtual: boolean;
-  /** Set in a browser, which leaves what needs real sockets and disks to the command line. */
-  readonly isOnlyVirtual?: boolean;
-  /** Runs in virtual time if the context has a program for it. */
+  /** Returns the clock on which a test would run, or undefined if it has no host. */
+  clockFor(test: Test): Host['clock'] | undefined;
   run(context: StageContext, selection: Selection): Promise<CheckpointResult>;
-  search(context: StageContext, search: NonNullable<Step['search']>): Promise<CheckpointResult>;
 }
 
-/** What runs the tests: the stages on the command line, or only the simulator in a browser. */
-export interface CheckpointTesters {
-  readonly guest: GuestProgram | undefined;
-  select(context: StageContext, selection: Selection): Promise<SelectionResult>;
-  search(context: StageContext, guest: GuestProgram, seeds: number, shape: SearchShape): Promise<StageResult>;
-}
+type CheckpointOptions = Pick<SelectionOptions, 'saveLinked'> & Pick<Search, 'shrink'>;
 
-export type SearchShape = Omit<CoursePlanOptions, 'seed'>;
-
-export function checkpointsWith(testers: CheckpointTesters): Checkpoints {
-  const { guest } = testers;
-  let isDeterministic = false;
+export function checkpointsOf(
+  testbed: Testbed,
+  { saveLinked, ...searching }: CheckpointOptions = {},
+): Checkpoints {
+  const run = selectionStage(testbed);
+  // A failed plan gets no reproducer, because that would use the test cases of later steps.
+  const options = { name: 'features', isCoursework: true, attempts: jobAttemptsMax, saveLinked };
+  const clockOf: Checkpoints['clockFor'] = (test) => clockFor(testbed, { ...test, isCheckpoint: true });
+  const simulator = clockOf({ kind: 'case' }) === 'virtual' ? simulatorIn(testbed) : undefined;
   return {
-    isVirtual: guest !== undefined,
-    run: (context, selection) =>
-      unlessGuestError(async () => {
-        const api = catalogue.filter((check) => selection.api.includes(check));
-        const result = asCheckpoint(
-          await testers.select({ ...context, virtual: guest && context.virtual }, { ...selection, api }),
-        );
-        if (guest !== undefined && isUnmet(result)) return withSourceHint(result, guest);
-        if (guest === undefined || isDeterministic) return result;
-        const { requireDeterministic } = await import('../sim/raftgo/guest-cluster.ts');
-        await requireDeterministic(guest);
-        isDeterministic = true;
+    clockFor: clockOf,
+    async run(context, given) {
+      const api = catalogue.filter((check) => given.api.includes(check));
+      const selection = {
+        ...given,
+        api,
+        search: given.search && { ...given.search, ...searching },
+        isCheckpoint: true,
+      };
+      try {
+        const result = asCheckpoint(await run({ ...context, stopsAtFailure: true }, selection, options));
+        if (isUnmet(result)) return withNote(result, simulator?.sourceHint?.());
+        await simulator?.requireDeterministic?.();
         return result;
-      }),
-    search: (context, { seeds, faults: kinds, ...shape }) =>
-      unlessGuestError(() => {
-        if (guest === undefined) throw new Error('only a guest has a search');
-        return testers.search(context, guest, seeds, { ...shape, kinds });
-      }),
+      } catch (error) {
+        // The step's own screen explains the error, so that it has the links to the tutorial.
+        if (error instanceof GuestError) return guestErrorStage('virtual time', error);
+        throw error;
+      }
+    },
   };
 }
 
-function withSourceHint(result: CheckpointResult, { sources }: GuestProgram): CheckpointResult {
-  const [{ screen }, note] = [result, describeUnboundCallback(sources) ?? describeUnreadField(sources)];
+function withNote(result: CheckpointResult, note: string | undefined): CheckpointResult {
+  const { screen } = result;
   if (screen === undefined || note === undefined) return result;
   return { ...result, screen: { ...screen, facts: [...(screen.facts ?? []), ['note', note]] } };
-}
-
-/** The step's own screen explains the error, so that it has the links to the tutorial. */
-async function unlessGuestError(run: () => Promise<CheckpointResult>): Promise<CheckpointResult> {
-  try {
-    return await run();
-  } catch (error) {
-    if (error instanceof GuestError) return guestErrorStage('virtual time', error);
-    throw error;
-  }
 }
 
 function asCheckpoint(result: SelectionResult): CheckpointResult {
   const { screen, evidence } = result;
   if (evidence.missing !== undefined) return notStarted(evidence.missing);
-  if (screen === undefined || evidence.run !== undefined) return result;
+  if (screen === undefined || (evidence.run ?? evidence.search) !== undefined) return result;
   const hasHint = evidence.cases?.evidence.results.some(({ outcome }) => outcome === 'advice') === true;
   return {
     ...result,

@@ -19,5 +19,6 @@ export async function labEndSelection(last: Step, steps: readonly Step[]): Promi
     cases: soFar.flatMap(({ cases }) => cases).filter(({ crashPlan }) => crashPlan !== undefined),
     plans,
     needs,
+    isEndToEnd: true,
   };
 }

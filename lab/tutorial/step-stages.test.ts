@@ -36,14 +36,14 @@ async function verify(
   isVirtual = false,
 ) {
   const stages = new StepStages(steps, {
-    isVirtual,
-    run(_, { cases }) {
+    clockFor: () => (isVirtual ? 'virtual' : 'real'),
+    run(_, { cases, search }) {
+      if (search) return Promise.resolve(results[node.search ?? 'passes']('seeds'));
       const step = steps.find(
         ({ id, cases: own }) => id in node && cases.some((each) => each === own.at(-1)),
       );
       return Promise.resolve(results[node[step?.id ?? ''] ?? 'passes'](step?.cases.at(-1)?.name ?? ''));
     },
-    search: () => Promise.resolve(results[node.search ?? 'passes']('seeds')),
   });
   const verdict = await runStages(stages.resume(progress), { out: '', signal: new AbortController().signal });
   const read = stages.explain()?.links.find(([label]) => label === 'read')?.[1];
@@ -66,9 +66,8 @@ test('resumes after the steps that passed, and stops at the first that fails', a
 
 test('a test case of an earlier step’s line links to that step too', async () => {
   const stages = new StepStages(steps, {
-    isVirtual: true,
+    clockFor: () => 'virtual',
     run: () => Promise.resolve(results.fails('late-acknowledgement-commits-nothing')),
-    search: () => Promise.resolve(results.passes('seeds')),
   });
   await runStages(stages.only(stepsNamed('2.2', steps)), { out: '', signal: new AbortController().signal });
   expect(stages.explain()?.links).toContainEqual(['taught in', stepsNamed('1.4', steps)[0]?.link]);

@@ -2,16 +2,8 @@
 import { nodesStart } from '../conformance/api/checks/start.ts';
 import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
 import type { Progress } from '../stages/progress.ts';
-import {
-  asRequired,
-  countOf,
-  exitCodeOf,
-  isUnmet,
-  outcomeOf,
-  skippedStage,
-  type StageResult,
-} from '../stages/result.ts';
-import type { Selection } from '../stages/selection/selection.ts';
+import { asRequired, countOf, exitCodeOf, isUnmet, outcomeOf, skippedStage } from '../stages/result.ts';
+import { selectionOf, type Selection } from '../stages/selection/selection.ts';
 import type { Stage } from '../stages/stage.ts';
 import type { CheckpointResult, Checkpoints } from './checkpoint.ts';
 import { labEndSelection, simulatedPart } from './lab-end.ts';
@@ -22,17 +14,25 @@ import { failureOf, stepCheckedBy, stepListing, stepsTeaching } from './teaching
 export class StepStages {
   readonly #steps: readonly Step[];
   readonly #checkpoints: Checkpoints;
+  /** Starters of earlier releases run in real time. */
+  readonly #isVirtual: boolean;
   readonly #results = new Map<Step, CheckpointResult>();
   #stop: { readonly step: Step; readonly result: CheckpointResult } | undefined;
 
   constructor(steps: readonly Step[], checkpoints: Checkpoints) {
     this.#steps = steps;
     this.#checkpoints = checkpoints;
+    this.#isVirtual = checkpoints.clockFor({ kind: 'case' }) === 'virtual';
   }
 
   /** The step that did not pass. */
   get next(): Step | undefined {
     return this.#stop?.step;
+  }
+
+  /** The result that stopped the call, or else that of the last step. */
+  get lastResult(): CheckpointResult | undefined {
+    return this.#stop?.result ?? [...this.#results.values()].at(-1);
   }
 
   /** Runs the given steps until one does not pass. */
@@ -68,14 +68,14 @@ export class StepStages {
 
   /** In real time, the earlier steps take too long for every call. */
   #needsRecheck(step: Step, result: CheckpointResult): boolean {
-    if (this.#checkpoints.isVirtual) return failureOf(result).name !== nodesStart.name;
+    if (this.#isVirtual) return failureOf(result).name !== nodesStart.name;
     return isUnmet(result) ? exitCodeOf(result) === 3 && result.lacks === undefined : step.endsLab;
   }
 
   #endsLab(step: Step): boolean {
     const result = this.#results.get(step);
     const hasPassed = this.#stop === undefined && result !== undefined && outcomeOf(result) === 'passed';
-    return hasPassed && step.endsLab && this.#checkpoints.isVirtual;
+    return hasPassed && step.endsLab && this.#isVirtual;
   }
 
   /** Returns the screen of the step to work on, with links to the tutorial. Undefined if none has stopped the call. */
@@ -112,14 +112,14 @@ export class StepStages {
   }
 
   async #selectionOf(step: Step): Promise<Selection> {
-    return this.#checkpoints.isVirtual ? simulatedPart(step) : await stepSelection(step);
+    return this.#isVirtual ? simulatedPart(step) : await stepSelection(step);
   }
 
   /** Runs the API checks and test cases of earlier steps in one pool. Their plans would take too long. */
   #recheck(earlier: readonly Step[], current: Step): Stage {
     return {
       name: 'earlier steps',
-      isVirtual: this.#checkpoints.isVirtual,
+      isVirtual: this.#isVirtual,
       run: async (context) => {
         const stop = this.#stop;
         // The reports of the current step's failure must stay.
@@ -142,14 +142,13 @@ export class StepStages {
     return {
       name: `lab ${step.lab}`,
       run: async (context) => {
-        const search = step.search && (await this.#checkpoints.search(context, step.search));
+        const search =
+          step.search && (await this.#checkpoints.run(context, selectionOf({ search: step.search })));
+        const hasRealHost = this.#checkpoints.clockFor({ kind: 'api', isEndToEnd: true }) !== undefined;
         const real =
-          this.#checkpoints.isOnlyVirtual === true || (search !== undefined && isUnmet(search))
+          !hasRealHost || (search !== undefined && isUnmet(search))
             ? undefined
-            : await this.#checkpoints.run(
-                { ...context, virtual: undefined },
-                await labEndSelection(step, steps),
-              );
+            : await this.#checkpoints.run(context, await labEndSelection(step, steps));
         const results = [search, real].filter((result) => result !== undefined);
         const result = {
           summary: '',
@@ -180,7 +179,7 @@ function pooled(selections: readonly Selection[]): Selection {
   };
 }
 
-function leftOut({ id, needs, link }: Step): StageResult {
+function leftOut({ id, needs, link }: Step): CheckpointResult {
   return skippedStage(`step ${id}`, 'feature', {
     reason: 'this step is optional',
     remedy: `To start it, read ${link}. It needs the features ${needs.join(', ')}.`,

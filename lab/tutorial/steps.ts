@@ -1,17 +1,17 @@
 /** Reads the steps of the tutorial and their checkpoints from `steps.yaml`. */
 import { join, parse } from 'node:path';
-import * as z from 'zod';
 import { propertyNames } from '../check/verdict.ts';
 import { catalogue } from '../conformance/api/catalogue.ts';
 import { allCases } from '../conformance/cases/all-cases.ts';
 import { features } from '../formats/history/features.ts';
-import { faultKinds } from '../formats/plan/fault.ts';
+import { planShapeSchema } from '../formats/plan/generate/plan-shape.ts';
 import { documentMebibytesMax, FileError, LocatedDocument } from '../formats/plan/located-document.ts';
 import { judgedPlan, propertySchema, readSelectedPlan } from '../stages/selection/selected-plan.ts';
 import type { Selection } from '../stages/selection/selection.ts';
 import { anchorOf } from '../support/anchor.ts';
 import { usage } from '../support/lab-error.ts';
 import { readText } from '../support/read-text.ts';
+import * as z from 'zod';
 
 function namesOf<T extends { readonly name: string }>(known: readonly T[], noun: string) {
   const element = z.string().transform((text, context): T => {
@@ -31,15 +31,10 @@ const stepSchema = z.strictObject({
   /** A plan of the default rubric. */
   plan: z.string().optional(),
   judgedBy: z.array(propertySchema).default([...propertyNames]),
-  /** The seeds that are searched in virtual time when the step ends a lab. Without `faults`, they have all kinds. */
-  search: z
-    .strictObject({
-      seeds: z.int().min(1),
-      faults: z.array(z.enum(faultKinds)).optional(),
-      features: z.array(z.enum(features)),
-      readOnly: z.boolean().optional(),
-      judgedBy: z.array(propertySchema),
-    })
+  /** The seeds that are searched in virtual time when the step ends a lab. */
+  search: planShapeSchema
+    .extend({ seeds: z.int().min(1), judgedBy: z.array(propertySchema) })
+    .transform(({ seeds, ...shape }) => ({ seeds, shape }))
     .optional(),
   /** A node that does not list these features has not started the step. */
   needs: z.array(z.enum(features)).default([]),

@@ -41,8 +41,8 @@ labs:
         checkedLater: [late-acknowledgement-commits-nothing, old-acknowledgements-not-counted]
         search:
           seeds: 4
-          faults: [partition, pause, message]
-          features: [rpc]
+          kinds: [partition, pause, message]
+          without: [snapshot, membership]
           # With writes, a node in the middle of lab 2 would violate rules that its author has yet to learn.
           readOnly: true
           judgedBy: [alive, answers, status-promises, messages]
@@ -122,8 +122,8 @@ labs:
         judgedBy: &writes [alive, answers, quorum, status-promises, recovers, linearizable-writes]
         search:
           seeds: 6
-          faults: [partition, pause, message, burst, quiet]
-          features: [rpc]
+          kinds: [partition, pause, message, burst, quiet]
+          without: [snapshot, membership]
           judgedBy:
             &writeRules [alive, answers, quorum, status-promises, messages, recovers, linearizable-writes]
 
@@ -155,7 +155,7 @@ labs:
           - kill-before-flush
         plan: power-cut.yaml
         judgedBy: *writes
-        search: { seeds: 6, features: [rpc], judgedBy: *writeRules }
+        search: { seeds: 6, without: [snapshot, membership], judgedBy: *writeRules }
 
   - title: Reads
     page: 4-reads.md
@@ -183,7 +183,7 @@ labs:
         judgedBy: &all [alive, answers, quorum, status-promises, recovers, linearizable]
         search:
           seeds: 6
-          features: [rpc]
+          without: [snapshot, membership]
           judgedBy:
             &allRules [alive, answers, quorum, status-promises, messages, converges, recovers, linearizable]
 
@@ -251,7 +251,7 @@ labs:
         needs: [snapshot]
         plan: left-behind.yaml
         judgedBy: *all
-        search: { seeds: 6, features: [rpc, snapshot], judgedBy: *allRules }
+        search: { seeds: 6, without: [membership], judgedBy: *allRules }
 
   - title: Membership changes
     page: 6-membership.md
@@ -304,7 +304,7 @@ labs:
         judgedBy: &members [alive, answers, quorum, status-promises, recovers, membership, linearizable]
         search:
           seeds: 6
-          features: [rpc, snapshot, membership]
+          without: [joint]
           judgedBy:
             &memberRules [
               alive,
@@ -332,4 +332,4 @@ labs:
         optional: true
         plan: swap.yaml
         judgedBy: *members
-        search: { seeds: 6, features: [rpc, snapshot, membership, joint], judgedBy: *memberRules }
+        search: { seeds: 6, judgedBy: *memberRules }

@@ -1,14 +1,14 @@
 /** Turns the screen of the command line into what the page shows. */
 import type { NodeLogs } from '../../formats/history/free-form-lines.ts';
 import { incarnationMark } from '../../formats/history/trace.ts';
-import type { FailureScreen, Row } from '../../results/report/failure-screen.ts';
 import type { SourceFile } from '../../raftgo/course-folder.ts';
+import type { FailureScreen, Row } from '../../results/report/failure-screen.ts';
 import { linesIn } from '../../sim/guest/stack-lines.ts';
 import type { StageResult } from '../../stages/result.ts';
 import type { Step } from '../../tutorial/steps.ts';
 import { failureOf } from '../../tutorial/teaching-step.ts';
 import type { Failure } from '../protocol.ts';
-import type { Report } from '../../stages/selection/simulator-testers.ts';
+import type { Report } from './report.ts';
 
 interface Stop {
   readonly screen: FailureScreen;

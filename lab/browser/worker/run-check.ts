@@ -2,16 +2,18 @@
 import { loadProgram } from '../../sim/browser/worker/load-program.ts';
 import { PythonUnavailable } from '../../sim/browser/worker/python-guest.ts';
 import { GuestError, type GuestProgram } from '../../sim/guest/guest.ts';
+import { guestSimulator } from '../../sim/simulator/guest-simulator.ts';
 import type { Progress } from '../../stages/progress.ts';
-import { isUnmet, outcomeOf, skippedChecks } from '../../stages/result.ts';
+import { outcomeOf, skippedChecks } from '../../stages/result.ts';
 import { runStages, type StageObserver } from '../../stages/run-stages.ts';
-import { checkpointsWith } from '../../tutorial/checkpoint.ts';
+import { memoryTestbed } from '../../stages/testbed/memory-testbed.ts';
+import { checkpointsOf } from '../../tutorial/checkpoint.ts';
 import { StepStages } from '../../tutorial/step-stages.ts';
 import { parseSteps } from '../../tutorial/steps.ts';
 import type { CheckEvent, CheckRequest } from '../protocol.ts';
 import { stepsYaml } from '../steps-assets.ts';
 import { describeFailure, printedIn } from './describe-failure.ts';
-import { SimulatorTesters } from '../../stages/selection/simulator-testers.ts';
+import { reportOf } from './report.ts';
 
 type Emit = (event: CheckEvent) => void;
 
@@ -20,8 +22,9 @@ const steps = parseSteps(stepsYaml, 'steps.yaml');
 export async function runCheck(request: CheckRequest, signal: AbortSignal, emit: Emit): Promise<void> {
   const guest = await load(request, emit);
   if (guest === undefined) return;
-  const testers = new SimulatorTesters(guest, request.locale);
-  const stages = new StepStages(steps, { ...checkpointsWith(testers), isOnlyVirtual: true });
+  const testbed = memoryTestbed(guestSimulator(guest), request.locale);
+  // Shrinking the plan of a failure would take up to 50 more runs.
+  const stages = new StepStages(steps, checkpointsOf(testbed, { shrink: false }));
   const outcomes = new Map(Object.entries(request.outcomes));
   const progress: Progress = {
     outcomes,
@@ -33,8 +36,8 @@ export async function runCheck(request: CheckRequest, signal: AbortSignal, emit:
   const verdict = await runStages(stages.resume(progress), { out: '', signal }, observer(emit));
   if (signal.aborted) return;
   const screen = stages.explain() ?? verdict.screen;
-  const report = screen === undefined ? testers.reports.at(-1) : testers.reports[Number(screen.report)];
-  const stage = verdict.stages.findLast((each) => isUnmet(each) && each.screen?.report === screen?.report);
+  const stage = stages.lastResult;
+  const report = reportOf(stage?.evidence ?? {}, request.locale);
   emit({
     kind: 'done',
     failure: screen && describeFailure({ screen, stage, report }, steps, guest.sources),

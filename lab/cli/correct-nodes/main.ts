@@ -7,20 +7,21 @@ import { spawn } from 'node:child_process';
 import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { nodeSpec } from '../../cluster/node-spec.ts';
+import { selectCases } from '../../conformance/cases/all-cases.ts';
+import type { TestCase } from '../../conformance/harness/test-case.ts';
+import { renderSuiteResult } from '../../conformance/report/render-results.ts';
+import { NodeNotTestable } from '../../conformance/runner/node-not-testable.ts';
+import { failedCases } from '../../conformance/runner/suite-result.ts';
 import { buildNode } from '../../prepare/build-node.ts';
+import { casesOf } from '../../sim/campaign/variant-campaign.ts';
+import { requireFakePeers, runCases } from '../../stages/run-cases.ts';
+import { testbedOf } from '../../stages/testbed/build-testbed.ts';
 import { usage } from '../../support/lab-error.ts';
 import { replaceFile } from '../../support/replace-file.ts';
 import { randomVariants } from '../../support/variants.ts';
-import { selectCases } from '../../conformance/cases/all-cases.ts';
-import type { TestCase } from '../../conformance/harness/test-case.ts';
-import { casesOf } from '../../sim/campaign/variant-campaign.ts';
-import { failedCases } from '../../conformance/runner/suite-result.ts';
-import { NodeNotTestable } from '../../conformance/runner/node-not-testable.ts';
-import { requireFakePeers, runCases } from '../../stages/run-cases.ts';
-import { renderSuiteResult } from '../../conformance/report/render-results.ts';
 import { interruptSignal } from '../interrupt.ts';
-import { readResults } from '../read-results.ts';
 import { logLine } from '../log-line.ts';
+import { readResults } from '../read-results.ts';
 
 interface Round {
   readonly node: string;
@@ -118,7 +119,11 @@ async function runRound({ name, cases, ...choice }: CorrectNode, round: number):
   const loops = Array.from({ length: round % 2 === 0 ? busyLoops : 0 }, () =>
     spawn(process.execPath, ['-e', busyLoop]),
   );
-  const run = await runCases(node, { out: dirname(file), signal: interrupt.signal }, cases).finally(() => {
+  const run = await runCases(
+    await testbedOf(node),
+    { out: dirname(file), signal: interrupt.signal },
+    cases,
+  ).finally(() => {
     for (const loop of loops) loop.kill('SIGKILL');
   });
   if (run.obstacle instanceof NodeNotTestable) throw run.obstacle;

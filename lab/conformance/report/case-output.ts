@@ -1,5 +1,5 @@
 /** Saves what the node printed during a test case, and shows it with the failure. */
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { FailureScreen } from '../../results/report/failure-screen.ts';
 import { replaceFile } from '../../support/replace-file.ts';
 import { caseException, exceptionUnlessQuoted, type HasOutput } from './case-exception.ts';
@@ -7,6 +7,11 @@ import { caseException, exceptionUnlessQuoted, type HasOutput } from './case-exc
 /** @param name the name of a test case or a reproducer */
 export function outputFile(folder: string, name: string): string {
   return join(folder, 'nodes', `${name}.log`);
+}
+
+/** @param report the path of `rules.html`, if it was written */
+export function outputBeside(report: string | undefined, name: string): string | undefined {
+  return report && outputFile(dirname(report), name);
 }
 
 /** @returns the path of the file, or undefined if there is no output to save */

@@ -1,5 +1,4 @@
 /** Describes failed conformance tests for the terminal. */
-import { dirname } from 'node:path';
 import type { Comparison } from '../../check/expected/expected-failures.ts';
 import { NodeStartError } from '../../cluster/cluster.ts';
 import { comparisonRows } from '../../results/report/comparison.ts';
@@ -17,7 +16,7 @@ import type { CaseGroup } from '../runner/findings.ts';
 import type { NodeNotTestable } from '../runner/node-not-testable.ts';
 import { skippedCases } from '../runner/skipped-cases.ts';
 import type { TestResult } from '../runner/test-result.ts';
-import { outputFile, withCaseOutput } from './case-output.ts';
+import { outputBeside, withCaseOutput } from './case-output.ts';
 import { describeFinding, ruleRow } from './describe-failure.ts';
 import { evidenceOf } from './failure-evidence.ts';
 import { groupBySection } from './sections.ts';
@@ -71,7 +70,7 @@ export function findingScreen(finding: CaseGroup, outcome: SuiteOutcome): Failur
     report,
     links: [],
   };
-  return withCaseOutput(screen, failure, report && outputFile(dirname(report), name));
+  return withCaseOutput(screen, failure, outputBeside(report, name));
 }
 
 function countRows(results: readonly TestResult[]): Row[] {

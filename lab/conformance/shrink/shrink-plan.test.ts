@@ -1,12 +1,17 @@
 import { beforeAll, expect, jest, test } from '@jest/globals';
+import { searchPlan } from '../../formats/plan/generate/plan-shape.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
-import { searchPlan, simulatePlan, type SimulatedRun } from '../../sim/search/search-seed.ts';
+import { referencePlanLimits, referenceSimulator } from '../../sim/simulator/reference-simulator.ts';
+import type { SimulatedRun } from '../../sim/simulator/simulator.ts';
 import { shrinkPlan, violationOf } from './shrink-plan.ts';
 
 async function failedRun(mutant: string): Promise<SimulatedRun> {
   const program = { kind: 'reference', mutant } as const;
   for (let seed = 1; seed <= 50; seed += 1) {
-    const run = await simulatePlan(program, { plan: searchPlan(program, { seed }) });
+    const run = await referenceSimulator(program).run({
+      plan: searchPlan(referencePlanLimits(seed), seed),
+      mode: { stalls: true },
+    });
     if (run.judgement.verdict === 'fail') return run;
   }
   throw new Error(`No seed fails for ${mutant}.`);

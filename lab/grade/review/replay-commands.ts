@@ -38,7 +38,9 @@ export function withReplays(
   { start, verify }: ReplayCommands,
 ): ItemGrade & { readonly replay?: string } {
   const { status } = item;
-  if (status.state !== 'lost') return item;
+  const { replay: own, replayFlags: flags } = ('first' in status ? status.first : undefined) ?? {};
+  const ofFirst = own ?? (flags && `${verify} ${flags}`);
+  if (status.state !== 'lost') return ofFirst === undefined ? item : { ...item, replay: ofFirst };
   const commandFor = (
     { seed, replay }: ItemEvidence,
     { property: check, replayFlags }: ItemFinding,
@@ -57,6 +59,6 @@ export function withReplays(
   return {
     ...item,
     status: { ...status, shown },
-    replay: kind === 'rules' ? `${verify} --stage conformance,crash-points` : start,
+    replay: ofFirst ?? (kind === 'rules' ? `${verify} --stage conformance,crash-points` : start),
   };
 }

@@ -22,7 +22,7 @@ const finding = {
 const notStarted = contractOutcome({
   checks: [],
   summary: '',
-  evidence: { findings: [finding], features: [] },
+  evidence: { findings: [finding], features: [], output: { logs: new Map() } },
 });
 const unbridged = { prepare: pass, contract: [notStarted, notStarted, notStarted] };
 const stopped: JobOutcome = { verdict: 'skipped', skipped: skip, bridgeFailure: skip.reason, ...noEvidence };

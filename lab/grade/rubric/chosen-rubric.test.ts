@@ -3,23 +3,23 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { writeSolution } from '../../../examples/mit/write-solution.ts';
+import { searchPlan } from '../../formats/plan/generate/plan-shape.ts';
 import { requestedPlan } from '../../formats/plan/generate/requested-plan.ts';
 import { faultTraits, restartsNodes } from '../../formats/plan/plan.ts';
 import { readCourseFolder } from '../../raftgo/course-folder.ts';
 import { combine } from '../../raftgo/go-test/skeleton.ts';
-import { generateCoursePlan } from '../../sim/raftgo/course-plan.ts';
-import { defaultRun, planRequest } from '../../stages/random-runs.ts';
+import { coursePlanLimits } from '../../sim/simulator/go-simulator.ts';
+import { clusterPlan, defaultRun, planRequest } from '../../stages/random-runs.ts';
 import { casesNamed } from '../../stages/selection/selection.ts';
-import { isAttempted, type SubmissionRecord } from '../submission/submission.ts';
 import { taskOf } from '../job-task.ts';
 import { requiredJobs } from '../score/required-jobs.ts';
+import { isAttempted, type SubmissionRecord } from '../submission/submission.ts';
 import { progressWith } from '../testdata/built-in-grade.ts';
 import { submission } from '../testdata/small-class.ts';
 import { chosenRubric, type RubricChoice } from './chosen-rubric.ts';
-import { caseNamesOf, rubricPoints, type Search } from './rubric.ts';
-import { clusterPlan, restrictedPlan } from './search-plans.ts';
+import { caseNamesOf, rubricPoints, type PartSearch } from './rubric.ts';
 
-async function searchOf(part: string): Promise<Search> {
+async function searchOf(part: string): Promise<PartSearch> {
   const search = (await chosenRubric({ part })).rubric.parts[0]?.search;
   if (search === undefined) throw new Error(`${part} has no search`);
   return search;
@@ -54,8 +54,8 @@ test('an optional step counts only if it is named', async () => {
 
 test('the last part searches with the plans of verify', async () => {
   const seed = 3;
-  expect(restrictedPlan(await searchOf('3d'), (kinds) => generateCoursePlan({ seed, kinds }))).toEqual(
-    generateCoursePlan({ seed }),
+  expect(searchPlan(coursePlanLimits, seed, await searchOf('3d'))).toEqual(
+    searchPlan(coursePlanLimits, seed),
   );
   const { options } = await planRequest(
     { program: { kind: 'reference' }, cluster: 'process', env: {} },
@@ -68,10 +68,7 @@ test('the last part searches with the plans of verify', async () => {
 
 test('the search of 3b neither restarts nor compacts', async () => {
   const search = await searchOf('3b');
-  for (const plan of [
-    clusterPlan(search, 1),
-    restrictedPlan(search, (kinds) => generateCoursePlan({ seed: 1, kinds })),
-  ]) {
+  for (const plan of [clusterPlan(search, 1), searchPlan(coursePlanLimits, 1, search)]) {
     expect(plan.schedule.length).toBeGreaterThan(20);
     expect(
       plan.schedule.filter(
@@ -128,7 +125,7 @@ test('a skeleton gives the parts and the tester, and a submission only its Raft'
 });
 
 test('the search of course code has only clusters of odd size', () => {
-  const sizes = Array.from({ length: 20 }, (_, seed) => generateCoursePlan({ seed }).voters.length);
+  const sizes = Array.from({ length: 20 }, (_, seed) => searchPlan(coursePlanLimits, seed).voters.length);
   expect(new Set(sizes)).toEqual(new Set([3, 5]));
 });
 

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { allCases } from '../../conformance/cases/all-cases.ts';
 import { buildNode } from '../../prepare/build-node.ts';
+import { testbedOf } from '../../stages/testbed/build-testbed.ts';
 import { retryIf, retryTest } from '../../support/testing/retry-test.ts';
 import { variants } from '../../support/variants.ts';
 import { edited, writePythonSolution } from '../../tutorial/testing/solution.ts';
@@ -48,11 +49,9 @@ const unsafeRecoveries = [
     const persistence = allCases.filter(({ part }) => part === 'persistence').map(({ name }) => name);
     await retryTest(3, async () => {
       const context = { out: join(directory, 'store'), signal: new AbortController().signal };
-      const { outcome } = await runRulesJob(
-        node,
-        context,
-        persistence.filter((name) => name === foundBy),
-      );
+      const { outcome } = await runRulesJob(await testbedOf(node), context, {
+        questions: persistence.filter((name) => name === foundBy),
+      });
       const grade = gradeWith(rubric, { cases: outcome.checks });
       retryIf(grade.earned === grade.maximum, 'the bug was missed');
       expect(Object.keys(lossesOf(grade))).toContain('persistence/score');

@@ -1,12 +1,11 @@
 /** Turns the parts of a rubric into stages, for `verify --part` and `verify --rubric`. Each item is one check. */
 import { listed } from '../../check/format.ts';
-import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import type { NodeSpec } from '../../cluster/node-spec.ts';
 import type { Progress } from '../../stages/progress.ts';
 import {
-  isUnmet,
   exitCodeOf,
   failedName,
+  isUnmet,
   skippedChecks,
   skippedStage,
   type CheckResult,
@@ -17,6 +16,7 @@ import { savedReproducerFile } from '../../stages/saved-failures.ts';
 import { asOneCheck } from '../../stages/selection/one-check.ts';
 import { selectionStage } from '../../stages/selection/selection-stage.ts';
 import type { StageContext } from '../../stages/stage.ts';
+import type { Testbed } from '../../stages/testbed/testbed.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { jobAttemptsMax } from '../../support/overload.ts';
 import { itemSelection } from './item-selection.ts';
@@ -50,9 +50,9 @@ export function partsLeft({ parts }: Rubric, { only, progress }: PartOptions): P
     .filter(({ items }) => items.length > 0);
 }
 
-export function partStages(node: BuiltNode, rubric: Rubric, options: PartOptions): StageGroups {
+export function partStages(testbed: Testbed, rubric: Rubric, options: PartOptions): StageGroups {
   const { only, progress, noDiskFaults } = options;
-  const run = selectionStage(node);
+  const run = selectionStage(testbed);
   const fileName = (part: Part, item: Item): string => itemFileName(rubric.parts, part.name, item.name);
 
   async function runItem(context: StageContext, part: Part, item: Item): Promise<StageResult> {

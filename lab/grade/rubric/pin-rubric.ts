@@ -4,10 +4,10 @@
  * finished grades valid, and gives late submissions the same tests.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { selectCases, allCases } from '../../conformance/cases/all-cases.ts';
-import { propertyNames } from '../../check/verdict.ts';
 import { judgesByAll } from '../../check/judged-by.ts';
-import { withDigest, type Item, type Part, type Rubric, type RulesItem } from './rubric.ts';
+import { propertyNames } from '../../check/verdict.ts';
+import { allCases, selectCases } from '../../conformance/cases/all-cases.ts';
+import { hasCheckpoints, withDigest, type Item, type Part, type Rubric, type RulesItem } from './rubric.ts';
 
 /**
  * Returns `rubric`, limited to the test cases and properties that were used when the class was graded before.
@@ -17,8 +17,11 @@ export function pinRubric(rubric: Rubric, earlier: readonly Rubric[]): Rubric {
   const parts = rubric.parts.map((part): Part => {
     const before = earlier.flatMap((candidate) => candidate.parts.filter(({ name }) => name === part.name));
     const itemsBefore = before.flatMap(({ items }) => items);
+    // In earlier releases, the labs of the tutorial had no search.
+    const { search: _, ...unsearched } = part;
+    const hadNoSearch = hasCheckpoints(rubric) && isSameWithoutSearch(part, before.at(-1));
     return {
-      ...part,
+      ...(hadNoSearch ? unsearched : part),
       judgedBy: pinProperties(part.judgedBy, before.at(-1)?.judgedBy ?? []),
       items: part.items.map((item) => pinItem(item, itemsBefore)),
     };
@@ -40,11 +43,16 @@ export function leftOutBy(pinned: Rubric, rubric: Rubric): ReadonlyMap<string, r
 
 function checksOf({ parts }: Rubric): ReadonlyMap<string, readonly string[]> {
   const checks = new Map<string, readonly string[]>();
-  for (const { name, judgedBy, items } of parts) {
+  for (const { name, judgedBy, items, search } of parts) {
+    if (search !== undefined) checks.set(`${name}/search`, [`${search.seeds} seeds`]);
     if (items.some((item) => item.kind === 'plan' || 'otherwise' in item)) checks.set(name, judgedBy);
     for (const item of items) if (item.kind === 'rules') checks.set(`${name}/${item.name}`, item.questions);
   }
   return checks;
+}
+
+function isSameWithoutSearch({ items }: Part, before: Part | undefined): boolean {
+  return before?.search === undefined && before?.items.at(-1)?.name === items.at(-1)?.name;
 }
 
 function pinProperties(now: readonly string[], before: readonly string[]): readonly string[] {

@@ -1,13 +1,17 @@
 /** A loaded rubric: a list of parts, such as elections or snapshots, whose items select their tests. */
 import { hash } from 'node:crypto';
-import * as z from 'zod';
+import { planShapeSchema } from '../../formats/plan/generate/plan-shape.ts';
 import { planSchema } from '../../formats/plan/plan.ts';
 import { usage } from '../../support/lab-error.ts';
 import { capsSchema, deductionsSchema, searchSchema } from './rubric-file.ts';
+import * as z from 'zod';
 
 export type Caps = z.infer<typeof capsSchema>;
 export type Deductions = z.infer<typeof deductionsSchema>;
-export type Search = z.infer<typeof searchSchema>;
+
+/** A rubric file can set only `without` of the plans' shape. The steps of the tutorial set more. */
+export const partSearchSchema = searchSchema.extend(planShapeSchema.shape);
+export type PartSearch = z.infer<typeof partSearchSchema>;
 
 const texts = z.array(z.string()).readonly();
 const aboutItem = {
@@ -68,7 +72,7 @@ const partSchema = z.strictObject({
   points: z.number().exactOptional(),
   /** The Raft rules whose violations set this part's cap. No other part lists them. */
   rules: texts.exactOptional(),
-  search: searchSchema.exactOptional(),
+  search: partSearchSchema.exactOptional(),
   /** The names of the part's tests in the instructor's skeleton. */
   courseTests: texts.exactOptional(),
 });
@@ -166,4 +170,13 @@ export function partsNamed(list: string | undefined, { parts }: Rubric): string[
     if (found !== undefined) return found;
     throw usage(`Unknown part "${part}". --part takes one of: ${names.join(', ')}.`);
   });
+}
+
+export function hasCheckpoints({ parts }: Rubric): boolean {
+  return parts.some(({ items }) => items.some(({ checkpoint }) => checkpoint !== undefined));
+}
+
+/** Returns the id of the step whose checkpoint has the item. */
+export function stepOf({ checkpoint }: Item): string | undefined {
+  return checkpoint?.replace('step ', '');
 }

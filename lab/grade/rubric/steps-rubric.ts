@@ -1,7 +1,7 @@
 /** The rubric of `grade --step`: a part for each lab of the tutorial, whose tests are the checkpoints. */
 import { readSteps, stepSelection, stepsNamed, type Step } from '../../tutorial/steps.ts';
 import { defaultRubric, readRubric } from './read-rubric.ts';
-import { withDigest, type Item, type Part, type Rubric } from './rubric.ts';
+import { partSearchSchema, withDigest, type Item, type Part, type Rubric } from './rubric.ts';
 import { withRules } from './rules-of-parts.ts';
 
 const pointsPerStep = 5;
@@ -21,6 +21,7 @@ export async function stepsRubric(list: string): Promise<Rubric> {
       judgedBy: own.find(({ plan }) => plan !== undefined)?.judgedBy ?? [],
       items: (await Promise.all(own.map(itemsOf))).flat(),
       points: pointsPerStep * own.length,
+      ...searchOf(own),
     })),
   );
   return withDigest({
@@ -28,6 +29,13 @@ export async function stepsRubric(list: string): Promise<Rubric> {
     title: 'The Raft tutorial',
     parts: withRules(parts, ({ step }) => labs.findIndex(([, own]) => own.some(({ id }) => id === step))),
   });
+}
+
+/** As in `verify --step`, the step that ends a lab also has a search. */
+function searchOf(steps: readonly Step[]): Pick<Part, 'search'> {
+  const search = steps.findLast(({ endsLab }) => endsLab)?.search;
+  // Parsing puts the fields in the order in which the journal returns them, on which a job's digest depends.
+  return search ? { search: partSearchSchema.parse({ seeds: search.seeds, ...search.shape }) } : {};
 }
 
 async function itemsOf(step: Step): Promise<Item[]> {

@@ -1,7 +1,8 @@
 /** Chooses between the test cases of a rubric item and its plan. */
+import { needsFallback } from '../../stages/selection/fallback.ts';
 import type { Item, PlanItem } from '../rubric/rubric.ts';
 import type { Job, SubmissionProgress } from '../work/job.ts';
-import { checksOfItem, isMostlyDecided, tallyOf } from './case-tally.ts';
+import { checksOfItem, tallyOf } from './case-tally.ts';
 
 /**
  * Returns the test that grades a rubric item. This is normally the item itself. But conformance tests need
@@ -15,9 +16,9 @@ export function testFor<I extends Item>(item: I, progress: SubmissionProgress): 
   const checks = checksOfItem(item, progress);
   const tally = tallyOf(checks);
   const isUnreadable = checks.some(({ cause }) => cause === 'unmapped' || cause === 'unexplained');
-  const appliesNone = checks.length > 0 && checks.every(({ cause }) => cause === 'feature');
+  const counts = { decided: tally.passed.length + tally.failed.length, undecided: tally.undecided.length };
   const needsRun = item.isWeighted
-    ? appliesNone || (isUnreadable && !isMostlyDecided(tally))
+    ? checks.length > 0 && needsFallback({ ...counts, isUnreadable })
     : isUnreadable && tally.failed.length === 0;
   return needsRun ? (item.otherwise ?? item) : item;
 }

@@ -1,16 +1,20 @@
 /** The status of a rubric item, with its evidence. */
 import { raftRules, type RaftRuleName } from '../../check/rules/rules.ts';
 import { failureLines } from '../../conformance/api/doctor.ts';
+import { allCases } from '../../conformance/cases/all-cases.ts';
 import type { ReproducerInfo } from '../../results/report/run-info.ts';
 import { describeSkip } from '../../support/check-outcome.ts';
 import type { CheckResult, Job, JobEvidence, JobFinding, JobSkip } from '../work/job.ts';
 
-/** A failed test case, contract check or property. */
-export interface ItemFinding extends JobFinding {
-  readonly seen?: string | undefined;
+export interface Replayable {
   readonly replay?: string | undefined;
   /** The flags of `verify` that repeat it, if it has no command of its own. */
   readonly replayFlags?: string | undefined;
+}
+
+/** A failed test case, contract check or property. */
+export interface ItemFinding extends JobFinding, Replayable {
+  readonly seen?: string | undefined;
   /** Whether it sets its part's cap, or is the first functional test that failed. Set only if the rubric has `caps`. */
   readonly isDecisive?: boolean;
   /** What its bug cost. Set only if the rubric has `deductions`. */
@@ -49,8 +53,15 @@ export type ItemStatus =
       readonly shown: readonly ItemEvidence[];
       /** In a rubric with deductions: the item's status if its failed test cases are ignored, unless it is a pass. */
       readonly remainder?: ItemStatus;
+      /** The first test that did not pass. */
+      readonly first?: Replayable | undefined;
     }
-  | { readonly state: 'unsupported'; readonly why: string; readonly reason?: string }
+  | {
+      readonly state: 'unsupported';
+      readonly why: string;
+      readonly reason?: string;
+      readonly first?: Replayable;
+    }
   | { readonly state: 'not-graded'; readonly why: string }
   | { readonly state: 'skipped'; readonly why: string; readonly skipped: JobSkip }
   | { readonly state: 'pending'; readonly next: Job | undefined };
@@ -61,11 +72,24 @@ export function skippedStatus(skipped: JobSkip): ItemStatus {
 
 export function unsupported(missingFeatures: readonly string[]): ItemStatus {
   const reason = `the node does not list ${missingFeatures.map((feature) => `"${feature}"`).join(' and ')} among the features in its status.`;
-  return { state: 'unsupported', why: `Not tried: ${reason}`, reason };
+  return {
+    state: 'unsupported',
+    why: `Not tried: ${reason}`,
+    reason,
+    first: { replayFlags: flagsNeeding(missingFeatures) },
+  };
+}
+
+/** Selects a test case that cannot run without one of the features. Each needs `rpc`. */
+export function flagsNeeding(missing: readonly string[]): string | undefined {
+  const testCase = allCases.find(({ needs = [] }) =>
+    ['rpc', ...needs].some((need) => missing.includes(need)),
+  );
+  return testCase && `--only ${testCase.name}`;
 }
 
 export function findingOf(result: CheckResult): ItemFinding {
-  const { check, says, text, failure, output = [], diagnosis, seen, replay } = result;
+  const { check, says, text, failure, output = [], diagnosis, seen, replay, replayFlags } = result;
   const report = failure === undefined ? text : failureLines(failure).join('\n');
   return {
     property: check,
@@ -74,6 +98,7 @@ export function findingOf(result: CheckResult): ItemFinding {
     expected: failure?.expected,
     seen: seen ?? failure?.seen,
     replay,
+    replayFlags,
     ...(diagnosis ?? (failure && contractDiagnosis(result))),
   };
 }

@@ -59,6 +59,12 @@ export function judgeSearchRun(...run: Parameters<typeof judgeItem>): JobOutcome
   };
 }
 
+/** Returns the violations of safety among a run's failed properties or, without any, those of liveness. */
+export function worstFindings(failed: readonly PropertyResult[]): JobFinding[] {
+  const { safety, liveness = [] } = Object.groupBy(failed, ({ concern }) => concern);
+  return (safety ?? liveness).map(findingOf);
+}
+
 /** Returns all violations of a run. */
 export function violationsOf(judgement: Judgement): JobFinding[] {
   const result = planOutcome(judgement);

@@ -8,7 +8,7 @@ import type { Blocker } from './blocker.ts';
 import { scoreOf, type Calculation } from './calculation.ts';
 import { missingFeatures } from './item-jobs.ts';
 import { isUngraded, notAttempted, type GradedStatus, type ItemGrade } from './item-score.ts';
-import { skippedStatus, unsupported, type ItemEvidence } from './item-status.ts';
+import { flagsNeeding, skippedStatus, unsupported, type ItemEvidence } from './item-status.ts';
 import { testsOfParts, type PartTests } from './part-tests.ts';
 import { requiredJobs, type Graded } from './required-jobs.ts';
 import { failuresIn, isDecided, type Failure, type TestResult } from './test-results.ts';
@@ -72,7 +72,11 @@ function notImplemented(part: Part, { submission, progress }: Graded): GradedSta
       reason: 'this Raft has no method Snapshot, which the skeleton has had since 2021',
       remedy: 'Name the parts of your course with --part, or its skeleton with --skeleton.',
     });
-  return { state: 'unsupported', why: 'Not tried: this Raft does not implement snapshots yet.' };
+  return {
+    state: 'unsupported',
+    why: 'Not tried: this Raft does not implement snapshots yet.',
+    first: { replayFlags: flagsNeeding(missing) },
+  };
 }
 
 const nothingApplies = {
@@ -108,7 +112,8 @@ function calculate(tests: PartTests, failures: readonly Failure[], caps: Caps): 
   if (failed.length === 0 && calculation.cap === 100)
     return { calculation, status: { state: 'earned', shown } };
   const why = failed.length === 0 ? [`The cap comes from ${worst?.test}.`] : listed('Not passed:', failed);
-  return { calculation, status: { state: 'lost', why: why.join('\n'), shown } };
+  const first = failed[0] && { replay: failed[0].replay, replayFlags: failed[0].replayFlags };
+  return { calculation, status: { state: 'lost', why: why.join('\n'), shown, first } };
 }
 
 /** Puts the failed checks into one list, and marks the first failure of each of the calculation's two numbers. */

@@ -1,6 +1,6 @@
 /** Lists the jobs that grade a submission by a rubric with caps. None is left out because another has failed. */
 import { isCourse } from '../disk-fault-items.ts';
-import type { Item, Part, Rubric } from '../rubric/rubric.ts';
+import { hasCheckpoints, type Item, type Part, type Rubric } from '../rubric/rubric.ts';
 import { isAttempted, isLabNode, type SubmissionRecord } from '../submission/submission.ts';
 import { searchJobs, type Job, type SubmissionProgress } from '../work/job.ts';
 import { featuresOf, missingFeatures, planJobs, testFor } from './item-jobs.ts';
@@ -40,15 +40,22 @@ export function requiredJobs(rubric: Rubric, graded: Graded): Job[] {
   return [...jobs, ...searchJobsOf(rubric, graded)];
 }
 
-/** A search exercises all parts up to its own. So it is that of the last part before the first that is not attempted. */
+/**
+ * A search exercises all parts up to its own. So it is that of the last part before the first that is not attempted.
+ * Each lab of the tutorial has its own.
+ */
 export function searchJobsOf(rubric: Rubric, graded: Graded): ReturnType<typeof searchJobs> {
   const { submission, progress } = graded;
   const gap = rubric.parts.findIndex((part) => !isAttempted(submission, part));
-  const part = implementedParts(rubric, graded).findLast(
+  const parts = implementedParts(rubric, graded).filter(
     (each) => each.search && (gap < 0 || rubric.parts.indexOf(each) < gap),
   );
   const isVirtual = progress.get('prepare')?.outcome.isSimulated === true;
-  return (part ? searchJobs(part) : []).filter(({ kind }) =>
-    kind === 'search' ? isVirtual || isLabNode(submission) : !isVirtual,
-  );
+  // Only a raft.go has no server and no files of its own, which a real cluster would test.
+  return parts
+    .slice(hasCheckpoints(rubric) ? 0 : -1)
+    .flatMap(searchJobs)
+    .filter(({ kind }) =>
+      kind === 'search' ? isVirtual || isLabNode(submission) : !(isVirtual && isCourse(submission)),
+    );
 }

@@ -2,7 +2,7 @@
 import { worstFirst, type Severity } from '../../check/rules/impacts.ts';
 import { describeSkip } from '../../support/check-outcome.ts';
 import { selectsCheck } from '../rubric/item-selection.ts';
-import type { Item, Part } from '../rubric/rubric.ts';
+import { stepOf, type Item, type Part } from '../rubric/rubric.ts';
 import {
   checksOf,
   finalOutcome,
@@ -15,7 +15,7 @@ import {
 } from '../work/job.ts';
 import { checksOfItem } from './case-tally.ts';
 import { featuresOf, missingFeatures, planJobs, testFor } from './item-jobs.ts';
-import { findingOf, type ItemEvidence } from './item-status.ts';
+import { findingOf, flagsNeeding, type ItemEvidence, type Replayable } from './item-status.ts';
 
 export interface Failure {
   readonly test: string;
@@ -33,7 +33,8 @@ export interface Failure {
  */
 const outcomes = ['failed', 'spoiled', 'blocked', 'skipped', 'passed'] as const;
 
-export interface TestResult {
+/** `replay` or `replayFlags` repeats a test that did not pass, although it has no failure. */
+export interface TestResult extends Replayable {
   readonly name: string;
   readonly outcome: (typeof outcomes)[number];
   readonly failures?: readonly Failure[];
@@ -64,6 +65,7 @@ export function combined(name: string, results: readonly TestResult[]): TestResu
 export function resultsOfItem(part: Part, item: Item, progress: SubmissionProgress): TestResult[] {
   const { name } = item;
   const test = testFor(item, progress);
+  const stepFlags = item.checkpoint && `--step ${stepOf(item)}`;
   const missing = test === undefined ? ['rpc'] : missingFeatures(test, progress);
   if (missing.length > 0) {
     const why = `the node does not list ${missing.join(' and ')} among its features`;
@@ -71,6 +73,7 @@ export function resultsOfItem(part: Part, item: Item, progress: SubmissionProgre
       name: each,
       outcome: 'failed',
       why,
+      replayFlags: stepFlags ?? flagsNeeding(missing),
     }));
   }
   if (item.kind === 'contract') {
@@ -79,7 +82,7 @@ export function resultsOfItem(part: Part, item: Item, progress: SubmissionProgre
     );
     return combined(
       name,
-      checks.flatMap((check) => resultOfCheck(check, `--only ${check.check}`)),
+      checks.flatMap((check) => resultOfCheck(check, stepFlags)),
     );
   }
   const jobs = test?.kind === 'plan' && runsPlans(part, progress) ? planJobs(part.name, test) : [];
@@ -92,10 +95,10 @@ export function resultsOfItem(part: Part, item: Item, progress: SubmissionProgre
   const cases = item.questions.flatMap((each): TestResult[] => {
     const check = checks.find((result) => result.check === each);
     if (check === undefined) return [withoutResult(each, progress, 'rules')];
-    // A step can require what is otherwise only advice.
+    // Earlier releases stored advice as a pass, even if the step required it.
     if (item.checkpoint !== undefined && check.examined?.hints !== undefined)
-      return [{ name: each, outcome: 'failed', why: `${check.says} ${check.text}` }];
-    return resultOfCheck(check, `--only ${each}`);
+      return [{ name: each, outcome: 'failed', why: `${check.says} ${check.text}`, replayFlags: stepFlags }];
+    return resultOfCheck(check, stepFlags);
   });
   return runs.length === 0 ? cases : [...cases.filter(isDecided), ...runs];
 }
@@ -111,8 +114,9 @@ export function resultsOfCourseTests(
     const check = checksOf(progress, 'skeleton-tests').find((result) => result.check === name);
     if (check === undefined) return [withoutResult(name, progress, 'skeleton-tests')];
     // A test that ends on neither clock has not passed. The grade is then marked for review.
-    if (check.cause === 'unexplained') return [{ name, outcome: 'failed', why: check.text }];
-    return resultOfCheck(check, check.replayFlags);
+    const replayFlags = check.replayFlags ?? `--stage course-tests --only '^${name}$'`;
+    if (check.cause === 'unexplained') return [{ name, outcome: 'failed', why: check.text, replayFlags }];
+    return resultOfCheck(check, replayFlags);
   });
 }
 
@@ -131,12 +135,13 @@ function withoutResult(name: string, progress: SubmissionProgress, job: string):
   };
 }
 
-function resultOfCheck(check: CheckResult, replayFlags: string | undefined): TestResult[] {
-  const { check: name, outcome, cause, text: why, skipped, diagnosis } = check;
+/** @param usualFlags repeat a check for which an earlier release stored none */
+function resultOfCheck(check: CheckResult, usualFlags = `--only ${check.check}`): TestResult[] {
+  const { check: name, outcome, cause, text: why, skipped, diagnosis, replayFlags = usualFlags } = check;
   if (outcome === 'not-tried') {
     // Some API checks are about responses that a correct node need never give. They have no remedy.
     if (cause === 'feature' || (cause === 'no-evidence' && skipped === undefined)) return [];
-    if (cause === 'earlier-failure') return [{ name, outcome: 'blocked', why }];
+    if (cause === 'earlier-failure') return [{ name, outcome: 'blocked', why, replayFlags }];
     return [{ name, outcome: cause === 'lab' ? 'spoiled' : 'skipped', why, skipped }];
   }
   if (outcome === 'pass' && diagnosis === undefined) return [{ name, outcome: 'passed' }];
@@ -172,7 +177,13 @@ export function resultOfRun(
     case 'undecided':
       return outcome.cause === 'lab'
         ? { name, outcome: 'spoiled', why: outcome.findings[0]?.summary ?? 'reason unknown' }
-        : { name, outcome: 'failed', why: 'the node did too little work for a verdict', runs: [evidence] };
+        : {
+            name,
+            outcome: 'failed',
+            why: 'the node did too little work for a verdict',
+            runs: [evidence],
+            replay: evidence.replay,
+          };
     case 'fail': {
       const failures = bySeed(evidence).map((run) => ({
         test: `${name}, seed ${run.seed}`,

@@ -50,3 +50,8 @@ export function isAttempted({ manifest }: SubmissionRecord, { name, items }: Par
 export function isLabNode({ manifest }: SubmissionRecord): boolean {
   return 'mutant' in manifest || 'reference' in manifest;
 }
+
+/** Whether the submission says that it is a starter which runs in virtual time. */
+export function isSimulatedStarter({ manifest }: SubmissionRecord): boolean {
+  return 'simulation' in manifest && manifest.steps === true;
+}

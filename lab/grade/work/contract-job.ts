@@ -1,12 +1,15 @@
 /** Converts the result of the stage `api` into the outcome of a grading job. */
 import { failureOf, renderFinding, storedOutcomes, type CheckFinding } from '../../conformance/api/doctor.ts';
-import type { ApiEvidence } from '../../stages/api-stage.ts';
+import type { ApiEvidence } from '../../stages/evidence.ts';
 import type { StageResult } from '../../stages/result.ts';
 import { describeSkip } from '../../support/check-outcome.ts';
 import { inconclusiveOutcome, outputLines, type CheckResult, type JobOutcome } from './job.ts';
 
 /** The outcome also records the features that all nodes list in their status. */
-export function contractOutcome({ checks, screen, evidence }: StageResult<ApiEvidence>): JobOutcome {
+export function contractOutcome(
+  { checks, screen, evidence }: StageResult<ApiEvidence>,
+  replayFlags?: (name: string) => string,
+): JobOutcome {
   const { findings, features } = evidence;
   const unmapped = findings
     .filter((finding) => finding.outcome === 'skipped')
@@ -28,7 +31,11 @@ export function contractOutcome({ checks, screen, evidence }: StageResult<ApiEvi
   if (open !== undefined && failed === undefined)
     return inconclusiveOutcome(findings.length === 0 ? 'contract' : open.name, open.reason);
   const output = outputLines(screen?.exception ?? [], 'api/nodes');
-  const stored = findings.map((finding) => ({ ...resultOf(finding), ...(finding === failed && { output }) }));
+  const stored = findings.map((finding) => ({
+    ...resultOf(finding),
+    ...(replayFlags && finding.outcome !== 'passed' && { replayFlags: replayFlags(finding.check) }),
+    ...(finding === failed && { output }),
+  }));
   return { verdict: 'examined', checks: stored, features: [...features] };
 }
 

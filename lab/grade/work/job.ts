@@ -3,13 +3,13 @@
  * rerun.
  */
 import * as z from 'zod';
-import { failureSchema } from '../../conformance/api/doctor.ts';
 import { severities } from '../../check/rules/impacts.ts';
+import { failureSchema } from '../../conformance/api/doctor.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { Row } from '../../results/report/failure-screen.ts';
 import { reproducerInfo } from '../../results/report/run-info.ts';
-import type { SimulatedProgram } from '../../sim/raftgo/course-program.ts';
-import type { Part, Search } from '../rubric/rubric.ts';
+import type { Simulator } from '../../sim/simulator/simulator.ts';
+import type { Part, PartSearch } from '../rubric/rubric.ts';
 
 export type Job =
   /** Copies the submission and builds it. */
@@ -23,9 +23,9 @@ export type Job =
   /** Runs the tests of the instructor's skeleton. On a retry, `only` lists the ones that were inconclusive. */
   | { readonly kind: 'skeleton-tests'; readonly only?: readonly string[] }
   /** Runs the stage `search` in virtual time. */
-  | { readonly kind: 'search'; readonly part: string; readonly search: Search }
+  | { readonly kind: 'search'; readonly part: string; readonly search: PartSearch }
   /** Runs the stage `cluster` with one seed. */
-  | { readonly kind: 'cluster'; readonly part: string; readonly search: Search; readonly seed: number }
+  | { readonly kind: 'cluster'; readonly part: string; readonly search: PartSearch; readonly seed: number }
   /** Runs a plan of the rubric with one seed. */
   | { readonly kind: 'plan'; readonly part: string; readonly item: string; readonly plan: Plan };
 
@@ -35,7 +35,7 @@ export function jobKey(job: Job): string {
   return job.kind === 'plan' ? `${job.part}/${job.item}/${job.plan.seed}` : job.kind;
 }
 
-export function searchJobs({ name: part, search }: Part): Extract<Job, { search: Search }>[] {
+export function searchJobs({ name: part, search }: Part): Extract<Job, { search: PartSearch }>[] {
   if (search === undefined) return [];
   const runs = Array.from(
     { length: search.clusterRuns },
@@ -114,14 +114,14 @@ const checkSchema = z.strictObject({
   output: z.array(z.string()).optional(),
   /** The command that replays the check, if it is a test case that failed in virtual time. */
   replay: z.string().optional(),
-  /** The flags of `verify` that repeat a test of the course. */
+  /** The flags of `verify` that repeat a check that did not pass. */
   replayFlags: z.string().optional(),
   /** The details of the failure, if this is a failed check of the stage `api`. */
   failure: failureSchema.optional(),
 });
 export type CheckResult = z.infer<typeof checkSchema>;
 
-/** How the job ran for a student's raft.go, if its class is graded in virtual time. */
+/** How the job ran, if its class is graded in virtual time. */
 const clock = {
   /** Set by a build whose submission is graded in virtual time. */
   isSimulated: z.literal(true).optional(),
@@ -131,19 +131,15 @@ const clock = {
   whyRealTime: z.string().optional(),
 };
 
-/** @param program the program that ran in virtual time, if any did */
+/** Only a raft.go is expected to run everything in virtual time, so only its jobs record their clock. */
 export function clockFields(
-  simulated: SimulatedProgram | undefined,
-  whyRealTime: string | undefined,
+  simulator: Simulator | undefined,
+  isSimulated: boolean,
+  whyRealTime?: string,
 ): Pick<JobEvidence, keyof typeof clock> {
-  // Grading runs no guest in virtual time.
-  const program = simulated !== undefined && 'goVersion' in simulated ? simulated : undefined;
-  // The edits of Go's runtime change the runs, as another version of Go does.
-  const edits = program?.isPrintSafe === true ? '' : ' (unedited runtime)';
-  return {
-    ...(program && { simulatedWith: `${program.goVersion}${edits}` }),
-    ...(whyRealTime !== undefined && { whyRealTime }),
-  };
+  const simulatedWith = simulator?.toolchain;
+  if (simulatedWith === undefined) return {};
+  return { ...(isSimulated && { simulatedWith }), ...(whyRealTime !== undefined && { whyRealTime }) };
 }
 
 export function outputLines(exception: readonly Row[], path: string): string[] {

@@ -1,11 +1,11 @@
 /** Describes a submission's built copy as a node. */
-import type { BuiltNode } from '../../hosts/choose-cluster.ts';
-import type { Program } from '../../cluster/node-spec.ts';
-import { courseProgram } from '../../raftgo/write-bridge.ts';
+import type { NodeSpec, Program } from '../../cluster/node-spec.ts';
 import type { Manifest } from '../../formats/manifest.ts';
+import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { buildNode } from '../../prepare/build-node.ts';
 import { manifestProgram } from '../../prepare/build-project.ts';
 import { imageOf } from '../../prepare/run-build.ts';
+import { courseProgram } from '../../raftgo/write-bridge.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
 import type { GradingCluster, Task } from './task.ts';
 
@@ -32,9 +32,17 @@ export async function nodeUnderTest(task: Task, directory: string): Promise<Buil
   const node = await gradedNode(cluster, programIn(directory));
   // A replay starts on the grader's machine, which need not be this one.
   const program = programIn(task.kind === 'plan' ? task.replayedFrom : directory);
-  const submitted = task.simulation && ({ kind: 'course', folder: task.simulation.folder } as const);
-  const spec = { ...node.spec, program: submitted ?? program };
+  const spec: NodeSpec =
+    task.simulation === undefined
+      ? { ...node.spec, program }
+      : { ...node.spec, cluster: 'auto', program: sourceOf(manifest, task.simulation.folder) ?? program };
   return { ...node, spec, program, labSyncsWrites: manifest.course !== undefined };
+}
+
+/** A simulation is replayed from the node's source. The reference node has none. */
+function sourceOf(manifest: Manifest, folder: string): NodeSpec['program'] | undefined {
+  if (manifest.course !== undefined) return { kind: 'course', folder };
+  return manifest.simulation && { kind: 'project', folder, manifest };
 }
 
 /** Without a program, returns the reference node. */

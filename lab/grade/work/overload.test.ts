@@ -4,15 +4,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
 import { NodeStartError, type Cluster } from '../../cluster/cluster.ts';
+import { checksIn } from '../../conformance/api/doctor.ts';
 import { FaultyCluster, type Fault } from '../../conformance/api/testdata/faulty-cluster.ts';
+import type { BuiltNode } from '../../hosts/choose-cluster.ts';
+import { apiStage } from '../../stages/api-stage.ts';
+import { despiteOverload, type Load } from '../../stages/overload.ts';
+import { testbedOf } from '../../stages/testbed/build-testbed.ts';
 import { itemStatus } from '../score/legacy/status-of-item.ts';
 import { examined, progress } from '../testdata/small-class.ts';
-import type { BuiltNode } from '../../hosts/choose-cluster.ts';
-import { checksIn } from '../../conformance/api/doctor.ts';
-import { apiStage } from '../../stages/api-stage.ts';
 import { contractOutcome } from './contract-job.ts';
 import { runRulesJob } from './rules-job.ts';
-import { despiteOverload, type Load } from '../../stages/overload.ts';
 
 const context = {
   out: mkdtempSync(join(tmpdir(), 'raft-lab-overload-')),
@@ -51,7 +52,7 @@ describe('a node that does not respond in the conformance tests', () => {
     ['is not graded on an overloaded machine', true, 'not-graded'],
     ['loses the points on an idle machine', false, 'lost'],
   ])('%s', async (_, isStarved, state) => {
-    const { outcome: rules } = await runRulesJob(nodeWith(silent, isStarved), context, item.questions);
+    const { outcome: rules } = await runRulesJob(await testbedOf(nodeWith(silent, isStarved)), context, item);
     expect(itemStatus('p', item, progress({ contract: examined({}, ['rpc']), rules }))).toMatchObject({
       state,
     });
@@ -75,7 +76,9 @@ describe('the doctor', () => {
     ['fails a node that never becomes leader, even on an overloaded machine', Infinity, true, 'fail'],
   ])('%s', async (_, ms, isStarved, expected) => {
     const node = nodeWith(leaderless(ms), isStarved);
-    const outcome = contractOutcome(await apiStage(node, context, { checks: checksIn(['status']) }));
+    const outcome = contractOutcome(
+      await apiStage(await testbedOf(node), context, { checks: checksIn(['status']) }),
+    );
     const checks = outcome.verdict === 'examined' ? outcome.checks : [];
     expect(checks.find(({ check }) => check === 'one-leader')?.outcome).toBe(expected);
   });

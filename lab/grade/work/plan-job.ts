@@ -1,5 +1,4 @@
 /** Runs one plan of a rubric item as a stage, and grades the run by the properties that judge the item's part. */
-import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import type { RunInfo } from '../../results/report/run-info.ts';
 import { describeLocation } from '../../results/story/source-story.ts';
 import type { StageResult } from '../../stages/result.ts';
@@ -7,24 +6,25 @@ import type { PlanEvidence } from '../../stages/selection/plan-stage.ts';
 import { selectionStage } from '../../stages/selection/selection-stage.ts';
 import { selectionOf, type SelectedPlan } from '../../stages/selection/selection.ts';
 import { interrupted, type StageContext } from '../../stages/stage.ts';
+import { simulatorIn, type Testbed } from '../../stages/testbed/testbed.ts';
 import { judgeItem, judgeSearchRun } from '../score/judge-item.ts';
 import { clockFields, type JobFinding, type JobOutcome } from './job.ts';
 
 export async function runPlanJob(
-  node: BuiltNode,
+  testbed: Testbed,
   context: StageContext,
   run: SelectedPlan,
 ): Promise<{ readonly outcome: JobOutcome; readonly stage: StageResult<PlanEvidence> }> {
   // A grade depends on all properties that the run violates.
   const toTheEnd = { ...context, stopsAtFailure: false };
   const { run: stage } = (
-    await selectionStage(node)(toTheEnd, selectionOf({ plans: [run] }), { name: 'plan' })
+    await selectionStage(testbed)(toTheEnd, selectionOf({ plans: [run] }), { name: 'plan' })
   ).evidence;
   // A part of a run is never graded, even if it has a verdict.
   if (stage === undefined || context.signal.aborted) throw interrupted('during a run');
   const { judgement, info, whyRealTime } = stage.evidence;
   const location = { run: run.fixed?.runId ?? info.directory, replay: info.replay };
-  const clock = clockFields(info.cluster === 'sim' ? context.virtual : undefined, whyRealTime);
+  const clock = clockFields(simulatorIn(testbed), info.cluster === 'sim', whyRealTime);
   const outcome = {
     ...(run.plan.judgedBy === undefined ? judgeSearchRun : judgeItem)(judgement, location),
     ...clock,

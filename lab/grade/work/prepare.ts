@@ -2,23 +2,25 @@ import { writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { buildLimits, type BuildEnd } from '../../hosts/build-watch.ts';
-import { BridgeLimit } from '../../raftgo/bridge-limit.ts';
-import { persisterLimitIn } from '../../raftgo/own-persister.ts';
-import { sourcesIn } from '../../raftgo/course-folder.ts';
-import { whyGoFailed } from '../../raftgo/go-environment.ts';
-import { writeBridgeInto } from '../../raftgo/write-bridge.ts';
-import { copySubmission, removeLinks } from '../submission/copy-submission.ts';
-import { makeFolder, makeFoldersWritable } from '../../support/make-folder.ts';
 import { limitedCommand, whyNotStarted } from '../../prepare/limited-command.ts';
 import { buildImage, imageOf, lastLines, runBuild } from '../../prepare/run-build.ts';
-import { programOnPath } from '../submission/work-folder.ts';
-import { buildModule } from './course-module.ts';
-import { noEvidence, failedOutcome, inconclusiveOutcome, type JobOutcome } from './job.ts';
+import { BridgeLimit } from '../../raftgo/bridge-limit.ts';
+import { sourcesIn } from '../../raftgo/course-folder.ts';
+import { whyGoFailed } from '../../raftgo/go-environment.ts';
+import { persisterLimitIn } from '../../raftgo/own-persister.ts';
+import { writeBridgeInto } from '../../raftgo/write-bridge.ts';
+import { describeOverload, despiteOverload, startLoadMeter } from '../../stages/overload.ts';
 import { LabError } from '../../support/lab-error.ts';
-import { clusterOf, goImage, nodeUnderTest } from './node-under-test.ts';
+import { makeFolder, makeFoldersWritable } from '../../support/make-folder.ts';
+import { copySubmission, removeLinks } from '../submission/copy-submission.ts';
+import { isLabNode } from '../submission/submission.ts';
+import { programOnPath } from '../submission/work-folder.ts';
 import { whyEngineFailed, whyNoSpace, whyNotInstalled, whyToolIsMissing } from './build-environment.ts';
-import { despiteOverload, describeOverload, startLoadMeter } from '../../stages/overload.ts';
-import type { TaskFolders, Task } from './task.ts';
+import { buildModule } from './course-module.ts';
+import { whyStarterIsReal } from './graded-testbed.ts';
+import { failedOutcome, inconclusiveOutcome, noEvidence, type JobOutcome } from './job.ts';
+import { clusterOf, goImage, nodeUnderTest } from './node-under-test.ts';
+import type { Task, TaskFolders } from './task.ts';
 
 /** `spawn` errors that indicate a shortage of resources, not a problem with the command. */
 const shortages = /\b(EAGAIN|ENOMEM|EMFILE|ENFILE)$/;
@@ -123,7 +125,11 @@ async function prepareOnce(
     ));
   if (failure !== undefined) return failure;
   const started = await tryCommand(task, copy);
-  if (started.verdict !== 'pass' || course === undefined) return started;
+  if (started.verdict !== 'pass') return started;
+  if (course === undefined)
+    return task.simulation === undefined || isLabNode(submission)
+      ? started
+      : withClock(started, await whyStarterIsReal(manifest, cluster, copy));
   const hasStub = (await sourcesIn(join(copy, course))).some(({ text }) => snapshotMethod.test(text));
   const outcome: JobOutcome = hasStub ? started : { ...started, predatesSnapshots: true };
   if (task.simulation === undefined) return outcome;
@@ -136,6 +142,10 @@ async function prepareOnce(
     limits,
     signal,
   });
+  return withClock(outcome, whyRealTime);
+}
+
+function withClock(outcome: JobOutcome, whyRealTime: string | undefined): JobOutcome {
   return whyRealTime === undefined ? { ...outcome, isSimulated: true } : { ...outcome, whyRealTime };
 }
 

@@ -10,7 +10,7 @@ import { isObstacle, TestPrograms } from '../../stages/course-tests/test-program
 import type { StageContext } from '../../stages/stage.ts';
 import { makeFoldersWritable } from '../../support/make-folder.ts';
 import { copySubmission, removeLinks, replaceCopy } from '../submission/copy-submission.ts';
-import { clockFields, noEvidence, type CheckResult, type JobOutcome } from './job.ts';
+import { noEvidence, type CheckResult, type JobOutcome } from './job.ts';
 import { goImage } from './node-under-test.ts';
 import type { Task, TaskFolders } from './task.ts';
 
@@ -80,7 +80,7 @@ async function runTests(
     .map(({ test }) => test);
   const why = real.length > 0 ? `virtual time alone cannot decide ${real.join(', ')}` : program.whyRealTime;
   const clause = why?.replace(/^./, (first) => first.toLowerCase()).replace(/\.$/, '');
-  return { verdict: 'examined', checks, features: [], ...clockFields(undefined, clause) };
+  return { verdict: 'examined', checks, features: [], ...(clause !== undefined && { whyRealTime: clause }) };
 }
 
 function checkOf({ test: check, outcome, problem }: DecidedTest): CheckResult {

@@ -1,17 +1,17 @@
 /** Grading tasks and their responses. They are plain data, so they can be sent to another machine. */
 import { join } from 'node:path';
 import type { ClusterKind } from '../../cluster/cluster.ts';
-import type { Starter } from '../../conformance/runner/node-profiles.ts';
+import type { Feature } from '../../formats/history/features.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { Skeleton } from '../../raftgo/go-test/skeleton.ts';
-import type { Search } from '../rubric/rubric.ts';
+import type { PartSearch } from '../rubric/rubric.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
 import type { Calibration, Widening } from './calibration.ts';
 import type { Job, JobOutcome } from './job.ts';
 
 export type GradingCluster = Exclude<ClusterKind, 'sim'>;
 
-/** A student's raft.go can be graded in the simulator, in virtual time. All other nodes run in real time. */
+/** A raft.go, a starter and the reference node can be graded in virtual time. All other nodes run in real time. */
 export const clocks = ['virtual', 'real'] as const;
 export type GradingClock = (typeof clocks)[number];
 
@@ -25,10 +25,10 @@ interface TaskBase {
   readonly buildSeconds: number;
   /** Set if the submission is graded in virtual time. */
   readonly simulation?: {
-    /** The folder of the submitted `raft.go` on the grader's machine, which a replay will build. */
+    /** Where a replay finds the node on the grader's machine: the submitted `raft.go`, or else the built copy. */
     readonly folder: string;
-    /** The command that replays a test case, without the name of the test case. */
-    readonly replayCase: string;
+    /** For a raft.go: the command that replays a test case, without the name of the test case. */
+    readonly replayCase?: string;
   };
 }
 
@@ -49,15 +49,27 @@ export interface PlanTask extends TaskBase {
 
 export interface SearchTask extends TaskBase, Pick<PlanTask, 'run' | 'replay'> {
   readonly kind: 'search';
-  readonly search: Search;
+  readonly search: PartSearch;
   readonly ignoredRules: readonly string[];
+}
+
+export interface ChecksTask extends TaskBase {
+  /** Set if the rubric consists of checkpoints: the id of the first step that lists each check. */
+  readonly steps?: Readonly<Record<string, string>>;
+}
+
+export interface RulesTask extends ChecksTask {
+  readonly kind: 'rules';
+  readonly questions: readonly string[];
+  /** The features that the node lists. */
+  readonly features?: readonly Feature[];
 }
 
 export type Task =
   /** `log` is the path of the build log, relative to the output folder. */
   | ({ readonly kind: 'prepare'; readonly log: string } & TaskBase)
-  | ({ readonly kind: 'contract'; readonly checks: readonly string[] } & TaskBase)
-  | ({ readonly kind: 'rules'; readonly questions: readonly string[]; readonly starter?: Starter } & TaskBase)
+  | ({ readonly kind: 'contract'; readonly checks: readonly string[] } & ChecksTask)
+  | RulesTask
   | ({ readonly kind: 'course-tests'; readonly pattern: string | undefined } & TaskBase)
   | ({
       readonly kind: 'skeleton-tests';

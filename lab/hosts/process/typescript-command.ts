@@ -16,7 +16,8 @@ export async function withTypeScriptNode(
   env = process.env,
 ): Promise<typeof argv> {
   const [program, ...args] = argv;
-  if (program !== 'node' || !/\.[cm]?ts$/.test(args[0] ?? '')) return argv;
+  const script = args.find((word) => !word.startsWith('-')) ?? '';
+  if (program !== 'node' || !/\.[cm]?ts$/.test(script)) return argv;
   const user = await sandboxUserOf(directory);
   for (const node of [program, process.execPath]) {
     const running = promisify(execFile)(node, probe, { cwd: '/', env, timeout: probeTimeoutMs, ...user });
@@ -32,6 +33,6 @@ export async function withTypeScriptNode(
   if (user === undefined) return argv;
   throw new LabError(
     'environment',
-    `${args[0]} needs Node 22.18 or newer, and submissions cannot access ${process.execPath}. Install such a Node for all users, or move the lab to a folder that they can read.`,
+    `${script} needs Node 22.18 or newer, and submissions cannot access ${process.execPath}. Install such a Node for all users, or move the lab to a folder that they can read.`,
   );
 }

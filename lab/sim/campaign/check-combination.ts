@@ -9,13 +9,14 @@ import { runSuite } from '../../conformance/runner/run-suite.ts';
 import { isDeviation, type TestResult } from '../../conformance/runner/test-result.ts';
 import { TestRunner } from '../../conformance/runner/test-runner.ts';
 import { violationOf } from '../../conformance/shrink/shrink-plan.ts';
+import { searchPlan } from '../../formats/plan/generate/plan-shape.ts';
 import { failureToExplain } from '../../results/story/build-story.ts';
 import { removeChunks } from '../../support/remove-chunks.ts';
 import { withVariants } from '../changed-node.ts';
 import { simulatedSingleNode } from '../conformance.ts';
-import { searchPlan } from '../search/search-seed.ts';
 import { searchSetup } from '../sim-plan.ts';
 import { simulateReference } from '../sim-run.ts';
+import { referencePlanLimits } from '../simulator/reference-simulator.ts';
 import type { ChangedNode } from '../world/world.ts';
 
 /** The name under which a seed of the search is listed among the test cases. */
@@ -123,7 +124,7 @@ async function runCases({ seed, cases }: Trial, mutant: ChangedNode): Promise<re
 }
 
 async function runSearch(seed: number, node: ChangedNode): Promise<CaseResult> {
-  const setup = searchSetup(searchPlan({ kind: 'reference' }, { seed }));
+  const setup = searchSetup(searchPlan(referencePlanLimits(seed), seed));
   const { judgement } = await simulateReference(node, setup, { stopsAtExit: true });
   const outcomes = {
     pass: 'passed',

@@ -3,7 +3,8 @@
  * summary of the run to the main thread.
  */
 import { parentPort } from 'node:worker_threads';
-import { runSearchSeed, type SearchTask } from '../search/search-seed.ts';
+import { seedResult, type SearchTask } from '../simulator/seed-result.ts';
+import { simulatorOf } from '../simulator/simulator-of.ts';
 import { checkCombination, type CombinationTask } from './check-combination.ts';
 import { runSeed, type SeedTask } from './seed-summary.ts';
 
@@ -17,6 +18,6 @@ port.on('message', (task: SeedTask | CombinationTask | SearchTask) => {
 });
 
 function run(task: SeedTask | CombinationTask | SearchTask): Promise<unknown> {
-  if ('program' in task) return runSearchSeed(task);
+  if ('program' in task) return simulatorOf(task.program).run(task).then(seedResult);
   return 'variants' in task ? checkCombination(task) : runSeed(task);
 }

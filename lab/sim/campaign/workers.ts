@@ -2,10 +2,10 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { LabError } from '../../support/lab-error.ts';
-import { siblingModule, threadArguments } from '../../support/sibling-module.ts';
 import { mutantNamed, mutants, type NamedMutant } from '../../support/mutants.ts';
-import type { SeedResult, SearchTask } from '../search/search-seed.ts';
+import { siblingModule, threadArguments } from '../../support/sibling-module.ts';
 import { simDefaults, type SimRunOptions } from '../sim-plan.ts';
+import type { SearchTask, SeedResult } from '../simulator/seed-result.ts';
 import type { CombinationResult, CombinationTask } from './check-combination.ts';
 import type { SeedSummary, SeedTask } from './seed-summary.ts';
 
@@ -98,9 +98,11 @@ export class Workers implements AsyncDisposable {
     return this.#distribute(tasks, async (worker, task) => onResult(await oneRun(worker, task)));
   }
 
-  /** Like `run`, for the seeds of a search. */
-  search(tasks: Iterable<SearchTask>, onResult: (result: SeedResult) => boolean): Promise<void> {
-    return this.#distribute(tasks, async (worker, task) => onResult(await oneRun(worker, task)));
+  /** Runs one seed of a search on the worker with the number `lane`, which must be idle. */
+  search(lane: number, task: SearchTask): Promise<SeedResult> {
+    const worker = this.#workers[lane];
+    if (worker === undefined) throw new RangeError(`the pool has no worker ${lane}`);
+    return oneRun(worker, task);
   }
 
   /** Gives each idle worker the next task, until `work` returns true. */

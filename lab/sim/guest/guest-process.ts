@@ -73,12 +73,18 @@ class GuestProcess {
   #uses = 0;
   #hasEnded = false;
 
-  constructor({ argv, directory, env, build }: GuestCommand) {
+  constructor({ argv, directory, env, build, sandbox }: GuestCommand) {
     this.build = build;
     const [input, output] = openPipes();
     this.#child = spawn('/bin/sh', ['-c', supervisor, 'sh', ...argv], {
       cwd: directory,
-      env: { ...process.env, PYTHONHASHSEED: '0', PYTHONDONTWRITEBYTECODE: '1', ...env },
+      ...sandbox?.user,
+      env: {
+        ...(sandbox?.environment ?? process.env),
+        PYTHONHASHSEED: '0',
+        PYTHONDONTWRITEBYTECODE: '1',
+        ...env,
+      },
       stdio: [input.read, output.write, output.write, 'pipe'],
       detached: true,
     });

@@ -1,4 +1,5 @@
 /** What the simulator needs from a guest, whether that is a process or runs in a browser. */
+import type { SandboxUser } from '../../os/sandbox-user.ts';
 import type { SourceFile } from '../../raftgo/course-folder.ts';
 import type { SourceLocation } from '../../results/story/source-story.ts';
 import { LabError } from '../../support/lab-error.ts';
@@ -16,6 +17,8 @@ export interface Guest {
 export interface GuestCommand {
   readonly argv: readonly string[];
   readonly directory: string;
+  /** Set for a submission: who runs it, and what it inherits in place of this process's environment. */
+  readonly sandbox?: { readonly user: SandboxUser | undefined; readonly environment: NodeJS.ProcessEnv };
   readonly env: Readonly<Record<string, string>>;
   /** Differs for each build, so that no process of an earlier one is reused. */
   readonly build: string;

@@ -4,9 +4,11 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { argvOf } from '../../cluster/node-spec.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
+import { sandboxUserOf } from '../../os/sandbox-user.ts';
 import { messageOf, usage } from '../../support/lab-error.ts';
 import { prepareGuestProcesses } from './guest-process.ts';
 import type { GuestProgram } from './guest.ts';
+import { loadSandboxedGuest } from './sandboxed-guest.ts';
 
 export interface BuiltGuest {
   readonly node: Pick<BuiltNode, 'spec' | 'program' | 'kind'>;
@@ -31,6 +33,9 @@ export async function loadGuest(node: BuiltGuest['node']): Promise<BuiltGuest | 
   )
     return undefined;
   const { directory } = program;
+  // A replay of a graded run names the submission's copy. The watchdog ends its processes.
+  if ((await sandboxUserOf(directory)) !== undefined)
+    return { node, program: (await loadSandboxedGuest(directory, simulation)).program };
   const sources = await Promise.all(
     simulation.sources.map(async (path) => {
       const text = await readFile(join(directory, path), 'utf8').catch((error: unknown) => {

@@ -5,9 +5,10 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { writeSolution } from '../../../examples/mit/write-solution.ts';
 import { folder, latest, raftLab } from '../../cli/testdata/command-line.ts';
+import { searchPlan } from '../../formats/plan/generate/plan-shape.ts';
 import { startsNatively } from '../../raftgo/starts-natively.ts';
+import { coursePlanLimits } from '../simulator/go-simulator.ts';
 import { buildForSimulator } from './build-for-simulator.ts';
-import { generateCoursePlan } from './course-plan.ts';
 import { simulateCourse } from './simulate-course.ts';
 
 const hasGo = spawnSync('go', ['version']).status === 0;
@@ -17,7 +18,8 @@ if (!hasGo) process.stderr.write('\nSKIPPED: the tests of buildForSimulator did 
 async function simulate(course: string, env: Record<string, string> = {}) {
   const built = await buildForSimulator({ course, env });
   if (!('program' in built)) throw new Error(`${built.reason}\n${built.output}`);
-  return () => simulateCourse(built.program, { plan: generateCoursePlan({ seed: 1, durationMs: 2_000 }) });
+  return () =>
+    simulateCourse(built.program, { plan: searchPlan(coursePlanLimits, 1, { durationMs: 2_000 }) });
 }
 
 (hasGo ? describe : describe.skip)('with Go', () => {

@@ -16,7 +16,6 @@ export interface CourseChoice {
 }
 
 export interface BuiltCourse {
-  readonly choice: CourseChoice;
   readonly folder: CourseFolder;
   readonly program: CourseProgram;
 }
@@ -49,5 +48,5 @@ export async function buildForSimulator(
   const program = loadCourseProgram(bytes, env);
   if (program.failedStart !== undefined && (await startsNatively(course, { hints, env, signal })))
     return program.failedStart;
-  return { choice: { course, hint, env }, folder, program };
+  return { folder, program };
 }

@@ -6,16 +6,17 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { writeSolution } from '../../../examples/mit/write-solution.ts';
+import { searchPlan } from '../../formats/plan/generate/plan-shape.ts';
 import { buildCourseWasm } from '../../raftgo/build-wasm.ts';
 import { runtimeOverlay } from '../../raftgo/runtime-edits.ts';
 import { courseProgram, writeBridgeInto } from '../../raftgo/write-bridge.ts';
 import { judgeStored } from '../../results/run-store/stored-run.ts';
+import { writeSimulatedRun } from '../../stages/testbed/write-simulated-run.ts';
+import { coursePlanLimits } from '../simulator/go-simulator.ts';
 import { realConditions } from '../world/conditions.ts';
-import { generateCoursePlan } from './course-plan.ts';
 import { loadCourseProgram, type CourseProgram } from './course-program.ts';
 import type { CourseRunOptions, SourceLine } from './course-run.ts';
 import { simulateCourse } from './simulate-course.ts';
-import { storeCourseRun } from './store-course-run.ts';
 import { addPrints } from './testdata/with-prints.ts';
 
 const hasGo = spawnSync('go', ['version']).status === 0;
@@ -53,10 +54,10 @@ const seeds = [1, 2];
   afterAll(() => rm(home, { recursive: true, force: true }));
 
   const runSeed = (seed: number, options: Partial<CourseRunOptions> = {}, built = program) =>
-    simulateCourse(built, { plan: generateCoursePlan({ seed, durationMs: 4_000 }), ...options });
+    simulateCourse(built, { plan: searchPlan(coursePlanLimits, seed, { durationMs: 4_000 }), ...options });
 
   function misbehave(snapshotEntries: number, recordsStacks = false) {
-    const plan = { ...generateCoursePlan({ seed: 1, durationMs: 2_000 }), schedule: [], snapshotEntries };
+    const plan = { ...searchPlan(coursePlanLimits, 1, { durationMs: 2_000 }), schedule: [], snapshotEntries };
     return simulateCourse(program, { plan, conditions, stalls: 'none', recordsStacks });
   }
 
@@ -177,7 +178,7 @@ const seeds = [1, 2];
       expect(run.limit).toMatchObject({ kind });
       expect(run.judgement.verdict).toBe('undecided');
       const directory = join(home, `run-${behaviour}`);
-      await storeCourseRun(directory, run);
+      await writeSimulatedRun(directory, run);
       const { properties, skipped } = await judgeStored({ plan: run.plan, history: run.history }, directory);
       expect({ properties, skipped }).toEqual({
         properties: run.judgement.properties,

@@ -8,15 +8,17 @@ import { runCampaign, type CampaignResult } from '../../sim/campaign/campaign.ts
 import type { SeedSummary } from '../../sim/campaign/seed-summary.ts';
 import type { CampaignOptions } from '../../sim/campaign/workers.ts';
 import { changedNode } from '../../sim/changed-node.ts';
-import { recordOf } from '../../sim/search/subject-record.ts';
-import type { Reference } from '../../sim/search/subject.ts';
 import { generateSimRun, type SimRunOptions } from '../../sim/sim-plan.ts';
+import { referenceSimulator } from '../../sim/simulator/reference-simulator.ts';
+import type { Reference } from '../../sim/simulator/simulator.ts';
 import { replayCommand } from '../../support/lab-command.ts';
 import { openOutput } from '../../support/make-folder.ts';
 import { replaceFile } from '../../support/replace-file.ts';
-import type { CheckedRun } from '../run-result.ts';
 import { countOf, type CheckResult, type StageResult } from '../result.ts';
+import type { CheckedRun } from '../run-result.ts';
 import type { StageContext } from '../stage.ts';
+import { fileStore, simulatedRecord } from '../testbed/file-store.ts';
+import type { TestedNode } from '../testbed/testbed.ts';
 import { simulatedRunStage, type SimulatedRunOptions } from './simulated-run.ts';
 
 interface CampaignEvidence {
@@ -24,7 +26,11 @@ interface CampaignEvidence {
   readonly firstFailure: StageResult<CheckedRun> | undefined;
 }
 
-const simulated = { stalls: false, invariants: true };
+const mode = { stalls: false, invariants: true };
+
+function testedNodeOf(program: Reference): TestedNode {
+  return { spec: { program, cluster: 'auto', env: {} }, program, kind: 'process' };
+}
 
 /** Runs one seed of a campaign. */
 export function invariantRunStage(
@@ -33,9 +39,10 @@ export function invariantRunStage(
   run: SimRunOptions,
   options: Pick<SimulatedRunOptions, 'first' | 'onDigest'> = {},
 ): Promise<StageResult<CheckedRun>> {
-  return simulatedRunStage(node, context, generateSimRun(run).plan, {
+  const simulation = { simulator: referenceSimulator(node), store: fileStore(testedNodeOf(node)) };
+  return simulatedRunStage(simulation, context, generateSimRun(run).plan, {
     ...options,
-    ...simulated,
+    mode,
     shrink: false,
   });
 }
@@ -57,7 +64,7 @@ export async function campaignStage(
     await fillRunDirectory(
       folderOf(seed),
       generateSimRun({ ...options, seed }).plan,
-      recordOf(node, simulated),
+      simulatedRecord(testedNodeOf(node), mode),
     );
   await replaceFile(join(out, 'sim-latest.json'), `${JSON.stringify(result, null, 2)}\n`);
   const first = notPassed.find(({ verdict }) => verdict === 'fail');

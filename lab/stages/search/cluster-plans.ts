@@ -1,18 +1,19 @@
 /** Fits the generated plans of the search to a real node. */
-import type { Facts } from '../../check/facts/facts.ts';
 import { planOptionsForAdapter } from '../../adapters/load-adapter.ts';
-import { fixedSizeOf } from '../../hosts/cluster-size.ts';
-import type { NodeSpec } from '../../cluster/node-spec.ts';
+import type { Facts } from '../../check/facts/facts.ts';
 import type { SkippedCheck } from '../../check/property.ts';
+import type { NodeSpec } from '../../cluster/node-spec.ts';
+import type { PlanLimits } from '../../formats/plan/generate/plan-shape.ts';
 import { generateTriggeredPlan } from '../../formats/plan/generate/triggered-plan.ts';
 import { faultKinds, faultTraits, type Plan } from '../../formats/plan/plan.ts';
+import { fixedSizeOf } from '../../hosts/cluster-size.ts';
 import { defaultRun, planRequest } from '../random-runs.ts';
 
 const adapterRemedy =
   'Add it to the adapter. Snapshots also need snapshotIndex in its status (docs/adapter.md).';
 
 interface ClusterPlans {
-  readonly planOf: (seed: number) => Plan;
+  readonly limits: PlanLimits;
   /** The kinds of faults that the plans leave out. */
   readonly skippedFaults: readonly SkippedCheck[];
 }
@@ -46,7 +47,7 @@ export async function clusterPlans(
       reason: 'the search reverts its membership changes, which this store may not allow',
       remedy: 'There is nothing to fix: the cluster run changes the membership.',
     });
-  const common = {
+  const limits = {
     times: options.times,
     // A short run is quicker to shrink and to replay.
     rounds: 2,
@@ -55,7 +56,7 @@ export async function clusterPlans(
     features: [...probe.features],
   };
   return {
-    planOf: (seed) => generateTriggeredPlan({ ...common, seed }),
+    limits,
     skippedFaults: [...skips].map(([name, skip]) => ({ name, ...skip })),
   };
 }

@@ -1,77 +1,90 @@
-/** The loop of a search in real time: one cluster after another, with consecutive seeds. */
-import { rm } from 'node:fs/promises';
+/** The loop of every search, on any host. */
+import type { OverallVerdict } from '../../check/verdict.ts';
 import { seedMax } from '../../formats/plan/generate/generate-plan.ts';
-import { isTriggered } from '../../formats/plan/plan.ts';
-import type { Judgement } from '../../check/verdict.ts';
-import { doubtOf } from '../../sim/search/doubt.ts';
+import type { StageResult } from '../result.ts';
 import type { CheckedRun } from '../run-result.ts';
-import type { ClusterEvidence } from '../cluster-stage.ts';
-import { outcomeOf, type StageResult } from '../result.ts';
-import {
-  addRun,
-  concludeSearch,
-  decidedBy,
-  emptyTally,
-  type SearchEvidence,
-  type SearchResult,
-} from './tally.ts';
+import type { Search, Searcher, SeedRun } from './search.ts';
+import { addRun, concludeSearch, emptyTally, type SearchEvidence, type SearchResult } from './tally.ts';
 
-interface Runs extends Pick<SearchEvidence, 'skippedFaults'> {
-  readonly ms: number;
-  readonly firstSeed: number;
-  readonly signal?: AbortSignal;
-  /** This many runs start even if the time is up. */
-  readonly runsMin?: number;
-  /** Whether the user asked for each run: all of them stay stored, and an inconclusive one ends the search. */
-  readonly isEachRequired?: boolean;
-  readonly runSeed: (seed: number, leftMs: number) => Promise<StageResult<ClusterEvidence>>;
+export async function searchRuns(
+  searcher: Searcher,
+  { seeds, kindOf, reportsPass }: Search,
+  signal: AbortSignal,
+): Promise<SearchResult> {
+  let tally: SearchEvidence = { ...emptyTally, skippedFaults: searcher.skippedFaults ?? [] };
+  const failed = new Map<string | undefined, SeedRun>();
+  /** The first run with each other verdict. */
+  const first: Partial<Record<OverallVerdict, SeedRun>> = {};
+  for await (const run of seedRuns(searcher, signal, seeds)) {
+    if (run.verdict === 'fail') {
+      const kind = kindOf?.(run.failed);
+      if (!failed.has(kind)) failed.set(kind, run);
+      if (kindOf === undefined) break;
+      continue;
+    }
+    const before = tally;
+    tally = addRun(tally, run);
+    first[run.verdict] ??= run;
+    if (!isWorthKeeping(before, tally)) await run.discard?.();
+  }
+  const doubted = searcher.requiresEach ? (first.error ?? first.undecided) : undefined;
+  const other = doubted ?? (reportsPass === true && !signal.aborted ? first.pass : undefined);
+  const reports: StageResult<CheckedRun>[] = [];
+  for (const run of failed.size > 0 || other === undefined ? failed.values() : [other])
+    reports.push(await run.report(tally));
+  const [decisive] = reports;
+  if (decisive !== undefined)
+    return { ...decisive, evidence: { ...tally, runs: reports.map(({ evidence }) => evidence) } };
+  const result = concludeSearch(tally);
+  return searcher.annotate?.(result) ?? result;
+}
+
+/** Yields the runs in the order of their seeds, so that the number of lanes never changes a result. */
+async function* seedRuns(searcher: Searcher, signal: AbortSignal, seeds = Infinity): AsyncGenerator<SeedRun> {
+  const { firstSeed, runsMin, lanes } = searcher;
+  const endMs = performance.now() + searcher.ms;
+  const idle = Array.from({ length: lanes }, (_, lane) => lane);
+  const queue: {
+    readonly run: ReturnType<Searcher['run']>;
+    readonly ended: Promise<void>;
+    hasEnded?: true;
+  }[] = [];
+  let started = 0;
+  const hasNext = (): boolean =>
+    !signal.aborted && started < seeds && (started < runsMin || performance.now() < endMs);
+  const start = (lane: number): void => {
+    const run = searcher.run((firstSeed + started) % (seedMax + 1), {
+      lane,
+      leftMs: Math.round(endMs - performance.now()),
+    });
+    const ended = Promise.allSettled([run]).then(([{ status }]) => {
+      entry.hasEnded = true;
+      if (status === 'fulfilled') idle.push(lane);
+    });
+    const entry: (typeof queue)[number] = { run, ended };
+    queue.push(entry);
+    started += 1;
+  };
+  try {
+    for (;;) {
+      while (queue[0]?.hasEnded === true) {
+        const run = await queue.shift()?.run;
+        if (run === undefined) return;
+        yield run;
+      }
+      for (const lane of idle.splice(0)) if (hasNext()) start(lane);
+      if (queue.length === 0) return;
+      await Promise.race(queue.filter(({ hasEnded }) => hasEnded !== true).map(({ ended }) => ended));
+    }
+  } finally {
+    await searcher.close?.();
+  }
 }
 
 const inconclusiveKeptMax = 3;
-
-export async function searchRuns(options: Runs): Promise<SearchResult> {
-  const { ms, firstSeed, signal, runsMin = 1, isEachRequired = false, skippedFaults = [], runSeed } = options;
-  const endMs = performance.now() + ms;
-  let tally: SearchEvidence = { ...emptyTally, skippedFaults };
-  for (let runs = 0; signal?.aborted !== true && (runs < runsMin || performance.now() < endMs); runs += 1) {
-    const result = await runSeed((firstSeed + runs) % (seedMax + 1), Math.round(endMs - performance.now()));
-    const { judgement, outcome } = result.evidence;
-    if (outcomeOf(result) === 'failed' || (isEachRequired && outcomeOf(result) !== 'passed'))
-      return decidedBy(result, tally);
-    const before = tally;
-    if (!outcome.interrupted) tally = counted(tally, judgement);
-    if (!isEachRequired && !isWorthKeeping(before, tally)) await discard(result.evidence);
-    if (outcome.interrupted) break;
-  }
-  return concludeSearch(tally);
-}
-
-export function discard({ info }: CheckedRun): Promise<void> {
-  return rm(info.directory, { recursive: true, force: true });
-}
 
 /** Whether the last run was one of the first inconclusive ones, or the first with some expected failure. */
 function isWorthKeeping(before: SearchEvidence, { expected, inconclusive }: SearchEvidence): boolean {
   if (expected.length > before.expected.length) return true;
   return inconclusive.length > before.inconclusive.length && inconclusive.length <= inconclusiveKeptMax;
-}
-
-function counted(tally: SearchEvidence, judgement: Judgement): SearchEvidence {
-  const { facts, comparison } = judgement;
-  const planned = new Set(facts.plan.schedule.filter(isTriggered).map(({ id }) => id));
-  const faults = facts.steps.filter(({ step, last }) => planned.has(step) && last.value.stage === 'over');
-  const examined = {
-    steps: faults.length,
-    stepsAtEvents: faults.filter(({ last }) => last.value.trigger !== undefined).length,
-    operations: facts.operations.filter(({ outcome }) => outcome === 'ok').length,
-    peerMessages: facts.messages?.filter((line) => 'call' in line || 're' in line).length ?? 0,
-  };
-  // A plan with triggered faults requires no coverage, so its run passes even if none of them began.
-  const doubt =
-    doubtOf(judgement) ?? (planned.size > 0 && faults.length === 0 ? 'no fault was injected' : undefined);
-  const disks = tally.skippedDiskFaults ?? facts.skippedDiskFaults;
-  return {
-    ...addRun(tally, { seed: facts.plan.seed, doubt, examined, expected: comparison?.expected ?? [] }),
-    skippedDiskFaults: disks && { reason: disks.reason, remedy: disks.remedy },
-  };
 }

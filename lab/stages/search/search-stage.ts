@@ -1,57 +1,30 @@
-/** The stage `search`: runs one generated plan after another, until a run fails or the time is up. */
+/** The stage `search`: runs one generated plan after another, until a run fails or the budget is spent. */
 import { compareFailures } from '../../check/expected/expected-failures.ts';
-import type { BuiltNode } from '../../hosts/choose-cluster.ts';
-import { readCourseFolder } from '../../raftgo/course-folder.ts';
-import { isGuest } from '../../sim/guest/guest.ts';
-import type { SearchSubject } from '../../sim/search/subject.ts';
-import { exitCodeOf } from '../result.ts';
-import type { StageContext } from '../stage.ts';
-import { searchClusters, type ClusterSearchOptions } from './cluster-search.ts';
-import type { SearchResult } from './tally.ts';
-
-interface SearchOptions extends ClusterSearchOptions {
-  /** Whether to use real clusters even for a node that can be simulated. */
-  readonly inRealTime?: boolean | undefined;
-  /** Whether the simulator may hold a goroutine of a raft.go. By default it may. */
-  readonly stalls?: boolean;
-}
+import { exitCodeOf, outcomeOf, skippedStage } from '../result.ts';
+import type { Purpose } from '../selection/selection.ts';
+import { interrupted, type StageContext } from '../stage.ts';
+import { hostFor, isHost, type Testbed } from '../testbed/testbed.ts';
+import { searchRuns } from './search-runs.ts';
+import type { Search } from './search.ts';
+import { emptyTally, type SearchResult } from './tally.ts';
 
 export async function searchStage(
-  node: BuiltNode,
+  testbed: Testbed,
   context: StageContext,
-  options: SearchOptions = {},
+  search: Search,
+  purpose: Purpose = {},
 ): Promise<SearchResult> {
-  const result = await search(node, context, options);
+  const { signal } = context;
+  const host = hostFor(testbed, { ...purpose, kind: 'search', isOptional: search.isOptional });
+  if (!isHost(host)) return { ...skippedStage('search', 'machine', host), evidence: emptyTally };
+  const result = await searchRuns(await host.openSearch(context, search), search, signal);
+  const survivesAbort =
+    outcomeOf(result) === 'failed' || (search.ms !== undefined && result.evidence.passed > 0);
+  if (signal.aborted && !survivesAbort) throw interrupted('during the search of seeds');
   if (context.expected === undefined) return result;
   const { expected = [], unexpected = [] } = result.comparison ?? {};
   const failures = [...result.evidence.expected, ...expected, ...unexpected];
   // A search that misses a listed failure does not show that it is fixed.
   const comparison = compareFailures(context.expected, failures, () => false);
   return { ...result, comparison: { ...comparison, exitCode: exitCodeOf(result) } };
-}
-
-async function search(node: BuiltNode, context: StageContext, options: SearchOptions): Promise<SearchResult> {
-  const subject = options.inRealTime === true ? undefined : await subjectOf(node, context);
-  if (subject === undefined) return searchClusters(node, context, options);
-  // Loaded lazily, because the simulator is slow to load.
-  const { searchInVirtualTime } = await import('./virtual-search.ts');
-  return searchInVirtualTime(subject, { ...context, out: options.folder ?? context.out }, options);
-}
-
-/** The simulated reference node has no environment variables. */
-export function searchesInVirtualTime(
-  { spec: { program, env } }: Pick<BuiltNode, 'spec'>,
-  { virtual }: Pick<StageContext, 'virtual'>,
-): boolean {
-  if (program.kind === 'reference') return Object.keys(env).length === 0;
-  return virtual !== undefined;
-}
-
-async function subjectOf(node: BuiltNode, { virtual }: StageContext): Promise<SearchSubject | undefined> {
-  const { program, env } = node.spec;
-  if (program.kind === 'reference' && searchesInVirtualTime(node, {})) return program;
-  if (virtual !== undefined && isGuest(virtual)) return { node, program: virtual };
-  if (program.kind !== 'course' || virtual === undefined) return undefined;
-  const { folder: course, hint } = program;
-  return { choice: { course, hint, env }, folder: await readCourseFolder(course), program: virtual };
 }

@@ -1,24 +1,76 @@
-/** Runs one plan in virtual time, stores the run, and checks it. */
+/** Runs one plan in virtual time, shrinks and explains its failure, and stores the run like that of a real cluster. */
+import { shrinkNotes, shrinkPlan } from '../../conformance/shrink/shrink-plan.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
-import { explainRun, type ExplainRunOptions } from '../../sim/search/explain-run.ts';
-import type { SearchSubject } from '../../sim/search/subject.ts';
-import { checkRun } from '../check-run.ts';
-import type { CheckedRun } from '../run-result.ts';
+import type { RunInfo } from '../../results/report/run-info.ts';
+import type { SeedResult } from '../../sim/simulator/seed-result.ts';
+import type {
+  SimulatedRun,
+  SimulationRequest,
+  Simulator,
+  SourceOptions,
+} from '../../sim/simulator/simulator.ts';
+import { LabError } from '../../support/lab-error.ts';
 import type { StageResult } from '../result.ts';
-import type { StageContext } from '../stage.ts';
+import type { CheckedRun } from '../run-result.ts';
+import { interrupted, type StageContext } from '../stage.ts';
+import type { SimulatedInfo, Store } from '../testbed/store.ts';
+import type { Search } from './search.ts';
 
-export interface SimulatedRunOptions extends Omit<ExplainRunOptions, keyof StageContext> {
-  /** Receives a line with the run's digest, which is the same in every replay. */
-  readonly onDigest?: ((line: string) => void) | undefined;
+export interface Simulation {
+  readonly simulator: Simulator;
+  readonly store: Store;
+}
+
+export interface SimulatedRunOptions
+  extends
+    Omit<SimulatedInfo, 'details'>,
+    Pick<RunInfo, 'notes' | 'search'>,
+    Pick<Search, 'onDigest'>,
+    Pick<SourceOptions, 'shrink'> {
+  /** Set for a plan that the user gave, whose faults all stay. */
+  readonly keepsPlan?: boolean;
+  /** The result that a search got for the same plan. */
+  readonly first?: Pick<SeedResult, 'verdict' | 'digest'>;
 }
 
 export async function simulatedRunStage(
-  subject: SearchSubject,
+  { simulator, store }: Simulation,
   context: StageContext,
   plan: Plan,
   options: SimulatedRunOptions,
 ): Promise<StageResult<CheckedRun>> {
-  const { run, info } = await explainRun(subject, plan, { ...options, ...context });
+  const { signal, expected, onProgress } = context;
+  const { mode, shrink, keepsPlan, first, search } = options;
+  const request = { plan, mode, expected, signal };
+  const whole = await runWhole(simulator, request, first?.verdict === 'fail' ? first.digest : undefined);
+  let run = whole;
+  if (shrink && keepsPlan !== true && whole.judgement.verdict === 'fail') {
+    onProgress?.(`Seed ${plan.seed} failed. Searching for the faults that it needs; Ctrl-C skips this.`);
+    run = await shrinkPlan(whole, (smaller) => simulator.run({ ...request, plan: smaller }), {
+      signal,
+      runsMax: simulator.shrinkRunsMax,
+    });
+  }
+  const explained = await run.explain({ shrink, signal, onProgress });
+  const notes = [...(options.notes ?? []), ...(explained.notes ?? []), ...shrinkNotes(whole, run)];
   options.onDigest?.(`seed ${plan.seed}, digest ${run.digest}: ${run.judgement.verdict}`);
-  return checkRun(run, info, context, run.judgement);
+  return store.saveRun(context, run, { ...options, details: { ...explained, search, notes } });
+}
+
+/** @param digest that of a failure which the search has found. It is reported even after Ctrl-C. */
+async function runWhole(
+  simulator: Simulator,
+  request: SimulationRequest,
+  digest: string | undefined,
+): Promise<SimulatedRun> {
+  const { seed } = request.plan;
+  const signal = digest === undefined ? request.signal : undefined;
+  const run = await simulator.run({ ...request, signal });
+  if (signal?.aborted === true) throw interrupted(`while simulating seed ${seed}`);
+  await simulator.requireValid?.(run, request, digest);
+  if (digest === undefined || digest === run.digest) return run;
+  throw new LabError(
+    'environment',
+    `Seed ${seed} failed, but its replay took another course (digest ${run.digest} instead of ${digest}). This is a bug in the lab; please report it.`,
+  );
 }

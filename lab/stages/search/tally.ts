@@ -18,20 +18,26 @@ export interface SearchEvidence {
   /** The kinds of faults that the node or its peer protocol does not support. */
   readonly skippedFaults?: readonly SkippedCheck[];
   readonly skippedDiskFaults?: Skip | undefined;
-  /** The stored run that the result explains. Always set after a failure. */
-  readonly run?: CheckedRun;
+  /** The reported runs. The result explains the first. Never empty after a failure. */
+  readonly runs: readonly CheckedRun[];
 }
 
 export type SearchResult = StageResult<SearchEvidence>;
 
 /** A run that found no new failure. */
-interface CountedRun extends Pick<SearchEvidence, 'examined' | 'expected'> {
+interface CountedRun extends Pick<SearchEvidence, 'examined' | 'expected' | 'skippedDiskFaults'> {
   readonly seed: number;
   /** Why the run proved nothing. Undefined if it passed. */
   readonly doubt: string | undefined;
 }
 
-export const emptyTally: SearchEvidence = { passed: 0, examined: {}, inconclusive: [], expected: [] };
+export const emptyTally: SearchEvidence = {
+  passed: 0,
+  examined: {},
+  inconclusive: [],
+  expected: [],
+  runs: [],
+};
 
 export function addRun(tally: SearchEvidence, run: CountedRun): SearchEvidence {
   const label = `seed ${run.seed}`;
@@ -40,14 +46,10 @@ export function addRun(tally: SearchEvidence, run: CountedRun): SearchEvidence {
     const failure = { property, rule, seen: `${label}: ${seen}` };
     if (expected.every((known) => describeId(known) !== describeId(failure))) expected.push(failure);
   }
+  const common = { ...tally, expected, skippedDiskFaults: tally.skippedDiskFaults ?? run.skippedDiskFaults };
   return run.doubt === undefined
-    ? { ...tally, expected, passed: tally.passed + 1, examined: sumCounts([tally.examined, run.examined]) }
-    : { ...tally, expected, inconclusive: [...tally.inconclusive, `${label}: ${run.doubt}`] };
-}
-
-/** Returns the result of a search that one run has decided. */
-export function decidedBy(run: StageResult<CheckedRun>, tally: SearchEvidence): SearchResult {
-  return { ...run, evidence: { ...tally, run: run.evidence } };
+    ? { ...common, passed: tally.passed + 1, examined: sumCounts([tally.examined, run.examined]) }
+    : { ...common, inconclusive: [...tally.inconclusive, `${label}: ${run.doubt}`] };
 }
 
 /** Returns the result of a search in which no run failed. Inconclusive runs are listed as not tested. */

@@ -1,87 +1,122 @@
 /** The search in virtual time. */
-import { availableParallelism } from 'node:os';
-import type { RaftRuleName } from '../../check/rules/rules.ts';
-import { commandFor } from '../../cluster/node-spec.ts';
+import { searchPlan } from '../../formats/plan/generate/plan-shape.ts';
+import type { Plan } from '../../formats/plan/plan.ts';
 import { describeUnreached, type SearchInfo } from '../../results/report/search-info.ts';
-import { searchSeeds } from '../../sim/campaign/search-seeds.ts';
-import type { CoursePlanOptions } from '../../sim/raftgo/course-plan.ts';
-import { searchPlan } from '../../sim/search/search-seed.ts';
-import { programOf, specOf, type SearchSubject } from '../../sim/search/subject.ts';
+import { seedResult, type SeedResult } from '../../sim/simulator/seed-result.ts';
+import type { SimulationRequest, Simulator } from '../../sim/simulator/simulator.ts';
+import { harmlessRules } from '../findings.ts';
 import { countOf, skippedStage } from '../result.ts';
-import { expectedFlag, interrupted, type StageContext } from '../stage.ts';
-import { searchMs, type SearchBudget } from './budget.ts';
-import { simulatedRunStage, type SimulatedRunOptions } from './simulated-run.ts';
-import { addRun, concludeSearch, decidedBy, emptyTally, type SearchResult } from './tally.ts';
+import { expectedFlag, type StageContext } from '../stage.ts';
+import { searchMs, type Search, type Searcher, type SeedRun } from './search.ts';
+import { simulatedRunStage, type Simulation } from './simulated-run.ts';
+import type { SearchEvidence, SearchResult } from './tally.ts';
 
 /** On a slow or busy machine, the default search takes longer, so that a pass still means something. */
 const seedsMin = 10;
 
-interface VirtualSearchOptions
-  extends SearchBudget, Partial<Pick<SimulatedRunOptions, 'stalls' | 'shrink' | 'onDigest'>> {
-  /** The most seeds to run. */
-  readonly seeds?: number | undefined;
-  readonly workers?: number;
-  /** What all plans have in common. The seed chooses the rest. */
-  readonly shape?: Omit<CoursePlanOptions, 'seed'>;
-  /** Whether the first run is stored if all have passed. */
-  readonly storesPass?: boolean;
+/** Where the seeds are simulated. */
+export interface SeedPool extends Pick<Searcher, 'lanes' | 'close'> {
+  /** Resolves with undefined if the run was interrupted. */
+  run(lane: number, request: Omit<SimulationRequest, 'signal'>): Promise<SeedResult | undefined>;
 }
 
-/** The machine's load cannot affect a simulated run, so a single inconclusive one makes the search inconclusive. */
-export async function searchInVirtualTime(
-  subject: SearchSubject,
-  context: StageContext,
-  options: VirtualSearchOptions,
-): Promise<SearchResult> {
+export type OpenPool = (simulator: Simulator, search: Search, signal: AbortSignal) => SeedPool;
+
+const inThisThread: OpenPool = (simulator, _search, signal) => ({
+  lanes: 1,
+  async run(_lane, request) {
+    const run = await simulator.run({ ...request, signal });
+    return signal.aborted ? undefined : seedResult(run);
+  },
+});
+
+export function virtualSearcher(
+  simulation: Simulation,
+  outer: StageContext,
+  search: Search,
+  openPool = inThisThread,
+): Searcher {
+  const { simulator, store } = simulation;
+  const context = { ...outer, out: search.folder ?? outer.out };
   const { signal, expected, onProgress, findings = [] } = context;
   // The user is waiting for a failure that is known already, so the search is not prolonged.
   const hasFailure = findings.some(({ severity }) => severity !== 'harmless');
-  const { ms, firstSeed = 1, shape, stalls = true, shrink = !hasFailure, onDigest } = options;
-  const program = programOf(subject);
-  const ignoredRules = harmlessRules(context);
-  const endMs = performance.now() + searchMs('virtual', context, options);
-  let [tally, runs] = [emptyTally, 0];
-  const { worst, info: search } = await searchSeeds(program, {
-    ...shape,
-    expected,
-    ignoredRules,
-    signal,
-    firstSeed,
-    seeds: options.seeds,
-    stalls: stalls ? 'all' : 'none',
-    workers: options.workers ?? availableParallelism(),
-    isTimeUp: () => performance.now() >= endMs && (hasFailure || ms !== undefined || runs >= seedsMin),
-    onRun(run) {
-      runs += 1;
-      if (run.verdict !== 'fail') tally = addRun(tally, { ...run, examined: { simulatedRuns: 1 } });
-      onProgress?.(countOf(runs, 'seed'));
-    },
-  });
-  const survivesAbort = worst?.verdict === 'fail' || (worst?.verdict === 'pass' && ms !== undefined);
-  if (worst === undefined || (signal.aborted && !survivesAbort))
-    throw interrupted('during the search of seeds');
-  const { seed, verdict } = worst;
-  const further = `--stage search --for 5m --seed ${firstSeed + runs}`;
-  const remedy = `To try more seeds: ${commandFor('verify', specOf(subject), further, ...expectedFlag(context))}`;
-  if (verdict === 'pass' && (options.storesPass !== true || signal.aborted)) {
-    const result = withUnreached(concludeSearch(tally), search, remedy);
-    return ignoredRules.length === 0
-      ? result
-      : { ...result, summary: `${countOf(runs, 'seed')} showed no other failure` };
+  const {
+    firstSeed = 1,
+    stalls = true,
+    shrink = !hasFailure,
+    ignoredRules = harmlessRules(context),
+    replay,
+    onDigest,
+  } = search;
+  const mode = { stalls, ...(ignoredRules.length > 0 && { ignoredRules }) };
+  const pool = openPool(simulator, search, signal);
+  const results: SeedResult[] = [];
+  const remedy = (): string =>
+    `To try more seeds: ${store.verifyCommand(`--stage search --for 5m --seed ${firstSeed + results.length}`, ...expectedFlag(context))}`;
+
+  function report(
+    plan: Plan,
+    first: SeedResult,
+    { passed, inconclusive }: SearchEvidence,
+  ): ReturnType<SeedRun['report']> {
+    const { seed, verdict } = first;
+    onProgress?.(`explaining seed ${seed}`);
+    const totals = `${countOf(passed, 'seed')} passed and ${inconclusive.length} were inconclusive`;
+    const notes = verdict === 'fail' ? [] : [`${totals}. This report shows seed ${seed}. ${remedy()}`];
+    const fixed =
+      replay === undefined ? undefined : { runId: `seed-${seed}`, replay: `${replay}/seed-${seed}` };
+    const info = searchInfo(simulator, firstSeed, results);
+    return simulatedRunStage(simulation, context, plan, {
+      mode,
+      shrink,
+      notes,
+      fixed,
+      onDigest,
+      first,
+      search: info,
+    });
   }
-  onProgress?.(`explaining seed ${seed}`);
-  const totals = `${countOf(tally.passed, 'seed')} passed and ${tally.inconclusive.length} were inconclusive`;
-  const notes = verdict === 'fail' ? [] : [`${totals}. This report shows seed ${seed}. ${remedy}`];
-  const plan = searchPlan(program, { ...shape, seed });
-  const settings = { stalls, shrink, ignoredRules, search, notes, onDigest, first: worst };
-  return decidedBy(await simulatedRunStage(subject, context, plan, settings), tally);
+
+  return {
+    ...pool,
+    firstSeed,
+    ms: searchMs('virtual', context, search),
+    runsMin: hasFailure || search.ms !== undefined ? 1 : seedsMin,
+    requiresEach: true,
+    async run(seed, { lane }) {
+      const plan = searchPlan(simulator.planLimits(seed), seed, search.shape);
+      const result = await pool.run(lane, { plan, mode, expected });
+      if (result === undefined) return undefined;
+      results.push(result);
+      onProgress?.(countOf(results.length, 'seed'));
+      return { ...result, examined: { simulatedRuns: 1 }, report: (tally) => report(plan, result, tally) };
+    },
+    annotate: (result) => ({
+      ...withUnreached(result, searchInfo(simulator, firstSeed, results), remedy()),
+      ...(ignoredRules.length > 0 && {
+        summary: `${countOf(results.length, 'seed')} showed no other failure`,
+      }),
+    }),
+  };
 }
 
-/** Returns the rules that the search goes on past, because an earlier stage has shown their violation to be harmless. */
-export function harmlessRules({ findings = [] }: Pick<StageContext, 'findings'>): RaftRuleName[] {
-  const rules = findings.flatMap(({ harmlessRule }) => harmlessRule ?? []);
-  // A second vote is reported under the other rule if the node has restarted since the first.
-  return rules.includes('one-vote-a-term') ? [...rules, 'votes-remembered'] : rules;
+function searchInfo(
+  { blocks = [] }: Simulator,
+  firstSeed: number,
+  results: readonly SeedResult[],
+): SearchInfo {
+  const unreached = blocks
+    .filter((_, at) => results.every(({ blockCounts }) => blockCounts?.[at] === 0))
+    .map(({ file, line, endLine }) => ({ file, from: line, to: endLine }))
+    .toSorted((a, b) => a.file.localeCompare(b.file) || a.from - b.from);
+  return {
+    firstSeed,
+    runs: results.length,
+    inconclusive: results.filter(({ verdict }) => verdict === 'undecided').length,
+    blocks: blocks.length,
+    ...(blocks.length > 0 && results.every(({ verdict }) => verdict !== 'fail') && { unreached }),
+  };
 }
 
 function withUnreached(result: SearchResult, search: SearchInfo, remedy: string): SearchResult {

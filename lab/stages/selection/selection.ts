@@ -5,10 +5,20 @@ import { allCases, selectCases } from '../../conformance/cases/all-cases.ts';
 import type { HandwrittenCase, TestCase } from '../../conformance/harness/test-case.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { RunOptions } from '../cluster-stage.ts';
+import type { Search } from '../search/search.ts';
 
-export interface Selection {
+/** What a test is for, if that changes where it runs or what counts. */
+export interface Purpose {
+  /** Set for a step of the tutorial: the node may be unfinished, and must also follow the test cases' advice. */
+  readonly isCheckpoint?: boolean | undefined;
+  /** Set if the node's real sockets and files are under test too. */
+  readonly isEndToEnd?: boolean | undefined;
+}
+
+export interface Selection extends Purpose {
   readonly api: readonly Check[];
   readonly cases: readonly TestCase[];
+  readonly search?: Search | undefined;
   readonly plans: readonly SelectedPlan[];
   /** The features that the node must list. Without them, nothing runs. */
   readonly needs: readonly string[];

@@ -2,7 +2,9 @@
 import { writeFile } from 'node:fs/promises';
 import { describe, expect, test } from '@jest/globals';
 import { folder, raftLab } from '../../cli/testdata/command-line.ts';
-import { searchPlan, simulatePlan } from '../../sim/search/search-seed.ts';
+import { searchPlan } from '../../formats/plan/generate/plan-shape.ts';
+import { simulateCourse } from '../../sim/raftgo/simulate-course.ts';
+import { guestPlanLimits } from '../../sim/simulator/guest-simulator.ts';
 import { buildGuest, edited, writeSolution } from '../testing/solution.ts';
 
 interface Shown {
@@ -84,8 +86,8 @@ export function describeBugs(rowsMax: Readonly<Record<string, number>>): void {
       await writeSolution(language, cwd);
       const run = async (recordsStacks: boolean) => {
         const { program } = await buildGuest(cwd);
-        const { digest, judgement } = await simulatePlan(program, {
-          plan: searchPlan(program, { seed: 1, durationMs: 2_000 }),
+        const { digest, judgement } = await simulateCourse(program, {
+          plan: searchPlan(guestPlanLimits, 1, { durationMs: 2_000 }),
           recordsStacks,
         });
         return { digest, verdict: judgement.verdict };

@@ -1,8 +1,10 @@
 /** Runs checkpoints in virtual time, and writes no reports. */
 import type { GuestProgram } from '../../sim/guest/guest.ts';
+import { guestSimulator } from '../../sim/simulator/guest-simulator.ts';
 import { isUnmet } from '../../stages/result.ts';
-import { SimulatorTesters } from '../../stages/selection/simulator-testers.ts';
-import { checkpointsWith, type CheckpointResult } from '../checkpoint.ts';
+import { selectionOf } from '../../stages/selection/selection.ts';
+import { memoryTestbed } from '../../stages/testbed/memory-testbed.ts';
+import { checkpointsOf, type CheckpointResult } from '../checkpoint.ts';
 import { simulatedPart } from '../lab-end.ts';
 import type { Step } from '../steps.ts';
 import { failureOf } from '../teaching-step.ts';
@@ -25,14 +27,16 @@ export async function firstUnmet(
   labEnd?: Step,
   { findsLines = false } = {},
 ): Promise<Unmet | undefined> {
-  const checkpoints = checkpointsWith(new SimulatorTesters(program, 'en', { findsLines }));
-  const context = { out: '', signal: new AbortController().signal, virtual: program };
+  const checkpoints = checkpointsOf(memoryTestbed(guestSimulator(program, { findsLines }), 'en'), {
+    shrink: false,
+  });
+  const context = { out: '', signal: new AbortController().signal };
   for (const step of steps) {
     const result = await checkpoints.run(context, simulatedPart(step));
     if (isUnmet(result)) return unmetAt(step, result);
   }
   if (labEnd?.search === undefined) return undefined;
-  const result = await checkpoints.search(context, labEnd.search);
+  const result = await checkpoints.run(context, selectionOf({ search: labEnd.search }));
   return isUnmet(result) ? { ...unmetAt(labEnd, result), check: 'search' } : undefined;
 }
 

@@ -1,12 +1,13 @@
 /** Shared by `fuzz-stage.system.test.ts` and `fuzz-stage.soak.test.ts`. */
-import { afterAll, expect, test } from '@jest/globals';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { afterAll, expect, test } from '@jest/globals';
 import { nodeSpec } from '../../../cluster/node-spec.ts';
 import { buildNode } from '../../../prepare/build-node.ts';
-import { retryIf, retryTest } from '../../../support/testing/retry-test.ts';
 import type { StageContext } from '../../../stages/stage.ts';
+import { testbedOf } from '../../../stages/testbed/build-testbed.ts';
+import { retryIf, retryTest } from '../../../support/testing/retry-test.ts';
 import { fuzzStage } from '../fuzz-stage.ts';
 import type { FuzzSummary } from '../fuzz-summary.ts';
 
@@ -21,7 +22,7 @@ export async function fuzz(
   context?: Partial<StageContext>,
 ): Promise<FuzzSummary> {
   const node = await buildNode(nodeSpec({ cluster: 'process', mutant }));
-  return fuzzStage(node, { out, signal: new AbortController().signal, ...context }, out, {
+  return fuzzStage(await testbedOf(node), { out, signal: new AbortController().signal, ...context }, out, {
     ms,
     firstSeed: 1,
   });

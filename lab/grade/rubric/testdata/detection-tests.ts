@@ -7,9 +7,9 @@ import { withVariants } from '../../../sim/changed-node.ts';
 import { runCasesInVirtualTime } from '../../../sim/conformance.ts';
 import type { ChangedNode } from '../../../sim/world/world.ts';
 import { mutantNamed } from '../../../support/mutants.ts';
-import { variants } from '../../../support/variants.ts';
+import type { variants } from '../../../support/variants.ts';
 import { gradeWith, lossesOf } from '../../testdata/built-in-grade.ts';
-import { toCheckResult } from '../../work/rules-job.ts';
+import { storedCase } from '../../testdata/stored-case.ts';
 import { defaultRubric, readRubric } from '../read-rubric.ts';
 
 export const rubric = await readRubric(defaultRubric);
@@ -17,7 +17,7 @@ export const rubric = await readRubric(defaultRubric);
 /** Grades the simulated test cases alone: crash points, plans and the contract count as passed. */
 async function simulatedGrade(mutant: ChangedNode) {
   const results = await runCasesInVirtualTime({ seed: 1, mutant, cases: casesWithoutCrashPoints });
-  const grade = gradeWith(rubric, { cases: results.map((result) => toCheckResult(result, {})) });
+  const grade = gradeWith(rubric, { cases: results.map((result) => storedCase(result)) });
   return {
     grade,
     hasFailed: failedCases(results).some((result) => impactOf(result, 'general').severity !== 'harmless'),

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import { forgottenOwnVote } from '../../../check/rules/impacts.ts';
 import { seededRandom } from '@raft-lab/workloads';
+import { bypassedLinks } from '../../../check/judged-by.ts';
+import { forgottenOwnVote } from '../../../check/rules/impacts.ts';
 import { allCases } from '../../../conformance/cases/all-cases.ts';
 import { needsDiskFaults, type HandwrittenCase } from '../../../conformance/harness/test-case.ts';
 import type { FailedResult } from '../../../conformance/runner/test-result.ts';
@@ -9,11 +10,10 @@ import { nextRetry } from '../../retries.ts';
 import { courseRubric, defaultRubric, predecessorOf, readRubric } from '../../rubric/read-rubric.ts';
 import { gradeWith, lossesOf, progressWith, type Results } from '../../testdata/built-in-grade.ts';
 import { fail, noDisks, submission } from '../../testdata/small-class.ts';
+import { storedCase } from '../../testdata/stored-case.ts';
 import { failedOutcome, type CheckResult } from '../../work/job.ts';
-import { toCheckResult } from '../../work/rules-job.ts';
-import { mechanisms } from './bugs.ts';
 import { itemsOf, pointsOfTotal } from '../grade.ts';
-import { bypassedLinks } from '../../../check/judged-by.ts';
+import { mechanisms } from './bugs.ts';
 
 const rubric = await readRubric(predecessorOf(defaultRubric, 'deductions'));
 const course = await readRubric(predecessorOf(courseRubric, 'deductions'));
@@ -29,7 +29,7 @@ function failed(
   const testCase = allCases.find((each) => each.name === name);
   if (testCase === undefined) throw new Error(`there is no test case ${name}`);
   const evidence = { expected: 'this', seen: 'that', isTimingIndependent: true, stepsRun: 1, transcript: [] };
-  return toCheckResult(
+  return storedCase(
     { testCase, ms: 1, outcome: 'failed', rule: testCase.rule, ...evidence, ...more },
     { labSyncsWrites },
   );

@@ -5,11 +5,13 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join, relative } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { searchPlan } from '../../../formats/plan/generate/plan-shape.ts';
 import { labRoot } from '../../../support/lab-root.ts';
 import { readSteps } from '../../../tutorial/steps.ts';
 import { buildGuest, edited, writeSolution } from '../../../tutorial/testing/solution.ts';
 import { testCourseProgram } from '../../raftgo/course-cases.ts';
-import { runSearchSeed, searchPlan } from '../../search/search-seed.ts';
+import { simulateCourse } from '../../raftgo/simulate-course.ts';
+import { guestPlanLimits } from '../../simulator/guest-simulator.ts';
 import { openGuestProcess } from '../guest-process.ts';
 import type { GuestProgram } from '../guest.ts';
 
@@ -120,10 +122,10 @@ async function outcomesOf(program: GuestProgram, names: readonly string[]): Prom
 }
 
 async function expectSeedToRepeat(program: GuestProgram): Promise<void> {
-  const task = { seed: 1, program, plan: searchPlan(program, { seed: 1, durationMs: 3_000 }) };
-  const result = await runSearchSeed(task);
-  expect(result.verdict).toBe('pass');
-  expect((await runSearchSeed(task)).digest).toBe(result.digest);
+  const plan = searchPlan(guestPlanLimits, 1, { durationMs: 3_000 });
+  const result = await simulateCourse(program, { plan });
+  expect(result.judgement.verdict).toBe('pass');
+  expect((await simulateCourse(program, { plan })).digest).toBe(result.digest);
 }
 
 /** Returns what a node prints in its first election. */

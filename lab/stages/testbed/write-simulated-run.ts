@@ -1,16 +1,16 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { messagesFile } from '../../formats/history/messages.ts';
+import type { SimulatedRun } from '../../sim/simulator/simulator.ts';
 import { makeFolder } from '../../support/make-folder.ts';
-import type { CourseRun } from './course-run.ts';
 
 const jsonLines = (items: readonly object[]): string =>
   items.map((item) => `${JSON.stringify(item)}\n`).join('');
 
 /** Writes the history, the nodes' logs and the captured messages, as a run on a real cluster does. */
-export async function storeCourseRun(
+export async function writeSimulatedRun(
   directory: string,
-  { history, logs, messages }: Pick<CourseRun, 'history' | 'logs' | 'messages'>,
+  { history, logs, messages }: Pick<SimulatedRun, 'history' | 'logs' | 'messages'>,
 ): Promise<void> {
   const nodes = join(directory, 'nodes');
   await makeFolder(nodes);

@@ -3,14 +3,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
 import { nodeSpec } from '../../cluster/node-spec.ts';
-import { buildNode } from '../../prepare/build-node.ts';
 import { readNodeRecord } from '../../results/run-store/node-record.ts';
 import { countExpected, exitCodeOf, skippedChecks } from '../result.ts';
 import type { StageContext } from '../stage.ts';
+import { buildTestbed } from '../testbed/build-testbed.ts';
 import { campaignStage } from './campaign-stage.ts';
 import { searchStage } from './search-stage.ts';
 import { addRun, concludeSearch, emptyTally, type SearchResult } from './tally.ts';
-import { searchInVirtualTime } from './virtual-search.ts';
 
 const limitMs = 600_000;
 const out = mkdtempSync(join(tmpdir(), 'raft-lab-search-'));
@@ -40,10 +39,10 @@ describe('inconclusive runs', () => {
 test(
   'the reference node is searched in virtual time, and an interrupted search is no pass',
   async () => {
-    const node = await buildNode(nodeSpec({ cluster: 'process' }));
+    const node = await buildTestbed(nodeSpec({}), {});
     const result = await searchStage(node, context, { ms: 0 });
     expect([exitCodeOf(result), result.evidence.examined]).toEqual([0, { simulatedRuns: 1 }]);
-    await expect(searchStage(node, { out, signal: AbortSignal.abort() })).rejects.toMatchObject({
+    await expect(searchStage(node, { out, signal: AbortSignal.abort() }, {})).rejects.toMatchObject({
       code: 'interrupted',
     });
   },
@@ -55,11 +54,12 @@ test(
   async () => {
     const node = { kind: 'reference', mutant: 'commits-what-anyone-holds' } as const;
     const options = { ms: Infinity, seeds: 20, workers: 1, shrink: false };
-    const failed = await searchInVirtualTime(node, context, options);
+    const built = await buildTestbed(nodeSpec({ mutant: node.mutant }), {});
+    const failed = await searchStage(built, context, options);
     expect(exitCodeOf(failed)).toBe(1);
     expect(await readNodeRecord(join(out, 'latest'))).toMatchObject({ node, simulated: {} });
     const expected = { file: 'known.yaml', entries: [], isUpdating: true };
-    const built = await buildNode(nodeSpec({ cluster: 'process', mutant: node.mutant }));
+
     const accepted = await searchStage(built, { ...context, expected }, { firstSeed: failed.seed, ms: 0 });
     expect(accepted.comparison?.expected[0]?.seen).toContain(`seed ${failed.seed}:`);
     expect(countExpected(accepted)).toBeGreaterThan(0);

@@ -1,0 +1,71 @@
+/** What the plans of a search have in common. Callers pass a shape whole, so a new option changes only this file. */
+import * as z from 'zod';
+import { faultTraits } from '../fault-traits.ts';
+import { faultKinds, type FaultKind } from '../fault.ts';
+import { planSchema, type Plan } from '../plan.ts';
+import { generateTriggeredPlan, type TriggeredPlanOptions } from './triggered-plan.ts';
+
+/** The seed chooses whatever is omitted. Journals store a shape, so the order of the fields must stay. */
+export const planShapeSchema = z.strictObject({
+  /** What belongs to later labs or parts. */
+  without: z
+    .array(z.enum(['restarts', 'idempotency', 'snapshot', 'membership', 'joint', 'transfer']))
+    .readonly()
+    .optional(),
+  /** The kinds of faults. By default, all that the host and the node allow. */
+  kinds: z.array(z.enum(faultKinds)).readonly().optional(),
+  nodes: z.int().exactOptional(),
+  durationMs: z.number().exactOptional(),
+  rate: z.number().exactOptional(),
+  /** Whether the clients send no writes. */
+  readOnly: z.boolean().optional(),
+  /** The properties that decide the verdict. By default, all. */
+  judgedBy: z.array(z.string()).optional(),
+});
+export type PlanShape = z.infer<typeof planShapeSchema>;
+
+/** What a host can run on a node, and the defaults that suit it. */
+export interface PlanLimits extends Omit<TriggeredPlanOptions, 'seed'> {
+  readonly recoverWithinMs?: number;
+}
+
+/** More entries than any run writes. A student may have written the compaction, but not yet the transfer. */
+const neverCompacts = 1_000_000;
+
+/** The fields are in the order of a plan that was read from a file, so that a replay has the same digest. */
+export function searchPlan(limits: PlanLimits, seed: number, shape: PlanShape = {}): Plan {
+  const features = limits.features.filter((feature) => !leavesOut(shape, feature));
+  const plan = shapedPlan(shape, limits.kinds ?? faultKinds, (kinds) =>
+    generateTriggeredPlan({ ...limits, ...shape, seed, features, kinds }),
+  );
+  return planSchema.parse({ ...plan, recoverWithinMs: limits.recoverWithinMs ?? plan.recoverWithinMs });
+}
+
+/** @param generate gets those of the `possible` kinds of faults that the shape allows */
+export function shapedPlan(
+  shape: PlanShape,
+  possible: readonly FaultKind[],
+  generate: (kinds: readonly FaultKind[]) => Plan,
+): Plan {
+  const { kinds = possible, readOnly, judgedBy } = shape;
+  const plan = generate(
+    possible.filter((kind) => {
+      const { feature, ending } = faultTraits[kind];
+      return kinds.includes(kind) && !leavesOut(shape, ending === 'restart' ? 'restarts' : feature);
+    }),
+  );
+  return {
+    ...plan,
+    ...(leavesOut(shape, 'snapshot') && { snapshotEntries: neverCompacts }),
+    ...(judgedBy && { judgedBy }),
+    workload: {
+      ...plan.workload,
+      ...(leavesOut(shape, 'idempotency') && { retries: false }),
+      ...(readOnly === true && { readOnly }),
+    },
+  };
+}
+
+function leavesOut({ without = [] }: PlanShape, topic: string | null): boolean {
+  return without.some((each) => each === topic);
+}

@@ -1,0 +1,90 @@
+/**
+ * Decides how far grading trusts virtual time. A raft.go runs as WebAssembly, which can reach nothing outside the
+ * simulator. A starter runs in the sandbox, and only if its plumbing is the lab's own: other plumbing may make the
+ * simulated node differ from the real one.
+ */
+import { join } from 'node:path';
+import type { Manifest } from '../../formats/manifest.ts';
+import type { BuiltNode } from '../../hosts/choose-cluster.ts';
+import { whyOtherPlumbing } from '../../prepare/starters.ts';
+import { readCourseFolder } from '../../raftgo/course-folder.ts';
+import { loadSandboxedGuest } from '../../sim/guest/sandboxed-guest.ts';
+import { loadCourseProgram } from '../../sim/raftgo/course-program.ts';
+import { requireDeterministic } from '../../sim/raftgo/guest-cluster.ts';
+import { requireNoForbiddenCall } from '../../sim/raftgo/guest-errors.ts';
+import { goSimulator } from '../../sim/simulator/go-simulator.ts';
+import { guestSimulator } from '../../sim/simulator/guest-simulator.ts';
+import { referenceSimulator } from '../../sim/simulator/reference-simulator.ts';
+import type { Simulator } from '../../sim/simulator/simulator.ts';
+import { testbedOf } from '../../stages/testbed/build-testbed.ts';
+import type { LocalTestbed } from '../../stages/testbed/testbed.ts';
+import type { Skip } from '../../support/check-outcome.ts';
+import { LabError } from '../../support/lab-error.ts';
+import { readModule } from './course-module.ts';
+import type { GradingCluster, Task } from './task.ts';
+
+export const noModule: Skip = {
+  reason: 'the submission was rebuilt on a machine that cannot build it for WebAssembly',
+  remedy: 'Grade it on one machine.',
+};
+
+/** @param cleanup receives what ends the submission's simulated processes */
+export async function gradedTestbed(
+  cleanup: AsyncDisposableStack,
+  node: BuiltNode,
+  task: Task,
+  copy: string,
+): Promise<LocalTestbed> {
+  const { manifest } = task.submission;
+  // The API checks also test the node's HTTP server.
+  const simulator = task.kind === 'contract' ? undefined : await gradedSimulator(cleanup, node, task, copy);
+  // The other cores grade other submissions.
+  const testbed = await testbedOf(node, simulator, { hasThreads: false });
+  return { ...testbed, isStarter: 'steps' in manifest && manifest.steps === true };
+}
+
+async function gradedSimulator(
+  cleanup: AsyncDisposableStack,
+  { spec }: BuiltNode,
+  { submission: { manifest }, simulation }: Task,
+  copy: string,
+): Promise<Simulator | Skip | undefined> {
+  if (spec.program.kind === 'reference') return referenceSimulator(spec.program);
+  if (simulation === undefined || 'problem' in manifest) return undefined;
+  if (manifest.course === undefined)
+    return (
+      manifest.simulation &&
+      guestSimulator(cleanup.use(await loadSandboxedGuest(copy, manifest.simulation)).program)
+    );
+  const bytes = await readModule(copy);
+  if (bytes === undefined) return noModule;
+  return goSimulator(loadCourseProgram(bytes), {
+    spec,
+    folder: await readCourseFolder(join(copy, manifest.course), copy),
+  });
+}
+
+/** Returns why a built starter must be graded in real time, or undefined if it need not. */
+export async function whyStarterIsReal(
+  manifest: Manifest,
+  cluster: GradingCluster,
+  copy: string,
+): Promise<string | undefined> {
+  if (cluster === 'docker' || manifest.simulation === undefined)
+    return 'a starter in containers does not run in virtual time';
+  const difference = await whyOtherPlumbing(copy, manifest);
+  if (difference !== undefined) return difference;
+  try {
+    await using guest = await loadSandboxedGuest(copy, manifest.simulation);
+    requireNoForbiddenCall(guest.program);
+    await requireDeterministic(guest.program);
+    return undefined;
+  } catch (error) {
+    if (error instanceof LabError && error.code === 'usage') return notSimulable(error);
+    throw error;
+  }
+}
+
+export function notSimulable({ message }: LabError): string {
+  return `the simulator cannot run it (${message.replace(/\.$/, '')})`;
+}

@@ -1,0 +1,72 @@
+/** A student's raft.go in virtual time, as WebAssembly. */
+import { commandFor, type NodeSpec } from '../../cluster/node-spec.ts';
+import { kindsWhere } from '../../formats/plan/fault-traits.ts';
+import type { PlanLimits } from '../../formats/plan/generate/plan-shape.ts';
+import type { CourseFolder } from '../../raftgo/course-folder.ts';
+import { withoutComments } from '../../raftgo/go-source.ts';
+import type { JudgedRun } from '../raftgo-search/identify-failure.ts';
+import { locateCaseFailure } from '../raftgo-search/locate-case.ts';
+import { testCourseProgram } from '../raftgo/course-cases.ts';
+import type { CourseProgram } from '../raftgo/course-program.ts';
+import type { Simulator } from './simulator.ts';
+import { traceableRun } from './traceable-run.ts';
+
+export const coursePlanLimits = {
+  // Every plan has quiet phases anyway.
+  kinds: kindsWhere(({ simulation }) => simulation !== 'none').filter((kind) => kind !== 'quiet'),
+  // Faults that need a feature which the code lacks are skipped.
+  features: ['rpc', 'snapshot'],
+  duplicates: false,
+  // The course has no cluster of even size, so a wrong quorum of four is harmless there.
+  sizes: [3, 3, 3, 5, 5],
+  // A student's timeouts are in the code. These only set the durations of the faults.
+  times: { heartbeatMs: 100, electionMs: [300, 600] },
+  // The course's tests allow this long for an agreement.
+  recoverWithinMs: 10_000,
+} satisfies PlanLimits;
+
+interface Origin {
+  readonly spec: NodeSpec;
+  readonly folder: CourseFolder;
+}
+
+/** @param origin where the code comes from, for the advice in a report */
+export function goSimulator(program: CourseProgram, origin?: Origin): Simulator {
+  const { goVersion, isPrintSafe, blocks } = program;
+  const notesOn = (run: JudgedRun): string[] => [
+    ...(origin === undefined ? [] : unsavedStateNotes(origin, run)),
+    ...(isPrintSafe
+      ? []
+      : ['With this version of Go, adding a print statement can change the run of a seed.']),
+  ];
+  return {
+    program,
+    blocks,
+    replacesCluster: true,
+    // The edits of Go's runtime change the runs, as another version of Go does.
+    toolchain: `${goVersion}${isPrintSafe ? '' : ' (unedited runtime)'}`,
+    shrinkRunsMax: 50,
+    planLimits: () => coursePlanLimits,
+    run: (request) => traceableRun(program, request, notesOn),
+    testCases: (cases, { signal }) => testCourseProgram(program, cases, signal, locateCaseFailure),
+  };
+}
+
+/** The faults that never restart a node. */
+const faultsWithoutRestart = 'partition,pause';
+
+/** Matches a call that saves, also of a method that the student has added to the Persister. */
+const saveCall = /\.\w*Save\w*\(|\bpersister\.(?!Read|Copy|\w*Size)\w+\(/;
+
+function unsavedStateNotes({ spec, folder }: Origin, { judgement }: JudgedRun): string[] {
+  const neverSaves =
+    folder.skeleton === 'mit' &&
+    !folder.files.some(
+      ({ path, text }) => !/(?:config|_test)\.go$/.test(path) && saveCall.test(withoutComments(text)),
+    );
+  const hasRestart = [...judgement.facts.lives.values()].some(({ length }) => length > 1);
+  if (!neverSaves || !hasRestart || judgement.verdict !== 'fail') return [];
+  return [
+    `Your code never saves its state (part 3C), so a restarted node forgets it. To test without restarts: ${commandFor('test', spec, '--nemesis', faultsWithoutRestart)}`,
+  ];
+}

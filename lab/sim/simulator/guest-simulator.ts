@@ -1,0 +1,44 @@
+/** A starter, or any other node that implements docs/simulation-protocol.md, in virtual time. */
+import type { PlanLimits } from '../../formats/plan/generate/plan-shape.ts';
+import { findForbiddenCall } from '../guest/forbidden-calls.ts';
+import type { GuestProgram } from '../guest/guest.ts';
+import { describeUnboundCallback, describeUnreadField } from '../guest/source-hints.ts';
+import { examineAndLocate } from '../raftgo-search/locate-api.ts';
+import { locateCaseFailure } from '../raftgo-search/locate-case.ts';
+import { testCourseProgram } from '../raftgo/course-cases.ts';
+import { requireDeterministic } from '../raftgo/guest-cluster.ts';
+import { nondeterminism, requireWithinLimits } from '../raftgo/guest-errors.ts';
+import { simulateCourse } from '../raftgo/simulate-course.ts';
+import type { Simulator } from './simulator.ts';
+import { runOptionsOf, traceableRun } from './traceable-run.ts';
+
+/** Faults that need a feature which the guest lacks are skipped. */
+export const guestPlanLimits: PlanLimits = {
+  features: ['rpc', 'snapshot', 'membership', 'joint'],
+  duplicates: false,
+};
+
+/** @param findsLines whether a failed test case is repeated with stacks, to find its source line */
+export function guestSimulator(program: GuestProgram, { findsLines = true } = {}): Simulator {
+  const { sources } = program;
+  const [call] = sources.flatMap((file) => findForbiddenCall(file) ?? []);
+  let determinism: Promise<void> | undefined;
+  return {
+    program,
+    forbiddenCall: call && `${call.file}:${call.line}: ${call.problem}`,
+    shrinkRunsMax: 50,
+    planLimits: () => guestPlanLimits,
+    run: (request) => traceableRun(program, request),
+    testCases: (cases, { signal, starter }) =>
+      testCourseProgram(program, cases, signal, findsLines ? locateCaseFailure : undefined, starter),
+    examine: (checks, signal) => examineAndLocate(program, checks, signal),
+    async requireValid(run, request, digest = run.digest) {
+      requireWithinLimits(program, run.limit);
+      if (digest === run.digest) return;
+      const traced = { ...runOptionsOf(request), recordsStacks: true };
+      throw await nondeterminism(program, async () => (await simulateCourse(program, traced)).steps);
+    },
+    requireDeterministic: () => (determinism ??= requireDeterministic(program)),
+    sourceHint: () => describeUnboundCallback(sources) ?? describeUnreadField(sources),
+  };
+}

@@ -1,0 +1,97 @@
+/** The reference node, a mutant or a variant in virtual time. */
+import { features } from '@raft-lab/node/runtime/node-status.ts';
+import { forkSeed, seededRandom } from '@raft-lab/workloads';
+import { withExpectedFailures } from '../../check/expected/compare-run.ts';
+import { runSuite } from '../../conformance/runner/run-suite.ts';
+import { TestRunner } from '../../conformance/runner/test-runner.ts';
+import type { PlanLimits } from '../../formats/plan/generate/plan-shape.ts';
+import type { UnjudgedInfo } from '../../results/run-store/stored-run.ts';
+import { flag, labCommand } from '../../support/lab-command.ts';
+import { changedNode } from '../changed-node.ts';
+import { simulatedSingleNode } from '../conformance.ts';
+import { SimMessageCapture } from '../sim-message-capture.ts';
+import { generateSimRun, searchSetup, simDefaults } from '../sim-plan.ts';
+import { simulateReference, type SimOutcome } from '../sim-run.ts';
+import { generateConditions } from '../world/conditions.ts';
+import { nextTurn } from '../world/virtual-time.ts';
+import type { Reference, SimulationRequest, Simulator } from './simulator.ts';
+
+/** @throws LabError `usage` for an unknown mutant or variant */
+export function referenceSimulator(program: Reference): Simulator {
+  const open = simulatedSingleNode({ seed: 1, mutant: changedNode(program) });
+  return {
+    program,
+    shrinkRunsMax: 100,
+    planLimits: referencePlanLimits,
+    async run(request) {
+      const run = await runReference(program, request);
+      return {
+        ...run,
+        logs: new Map(),
+        judgement: withExpectedFailures(run.judgement, request.expected),
+        explain: () =>
+          Promise.resolve(request.mode.invariants === true ? invariantRunInfo(program, run) : {}),
+      };
+    },
+    async *testCases(cases, options) {
+      await using probing = new TestRunner({ open });
+      const profile = await probing.profiles.standard(true);
+      for (const testCase of cases) {
+        // Lets the process handle Ctrl-C.
+        await nextTurn();
+        // A shared runner would reuse its clusters, whose clocks and random numbers depend on earlier test cases.
+        await using runner = new TestRunner({ open });
+        runner.profiles.adoptStandard(profile);
+        yield* runSuite(runner, [testCase], options);
+      }
+    },
+  };
+}
+
+/** The reference node serves clients itself, so some seeds have enough load to leave requests open at each fault. */
+const busyRate = 40;
+
+export function referencePlanLimits(seed: number): PlanLimits {
+  return { features, rate: seededRandom(forkSeed(seed, 'load')).chance(1 / 4) ? busyRate : undefined };
+}
+
+async function runReference(
+  program: Reference,
+  { plan, signal, mode: { invariants }, expected }: SimulationRequest,
+): Promise<SimOutcome> {
+  const node = changedNode(program);
+  if (invariants !== true) return simulateReference(node, searchSetup(plan), { stopsAtExit: true, signal });
+  const capture = new SimMessageCapture();
+  const setup = { plan, conditions: generateConditions(plan.seed) };
+  const run = await simulateReference(node, setup, {
+    invariants: 'fail',
+    signal,
+    onCluster: (cluster) => cluster.onEvent((event, atNs) => capture.see(event, atNs)),
+  });
+  // This network reorders messages, so the capture is only good for display. A comparison with expected failures
+  // would check it.
+  if (expected !== undefined) return run;
+  return {
+    ...run,
+    judgement: { ...run.judgement, facts: { ...run.judgement.facts, messages: capture.passed } },
+  };
+}
+
+function invariantRunInfo(
+  subject: Reference,
+  { plan, digest }: SimOutcome,
+): Pick<UnjudgedInfo, 'node' | 'notes' | 'playground'> {
+  const name = changedNode(subject)?.name;
+  const { seed } = plan;
+  // The playground has no variants, and only the default plan of each seed.
+  const isInPlayground =
+    subject.variant === undefined &&
+    JSON.stringify(plan) === JSON.stringify(generateSimRun({ ...simDefaults, seed }).plan);
+  return {
+    node: name === undefined ? 'reference-core' : `reference-core (${name})`,
+    notes: [`Simulated in virtual time. The digest of all events is ${digest}.`],
+    ...(isInPlayground && {
+      playground: [labCommand, 'playground', ...flag('--mutant', name), `--seed ${seed}`].join(' '),
+    }),
+  };
+}

@@ -1,0 +1,39 @@
+/** Reduces a run of the search to plain data, which a worker thread can send back. */
+import { reportedJudgement } from '../../check/expected/compare-run.ts';
+import type { Comparison } from '../../check/expected/expected-failures.ts';
+import type { PropertyResult } from '../../check/property.ts';
+import type { Judgement, OverallVerdict } from '../../check/verdict.ts';
+import type { SimulatedRun, SimulationRequest, Simulator } from './simulator.ts';
+
+export interface SearchTask extends Omit<SimulationRequest, 'signal'>, Pick<Simulator, 'program'> {
+  readonly seed: number;
+}
+
+/** The verdict of a run on any host, without the expected failures. */
+export interface SeedVerdict {
+  readonly seed: number;
+  readonly verdict: OverallVerdict;
+  /** Why the run did not pass. */
+  readonly doubt: string | undefined;
+  /** The properties that failed. */
+  readonly failed: readonly PropertyResult[];
+  /** The expected failures that occurred. */
+  readonly expected: Comparison['expected'];
+}
+
+export type SeedResult = SeedVerdict & Pick<SimulatedRun, 'digest' | 'blockCounts'>;
+
+export function seedResult({ judgement, digest, blockCounts }: SimulatedRun): SeedResult {
+  return { ...seedVerdict(reportedJudgement(judgement)), digest, ...(blockCounts && { blockCounts }) };
+}
+
+export function seedVerdict({ facts, verdict, properties, comparison }: Judgement): SeedVerdict {
+  const open = properties.filter((property) => property.verdict !== 'pass');
+  return {
+    seed: facts.plan.seed,
+    verdict,
+    doubt: verdict === 'pass' ? undefined : (open[0]?.evidence[0]?.summary ?? verdict),
+    failed: open.filter((property) => property.verdict === 'fail'),
+    expected: comparison?.expected ?? [],
+  };
+}

@@ -1,0 +1,83 @@
+/** What the stages need from a node in virtual time. Each kind of node implements it in a file of its own. */
+import type { ExpectedFailures } from '../../check/expected/expected-failures.ts';
+import type { Program } from '../../cluster/node-spec.ts';
+import type { Check } from '../../conformance/api/check.ts';
+import type { TestCase } from '../../conformance/harness/test-case.ts';
+import type { Starter } from '../../conformance/runner/node-profiles.ts';
+import type { SuiteOptions } from '../../conformance/runner/run-suite.ts';
+import type { TestResult } from '../../conformance/runner/test-result.ts';
+import type { PlanLimits } from '../../formats/plan/generate/plan-shape.ts';
+import type { Plan } from '../../formats/plan/plan.ts';
+import type { RunInfo } from '../../results/report/run-info.ts';
+import type { NodeRecord } from '../../results/run-store/node-record.ts';
+import type { JudgedRun } from '../raftgo-search/identify-failure.ts';
+import type { CourseProgram, SimulatedProgram } from '../raftgo/course-program.ts';
+import type { ExaminedGuest } from '../raftgo/guest-cluster.ts';
+
+export type Reference = Extract<Program, { kind: 'reference' }>;
+
+/** Together with the node and the plan, this determines a run. `node.json` stores it. */
+export type RunMode = NonNullable<NodeRecord['simulated']>;
+
+export interface SimulationRequest {
+  readonly plan: Plan;
+  readonly mode: RunMode;
+  readonly expected?: ExpectedFailures | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+export interface SourceOptions {
+  /** Whether to search for the faults and the stalls that a failure needs. */
+  readonly shrink: boolean;
+  readonly signal: AbortSignal;
+  readonly onProgress?: ((text: string) => void) | undefined;
+}
+
+export interface SimulatedRun
+  extends
+    Pick<JudgedRun, 'plan' | 'history' | 'messages' | 'logs' | 'digest' | 'virtualSeconds' | 'judgement'>,
+    Partial<Pick<JudgedRun, 'limit' | 'blockCounts'>> {
+  /** Returns what the report says besides the verdict, such as the source lines of a failure. */
+  explain(
+    options: SourceOptions,
+  ): Promise<Partial<Pick<RunInfo, 'source' | 'notes' | 'node' | 'playground'>>>;
+}
+
+export interface SimulatedCaseOptions extends Pick<SuiteOptions, 'expected'> {
+  readonly signal: AbortSignal;
+  /** Set in a checkpoint of a starter. */
+  readonly starter?: Starter | undefined;
+}
+
+export interface Simulator {
+  /** The form in which a worker thread gets the node. */
+  readonly program: SimulatedProgram | Reference;
+  /** Set if the node has no server or files of its own, so that a real cluster would test no more of its code. */
+  readonly replacesCluster?: true;
+  /** What compiled the code, if another version would give other runs. */
+  readonly toolchain?: string;
+  /** The blocks of statements that `blockCounts` refers to. */
+  readonly blocks?: CourseProgram['blocks'];
+  /** A call in the source that escapes virtual time. Only a checkpoint, which rejects it, is then simulated. */
+  readonly forbiddenCall?: string | undefined;
+  readonly shrinkRunsMax: number;
+  planLimits(seed: number): PlanLimits;
+  run(request: SimulationRequest): Promise<SimulatedRun>;
+  /**
+   * A result depends only on the node and the test case, so a test case gives the same transcript alone as in a suite.
+   * @throws NodeNotTestable if the node does not start or respond
+   */
+  testCases(cases: readonly TestCase[], options: SimulatedCaseOptions): AsyncIterable<TestResult>;
+  /** Runs API checks, up to the first failure. The lab stands in for the HTTP server, so they test only Raft. */
+  examine?(checks: readonly Check[], signal: AbortSignal): Promise<Omit<ExaminedGuest, 'trace'>>;
+  /**
+   * Only for a node whose own code can spoil a simulation.
+   * @param digest that of an earlier run of the same request
+   * @throws GuestError if the run has exceeded a limit, or differs from the earlier one
+   */
+  requireValid?(run: SimulatedRun, request: SimulationRequest, digest?: string): Promise<void>;
+  /** @throws GuestError if two short runs with the same seed differ */
+  requireDeterministic?(): Promise<void>;
+  /** Returns a remark on the source that may explain an unfinished step. */
+  sourceHint?(): string | undefined;
+}

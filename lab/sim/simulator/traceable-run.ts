@@ -1,0 +1,58 @@
+/** Runs a plan on a student's code, and repeats a failed run to find its source lines. */
+import { withExpectedFailures } from '../../check/expected/compare-run.ts';
+import type { SourceStory } from '../../results/story/source-story.ts';
+import { explainFailure } from '../raftgo-search/explain-failure.ts';
+import { identifyFailure, type JudgedRun } from '../raftgo-search/identify-failure.ts';
+import type { SimulatedProgram } from '../raftgo/course-program.ts';
+import type { CourseRunOptions } from '../raftgo/course-run.ts';
+import { reliableConditions } from '../raftgo/reliable-conditions.ts';
+import { simulateCourse } from '../raftgo/simulate-course.ts';
+import type { SimulatedRun, SimulationRequest, SourceOptions } from './simulator.ts';
+
+export function runOptionsOf({
+  plan,
+  mode: { stalls, reliable, ignoredRules },
+}: SimulationRequest): CourseRunOptions {
+  return {
+    plan,
+    ignoredRules,
+    stalls: stalls ? 'all' : 'none',
+    conditions: reliable === true ? reliableConditions : undefined,
+  };
+}
+
+/** @param notesOn returns remarks for the report */
+export async function traceableRun(
+  program: SimulatedProgram,
+  request: SimulationRequest,
+  notesOn?: (run: JudgedRun) => string[],
+): Promise<SimulatedRun> {
+  const options = runOptionsOf(request);
+  const run = await simulateCourse(program, { ...options, signal: request.signal });
+  return {
+    ...run,
+    judgement: withExpectedFailures(run.judgement, request.expected),
+    explain: async (how) => ({
+      source: await sourceOf(program, run, options, how),
+      notes: notesOn?.(run) ?? [],
+    }),
+  };
+}
+
+async function sourceOf(
+  program: SimulatedProgram,
+  run: JudgedRun,
+  options: CourseRunOptions,
+  { shrink, signal, onProgress }: SourceOptions,
+): Promise<SourceStory | undefined> {
+  const failure = identifyFailure(run);
+  const shrinks = shrink && run.stalls.length > 0;
+  // Stacks are slow to record, and show nothing unless the failure points to a node or to stalls.
+  if (failure === undefined || (failure.node === undefined && !shrinks)) return undefined;
+  const traced = await simulateCourse(program, { ...options, recordsStacks: true });
+  // Recording counts as work, so this run may end at a limit. The failure stands without its lines.
+  if (traced.digest !== run.digest) return undefined;
+  if (shrinks)
+    onProgress?.(`Seed ${run.plan.seed} failed. Searching for the stalls that it needs; Ctrl-C skips this.`);
+  return explainFailure(program, traced, { ignoredRules: options.ignoredRules, shrinks, signal });
+}

@@ -1,0 +1,85 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { expect, test } from '@jest/globals';
+import type { PropertyResult } from '../../check/property.ts';
+import { exitCodeOf, inconclusiveStage } from '../result.ts';
+import type { CheckedRun } from '../run-result.ts';
+import { searchRuns } from './search-runs.ts';
+import type { Search, Searcher } from './search.ts';
+
+/** @param script each seed's run: `pass`, `undecided`, or the property that fails. Later seeds end sooner. */
+async function search(script: readonly string[], host: Partial<Searcher> = {}, options: Search = {}) {
+  const [started, reported] = [[] as number[], [] as number[]];
+  let isClosed = false;
+  const searcher: Searcher = {
+    ...{ firstSeed: 0, ms: Infinity, runsMin: 1, lanes: 1, requiresEach: true },
+    close: () => Promise.resolve(void (isClosed = true)),
+    async run(seed) {
+      started.push(seed);
+      for (let turn = seed; turn < script.length; turn += 1) await nextTurn();
+      const name = script[seed] ?? '';
+      const verdict = name === 'pass' || name === 'undecided' ? name : 'fail';
+      const report = () => {
+        reported.push(seed);
+        return Promise.resolve({ ...inconclusiveStage(name, 'node', ''), evidence: {} as CheckedRun });
+      };
+      return {
+        seed,
+        verdict,
+        doubt: name === 'pass' ? undefined : name,
+        failed: [{ name } as PropertyResult],
+        expected: [],
+        examined: {},
+        report,
+      };
+    },
+    ...host,
+  };
+  const result = await searchRuns(
+    searcher,
+    { seeds: script.length, ...options },
+    new AbortController().signal,
+  );
+  expect(isClosed).toBe(true);
+  return { started, reported, exitCode: exitCodeOf(result), passed: result.evidence.passed };
+}
+
+const all: Search = { kindOf: ([first]) => first?.name ?? '' };
+
+test.each([1, 2, 5])('with %i lanes, the lowest failed seed is reported', async (lanes) => {
+  expect(await search(['pass', 'undecided', 'alive', 'quorum', 'pass'], { lanes })).toMatchObject({
+    reported: [2],
+    passed: 1,
+  });
+});
+
+test('no run starts after a failure', async () => {
+  expect((await search(['alive', 'pass'])).started).toEqual([0]);
+});
+
+test('a search for all failures reports the first of each kind', async () => {
+  expect((await search(['alive', 'pass', 'alive', 'quorum'], { lanes: 2 }, all)).reported).toEqual([0, 3]);
+});
+
+test.each([{}, all])(
+  'an inconclusive run decides the search, unless load may explain it',
+  async (options) => {
+    expect(await search(['pass', 'undecided', 'pass'], {}, options)).toMatchObject({
+      reported: [1],
+      exitCode: 3,
+    });
+    expect(await search(['pass', 'undecided'], { requiresEach: false }, options)).toMatchObject({
+      reported: [],
+      exitCode: 0,
+    });
+  },
+);
+
+test('the least number of runs starts although the time is up', async () => {
+  expect((await search(['pass', 'pass', 'pass'], { ms: 0, runsMin: 2, lanes: 3 })).started).toEqual([0, 1]);
+});
+
+test('an error in a run ends the search', async () => {
+  await expect(
+    search(['pass', 'pass'], { lanes: 2, run: () => Promise.reject(new Error('no engine')) }),
+  ).rejects.toThrow('no engine');
+});

@@ -1,0 +1,76 @@
+/** A search runs one generated plan after another. This is what a selection asks for, and what a host supplies. */
+import type { PropertyResult } from '../../check/property.ts';
+import type { RaftRuleName } from '../../check/rules/rules.ts';
+import type { PlanShape } from '../../formats/plan/generate/plan-shape.ts';
+import type { SeedVerdict } from '../../sim/simulator/seed-result.ts';
+import type { StageResult } from '../result.ts';
+import type { CheckedRun } from '../run-result.ts';
+import type { StageContext } from '../stage.ts';
+import type { SearchEvidence, SearchResult } from './tally.ts';
+
+export interface Search {
+  readonly shape?: PlanShape;
+  /** The most seeds to run. */
+  readonly seeds?: number | undefined;
+  /** No run starts after this time. If it is given, Ctrl-C ends the search with the result of the runs so far. */
+  readonly ms?: number | undefined;
+  /** Each further run uses the next seed. By default, 1 in virtual time, and random on real clusters. */
+  readonly firstSeed?: number | undefined;
+  /** Set if the user has not asked for the search, which is then skipped where it would take minutes. */
+  readonly isOptional?: boolean;
+  /** If set, the search goes on after a failure, and reports the first run with each kind of failure. */
+  readonly kindOf?: (failed: readonly PropertyResult[]) => string;
+  /** Whether a failed plan is shrunk. By default it is, unless the user is waiting for a known failure. */
+  readonly shrink?: boolean;
+  /** Whether the first run is reported if all have passed. */
+  readonly reportsPass?: boolean;
+  /** Where the runs are stored. By default, `<out>/search` for real clusters, and `out` for a simulated run. */
+  readonly folder?: string;
+  /** Where the reproducer of a failure on a real cluster is written. By default, where `verify` tries it first. */
+  readonly reproducerFile?: string;
+
+  // The other fields apply only in virtual time.
+  /** Whether the simulator may hold a goroutine of a raft.go. By default it may. */
+  readonly stalls?: boolean;
+  /** The rules that the search goes on past. By default, those that an earlier stage has shown to be harmless. */
+  readonly ignoredRules?: readonly RaftRuleName[];
+  readonly workers?: number;
+  /** The command that replays `folder`. If it is set, each reported run is stored there as `seed-N`. */
+  readonly replay?: string;
+  /** Receives a line with the digest of a reported run, which is the same in every replay. */
+  readonly onDigest?: ((line: string) => void) | undefined;
+}
+
+export interface SeedRun extends SeedVerdict, Pick<SearchEvidence, 'examined' | 'skippedDiskFaults'> {
+  /** Stores and explains the run. */
+  report(tally: SearchEvidence): Promise<StageResult<CheckedRun>>;
+  /** Removes the files of a run that is not worth keeping. */
+  discard?(): Promise<void>;
+}
+
+/** The part of a search that depends on the host. */
+export interface Searcher extends Pick<SearchEvidence, 'skippedFaults'> {
+  readonly firstSeed: number;
+  readonly ms: number;
+  /** This many runs start even if the time is up. */
+  readonly runsMin: number;
+  /** How many runs can go on at once. */
+  readonly lanes: number;
+  /** Whether one inconclusive run makes the search inconclusive, as it does if the machine's load cannot be the cause. */
+  readonly requiresEach: boolean;
+  /** Resolves with undefined if the run was interrupted before it had failed. */
+  run(seed: number, slot: { readonly lane: number; readonly leftMs: number }): Promise<SeedRun | undefined>;
+  /** Adds what the host knows about a search in which no run is reported. */
+  annotate?(result: SearchResult): SearchResult;
+  close?(): Promise<void>;
+}
+
+export const defaultSearchMs = { virtual: 20_000, real: 60_000, thorough: 180_000 };
+
+export function searchMs(
+  clock: 'virtual' | 'real',
+  { isThorough }: StageContext,
+  { ms, seeds }: Search,
+): number {
+  return ms ?? (seeds === undefined ? defaultSearchMs[isThorough === true ? 'thorough' : clock] : Infinity);
+}

@@ -1,0 +1,18 @@
+/** Simulates the seeds of a search on worker threads, by default one for each core. */
+import { availableParallelism } from 'node:os';
+import { Workers } from '../../sim/campaign/workers.ts';
+import type { OpenPool } from './virtual-search.ts';
+
+export const threadPool: OpenPool = (
+  { program },
+  { workers = availableParallelism(), seeds = Infinity },
+  signal,
+) => {
+  const lanes = Math.min(workers, seeds);
+  const threads = new Workers({ workers: lanes, signal });
+  return {
+    lanes,
+    run: (lane, request) => threads.search(lane, { ...request, program, seed: request.plan.seed }),
+    close: () => threads[Symbol.asyncDispose](),
+  };
+};

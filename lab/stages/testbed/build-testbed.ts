@@ -1,0 +1,118 @@
+/** Builds a node for all hosts that can run it. The simulator is imported lazily, because it is slow to load. */
+import { commandFor, describeNode, isStarter, type NodeSpec } from '../../cluster/node-spec.ts';
+import type { BuiltNode } from '../../hosts/choose-cluster.ts';
+import { buildNode, type BuildOptions } from '../../prepare/build-node.ts';
+import { CannotSimulate, type NotSimulated } from '../../raftgo/not-simulated.ts';
+import type { Simulator } from '../../sim/simulator/simulator.ts';
+import type { Skip } from '../../support/check-outcome.ts';
+import { usage } from '../../support/lab-error.ts';
+import type { Simulation } from '../search/simulated-run.ts';
+import { fileStore } from './file-store.ts';
+import { realHost, searchRemedy, whyNoFakePeers } from './real-host.ts';
+import type { LocalTestbed, Testbed, TestedNode } from './testbed.ts';
+import type * as guestLoader from '../../sim/guest/load-guest.ts';
+import type * as guestSimulation from '../../sim/simulator/guest-simulator.ts';
+
+const notSimulated = (reason: string): Skip => ({ reason, remedy: searchRemedy });
+
+export const noSimulation = notSimulated(
+  "the simulator runs only a raft.go of MIT's course or TinyKV, or a node that implements docs/simulation-protocol.md",
+);
+
+/** @throws LabError `usage` if the node does not build */
+export async function buildTestbed(spec: NodeSpec, options: BuildOptions): Promise<LocalTestbed> {
+  const building = buildNode(spec, options);
+  const [node, simulator] = await Promise.allSettled([
+    building,
+    buildSimulator(spec, { signal: options.signal }, () => building),
+  ]);
+  if (node.status === 'rejected') throw node.reason;
+  if (simulator.status === 'rejected') throw simulator.reason;
+  if ('cause' in simulator.value)
+    options.logLine?.(`The tests take minutes of real time, because ${simulator.value.reason}.`);
+  return testbedOf(node.value, simulator.value);
+}
+
+/** @param hasThreads whether a search may use all cores */
+export async function testbedOf(
+  node: BuiltNode,
+  simulator: Simulator | Skip = noSimulation,
+  { hasThreads = true } = {},
+): Promise<LocalTestbed> {
+  const testbed = await withoutRealHost(node, simulator, hasThreads);
+  return { ...testbed, node, real: realHost(node), noFakePeers: await whyNoFakePeers(node) };
+}
+
+/**
+ * Builds only what the simulator needs, for a user who asks for virtual time.
+ * @throws LabError if the node cannot be simulated
+ */
+export async function buildVirtualTestbed(
+  spec: NodeSpec,
+  options: BuildOptions,
+): Promise<Testbed & Simulation> {
+  const { program } = spec;
+  let building: Promise<BuiltNode> | undefined;
+  const built = (): Promise<BuiltNode> => (building ??= buildNode(spec, options));
+  const simulator = await buildSimulator(spec, options, built);
+  if ('cause' in simulator && 'folder' in program) throw new CannotSimulate(program.folder, simulator);
+  if ('reason' in simulator)
+    throw usage(
+      `${describeNode(spec)} cannot be simulated: ${simulator.reason}. To test it in real time: ${commandFor('test', spec)}`,
+    );
+  const node: TestedNode = program.kind === 'project' ? await built() : { spec, program, kind: 'process' };
+  return { ...(await withoutRealHost(node, simulator, true)), simulator };
+}
+
+async function withoutRealHost(
+  node: TestedNode,
+  simulator: Simulator | Skip,
+  hasThreads: boolean,
+): Promise<Testbed> {
+  const store = fileStore(node);
+  const real = { reason: 'the node was built only for virtual time', remedy: 'Use verify.' };
+  const common = { node, store, real, isStarter: isStarter(node.spec) };
+  if ('reason' in simulator) return { ...common, virtual: simulator };
+  const { virtualHost } = await import('./virtual-host.ts');
+  const { threadPool } = await import('../search/thread-pool.ts');
+  return { ...common, virtual: virtualHost({ simulator, store }, hasThreads ? threadPool : undefined) };
+}
+
+/** The only place in the stages that knows the kinds of simulated node. */
+async function buildSimulator(
+  spec: NodeSpec,
+  { signal, logLine }: BuildOptions,
+  built: () => Promise<BuiltNode>,
+): Promise<Simulator | NotSimulated | Skip> {
+  const { program, env } = spec;
+  if (program.kind === 'reference') {
+    if (Object.keys(env).length > 0)
+      return notSimulated('the simulated reference node has no environment variables');
+    return (await import('../../sim/simulator/reference-simulator.ts')).referenceSimulator(program);
+  }
+  if (program.kind === 'course') {
+    const { buildForSimulator } = await import('../../sim/raftgo/build-for-simulator.ts');
+    const { goSimulator } = await import('../../sim/simulator/go-simulator.ts');
+    const onProgress = (text: string): void => logLine?.(text, 'progress');
+    const course = await buildForSimulator(
+      { course: program.folder, hint: program.hint, env },
+      { signal, onProgress },
+    );
+    return 'reason' in course ? course : goSimulator(course.program, { spec, folder: course.folder });
+  }
+  if (program.kind !== 'project' || program.manifest.simulation === undefined) return noSimulation;
+  const [{ loadGuest }, { guestSimulator }] = await loadGuestModules();
+  const guest = await loadGuest(await built());
+  return guest === undefined
+    ? notSimulated('a node in containers, or with an adapter, does not run in virtual time')
+    : guestSimulator(guest.program);
+}
+
+/** `verify --watch` calls this ahead of time. */
+export function loadGuestModules(): Promise<[typeof guestLoader, typeof guestSimulation, unknown]> {
+  return Promise.all([
+    import('../../sim/guest/load-guest.ts'),
+    import('../../sim/simulator/guest-simulator.ts'),
+    import('./virtual-host.ts'),
+  ]);
+}

@@ -1,0 +1,128 @@
+/** Runs the API checks on real nodes. */
+import { randomBytes } from 'node:crypto';
+import { planOptionsForAdapter } from '../../adapters/load-adapter.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import {
+  clusterToExamine,
+  examine,
+  examinedFeatures,
+  examinedOutput,
+} from '../../conformance/api/examine.ts';
+import type { CheckFinding, FailedCheck } from '../../conformance/api/finding.ts';
+import { courseworkLeaderMs, defaultLimits } from '../../conformance/api/limits.ts';
+import type { BuiltNode } from '../../hosts/choose-cluster.ts';
+import { fixedSizeOf } from '../../hosts/cluster-size.ts';
+import { LabError } from '../../support/lab-error.ts';
+import { withAdapterCheck } from '../adapter-check/with-adapter-check.ts';
+import type { ApiEvidence } from '../evidence.ts';
+import { despiteOverload, startLoadMeter, type Load, type TimedAttempt } from '../overload.ts';
+import { readyTimeoutMs, toleratingCleanup, type StageContext } from '../stage.ts';
+import { apiLogFolder } from './file-store.ts';
+import type { ApiOptions, Host } from './host.ts';
+
+type Examination = TimedAttempt<Omit<ApiEvidence, 'output'>>;
+
+/** Repeats the checks with longer limits if overload may explain a failure. */
+export async function examineCluster(
+  node: BuiltNode,
+  context: StageContext,
+  options: ApiOptions,
+): ReturnType<Host['examine']> {
+  const logDirectory = apiLogFolder(context);
+  const examined = await despiteOverload((more) => {
+    const limitFactor = (context.limitFactor ?? 1) * more;
+    const onProgress = (text: string): void =>
+      context.onProgress?.(more > 1 ? `again, with longer timeouts: ${text}` : text);
+    return examineOnce(node, { ...context, limitFactor, onProgress }, options, logDirectory);
+  });
+  const output = await examinedOutput(logDirectory);
+  return examined === 'overloaded'
+    ? { findings: [], features: [], output, wasOverloaded: true }
+    : { ...examined, output };
+}
+
+async function examineOnce(
+  node: BuiltNode,
+  context: StageContext & { readonly limitFactor: number },
+  options: ApiOptions,
+  logDirectory: string,
+): Promise<Examination> {
+  const { adapter, env } = node.spec;
+  await using cleanup = new AsyncDisposableStack();
+  const size = await fixedSizeOf(node.spec);
+  const nodes = size === undefined ? undefined : Array.from({ length: size }, (_, at) => `n${at + 1}`);
+  const checked = withAdapterCheck(toleratingCleanup(node, context), context.signal);
+  const cluster = await clusterToExamine(cleanup, checked, {
+    runId: `api-${process.pid}-${randomBytes(4).toString('hex')}`,
+    readyTimeoutMs: readyTimeoutMs(context),
+    ...(await planOptionsForAdapter(adapter)).times,
+    ...(nodes && { nodes, voters: nodes }),
+    env,
+    logDirectory,
+  });
+
+  const failed = new AbortController();
+  void cluster.failure?.then((error) => failed.abort(error));
+  let stall: LabError | undefined;
+  cluster.onClientStall?.(({ message }) => (stall ??= new LabError('environment', message)));
+  const onFinding = (finding: CheckFinding): void => {
+    // A late client program explains a missing response, but no wrong one.
+    if (stall !== undefined && finding.outcome === 'failed' && !hasWrongResponse(finding)) throw stall;
+    options.onFinding?.(finding);
+  };
+  const signal = AbortSignal.any([context.signal, failed.signal]);
+  const attempt = await runChecks(cluster, { ...context, signal }, { ...options, onFinding });
+  failed.signal.throwIfAborted();
+  return attempt;
+}
+
+function hasWrongResponse({ exchanges }: FailedCheck): boolean {
+  const last = exchanges.at(-1)?.outcome;
+  return last?.kind === 'answer' && last.answer.status === 200;
+}
+
+async function runChecks(
+  cluster: Cluster,
+  { limitFactor, stopsAtFailure, signal, onProgress }: StageContext & { readonly limitFactor: number },
+  { checks, isCoursework, onFinding }: ApiOptions,
+): Promise<Examination> {
+  const leaderMs = isCoursework === true ? courseworkLeaderMs : defaultLimits.leaderMs;
+  const baseLimits = Object.entries({ ...defaultLimits, leaderMs });
+  const limits = Object.fromEntries(baseLimits.map(([name, ms]) => [name, ms * limitFactor]));
+  const findings: CheckFinding[] = [];
+  const timeouts: Load[] = [];
+  using meter = startLoadMeter(cluster);
+  for await (const finding of examine(cluster, { limits, checks, signal })) {
+    const load = meter.lap();
+    findings.push(finding);
+    if (!signal.aborted) onFinding?.(finding);
+    onProgress?.(
+      `${findings.length} of ${checks.length} checks; now ${checks[findings.length]?.name ?? 'done'}`,
+    );
+    if (mayBeTimeout(finding, load.ms, Math.min(leaderMs, defaultLimits.callMs))) timeouts.push(load);
+    if (stopsAtFailure === true && finding.outcome === 'failed') break;
+  }
+  // A failure that overload may explain must be confirmed, which an aborted stage cannot do.
+  if (signal.aborted)
+    return { result: { findings: timeouts.length > 0 ? [] : findings, features: [] }, timeouts: [] };
+  if (findings.some((finding) => finding.outcome === 'skipped' && finding.cause === 'lab'))
+    return { result: { findings, features: [] }, timeouts: [] };
+  const { features, hasTimedOut } = await examinedFeatures(cluster, limitFactor * defaultLimits.callMs);
+  // Without this, a node on an overloaded machine would seem to have no features.
+  if (hasTimedOut) timeouts.push(meter.lap());
+  return { result: { findings, features }, timeouts };
+}
+
+const serverError = 500;
+
+/**
+ * Returns whether a slow machine could explain why a check did not pass. That is the case if the check hit a
+ * time limit, or if the node's last response was "no leader" or "outcome unknown". Any other wrong response
+ * that came in time would be wrong on a fast machine too.
+ */
+function mayBeTimeout(finding: CheckFinding, ms: number, limitMs: number): boolean {
+  if (finding.outcome === 'passed') return false;
+  if (finding.outcome === 'skipped') return ms >= limitMs;
+  const last = finding.exchanges.at(-1)?.outcome;
+  return ms >= limitMs || (last?.kind === 'answer' && last.answer.status > serverError);
+}

@@ -1,0 +1,57 @@
+/** A host runs tests on one node: in processes or containers, or in virtual time. */
+import type { Check } from '../../conformance/api/check.ts';
+import type { CheckFinding } from '../../conformance/api/finding.ts';
+import type { TestCase } from '../../conformance/harness/test-case.ts';
+import type { Starter } from '../../conformance/runner/node-profiles.ts';
+import type { TestResult } from '../../conformance/runner/test-result.ts';
+import type { Plan } from '../../formats/plan/plan.ts';
+import type { Simulator } from '../../sim/simulator/simulator.ts';
+import type { Skip } from '../../support/check-outcome.ts';
+import type { ApiEvidence } from '../evidence.ts';
+import type { StageResult } from '../result.ts';
+import type { CheckedRun } from '../run-result.ts';
+import type { Search, Searcher } from '../search/search.ts';
+import type { Purpose, SelectedPlan } from '../selection/selection.ts';
+import type { StageContext } from '../stage.ts';
+
+/** What the choice of a host depends on. */
+export type Test = Purpose &
+  (
+    | { readonly kind: 'api' }
+    | { readonly kind: 'case'; readonly testCase?: TestCase }
+    | { readonly kind: 'plan'; readonly plan: Plan }
+    | { readonly kind: 'search'; readonly isOptional?: boolean | undefined }
+  );
+
+export interface ApiOptions {
+  readonly checks: readonly Check[];
+  /** Whether the node may be a student's unfinished work, which should fail soon if it elects no leader. */
+  readonly isCoursework?: boolean;
+  readonly onFinding?: (finding: CheckFinding) => void;
+}
+
+export interface Host {
+  readonly clock: 'real' | 'virtual';
+  /** Returns undefined if the host can run the test. */
+  whyNot(test: Test): Skip | undefined;
+  examine(
+    context: StageContext,
+    options: ApiOptions,
+  ): Promise<ApiEvidence & { readonly wasOverloaded?: true }>;
+  /** @throws NodeNotTestable if the node does not start or respond */
+  testCases(context: StageContext, cases: readonly TestCase[], starter?: Starter): AsyncIterable<TestResult>;
+  /**
+   * Resolves with the reason if the run shows that the plan needs another host.
+   * @param reproducerFile where a failure is saved as a reproducer, if the run cannot be replayed exactly
+   */
+  runPlan(
+    context: StageContext,
+    plan: SelectedPlan,
+    reproducerFile?: string,
+  ): Promise<StageResult<CheckedRun> | string>;
+  openSearch(context: StageContext, search: Search): Promise<Searcher>;
+}
+
+export interface VirtualHost extends Host {
+  readonly simulator: Simulator;
+}

@@ -1,0 +1,44 @@
+import { expect, test } from '@jest/globals';
+import { nodeSpec, type NodeSpec } from '../../cluster/node-spec.ts';
+import { caseNamed } from '../../conformance/reproducer/replay-case.ts';
+import { searchPlan } from '../../formats/plan/generate/plan-shape.ts';
+import { buildNode } from '../../prepare/build-node.ts';
+import { guestPlanLimits, guestSimulator } from '../../sim/simulator/guest-simulator.ts';
+import { referenceSimulator } from '../../sim/simulator/reference-simulator.ts';
+import { testbedOf } from './build-testbed.ts';
+import type { Test } from './host.ts';
+import { clockFor } from './testbed.ts';
+
+const guest = (text: string) =>
+  guestSimulator({
+    sources: [{ path: 'raft.py', text }],
+    launch: { argv: [], directory: '', env: {}, build: '' },
+  });
+const simulators = {
+  reference: referenceSimulator({ kind: 'reference' }),
+  starter: guest(''),
+  'sleeping starter': guest('import time\ntime.sleep(1)\n'),
+  'other node': undefined,
+};
+const crashPoint = caseNamed('crash-in-first-start');
+const plan = searchPlan(guestPlanLimits, 1);
+
+test.each<[keyof typeof simulators, NodeSpec['cluster'], string | undefined, Test]>([
+  ['reference', 'auto', 'virtual', { kind: 'case' }],
+  ['reference', 'auto', 'real', { kind: 'case', testCase: crashPoint }],
+  ['reference', 'auto', 'real', { kind: 'api', isCheckpoint: true }],
+  ['reference', 'process', 'real', { kind: 'case' }],
+  ['reference', 'process', 'real', { kind: 'search' }],
+  ['reference', 'process', 'virtual', { kind: 'search', isOptional: true }],
+  ['starter', 'auto', 'real', { kind: 'api' }],
+  ['starter', 'auto', 'virtual', { kind: 'api', isCheckpoint: true }],
+  ['starter', 'auto', 'real', { kind: 'api', isCheckpoint: true, isEndToEnd: true }],
+  ['starter', 'auto', 'real', { kind: 'plan', plan }],
+  ['sleeping starter', 'auto', 'real', { kind: 'case' }],
+  ['sleeping starter', 'auto', 'virtual', { kind: 'case', isCheckpoint: true }],
+  ['other node', 'auto', 'real', { kind: 'search' }],
+  ['other node', 'auto', undefined, { kind: 'search', isOptional: true }],
+])('%#: a %s with the cluster %s gets the clock %s', async (kind, cluster, clock, wanted) => {
+  const node = await buildNode(nodeSpec({ cmd: './node', cluster }));
+  expect(clockFor(await testbedOf(node, simulators[kind]), wanted)).toBe(clock);
+});

@@ -1,0 +1,70 @@
+/** A node with the hosts that can run it, and the choice between them. */
+import type { BuiltNode } from '../../hosts/choose-cluster.ts';
+import type { Simulator } from '../../sim/simulator/simulator.ts';
+import type { Skip } from '../../support/check-outcome.ts';
+import { usage } from '../../support/lab-error.ts';
+import type { NoFakePeers } from '../evidence.ts';
+import type { Host, Test, VirtualHost } from './host.ts';
+import type { Store } from './store.ts';
+
+/** What results and reports say about a node. Every `BuiltNode` has it. */
+export type TestedNode = Pick<BuiltNode, 'spec' | 'program' | 'kind' | 'labSyncsWrites'>;
+
+export interface Testbed {
+  readonly node: TestedNode;
+  readonly real: Host | Skip;
+  readonly virtual: VirtualHost | Skip;
+  readonly store: Store;
+  /** Whether the node follows the steps of the tutorial. */
+  readonly isStarter: boolean;
+  /** Set if no host can run test cases on the node. */
+  readonly noFakePeers?: NoFakePeers | undefined;
+}
+
+/** A testbed whose node can be started on this machine. */
+export interface LocalTestbed extends Testbed {
+  readonly node: BuiltNode;
+  readonly real: Host;
+}
+
+export function isHost(host: Host | Skip): host is Host {
+  return 'clock' in host;
+}
+
+/**
+ * Chooses the host for a test, for every entry point. Virtual time is faster and repeats exactly, so it comes first,
+ * unless the user has named a kind of cluster.
+ * @param tried the hosts that have run the test without deciding it
+ * @returns why the test cannot run, if no host is left
+ */
+export function hostFor(
+  { node, real, virtual }: Testbed,
+  test: Test,
+  tried: readonly Host[] = [],
+): Host | Skip {
+  const offer = (host: Host | Skip): Host | Skip => (isHost(host) ? (host.whyNot(test) ?? host) : host);
+  const order = node.spec.cluster === 'auto' ? [virtual, real] : [real, virtual];
+  const chosen = order
+    .map(offer)
+    .filter(isHost)
+    .find((host) => !tried.includes(host));
+  return chosen ?? [virtual, real].map(offer).find((host) => !isHost(host)) ?? undecided;
+}
+
+const undecided: Skip = { reason: 'no host could decide it', remedy: 'Try again on an idle machine.' };
+
+/** Like `hostFor`, for a test that the caller cannot skip. */
+export function requireHost(...args: Parameters<typeof hostFor>): Host {
+  const host = hostFor(...args);
+  if (isHost(host)) return host;
+  throw usage(`This test cannot run, because ${host.reason}. ${host.remedy}`);
+}
+
+export function clockFor(testbed: Testbed, test: Test): Host['clock'] | undefined {
+  const host = hostFor(testbed, test);
+  return isHost(host) ? host.clock : undefined;
+}
+
+export function simulatorIn({ virtual }: Pick<Testbed, 'virtual'>): Simulator | undefined {
+  return 'simulator' in virtual ? virtual.simulator : undefined;
+}

@@ -1,0 +1,85 @@
+/** The host that runs a node in the simulator. */
+import { reportedJudgement } from '../../check/expected/compare-run.ts';
+import type { Judgement } from '../../check/verdict.ts';
+import { faultTraits } from '../../formats/plan/fault-traits.ts';
+import type { Simulator } from '../../sim/simulator/simulator.ts';
+import type { Skip } from '../../support/check-outcome.ts';
+import type { Simulation } from '../search/simulated-run.ts';
+import { virtualSearcher, type OpenPool } from '../search/virtual-search.ts';
+import { planOutcome } from '../selection/plan-outcome.ts';
+import type { SelectedPlan } from '../selection/selection.ts';
+import { interrupted, type StageContext } from '../stage.ts';
+import type { Host, Test, VirtualHost } from './host.ts';
+
+/** @param openPool without it, a search runs its seeds in this thread */
+export function virtualHost(simulation: Simulation, openPool?: OpenPool): VirtualHost {
+  const { simulator, store } = simulation;
+  return {
+    clock: 'virtual',
+    simulator,
+    whyNot: (test) => whyNot(simulator, test),
+    async examine(context, { checks }) {
+      if (simulator.examine === undefined) throw new TypeError('this node has no API in virtual time');
+      const { logs, ...evidence } = await simulator.examine(checks, context.signal);
+      return { ...evidence, output: await store.saveApiLogs(context, logs) };
+    },
+    testCases: ({ signal, expected }, cases, starter) =>
+      simulator.testCases(cases, { signal, expected, starter }),
+    runPlan: (context, selected) => runPlan(simulation, context, selected),
+    openSearch: (context, search) => Promise.resolve(virtualSearcher(simulation, context, search, openPool)),
+  };
+}
+
+const needsReal = (reason: string): Skip => ({ reason, remedy: 'Run it on real nodes.' });
+const endToEnd = needsReal("it also tests the node's sockets and files");
+
+function whyNot(simulator: Simulator, test: Test): Skip | undefined {
+  const { isCheckpoint = false, isEndToEnd = false } = test;
+  if (isEndToEnd) return endToEnd;
+  if (simulator.forbiddenCall !== undefined && !isCheckpoint)
+    return { reason: 'a call in the node escapes virtual time', remedy: simulator.forbiddenCall };
+  switch (test.kind) {
+    case 'api':
+      // The API checks of a checkpoint are about Raft, and not about the HTTP server.
+      return isCheckpoint && 'examine' in simulator ? undefined : endToEnd;
+    case 'case':
+      return test.testCase?.crashPlan === undefined ? undefined : endToEnd;
+    case 'plan': {
+      if (simulator.replacesCluster !== true) return endToEnd;
+      const inexact = test.plan.schedule.find(({ fault }) => faultTraits[fault.kind].simulation !== 'exact');
+      return inexact && needsReal(`the fault ${inexact.fault.kind} is not simulated`);
+    }
+    case 'search':
+      return undefined;
+  }
+}
+
+/** The run has no faults but those of its plan, so that it is as hard as on a real cluster. */
+async function runPlan(
+  { simulator, store }: Simulation,
+  context: StageContext,
+  { plan, name, fixed }: SelectedPlan,
+): ReturnType<Host['runPlan']> {
+  const { signal, expected } = context;
+  const mode = { stalls: false, reliable: true };
+  const run = await simulator.run({ plan, mode, expected, signal });
+  if (signal.aborted) throw interrupted('during a simulated run');
+  if (isDecided(reportedJudgement(run.judgement)))
+    return store.saveRun(context, run, {
+      mode,
+      name,
+      fixed,
+      details: await run.explain({ shrink: false, signal }),
+    });
+  return run.limit === undefined
+    ? 'the simulated run did not decide everything'
+    : `the simulation reached its limit on ${run.limit.kind}`;
+}
+
+/** A second simulation would end in the same way, so whatever the first leaves open needs real time. */
+function isDecided(judgement: Judgement): boolean {
+  const ended = planOutcome(judgement);
+  if (ended.outcome !== 'passed') return ended.outcome === 'failed';
+  // A simulation stops when a node exits, even if the plan is not judged by that.
+  return ended.unchecked.length === 0 && judgement.ignored.length === 0;
+}
