@@ -4,7 +4,7 @@ import { expect, test } from '@jest/globals';
 import { withNeeded } from '@raft-lab/node/variants/variants.ts';
 import { variants } from '../support/variants.ts';
 import { withVariants } from './changed-node.ts';
-import { rulesIn } from '../check/invariants/testdata/captures.ts';
+import { checkCapture, type NodeEvent } from '../check/invariants/messages/check-capture.ts';
 import { readPlan } from '../formats/plan/read-plan.ts';
 import { generateSimRun } from './sim-plan.ts';
 import { simulate, simulateReference } from './sim-run.ts';
@@ -125,8 +125,10 @@ test('a leader may commit in a configuration that it has not sent', async () => 
     from: voters,
     to: voters.slice(0, 3),
   } as const;
-  expect(rulesIn(before, [], { voters, outgoing: [] })).toContain('committed-on-quorum');
-  expect(rulesIn(before, [request], { voters, outgoing: [] })).toEqual([]);
+  const rulesWith = (events: readonly NodeEvent[]): string[] =>
+    checkCapture(before, { voters, outgoing: [] }, events).violations.map(({ rule }) => rule);
+  expect(rulesWith([])).toContain('committed-on-quorum');
+  expect(rulesWith([request])).toEqual([]);
   expect(finding).toBeUndefined();
 });
 

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { MessageLine } from '../../formats/history/messages.ts';
 import { factsOf } from '../facts/facts.ts';
+import { linesOf, Transcript } from '../invariants/messages/testing/transcript.ts';
 import { messages } from './messages.ts';
 import { RunBuilder } from '../testdata/run-builder.ts';
 
@@ -91,4 +92,24 @@ test('a write acknowledged half a millisecond before its commit fails only if th
   expect(messages({ ...run.build(), messages: lines })).toMatchObject({
     evidence: [{ rule: 'answered-when-committed' }],
   });
+});
+
+test.each([
+  ['pass', ['n1', 'n2', 'n3'], 5],
+  ['fail', ['n1', 'n2', 'n3'], 7],
+  ['fail', ['n1', 'n3', 'n4'], 5],
+  ['fail', ['n1', 'n2'], 5],
+])('a commit on two of four voters at 6 ms is a %s if %j are requested at %i ms', (verdict, to, ms) => {
+  const voters = ['n1', 'n2', 'n3', 'n4'];
+  const run = new RunBuilder({ nodes: voters })
+    .status(1, 'n1', { features: ['rpc'] })
+    .change(ms + 0.5, 20, { from: voters, to, outcome: 'info' });
+  const lines = linesOf(`at=0ms n1 > n3 vote-request term=1 last=0@0
+    n3 > n1 granted term=1
+    n1 > n2 vote-request term=1 last=0@0
+    n2 > n1 granted term=1
+    n1 > n2 append term=1 after=0@0 [1@1] commit=0
+    n2 > n1 accepted term=1
+    at=6ms n1 > n2 append term=1 after=1@1 commit=1`);
+  expect(messages({ ...run.build(), messages: new Transcript(lines).messages })).toMatchObject({ verdict });
 });
