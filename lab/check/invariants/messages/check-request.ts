@@ -163,6 +163,8 @@ function configurationBefore(
   { entries, commits, tracking }: MessageIndex,
   sent: SentEntry,
 ): (VoterConfig & { readonly ownIndex?: number }) | undefined {
+  // An entry with such an index can be its own predecessor.
+  if (!Number.isSafeInteger(sent.index)) return undefined;
   for (let position = sent.previous; ;) {
     const found = entries.at(position);
     if (found === undefined)

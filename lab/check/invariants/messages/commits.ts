@@ -81,11 +81,20 @@ export class Commits {
     this.#logsByTerm.set(term, log);
     for (const entry of entriesShownBy(request)) log.terms.set(entry.index, entry.term);
     log.firstIndex = Math.min(log.firstIndex, request.prevLogIndex);
-    for (let index = Math.max(log.firstIndex, log.commitIndex + 1); index <= leaderCommit; index += 1) {
+    for (const index of indexesToVisit(log, leaderCommit)) {
       const entryTerm = log.terms.get(index);
       if (entryTerm !== undefined && !this.#entries.has(index))
         this.#entries.set(index, { node: from, term, index, entryTerm });
     }
     log.commitIndex = Math.max(log.commitIndex, leaderCommit);
   }
+}
+
+/** Returns the newly committed indexes at which the log may have an entry. A faulty leader's range can be huge. */
+function indexesToVisit({ terms, firstIndex, commitIndex }: SentLog, last: number): readonly number[] {
+  const first = Math.max(firstIndex, commitIndex + 1);
+  if (last < first) return [];
+  return last - first <= terms.size
+    ? Array.from({ length: last - first + 1 }, (_, offset) => first + offset)
+    : [...terms.keys()].filter((index) => index >= first && index <= last);
 }

@@ -43,7 +43,8 @@ export class ReceivedLog {
   /** Records that the log can have entries at all indexes up to this one. */
   extendTo(index: number): void {
     this.#lastIndex = Math.max(this.#lastIndex, index);
-    while (this.#terms.has(this.#lastIndex + 1)) this.#lastIndex += 1;
+    while (this.#lastIndex < Number.MAX_SAFE_INTEGER && this.#terms.has(this.#lastIndex + 1))
+      this.#lastIndex += 1;
   }
 
   #put({ index, term }: Position): boolean {
