@@ -2,10 +2,11 @@
  * Records every message of a test case as evidence, and passes it to the monitor
  * (`check/invariants/messages`).
  */
+import { MonitorError } from '../../check/invariants/messages/assert.ts';
 import { describeRule, type RaftRuleName } from '../../check/rules/rules.ts';
 import { withObservedImpact } from '../../check/invariants/messages/harmless-message.ts';
 import { checkMessage } from '../../check/invariants/messages/check-message.ts';
-import { checkCandidateLog } from '../../check/invariants/messages/check-request.ts';
+import { checkCandidateLog, type MessageViolation } from '../../check/invariants/messages/check-request.ts';
 import { MessageIndex, type IndexedMessage } from '../../check/invariants/messages/message-index.ts';
 import type { NodeState } from '../../check/invariants/messages/node-state.ts';
 import { hasSameVoters, type VoterConfig } from '../../check/invariants/quorums.ts';
@@ -88,6 +89,7 @@ export class HarnessJudge {
   #lostEntry: ViolationError | undefined;
   /** The first entry of unknown origin. It is reported only if the test case itself finds nothing. */
   #unknownEntry: ViolationError | undefined;
+  #monitorError: MonitorError | undefined;
   /** How many of `index.configurations.sent` have been added to the node's possible configurations. */
   #configsAdded = 0;
 
@@ -112,6 +114,7 @@ export class HarnessJudge {
   }
 
   throwIfViolated(): void {
+    if (this.#monitorError !== undefined) throw this.#monitorError;
     if (this.unmapped !== undefined) throw this.unmapped;
     if (this.violation !== undefined) throw this.violation;
   }
@@ -133,6 +136,7 @@ export class HarnessJudge {
    */
   causeOf(error: unknown): unknown {
     if (error instanceof LabError) return error;
+    if (this.#monitorError !== undefined) return this.#monitorError;
     // A lost entry explains a wrong read or a stall, whichever rule the test case is about.
     const isSymptom = error instanceof ViolationError && !isAboutVoteRequest(error);
     return this.unmapped ?? this.violation ?? (isSymptom ? this.#lostEntry : undefined) ?? error;
@@ -232,7 +236,7 @@ export class HarnessJudge {
     if (this.isLearning) return;
     const first = (): ViolationError | undefined => this.violation ?? this.#lostEntry ?? this.#unknownEntry;
     const before = first();
-    for (const { symptom, ...found } of checkMessage(this.index, message)) {
+    for (const { symptom, ...found } of this.#violationsIn(message)) {
       if (symptom === undefined) this.violation ??= toError(withObservedImpact(this.index, message, found));
       else if (symptom === 'lost-entry') this.#lostEntry ??= toError(found);
       else if (symptom === 'unknown-entry') this.#unknownEntry ??= toError(found);
@@ -241,6 +245,17 @@ export class HarnessJudge {
     if (first() === before) return;
     this.transcript.markWitness(message.exchange.request);
     if (message.response !== undefined) this.transcript.markWitness(message.response);
+  }
+
+  /** Keeps an error for the test case's next wait. The connection's handler would blame it on the node's bytes. */
+  #violationsIn(message: IndexedMessage): readonly MessageViolation[] {
+    try {
+      return checkMessage(this.index, message);
+    } catch (error) {
+      if (!(error instanceof MonitorError)) throw error;
+      this.#monitorError ??= error;
+      return [];
+    }
   }
 
   #add(entry: Omit<TranscriptEntry, 'atMs'>, call?: Call, message?: object): void {

@@ -5,6 +5,7 @@ import { NodeStartError } from '../../cluster/cluster.ts';
 import { isUnmapped, Undecodable } from '../../adapters/protocols/peer-protocol.ts';
 import { UnsupportedDesign } from '../../cluster/unsupported-design.ts';
 import { raftRuleNames, type RaftRuleName } from '../../check/rules/rules.ts';
+import { MonitorError } from '../../check/invariants/messages/assert.ts';
 import { ViolationError, type ViolatedCheck, type Violation } from '../../check/invariants/violation.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { realNode } from './settings.ts';
@@ -205,8 +206,9 @@ export async function completes(wait: Promise<unknown>): Promise<boolean> {
 
 /**
  * A `catch` handler for background tasks. It ignores errors that merely signal the end of the test case.
- * Ignoring a `ViolationError` is safe, because the test case's next wait throws the same error.
+ * Ignoring a `ViolationError` or `MonitorError` is safe, because the test case's next wait throws the same error.
  */
 export function ignoreTestEnd(error: unknown): void {
-  if (!(error instanceof ViolationError || error instanceof HarnessStopped || isUnmapped(error))) throw error;
+  const isThrownAgain = error instanceof ViolationError || error instanceof MonitorError;
+  if (!(isThrownAgain || error instanceof HarnessStopped || isUnmapped(error))) throw error;
 }

@@ -5,6 +5,8 @@
  */
 import type { AppendEntries, Call, InstallSnapshot } from '../../../formats/history/rpc.ts';
 import { isUpToDate, type Position } from '../term-log.ts';
+import { assert } from './assert.ts';
+import type { ReceivedLog } from './received-log.ts';
 import { positionsIn } from './rpc-facts.ts';
 
 /** An entry that the node is known to have stored. */
@@ -70,6 +72,18 @@ export class AcknowledgedLog {
   persisted(entry: StoredEntry): void {
     this.#last = later(this.#last, entry);
     this.#persisted = later(this.#persisted, entry);
+  }
+
+  assertConsistent(incarnation: number, received: ReceivedLog): void {
+    const last = this.#last;
+    if (last?.incarnation !== incarnation)
+      assert(last === this.#persisted, 'exactly the persisted entries survive a restart');
+    // A leader can commit an entry that it never sent, and sums of unsafe integers are inexact.
+    if (last === undefined || last.wasLeader || !Number.isSafeInteger(last.index)) return;
+    assert(
+      received.termsAt(last.index).includes(last.term),
+      'a follower is held only to entries that reached it',
+    );
   }
 
   #store(

@@ -121,6 +121,7 @@ function applyEvent(
 ): Violation | undefined {
   const { kind } = event;
   const state = index.node(event.node);
+  if ('status' in event) state.assertConsistent(event.status.term);
   if (kind === 'status-requested') return checkReportedTerm(state, event.status.term);
   if (kind === 'status-received')
     return checkReportedLog(state, event.status) ?? checkReportedCommit(index, state, event.status);

@@ -16,22 +16,37 @@ import {
 } from '../rules/replication.ts';
 import type { Position } from '../term-log.ts';
 import type { Violation } from '../violation.ts';
+import { assert, assertAtMost } from './assert.ts';
 import { checkRequest, type MessageViolation, type Results } from './check-request.ts';
 import type { Exchange, IndexedMessage, MessageIndex } from './message-index.ts';
 import type { Arrival, NodeState } from './node-state.ts';
 import { actsOn, isBindingVoteRequest, showsOwnTerm } from './rpc-facts.ts';
 
-/** Returns an empty list if the `MessageIndex` does not track the sender. */
+/**
+ * Returns an empty list if the `MessageIndex` does not track the sender. Throws `MonitorError` if the index
+ * contradicts itself.
+ */
 export function checkMessage(
   index: MessageIndex,
   { exchange, response }: IndexedMessage,
 ): readonly MessageViolation[] {
+  const sender = response === undefined ? exchange.from : exchange.to;
+  if (!index.tracking.isTracked(sender)) return [];
+  index.node(sender).assertConsistent(exchange.request.term);
+  const results =
+    response === undefined
+      ? checkRequestAndOwnVote(index, exchange)
+      : checkResponse(index, exchange, response);
+  const violations = results.filter((found) => found !== undefined);
+  for (const { node } of violations) assert(node === sender, 'a message is evidence only against its sender');
+  return violations;
+}
+
+function checkRequestAndOwnVote(index: MessageIndex, exchange: Exchange): Results {
   const { from, request, news } = exchange;
-  if (response !== undefined)
-    return checkResponse(index, exchange, response).filter((found) => found !== undefined);
-  if (news === undefined) return [];
+  assert(news !== undefined, 'a request is recorded before it is checked');
   const ownVote = isBindingVoteRequest(request) ? checkVote(index.node(from), from, request.term) : undefined;
-  return [...checkRequest(index, exchange, news), ownVote].filter((found) => found !== undefined);
+  return [...checkRequest(index, exchange, news), ownVote];
 }
 
 function checkResponse(index: MessageIndex, exchange: Exchange, response: RpcResponse): Results {
@@ -62,6 +77,7 @@ function checkTerm(
   response: RpcResponse,
   before: Arrival,
 ): Violation | undefined {
+  assertAtMost(before.term.value, snapshot.term.value, 'only a wipe lowers a node’s highest term');
   const hasRestarted = before.term.incarnation !== incarnation;
   // The acknowledgement of a retry may have been created for the first attempt, in the term of that time.
   const mayBeOlder =
@@ -132,11 +148,12 @@ function realTermsAt(messages: MessageIndex, leader: NodeId, previous: Position)
 
 function checkVote(voter: NodeState, candidate: NodeId, term: number): Violation | undefined {
   const first = voter.firstVoteIn(term);
-  const hasRestarted = first?.incarnation !== voter.incarnation;
+  assert(first !== undefined, 'a vote is recorded before it is checked');
+  const hasRestarted = first.incarnation !== voter.incarnation;
   return checkOneVotePerTerm(voter.name, {
     term,
     vote: candidate,
-    previousVote: first?.candidate,
+    previousVote: first.candidate,
     hasRestarted,
   });
 }

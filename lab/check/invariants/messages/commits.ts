@@ -3,6 +3,7 @@ import type { NodeId } from '../../../formats/history/history.ts';
 import type { Call } from '../../../formats/history/rpc.ts';
 import type { CommittedEntry } from '../rules/commits.ts';
 import type { Position } from '../term-log.ts';
+import { assertAtMost } from './assert.ts';
 import { entriesShownBy, lastPositionIn } from './rpc-facts.ts';
 
 /** What the leader of one term has sent. */
@@ -63,6 +64,11 @@ export class Commits {
    */
   firstLeaderOf(term: number): NodeId | undefined {
     return this.#logsByTerm.get(term)?.firstLeader;
+  }
+
+  assertConsistent(term: number): void {
+    const announced = this.#logsByTerm.get(term)?.commitIndex ?? this.initialIndex;
+    assertAtMost(announced, this.#highestIndex, 'the bound on commit indexes covers every announced commit');
   }
 
   add(from: NodeId, request: Call): void {

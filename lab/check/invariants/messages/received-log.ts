@@ -5,6 +5,8 @@
  */
 import type { Call } from '../../../formats/history/rpc.ts';
 import type { Position } from '../term-log.ts';
+import { assertAtMost } from './assert.ts';
+import { entriesShownBy } from './rpc-facts.ts';
 
 export class ReceivedLog {
   /** The terms of the entries at each index. */
@@ -29,13 +31,9 @@ export class ReceivedLog {
   /** Returns whether the request has an entry that no earlier request had. */
   add(request: Call): boolean {
     let isNew = false;
-    if (request.type === 'InstallSnapshot') {
+    if (request.type === 'InstallSnapshot')
       this.#snapshotIndex = Math.max(this.#snapshotIndex, request.lastIncludedIndex);
-      isNew = this.#put({ index: request.lastIncludedIndex, term: request.lastIncludedTerm });
-    } else if (request.type === 'AppendEntries') {
-      let index = request.prevLogIndex;
-      for (const { term } of request.entries) isNew = this.#put({ index: ++index, term }) || isNew;
-    }
+    for (const entry of entriesShownBy(request)) isNew = this.#put(entry) || isNew;
     this.extendTo(this.#snapshotIndex);
     return isNew;
   }
@@ -45,6 +43,10 @@ export class ReceivedLog {
     this.#lastIndex = Math.max(this.#lastIndex, index);
     while (this.#lastIndex < Number.MAX_SAFE_INTEGER && this.#terms.has(this.#lastIndex + 1))
       this.#lastIndex += 1;
+  }
+
+  assertConsistent(): void {
+    assertAtMost(this.#snapshotIndex, this.#lastIndex, 'a log includes its snapshot');
   }
 
   #put({ index, term }: Position): boolean {

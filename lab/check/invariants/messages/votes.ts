@@ -1,5 +1,6 @@
 /** Tracks the vote that binds one node in each term. */
 import type { NodeId } from '../../../formats/history/history.ts';
+import { assert, assertAtMost } from './assert.ts';
 
 interface Vote {
   readonly candidate: NodeId;
@@ -31,13 +32,15 @@ export class Votes {
 
   add(term: number, vote: Vote): void {
     // A grant to the term's known leader need not be the real vote, whose message the same process may send later.
-    if (this.#isOpen(term, vote))
-      this.#first.set(term, { ...vote, isForLeader: this.leaderIn(term) === vote.candidate });
+    if (!this.#isOpen(term, vote)) return;
+    this.#first.set(term, { ...vote, isForLeader: this.leaderIn(term) === vote.candidate });
+    this.#unpersistedVotes.delete(term);
   }
 
   addOwn(term: number, vote: Vote): void {
-    if (this.#isOpen(term, vote)) this.#unpersistedVotes.add(term);
+    if (!this.#isOpen(term, vote)) return;
     this.add(term, vote);
+    this.#unpersistedVotes.add(term);
   }
 
   persistedOwn(term: number): void {
@@ -47,6 +50,18 @@ export class Votes {
   forgetUnpersisted(): void {
     for (const term of this.#unpersistedVotes) this.#first.delete(term);
     this.#unpersistedVotes.clear();
+  }
+
+  assertConsistent(term: number, voter: NodeId, incarnation: number): void {
+    const first = this.#first.get(term);
+    if (this.#unpersistedVotes.has(term)) {
+      assert(first?.candidate === voter, 'only a node’s vote for itself is unpersisted');
+      assert(first.incarnation === incarnation, 'no unpersisted vote survives a restart');
+    }
+    if (first === undefined) return;
+    assertAtMost(first.incarnation, incarnation, 'no vote is from a future incarnation');
+    if (first.isForLeader)
+      assert(first.candidate === this.leaderIn(term), 'a term’s first leader never changes');
   }
 
   #isOpen(term: number, { incarnation }: Vote): boolean {
