@@ -48,6 +48,7 @@ export const clientRules = {
     impact: repeatedWrite,
     part: 'exactly-once',
     step: '5.1',
+    tour: 'lost-acknowledgement',
   },
   'no-means-never': {
     source: 'docs/contract.md',
@@ -109,6 +110,7 @@ export const clientRules = {
     impact: staleRead,
     part: 'reads',
     step: '4.3',
+    tour: 'paused-leader',
   },
   'reads-need-own-term': {
     source: 'thesis §6.4',

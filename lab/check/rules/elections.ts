@@ -12,6 +12,8 @@ export const electionRules = {
     part: 'election',
     step: '1.3',
     causes: durableVotes,
+    expected: 'a term that never decreases',
+    showsInOwnStatuses: true,
   },
   'earlier-terms-ignored': {
     source: 'Raft §5.1',
@@ -24,6 +26,8 @@ export const electionRules = {
     impact: staleLeader,
     part: 'election',
     step: '1.3',
+    expected: 'a rejection',
+    tour: 'paused-leader',
   },
   'one-vote-a-term': {
     source: 'Raft §5.2',
@@ -37,6 +41,11 @@ export const electionRules = {
     part: 'election',
     step: '1.2',
     causes: durableVotes,
+    expected: 'at most one vote per term',
+    messageClause: ', although it had already voted in that term',
+    tour: 'split-vote',
+    isSoundAfterGap: true,
+    restrictsVotes: true,
   },
   'vote-repeated': {
     source: 'Raft, figure 2',
@@ -71,6 +80,8 @@ export const electionRules = {
     // voter has since lost or corrupted those entries, the vote looks wrong although the voting logic is
     // correct.
     causes: [...durableLog, ...appends],
+    expected: 'votes only for logs that are at least as up to date',
+    restrictsVotes: true,
   },
   'votes-answered': {
     source: 'thesis §4.1',
@@ -112,6 +123,7 @@ export const electionRules = {
     impact: noLeader,
     part: 'membership',
     step: '6.4',
+    tour: 'removed-comes-back',
   },
   'voters-campaign': {
     source: 'Raft §5.2',
@@ -217,6 +229,9 @@ export const electionRules = {
     // A node with an outdated cluster configuration computes its quorum from the wrong set of voters.
     // Its own vote counts only once it is on disk.
     causes: ['latest-configuration', 'durable-before-said'],
+    expected: 'no leader without the persisted votes of a majority',
+    messageClause: ', which it never won',
+    tour: 'first-election',
   },
   'one-leader-a-term': {
     source: 'Raft §5.2',
@@ -233,6 +248,8 @@ export const electionRules = {
     part: 'election',
     step: '1.2',
     causes: electionSafety,
+    tour: 'first-election',
+    isSoundAfterGap: true,
   },
   'steps-down': {
     source: 'Raft §5.1',
@@ -248,6 +265,7 @@ export const electionRules = {
     impact: noLeader,
     part: 'replication',
     step: '2.1',
+    tour: 'paused-leader',
   },
   'learns-from-votes': {
     source: 'etcd#12359',
@@ -277,5 +295,6 @@ export const electionRules = {
     impact: stuckClients,
     part: 'replication',
     step: '4.2',
+    tour: 'one-way-cut',
   },
 } as const;

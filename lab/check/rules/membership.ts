@@ -45,6 +45,7 @@ export const membershipRules = {
     impact: splitBrain,
     part: 'membership',
     step: '6.2',
+    expected: 'no membership change yet',
   },
   'one-change-at-a-time': {
     source: 'thesis §4.1',
@@ -60,6 +61,7 @@ export const membershipRules = {
     impact: splitBrain,
     part: 'membership',
     step: '6.2',
+    expected: 'one configuration change at a time',
   },
   'promotes-caught-up': {
     source: 'thesis §4.2.1',
@@ -75,6 +77,7 @@ export const membershipRules = {
     impact: stuckFollower,
     part: 'membership',
     step: '6.3',
+    tour: 'joiner-by-snapshot',
   },
   'quorums-intersect': {
     source: 'Raft §6',
@@ -87,6 +90,8 @@ export const membershipRules = {
     impact: splitBrain,
     part: 'membership',
     step: '6.5',
+    expected: 'a joint configuration, or a change of one voter at a time',
+    tour: 'joint-consensus',
   },
   'joint-ends': {
     source: 'Raft §6',
@@ -155,6 +160,7 @@ export const membershipRules = {
     },
     impact: stuckChange,
     part: 'membership',
+    tour: 'hand-over',
   },
   'transfer-to-voter': {
     source: 'thesis §3.10',

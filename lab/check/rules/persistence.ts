@@ -17,6 +17,9 @@ export const persistenceRules = {
     // A cluster run can show that a node lost state in a restart. The run cannot show whether the node
     // persisted that state too late or not at all, so both are possible causes.
     causes: durableVotes,
+    expected: 'a term that never decreases',
+    needsRestart: true,
+    showsInOwnStatuses: true,
   },
   'votes-remembered': {
     source: 'Raft, figure 2',
@@ -30,6 +33,12 @@ export const persistenceRules = {
     part: 'persistence',
     step: '3.3',
     causes: durableVotes,
+    expected: 'at most one vote per term',
+    messageClause: ', although it had voted in that term before a restart',
+    tour: 'split-vote',
+    isSoundAfterGap: true,
+    restrictsVotes: true,
+    needsRestart: true,
   },
   'log-remembered': {
     source: 'Raft, figure 2',
@@ -43,6 +52,7 @@ export const persistenceRules = {
     part: 'persistence',
     step: '3.2',
     causes: durableLog,
+    needsRestart: true,
   },
   'snapshot-remembered': {
     source: 'Raft §7',
@@ -56,6 +66,7 @@ export const persistenceRules = {
     part: 'snapshots',
     step: '5.3',
     causes: durableLog,
+    needsRestart: true,
   },
   'durable-before-said': {
     source: 'Raft, figure 2',

@@ -29,6 +29,7 @@ export const replicationRules = {
     impact: divergence,
     part: 'replication',
     step: '2.1',
+    isSoundAfterGap: true,
   },
   'takes-entries': {
     source: 'Raft §5.3',
@@ -59,6 +60,7 @@ export const replicationRules = {
     impact: divergence,
     part: 'replication',
     step: '2.2',
+    expected: 'a rejection',
   },
   'leader-appends-only': {
     source: 'Raft §5.3',
@@ -86,6 +88,7 @@ export const replicationRules = {
     impact: lostWrite,
     part: 'replication',
     step: '2.2',
+    tour: 'figure-7',
   },
   'log-matching': {
     source: 'Raft §5.3',
@@ -102,6 +105,7 @@ export const replicationRules = {
     part: 'replication',
     step: '2.3',
     causes: logMatching,
+    tour: 'figure-7',
   },
   'acknowledges-the-leaders': {
     source: 'Raft §5.3',
@@ -117,6 +121,8 @@ export const replicationRules = {
     impact: lostWrite,
     part: 'replication',
     step: '2.2',
+    expected: 'an acknowledgement of only the entries that the leader has sent',
+    tour: 'entries-taken-back',
   },
   'goes-back-to-agreement': {
     source: 'Raft §5.3',
@@ -132,6 +138,7 @@ export const replicationRules = {
     impact: stuckFollower,
     part: 'replication',
     step: '2.3',
+    tour: 'figure-7',
   },
   'followers-catch-up': {
     source: 'Raft §5.3',
@@ -163,6 +170,9 @@ export const replicationRules = {
     impact: lostWrite,
     part: 'replication',
     step: '2.5',
+    expected: 'entries of earlier terms committed only along with an entry of the leader’s own term',
+    messageClause: ' with a commit index that only entries of earlier terms justify',
+    tour: 'figure-8-held',
   },
   'committed-on-quorum': {
     source: 'Raft §5.3',
@@ -180,6 +190,9 @@ export const replicationRules = {
     step: '2.1',
     // A test case takes the response to a write as evidence of its commit.
     causes: ['latest-configuration', 'answered-when-committed'],
+    expected: 'an entry committed only after a majority has acknowledged it',
+    messageClause: ' with a commit index that no majority had acknowledged',
+    tour: 'a-write',
   },
   'answered-when-committed': {
     source: 'Raft §5.3',
@@ -196,6 +209,7 @@ export const replicationRules = {
     part: 'replication',
     step: '2.1',
     causes: commits,
+    tour: 'a-write',
   },
   'commits-what-quorum-holds': {
     source: 'Raft §5.3',
@@ -282,6 +296,9 @@ export const replicationRules = {
     part: 'replication',
     step: '2.5',
     causes: leaderCompleteness,
+    expected: 'the entries that were committed before',
+    tour: 'leader-dies',
+    isSoundAfterGap: true,
   },
   'committed-never-changes': {
     source: 'Raft §5.4',
@@ -295,5 +312,6 @@ export const replicationRules = {
     part: 'replication',
     step: '2.5',
     causes: stateMachineSafety,
+    tour: 'leader-dies',
   },
 } as const;

@@ -31,6 +31,26 @@ export interface Rule {
   readonly causes?: readonly RaftRuleName[];
   /** Public reports of violations, if the rule has no test case that lists them. */
   readonly reports?: readonly string[];
+  /** The "expected" line if the monitor finds a violation in a test case. By default, the rule's description. */
+  readonly expected?: string;
+  /** Continues a sentence about a message that a node sent, with what is wrong with it. */
+  readonly messageClause?: string;
+  /** The tour of the playground in which correct nodes follow the rule. */
+  readonly tour?: string;
+  /**
+   * Set if captured messages prove a violation even after a gap in the capture. Other violations are inferred from a
+   * missing message (a vote, an acknowledgement, a truncation), so after a gap they would accuse correct nodes.
+   */
+  readonly isSoundAfterGap?: true;
+  /** Set if the rule limits which votes a node may grant within a term. */
+  readonly restrictsVotes?: true;
+  /** Set if a violation is a loss of state that only a restart can reveal. */
+  readonly needsRestart?: true;
+  /**
+   * Set if one node's statuses show a violation, and so name the faulty node. Other violations appear in statuses as a
+   * contradiction between two nodes.
+   */
+  readonly showsInOwnStatuses?: true;
 }
 
 const table = {

@@ -31,6 +31,7 @@ export const snapshotRules = {
     impact: stuckFollower,
     part: 'snapshots',
     step: '5.3',
+    tour: 'joiner-by-snapshot',
   },
   'installs-news': {
     source: 'Raft §7',

@@ -3,7 +3,7 @@
  * (`check/invariants/messages`).
  */
 import { MonitorError } from '../../check/invariants/messages/assert.ts';
-import { describeRule, type RaftRuleName } from '../../check/rules/rules.ts';
+import { describeRule, raftRules } from '../../check/rules/rules.ts';
 import { withObservedImpact } from '../../check/invariants/messages/harmless-message.ts';
 import { checkMessage } from '../../check/invariants/messages/check-message.ts';
 import { checkCandidateLog, type MessageViolation } from '../../check/invariants/messages/check-request.ts';
@@ -24,30 +24,8 @@ import { realNode } from './settings.ts';
 import type { HarnessTime } from './time.ts';
 import { Transcript, transcriptEntryOf, type TranscriptEntry } from './transcript.ts';
 
-/**
- * The text of the "expected" line in a failure report, by rule. A rule that is not listed here uses its
- * description from the rule catalogue.
- */
-const expectations: Readonly<Partial<Record<RaftRuleName, string>>> = {
-  'elected-by-quorum': 'no leader without the persisted votes of a majority',
-  'votes-for-newer-logs': 'votes only for logs that are at least as up to date',
-  'one-vote-a-term': 'at most one vote per term',
-  'votes-remembered': 'at most one vote per term',
-  'terms-grow': 'a term that never decreases',
-  'term-remembered': 'a term that never decreases',
-  'commits-own-term': 'entries of earlier terms committed only along with an entry of the leader’s own term',
-  'committed-on-quorum': 'an entry committed only after a majority has acknowledged it',
-  'one-change-at-a-time': 'one configuration change at a time',
-  'changes-need-own-term': 'no membership change yet',
-  'quorums-intersect': 'a joint configuration, or a change of one voter at a time',
-  'earlier-terms-ignored': 'a rejection',
-  'agrees-before-appending': 'a rejection',
-  'acknowledges-the-leaders': 'an acknowledgement of only the entries that the leader has sent',
-  'leader-completeness': 'the entries that were committed before',
-};
-
 function toError(found: Violation | undefined): ViolationError | undefined {
-  return found && errorFor(found, { expected: expectations[found.rule] ?? describeRule(found.rule) });
+  return found && errorFor(found, { expected: raftRules[found.rule].expected ?? describeRule(found.rule) });
 }
 
 function isAboutVoteRequest(error: ViolationError): boolean {

@@ -3,7 +3,7 @@
  * their own, so they are confirmed and protected from overload like any other.
  */
 import { nsPerMs } from '../../check/format.ts';
-import type { RaftRuleName } from '../../check/rules/rules.ts';
+import { isRaftRule, raftRules } from '../../check/rules/rules.ts';
 import { conclude } from '../../support/check-outcome.ts';
 import { checkRecovery } from '../crash/check-recovery.ts';
 import { crashesOf, faultsOf, sampleEveryClass, type Crash } from '../crash/choose-crashes.ts';
@@ -32,9 +32,6 @@ export interface CrashOptions {
 const defaultCounts = { ext4: 5, posix: 1, faults: 2, afterFault: 1 };
 /** By default, a test case starts nothing new after this time. Only a node that is slow to start reaches it. */
 const timeLimitMs = 40_000;
-
-/** The checks whose failure after a crash is reported under the test case's own rule. */
-const durabilityRules: readonly RaftRuleName[] = ['term-remembered', 'votes-remembered', 'log-remembered'];
 
 type Ranked<Item> = readonly [rank: number, item: Item];
 
@@ -177,7 +174,8 @@ export class CrashCaseRun<Rule extends CheckName> {
       crash: { point, ...describeCalls(run, crash) },
     };
     if (result.outcome === 'inconclusive') return { ...result, ...shown };
-    const rule = durabilityRules.some((each) => each === result.rule) ? this.#testCase.rule : result.rule;
+    const hasLostState = isRaftRule(result.rule) && raftRules[result.rule].needsRestart === true;
+    const rule = hasLostState ? this.#testCase.rule : result.rule;
     return { ...result, ...shown, rule, hasRestarted: true };
   }
 

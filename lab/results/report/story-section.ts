@@ -1,6 +1,6 @@
 /** Renders the explanation of a failed run in `report.html`: the step-by-step view, and what to do next. */
 import { markup, type Markup } from '../../support/escape.ts';
-import { scenarioFor } from '../story/playground-scenarios.ts';
+import { raftRules } from '../../check/rules/rules.ts';
 import type { Story } from '../story/story.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import { bilingual } from './html-page.ts';
@@ -53,7 +53,7 @@ function reproducerSection({ reproducer: test }: RunInfo): Markup[] {
 
 /** Gives the command for the playground scenario in which correct nodes face the same situation. */
 function playgroundCommand({ rule }: Story, { command }: RunInfo): Markup[] {
-  const scenario = rule && scenarioFor[rule];
+  const scenario = rule && raftRules[rule].tour;
   if (scenario === undefined) return [];
   return [markup`<p>${bilingual('span', texts.correct)} <code>${command} playground ${scenario}</code></p>`];
 }

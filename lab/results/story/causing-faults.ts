@@ -1,7 +1,7 @@
 /** Selects the faults that led directly to a failure, as opposed to those that only changed the leader. */
 import { nodeOf } from '../../check/describe-operation.ts';
 import type { Facts } from '../../check/facts/facts.ts';
-import type { RaftRuleName } from '../../check/rules/rules.ts';
+import { raftRules } from '../../check/rules/rules.ts';
 import { isServedWithoutQuorum } from '../../check/properties/quorum.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { LocatedViolation } from './locate-violation.ts';
@@ -9,14 +9,6 @@ import { diskFaultsIn, isCrash, type Disruption, type StoryEvent } from './story
 
 /** A node may report that it is ready before it reads its files. An exit this soon is part of its restart. */
 const restartNs = 5e9;
-
-/** Only a restart can reveal a violation of these rules. */
-const persistenceRules: readonly RaftRuleName[] = [
-  'term-remembered',
-  'votes-remembered',
-  'log-remembered',
-  'snapshot-remembered',
-];
 
 /**
  * Returns the most important fault first.
@@ -79,7 +71,7 @@ function crashBeforeViolation(
 ): Disruption | undefined {
   if (violation?.node === undefined || violation.atNs === undefined) return undefined;
   const followsRestart =
-    violation.details?.line?.raft === 'start' || persistenceRules.includes(violation.rule);
+    violation.details?.line?.raft === 'start' || raftRules[violation.rule].needsRestart === true;
   return followsRestart ? lastCrashOf(violation.node, violation.atNs, crashes) : undefined;
 }
 

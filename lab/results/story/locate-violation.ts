@@ -6,7 +6,7 @@ import { detailsOf, type Cause, type ViolationDetails } from '../../check/violat
 import { attemptsOf, nodeOf } from '../../check/describe-operation.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import type { PropertyResult } from '../../check/property.ts';
-import type { RaftRuleName } from '../../check/rules/rules.ts';
+import { raftRules, type RaftRuleName } from '../../check/rules/rules.ts';
 import { describeViolationOf } from './describe-rule.ts';
 import type { Text } from './text.ts';
 
@@ -91,12 +91,6 @@ function violatingOperation(cause: Cause, core: readonly Operation[]): Operation
 }
 
 /**
- * The rules whose violation is visible in the statuses of a single node, so that the faulty node is known. A
- * violation of another rule appears as a contradiction between two nodes, and either could be the faulty one.
- */
-const singleNodeRules: ReadonlySet<RaftRuleName> = new Set(['term-remembered', 'terms-grow']);
-
-/**
  * Returns the node that violated `rule`, if the evidence includes a client response or a status that
  * identifies it.
  */
@@ -119,6 +113,6 @@ function witnessOf(
   const events = (evidence?.events ?? []).flatMap((line) => history[line] ?? []);
   const statuses = events.flatMap((event) => (event.f === 'status' ? [event] : []));
   const last = statuses.at(-1);
-  const namesNode = singleNodeRules.has(rule) || property?.name === 'converges';
+  const namesNode = raftRules[rule].showsInOwnStatuses === true || property?.name === 'converges';
   return last !== undefined && namesNode ? { node: last.node, atNs: last.time } : undefined;
 }

@@ -1,6 +1,6 @@
 /** Finds the source line of a failure in a run with recorded stacks, and describes what happened there. */
 import type { Call, RpcResponse } from '../../formats/history/rpc.ts';
-import type { RaftRuleName } from '../../check/rules/rules.ts';
+import { raftRules } from '../../check/rules/rules.ts';
 import type { CourseRun, Crash, Deadlock, NodeStep, SourceLine, SourceTrace } from '../raftgo/course-run.ts';
 import { actionAt, type Action } from './action.ts';
 import type { Failure, RuleViolation } from './identify-failure.ts';
@@ -45,17 +45,8 @@ export function locateFailure(failure: Failure, run: CourseRun, sources: Sources
   }
 }
 
-/** For the most common rules, the clause that says what is wrong with the message. */
-const clauses: Partial<Record<RaftRuleName, string>> = {
-  'elected-by-quorum': ', which it never won',
-  'one-vote-a-term': ', although it had already voted in that term',
-  'votes-remembered': ', although it had voted in that term before a restart',
-  'committed-on-quorum': ' with a commit index that no majority had acknowledged',
-  'commits-own-term': ' with a commit index that only entries of earlier terms justify',
-};
-
 function violationActions({ node, atNs, rule }: RuleViolation, run: CourseRun, sources: Sources): Action[] {
-  const clause = clauses[rule] ?? `, which broke the rule ${rule}`;
+  const clause = raftRules[rule].messageClause ?? `, which broke the rule ${rule}`;
   const requests = new Map(run.messages.flatMap((line) => ('call' in line ? [[line.id, line]] : [])));
   // No virtual time passes while a node runs, so several messages can have the time of the violation.
   const sentThen = run.messages.filter(({ time }) => time === atNs);

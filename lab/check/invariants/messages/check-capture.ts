@@ -1,7 +1,7 @@
 /** Checks all captured messages and statuses of a run against the invariants. */
 import type { NodeId, Status } from '../../../formats/history/history.ts';
 import type { MessageLine } from '../../../formats/history/messages.ts';
-import type { RaftRuleName } from '../../rules/rules.ts';
+import { raftRules } from '../../rules/rules.ts';
 import type { VoterConfig } from '../quorums.ts';
 import { withObservedImpact, withOutcomeOfElection } from './harmless-message.ts';
 import type { Violation } from '../violation.ts';
@@ -18,19 +18,6 @@ export type NodeEvent = { readonly node: NodeId; readonly timeNs: number } & (
   | { readonly kind: 'change-requested'; readonly from: readonly NodeId[]; readonly to: readonly NodeId[] }
   | { readonly kind: 'status-requested' | 'status-received'; readonly status: Status }
 );
-
-/**
- * The rules that can still be checked after a gap in the capture, because the captured messages themselves
- * prove a violation. The other rules infer a violation from a missing message (a vote, an acknowledgement, a
- * truncation), so after a gap they would accuse correct nodes.
- */
-const soundAfterGap: ReadonlySet<RaftRuleName> = new Set([
-  'one-vote-a-term',
-  'votes-remembered',
-  'one-leader-a-term',
-  'entries-keep-term',
-  'leader-completeness',
-]);
 
 /**
  * Replays the captured messages of a whole run.
@@ -108,7 +95,8 @@ export class CaptureReplay {
   }
 
   #keep(found: Map<string, Violation>, violation: Violation | undefined, atNs: number): void {
-    if (violation === undefined || (this.index.hasGap && !soundAfterGap.has(violation.rule))) return;
+    if (violation === undefined || (this.index.hasGap && raftRules[violation.rule].isSoundAfterGap !== true))
+      return;
     const key = `${violation.node} ${violation.rule} ${violation.impact?.severity}`;
     if (!found.has(key)) found.set(key, { ...violation, atNs });
   }

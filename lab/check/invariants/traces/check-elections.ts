@@ -1,6 +1,6 @@
 /** Compares the votes and leaderships in the traces of all nodes (Raft §5.2, §5.4.1). */
 import type { NodeId } from '../../../formats/history/history.ts';
-import type { RaftRuleName } from '../../rules/rules.ts';
+import { raftRules } from '../../rules/rules.ts';
 import { isQuorum } from '../quorums.ts';
 import { checkPersistedBeforeSent } from '../rules/durability.ts';
 import { checkElectionQuorum, checkElectionRestriction, checkOneLeaderPerTerm } from '../rules/elections.ts';
@@ -39,8 +39,6 @@ export function checkElections(cluster: TracedCluster, report: Report): void {
     report(violation, violation, violation.proof);
 }
 
-const voteRules: readonly RaftRuleName[] = ['one-vote-a-term', 'votes-remembered', 'votes-for-newer-logs'];
-
 /**
  * A follower may record the term's leader as its vote, whatever its earlier vote and its log. The nodes share no
  * clock, so such a vote is recognized by the leader having a quorum without any of the faulted votes.
@@ -50,7 +48,7 @@ export function withoutVotesForWinners<Found extends Violation>(
   cluster: TracedCluster,
 ): Found[] {
   const lineOf = ({ rule, proof }: Violation) =>
-    voteRules.includes(rule) ? proof?.at(-1)?.event : undefined;
+    raftRules[rule].restrictsVotes === true ? proof?.at(-1)?.event : undefined;
   const faulted = new Set(violations.map(lineOf));
   const votesByTerm = Map.groupBy(cluster.votes, ({ term }) => term);
   for (const [term, votes] of votesByTerm) {

@@ -1,7 +1,7 @@
 /** Every scenario must reach its intended situation, narrate it correctly, and replay deterministically. */
 import { existsSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import { scenarioFor } from '../../../results/story/playground-scenarios.ts';
+import { raftRules } from '../../../check/rules/rules.ts';
 import { Experiment } from '../experiment.ts';
 import { openScenario, seedsMax, type ScenarioRun } from '../open-scenario.ts';
 import { labs } from '../scenario.ts';
@@ -19,7 +19,7 @@ test('there are at least twenty scenarios, with unique names and texts in both l
 
 test('every scenario that a failure report links to exists', () => {
   const names = scenarios.map(({ name }) => name);
-  expect(names).toEqual(expect.arrayContaining(Object.values(scenarioFor)));
+  expect(names).toEqual(expect.arrayContaining(Object.values(raftRules).flatMap(({ tour }) => tour ?? [])));
 });
 
 test('every course lab that a scenario links to exists in both languages', () => {
