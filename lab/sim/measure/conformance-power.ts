@@ -7,7 +7,7 @@ import { faultTemplates } from '../../formats/plan/generate/fault-templates.ts';
 import { failedCases } from '../../conformance/runner/suite-result.ts';
 import { allCases } from '../../conformance/cases/all-cases.ts';
 import { reportsInMarkdown } from '../../conformance/report/bug-reports.ts';
-import { raftRuleNames, raftRules, describeRule, type RaftRuleName } from '../../check/rules/rules.ts';
+import { raftRuleNames, raftRules, describeRule } from '../../check/rules/rules.ts';
 import { runCasesInVirtualTime } from '../conformance.ts';
 import { markdownPage, markdownTable, type Block } from './markdown-table.ts';
 import { unobservableMutants } from './out-of-reach.ts';
@@ -52,33 +52,6 @@ const missedButSafe: Readonly<Record<string, string>> = {
   'empty-is-null': 'the bug is in the registers, and the API checks find it',
   'ignores-who-came-back': 'the other nodes elect a leader without its vote',
 };
-
-/**
- * The liveness rules. A node that violates one can stall or disrupt the cluster, but does not give clients
- * incorrect responses.
- */
-const livenessRules: readonly RaftRuleName[] = [
-  'voters-campaign',
-  'time-outs-drawn',
-  'votes-answered',
-  'vote-repeated',
-  'candidates-follow',
-  'takes-entries',
-  'leader-defended',
-  'leader-has-quorum',
-  'clients-answered',
-  'leader-serves',
-  'removed-leader-leaves',
-  'commits-what-quorum-holds',
-  'tells-commits',
-  'dials-again',
-  'goes-back-to-agreement',
-  'snapshot-sent',
-  'joint-ends',
-  'transfer-starts-election',
-  'transfer-to-voter',
-  'transfer-to-whole-log',
-];
 
 type Row = Awaited<ReturnType<typeof testMutant>>;
 
@@ -126,7 +99,9 @@ async function testMutant(mutant: NamedMutant) {
 function pageOf(rows: readonly Row[]): string {
   const found = rows.filter(({ failures }) => failures.length > 0);
   const missed = rows.filter(({ failures }) => failures.length === 0);
-  const unsafe = found.filter(({ failures }) => failures.some(({ rule }) => !livenessRules.includes(rule)));
+  const unsafe = found.filter(({ failures }) =>
+    failures.some(({ rule }) => raftRules[rule].impact.severity === 'data'),
+  );
   const unsafeAndMissed = missed.filter(
     ({ mutant: { name } }) => !(name in unobservableMutants || name in missedButSafe),
   );
