@@ -49,6 +49,9 @@ export const outdatedCandidate = harmless(
 export const outdatedSender = harmless(
   'A deposed leader sends its new log in its old term. Here the entries themselves were right.',
 );
+export const evenQuorum = harmless(
+  'The quorum is too small only with an even number of nodes, which the course does not use.',
+);
 export const lateRepair = harmless('A follower stays behind until the next write.');
 
 export function worstFirst(a: Pick<Impact, 'severity'>, b: Pick<Impact, 'severity'>): number {

@@ -1,4 +1,5 @@
 /** When a leader commits an entry and acknowledges the write (Raft §5.3, §5.4.2). */
+import { evenQuorum } from '../../check/rules/impacts.ts';
 import type { LogEntry } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { carriesEntries, isAppend, lastIndexIn } from '../harness/calls.ts';
@@ -34,6 +35,7 @@ export const commits: CaseDefinitions = {
   'two-of-four-commit-nothing': {
     part: 'replication',
     rule: 'committed-on-quorum',
+    impactInCourse: evenQuorum,
     says: 'Two of four nodes are not a majority for committing an entry.',
     reports: ['goraft/raft#118, 2013'],
     cluster: { voters: 4 },

@@ -1,5 +1,6 @@
 /** When a node starts an election, and when it wins one (Raft §5.2). */
 import type { Position } from '../../check/invariants/term-log.ts';
+import { noLeader } from '../../check/rules/impacts.ts';
 import { isCampaign, isPreVote, isVoteRequest, showsLeader } from '../harness/calls.ts';
 import {
   allDelivered,
@@ -356,6 +357,7 @@ export const elections: CaseDefinitions = {
   'old-leader-does-not-keep-quiet': {
     part: 'replication',
     rule: 'earlier-terms-ignored',
+    impact: noLeader,
     source: 'Raft §5.2',
     says: 'Heartbeats from an earlier term do not reset the election timer.',
     reports: ['resetius/miniraft-cpp#28, 2026'],

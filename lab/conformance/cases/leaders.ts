@@ -1,4 +1,5 @@
 /** How a leader replicates its log, and when it steps down (Raft §5.1, §5.3). */
+import { noLeader } from '../../check/rules/impacts.ts';
 import { lastIndexIn, isAppend, showsLeader } from '../harness/calls.ts';
 import { entryFor } from '../harness/commands.ts';
 import { allDelivered, allLost, lostTo, onlyAppendsTo } from '../harness/delivery.ts';
@@ -79,6 +80,7 @@ export const leaders: CaseDefinitions = {
   'earlier-leader-does-not-depose': {
     part: 'replication',
     rule: 'earlier-terms-ignored',
+    impact: noLeader,
     says: 'A leader does not step down when it receives AppendEntries from an earlier term.',
     reports: ['nats-io/nats-server#5314, 2024'],
     async run(harness) {

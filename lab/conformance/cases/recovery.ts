@@ -3,6 +3,7 @@
  * then checks that the node becomes fully operational again by itself. These test cases therefore also find
  * bugs that no rule of the paper names explicitly.
  */
+import { lostInCrash } from '../../check/rules/impacts.ts';
 import type { Call } from '../../formats/history/rpc.ts';
 import { carriesEntries, isAppend } from '../harness/calls.ts';
 import {
@@ -219,6 +220,7 @@ export const recovery: CaseDefinitions = {
   'works-alone': {
     part: 'membership',
     rule: 'leader-serves',
+    impact: lostInCrash,
     source: 'Raft §5.2',
     says: 'A single-voter cluster elects itself and serves requests, and keeps its data across a restart.',
     reports: [

@@ -3,6 +3,7 @@
  * their own, because the monitor checks every vote. It reports a second vote in the same term, and a vote for a
  * candidate with an earlier term or an outdated log.
  */
+import { noLeader } from '../../check/rules/impacts.ts';
 import type { RpcResponse } from '../../formats/history/rpc.ts';
 import type { Position } from '../../check/invariants/term-log.ts';
 import { isCampaign, isPreVote } from '../harness/calls.ts';
@@ -184,6 +185,8 @@ export const votes: CaseDefinitions = {
   'pre-vote-for-newer-logs': {
     part: 'election',
     rule: 'votes-for-newer-logs',
+    // The real vote still protects the log.
+    impact: noLeader,
     source: 'thesis §9.6',
     says: 'A node denies its pre-vote to a candidate whose log is less up to date.',
     reports: ['ClickHouse/NuRaft#134, 2026'],

@@ -1,4 +1,5 @@
 /** A test case is a function of a `Harness`, plus the metadata that the runner and the reports need. */
+import type { Impact } from '../../check/rules/impacts.ts';
 import type { RaftRuleName } from '../../check/rules/rules.ts';
 import type { Feature } from '../../formats/history/features.ts';
 import type { CrashPlan } from './crash-plan.ts';
@@ -19,6 +20,10 @@ export interface TestCase<Rule extends CheckName = RaftRuleName> {
    * another Raft rule.
    */
   readonly rule: Rule;
+  /** Set if a violation of `rule` has other consequences in this test case than usual. */
+  readonly impact?: Impact;
+  /** Replaces the impact in the setting of MIT's course, unless the node crashes or makes no progress. */
+  readonly impactInCourse?: Impact;
   /**
    * Checks that are not Raft rules, such as "the node does not crash". If one of them fails, the failure is
    * reported under the name of that check instead of `rule`.

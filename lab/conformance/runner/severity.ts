@@ -1,6 +1,6 @@
 /** What a failed test case means for a cluster of such nodes. */
 import type { Failure } from '../../check/rules/group-failures.ts';
-import { crashed, divergence, lostInCrash, noLeader, stuck, type Impact } from '../../check/rules/impacts.ts';
+import { crashed, divergence, noLeader, stuck, type Impact } from '../../check/rules/impacts.ts';
 import { raftRules } from '../../check/rules/rules.ts';
 import { raftRuleOf, type CheckName } from '../harness/outcome.ts';
 import type { FailedResult } from './test-result.ts';
@@ -8,26 +8,8 @@ import type { FailedResult } from './test-result.ts';
 /** Where the node will run. `course` is MIT's: an odd, fixed number of nodes, and no duplicated messages. */
 export type Setting = 'general' | 'course';
 
-/** Test cases in which a violation of their own rule has other consequences than usual. */
-const caseImpacts: Readonly<Partial<Record<string, Impact>>> = {
-  'earlier-leader-does-not-depose': noLeader,
-  'old-leader-does-not-keep-quiet': noLeader,
-  // The real vote still protects the log.
-  'pre-vote-for-newer-logs': noLeader,
-  'works-alone': lostInCrash,
-};
-
-/** Test cases whose own rule can be violated without harm, with the reason. */
-const harmless: Readonly<Record<Setting, Readonly<Partial<Record<string, string>>>>> = {
-  general: {},
-  course: {
-    'two-of-four-commit-nothing':
-      'The quorum is too small only with an even number of nodes, which the course does not use.',
-  },
-};
-
 type FailedCase = Pick<FailedResult, 'rule' | 'isCrash' | 'isTimeout' | 'isRefusedVote' | 'impact'> & {
-  readonly testCase: Pick<FailedResult['testCase'], 'name' | 'rule'>;
+  readonly testCase: Pick<FailedResult['testCase'], 'rule' | 'impact' | 'impactInCourse'>;
 };
 
 /** A crash, a timeout or a refused vote is no evidence of damaged data, whichever rule it is reported under. */
@@ -38,10 +20,10 @@ export function impactOf(
   if (isCrash === true) return crashed;
   if (observed !== undefined) return observed;
   if (isRefusedVote === true) return noLeader;
-  const impact = (rule === testCase.rule ? caseImpacts[testCase.name] : undefined) ?? raftRules[rule].impact;
+  const own = rule === testCase.rule ? testCase : undefined;
+  const impact = own?.impact ?? raftRules[rule].impact;
   if (isTimeout === true) return impact.severity === 'progress' ? impact : stuck;
-  const consequence = rule === testCase.rule ? harmless[setting][testCase.name] : undefined;
-  return consequence === undefined ? impact : { severity: 'harmless', consequence };
+  return (setting === 'course' ? own?.impactInCourse : undefined) ?? impact;
 }
 
 /** Describes the failure of a test case or a reproducer for `groupFailures`. */
@@ -53,7 +35,7 @@ export function failureOfCase(
   const rule = raftRuleOf(result.rule);
   if (isCrash === true) return { ...crashed, location, symptom: 'crash' };
   if (rule === undefined) return { ...(isTimeout === true ? stuck : divergence), location };
-  const testCase = { name: result.testCase.name, rule: raftRuleOf(result.testCase.rule) ?? rule };
+  const testCase = { ...result.testCase, rule: raftRuleOf(result.testCase.rule) ?? rule };
   const impact = impactOf({ ...result, rule, testCase }, setting);
   return { ...impact, location, symptom: rule };
 }
