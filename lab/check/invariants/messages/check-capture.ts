@@ -3,12 +3,12 @@ import type { NodeId, Status } from '../../../formats/history/history.ts';
 import type { MessageLine } from '../../../formats/history/messages.ts';
 import { raftRules } from '../../rules/rules.ts';
 import type { VoterConfig } from '../quorums.ts';
-import { withObservedImpact, withOutcomeOfElection } from './harmless-message.ts';
+import { needsLaterMessages, withObservedImpact } from './harmless-message.ts';
 import type { Violation } from '../violation.ts';
 import { checkMessage } from './check-message.ts';
 import { checkReportedCommit, checkReportedLog, checkReportedTerm } from './check-status.ts';
 import { Configurations, UsableConfigurations } from './configurations.ts';
-import { MessageIndex } from './message-index.ts';
+import { MessageIndex, type IndexedMessage } from './message-index.ts';
 
 /** An observation of a node that does not come from its messages. */
 export type NodeEvent = { readonly node: NodeId; readonly timeNs: number } & (
@@ -73,7 +73,7 @@ export class CaptureReplay {
     // Look ahead, because a leader can use a configuration before it sends it.
     for (const [at, line] of lines.entries())
       if ('call' in line) this.#configurations.add(line.call, this.#lineCount + at);
-    const candidacies: { readonly violation: Violation; readonly term: number; readonly atNs: number }[] = [];
+    const postponed: (readonly [IndexedMessage, Violation])[] = [];
     const pendingEvents = events.filter(({ timeNs }) => timeNs > this.#replayedNs).values();
     let event = pendingEvents.next().value;
     for (const line of lines) {
@@ -86,12 +86,11 @@ export class CaptureReplay {
       const message = index.addLine(line);
       if (message === undefined) continue;
       for (const violation of checkMessage(index, message))
-        if (violation.rule === 'one-vote-a-term' && message.response === undefined)
-          candidacies.push({ violation, term: message.exchange.request.term, atNs: line.time });
+        if (needsLaterMessages(message, violation)) postponed.push([message, violation]);
         else this.#keep(this.#inMessages, withObservedImpact(index, message, violation), line.time);
     }
-    for (const { violation, term, atNs } of candidacies)
-      this.#keep(this.#inMessages, withOutcomeOfElection(index, term, violation), atNs);
+    for (const [message, violation] of postponed)
+      this.#keep(this.#inMessages, withObservedImpact(index, message, violation, true), message.timeNs);
   }
 
   #keep(found: Map<string, Violation>, violation: Violation | undefined, atNs: number): void {
