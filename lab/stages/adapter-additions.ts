@@ -2,6 +2,7 @@
 import { basename } from 'node:path';
 import { isYamlAdapter } from '../adapters/load-adapter.ts';
 import type { Store } from '../adapters/yaml/schema.ts';
+import { seesInstalls } from '../check/properties/coverage-requirements.ts';
 import type { NodeSpec } from '../cluster/node-spec.ts';
 import type { HistoryEvent } from '../formats/history/history.ts';
 
@@ -17,7 +18,8 @@ export async function adapterAdditions(
   if (store === undefined) return [];
   const lines = [
     ...(store.client === undefined ? requests(store) : clientOperations(store)),
-    ...(history.some(countsInstalls) ? [] : installs(store)),
+    // Only a run shows whether a client program's status counts the installs.
+    ...(seesInstalls({ history }) ? [] : installs(store)),
   ];
   const heading = `To test more, adapt these lines to your store, and add them to ${basename(adapter)} (docs/stores.md):`;
   return lines.length === 0 ? [] : [heading, '', ...lines];
@@ -47,12 +49,6 @@ function* clientOperations(store: Store): Generator<string> {
   if (all.size === new Set(operations).size) return;
   yield '# The client program must implement these (docs/client-program.md).';
   yield `operations: [${[...all].join(', ')}]${store.operations === undefined ? '' : ' # replaces your list'}`;
-}
-
-/** Only a run shows whether a client program's status has this field. */
-function countsInstalls(event: HistoryEvent): boolean {
-  const isStatus = event.f === 'status' || event.f === 'partial-status';
-  return isStatus && event.value.status.snapshotsInstalled !== undefined;
 }
 
 function* installs({ snapshotInstallLine, status }: Store): Generator<string> {

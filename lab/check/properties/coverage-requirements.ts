@@ -90,10 +90,14 @@ const neverInstalled: Skip = {
 };
 
 /** A rising snapshot index proves no install, because a node also takes snapshots of its own. */
-export function seesInstalls({ logsInstalls, polls, partialPolls }: Facts): boolean {
-  const isCounted = ({ status }: Facts['partialPolls'][number]): boolean =>
-    status.snapshotsInstalled !== undefined;
-  return logsInstalls === true || polls.some(isCounted) || partialPolls.some(isCounted);
+export function seesInstalls({ logsInstalls, history }: Pick<Facts, 'logsInstalls' | 'history'>): boolean {
+  return (
+    logsInstalls === true ||
+    history.some(
+      ({ f, value }) =>
+        (f === 'status' || f === 'partial-status') && value.status.snapshotsInstalled !== undefined,
+    )
+  );
 }
 
 /**
