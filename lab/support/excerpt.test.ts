@@ -23,3 +23,9 @@ test('hides a known credential under any name, and before the text is cut', () =
   expect(excerpt('/open%20sesame text/plain')).toBe('/*** text/plain');
   expect(excerpt('bad: open sesame', 10)).toBe('bad: ***');
 });
+
+test('cuts between characters, and can give the full length', () => {
+  expect(excerpt('a😀b', 2)).toBe('a…');
+  expect(excerpt('abcd', 2, true)).toBe('ab… (4 characters)');
+  expect(excerpt('ab', 2, true)).toBe('ab');
+});

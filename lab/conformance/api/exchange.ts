@@ -10,6 +10,7 @@ import {
 import { Transcript, type RawExchange } from '../../adapters/transcript.ts';
 import { features, type Feature } from '../../formats/history/features.ts';
 import type { NodeId } from '../../formats/history/history.ts';
+import { excerpt } from '../../support/excerpt.ts';
 import { parseJson } from '../../support/parse-json.ts';
 
 export interface Exchange {
@@ -77,25 +78,22 @@ export function featuresIn(statuses: readonly Exchange[]): readonly Feature[] {
 
 const excerptLengthMax = 160;
 
-/** Truncates long text for a report, and appends its full length. */
-export function excerpt(text: string): string {
-  if (text.length <= excerptLengthMax) return text;
-  // Do not cut a surrogate pair in half.
-  const begin = text.slice(0, excerptLengthMax).replace(/[\uD800-\uDBFF]$/, '');
-  return `${begin}… (${text.length} characters)`;
-}
+/** A long value may differ from the expected one only in its length. */
+export const forReport = (text: string): string => excerpt(text, excerptLengthMax, true);
 
 /** Describes what an adapter made of the store's response, without the terms of the lab's HTTP API. */
 function describeAdapterResult(exchange: Exchange): string {
   const { id: _id, features: _features, ...fields } = jsonObjectOf(exchange) ?? {};
   const { title, swapped, value } = fields;
-  const found = value === null ? 'no value' : excerpt(JSON.stringify(value ?? null));
-  if (responseOf(exchange)?.status !== 200) return excerpt(String(title));
+  const found = value === null ? 'no value' : forReport(JSON.stringify(value ?? null));
+  if (responseOf(exchange)?.status !== 200) return forReport(String(title));
   if (swapped === true) return 'the compare-and-set succeeded';
   if (swapped === false) return `the comparison failed${value === undefined ? '' : `, and found ${found}`}`;
   if (value !== undefined) return `the read returned ${found}`;
   const reported = Object.entries(fields).map(([name, field]) => `${name} ${JSON.stringify(field)}`);
-  return reported.length === 0 ? 'acknowledged' : excerpt(`${exchange.node} reported ${reported.join(', ')}`);
+  return reported.length === 0
+    ? 'acknowledged'
+    : forReport(`${exchange.node} reported ${reported.join(', ')}`);
 }
 
 export function describeOutcome(exchange: Exchange): string {
@@ -103,7 +101,7 @@ export function describeOutcome(exchange: Exchange): string {
   if (outcome.kind === 'answer' && translated !== undefined) return describeAdapterResult(exchange);
   if (outcome.kind === 'answer') {
     const { status, body } = outcome.answer;
-    return body === '' ? `${status} without a body` : `${status} ${excerpt(body)}`;
+    return body === '' ? `${status} without a body` : `${status} ${forReport(body)}`;
   }
   switch (outcome.code) {
     case 'not-sent':

@@ -5,7 +5,7 @@ import {
   isFromAdapter,
   jsonObjectOf,
   type Exchange,
-  excerpt,
+  forReport,
 } from './exchange.ts';
 import { Mismatch } from './mismatch.ts';
 import { isProblemType, statusOfProblem, type ProblemType } from '../../adapters/problem-types.ts';
@@ -44,7 +44,7 @@ export function expectObject(
 export const holds =
   (value: string | null): Expectation =>
   (exchange, earlier = []) => {
-    const json = excerpt(JSON.stringify(value));
+    const json = forReport(JSON.stringify(value));
     const expected = worded(exchange, `200 {"value":${json}}`, value === null ? 'no value' : json);
     const { value: found } = expectObject(exchange, expected, earlier);
     if (found === value) return;
@@ -83,7 +83,7 @@ export const swapped: Expectation = (exchange, earlier) => {
 export const notSwapped =
   (value: string | null): Expectation =>
   (exchange, earlier) => {
-    const json = excerpt(JSON.stringify(value));
+    const json = forReport(JSON.stringify(value));
     const expected = worded(
       exchange,
       `200 {"swapped":false,"value":${json}}`,

@@ -4,7 +4,7 @@
  */
 import * as z from 'zod';
 import { redact } from '../../support/secrets.ts';
-import { describeOutcome, excerpt, type Exchange } from './exchange.ts';
+import { describeOutcome, forReport, type Exchange } from './exchange.ts';
 import type { FailedCheck } from './finding.ts';
 
 export const failureSchema = z.strictObject({
@@ -53,7 +53,7 @@ function callsOf(exchange: Exchange): Failure['calls'] {
 function describeOperation({ node, request: { method, path, body = '' } }: Exchange): string {
   const [, resource, key, action = method === 'GET' ? 'read' : 'write'] = path.split('/');
   const operation = key === undefined ? resource : `${action} ${key}`;
-  return excerpt(`${node} ${operation === 'leader' ? 'transfer' : operation} ${body}`.trimEnd());
+  return forReport(`${node} ${operation === 'leader' ? 'transfer' : operation} ${body}`.trimEnd());
 }
 
 /**
@@ -82,8 +82,8 @@ function describeRequest({ node, request }: Exchange): string {
   const headers = Object.entries(request.headers ?? {})
     .map(([name, value]) => ` [${name}: ${name === 'authorization' ? 'Bearer …' : value}]`)
     .join('');
-  const body = request.body === undefined ? '' : ` ${excerpt(request.body)}`;
-  return `${node} ${request.method} ${excerpt(request.path)}${headers}${body}`;
+  const body = request.body === undefined ? '' : ` ${forReport(request.body)}`;
+  return `${node} ${request.method} ${forReport(request.path)}${headers}${body}`;
 }
 
 function lastLines(output: string): string[] {
