@@ -4,6 +4,7 @@ import type { NodeId } from '../formats/history/history.ts';
 import type { Step } from '../formats/plan/plan.ts';
 import type { NemesisRunner } from './nemesis-runner.ts';
 import type { Operator } from './operator.ts';
+import { repeatSteps } from './retry-steps.ts';
 import type { RunContext } from './run-context.ts';
 
 /** What the checks still need from a run. */
@@ -20,7 +21,7 @@ export async function completeChecks(
   operator: Operator,
   needs: CheckNeeds,
 ): Promise<void> {
-  if (needs.changeWithoutQuorum) await nemesis.repeat(changeWithoutQuorum(context), context.signal);
+  if (needs.changeWithoutQuorum) await repeatSteps(nemesis, changeWithoutQuorum(context), context.signal);
   if (context.signal.aborted) return;
   await operator.provokeRejection();
   await context.sleep(needs.quietMs);

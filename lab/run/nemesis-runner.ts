@@ -1,19 +1,16 @@
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
-import { possibleVoters } from '../formats/history/configurations.ts';
 import type { NemesisEvent, NodeId } from '../formats/history/history.ts';
 import { LabError, messageOf } from '../support/lab-error.ts';
 import { fallbackFor, fallbackId } from './nemesis/disks.ts';
 import { nemesisFor } from './nemesis/nemeses.ts';
 import { skipped, type Context, type Resolution, type ResolvedFault, type View } from './nemesis/nemesis.ts';
 import { pinnedFault, pinnedRemark, resolvePinned, turnOf, type Pins } from './nemesis/pins.ts';
-import { needsOfFault } from '../formats/plan/needs-of-fault.ts';
 import {
   affectsDisks,
   followsEvents,
   impairsNodes,
   isTriggered,
   runsAlone,
-  stepNamed,
   type Fault,
   type Step,
 } from '../formats/plan/plan.ts';
@@ -45,18 +42,10 @@ const leaderWithinMs = 12_000;
 const openWithinMs = 500;
 const openEveryMs = 1;
 /**
- * How long after the end of the schedule a plan step can still be retried. A step is retried if the plan
- * requires its fault, but the fault has not been injected yet.
- */
-const retryWithinMs = 15_000;
-/**
  * How often to check whether a fault has had its intended effect. Some faults are healed as soon as they have
  * had that effect.
  */
 const doneEveryMs = 20;
-
-/** Returns the id under which a plan step is repeated. */
-const again = (id: string): string => `${id}, again`;
 
 /**
  * Executes a plan's schedule of faults. The steps run concurrently, and the nodes that each step affects are
@@ -96,7 +85,7 @@ export class NemesisRunner {
   run(signal: AbortSignal): Promise<void> {
     const running = [this.#runTimed(signal)];
     if (this.context.plan.schedule.some(isTriggered)) running.push(this.#triggers.run(this, signal));
-    return this.#awaitSteps(running);
+    return this.awaitSteps(running);
   }
 
   async #runTimed(signal: AbortSignal): Promise<void> {
@@ -109,7 +98,7 @@ export class NemesisRunner {
       if (step.round !== undefined) {
         const steps = rounds.get(step.round) ?? [];
         if (step !== steps[0]) continue;
-        await this.#awaitSteps(running.splice(0));
+        await this.awaitSteps(running.splice(0));
         await this.#rounds.run(steps, signal);
         beganNs = clock.nowNs() - Math.max(...steps.map(({ afterMs, forMs }) => afterMs + forMs)) * 1e6;
         this.#clock.startSchedule(beganNs);
@@ -119,12 +108,12 @@ export class NemesisRunner {
         running.push(this.runStep(step, beganNs, signal));
         continue;
       }
-      await this.#awaitSteps(running.splice(0));
+      await this.awaitSteps(running.splice(0));
       await this.runStep(step, beganNs, signal);
       beganNs = clock.nowNs() - step.afterMs * 1e6;
       this.#clock.startSchedule(beganNs);
     }
-    await this.#awaitSteps(running);
+    await this.awaitSteps(running);
   }
 
   /**
@@ -135,60 +124,22 @@ export class NemesisRunner {
     return this.#quiet.run(step, signal, heal);
   }
 
-  /** Runs plan steps once more after the schedule has ended, with the same intervals between them. */
-  async repeat(steps: readonly Step[], signal: AbortSignal): Promise<void> {
-    const firstMs = Math.min(...steps.map(({ afterMs }) => afterMs));
-    const running = steps.map(async (step) => {
-      if (step.afterMs > firstMs) await this.#clock.sleep(step.afterMs - firstMs, signal);
-      const { target } = step.fault;
-      const followsRepeated = steps.some(({ id }) => id === stepNamed(target));
-      const fault = followsRepeated ? { ...step.fault, target: again(target) } : step.fault;
-      await this.runStep(
-        { ...step, id: again(step.id), afterMs: 0, fault },
-        this.context.clock.nowNs(),
-        signal,
-      );
-    });
-    await this.#awaitSteps(running);
+  /** Returns the target nodes of a step that has started. */
+  targetsOf(id: string): readonly NodeId[] | undefined {
+    return this.#targets.get(id);
   }
 
-  async #awaitSteps(steps: readonly Promise<void>[]): Promise<void> {
+  /** Waits on the clock of the schedule. */
+  sleep(ms: number, signal: AbortSignal): Promise<void> {
+    return this.#clock.sleep(ms, signal);
+  }
+
+  /** Waits for all steps. A failure stops the run at once, and is rethrown when they have ended. */
+  async awaitSteps(steps: readonly Promise<void>[]): Promise<void> {
     for (const step of steps) step.catch((error: unknown) => this.context.fail(error));
     const ended = await Promise.allSettled(steps);
     const failed = ended.find((result) => result.status === 'rejected');
     if (failed !== undefined) throw failed.reason;
-  }
-
-  /**
-   * Retries plan steps, one at a time, after the schedule has ended. A step is retried if its fault would
-   * meet a coverage requirement of the plan that is still unmet. For example, the step may have found no
-   * target node the first time, or the cluster may have rejected the step's request.
-   * @param lacking returns the names of the coverage requirements that are not yet met
-   */
-  async secondChances(lacking: () => readonly string[], signal: AbortSignal): Promise<void> {
-    const { clock, cluster, keeper, plan, recoveryLimitMs } = this.context;
-    const hasAdapter = cluster.hasAdapter === true;
-    const untilNs = clock.nowNs() + (hasAdapter ? recoveryLimitMs : retryWithinMs) * 1e6;
-    let wanted = lacking();
-    for (const step of plan.schedule) {
-      if (signal.aborted || clock.nowNs() > untilNs) return;
-      if (isTriggered(step) || !needsOfFault(step.fault).some((name) => wanted.includes(name))) continue;
-      // A store may need longer to recover from the previous fault than a step waits for its target.
-      if (hasAdapter && !(await this.context.untilWritten(keeper.running))) return;
-      const fault = this.#followsFormerVoter(step.fault)
-        ? { ...step.fault, target: 'followers:1' }
-        : step.fault;
-      await this.runStep({ ...step, id: again(step.id), afterMs: 0, fault }, clock.nowNs(), signal);
-      wanted = lacking();
-    }
-  }
-
-  /** Whether the fault targets the node of an earlier step, and a membership change has removed that node since. */
-  #followsFormerVoter({ kind, target }: Fault): boolean {
-    if (kind === 'membership' || !target.startsWith('like:')) return false;
-    const { plan, configurations } = this.context;
-    const former = new Set(plan.voters).difference(new Set(possibleVoters(configurations.possible)));
-    return this.#targets.get(stepNamed(target) ?? '')?.every((node) => former.has(node)) === true;
   }
 
   /**

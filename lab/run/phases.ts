@@ -15,6 +15,7 @@ import { forceInstall } from './force-install.ts';
 import { withLightLoad } from './light-load.ts';
 import { NemesisRunner } from './nemesis-runner.ts';
 import { Operator } from './operator.ts';
+import { retryForCoverage } from './retry-steps.ts';
 import type { RunContext } from './run-context.ts';
 import { stalledNodes } from './stalled-nodes.ts';
 import { probeValueLength, writeBallast } from './workload/unchecked-writes.ts';
@@ -195,7 +196,7 @@ async function retrySteps(
   // A change that could not be reverted may have left the spare node in the configuration.
   if (unmet.some((name) => name === 'fault:membership' || name.startsWith('change:')))
     await operator.settle(revertWithinMs);
-  if (unmet.length > 0) await nemesis.secondChances(lacking, nemesis.context.signal);
+  if (unmet.length > 0) await retryForCoverage(nemesis, lacking, nemesis.context.signal);
 }
 
 /**

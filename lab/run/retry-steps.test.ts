@@ -4,6 +4,7 @@ import type { NemesisEvent } from '../formats/history/history.ts';
 import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
 import { NemesisRunner } from './nemesis-runner.ts';
 import { Recorder } from './recorder.ts';
+import { retryForCoverage } from './retry-steps.ts';
 import { RunContext } from './run-context.ts';
 
 /**
@@ -39,7 +40,7 @@ async function ranWithLateLeader(demanded: readonly string[]): Promise<string[]>
       .map(({ value }) => `${value.step}: ${value.stage}`);
   const runner = new NemesisRunner(context, {} as never);
   await runner.run(context.signal);
-  await runner.secondChances(() => (over().length > 2 ? [] : demanded), context.signal);
+  await retryForCoverage(runner, () => (over().length > 2 ? [] : demanded), context.signal);
   return over();
 }
 
