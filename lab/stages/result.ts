@@ -1,7 +1,7 @@
 /** The result of a stage, and the exit code that follows from it. Every entry point gets its verdict from here. */
 import { exitCodeOfChecks, type CheckStatus, type ExitCode } from '../check/exit-code.ts';
 import type { Comparison } from '../check/expected/expected-failures.ts';
-import type { Failure } from '../check/rules/group-failures.ts';
+import type { RatedFailure } from '../check/rules/group-failures.ts';
 import type { Impact } from '../check/rules/impacts.ts';
 import type { RaftRuleName } from '../check/rules/rules.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
@@ -45,7 +45,7 @@ export type CheckResult = { readonly name: string } & (Passed | Failed | Skipped
 export type Outcome = CheckResult['outcome'];
 
 /** The failures that violate one rule, or show at one source line. */
-export interface Finding extends Failure {
+export interface Finding extends RatedFailure {
   /** The test case or the seed that shows it best. */
   readonly name: string;
   /** All test cases that show it. */

@@ -3,7 +3,12 @@ import { causeWithoutTraces } from '../diagnosis/cause.ts';
 import { labProperties } from '../judged-by.ts';
 import { evidenceMax, type Evidence } from '../property.ts';
 import { judge, type Judgement } from '../verdict.ts';
-import { compareFailures, isExpected, type ExpectedFailures, type Failure } from './expected-failures.ts';
+import {
+  compareFailures,
+  isExpected,
+  type ExpectedFailures,
+  type ObservedFailure,
+} from './expected-failures.ts';
 
 /**
  * Adds the comparison with `list` to a judgement. A property reports only its first and most severe
@@ -13,7 +18,7 @@ import { compareFailures, isExpected, type ExpectedFailures, type Failure } from
 export function withExpectedFailures(judgement: Judgement, list: ExpectedFailures | undefined): Judgement {
   if (list === undefined) return judgement;
   const failedNames = new Set(failuresOf(judgement).map(({ property }) => property));
-  const accepted: Failure[] = [];
+  const accepted: ObservedFailure[] = [];
   const accepts = (property: string, evidence: Pick<Evidence, 'rule' | 'summary'>): boolean => {
     const failure = failureOf(property, evidence);
     if (!failedNames.has(property) || !isExpected(list, failure)) return false;
@@ -55,12 +60,12 @@ export function needsWholeRun(list: ExpectedFailures | undefined): boolean {
   return list !== undefined && (list.isUpdating === true || list.entries.some((entry) => !entry.case));
 }
 
-export function failuresOf({ properties }: Judgement): Failure[] {
+export function failuresOf({ properties }: Judgement): ObservedFailure[] {
   return properties
     .filter(({ name, verdict }) => verdict === 'fail' && !labProperties.includes(name))
     .flatMap(({ name, evidence }) => evidence.slice(0, evidenceMax).map((item) => failureOf(name, item)));
 }
 
-function failureOf(property: string, { rule, summary }: Pick<Evidence, 'rule' | 'summary'>): Failure {
+function failureOf(property: string, { rule, summary }: Pick<Evidence, 'rule' | 'summary'>): ObservedFailure {
   return { property, rule, seen: summary };
 }

@@ -11,7 +11,7 @@ export interface FailureId {
   readonly rule?: ViolatedCheck;
 }
 
-export interface Failure extends FailureId {
+export interface ObservedFailure extends FailureId {
   /** What the node did. */
   readonly seen: string;
   /** Set if a violation of another rule stopped the test case before it had checked its own rule. */
@@ -37,26 +37,26 @@ export interface Comparison {
   readonly file: string;
   /** The exit code of the command, which ignores the expected failures. */
   readonly exitCode: 0 | 1 | 2 | 3 | 4;
-  readonly expected: readonly (Failure & { readonly reason: string })[];
-  readonly unexpected: readonly Failure[];
+  readonly expected: readonly (ObservedFailure & { readonly reason: string })[];
+  readonly unexpected: readonly ObservedFailure[];
   /** The entries whose test case or property ran and did not fail. */
   readonly noLongerFailing: readonly ExpectedFailure[];
 }
 
 const placeholderReason = 'TODO: explain why this failure is accepted';
 
-function matches(entry: ExpectedFailure, failure: Failure): boolean {
+function matches(entry: ExpectedFailure, failure: ObservedFailure): boolean {
   if (entry.rule !== failure.rule) return false;
   // A test case that was cut short may have hidden another bug, so the user has to list it by name.
   if (entry.case === undefined && entry.property === undefined) return failure.isCutShort !== true;
   return entry.case === failure.case && entry.property === failure.property;
 }
 
-export function isListed({ entries }: ExpectedFailures, failure: Failure): boolean {
+export function isListed({ entries }: ExpectedFailures, failure: ObservedFailure): boolean {
   return entries.some((entry) => matches(entry, failure));
 }
 
-export function isExpected(list: ExpectedFailures | undefined, failure: Failure): boolean {
+export function isExpected(list: ExpectedFailures | undefined, failure: ObservedFailure): boolean {
   return list !== undefined && (list.isUpdating === true || isListed(list, failure));
 }
 
@@ -73,11 +73,11 @@ export function describeId({ case: name, property, rule }: FailureId): string {
  */
 export function compareFailures(
   list: ExpectedFailures,
-  failures: readonly Failure[],
+  failures: readonly ObservedFailure[],
   hasPassed: (entry: ExpectedFailure) => boolean,
 ): Omit<Comparison, 'exitCode'> {
   const distinct = [...Map.groupBy(failures, describeId).values()].flatMap((same) => same.slice(0, 1));
-  const reasonFor = (failure: Failure): string =>
+  const reasonFor = (failure: ObservedFailure): string =>
     list.entries.find((entry) => matches(entry, failure))?.reason ?? placeholderReason;
   return {
     file: list.file,

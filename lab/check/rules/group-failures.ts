@@ -10,7 +10,7 @@ interface Line {
   readonly line: number;
 }
 
-export interface Failure extends Impact {
+export interface RatedFailure extends Impact {
   /** The violated rule, if the evidence names one. A crash does not. */
   readonly symptom?: RaftRuleName | 'crash' | undefined;
   /** What the failure needed besides elections and replication, such as a restart. */
@@ -24,7 +24,7 @@ export interface Failure extends Impact {
  *
  * The groups, and the failures in each, are ordered by severity, then causes before effects, and then as given.
  */
-export function groupFailures<F extends Failure>(failures: readonly F[]): (readonly [F, ...F[]])[] {
+export function groupFailures<F extends RatedFailure>(failures: readonly F[]): (readonly [F, ...F[]])[] {
   const ordered = inOrder(failures);
   const located = ordered.filter(({ location }) => location !== undefined);
   const firstAtLine = (failure: F): F => located.find((other) => sharesLine(failure, other)) ?? failure;
@@ -42,14 +42,14 @@ export function isSameLine(a: Line | undefined, b: Line | undefined): boolean {
 }
 
 /** The course's tests name only the innermost line of a panic, which may be in a helper. */
-function sharesLine(a: Failure, b: Failure): boolean {
+function sharesLine(a: RatedFailure, b: RatedFailure): boolean {
   return (
     isSameLine(a.location, b.location) ||
     (a.symptom === 'crash' && isSameLine(a.location, b.location?.helper))
   );
 }
 
-function inOrder<F extends Failure>(failures: readonly F[]): F[] {
+function inOrder<F extends RatedFailure>(failures: readonly F[]): F[] {
   const left = failures.toSorted(worstFirst);
   const isFirst = (failure: F): boolean =>
     failure.severity === left[0]?.severity &&
@@ -60,7 +60,7 @@ function inOrder<F extends Failure>(failures: readonly F[]): F[] {
 }
 
 /** A violation that was seen only after a restart, for example, did not cause a failure without one. */
-function mayCause(cause: Failure, { symptom, conditions }: Failure): boolean {
+function mayCause(cause: RatedFailure, { symptom, conditions }: RatedFailure): boolean {
   if (symptom === 'crash') return true;
   return (
     causesOf(symptom).some((rule) => rule === cause.symptom) &&

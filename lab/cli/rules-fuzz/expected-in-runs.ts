@@ -3,7 +3,7 @@ import {
   isListed,
   type ExpectedFailure,
   type ExpectedFailures,
-  type Failure,
+  type ObservedFailure,
 } from '../../check/expected/expected-failures.ts';
 import { stepsCaseName } from '../../conformance/steps/steps-case.ts';
 
@@ -25,7 +25,10 @@ export function expectedInRuns(list: ExpectedFailures): ExpectedFailures {
 }
 
 /** Names a run's failure as one of `steps`, unless the user lists its property or it has no rule. */
-export function asStepsFailure(failure: Failure, list: ExpectedFailures | undefined): Failure {
+export function asStepsFailure(
+  failure: ObservedFailure,
+  list: ExpectedFailures | undefined,
+): ObservedFailure {
   const rule = failure.rule ?? equivalents.find(({ property }) => property === failure.property)?.check;
   if (rule === undefined || (list !== undefined && isListed(list, failure))) return failure;
   return { case: stepsCaseName, rule, seen: failure.seen };

@@ -1,6 +1,6 @@
 /** Sums up the runs of fuzzing for the reports of `rules`. */
 import { failuresOf } from '../../check/expected/compare-run.ts';
-import type { ExpectedFailures, Failure } from '../../check/expected/expected-failures.ts';
+import type { ExpectedFailures, ObservedFailure } from '../../check/expected/expected-failures.ts';
 import { describeRule, type RaftRuleName } from '../../check/rules/rules.ts';
 import { MessageIndex } from '../../check/invariants/messages/message-index.ts';
 import type { SkippedCheck } from '../../check/property.ts';
@@ -27,7 +27,7 @@ export type FuzzSummary = CheckOutcome & {
   readonly inconclusive: readonly string[];
   readonly failure: FuzzFailure | undefined;
   /** The first run for each rule whose violation the user has accepted. Fuzzing continued after them. */
-  readonly expected?: readonly Failure[];
+  readonly expected?: readonly ObservedFailure[];
   /** Set if fuzzing had to leave out power cuts and disk stalls. Explains why, and how to enable them. */
   readonly skippedDiskSteps?: Skip | undefined;
   /** The kinds of faults that the node or its peer protocol does not support. */

@@ -2,7 +2,7 @@
 export { checksIn, contractSections } from './catalogue.ts';
 export { nodesStart } from './checks/start.ts';
 export { features } from '../../formats/history/features.ts';
-export { failureLines, failureOf, failureSchema, type Failure } from './failure.ts';
+export { failureLines, failureOf, failureSchema, type StoredApiFailure } from './failure.ts';
 export type { CheckFinding } from './finding.ts';
 export {
   countFindings,

@@ -16,7 +16,7 @@ export const failureSchema = z.strictObject({
   /** The last output lines of a node that exited or failed to start. */
   output: z.array(z.string()).optional(),
 });
-export type Failure = z.infer<typeof failureSchema>;
+export type StoredApiFailure = z.infer<typeof failureSchema>;
 
 const outputLinesMax = 8;
 const outputLineLengthMax = 300;
@@ -30,7 +30,7 @@ export function failureOf({
   hint,
   output,
   hasAdapter,
-}: FailedCheck): Failure {
+}: FailedCheck): StoredApiFailure {
   return {
     link: hasAdapter === true ? 'docs/stores.md' : link,
     expected,
@@ -42,7 +42,7 @@ export function failureOf({
 }
 
 /** Returns only requests that the node received. If the lab could not see them, it names the operation. */
-function callsOf(exchange: Exchange): Failure['calls'] {
+function callsOf(exchange: Exchange): StoredApiFailure['calls'] {
   const { node, translated } = exchange;
   if (translated !== undefined && translated.length > 0)
     return translated.map(({ request, response }) => ({ request: `${node} ${request}`, outcome: response }));
@@ -61,7 +61,7 @@ function describeOperation({ node, request: { method, path, body = '' } }: Excha
  * @param requirement the violated requirement; omit it if the caller has already printed it
  */
 export function failureLines(
-  { link, expected, seen, calls, hint, output }: Failure,
+  { link, expected, seen, calls, hint, output }: StoredApiFailure,
   requirement?: string,
 ): string[] {
   return [

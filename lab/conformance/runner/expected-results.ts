@@ -6,7 +6,7 @@ import {
   type Comparison,
   type ExpectedFailure,
   type ExpectedFailures,
-  type Failure,
+  type ObservedFailure,
 } from '../../check/expected/expected-failures.ts';
 import { allCases } from '../cases/all-cases.ts';
 import type { CheckName } from '../harness/outcome.ts';
@@ -15,7 +15,7 @@ import { exitCodeOfCases, failedCases } from './suite-result.ts';
 import type { FailedResult, TestResult } from './test-result.ts';
 import { findingsOf, type CaseGroup } from './findings.ts';
 
-function failureOf({ testCase, rule, seen, isCrash, ownResult }: FailedResult<CheckName>): Failure {
+function failureOf({ testCase, rule, seen, isCrash, ownResult }: FailedResult<CheckName>): ObservedFailure {
   // A crash has a name of its own, so that an entry for the test case's rule does not accept it.
   const violated = isCrash === true ? 'runs-on' : rule;
   const isCutShort = testCase.name !== stepsCaseName && violated !== testCase.rule && ownResult === undefined;

@@ -1,12 +1,12 @@
 /** Groups failed test cases, and chooses the one that shows each finding best. */
-import { groupFailures, type Failure } from '../../check/rules/group-failures.ts';
+import { groupFailures, type RatedFailure } from '../../check/rules/group-failures.ts';
 import { raftRuleNames } from '../../check/rules/rules.ts';
 import { failureOfCase, type Setting } from './severity.ts';
 import { failedCases } from './suite-result.ts';
 import type { FailedResult, TestResult } from './test-result.ts';
 
 /** The failed test cases of one finding. */
-export interface CaseGroup extends Failure {
+export interface CaseGroup extends RatedFailure {
   readonly evidence: FailedResult;
   /** The test cases that failed under the same rule or at the same line. */
   readonly others: readonly FailedResult[];

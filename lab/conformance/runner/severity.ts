@@ -1,5 +1,5 @@
 /** What a failed test case means for a cluster of such nodes. */
-import type { Failure } from '../../check/rules/group-failures.ts';
+import type { RatedFailure } from '../../check/rules/group-failures.ts';
 import { crashed, divergence, noLeader, stuck, type Impact } from '../../check/rules/impacts.ts';
 import { raftRules } from '../../check/rules/rules.ts';
 import { raftRuleOf, type CheckName } from '../harness/outcome.ts';
@@ -30,7 +30,7 @@ export function impactOf(
 export function failureOfCase(
   result: FailedResult<CheckName>,
   setting: Setting,
-): Failure & Pick<FailedResult, 'location'> {
+): RatedFailure & Pick<FailedResult, 'location'> {
   const { isCrash, isTimeout, location } = result;
   const rule = raftRuleOf(result.rule);
   if (isCrash === true) return { ...crashed, location, symptom: 'crash' };

@@ -1,6 +1,6 @@
 /** The schemas of the journal's lines. A line records either what is being graded, or a finished job. */
 import * as z from 'zod';
-import type { Failure } from '../../conformance/api/doctor.ts';
+import type { StoredApiFailure } from '../../conformance/api/doctor.ts';
 import { outcomeSchema } from './job.ts';
 import { clocks } from './task.ts';
 import { rubricSchema } from '../rubric/rubric.ts';
@@ -75,7 +75,7 @@ const releasedReport =
   /^FAIL .*?\n {15}(.*?)\n {5}expected {2}(.*?)\n {5}seen {6}(.*?)(\n {7}asked {3}.*?)?\n {5}hint {6}(.*?)(?:\n {5}output {4}(.*))?$/s;
 const releasedCall = /\n {7}asked {3}(.*?)\n {15}→ (.*?)(?=\n {7}asked {3}|$)/gs;
 
-function failureIn(text: string): Failure | undefined {
+function failureIn(text: string): StoredApiFailure | undefined {
   const [, link, expected = '', seen = '', callsText = '', hint = '', output] =
     releasedReport.exec(text) ?? [];
   if (link === undefined) return undefined;

@@ -1,10 +1,10 @@
 /** Runs tests with many seeds in parallel, and counts how they end. */
 import { inParallel } from '../../support/in-parallel.ts';
 import { runTest, type RunOptions, type TestProgram } from './run-test.ts';
-import type { Failure } from './test-output.ts';
+import type { GoTestFailure } from './test-output.ts';
 
 /** The runs of one test that ended in the same way. */
-export interface Problem extends Partial<Failure> {
+export interface Problem extends Partial<GoTestFailure> {
   readonly test: string;
   readonly outcome: 'failed' | 'inconclusive';
   /** The reason that the lowest seed gave. The reasons of the other seeds differ only in their numbers. */

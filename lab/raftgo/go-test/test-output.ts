@@ -8,7 +8,7 @@ import type { TestSuite } from './test-suite.ts';
 /** The test's exit code, or why it has none. */
 export type Exit = number | { readonly stopped: string };
 
-export interface Failure {
+export interface GoTestFailure {
   readonly kind: FailureKind;
   /** The further lines of the tester's message. */
   readonly details?: readonly string[];
@@ -20,7 +20,7 @@ export type TestEnd =
   | { readonly outcome: 'passed'; readonly virtualSeconds: number }
   /** The test called `t.Skip`. */
   | { readonly outcome: 'skipped' }
-  | ({ readonly outcome: 'failed'; readonly reason: string } & Failure)
+  | ({ readonly outcome: 'failed'; readonly reason: string } & GoTestFailure)
   /** The test reached a limit of the lab, so it has no result. */
   | { readonly outcome: 'inconclusive'; readonly reason: string };
 
@@ -123,7 +123,7 @@ export class TestOutput {
   }
 
   /** Names the innermost line of the crashed goroutine that is in a package of the course. */
-  #crashedAt(): { readonly place: string } & Pick<Failure, 'panic'> {
+  #crashedAt(): { readonly place: string } & Pick<GoTestFailure, 'panic'> {
     const { course, folder, ownFiles } = this.#suite;
     for (const frame of this.#crash) {
       const [, file = '', line] = /^\t(.*\.go):(\d+)/.exec(frame) ?? [];
@@ -137,7 +137,7 @@ export class TestOutput {
 }
 
 const inconclusive = (reason: string): TestEnd => ({ outcome: 'inconclusive', reason });
-const failed = (reason: string, known: Partial<Failure> = {}): TestEnd =>
+const failed = (reason: string, known: Partial<GoTestFailure> = {}): TestEnd =>
   machineError.test(reason)
     ? inconclusive(reason)
     : { outcome: 'failed', reason, kind: kindOfMessage(reason), ...known };

@@ -2,7 +2,7 @@
 import {
   describeId,
   type Comparison,
-  type Failure,
+  type ObservedFailure,
   type FailureId,
 } from '../../check/expected/expected-failures.ts';
 import { markup, nothing, stacked, type Markup } from '../../support/escape.ts';
@@ -38,7 +38,7 @@ function rowsOf({ expected, unexpected, noLongerFailing }: Comparison): Row[] {
   ];
 }
 
-function adviceFor({ isCutShort }: Failure): string {
+function adviceFor({ isCutShort }: ObservedFailure): string {
   return isCutShort === true
     ? 'The rule is listed, but it stopped the test case before its own check. List the test case too.'
     : 'Not listed.';

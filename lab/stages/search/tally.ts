@@ -1,5 +1,5 @@
 /** Counts the runs of a search, in virtual or in real time, and derives the result of the stage. */
-import { describeId, type Failure } from '../../check/expected/expected-failures.ts';
+import { describeId, type ObservedFailure } from '../../check/expected/expected-failures.ts';
 import type { SkippedCheck } from '../../check/property.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { sumCounts } from '../../support/sum-counts.ts';
@@ -14,7 +14,7 @@ export interface SearchEvidence {
   /** The seed and the reason of each run that proved nothing. */
   readonly inconclusive: readonly string[];
   /** The first occurrence of each expected failure. The search went on after them. */
-  readonly expected: readonly Failure[];
+  readonly expected: readonly ObservedFailure[];
   /** The kinds of faults that the node or its peer protocol does not support. */
   readonly skippedFaults?: readonly SkippedCheck[];
   readonly skippedDiskFaults?: Skip | undefined;
