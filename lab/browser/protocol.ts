@@ -36,7 +36,7 @@ export interface StageLine {
 type Row = readonly [label: string, text: string];
 
 /** Why the check stopped. */
-export interface Failure {
+export interface PageFailure {
   /** `invalid`: the file cannot be loaded. `error`: the lab is at fault. */
   readonly verdict: 'fail' | 'unfinished' | 'undecided' | 'invalid' | 'error';
   readonly headline: string;
@@ -56,7 +56,7 @@ export type CheckEvent =
   | { readonly kind: 'loading' | 'loaded' }
   | { readonly kind: 'stage'; readonly line: StageLine }
   | { readonly kind: 'progress'; readonly outcomes: Outcomes }
-  | { readonly kind: 'done'; readonly failure: Failure | undefined; readonly printed: string }
+  | { readonly kind: 'done'; readonly failure: PageFailure | undefined; readonly printed: string }
   | { readonly kind: 'no-python'; readonly reason: string };
 
 /** Without an event, it only shows that the worker is not blocked. */

@@ -2,7 +2,7 @@
 import { isLanguage, languages, type Language } from '../../sim/browser/languages.ts';
 import { openPlayground } from '../../sim/playground/page/open-playground.mjs';
 import type { Content, Section, StepInfo } from '../content.ts';
-import type { Code, Failure, Locale, StageLine } from '../protocol.ts';
+import type { Code, PageFailure, Locale, StageLine } from '../protocol.ts';
 import { Checker, type CheckerEvent } from './checker.ts';
 import { Editor } from './editor.ts';
 import { readUpload } from './files.ts';
@@ -12,7 +12,7 @@ import { textsIn, type Texts } from './texts.ts';
 import { Work, type Reason, type Version } from './work.ts';
 
 export interface Result {
-  readonly failure: Failure | undefined;
+  readonly failure: PageFailure | undefined;
   readonly printed: string;
   /** The names of the stages that this check passed. */
   readonly passed: readonly string[];
@@ -82,7 +82,7 @@ export class App {
   }
 
   /** Whether the failure is of a step that the student has not got to in the chapters, and so is no bad news. */
-  isAhead({ step }: Failure): boolean {
+  isAhead({ step }: PageFailure): boolean {
     const at = this.sections.findIndex(({ id }) => id === step);
     const isNew = step === this.content.steps[this.passed.length]?.id && step === this.currentStep?.id;
     return isNew && (at > this.sections.indexOf(this.section) || this.work.source === this.work.starter);
@@ -214,8 +214,11 @@ export class App {
   }
 
   #onCheck(event: CheckerEvent): void {
-    const stopped = (verdict: Failure['verdict'], headline: string, rows: Failure['rows'] = []): void =>
-      this.#finish({ failure: { verdict, headline, rows }, printed: '' });
+    const stopped = (
+      verdict: PageFailure['verdict'],
+      headline: string,
+      rows: PageFailure['rows'] = [],
+    ): void => this.#finish({ failure: { verdict, headline, rows }, printed: '' });
     switch (event.kind) {
       case 'loading':
       case 'loaded':

@@ -21,7 +21,7 @@ import { Annotation, EditorState, StateEffect, StateField, type Extension } from
 import { Decoration, EditorView, highlightActiveLineGutter, keymap, lineNumbers } from '@codemirror/view';
 import { tags } from '@lezer/highlight';
 import { languages, type Language } from '../../sim/browser/languages.ts';
-import type { Failure } from '../protocol.ts';
+import type { PageFailure } from '../protocol.ts';
 
 const modes: Readonly<Record<Language, Extension>> = {
   typescript: [javascript({ typescript: true }), indentUnit.of('  ')],
@@ -122,7 +122,7 @@ export class Editor {
     this.mark(undefined);
   }
 
-  mark(at: Failure['line']): void {
+  mark(at: PageFailure['line']): void {
     const { state } = this.#view;
     const line = at && this.#line(at.number);
     const from = line && line.from + Math.max(0, line.text.search(/\S/));

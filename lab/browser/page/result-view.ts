@@ -1,6 +1,6 @@
 /** The right pane: which steps passed, and why the next one did not. */
 import { html, nothing, type TemplateResult } from 'lit-html';
-import type { Failure, StageLine } from '../protocol.ts';
+import type { PageFailure, StageLine } from '../protocol.ts';
 import type { App } from './app.ts';
 import { sectionLink } from './chapter-view.ts';
 
@@ -81,7 +81,7 @@ function completed(app: App): TemplateResult {
     ${printedView(app)}`;
 }
 
-function failureView(app: App, failure: Failure): TemplateResult {
+function failureView(app: App, failure: PageFailure): TemplateResult {
   const { texts, section } = app;
   const { verdict, headline, step, taughtIn, line, viewer, rows = [], check } = failure;
   const [, unknown] = /(\w+)'? is not defined/.exec(line?.action ?? '') ?? [];
@@ -124,7 +124,7 @@ function openViewer(app: App, viewer: string): void {
 }
 
 /** Shows the last events, and all that cause the failure. */
-function eventsView({ texts }: App, { events = [] }: Failure): Part {
+function eventsView({ texts }: App, { events = [] }: PageFailure): Part {
   if (events.length === 0) return nothing;
   const isShown = (at: number): boolean => at >= events.length - eventsMax || events[at]?.isKey === true;
   const items = events.map(({ label, text, isKey }, at) => {

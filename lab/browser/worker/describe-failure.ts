@@ -7,7 +7,7 @@ import { linesIn } from '../../sim/guest/stack-lines.ts';
 import type { StageResult } from '../../stages/result.ts';
 import type { Step } from '../../tutorial/steps.ts';
 import { failureOf } from '../../tutorial/teaching-step.ts';
-import type { Failure } from '../protocol.ts';
+import type { PageFailure } from '../protocol.ts';
 import type { Report } from './report.ts';
 
 interface Stop {
@@ -23,7 +23,7 @@ export function describeFailure(
   { screen, stage, report }: Stop,
   steps: readonly Step[],
   sources: readonly SourceFile[],
-): Failure {
+): PageFailure {
   const { verdict = 'fail', headline, exception = [], facts = [], notes = [], links } = screen;
   const linked = (wanted: string): string | undefined =>
     steps.find(({ link }) => links.some(([label, text]) => label === wanted && text === link))?.id;

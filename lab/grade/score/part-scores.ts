@@ -11,7 +11,7 @@ import { isUngraded, notAttempted, type GradedStatus, type ItemGrade } from './i
 import { flagsNeeding, skippedStatus, unsupported, type ItemEvidence } from './item-status.ts';
 import { testsOfParts, type PartTests } from './part-tests.ts';
 import { requiredJobs, type Graded } from './required-jobs.ts';
-import { failuresIn, isDecided, type Failure, type TestResult } from './test-results.ts';
+import { failuresIn, isDecided, type ScoredFailure, type TestResult } from './test-results.ts';
 
 type Scored = Pick<ItemGrade, 'status' | 'calculation'>;
 
@@ -52,7 +52,7 @@ export function partScores(
 }
 
 /** A failure belongs to the part of its rule. If it has none, or that part gets no score, it stays with its test. */
-function failuresByPart(tested: readonly PartTests[]): ReadonlyMap<Part, readonly Failure[]> {
+function failuresByPart(tested: readonly PartTests[]): ReadonlyMap<Part, readonly ScoredFailure[]> {
   const scored = tested.filter(({ gap }) => gap === undefined).map(({ part }) => part);
   const failures = tested.flatMap(({ part, all }) =>
     failuresIn(all).map((failure) => ({ ...failure, part })),
@@ -84,7 +84,7 @@ const nothingApplies = {
   remedy: 'In the rubric, give the part a plan.',
 };
 
-function calculate(tests: PartTests, failures: readonly Failure[], caps: Caps): Scored {
+function calculate(tests: PartTests, failures: readonly ScoredFailure[], caps: Caps): Scored {
   const { part, all, functional, source, gap } = tests;
   if (gap !== undefined)
     return {
@@ -117,7 +117,7 @@ function calculate(tests: PartTests, failures: readonly Failure[], caps: Caps): 
 }
 
 /** Puts the failed checks into one list, and marks the first failure of each of the calculation's two numbers. */
-function evidenceOf(...groups: (readonly Failure[])[]): ItemEvidence[] {
+function evidenceOf(...groups: (readonly ScoredFailure[])[]): ItemEvidence[] {
   const decisive = groups.map(([first]) => first?.evidence.findings[0]);
   const all = [...new Set(groups.flat().map(({ evidence }) => evidence))].map((evidence) => ({
     ...evidence,

@@ -17,7 +17,7 @@ import { checksOfItem } from './case-tally.ts';
 import { featuresOf, missingFeatures, planJobs, testFor } from './item-jobs.ts';
 import { findingOf, flagsNeeding, type ItemEvidence, type Replayable } from './item-status.ts';
 
-export interface Failure {
+export interface ScoredFailure {
   readonly test: string;
   /** The rule that the failure proves to be violated. A crash or a timeout proves none. */
   readonly rule: string | undefined;
@@ -37,7 +37,7 @@ const outcomes = ['failed', 'spoiled', 'blocked', 'skipped', 'passed'] as const;
 export interface TestResult extends Replayable {
   readonly name: string;
   readonly outcome: (typeof outcomes)[number];
-  readonly failures?: readonly Failure[];
+  readonly failures?: readonly ScoredFailure[];
   /** Why the test did not pass, if no failure shows that. */
   readonly why?: string;
   readonly skipped?: JobSkip | undefined;
@@ -47,7 +47,7 @@ export interface TestResult extends Replayable {
 
 export const isDecided = ({ outcome }: TestResult): boolean => outcome === 'passed' || outcome === 'failed';
 
-export function failuresIn(results: readonly TestResult[]): Failure[] {
+export function failuresIn(results: readonly TestResult[]): ScoredFailure[] {
   return results.flatMap(({ failures = [] }) => failures);
 }
 
@@ -211,7 +211,7 @@ function bySeed(evidence: ItemEvidence): ItemEvidence[] {
 }
 
 /** As in `verify`, a run is one failure, however many properties it violates. */
-export function asOneFailure(findings: readonly JobFinding[]): Pick<Failure, 'rule' | 'severity'> {
+export function asOneFailure(findings: readonly JobFinding[]): Pick<ScoredFailure, 'rule' | 'severity'> {
   const [worst] = findings.map(({ severity = 'data' }) => ({ severity })).toSorted(worstFirst);
   return {
     rule: findings.find(({ violated }) => violated !== undefined)?.violated,

@@ -5,7 +5,7 @@ import type { SourceStep, SourceStory } from '../../results/story/source-story.t
 import type { SimulatedProgram } from '../raftgo/course-program.ts';
 import type { CourseRunOptions, GoStack, Print, Stall } from '../raftgo/course-run.ts';
 import { simulateCourse } from '../raftgo/simulate-course.ts';
-import { identifyFailure, type Failure, type JudgedRun } from './identify-failure.ts';
+import { identifyFailure, type IdentifiedFailure, type JudgedRun } from './identify-failure.ts';
 import { locationOf, type Action } from './action.ts';
 import { locateFailure } from './locate-failure.ts';
 import { shrinkStalls, type ShrunkStalls } from './shrink-stalls.ts';
@@ -51,7 +51,7 @@ export async function explainFailure(
   return sourceStoryOf(failure, actions, shrunk, run, sources);
 }
 
-function isSame(one: Failure, other: Failure): boolean {
+function isSame(one: IdentifiedFailure, other: IdentifiedFailure): boolean {
   return (
     one.signature === other.signature &&
     one.node === other.node &&
@@ -60,7 +60,7 @@ function isSame(one: Failure, other: Failure): boolean {
 }
 
 function sourceStoryOf(
-  { node = '' }: Pick<Failure, 'node'>,
+  { node = '' }: Pick<IdentifiedFailure, 'node'>,
   actions: readonly Action[],
   shrunk: ShrunkStalls | undefined,
   run: Pick<JudgedRun, 'stalls' | 'prints' | 'crashes'>,

@@ -17,7 +17,7 @@ export interface RuleViolation {
 }
 
 /** `signature` is equal for two runs that fail in the same way. It contains no times, terms or indexes. */
-export type Failure = { readonly signature: string } & (
+export type IdentifiedFailure = { readonly signature: string } & (
   | ({ readonly kind: 'violation' } & RuleViolation)
   | ({ readonly kind: 'crash' } & Crash)
   | ({ readonly kind: 'deadlock' } & Deadlock)
@@ -26,7 +26,12 @@ export type Failure = { readonly signature: string } & (
 );
 
 /** Returns undefined if the run did not fail. Needs no recorded stacks. */
-export function identifyFailure({ judgement, crashes, deadlocks, messages }: JudgedRun): Failure | undefined {
+export function identifyFailure({
+  judgement,
+  crashes,
+  deadlocks,
+  messages,
+}: JudgedRun): IdentifiedFailure | undefined {
   const { verdict, exitCode, cause, properties, facts } = judgement;
   if (verdict !== 'fail') return undefined;
   const failed = properties.filter((property) => property.verdict === 'fail');

@@ -3,7 +3,7 @@ import type { Call, RpcResponse } from '../../formats/history/rpc.ts';
 import { raftRules } from '../../check/rules/rules.ts';
 import type { CourseRun, Crash, Deadlock, NodeStep, SourceLine, SourceTrace } from '../raftgo/course-run.ts';
 import { actionAt, type Action } from './action.ts';
-import type { Failure, RuleViolation } from './identify-failure.ts';
+import type { IdentifiedFailure, RuleViolation } from './identify-failure.ts';
 import { sharedSlice } from './shared-slice.ts';
 import {
   applyCaseLine,
@@ -19,7 +19,11 @@ import { changeBehind } from './state-changes.ts';
 const waitersMax = 3;
 
 /** Returns the action that is the failure, followed by related ones. Empty if the evidence points to no line. */
-export function locateFailure(failure: Failure, run: CourseRun, sources: Sources): readonly Action[] {
+export function locateFailure(
+  failure: IdentifiedFailure,
+  run: CourseRun,
+  sources: Sources,
+): readonly Action[] {
   switch (failure.kind) {
     case 'violation': {
       const steps = run.steps.filter(({ node, atNs }) => node === failure.node && atNs <= failure.atNs);
