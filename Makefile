@@ -94,8 +94,8 @@ check-eslint:
 	$(ESLINT) .
 # TypeScript 7 is much faster, but ESLint and the build need version 6. Both call their program `tsc`, so use its path.
 check-types:
-	node node_modules/typescript-native/bin/tsc --noEmit -p . --incremental --tsBuildInfoFile .cache/check/types
-	node node_modules/typescript-native/bin/tsc -p lab/browser/page
+	node node_modules/typescript-native/bin/tsc -p tsconfig.node.json --incremental --tsBuildInfoFile .cache/check/types
+	node node_modules/typescript-native/bin/tsc -p tsconfig.pages.json --incremental --tsBuildInfoFile .cache/check/page-types
 check-languages:
 	tools/lint.sh
 check-format:

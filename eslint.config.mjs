@@ -60,7 +60,8 @@ export default tseslint.config(
     ignores: [
       'lab/cli/**',
       'lab/sim/playground/**',
-      'lab/**/browser/{page,worker}/**',
+      'lab/**/browser/worker/**',
+      '**/page/**',
       '**/*.test.ts',
       '**/{testdata,testing}/**',
     ],

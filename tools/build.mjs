@@ -59,7 +59,9 @@ for (const folder of ['.', ...Object.keys(packages)])
 // `make check` checks the types. The declarations that this needs, such as Jest's, may not be installed here.
 run(compiler, '-b', 'tsconfig.build.json', '--force', '--noCheck');
 run('checker/build.mjs', join(root, 'checker/dist'), '--noCheck');
-for (const path of dataFiles) cpSync(join(root, 'lab', path), join(dist, path), { recursive: true });
+const isData = (path) => !/\/page\/[^/]+\.ts$/.test(path);
+for (const path of dataFiles)
+  cpSync(join(root, 'lab', path), join(dist, path), { recursive: true, filter: isData });
 cpSync(join(root, 'examples/starters'), join(dist, 'starters'), { recursive: true });
 for (const [folder, name] of Object.entries(packages))
   for (const part of ['package.json', 'dist'])
@@ -72,6 +74,10 @@ for (const file of readdirSync(dist, { recursive: true, encoding: 'utf8' }))
     finishModule(join(dist, file));
 const { digestOfSources } = await import(new URL('../dist/support/lab-version.js', import.meta.url).href);
 writeFileSync(join(dist, 'digest.txt'), digestOfSources(root));
+const { bundleScript, packagedScript, scriptNames } = await import(
+  new URL('../dist/results/report/page-script.js', import.meta.url).href
+);
+for (const name of scriptNames) writeFileSync(packagedScript(name), bundleScript(name));
 const { packagedPage, playgroundPage } = await import(
   new URL('../dist/sim/playground/build-page.js', import.meta.url).href
 );

@@ -93,7 +93,7 @@ function indexPage(content: Content, script: string, css: string): string {
   // The viewer's frame and the workers inherit this policy. The student's code needs `eval`.
   const policy = [
     "default-src 'none'",
-    `script-src 'self' 'unsafe-eval' 'sha256-${createHash('sha256').update(viewerScript).digest('base64')}'`,
+    `script-src 'self' 'unsafe-eval' 'sha256-${createHash('sha256').update(viewerScript()).digest('base64')}'`,
     "worker-src 'self' blob:",
     "style-src 'unsafe-inline'",
     "img-src 'self' data:",

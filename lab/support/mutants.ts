@@ -7,9 +7,11 @@ import { usage } from './lab-error.ts';
 import listed from './mutants.json' with { type: 'json' };
 import { similarNames } from './similar-names.ts';
 
+export type MutantTheme = keyof typeof listed;
+
 export interface NamedMutant {
   readonly name: string;
-  readonly theme: string;
+  readonly theme: MutantTheme;
   /** What the faulty node does, as a verb phrase that completes "The node …". */
   readonly does: string;
   /** The publication that forbids this behaviour, or the project that had this bug. */
@@ -18,7 +20,12 @@ export interface NamedMutant {
 
 /** All mutants, grouped by theme in the order of the Raft paper. */
 export const mutants: readonly NamedMutant[] = Object.entries(listed).flatMap(([theme, mutations]) =>
-  Object.entries(mutations).map(([name, { does, source }]) => ({ name, theme, does, source })),
+  Object.entries(mutations).map(([name, { does, source }]) => ({
+    name,
+    theme: theme as MutantTheme,
+    does,
+    source,
+  })),
 );
 
 /** @throws LabError `usage` if there is no mutant of this name */

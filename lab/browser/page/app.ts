@@ -1,6 +1,6 @@
 /** The state of the page, and everything that changes it. */
 import { isLanguage, languages, type Language } from '../../sim/browser/languages.ts';
-import { openPlayground } from '../../sim/playground/page/open-playground.mjs';
+import { openPlayground } from '../../sim/playground/page/open-playground.ts';
 import type { Content, Section, StepInfo } from '../content.ts';
 import type { Code, PageFailure, Locale, StageLine } from '../protocol.ts';
 import { Checker, type CheckerEvent } from './checker.ts';

@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { joined, markup, nothing, type Markup } from '../../support/escape.ts';
 import { htmlPage, moduleScript } from '../../results/report/html-page.ts';
-import { joinedScript } from '../../results/report/page-script.ts';
+import { pageScript } from '../../results/report/page-script.ts';
 import { wholePart } from '../rubric/rubric.ts';
 import { ungradedPoints, type GradedStatus } from '../score/grade.ts';
 import {
@@ -26,7 +26,6 @@ import { describeDecision, describeDoubts, describeReview, overridesTemplate } f
 const css = ['./page.css', './page/class.css']
   .map((file) => readFileSync(new URL(file, import.meta.url), 'utf8'))
   .join('\n');
-const script = joinedScript(new URL('./page/main.mjs', import.meta.url));
 
 /** General information about the grading, shown above the grades. */
 export interface ClassInfo {
@@ -63,7 +62,7 @@ export function renderClassPage(grades: readonly ReviewedGrade[], info: ClassInf
     ...decisionsSection(grades),
     markup`<footer><p>${describeTimeLimits(Math.max(1, ...grades.map(({ widening }) => widening)))}</p><p>Machine-readable results: <a href="grades.csv">grades.csv</a>, <a href="junit.xml">junit.xml</a>, and results for Gradescope, PrairieLearn and Autolab next to each submission’s page.</p></footer>`,
     markup`</main>`,
-    moduleScript(script),
+    moduleScript(pageScript('grades')),
   ];
   return htmlPage(info.title, css, body, 'scripts');
 }

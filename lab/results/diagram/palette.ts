@@ -1,5 +1,5 @@
 /** The colours of all pages and canvases, in the light and the dark theme. */
-const palette: Readonly<Record<string, readonly [light: string, dark: string]>> = {
+const palette = {
   background: ['#ffffff', '#12161c'],
   surface: ['#f6f7f9', '#1a2028'],
   text: ['#1b2430', '#e6ebf2'],
@@ -37,7 +37,10 @@ const palette: Readonly<Record<string, readonly [light: string, dark: string]>> 
   mark: ['#d4002a', '#ff5c77'],
   shade: ['#20304018', '#00000066'],
   'node-lightness': ['45%', '64%'],
-};
+} satisfies Record<string, readonly [light: string, dark: string]>;
+
+export type ColourName = keyof typeof palette;
+export const colourNames = Object.keys(palette) as readonly ColourName[];
 
 function variables(theme: 0 | 1): string {
   const lines = Object.entries(palette).map(([name, colours]) => `--${name}:${colours[theme]}`);

@@ -18,14 +18,11 @@ import { sourceSection } from './source-section.ts';
 import { faultsSection, storySection } from './story-section.ts';
 import { coverageTable, faultTable, latencyTable, planDetails } from './tables.ts';
 import { timelineData } from './timeline-data.ts';
-import { joinedScript } from './page-script.ts';
+import { pageScript } from './page-script.ts';
 import { reportedJudgement } from '../../check/expected/compare-run.ts';
 import { describeSurvived } from '../../check/survived.ts';
 import { viewerCss } from './viewer-assets.ts';
 import { comparisonCss, comparisonHtml } from './comparison.ts';
-
-/** The script that is inlined into every report. */
-export const pageScript = joinedScript(new URL('./page/main.mjs', import.meta.url));
 
 export function renderHtml(whole: Judgement, results: Results, info: RunInfo): string {
   const judgement = reportedJudgement(whole);
@@ -56,7 +53,7 @@ export function renderHtml(whole: Judgement, results: Results, info: RunInfo): s
     markup`</main>`,
     markup`<div id="tip" hidden></div>`,
     markup`<script type="text/plain" id="run-data">${packedData(timeline)}</script>`,
-    moduleScript(pageScript),
+    moduleScript(pageScript('report')),
   ];
   return htmlPage(`${judgement.verdict}: ${info.runId}`, `${viewerCss}\n${comparisonCss}`, body, 'scripts');
 }

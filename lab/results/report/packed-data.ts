@@ -1,15 +1,19 @@
 /**
- * Compresses the timeline data so that a report with 100,000 operations stays small. `page/unpack.mjs`
+ * Compresses the timeline data so that a report with 100,000 operations stays small. `page/unpack.ts`
  * decodes it.
  */
 import { deflateSync } from 'node:zlib';
 import { kinds, type TimelineData } from './timeline-data.ts';
 
-/**
- * Returns the timeline data as deflated JSON in base64. Fields that can be computed from other fields are
- * omitted, and increasing sequences are delta-encoded.
- */
-export function packedData({ operations, ...others }: TimelineData): string {
+export type PackedData = ReturnType<typeof compacted>;
+
+/** Returns the timeline data as deflated JSON in base64. */
+export function packedData(data: TimelineData): string {
+  return deflateSync(JSON.stringify(compacted(data))).toString('base64');
+}
+
+/** Omits the fields that can be computed from others, and delta-encodes increasing sequences. */
+function compacted({ operations, ...others }: TimelineData) {
   const { lane, ...columns } = operations;
   const { process, from, line, endLine, f, key, call } = columns;
   const laneOf: number[] = [];
@@ -22,7 +26,7 @@ export function packedData({ operations, ...others }: TimelineData): string {
     endLine: endLine.map((end, at) => end - (line[at] ?? 0)),
     call: call.map((text, at) => text.slice(prefix(at).length)),
   };
-  return deflateSync(JSON.stringify({ ...others, kinds, laneOf, operations: packed })).toString('base64');
+  return { ...others, kinds, laneOf, operations: packed };
 }
 
 function differences(numbers: readonly number[]): number[] {

@@ -1,5 +1,9 @@
 /** Reads the scripts and style sheets that are inlined into pages. */
+import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+import { labRoot } from '../../support/lab-root.ts';
 import { diagramCss } from '../diagram/colours.ts';
 
 /**
@@ -11,20 +15,42 @@ export function styleSheets(...paths: readonly string[]): string {
   return [diagramCss, ...['results/report/page/common.css', ...paths].map(read)].join('\n');
 }
 
-/**
- * Bundles a page's main module and its imports into one inline script, by concatenating them and removing the
- * `import` and `export` keywords. The modules may import only each other, every import must fit on one line,
- * and top-level names must be unique across the modules.
- */
-export function joinedScript(main: URL): string {
-  const joined = new Map<string, string>();
-  const add = (module: URL): void => {
-    if (joined.has(module.href)) return;
-    const source = readFileSync(module, 'utf8');
-    for (const [, path = ''] of source.matchAll(/^import .* from '(.*)';$/gm)) add(new URL(path, module));
-    const own = source.replaceAll(/^import .*;\n/gm, '').replaceAll(/^export (?=const|function)/gm, '');
-    joined.set(module.href, own);
-  };
-  add(main);
-  return [...joined.values()].join('\n');
+const entryPoints = {
+  report: 'lab/results/report/page/main.ts',
+  viewer: 'lab/results/report/page/viewer.ts',
+  live: 'lab/results/serve/page/main.ts',
+  grades: 'lab/grade/outputs/page/main.ts',
+};
+type ScriptName = keyof typeof entryPoints;
+export const scriptNames = Object.keys(entryPoints) as readonly ScriptName[];
+
+const bundleTimeoutMs = 60_000;
+const scripts = new Map<ScriptName, string>();
+
+/** Returns a page's script from the installed package. A checkout bundles it on first use. */
+export function pageScript(name: ScriptName): string {
+  const script =
+    scripts.get(name) ??
+    (import.meta.url.endsWith('.ts') ? bundleScript(name) : readFileSync(packagedScript(name), 'utf8'));
+  scripts.set(name, script);
+  return script;
+}
+
+/** Written by `tools/build.mjs`. The package has neither the pages' sources nor a bundler. */
+export function packagedScript(name: ScriptName): string {
+  return join(labRoot, `dist/results/report/page/${name}.js`);
+}
+
+/** Runs esbuild's executable, because its `buildSync` starts more slowly, and leaves a thread and a process running. */
+export function bundleScript(name: ScriptName): string {
+  const esbuild = createRequire(import.meta.url).resolve(
+    `@esbuild/${process.platform}-${process.arch}/${process.platform === 'win32' ? 'esbuild.exe' : 'bin/esbuild'}`,
+  );
+  const flags = ['--bundle', '--minify', '--format=esm', '--target=es2022', '--log-level=error'];
+  return execFileSync(esbuild, [entryPoints[name], ...flags], {
+    cwd: labRoot,
+    encoding: 'utf8',
+    stdio: 'pipe',
+    timeout: bundleTimeoutMs,
+  });
 }

@@ -25,7 +25,9 @@ export function timelineData(facts: Facts, properties: readonly PropertyResult[]
     endUs: microseconds(endNs),
     nodes: plan.nodes,
     keys: keysOf(operations),
-    phases: [...phases].map(([phase, { fromNs, toNs }]) => [phase, microseconds(fromNs), microseconds(toNs)]),
+    phases: [...phases].map(
+      ([phase, { fromNs, toNs }]) => [phase, microseconds(fromNs), microseconds(toNs)] as const,
+    ),
     faults,
     faultRows: Math.max(0, ...faults.map(({ row }) => row + 1)),
     /** For each node in `nodes`, the time intervals in which its role and term were constant. */
@@ -35,7 +37,7 @@ export function timelineData(facts: Facts, properties: readonly PropertyResult[]
       ),
     ),
     /** The intervals in which the test runner's event loop was stalled. */
-    lags: lags.map(({ fromNs, toNs }) => [microseconds(fromNs), microseconds(toNs)]),
+    lags: lags.map(({ fromNs, toNs }) => [microseconds(fromNs), microseconds(toNs)] as const),
     lanes: Math.max(0, ...lanes.values().map((lane) => lane + 1)),
     operations: columnsOf(facts, lanes),
     /**

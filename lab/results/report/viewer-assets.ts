@@ -1,8 +1,8 @@
 /**
  * The style sheet and the script of the step-by-step view. This is the only module of the viewer that needs Node.
- * A bundle for a browser replaces it with a module that exports the same two strings.
+ * A bundle for a browser replaces it with a module that contains the same two strings.
  */
-import { joinedScript, styleSheets } from './page-script.ts';
+import { pageScript, styleSheets } from './page-script.ts';
 
 export const viewerCss: string = styleSheets('results/report/page/page.css', 'results/report/page/story.css');
-export const viewerScript: string = joinedScript(new URL('./page/viewer.mjs', import.meta.url));
+export const viewerScript = (): string => pageScript('viewer');

@@ -14,7 +14,7 @@ export function viewerPage(
     markup`<main>`,
     ...content,
     markup`</main>`,
-    moduleScript(viewerScript),
+    moduleScript(viewerScript()),
   ];
   return htmlPage(title, `${viewerCss}\n${css}`, body, 'scripts');
 }

@@ -5,12 +5,10 @@
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import { markup, type Markup } from '../../support/escape.ts';
-import { joinedScript } from '../report/page-script.ts';
+import { pageScript } from '../report/page-script.ts';
 import { cardOf, panelOf } from './live-parts.ts';
 import { servedPage } from './page-shell.ts';
 import { moduleScript } from '../report/html-page.ts';
-
-const script = joinedScript(new URL('./page/main.mjs', import.meta.url));
 
 /** @param node a description of the node under test */
 export function livePage(id: string, node: string, plan: Plan, isDriven: boolean): string {
@@ -35,7 +33,7 @@ export function livePage(id: string, node: string, plan: Plan, isDriven: boolean
       markup`<div class="space-time" id="lately" tabindex="0" role="group" aria-label="Recent events"></div>`,
       markup`</div>`,
       markup`</main>`,
-      moduleScript(script),
+      moduleScript(pageScript('live')),
     ],
     'connected scripts',
   );

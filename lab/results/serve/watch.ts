@@ -11,8 +11,9 @@ import { runOf } from './stored-runs.ts';
 
 const drawEveryMs = 200;
 
-/** Receives the inner HTML of elements, by id. */
-type Viewer = (changed: Readonly<Record<string, string>>) => void;
+/** The inner HTML of elements, by id. */
+export type PageUpdate = Readonly<Record<string, string>>;
+type Viewer = (changed: PageUpdate) => void;
 /**
  * Subscribes a browser page to updates, and returns a function that unsubscribes it. The page first receives
  * the HTML of all elements, and after that only the HTML that changed.
@@ -27,7 +28,7 @@ export function watchRun(store: string, id: string, plan: Plan, isDriven: boolea
   const run = new LiveRun(plan);
   const catchUp = followHistory(join(store, id, 'history.jsonl'), (event) => run.see(event));
   const viewers = new Set<Viewer>();
-  let lastParts: Parameters<Viewer>[0] = {};
+  let lastParts: PageUpdate = {};
   /** The run time, in whole seconds, at which `perSecondParts` was last rendered. */
   let atSecond = -1;
   let isFollowing = false;

@@ -33,7 +33,10 @@ const nodeBuiltIns: Plugin = {
   },
 };
 
-/** A module named `*-assets.ts` reads files, and exports only data. The bundle gets that data instead of the code. */
+/**
+ * A module named `*-assets.ts` reads files, and exports only data, or functions without parameters that return data.
+ * The bundle gets that data instead of the code.
+ */
 const assets: Plugin = {
   name: 'assets',
   setup(build) {
@@ -41,8 +44,10 @@ const assets: Plugin = {
       // The build of the package runs the compiled modules.
       const module = relative(lab, path).replace(/\.ts$/, extname(import.meta.filename));
       const values = (await import(new URL(`../../${module}`, import.meta.url).href)) as object;
-      const exported = Object.entries(values).map(
-        ([name, value]) => `export const ${name} = ${JSON.stringify(value)};`,
+      const exported = Object.entries(values).map(([name, value]) =>
+        typeof value === 'function'
+          ? `export const ${name} = () => (${JSON.stringify((value as () => unknown)())});`
+          : `export const ${name} = ${JSON.stringify(value)};`,
       );
       return { contents: exported.join('\n') };
     });
@@ -61,6 +66,6 @@ export const browserBuild = {
   format: 'esm',
   target: 'es2022',
   logLevel: 'silent',
-  inject: [join(lab, 'sim/browser/worker/polyfills.mjs')],
+  inject: [join(lab, 'sim/browser/worker/polyfills.ts')],
   plugins: [nodeBuiltIns, assets],
 } satisfies BuildOptions;

@@ -32,15 +32,15 @@ export async function loadPlaygroundPage(): Promise<string> {
 export async function playgroundPage(docs = '*.md'): Promise<string> {
   const { build } = await import('esbuild');
   const { outputFiles } = await build({
-    entryPoints: [join(sources, 'main.mjs')],
+    entryPoints: [join(sources, 'main.ts')],
     bundle: true,
     write: false,
     minify: true,
     charset: 'utf8',
     legalComments: 'eof',
     platform: 'browser',
-    alias: { 'node:events': join(sources, 'node-events.mjs') },
-    define: { 'import.meta.docs': JSON.stringify(docs) },
+    alias: { 'node:events': join(sources, 'node-events.ts') },
+    define: { DOCS_URL: JSON.stringify(docs) },
     conditions: ['raft-lab:source'],
     format: 'esm',
     target: 'es2022',

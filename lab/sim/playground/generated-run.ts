@@ -8,6 +8,8 @@ import { simDefaults } from '../sim-plan.ts';
 import { simulate, type SimOutcome } from '../sim-run.ts';
 import type { Alerts } from './manual-run.ts';
 
+export type GeneratedRun = Awaited<ReturnType<typeof generatedRun>>;
+
 /** Simulates the run up to the first invariant violation, and returns it for read-only playback. */
 export async function generatedRun(seed: number, mutant?: string) {
   let moments = new Moments([]);
