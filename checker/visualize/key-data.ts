@@ -9,9 +9,13 @@ import type { Partition } from '../partitions.ts';
 import type { VerbosePartition, Wording } from '../result.ts';
 import { stateTexts } from './states.ts';
 
+export type KeyData = ReturnType<typeof keyData>;
+
+/** JSON has no `Infinity`. */
+export const finiteOrNull = (time: number): number | null => (Number.isFinite(time) ? time : null);
+
 /**
- * Builds the visualization's data for one key. An operation that never returned ends at `Infinity`, which
- * becomes null in the page's JSON.
+ * Builds the visualization's data for one key. An operation that never returned ends at null.
  * @param time converts a call or return time to a coordinate on the time axis
  */
 export function keyData(
@@ -39,16 +43,19 @@ export function keyData(
     bounding: indicesOf(violation?.bounding),
     support: indicesOf(violation?.support),
     // Arrays instead of objects keep the page small.
-    operations: operations.map((operation) => [
-      operation.id,
-      operation.process,
-      time(operation.call),
-      time(operation.outcome === 'info' ? Infinity : operation.return),
-      outcomeNumbers[operation.outcome],
-      describeWithModel(model, operation),
-    ]),
+    operations: operations.map(
+      (operation) =>
+        [
+          operation.id,
+          operation.process,
+          time(operation.call),
+          finiteOrNull(time(operation.outcome === 'info' ? Infinity : operation.return)),
+          outcomeNumbers[operation.outcome],
+          describeWithModel(model, operation),
+        ] as const,
+    ),
     order: inOrder,
-    until: time(until),
+    until: finiteOrNull(time(until)),
     breaking: prefix?.completing === undefined ? undefined : indices.get(prefix.completing),
     states:
       found &&

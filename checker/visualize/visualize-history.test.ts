@@ -4,7 +4,7 @@ import { queue, type QueueInput, type QueueOutput } from '../models/queue.ts';
 import { register, type RegisterInput, type RegisterOutput } from '../models/register.ts';
 import type { Operation } from '../operation.ts';
 import { visualizeHistory } from './visualize-history.ts';
-import { pageScript } from './page/script.ts';
+import { pageScript } from './page-script.ts';
 
 const model = register({ initial: null });
 const hostile = '</script><script>alert("<!--")</script>';
@@ -72,7 +72,7 @@ describe('the visualization', () => {
     const alone = history.slice(1);
     const html = visualizeHistory({ history: alone, result: checkOperationsVerbose(model, alone), describe });
     expect(dataOf(html)).toMatchObject({ keys: [{ key: 'x', core: [0, 2], order: [0], until: 4 }] });
-    expect(html).not.toContain('"states"');
+    expect(html).not.toContain('"states":');
   });
 
   test('stores each state as a difference from the previous one', () => {

@@ -3,9 +3,9 @@ import { anyModel, type Model, type ModelState } from '../model.ts';
 import type { Operation } from '../operation.ts';
 import { splitByKey } from '../partitions.ts';
 import type { CheckResult, Verdict, VerbosePartition, VerboseResult, Wording } from '../result.ts';
-import { keyData } from './key-data.ts';
-import { pageScript } from './page/script.ts';
-import { pageStyle } from './page/style.ts';
+import { finiteOrNull, keyData, type KeyData } from './key-data.ts';
+import { pageScript } from './page-script.ts';
+import { pageStyle } from './page-style.ts';
 
 /** An interval shown alongside the operations, for example a fault or a leader's term. */
 export interface Annotation {
@@ -54,6 +54,13 @@ export interface DescribedVisualization<Input, Output> extends VisualizationOpti
   readonly describe: (operation: Operation<Input, Output>) => string;
 }
 
+/** What the page's script reads. */
+export interface PageData {
+  readonly isTimed: boolean;
+  readonly keys: readonly KeyData[];
+  readonly annotations: readonly (Pick<Annotation, 'row' | 'label'> & Record<'from' | 'to', number | null>)[];
+}
+
 /** Display order of the keys: those that need attention come first. */
 const verdicts: readonly Verdict[] = ['illegal', 'undecided', 'linearizable'];
 
@@ -69,10 +76,14 @@ export function visualizeHistory<State extends ModelState, Input, Output>(
     visualization.model === undefined
       ? [describedKey(visualization, toAxis, wording)]
       : keysOf(visualization, toAxis, wording);
-  const data = {
+  const data: PageData = {
     isTimed: time !== undefined,
     keys,
-    annotations: annotations.map((each) => ({ ...each, from: toAxis(each.from), to: toAxis(each.to) })),
+    annotations: annotations.map((each) => ({
+      ...each,
+      from: finiteOrNull(toAxis(each.from)),
+      to: finiteOrNull(toAxis(each.to)),
+    })),
   };
   return `<!doctype html>
 <html lang="en">

@@ -52,7 +52,7 @@ describeInBrowser('the visualization', () => {
     const model = register({ initial: null });
     const result = checkOperationsVerbose(model, history);
     const annotations = [{ row: 'faults', label: 'a cut', from: 5, to: 30 }];
-    // Load a new document, because scripts in the same document share their top-level names.
+    // Load a new document, so that the previous script's observers are gone.
     await page.goto('about:blank');
     await page.setContent(visualizeHistory({ model, history, result, annotations }));
   });
@@ -63,7 +63,9 @@ describeInBrowser('the visualization', () => {
    * Clicks in a key's canvas at time `position`. Row 0 shows the state, and the following rows the processes.
    */
   const click = async (key: string, row: number, position: number) => {
-    const left = await page.evaluate<number>(`x(${position})`);
+    // The whole history, with its margins, spans the width to the right of the row labels.
+    const [from, to, gutter] = [-0.5, 53, 84];
+    const left = gutter + ((position - from) / (to - from)) * (1_280 - gutter);
     await picture(key).click({ position: { x: left, y: row * 24 + 12 } });
   };
 
@@ -98,6 +100,27 @@ describeInBrowser('the visualization', () => {
       'read → "new", state "new"',
     ];
     expect(labels).toEqual([first, second, third, second, first]);
+  });
+
+  test('an annotation without an end reaches the right edge', async () => {
+    const model = register({ initial: null });
+    const result = checkOperationsVerbose(model, history);
+    const annotations = [{ row: 'faults', label: 'a cut', from: 5, to: Infinity }];
+    await page.goto('about:blank');
+    await page.setContent(visualizeHistory({ model, history, result, annotations }));
+    await page.evaluate('new Promise(requestAnimationFrame)');
+    const opacity = "document.getElementById('axis').getContext('2d').getImageData(1270, 34, 1, 1).data[3]";
+    expect(await page.evaluate(opacity)).toBeGreaterThan(0);
+  });
+
+  test('a click that slips off a canvas logs no error', async () => {
+    const { y = 0 } = (await picture('a').boundingBox()) ?? {};
+    await page.mouse.move(600, y + 2);
+    await page.mouse.down();
+    await page.mouse.move(600, y - 2);
+    await page.mouse.up();
+    await page.evaluate('new Promise(requestAnimationFrame)');
+    expect(complaints).toEqual([]);
   });
 
   test('a key is found by its name', async () => {
