@@ -43,7 +43,8 @@ export function packagedScript(name: ScriptName): string {
 
 /** Runs esbuild's executable, because its `buildSync` starts more slowly, and leaves a thread and a process running. */
 export function bundleScript(name: ScriptName): string {
-  const esbuild = createRequire(import.meta.url).resolve(
+  const library = createRequire(import.meta.url).resolve('esbuild');
+  const esbuild = createRequire(library).resolve(
     `@esbuild/${process.platform}-${process.arch}/${process.platform === 'win32' ? 'esbuild.exe' : 'bin/esbuild'}`,
   );
   const flags = ['--bundle', '--minify', '--format=esm', '--target=es2022', '--log-level=error'];
