@@ -3,9 +3,8 @@
  * content even without the script.
  */
 import { find } from '../../../support/page/elements.ts';
-import { history } from '../../../testkit/functions.ts';
-import { refreshWhile, restoreViewState } from './refresh.ts';
 import { createTable } from './table.ts';
+import { refreshWhile, restoreViewState } from './refresh.ts';
 
 type Settings = Partial<Record<'column' | 'order' | 'name' | 'lost' | 'renewed', string>>;
 

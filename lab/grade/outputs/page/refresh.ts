@@ -3,7 +3,6 @@
  * scroll position, the focus and the expanded sections.
  */
 import { find } from '../../../support/page/elements.ts';
-import { history } from '../../../testkit/functions.ts';
 
 interface ViewState {
   readonly scrolled: number;

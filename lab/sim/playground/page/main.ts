@@ -3,18 +3,17 @@
  * playback.
  */
 import { render } from 'lit-html';
-import { selectCases } from '../../../conformance/cases/all-cases.ts';
+import { defaultSetup } from '../open-scenario.ts';
 import { mutantNamed } from '../../../support/mutants.ts';
 import { closestTo, find } from '../../../support/page/elements.ts';
-import { history } from '../../../testkit/functions.ts';
+import { selectCases } from '../../../conformance/cases/all-cases.ts';
 import { runCasesInVirtualTime } from '../../conformance.ts';
 import { NodeWorker } from '../guest/node-worker.ts';
-import { linkTo, parseLink, type LinkTarget } from '../link.ts';
-import { defaultSetup } from '../open-scenario.ts';
+import { parseLink, linkTo, type LinkTarget } from '../link.ts';
 import type { PlaygroundFrame } from './open-playground.ts';
 import { Player } from './player.ts';
-import type { Handlers, PageState } from './view-context.ts';
 import { view } from './view.ts';
+import type { Handlers, PageState } from './view-context.ts';
 
 /** Set by `openPlayground` if the page is to run a student's node. */
 const ownNode = (window.frameElement as PlaygroundFrame | null)?.ownNode;
