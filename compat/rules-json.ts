@@ -2,7 +2,7 @@
  * A sample `rules.json` (the results file of the conformance suite) that contains every field that the lab
  * can write.
  */
-import { toStoredFuzzSummary } from '../lab/cli/rules-fuzz/fuzz-summary.ts';
+import { toStoredFuzzSummary } from '../lab/cli/former/rules-fuzz/fuzz-summary.ts';
 import { withoutDiskFaults } from '../lab/support/check-outcome.ts';
 import type { TestResult } from '../lab/conformance/runner/test-result.ts';
 import type { TranscriptEntry } from '../lab/conformance/harness/transcript.ts';

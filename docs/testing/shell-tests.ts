@@ -35,7 +35,7 @@ export const runElsewhere: Readonly<Record<string, RegExp>> = {
   'examples/released.system.test.ts': /^make released /,
   'examples/own-api.system.test.ts': / --adapter |^go build /,
   'lab/cli/installed.system.test.ts': /^npm install --save-dev "\$LAB" |^npx jest$|raft-lab playground\b/,
-  'lab/cli/go-test.sim.test.ts': / --stage course-tests /,
+  'lab/cli/former/go-test.sim.test.ts': / --stage course-tests /,
   'lab/cli/ordinary-user-jepsen.system.test.ts': /^make jepsen$/,
   'lab/cli/queue.system.test.ts': / --queue |_REDIS_PASSWORD=/,
   'lab/cli/serve.system.test.ts': /raft-lab serve$/,

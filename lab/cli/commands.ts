@@ -85,34 +85,34 @@ const aliases = [
   {
     name: 'doctor',
     now: 'verify --stage api',
-    load: async () => (await import('./doctor-command.ts')).defineDoctor,
+    load: async () => (await import('./former/doctor-command.ts')).defineDoctor,
   },
   {
     name: 'rules',
     now: 'verify --stage conformance,crash-points',
-    load: async () => (await import('./rules-command.ts')).defineRules,
+    load: async () => (await import('./former/rules-command.ts')).defineRules,
   },
   {
     name: 'sim',
     usage: '[options] [folder]',
     now: 'verify --stage search',
-    load: async () => (await import('./sim-command.ts')).defineSim,
+    load: async () => (await import('./former/sim-command.ts')).defineSim,
   },
   {
     name: 'drill',
     now: 'verify --rubric',
-    load: async () => (await import('./drill-command.ts')).defineDrill,
+    load: async () => (await import('./former/drill-command.ts')).defineDrill,
   },
   {
     name: 'play',
     now: 'test --manual',
-    load: async () => (await import('./play-command.ts')).definePlay,
+    load: async () => (await import('./former/play-command.ts')).definePlay,
   },
   {
     name: 'shrink',
     usage: '[options] <run>',
     now: 'replay --shrink',
-    load: async () => (await import('./shrink-command.ts')).defineShrink,
+    load: async () => (await import('./former/shrink-command.ts')).defineShrink,
   },
   {
     name: 'again',
@@ -123,7 +123,7 @@ const aliases = [
   {
     name: 'worker',
     now: 'grade --worker',
-    load: async () => (await import('./worker-command.ts')).defineWorker,
+    load: async () => (await import('./former/worker-command.ts')).defineWorker,
   },
 ];
 

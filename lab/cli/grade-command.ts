@@ -23,7 +23,7 @@ import { inconclusiveExitCode } from './exit-codes.ts';
 import { interruptSignal } from './interrupt.ts';
 import { numberOption } from './option-values.ts';
 import { logLine } from './log-line.ts';
-import { defaultJobs, runWorker, workerNameOption, type WorkerOptions } from './worker-command.ts';
+import { defaultJobs, runWorker, workerNameOption, type WorkerOptions } from './grade-worker.ts';
 
 interface GradeCommandOptions extends WorkerOptions, RubricChoice {
   readonly worker?: true;

@@ -16,7 +16,7 @@ import { nodeOfRun, recordOfRun } from '../stages/recorded-node.ts';
 import { openStore } from '../prepare/own-folders.ts';
 import { clusterKinds, durationOption } from './option-values.ts';
 import { addRunOptions, type RunOptions } from './run-options.ts';
-import { shrink, shrinkDefaults } from './shrink-command.ts';
+import { shrink, shrinkDefaults } from './shrink.ts';
 import { usage } from '../support/lab-error.ts';
 import {
   addExpectedFailuresOptions,
@@ -113,7 +113,7 @@ async function replayRun(path: string, options: ReplayOptions): Promise<number> 
     const isCourse = program.kind === 'course' && record.simulated.invariants !== true;
     if (program.kind === 'reference' || program.kind === 'project' || isCourse) {
       // Loaded lazily, because the simulator is slow to load.
-      const { replaySimulatedRun } = await import('./sim-search-run.ts');
+      const { replaySimulatedRun } = await import('./simulated-run.ts');
       return replaySimulatedRun(
         run,
         { ...spec, cluster: 'auto' },

@@ -23,7 +23,7 @@ import { runAndPrint, type ExecuteOptions } from './execute-run.ts';
 import { addExpectedFailuresOptions } from './expected-failures.ts';
 import { logLine } from './log-line.ts';
 import { clusterOption, durationOption, nemesisList, numberOption, rateOption } from './option-values.ts';
-import { testManually } from './play-command.ts';
+import { testManually } from './test-manually.ts';
 import { rejectFlags } from './reject-flags.ts';
 import { printRun } from './report.ts';
 import { addFolderArgument, addRunOptions, type RunOptions } from './run-options.ts';

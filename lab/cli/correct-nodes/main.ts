@@ -21,7 +21,7 @@ import { replaceFile } from '../../support/replace-file.ts';
 import { randomVariants } from '../../support/variants.ts';
 import { interruptSignal } from '../interrupt.ts';
 import { logLine } from '../log-line.ts';
-import { readResults } from '../read-results.ts';
+import { readResults } from '../former/read-results.ts';
 
 interface Round {
   readonly node: string;

@@ -1,29 +1,29 @@
 /** `raft-lab rules`: an alias that runs the test cases, and with `--fuzz` the stage `search`. */
 import { join } from 'node:path';
 import type { Command } from 'commander';
-import type { NodeOptions } from '../cluster/node-spec.ts';
-import { selectCases } from '../conformance/cases/all-cases.ts';
-import { randomSeed, seedMax } from '../formats/plan/generate/generate-plan.ts';
-import { findNode } from '../prepare/find-node.ts';
-import { openStore } from '../prepare/own-folders.ts';
-import { runReproducer } from '../stages/cluster-stage.ts';
-import { junitFile, summaryFile } from '../stages/stage-reports.ts';
-import { buildTestbed } from '../stages/testbed/build-testbed.ts';
-import { usage } from '../support/lab-error.ts';
-import { openOutput } from '../support/make-folder.ts';
-import { openOutputFile } from '../support/open-output-file.ts';
+import type { NodeOptions } from '../../cluster/node-spec.ts';
+import { selectCases } from '../../conformance/cases/all-cases.ts';
+import { randomSeed, seedMax } from '../../formats/plan/generate/generate-plan.ts';
+import { findNode } from '../../prepare/find-node.ts';
+import { openStore } from '../../prepare/own-folders.ts';
+import { runReproducer } from '../../stages/cluster-stage.ts';
+import { junitFile, summaryFile } from '../../stages/stage-reports.ts';
+import { buildTestbed } from '../../stages/testbed/build-testbed.ts';
+import { usage } from '../../support/lab-error.ts';
+import { openOutput } from '../../support/make-folder.ts';
+import { openOutputFile } from '../../support/open-output-file.ts';
 import {
   addExpectedFailuresOptions,
   openExpectedFailures,
   type ExpectedFailuresOptions,
-} from './expected-failures.ts';
-import { addFlagAlias } from './flag-alias.ts';
-import { interruptSignal } from './interrupt.ts';
-import { listCases } from './list-cases.ts';
-import { logLine } from './log-line.ts';
-import { clusterOption, durationOption, numberOption } from './option-values.ts';
-import { verboseOption } from './print-failure.ts';
-import { addAdapterOption, addFolderArgument, addNodeOptions } from './run-options.ts';
+} from '../expected-failures.ts';
+import { addFlagAlias } from '../flag-alias.ts';
+import { interruptSignal } from '../interrupt.ts';
+import { listCases } from '../list-cases.ts';
+import { logLine } from '../log-line.ts';
+import { clusterOption, durationOption, numberOption } from '../option-values.ts';
+import { verboseOption } from '../print-failure.ts';
+import { addAdapterOption, addFolderArgument, addNodeOptions } from '../run-options.ts';
 import { showCases } from './show-cases.ts';
 
 interface RulesOptions extends NodeOptions, ExpectedFailuresOptions {

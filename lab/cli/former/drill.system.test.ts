@@ -7,10 +7,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 
-const main = join(import.meta.dirname, 'main.ts');
-const starter = join(import.meta.dirname, '../../examples/starters/typescript/node.ts');
+const main = join(import.meta.dirname, '../main.ts');
+const starter = join(import.meta.dirname, '../../../examples/starters/typescript/node.ts');
 /** A node that responds correctly, but has neither consensus nor snapshots. */
-const sharedFile = `${process.execPath} ${join(import.meta.dirname, 'testdata/shared-file-node.mjs')}`;
+const sharedFile = `${process.execPath} ${join(import.meta.dirname, '../testdata/shared-file-node.mjs')}`;
 
 const rubric = `version: 1
 title: Small

@@ -1,19 +1,19 @@
 /** Sums up the runs of fuzzing for the reports of `rules`. */
-import { failuresOf } from '../../check/expected/compare-run.ts';
-import type { ExpectedFailures, ObservedFailure } from '../../check/expected/expected-failures.ts';
-import { describeRule, type RaftRuleName } from '../../check/rules/rules.ts';
-import { MessageIndex } from '../../check/invariants/messages/message-index.ts';
-import type { SkippedCheck } from '../../check/property.ts';
-import type { Judgement } from '../../check/verdict.ts';
-import { raftRuleOf, type CheckName } from '../../conformance/harness/outcome.ts';
-import { transcriptEntryOf, type TranscriptEntry } from '../../conformance/harness/transcript.ts';
-import type { FailedResult } from '../../conformance/runner/test-result.ts';
-import { failedRun } from '../../conformance/shrink/failed-run.ts';
-import type { FailureScreen } from '../../results/report/failure-screen.ts';
-import { headline } from '../../results/report/headline.ts';
-import { conclude, type CheckOutcome, type Skip } from '../../support/check-outcome.ts';
-import { runScreen, type CheckedRun } from '../../stages/run-result.ts';
-import type { SearchEvidence } from '../../stages/search/tally.ts';
+import { failuresOf } from '../../../check/expected/compare-run.ts';
+import type { ExpectedFailures, ObservedFailure } from '../../../check/expected/expected-failures.ts';
+import { describeRule, type RaftRuleName } from '../../../check/rules/rules.ts';
+import { MessageIndex } from '../../../check/invariants/messages/message-index.ts';
+import type { SkippedCheck } from '../../../check/property.ts';
+import type { Judgement } from '../../../check/verdict.ts';
+import { raftRuleOf, type CheckName } from '../../../conformance/harness/outcome.ts';
+import { transcriptEntryOf, type TranscriptEntry } from '../../../conformance/harness/transcript.ts';
+import type { FailedResult } from '../../../conformance/runner/test-result.ts';
+import { failedRun } from '../../../conformance/shrink/failed-run.ts';
+import type { FailureScreen } from '../../../results/report/failure-screen.ts';
+import { headline } from '../../../results/report/headline.ts';
+import { conclude, type CheckOutcome, type Skip } from '../../../support/check-outcome.ts';
+import { runScreen, type CheckedRun } from '../../../stages/run-result.ts';
+import type { SearchEvidence } from '../../../stages/search/tally.ts';
 import { asStepsFailure } from './expected-in-runs.ts';
 
 /**

@@ -1,7 +1,7 @@
 /** Searches and shrinks many seeds in real time. */
 import { expect, test } from '@jest/globals';
-import { readReproducer } from '../../conformance/reproducer/reproducer.ts';
-import { retryIf, retryTest } from '../../support/testing/retry-test.ts';
+import { readReproducer } from '../../../conformance/reproducer/reproducer.ts';
+import { retryIf, retryTest } from '../../../support/testing/retry-test.ts';
 import { limitMs, file, fuzz, testReferenceFor } from './testdata/fuzz-stage-tests.ts';
 
 testReferenceFor(60_000);

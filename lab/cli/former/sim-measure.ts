@@ -1,25 +1,31 @@
 /** The hidden flags that measure the lab itself, with their output, result files and exit codes. */
 import { join } from 'node:path';
-import { labCommand } from '../support/lab-command.ts';
-import { usage } from '../support/lab-error.ts';
-import { openOutput } from '../support/make-folder.ts';
-import { mutants } from '../support/mutants.ts';
-import { describeFault } from '../formats/plan/describe-fault.ts';
-import { replaceFile } from '../support/replace-file.ts';
-import { changedNode } from '../sim/changed-node.ts';
-import { minePlans, type MinedPlan } from '../sim/measure/mine.ts';
-import { runMutantBank, type MutantBank } from '../sim/measure/mutant-bank.ts';
-import { mutantTable } from '../sim/measure/mutant-table.ts';
-import { measureDiagnosis } from '../sim/measure/diagnosis-accuracy.ts';
-import { outOfReach } from '../sim/measure/out-of-reach.ts';
-import { findingsOf, measurePower, powerFigures, powerTable, type PowerRun } from '../sim/measure/power.ts';
-import { conformancePower } from '../sim/measure/conformance-power.ts';
-import { runVariantCampaign } from '../sim/campaign/variant-campaign.ts';
-import { describeTally, exitCodeOfTally, type VariantTally } from '../sim/campaign/variant-tally.ts';
-import type { CampaignOptions } from '../sim/campaign/workers.ts';
-import { interruptSignal } from './interrupt.ts';
+import { labCommand } from '../../support/lab-command.ts';
+import { usage } from '../../support/lab-error.ts';
+import { openOutput } from '../../support/make-folder.ts';
+import { mutants } from '../../support/mutants.ts';
+import { describeFault } from '../../formats/plan/describe-fault.ts';
+import { replaceFile } from '../../support/replace-file.ts';
+import { changedNode } from '../../sim/changed-node.ts';
+import { minePlans, type MinedPlan } from '../../sim/measure/mine.ts';
+import { runMutantBank, type MutantBank } from '../../sim/measure/mutant-bank.ts';
+import { mutantTable } from '../../sim/measure/mutant-table.ts';
+import { measureDiagnosis } from '../../sim/measure/diagnosis-accuracy.ts';
+import { outOfReach } from '../../sim/measure/out-of-reach.ts';
+import {
+  findingsOf,
+  measurePower,
+  powerFigures,
+  powerTable,
+  type PowerRun,
+} from '../../sim/measure/power.ts';
+import { conformancePower } from '../../sim/measure/conformance-power.ts';
+import { runVariantCampaign } from '../../sim/campaign/variant-campaign.ts';
+import { describeTally, exitCodeOfTally, type VariantTally } from '../../sim/campaign/variant-tally.ts';
+import type { CampaignOptions } from '../../sim/campaign/workers.ts';
+import { interruptSignal } from '../interrupt.ts';
 import { readResults } from './read-results.ts';
-import { logLine } from './log-line.ts';
+import { logLine } from '../log-line.ts';
 import { msPerSecond, runOptions, type SimCommandOptions } from './sim-options.ts';
 
 /** The default rate of `raft-lab test`, in operations per second. */

@@ -1,6 +1,6 @@
 /** The options of the alias `sim`. */
-import type { FaultKind } from '../formats/plan/plan.ts';
-import type { SimRunOptions } from '../sim/sim-plan.ts';
+import type { FaultKind } from '../../formats/plan/plan.ts';
+import type { SimRunOptions } from '../../sim/sim-plan.ts';
 
 export interface SimCommandOptions {
   readonly seeds: number;

@@ -1,7 +1,7 @@
 /** Fuzzing with real processes. */
 import { expect, test } from '@jest/globals';
 import { existsSync } from 'node:fs';
-import { referencedRun } from '../../conformance/reproducer/run-reference.ts';
+import { referencedRun } from '../../../conformance/reproducer/run-reference.ts';
 import { limitMs, file, fuzz, testReferenceFor } from './testdata/fuzz-stage-tests.ts';
 
 testReferenceFor(4_000);

@@ -3,11 +3,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
-import { nodeSpec } from '../../../cluster/node-spec.ts';
-import { buildNode } from '../../../prepare/build-node.ts';
-import type { StageContext } from '../../../stages/stage.ts';
-import { testbedOf } from '../../../stages/testbed/build-testbed.ts';
-import { retryIf, retryTest } from '../../../support/testing/retry-test.ts';
+import { nodeSpec } from '../../../../cluster/node-spec.ts';
+import { buildNode } from '../../../../prepare/build-node.ts';
+import type { StageContext } from '../../../../stages/stage.ts';
+import { testbedOf } from '../../../../stages/testbed/build-testbed.ts';
+import { retryIf, retryTest } from '../../../../support/testing/retry-test.ts';
 import { fuzzStage } from '../fuzz-stage.ts';
 import type { FuzzSummary } from '../fuzz-summary.ts';
 

@@ -1,9 +1,8 @@
 /** `grade --worker`, and its alias `worker`. */
 import { hostname } from 'node:os';
-import { Option, type Command } from 'commander';
+import { Option } from 'commander';
 import { usage } from '../support/lab-error.ts';
 import { interruptSignal } from './interrupt.ts';
-import { numberOption } from './option-values.ts';
 import { logLine } from './log-line.ts';
 
 export interface WorkerOptions {
@@ -17,15 +16,7 @@ export interface WorkerOptions {
  * (docs/grading.md).
  */
 export const defaultJobs = 2;
-const jobsMax = 64;
-
-export function defineWorker(command: Command): void {
-  command
-    .requiredOption('--queue <url>', 'the Redis server of the grader, such as redis://host:6379')
-    .addOption(numberOption('-j, --jobs <count>', 'number of parallel jobs', [1, jobsMax], defaultJobs))
-    .addOption(workerNameOption())
-    .action(runWorker);
-}
+export const jobsMax = 64;
 
 export function workerNameOption(): Option {
   return new Option('--name <name>', 'a unique name for this worker, shown in the class report').default(

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { Command } from 'commander';
+import { defineWorker } from './former/worker-command.ts';
 import { defineGrade } from './grade-command.ts';
-import { defineWorker } from './worker-command.ts';
 
 const workForQueue = jest.fn();
 jest.unstable_mockModule('../grade/queue/queue-worker.ts', () => ({ workForQueue }));

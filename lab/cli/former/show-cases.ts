@@ -1,27 +1,27 @@
 /** Runs the stages of the aliases `rules` and `sim --rules`, and shows the results in their released formats. */
-import { describeNode } from '../cluster/node-spec.ts';
+import { describeNode } from '../../cluster/node-spec.ts';
 import {
   countResults,
   renderCaseLine,
   renderSuiteResult,
   suiteToJson,
-} from '../conformance/report/render-results.ts';
-import { writeSuiteReports } from '../conformance/report/write-suite-reports.ts';
-import { failsAsExpected } from '../conformance/runner/expected-results.ts';
-import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
-import { comparisonLines } from '../results/report/comparison.ts';
-import { nodeRecord } from '../results/run-store/node-record.ts';
-import { conformanceStage, type ConformanceOptions } from '../stages/conformance-stage.ts';
-import { asRequired, exitCodeOf, outcomeOf } from '../stages/result.ts';
-import { requireFakePeers } from '../stages/run-cases.ts';
-import { verdictOf } from '../stages/run-stages.ts';
-import { casesFormat } from '../stages/stage-junit.ts';
-import { writeCiReports } from '../stages/stage-reports.ts';
-import type { StageContext } from '../stages/stage.ts';
-import type { Testbed } from '../stages/testbed/testbed.ts';
-import { updateIfRequested } from './expected-failures.ts';
-import { logLine, printLine } from './log-line.ts';
-import { printCase, printFailure, testedLine, type CaseOptions } from './print-failure.ts';
+} from '../../conformance/report/render-results.ts';
+import { writeSuiteReports } from '../../conformance/report/write-suite-reports.ts';
+import { failsAsExpected } from '../../conformance/runner/expected-results.ts';
+import { NodeNotTestable } from '../../conformance/runner/node-not-testable.ts';
+import { comparisonLines } from '../../results/report/comparison.ts';
+import { nodeRecord } from '../../results/run-store/node-record.ts';
+import { conformanceStage, type ConformanceOptions } from '../../stages/conformance-stage.ts';
+import { asRequired, exitCodeOf, outcomeOf } from '../../stages/result.ts';
+import { requireFakePeers } from '../../stages/run-cases.ts';
+import { verdictOf } from '../../stages/run-stages.ts';
+import { casesFormat } from '../../stages/stage-junit.ts';
+import { writeCiReports } from '../../stages/stage-reports.ts';
+import type { StageContext } from '../../stages/stage.ts';
+import type { Testbed } from '../../stages/testbed/testbed.ts';
+import { updateIfRequested } from '../expected-failures.ts';
+import { logLine, printLine } from '../log-line.ts';
+import { printCase, printFailure, testedLine, type CaseOptions } from '../print-failure.ts';
 import { fuzzSupplement, renderFuzzResult, withFuzzing } from './rules-fuzz/fuzz-reports.ts';
 import { fuzzStage, type FuzzRequest } from './rules-fuzz/fuzz-stage.ts';
 

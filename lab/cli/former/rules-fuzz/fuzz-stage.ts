@@ -1,12 +1,12 @@
 /** Runs the stage `search` for `rules --fuzz`, and converts its result to the format of that command. */
 import { join } from 'node:path';
-import { writeRunReference } from '../../conformance/reproducer/run-reference.ts';
-import { runReproducer } from '../../stages/cluster-stage.ts';
-import { searchStage } from '../../stages/search/search-stage.ts';
-import { emptyTally } from '../../stages/search/tally.ts';
-import type { StageContext } from '../../stages/stage.ts';
-import type { Testbed } from '../../stages/testbed/testbed.ts';
-import { LabError } from '../../support/lab-error.ts';
+import { writeRunReference } from '../../../conformance/reproducer/run-reference.ts';
+import { runReproducer } from '../../../stages/cluster-stage.ts';
+import { searchStage } from '../../../stages/search/search-stage.ts';
+import { emptyTally } from '../../../stages/search/tally.ts';
+import type { StageContext } from '../../../stages/stage.ts';
+import type { Testbed } from '../../../stages/testbed/testbed.ts';
+import { LabError } from '../../../support/lab-error.ts';
 import { expectedInRuns } from './expected-in-runs.ts';
 import { failureOfRun, fuzzRunsFolder, summaryOf, type FuzzSummary } from './fuzz-summary.ts';
 

@@ -1,25 +1,25 @@
 /** The alias `sim` on the user's node, or with `--black-box`: the stage `search`, or one of its runs. */
-import type { NodeSpec } from '../cluster/node-spec.ts';
-import type { FaultKind } from '../formats/plan/fault.ts';
-import { searchPlan, type PlanShape } from '../formats/plan/generate/plan-shape.ts';
-import { generatedKinds, storageKinds } from '../formats/plan/plan.ts';
-import { readPlanFile } from '../formats/plan/read-plan-file.ts';
-import { openStore } from '../prepare/own-folders.ts';
-import { coursePlanLimits } from '../sim/simulator/go-simulator.ts';
-import { exitCodeOf, inconclusiveStage } from '../stages/result.ts';
-import { searchStage } from '../stages/search/search-stage.ts';
-import type { Search } from '../stages/search/search.ts';
-import type { SearchResult } from '../stages/search/tally.ts';
-import type { StageContext } from '../stages/stage.ts';
-import { buildVirtualTestbed } from '../stages/testbed/build-testbed.ts';
-import type { Testbed } from '../stages/testbed/testbed.ts';
-import { LabError, usage } from '../support/lab-error.ts';
-import { interruptSignal } from './interrupt.ts';
-import { logLine } from './log-line.ts';
-import { progressLine } from './progress-line.ts';
-import { printRun } from './report.ts';
+import type { NodeSpec } from '../../cluster/node-spec.ts';
+import type { FaultKind } from '../../formats/plan/fault.ts';
+import { searchPlan, type PlanShape } from '../../formats/plan/generate/plan-shape.ts';
+import { generatedKinds, storageKinds } from '../../formats/plan/plan.ts';
+import { readPlanFile } from '../../formats/plan/read-plan-file.ts';
+import { openStore } from '../../prepare/own-folders.ts';
+import { coursePlanLimits } from '../../sim/simulator/go-simulator.ts';
+import { exitCodeOf, inconclusiveStage } from '../../stages/result.ts';
+import { searchStage } from '../../stages/search/search-stage.ts';
+import type { Search } from '../../stages/search/search.ts';
+import type { SearchResult } from '../../stages/search/tally.ts';
+import type { StageContext } from '../../stages/stage.ts';
+import { buildVirtualTestbed } from '../../stages/testbed/build-testbed.ts';
+import type { Testbed } from '../../stages/testbed/testbed.ts';
+import { LabError, usage } from '../../support/lab-error.ts';
+import { interruptSignal } from '../interrupt.ts';
+import { logLine } from '../log-line.ts';
+import { progressLine } from '../progress-line.ts';
+import { printRun } from '../report.ts';
 import { msPerSecond, type SimCommandOptions } from './sim-options.ts';
-import { reportSimulatedRun } from './sim-search-run.ts';
+import { reportSimulatedRun } from '../simulated-run.ts';
 
 /** The flags that the user typed. */
 type GivenFlags = ReadonlySet<string | undefined>;

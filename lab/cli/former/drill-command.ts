@@ -1,13 +1,13 @@
 /** `drill`, the former name of `verify --rubric`. Without a node, it tests the reference node. */
 import type { Command } from 'commander';
-import type { NodeOptions } from '../cluster/node-spec.ts';
-import { findNode } from '../prepare/find-node.ts';
-import { openStore } from '../prepare/own-folders.ts';
-import { interruptSignal } from './interrupt.ts';
-import { logLine } from './log-line.ts';
-import { clusterOption } from './option-values.ts';
-import { addFolderArgument, addNodeOptions, addOutOption } from './run-options.ts';
-import { verifyRubric, type RubricOptions } from './verify-rubric.ts';
+import type { NodeOptions } from '../../cluster/node-spec.ts';
+import { findNode } from '../../prepare/find-node.ts';
+import { openStore } from '../../prepare/own-folders.ts';
+import { interruptSignal } from '../interrupt.ts';
+import { logLine } from '../log-line.ts';
+import { clusterOption } from '../option-values.ts';
+import { addFolderArgument, addNodeOptions, addOutOption } from '../run-options.ts';
+import { verifyRubric, type RubricOptions } from '../verify-rubric.ts';
 
 type DrillOptions = NodeOptions & RubricOptions;
 

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
-import { resultsPage } from '../../conformance/report/html.ts';
-import { examinedOf } from '../../conformance/testdata/examined.ts';
-import { exitCodeOf, skippedStage, type StageResult } from '../../stages/result.ts';
-import { withoutDiskFaults } from '../../support/check-outcome.ts';
+import { resultsPage } from '../../../conformance/report/html.ts';
+import { examinedOf } from '../../../conformance/testdata/examined.ts';
+import { exitCodeOf, skippedStage, type StageResult } from '../../../stages/result.ts';
+import { withoutDiskFaults } from '../../../support/check-outcome.ts';
 import { fuzzSupplement, withFuzzing } from './fuzz-reports.ts';
 import type { FuzzSummary } from './fuzz-summary.ts';
 

@@ -1,7 +1,6 @@
 /** `raft-lab replay --shrink`, and its hidden alias `shrink`. */
 import { existsSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Command } from 'commander';
 import { reportedJudgement, withExpectedFailures } from '../check/expected/compare-run.ts';
 import { describeNode, namesProgram, type NodeOptions } from '../cluster/node-spec.ts';
 import { describeSteps } from '../conformance/report/describe-steps.ts';
@@ -35,15 +34,12 @@ import { usage } from '../support/lab-error.ts';
 import { openOutputFile } from '../support/open-output-file.ts';
 import { parseJson } from '../support/parse-json.ts';
 import { readText } from '../support/read-text.ts';
-import { addFlagAlias } from './flag-alias.ts';
 import { interruptSignal } from './interrupt.ts';
 import { logLine } from './log-line.ts';
-import { clusterOption, durationOption } from './option-values.ts';
 import { printFailure } from './print-failure.ts';
-import { addAdapterOption, addNodeOptions } from './run-options.ts';
 import * as z from 'zod';
 
-interface ShrinkOptions extends NodeOptions {
+export interface ShrinkOptions extends NodeOptions {
   readonly out: string;
   readonly timeLimit: number;
 }
@@ -52,24 +48,6 @@ export const shrinkDefaults: ShrinkOptions = { out: 'my-bug.json', timeLimit: 12
 const noReproducerExitCode = 3;
 const suiteFile = 'rules.json';
 const suiteMebibytesMax = 64;
-
-export function defineShrink(command: Command, finish: (exitCode: number) => void): void {
-  command.argument(
-    '<run>',
-    'the folder of a failed run, such as store/latest, or of failed conformance tests',
-  );
-  addAdapterOption(addNodeOptions(command, 'shrink it with'))
-    .addOption(clusterOption())
-    .option('--out <file>', 'where to write the reproducer', shrinkDefaults.out)
-    .addOption(
-      durationOption('--time-limit <time>', 'stop searching after this time, such as 30s or 5m').default(
-        shrinkDefaults.timeLimit,
-        '2m',
-      ),
-    )
-    .action(async (run: string, options: ShrinkOptions) => finish(await shrink(run, options)));
-  addFlagAlias(command, '--time-limit', '--for');
-}
 
 /** @returns the exit code */
 export function shrink(folder: string, options: ShrinkOptions): Promise<number> {

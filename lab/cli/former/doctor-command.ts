@@ -1,24 +1,24 @@
 /** `doctor`, the former name of `verify --stage api --keep-going`, with its own JSON format. */
 import type { Command } from 'commander';
-import { commandFor, describeNode, type NodeOptions } from '../cluster/node-spec.ts';
+import { commandFor, describeNode, type NodeOptions } from '../../cluster/node-spec.ts';
 import {
   countFindings,
   findingsToJson,
   renderCheckLine,
   renderFinding,
   renderSummary,
-} from '../conformance/api/doctor.ts';
-import { buildNode } from '../prepare/build-node.ts';
-import { findNode } from '../prepare/find-node.ts';
-import { openStore } from '../prepare/own-folders.ts';
-import { apiStage } from '../stages/api-stage.ts';
-import { asRequired, exitCodeOf } from '../stages/result.ts';
-import { testbedOf } from '../stages/testbed/build-testbed.ts';
-import { interruptSignal } from './interrupt.ts';
-import { logLine, printerFor, printLine } from './log-line.ts';
-import { clusterOption } from './option-values.ts';
-import { printCase, printFailure, testedLine, verboseOption } from './print-failure.ts';
-import { addAdapterOption, addFolderArgument, addNodeOptions, addOutOption } from './run-options.ts';
+} from '../../conformance/api/doctor.ts';
+import { buildNode } from '../../prepare/build-node.ts';
+import { findNode } from '../../prepare/find-node.ts';
+import { openStore } from '../../prepare/own-folders.ts';
+import { apiStage } from '../../stages/api-stage.ts';
+import { asRequired, exitCodeOf } from '../../stages/result.ts';
+import { testbedOf } from '../../stages/testbed/build-testbed.ts';
+import { interruptSignal } from '../interrupt.ts';
+import { logLine, printerFor, printLine } from '../log-line.ts';
+import { clusterOption } from '../option-values.ts';
+import { printCase, printFailure, testedLine, verboseOption } from '../print-failure.ts';
+import { addAdapterOption, addFolderArgument, addNodeOptions, addOutOption } from '../run-options.ts';
 
 interface DoctorOptions extends NodeOptions {
   readonly out?: string;

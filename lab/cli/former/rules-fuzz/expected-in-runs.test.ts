@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { isListed, type FailureId } from '../../check/expected/expected-failures.ts';
+import { isListed, type FailureId } from '../../../check/expected/expected-failures.ts';
 import { asStepsFailure, expectedInRuns } from './expected-in-runs.ts';
 
 const lowerTerm = { property: 'messages', rule: 'terms-grow' } as const;

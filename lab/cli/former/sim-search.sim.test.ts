@@ -1,10 +1,10 @@
 /** The stage `search` on the reference node, end to end. */
 import { expect, test } from '@jest/globals';
-import { searchPlan } from '../formats/plan/generate/plan-shape.ts';
-import type { Plan } from '../formats/plan/plan.ts';
-import type { FailureScreen } from '../results/report/failure-screen.ts';
-import { referencePlanLimits } from '../sim/simulator/reference-simulator.ts';
-import { folder, latest, raftLab } from './testdata/command-line.ts';
+import { searchPlan } from '../../formats/plan/generate/plan-shape.ts';
+import type { Plan } from '../../formats/plan/plan.ts';
+import type { FailureScreen } from '../../results/report/failure-screen.ts';
+import { referencePlanLimits } from '../../sim/simulator/reference-simulator.ts';
+import { folder, latest, raftLab } from '../testdata/command-line.ts';
 
 test('verify shrinks the plan of a failed seed, and its replay command repeats the run exactly', async () => {
   const cwd = await folder();

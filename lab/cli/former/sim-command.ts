@@ -1,13 +1,13 @@
 /** The hidden alias `sim`: validates its released flags, and passes them to a stage. */
 import { availableParallelism } from 'node:os';
 import { Option, type Command } from 'commander';
-import { describeNode, nodeSpec, optionsOf, type NodeSpec } from '../cluster/node-spec.ts';
-import { seedMax } from '../formats/plan/generate/generate-plan.ts';
-import { findNode } from '../prepare/find-node.ts';
-import { simDefaults } from '../sim/sim-plan.ts';
-import { usage } from '../support/lab-error.ts';
-import { durationOption, environmentEntry, nemesisList, numberOption, rateOption } from './option-values.ts';
-import { verboseOption } from './print-failure.ts';
+import { describeNode, nodeSpec, optionsOf, type NodeSpec } from '../../cluster/node-spec.ts';
+import { seedMax } from '../../formats/plan/generate/generate-plan.ts';
+import { findNode } from '../../prepare/find-node.ts';
+import { simDefaults } from '../../sim/sim-plan.ts';
+import { usage } from '../../support/lab-error.ts';
+import { durationOption, environmentEntry, nemesisList, numberOption, rateOption } from '../option-values.ts';
+import { verboseOption } from '../print-failure.ts';
 import { msPerSecond, type SimCommandOptions } from './sim-options.ts';
 
 export function defineSim(command: Command, finish: (exitCode: number) => void): void {

@@ -4,23 +4,23 @@ import { existsSync } from 'node:fs';
 import { cp, readdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { writeSolution } from '../../examples/mit/write-solution.ts';
-import { livingProcesses } from '../os/proc.ts';
-import { eventually } from '../support/testing/eventually.ts';
-import { buildTests } from '../raftgo/go-test/build-tests.ts';
-import { runTest } from '../raftgo/go-test/run-test.ts';
-import { testLimits } from '../raftgo/go-test/test-limits.ts';
-import { readTestSuite } from '../raftgo/go-test/test-suite.ts';
-import type { CourseTestsEvidence } from '../stages/course-tests/conclude-tests.ts';
-import { courseTestsStage } from '../stages/course-tests-stage.ts';
-import { folder, raftLab } from './testdata/command-line.ts';
+import { writeSolution } from '../../../examples/mit/write-solution.ts';
+import { livingProcesses } from '../../os/proc.ts';
+import { eventually } from '../../support/testing/eventually.ts';
+import { buildTests } from '../../raftgo/go-test/build-tests.ts';
+import { runTest } from '../../raftgo/go-test/run-test.ts';
+import { testLimits } from '../../raftgo/go-test/test-limits.ts';
+import { readTestSuite } from '../../raftgo/go-test/test-suite.ts';
+import type { CourseTestsEvidence } from '../../stages/course-tests/conclude-tests.ts';
+import { courseTestsStage } from '../../stages/course-tests-stage.ts';
+import { folder, raftLab } from '../testdata/command-line.ts';
 
 const hasGo = spawnSync('go', ['version']).status === 0;
 if (!hasGo) process.stderr.write('\nSKIPPED: the tests of --go-test did not run. They need Go.\n\n');
 // The first build compiles Go's standard library.
 jest.setTimeout(600_000);
 
-const course = join(import.meta.dirname, '../raftgo');
+const course = join(import.meta.dirname, '../../raftgo');
 
 /** Writes the sample solution in the layout of 2018, which has no go.mod, and adds the tester. */
 async function writeSolutionWithTester(): Promise<string> {

@@ -1,16 +1,16 @@
 /** `raft-lab sim --course DIR --go-test PATTERN`: runs the course's own tests in virtual time, by seed. */
-import { worstExitCode } from '../check/exit-code.ts';
-import { describeCourseCode } from '../raftgo/later-labs.ts';
-import { describeRuns } from '../stages/course-tests/conclude-tests.ts';
-import { courseTestsStage } from '../stages/course-tests-stage.ts';
-import { exitCodeOf } from '../stages/result.ts';
-import { usage } from '../support/lab-error.ts';
-import { inconclusiveExitCode } from './exit-codes.ts';
-import { interruptSignal } from './interrupt.ts';
-import { logLine, printLine } from './log-line.ts';
-import { printCase, printFailure } from './print-failure.ts';
-import { seedMax } from '../formats/plan/generate/generate-plan.ts';
-import { progressLine } from './progress-line.ts';
+import { worstExitCode } from '../../check/exit-code.ts';
+import { describeCourseCode } from '../../raftgo/later-labs.ts';
+import { describeRuns } from '../../stages/course-tests/conclude-tests.ts';
+import { courseTestsStage } from '../../stages/course-tests-stage.ts';
+import { exitCodeOf } from '../../stages/result.ts';
+import { usage } from '../../support/lab-error.ts';
+import { inconclusiveExitCode } from '../exit-codes.ts';
+import { interruptSignal } from '../interrupt.ts';
+import { logLine, printLine } from '../log-line.ts';
+import { printCase, printFailure } from '../print-failure.ts';
+import { seedMax } from '../../formats/plan/generate/generate-plan.ts';
+import { progressLine } from '../progress-line.ts';
 
 interface GoTestOptions {
   readonly course: string;

@@ -1,13 +1,13 @@
 /** The alias `sim` on the reference node, whose internal state is checked too. */
-import { describeNode } from '../cluster/node-spec.ts';
-import { listNames } from '../conformance/report/describe-failure.ts';
-import type { CampaignResult } from '../sim/campaign/campaign.ts';
-import { exitCodeOf } from '../stages/result.ts';
-import { campaignStage, invariantRunStage } from '../stages/search/campaign-stage.ts';
-import { interruptSignal } from './interrupt.ts';
-import { logLine, printLine } from './log-line.ts';
-import { printCase } from './print-failure.ts';
-import { printRun } from './report.ts';
+import { describeNode } from '../../cluster/node-spec.ts';
+import { listNames } from '../../conformance/report/describe-failure.ts';
+import type { CampaignResult } from '../../sim/campaign/campaign.ts';
+import { exitCodeOf } from '../../stages/result.ts';
+import { campaignStage, invariantRunStage } from '../../stages/search/campaign-stage.ts';
+import { interruptSignal } from '../interrupt.ts';
+import { logLine, printLine } from '../log-line.ts';
+import { printCase } from '../print-failure.ts';
+import { printRun } from '../report.ts';
 import { runOptions, type SimCommandOptions } from './sim-options.ts';
 
 export async function simReference(options: SimCommandOptions): Promise<number> {
