@@ -6,7 +6,7 @@ import { labelledMessages } from '../../../results/report/labelled-messages.ts';
 import { caseSteps } from '../../../conformance/report/case-steps.ts';
 import { casesWithoutCrashPoints } from '../../../conformance/cases/all-cases.ts';
 import { renderTranscript } from '../../../conformance/report/transcript-lines.ts';
-import type { TestResult } from '../../../conformance/runner/test-result.ts';
+import { isDeviation, type TestResult } from '../../../conformance/runner/test-result.ts';
 import { find } from '../../../support/page/elements.ts';
 import type { Translate } from './texts.ts';
 import type { EventOn, Rendered, ViewContext } from './view-context.ts';
@@ -38,7 +38,7 @@ function resultSection(result: TestResult, translate: Translate): Rendered {
   const messages = caseSteps(transcript).at(-1)?.messages;
   return html`<p role="status" class=${outcome === 'passed' ? 'pass' : outcome === 'failed' ? 'fail' : ''}>
       <b>${translate(outcome)}</b>
-      ${outcome === 'failed' ? html`<span lang="en">${result.seen}; expected ${result.expected}</span>` : nothing}
+      ${isDeviation(result) ? html`<span lang="en">${result.seen}; expected ${result.expected}</span>` : nothing}
     </p>
     ${messages === undefined ? nothing : html`<div lang="en">${unsafeHTML(labelledMessages(messages).text)}</div>`}
     <pre lang="en">${renderTranscript(transcript).join('\n')}</pre>`;

@@ -55,6 +55,7 @@ const words = {
   correctNode: ['correct node', '正确的节点'],
   passed: ['The test case passed.', '测试用例通过。'],
   failed: ['The test case failed.', '测试用例失败。'],
+  advice: ['The node does not follow a recommendation.', '该节点没有遵循一项建议。'],
   inconclusive: [
     'Inconclusive: the precondition of the test case was not met.',
     '无法判定：未满足测试用例的前置条件。',
