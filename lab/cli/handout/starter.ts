@@ -1,12 +1,12 @@
 /** Creates a starter project. No file depends on this machine, so the folder can be a template for a class. */
 import { cp, mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { listed } from '../../check/format.ts';
 import { partsNamed } from '../../grade/rubric/rubric.ts';
 import { defaultRubric, readRubric } from '../../grade/rubric/read-rubric.ts';
 import { flag } from '../../support/lab-command.ts';
 import { messageOf, usage } from '../../support/lab-error.ts';
+import { starterFolder } from '../../support/starter-folder.ts';
 import { readSteps, stepsNamed } from '../../tutorial/steps.ts';
 import { fillTemplate } from './template.ts';
 
@@ -23,11 +23,6 @@ interface LabSource {
 }
 
 export const workflowFile = '.github/workflows/raft.yml';
-
-/** `examples/starters` in a checkout, and a bundled copy in the package. */
-const starters = fileURLToPath(
-  new URL(import.meta.url.endsWith('.ts') ? '../../../examples/starters' : '../../starters', import.meta.url),
-);
 
 /**
  * What the tools of each language write into a project. The starters cannot bring their own `.gitignore`,
@@ -64,7 +59,7 @@ export async function writeStarter(
     command: ['verify', ...flag('--step', step), ...flag('--part', part)].join(' '),
   });
   await createEmptyFolder(folder);
-  await cp(join(starters, language), folder, { recursive: true });
+  await cp(starterFolder(language), folder, { recursive: true });
   await writeFile(join(folder, '.gitignore'), `/store/\n${buildOutput[language]}\n`);
   await mkdir(join(folder, workflowFile, '..'), { recursive: true });
   await writeFile(join(folder, workflowFile), workflow);

@@ -7,11 +7,12 @@ import { closeSync, mkdtempSync, openSync, readSync, rmSync, writeFileSync } fro
 import type { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { StringDecoder } from 'node:string_decoder';
 import { LabError, messageOf } from '../../support/lab-error.ts';
 import { GuestEnded, type Guest, type GuestCommand } from './guest.ts';
+import { responseMark } from './protocol.ts';
 import { StuckTimer } from './stuck-timer.ts';
 
-const responseMark = '\x1e';
 const limitMs = { start: 10_000, event: 3_000 };
 /** A process is replaced after this many nodes, because a runtime may never free the code that it has loaded. */
 const usesMax = 500;
@@ -68,7 +69,7 @@ class GuestProcess {
   readonly #child: ChildProcess;
   readonly #events: number;
   readonly #responses: number;
-  readonly #decoder = new TextDecoder();
+  readonly #decoder = new StringDecoder();
   #unread = '';
   #uses = 0;
   #hasEnded = false;
@@ -171,7 +172,7 @@ class GuestProcess {
     for (;;)
       try {
         const length = readSync(this.#responses, buffer);
-        return length === 0 ? undefined : this.#decoder.decode(buffer.subarray(0, length), { stream: true });
+        return length === 0 ? undefined : this.#decoder.write(buffer.subarray(0, length));
       } catch (error) {
         if ((error as NodeJS.ErrnoException).code !== 'EINTR') throw error;
       }

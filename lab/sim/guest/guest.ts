@@ -1,4 +1,4 @@
-/** What the simulator needs from a guest, whether that is a process or runs in a browser. */
+/** What the simulator needs from a guest, whether that is a process or runs in this thread. */
 import type { SourceFile } from '../../raftgo/course-folder.ts';
 import type { SourceLocation } from '../../results/story/source-story.ts';
 import { LabError } from '../../support/lab-error.ts';
@@ -19,6 +19,8 @@ export interface GuestCommand {
   readonly env: Readonly<Record<string, string>>;
   /** Differs for each build, so that no process of an earlier one is reused. */
   readonly build: string;
+  /** The linked raft.ts of a TypeScript starter that can run in the lab's own thread. */
+  readonly script?: string | undefined;
 }
 
 /** With a command, it can be posted to a worker. */

@@ -17,7 +17,8 @@ export interface BuiltGuest {
 const processesAhead = 3;
 
 /**
- * Returns undefined if the node has not opted in, or was built for containers.
+ * Returns undefined if the node has not opted in, or was built for containers. The guest has no sandbox, and may run
+ * in this process, so never call this for a submission.
  * @throws LabError `usage` if a source file cannot be read
  */
 export async function loadGuest(node: BuiltGuest['node']): Promise<BuiltGuest | undefined> {
@@ -43,7 +44,12 @@ export async function loadGuest(node: BuiltGuest['node']): Promise<BuiltGuest | 
   // The Node on the PATH may be too old to run TypeScript.
   const usesOwnNode = executable === 'node' && Boolean(process.features.typescript);
   const argv = [usesOwnNode ? process.execPath : executable, ...args];
-  const launch = { argv, directory, env: spec.env, build: randomUUID() };
-  prepareGuestProcesses(launch, processesAhead);
+  const command = { argv, directory, env: spec.env, build: randomUUID() };
+  // Loaded lazily, because the other languages need no parser.
+  const script = usesOwnNode
+    ? await (await import('./typescript/thread-script.ts')).threadScript(command)
+    : undefined;
+  const launch = { ...command, script };
+  if (script === undefined) prepareGuestProcesses(launch, processesAhead);
   return { node: { spec, program, kind }, program: { launch, sources } };
 }

@@ -6,6 +6,9 @@ import { parseJson } from '../../support/parse-json.ts';
 /** Without its field `now`. */
 export type GuestEvent = { readonly event: string } & Readonly<Record<string, unknown>>;
 
+/** What comes before this character in a guest's output is a print. */
+export const responseMark = '\x1e';
+
 const stack = z.string().optional();
 const fields = z.record(z.string(), z.unknown());
 

@@ -1,8 +1,8 @@
 /** Runs a guest as a node: gives it one event at a time, and carries out the effects. */
 import type { EndpointRequest } from '../../adapters/endpoint.ts';
 import { findException } from '../../results/report/find-exception.ts';
-import { openGuestProcess } from '../guest/guest-process.ts';
 import { GuestEnded, type Guest, type GuestProgram } from '../guest/guest.ts';
+import { openGuest } from '../guest/open-guest.ts';
 import { clientEvent, parseResponse, type Effect, type GuestEvent } from '../guest/protocol.ts';
 import { linesIn } from '../guest/stack-lines.ts';
 import type { HttpReply } from '../world/sim-node.ts';
@@ -38,7 +38,6 @@ export class GuestIncarnation implements Incarnation {
   constructor(program: GuestProgram, host: IncarnationHost) {
     const { id, seed, disk, context } = host;
     const { nodes, voters, heartbeatMs, electionMs, snapshotEntries, recordsStacks = false } = context;
-    const { launch } = program;
     this.#program = program;
     this.#host = host;
     this.#observer = new GuestObserver(program, host);
@@ -54,7 +53,7 @@ export class GuestIncarnation implements Incarnation {
       ...(context.watch && { inspect: true }),
     });
     this.wakeNs = context.time.nowNs() + tickNs;
-    this.#guest = typeof launch === 'function' ? launch() : openGuestProcess(launch);
+    this.#guest = openGuest(program);
   }
 
   step(input: NodeInput): void {

@@ -1,8 +1,8 @@
 /** Runs raft.py in this thread, on Pyodide: CPython as WebAssembly. */
 import type { loadPyodide, PyodideAPI } from 'pyodide';
 import { GuestEnded, type Guest } from '../../guest/guest.ts';
+import { SourceProblem } from '../../guest/typescript/source-problem.ts';
 import { pythonFiles, pythonHost } from '../python-assets.ts';
-import { SourceProblem } from './source-problem.ts';
 import { stuckMs, TimeLimit } from './time-limit.ts';
 
 const project = '/starter';

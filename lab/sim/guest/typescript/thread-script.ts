@@ -1,0 +1,58 @@
+/** Decides whether a TypeScript starter behaves in the lab's thread as it does in its own process. */
+import { readdir, readFile } from 'node:fs/promises';
+import * as modules from 'node:module';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { argvOf } from '../../../cluster/node-spec.ts';
+import { starterFolder } from '../../../support/starter-folder.ts';
+import type { GuestCommand } from '../guest.ts';
+import { linkScript, parseScript } from './link-script.ts';
+import { plumbingNames } from './script-node.ts';
+import { isSelfContained } from './self-contained.ts';
+import { loadNodeClass } from './thread-guest.ts';
+
+/** Node 20 lacks the function. */
+const stripTypeScriptTypes = Reflect.get(modules, 'stripTypeScriptTypes') as
+  ((source: string) => string) | undefined;
+
+const read = (...path: string[]): Promise<string> => readFile(join(...path), 'utf8');
+
+/** Returns the linked raft.ts, or undefined if the node needs its process. It runs none of the user's code. */
+export async function threadScript(command: GuestCommand): Promise<string | undefined> {
+  const { directory } = command;
+  try {
+    if (!(await isUnchangedStarter(command))) return undefined;
+    const parsed = parseScript(stripTypes(await read(directory, 'raft.ts')));
+    return isSelfContained(parsed.program)
+      ? linkScript(parsed, plumbingNames(loadNodeClass(directory)))
+      : undefined;
+  } catch {
+    // The process reports a missing file or a syntax error in Node's own words.
+    return undefined;
+  }
+}
+
+/** Uses the function that the process would use. Its warning that it is experimental means nothing to the user. */
+function stripTypes(source: string): string {
+  const emitWarning: unknown = Reflect.get(process, 'emitWarning');
+  process.emitWarning = () => undefined;
+  try {
+    return stripTypeScriptTypes?.(source) ?? source;
+  } finally {
+    Reflect.set(process, 'emitWarning', emitWarning);
+  }
+}
+
+async function isUnchangedStarter({ argv, directory, env }: GuestCommand): Promise<boolean> {
+  const starter = starterFolder('typescript');
+  const { simulation } = JSON.parse(await read(starter, 'raft-lab.json')) as {
+    simulation: { command: string };
+  };
+  if (!isDeepStrictEqual(argv.slice(1), argvOf(simulation.command).slice(1))) return false;
+  const { type } = JSON.parse(await read(directory, 'package.json')) as { type?: unknown };
+  if (type !== 'module' || Object.keys(env).length > 0) return false;
+  for (const folder of ['plumbing', 'simulation'])
+    for (const name of await readdir(join(starter, folder)))
+      if ((await read(directory, folder, name)) !== (await read(starter, folder, name))) return false;
+  return true;
+}
