@@ -260,6 +260,10 @@ bench-student-bugs: $(RUNTIME) ## time ten typical bugs from the save to the fai
 bench-starter-seeds: $(RUNTIME) ## run seeds on each starter's solution in virtual time, and repeat some in a second process; OPTIONS=
 	node --conditions=raft-lab:source bench/starter-seeds.ts $(OPTIONS)
 
+.PHONY: bench-search-speed
+bench-search-speed: $(RUNTIME) ## compare a starter's seeds per CPU second with an earlier commit or checkout (needs Linux); BASE= OPTIONS=
+	node --conditions=raft-lab:source bench/search-speed.ts $(if $(BASE),--base $(BASE)) $(OPTIONS)
+
 .PHONY: bench-browser
 bench-browser: $(TOOLS) ## time lab 1 from an edit to its result in the tutorial's page (needs Chromium); fails above 1 s for TypeScript or 5 s for Python; ROUNDS=
 	node --conditions=raft-lab:source bench/browser.ts $(ROUNDS)

@@ -6,6 +6,7 @@ import { execFile, spawn, type ChildProcess } from 'node:child_process';
 import { mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { cpuMsOf } from '../../lab/os/proc.ts';
 import { reservePorts } from '../../lab/hosts/process/ports.ts';
 import { seededDraw } from '../../checker/testing/draw.ts';
 import type { Member, Request, System } from './systems.ts';
@@ -28,12 +29,6 @@ const host = '127.0.0.1';
 const startLimitMs = 120_000;
 const pollMs = 50;
 const responseTimeoutMs = 3_000;
-/**
- * The indices of the CPU time fields in Linux's `/proc/PID/stat`, counted from after the command name. The
- * fields are in clock ticks of `msPerClockTick` milliseconds.
- */
-const [userTimeField, systemTimeField] = [11, 12];
-const msPerClockTick = 10;
 
 export class Cluster implements Disposable {
   readonly system: System;
@@ -127,12 +122,7 @@ export class Cluster implements Disposable {
   }
 
   #cpuMs(): number {
-    const ticks = this.#members.map(({ pid }) => {
-      const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-      const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-      return Number(fields[userTimeField]) + Number(fields[systemTimeField]);
-    });
-    return ticks.reduce((sum, each) => sum + each, 0) * msPerClockTick;
+    return this.#members.reduce((sum, { pid = 0 }) => sum + (cpuMsOf(pid) ?? NaN), 0);
   }
 
   /**

@@ -46,6 +46,14 @@ export function readStat(pid: number): ProcessStat | undefined {
   };
 }
 
+const msPerClockTick = 10;
+
+/** Returns the CPU time of a process without its children, or undefined if it does not exist. */
+export function cpuMsOf(pid: number): number | undefined {
+  const fields = statFields(`${pid}/stat`);
+  return fields && (Number(fields[11]) + Number(fields[12])) * msPerClockTick;
+}
+
 /**
  * Returns the fields of a /proc `stat` file, starting with the third field, the state. The second field is
  * the command name in parentheses, which may contain any character, so the split is at the last `)`.
