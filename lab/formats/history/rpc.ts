@@ -109,6 +109,16 @@ export function readRpcLine(text: string): RpcLine {
   return { kind: 'call', id, from, call: compiled.request.parse(value) };
 }
 
+/** Returns undefined if the value is no valid request. */
+export function parseCall(value: unknown): Call | undefined {
+  return (compiled ??= compile()).request.safeParse(value).data;
+}
+
+/** Returns undefined if the value is no valid response. */
+export function parseRpcResponse(value: unknown): RpcResponse | undefined {
+  return (compiled ??= compile()).response.safeParse(value).data;
+}
+
 /** Returns whether `docs/rpc.md` defines an RPC of this type. */
 export function isCall(type: string): boolean {
   return type in calls;

@@ -10,7 +10,11 @@ export type GuestEvent = { readonly event: string } & Readonly<Record<string, un
 export const responseMark = '\x1e';
 
 const stack = z.string().optional();
-const fields = z.record(z.string(), z.unknown());
+/** `z.record` would copy each message. */
+const fields = z.custom<Readonly<Record<string, unknown>>>(
+  (value) => typeof value === 'object' && value !== null && !Array.isArray(value),
+  'expected an object',
+);
 
 const effectSchema = z.discriminatedUnion('effect', [
   z.object({ effect: z.literal('send'), to: z.string(), message: fields, stack }),
@@ -37,14 +41,22 @@ const responseSchema = z.object({
 });
 export type GuestResponse = z.infer<typeof responseSchema>;
 
+const compiledResponseSchema = z.compile(responseSchema);
+
 const quotedMax = 80;
+
+/** Adds the field `now` as text, which is several times as fast as copying the event. */
+export function formatEvent(event: GuestEvent, nowMs: number): string {
+  const opened = event.event === 'tick' ? '{"event":"tick"' : JSON.stringify(event).slice(0, -1);
+  return `${opened},"now":${nowMs}}`;
+}
 
 /** Returns the response, or what is wrong with it. */
 export function parseResponse(line: string): GuestResponse | string {
   // Most events are ticks that do nothing.
   if (line === '{"effects":[]}') return { effects: [] };
   const json = parseJson(line);
-  const { data, error } = responseSchema.safeParse(json);
+  const { data, error } = compiledResponseSchema.safeParse(json);
   if (data !== undefined) return data;
   const [issue] = error.issues;
   const quoted = JSON.stringify(line.slice(0, quotedMax));
@@ -61,6 +73,8 @@ export function clientEvent({
   headers = {},
   body,
 }: EndpointRequest): GuestEvent | 'unsupported' | 'precondition-required' {
+  // Most requests are the observer's polls.
+  if (path === '/status') return { event: 'status' };
   const header = (name: string): string | undefined =>
     Object.entries(headers).find(([key]) => key.toLowerCase() === name)?.[1];
   const json = (body === undefined ? {} : (parseJson(body) ?? {})) as Readonly<Record<string, unknown>>;

@@ -6,10 +6,10 @@ import { crc32 } from 'node:zlib';
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 import type { NodeId } from '../../formats/history/history.ts';
 import { compactRequest, compactResponse, type MessageLine } from '../../formats/history/messages.ts';
-import { rpcRequestSchema, rpcResponseSchema, type Call } from '../../formats/history/rpc.ts';
+import { parseCall, parseRpcResponse, type Call } from '../../formats/history/rpc.ts';
 import { parseJson } from '../../support/parse-json.ts';
 import { randomDelayMs, randomFraction } from '../world/conditions.ts';
-import type { Packet } from '../world/sim-flow.ts';
+import type { Packet, SimFlow } from '../world/sim-flow.ts';
 import type { SimLinks } from '../world/sim-links.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
 import type { CourseContext } from './course-context.ts';
@@ -35,7 +35,7 @@ export class CourseNetwork {
   readonly #context: CourseContext;
   readonly #links: SimLinks;
   /** One stream for each sender and receiver, so that a message does not change the delays on other links. */
-  readonly #randoms = new Map<string, Random>();
+  readonly #randoms = new Map<SimFlow, Random>();
   #lastId = 0;
   #lastPacket = 0;
   #hasGap = false;
@@ -49,7 +49,7 @@ export class CourseNetwork {
     const { time, observed } = this.#context;
     const [start, id] = [from.starts, ++this.#lastId];
     const request = this.#read(from, line);
-    const call = rpcRequestSchema.safeParse(request).data;
+    const call = parseCall(request);
     if (call !== undefined)
       this.#capture({ time: time.nowNs(), from: from.id, to: to.id, id, call: compactRequest(call) });
     if (stack !== undefined)
@@ -81,7 +81,7 @@ export class CourseNetwork {
       }
       const fields = this.#read(to, response);
       const parsed =
-        call && fields.unmapped === undefined ? rpcResponseSchema.safeParse(fields).data : undefined;
+        call && fields.unmapped === undefined ? parseRpcResponse(fields) : undefined;
       if (parsed !== undefined)
         this.#capture({ time: time.nowNs(), re: id, answer: compactResponse(parsed) });
       // The course's `Call` has no timeout of its own, so it returns a response however late that is.
@@ -142,7 +142,8 @@ export class CourseNetwork {
       bytes: copy.length,
       delayMs,
       overtakes,
-      ...forFaults,
+      rpc: forFaults.rpc,
+      held: forFaults.held,
       due: (atNs: number) => watch?.({ kind: 'due', id, atNs }),
       lose: () => {
         watch?.({ kind: 'lost', id, reason: 'link' });
@@ -158,9 +159,12 @@ export class CourseNetwork {
   }
 
   #randomOf(from: CourseNode, to: CourseNode): Random {
-    const name = `network ${from.id} ${to.id}`;
-    const random = this.#randoms.get(name) ?? seededRandom(forkSeed(this.#context.seed, name));
-    this.#randoms.set(name, random);
+    const flow = this.#links.flow(from.id, to.id);
+    let random = this.#randoms.get(flow);
+    if (random === undefined) {
+      random = seededRandom(forkSeed(this.#context.seed, `network ${from.id} ${to.id}`));
+      this.#randoms.set(flow, random);
+    }
     return random;
   }
 }

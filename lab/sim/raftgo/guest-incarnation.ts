@@ -3,7 +3,7 @@ import type { EndpointRequest } from '../../adapters/endpoint.ts';
 import { findException } from '../../results/report/find-exception.ts';
 import { GuestEnded, type Guest, type GuestProgram } from '../guest/guest.ts';
 import { openGuest } from '../guest/open-guest.ts';
-import { clientEvent, parseResponse, type Effect, type GuestEvent } from '../guest/protocol.ts';
+import { clientEvent, formatEvent, parseResponse, type Effect, type GuestEvent } from '../guest/protocol.ts';
 import { linesIn } from '../guest/stack-lines.ts';
 import type { HttpReply } from '../world/sim-node.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
@@ -60,12 +60,12 @@ export class GuestIncarnation implements Incarnation {
     if (input.kind === 'timer') this.#tick();
     else if (input.kind === 'client') this.#serve(input.id, input.request);
     else if (input.line !== undefined) {
-      const message = JSON.parse(Buffer.from(input.line).toString()) as { readonly id?: unknown };
-      if (input.kind === 'request') this.#peerIds.set(input.id, message.id);
-      this.#events.push({
-        event: input.kind,
-        message: input.kind === 'request' ? { ...message, id: input.id } : message,
-      });
+      const message = JSON.parse(Buffer.from(input.line).toString()) as { id?: unknown };
+      if (input.kind === 'request') {
+        this.#peerIds.set(input.id, message.id);
+        message.id = input.id;
+      }
+      this.#events.push({ event: input.kind, message });
     }
     for (let event; this.#carryOutEffects() && (event = this.#events.shift()) !== undefined;)
       this.#handle(event);
@@ -118,7 +118,7 @@ export class GuestIncarnation implements Incarnation {
       path: request.path,
       dueNs: this.#host.context.time.nowNs() + clientTimeoutNs,
     });
-    if (typeof event === 'object') this.#events.push({ ...event, client });
+    if (typeof event === 'object') this.#events.push(Object.assign(event, { client }));
     else
       this.#reply(client, problemStatus[event], { type: event, title: event, status: problemStatus[event] });
   }
@@ -139,7 +139,7 @@ export class GuestIncarnation implements Incarnation {
 
   #exchange(event: GuestEvent): string {
     const { context, output } = this.#host;
-    const line = JSON.stringify({ ...event, now: context.time.nowNs() / nsPerMs });
+    const line = formatEvent(event, context.time.nowNs() / nsPerMs);
     try {
       return this.#guest.exchange(line, (text) => output.write(text));
     } catch (error) {

@@ -22,7 +22,7 @@ export interface Packet {
   /** Set if `message` faults can select the packet. They do so when it arrives, and may deliver it twice. */
   readonly rpc?: { readonly request: RequestKind; readonly isResponse: boolean } | undefined;
   /** Called if a `message` fault holds the packet. */
-  readonly held?: () => void;
+  readonly held?: (() => void) | undefined;
   readonly deliver: () => void;
   /** Called if the packet is lost after it was sent. */
   readonly lose?: () => void;
