@@ -1,6 +1,7 @@
 /**
  * Translates the messages of simulated nodes that use their own protocol into the RPCs of `docs/rpc.md`. The result is
- * exact only on a network that keeps their order. `world/rpc-connections.ts` has no such limit.
+ * exact only on a network that keeps their order. `world/rpc-connections.ts` has no such limit, but it changes what
+ * the nodes receive, and so the run of each seed. This class only listens.
  */
 import type { Message } from '@raft-lab/node/core/messages.ts';
 import { RpcCodec } from '@raft-lab/node/transport/rpc/codec.ts';

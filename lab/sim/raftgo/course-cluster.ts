@@ -1,21 +1,17 @@
 /** A cluster of a student's Raft on a virtual clock, network and disks. It is fully determined by its seed. */
-import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
-import type { Endpoint } from '../../adapters/endpoint.ts';
-import { NodeStartError, type AccessPath, type Cluster, type NodeExit } from '../../cluster/cluster.ts';
+import { NodeStartError, type Cluster, type NodeExit } from '../../cluster/cluster.ts';
 import type { PeerEvents, PeerSimulator } from '../../adapters/peers/peer-simulator.ts';
 import type { TestTarget } from '../../conformance/runner/test-runner.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { stacksMark } from '../../formats/history/stacks.ts';
-import { stallMsMax, type DiskFailure } from '../../formats/plan/plan.ts';
 import type { Skip } from '../../support/check-outcome.ts';
-import { LabError } from '../../support/lab-error.ts';
 import { zeroCounts } from '../counters.ts';
 import { isGuest } from '../guest/guest.ts';
 import { RunDigest } from '../run-digest.ts';
 import { randomFraction, realConditions } from '../world/conditions.ts';
-import { SimEndpoint } from '../world/sim-endpoint.ts';
 import { SimLinks } from '../world/sim-links.ts';
-import { nsPerMs, VirtualTime } from '../world/virtual-time.ts';
+import { VirtualCluster } from '../world/virtual-cluster.ts';
+import { nsPerMs } from '../world/virtual-time.ts';
 import type { WorldEvent } from '../world/world-event.ts';
 import type { CourseClusterOptions, CourseContext, Observations } from './course-context.ts';
 import { CourseNetwork } from './course-network.ts';
@@ -28,7 +24,7 @@ import { Usage } from './limits.ts';
 
 const readyTimeoutMs = 10_000;
 /** A kill that is meant to interrupt the node comes after one of its next few flushes or messages. */
-const interrupting = { effectsMax: 4, withinMs: 300 };
+const effectsBeforeKillMax = 4;
 /** A lock counts as deadlocked if it has been held this long without faults. A lost RPC takes less than half. */
 const deadlockNs = 5e9;
 
@@ -62,23 +58,15 @@ export function courseSingleNode(program: SimulatedProgram, seed: number, record
     );
 }
 
-export class CourseCluster implements Cluster {
-  readonly kind = 'sim';
+export class CourseCluster extends VirtualCluster<CourseNode> implements Cluster {
   readonly token = clusterToken;
-  readonly diskFaultsSkipped = undefined;
-  readonly nodes: readonly NodeId[];
-  readonly clock = new VirtualTime();
   readonly links: SimLinks;
   readonly timingSkipped: Skip | undefined;
   readonly exceededLimit: Promise<ExceededLimit>;
   /** Complete once the cluster is disposed. */
   readonly observed: Observations;
   readonly #context: CourseContext;
-  readonly #random: Random;
   readonly #network: CourseNetwork;
-  readonly #nodes: ReadonlyMap<NodeId, CourseNode>;
-  readonly #endpoints = new Map<string, Endpoint>();
-  readonly #exitListeners: ((exit: NodeExit) => void)[] = [];
   readonly #exceeded = Promise.withResolvers<ExceededLimit>();
   #limit: ExceededLimit | undefined;
   #fakePeers: CoursePeers | undefined;
@@ -86,9 +74,9 @@ export class CourseCluster implements Cluster {
   #calmSinceNs = 0;
 
   constructor({ stalls = 'all', ...options }: CourseClusterOptions) {
+    super(options, 'endpoint');
     const { seed, nodes, conditions, program } = options;
     const time = this.clock;
-    this.nodes = nodes;
     this.exceededLimit = this.#exceeded.promise;
     this.timingSkipped =
       (stalls !== 'none' && !isGuest(program)) || conditions.network.lost + conditions.network.reordered > 0
@@ -115,13 +103,12 @@ export class CourseCluster implements Cluster {
       isFaulty: false,
       allowsStall: (id) => stalls === 'all' || allowed.has(id),
     };
-    this.#random = seededRandom(forkSeed(seed, 'cluster'));
     const emit = (event: WorldEvent): void => (event.kind === 'cut' ? options.watch?.(event) : undefined);
     const linkContext = { seed, time, conditions, counts: zeroCounts(), emit };
     this.links = new SimLinks(linkContext, [...nodes, 'clients'], () => this.#stopFaults());
     this.#network = new CourseNetwork(this.#context, this.links);
     const events = this.#nodeEvents();
-    this.#nodes = new Map(nodes.map((id) => [id, new CourseNode(id, this.#context, events)]));
+    for (const id of nodes) this.nodesById.set(id, new CourseNode(id, this.#context, events));
   }
 
   /** The first limit that a node exceeded. */
@@ -141,16 +128,14 @@ export class CourseCluster implements Cluster {
   }
 
   outputOf(node: NodeId): CourseNode['output'] {
-    return this.#node(node).output;
+    return this.node(node).output;
   }
 
-  async start(id: NodeId): Promise<void> {
-    const node = this.#node(id);
-    if (node.state !== 'down')
-      throw new LabError('environment', `${id} is already running. Kill or stop it first.`);
+  protected async boot(node: CourseNode): Promise<void> {
+    const { id } = node;
     const [min, max] = this.#context.conditions.startMs;
     const problem = await new Promise<NodeStartError['reason'] | undefined>((resolve) => {
-      this.clock.after((min + randomFraction(this.#random) * (max - min)) * nsPerMs, () => {
+      this.clock.after((min + randomFraction(this.random) * (max - min)) * nsPerMs, () => {
         const timeout = this.clock.after(readyTimeoutMs * nsPerMs, () => {
           resolve('not-ready');
           node.findDeadlocks(this.clock.nowNs() - deadlockNs);
@@ -173,7 +158,7 @@ export class CourseCluster implements Cluster {
   }
 
   stop(id: NodeId): Promise<void> {
-    return this.#with(id, (node) => {
+    return this.change(id, (node) => {
       // A test case kills its node before it disposes of the cluster.
       if (this.#fakePeers !== undefined && this.#context.recordsStacks === true) this.#findDeadlocks(node);
       node.end();
@@ -182,28 +167,24 @@ export class CourseCluster implements Cluster {
 
   /** Some kills are delayed until just after one of the node's next flushes or messages, unless an event triggered them. */
   kill(id: NodeId): Promise<void> {
-    const node = this.#node(id);
+    const node = this.node(id);
     const { isFaulty, conditions } = this.#context;
-    const isTriggered = this.#network.triggeredAtNs === this.clock.nowNs();
-    if (node.state !== 'up' || isTriggered || !isFaulty || !this.#random.chance(conditions.killDuringWrite))
+    const isTriggered = this.links.hasJustTriggered;
+    if (node.state !== 'up' || isTriggered || !isFaulty || !this.random.chance(conditions.killDuringWrite))
       return this.stop(id);
-    return new Promise((resolve) => {
-      const end = (): void => {
-        timeout.run = null;
-        node.end();
-        this.clock.settled();
-        resolve();
-      };
-      const timeout = this.clock.after(interrupting.withinMs * nsPerMs, end);
-      let effects = this.#random.int(1, interrupting.effectsMax);
-      node.onEffect = () => {
-        if (--effects === 0) end();
-      };
-    });
+    let effects = this.random.int(1, effectsBeforeKillMax);
+    return this.interrupt(
+      () => node.end(),
+      (killNow) => {
+        node.onEffect = () => {
+          if (--effects === 0) killNow();
+        };
+      },
+    );
   }
 
   quit(id: NodeId): Promise<void> {
-    return this.#with(id, (node) => {
+    return this.change(id, (node) => {
       this.#findDeadlocks(node);
       node.output.note(`${stacksMark}\n${node.dumpStacks()}`);
       node.end();
@@ -212,53 +193,7 @@ export class CourseCluster implements Cluster {
 
   async cutPower(id: NodeId): Promise<void> {
     await this.kill(id);
-    this.#node(id).disk.cutPower();
-  }
-
-  stallDisk(id: NodeId): Promise<void> {
-    return this.#with(id, ({ disk }) => (disk.stalledUntilNs = this.clock.nowNs() + stallMsMax * nsPerMs));
-  }
-
-  resumeDisk(id: NodeId): Promise<void> {
-    return this.#with(id, ({ disk }) => (disk.stalledUntilNs = 0));
-  }
-
-  failDisk(id: NodeId, how: DiskFailure): Promise<void> {
-    return this.#with(id, ({ disk }) => (disk.failure = how));
-  }
-
-  pause(id: NodeId): Promise<void> {
-    return this.#with(id, (node) => node.pause());
-  }
-
-  resume(id: NodeId): Promise<void> {
-    return this.#with(id, (node) => node.resume());
-  }
-
-  wipe(id: NodeId): Promise<void> {
-    if (this.#node(id).state === 'down') return this.#with(id, ({ disk }) => disk.files.clear());
-    return Promise.reject(
-      new LabError('environment', `Cannot wipe the disk of ${id} while it is running. Kill it first.`),
-    );
-  }
-
-  endpoint(id: NodeId, via: AccessPath): Endpoint {
-    const name = `endpoint ${via} ${id}`;
-    const endpoint =
-      this.#endpoints.get(name) ??
-      new SimEndpoint({
-        time: this.clock,
-        links: this.links,
-        node: this.#node(id),
-        via,
-        random: seededRandom(forkSeed(this.#context.seed, name)),
-      });
-    this.#endpoints.set(name, endpoint);
-    return endpoint;
-  }
-
-  onExit(listener: (exit: NodeExit) => void): void {
-    this.#exitListeners.push(listener);
+    this.node(id).disk.cutPower();
   }
 
   output(id: NodeId): Promise<string> {
@@ -270,7 +205,7 @@ export class CourseCluster implements Cluster {
   }
 
   playPeers(id: NodeId, events: PeerEvents): Promise<PeerSimulator> {
-    this.#fakePeers = new CoursePeers(this.clock, this.#node(id), events);
+    this.#fakePeers = new CoursePeers(this.clock, this.node(id), events);
     return Promise.resolve(this.#fakePeers);
   }
 
@@ -278,13 +213,9 @@ export class CourseCluster implements Cluster {
     return Promise.resolve(new Map(this.#network.bytesSent));
   }
 
-  diskBytes(id: NodeId): Promise<number | undefined> {
-    return Promise.resolve(this.#node(id).disk.bytes);
-  }
-
   [Symbol.asyncDispose](): Promise<void> {
     this.clock.stop();
-    for (const node of this.#nodes.values()) {
+    for (const node of this.nodesById.values()) {
       this.#findDeadlocks(node);
       node.end();
     }
@@ -292,14 +223,10 @@ export class CourseCluster implements Cluster {
   }
 
   #nodeEvents(): NodeEvents {
-    const report = ({ id, output }: CourseNode, exit: Pick<NodeExit, 'code' | 'limit'>): void => {
-      for (const listener of this.#exitListeners)
-        listener({ ...exit, node: id, signal: null, output: output.tail });
-      this.clock.settled();
-    };
+    const report = ({ id, output }: CourseNode, exit: Pick<NodeExit, 'code' | 'limit'>): void => this.reportExit({ ...exit, node: id, signal: null, output: output.tail });
     return {
       send: (from, peer, line, stack) => {
-        const to = this.#nodes.get(peer ?? '');
+        const to = this.nodesById.get(peer ?? '');
         if (to === undefined || to === from) return;
         if (this.#fakePeers === undefined) this.#network.call(from, to, line, stack);
         else this.#fakePeers.take(to.id, line);
@@ -309,10 +236,10 @@ export class CourseCluster implements Cluster {
         this.#limit ??= limit;
         this.#exceeded.resolve(limit);
         this.clock.settled();
-        for (const node of this.#nodes.values()) node.end();
+        for (const node of this.nodesById.values()) node.end();
         // A run watches `exceededLimit`. A conformance test treats the node like one that a real cluster killed.
         if (this.#fakePeers !== undefined)
-          report(this.#node(limit.node), { code: null, limit: limit.message });
+          report(this.node(limit.node), { code: null, limit: limit.message });
       },
     };
   }
@@ -325,16 +252,5 @@ export class CourseCluster implements Cluster {
   #findDeadlocks(node: CourseNode): void {
     const sinceNs = this.clock.nowNs() - deadlockNs;
     if (this.#calmSinceNs <= sinceNs) node.findDeadlocks(sinceNs);
-  }
-
-  #with(id: NodeId, change: (node: CourseNode) => unknown): Promise<void> {
-    change(this.#node(id));
-    return Promise.resolve();
-  }
-
-  #node(id: NodeId): CourseNode {
-    const node = this.#nodes.get(id);
-    if (node === undefined) throw new LabError('environment', `${id} is not a node of this cluster.`);
-    return node;
   }
 }

@@ -30,8 +30,6 @@ interface BridgeFields {
 
 export class CourseNetwork {
   readonly bytesSent = new Map<NodeId, number>();
-  /** When a message last triggered a step. */
-  triggeredAtNs: number | undefined;
   readonly #context: CourseContext;
   readonly #links: SimLinks;
   /** One stream for each sender and receiver, so that a message does not change the delays on other links. */
@@ -80,8 +78,7 @@ export class CourseNetwork {
         return;
       }
       const fields = this.#read(to, response);
-      const parsed =
-        call && fields.unmapped === undefined ? parseRpcResponse(fields) : undefined;
+      const parsed = call && fields.unmapped === undefined ? parseRpcResponse(fields) : undefined;
       if (parsed !== undefined)
         this.#capture({ time: time.nowNs(), re: id, answer: compactResponse(parsed) });
       // The course's `Call` has no timeout of its own, so it returns a response however late that is.
@@ -105,7 +102,7 @@ export class CourseNetwork {
 
   #capture(line: MessageLine): void {
     this.#context.observed.messages.push(line);
-    if (this.#links.announce(line)) this.triggeredAtNs = line.time;
+    this.#links.announce(line);
   }
 
   /** Parses a line, and adds it to the digest. A line that the lab cannot interpret leaves a gap in the capture. */

@@ -5,7 +5,7 @@ import type { EndpointRequest } from '../../adapters/endpoint.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { isGuest } from '../guest/guest.ts';
 import type { ScheduledEvent } from '../world/event-queue.ts';
-import type { HttpReply } from '../world/sim-node.ts';
+import type { HttpReply } from '../world/sim-endpoint.ts';
 import type { ProcessState } from '../world/world-event.ts';
 import type { CourseContext } from './course-context.ts';
 import type { ExceededLimit, GoStack } from './course-run.ts';
@@ -107,11 +107,10 @@ export class CourseNode {
   }
 
   pause(): void {
-    if (this.#state === 'up') this.#enter('paused');
+    this.#enter('paused');
   }
 
   resume(): void {
-    if (this.#state !== 'paused') return;
     this.#enter('up');
     for (const step of this.#deferred.splice(0)) this.#context.time.after(0, step);
   }

@@ -1,6 +1,6 @@
 /** Runs a student's Go module as a node: translates between the simulator and the module's frames. */
 import type { EndpointRequest } from '../../adapters/endpoint.ts';
-import type { HttpReply } from '../world/sim-node.ts';
+import type { HttpReply } from '../world/sim-endpoint.ts';
 import { traitsPath, type CourseProgram } from './course-program.ts';
 import type { SourceLine } from './course-run.ts';
 import { Frame } from './frames.ts';

@@ -5,7 +5,7 @@ import { GuestEnded, type Guest, type GuestProgram } from '../guest/guest.ts';
 import { openGuest } from '../guest/open-guest.ts';
 import { clientEvent, formatEvent, parseResponse, type Effect, type GuestEvent } from '../guest/protocol.ts';
 import { linesIn } from '../guest/stack-lines.ts';
-import type { HttpReply } from '../world/sim-node.ts';
+import type { HttpReply } from '../world/sim-endpoint.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
 import type { SourceLine } from './course-run.ts';
 import { GuestObserver } from './guest-observer.ts';

@@ -1,7 +1,7 @@
 /** One life of a node's code, from its start to its end. It is a Go module or a guest. */
 import type { EndpointRequest } from '../../adapters/endpoint.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import type { HttpReply } from '../world/sim-node.ts';
+import type { HttpReply } from '../world/sim-endpoint.ts';
 import type { CourseContext } from './course-context.ts';
 import type { GoStack, SourceLine } from './course-run.ts';
 import type { MemoryDisk } from './memory-disk.ts';

@@ -1,5 +1,6 @@
 /** The data folder of a node, in memory. Creating, renaming and removing a file are durable at once. */
-import type { DiskFailure } from '../../formats/plan/plan.ts';
+import { stallMsMax, type DiskFailure } from '../../formats/plan/plan.ts';
+import { nsPerMs } from '../world/virtual-time.ts';
 
 /** The arrays are never changed, so that both fields can share one. */
 export interface DiskFile {
@@ -52,6 +53,22 @@ export class MemoryDisk {
     changed.set(data, offset);
     file.data = changed;
     return undefined;
+  }
+
+  stall(nowNs: number): void {
+    this.stalledUntilNs = nowNs + stallMsMax * nsPerMs;
+  }
+
+  resume(): void {
+    this.stalledUntilNs = 0;
+  }
+
+  fail(how: DiskFailure): void {
+    this.failure = how;
+  }
+
+  wipe(): void {
+    this.files.clear();
   }
 
   cutPower(): void {

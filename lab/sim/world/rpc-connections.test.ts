@@ -3,7 +3,7 @@ import { RpcConnections, type Payload } from './rpc-connections.ts';
 import { VirtualTime } from './virtual-time.ts';
 
 function connect() {
-  const rpc = new RpcConnections(new VirtualTime(), { announce: () => false });
+  const rpc = new RpcConnections(new VirtualTime(), { announce: () => undefined });
   return {
     rpc,
     append: (index: number) =>

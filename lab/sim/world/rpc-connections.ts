@@ -28,8 +28,6 @@ interface SentRequest {
 
 export class RpcConnections {
   readonly captured: MessageLine[] = [];
-  /** When a message last triggered a step. */
-  triggeredAtNs: number | undefined;
   readonly #time: VirtualTime;
   readonly #links: Pick<SimLinks, 'announce'>;
   /** Each node's codecs, by peer. */
@@ -81,7 +79,7 @@ export class RpcConnections {
 
   #capture(line: MessageLine): void {
     this.captured.push(line);
-    if (this.#links.announce(line)) this.triggeredAtNs = line.time;
+    this.#links.announce(line);
   }
 
   #codecOf(node: NodeId, peer: NodeId): RpcCodec {

@@ -2,15 +2,12 @@
  * A cluster of reference nodes on a virtual clock, network and disks. It runs in one thread, and is fully
  * determined by its seed.
  */
-import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
+import { forkSeed } from '@raft-lab/workloads';
 import { raftRules, type Rules } from '@raft-lab/node/core/rules.ts';
-import type { Cluster, ClusterOptions, AccessPath, DamageData, NodeExit } from '../../cluster/cluster.ts';
-import type { Endpoint } from '../../adapters/endpoint.ts';
+import type { Cluster, ClusterOptions, DamageData } from '../../cluster/cluster.ts';
 import type { PeerEvents, PeerSimulator } from '../../adapters/peers/peer-simulator.ts';
-import { LabError } from '../../support/lab-error.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { MessageLine } from '../../formats/history/messages.ts';
-import type { DiskFailure } from '../../formats/plan/plan.ts';
 import { raftRuleNames } from '../../check/rules/rules.ts';
 import type { Leader, ReportViolation } from '../../check/invariants/full-view/cluster-checker.ts';
 import { ViolationError, type SimViolation } from '../../check/invariants/violation.ts';
@@ -21,13 +18,13 @@ import { SimInvariants } from '../invariants/sim-invariants.ts';
 import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
 import { PeerNetwork } from './peer-network.ts';
 import { RpcConnections } from './rpc-connections.ts';
-import { SimEndpoint } from './sim-endpoint.ts';
 import { SimLinks } from './sim-links.ts';
 import { SimNode } from './sim-node.ts';
 import { SimPeers } from './sim-peers.ts';
 import { spareNames, SpareMachine } from './spare-machine.ts';
 import type { SimContext } from './sim-context.ts';
-import { nsPerMs, VirtualTime } from './virtual-time.ts';
+import { VirtualCluster } from './virtual-cluster.ts';
+import { nsPerMs } from './virtual-time.ts';
 import { mutantImplementations } from '../mutant-implementations.ts';
 import type { World } from './world.ts';
 import type { WorldEvent, WorldListener } from './world-event.ts';
@@ -66,8 +63,6 @@ const ticksPerHeartbeat = 2;
  * nodes, because simulated runs are short.
  */
 const catchUpMs = 5_000;
-/** A kill that is meant to interrupt a disk write waits at most this long for the node to start one. */
-const killWithinMs = 300;
 /**
  * After the faults stop, the simulator restores the initial voters. These are the timeout and the polling
  * interval of the wait for that change.
@@ -75,13 +70,9 @@ const killWithinMs = 300;
 const restoreTimeoutMs = 2 * catchUpMs;
 const restorePollMs = 20;
 
-export class SimCluster implements Cluster {
-  readonly kind = 'sim';
-  readonly nodes: readonly NodeId[];
-  readonly clock = new VirtualTime();
+export class SimCluster extends VirtualCluster<SimNode> implements Cluster {
   readonly links: SimLinks;
   readonly token: string;
-  readonly diskFaultsSkipped = undefined;
   readonly timingSkipped: Cluster['timingSkipped'];
   readonly counts: Counts = zeroCounts();
   /**
@@ -91,24 +82,19 @@ export class SimCluster implements Cluster {
   readonly rules: Rules;
   readonly #options: SimOptions;
   readonly #mutant: World['mutant'];
-  readonly #random: Random;
   readonly #network: PeerNetwork;
   readonly #rpc: RpcConnections | undefined;
-  readonly #nodes = new Map<NodeId, SimNode>();
-  readonly #endpoints = new Map<string, SimEndpoint>();
-  readonly #exitListeners: ((exit: NodeExit) => void)[] = [];
   readonly #listeners: WorldListener[] = [];
   readonly #churn: Churn | null;
   readonly #damaged = new Set<NodeId>();
   #violation: SimViolation | undefined;
 
   constructor(options: SimOptions) {
+    super(options, 'door');
     const { seed, nodes, conditions } = options;
     this.#options = options;
     this.#mutant = options.mutant && { ...mutantImplementations.get(options.mutant.name), ...options.mutant };
     this.rules = { ...raftRules, ...this.#mutant?.rules };
-    this.#random = seededRandom(forkSeed(seed, 'cluster'));
-    this.nodes = nodes;
     this.timingSkipped = options.timingSkipped;
     const { churnEveryMs, wipeEveryMs } = conditions;
     const spares = wipeEveryMs === null ? [] : spareNames;
@@ -117,12 +103,12 @@ export class SimCluster implements Cluster {
     const context = { seed, time: this.clock, conditions, counts: this.counts, emit: this.#emit };
     this.links = new SimLinks(context, [...names, 'clients'], () => this.#stopFaults());
     this.#rpc = options.usesRpc === true ? new RpcConnections(this.clock, this.links) : undefined;
-    this.#network = new PeerNetwork(context, this.links, this.#nodes, this.#rpc);
+    this.#network = new PeerNetwork(context, this.links, this.nodesById, this.#rpc);
     const world = this.#world(context, names);
     const simulated = (some: readonly NodeId[]): SimNode[] =>
       some.map((name) => {
         const node = new SimNode(name, world);
-        this.#nodes.set(name, node);
+        this.nodesById.set(name, node);
         return node;
       });
     const planNodes = simulated(nodes);
@@ -141,11 +127,9 @@ export class SimCluster implements Cluster {
     return this.#rpc?.captured ?? [];
   }
 
-  start(node: NodeId): Promise<void> {
-    const found = this.#node(node);
-    if (found.state !== 'down') return misuse(`${node} is already running. Kill or stop it first.`);
+  protected boot(node: SimNode): Promise<void> {
     return new Promise((resolve) => {
-      found.start(() => {
+      node.start(() => {
         this.clock.settled();
         resolve();
       });
@@ -153,7 +137,7 @@ export class SimCluster implements Cluster {
   }
 
   stop(node: NodeId): Promise<void> {
-    this.#node(node).end(`${node} stops`);
+    this.node(node).end(`${node} stops`);
     return Promise.resolve();
   }
 
@@ -165,67 +149,10 @@ export class SimCluster implements Cluster {
     return this.#end(node, true);
   }
 
-  stallDisk(node: NodeId): Promise<void> {
-    this.#node(node).disk.stall();
-    return Promise.resolve();
-  }
-
-  resumeDisk(node: NodeId): Promise<void> {
-    this.#node(node).disk.resume();
-    return Promise.resolve();
-  }
-
-  failDisk(node: NodeId, how: DiskFailure): Promise<void> {
-    this.#node(node).disk.fail(how);
-    return Promise.resolve();
-  }
-
-  pause(node: NodeId): Promise<void> {
-    const found = this.#node(node);
-    // The node may have just crashed, which leaves nothing to pause.
-    if (found.state === 'up') found.pause();
-    return Promise.resolve();
-  }
-
-  resume(node: NodeId): Promise<void> {
-    const found = this.#node(node);
-    if (found.state === 'paused') found.resume();
-    return Promise.resolve();
-  }
-
-  wipe(node: NodeId): Promise<void> {
-    const found = this.#node(node);
-    if (found.state !== 'down')
-      return misuse(`Cannot wipe the disk of ${node} while it is running. Kill it first.`);
-    found.disk.wipe();
-    return Promise.resolve();
-  }
-
   async damage(node: NodeId, damage: DamageData): ReturnType<DamageData> {
-    const result = await damage(this.#node(node).disk.stored);
+    const result = await damage(this.node(node).disk.stored);
     if (typeof result !== 'string') this.#damaged.add(node);
     return result;
-  }
-
-  endpoint(node: NodeId, via: AccessPath): Endpoint {
-    const name = `${via} ${node}`;
-    const cachedEndpoint = this.#endpoints.get(name);
-    if (cachedEndpoint !== undefined) return cachedEndpoint;
-    const endpoint = new SimEndpoint({
-      time: this.clock,
-      // Keep the text of this label. The seed for the random delays is derived from it, so changing it would
-      // change every simulated run.
-      random: seededRandom(forkSeed(this.#options.seed, `door ${name}`)),
-      links: this.links,
-      node: this.#node(node),
-      via,
-    });
-    this.#endpoints.set(name, endpoint);
-    return endpoint;
-  }
-
-  onExit(listener: (exit: NodeExit) => void): void {
-    this.#exitListeners.push(listener);
   }
 
   /** Calls `listener` for every future event of the simulation. */
@@ -234,7 +161,7 @@ export class SimCluster implements Cluster {
   }
 
   output(node: NodeId): Promise<string> {
-    return Promise.resolve(this.#node(node).output);
+    return Promise.resolve(this.node(node).output);
   }
 
   log(node: NodeId): Promise<string> {
@@ -243,7 +170,7 @@ export class SimCluster implements Cluster {
 
   freezeFaults(isFrozen: boolean): void {
     this.#network.stopFaults(isFrozen);
-    for (const { disk } of this.#nodes.values()) disk.stopFaults(isFrozen);
+    for (const { disk } of this.nodesById.values()) disk.stopFaults(isFrozen);
   }
 
   async atRest(): Promise<void> {
@@ -258,7 +185,7 @@ export class SimCluster implements Cluster {
   }
 
   playPeers(node: NodeId, events: PeerEvents): Promise<PeerSimulator> {
-    const peers = new SimPeers(this.clock, node, this.#node(node), events);
+    const peers = new SimPeers(this.clock, node, this.node(node), events);
     this.#network.setFakePeers(peers);
     return Promise.resolve(peers);
   }
@@ -266,10 +193,6 @@ export class SimCluster implements Cluster {
   peerBytesSent(): Promise<ReadonlyMap<NodeId, number>> {
     const planNodes = [...this.#network.bytesSent].filter(([node]) => this.nodes.includes(node));
     return Promise.resolve(new Map(planNodes));
-  }
-
-  diskBytes(node: NodeId): Promise<number | undefined> {
-    return Promise.resolve(this.#node(node).disk.bytes);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -282,27 +205,23 @@ export class SimCluster implements Cluster {
    * so that it happens during or just after that write. A kill that an event triggered is never delayed.
    */
   #end(node: NodeId, isPowerCut: boolean): Promise<void> {
-    const found = this.#node(node);
-    const isTriggered = this.#rpc?.triggeredAtNs === this.clock.nowNs();
-    if (!found.isUp || isTriggered || this.#random.chance(1 - this.#options.conditions.killDuringWrite)) {
+    const found = this.node(node);
+    if (
+      !found.isUp ||
+      this.links.hasJustTriggered ||
+      this.random.chance(1 - this.#options.conditions.killDuringWrite)
+    ) {
       found.end(undefined, isPowerCut);
       return Promise.resolve();
     }
-    return new Promise((resolve) => {
-      let done = false;
-      const end = (): void => {
-        if (done) return;
-        done = true;
-        found.end(undefined, isPowerCut);
-        this.clock.settled();
-        resolve();
-      };
-      const [, typicalMs] = this.#options.conditions.disk.flushMs;
-      found.disk.onNextWrite(() =>
-        this.clock.after(randomFraction(this.#random) * 2 * typicalMs * nsPerMs, end),
-      );
-      this.clock.after(killWithinMs * nsPerMs, end);
-    });
+    const [, typicalMs] = this.#options.conditions.disk.flushMs;
+    return this.interrupt(
+      () => found.end(undefined, isPowerCut),
+      (killNow) =>
+        found.disk.onNextWrite(() =>
+          this.clock.after(randomFraction(this.random) * 2 * typicalMs * nsPerMs, killNow),
+        ),
+    );
   }
 
   #world(context: SimContext, names: readonly NodeId[]): World {
@@ -318,7 +237,7 @@ export class SimCluster implements Cluster {
     };
     return {
       ...context,
-      invariants: new SimInvariants(this.counts, voters, (node) => this.#node(node).disk, report),
+      invariants: new SimInvariants(this.counts, voters, (node) => this.node(node).disk, report),
       report,
       network: this.#network,
       nodes: names,
@@ -344,7 +263,7 @@ export class SimCluster implements Cluster {
   };
 
   *#leaders(): Iterable<Leader> {
-    for (const { id, running } of this.#nodes.values()) {
+    for (const { id, running } of this.nodesById.values()) {
       const status = running?.monitor.status;
       if (running !== null && status?.role === 'leader')
         yield { node: id, term: status.term, log: running.monitor.log };
@@ -352,7 +271,7 @@ export class SimCluster implements Cluster {
   }
 
   #isChanging(): boolean {
-    for (const { running } of this.#nodes.values()) if (running?.monitor.isChanging === true) return true;
+    for (const { running } of this.nodesById.values()) if (running?.monitor.isChanging === true) return true;
     return false;
   }
 
@@ -367,7 +286,7 @@ export class SimCluster implements Cluster {
 
   #failed(node: NodeId, error: unknown): void {
     // A node is allowed to exit when its disk rejects a write.
-    if (this.#nodes.get(node)?.disk.isFailing === true && !(error instanceof ViolationError)) return;
+    if (this.nodesById.get(node)?.disk.isFailing === true && !(error instanceof ViolationError)) return;
     const message = error instanceof Error ? error.message : String(error);
     const violated = error instanceof ViolationError ? error.violation.rule : undefined;
     const rule = raftRuleNames.find((name) => name === violated) ?? 'core';
@@ -376,18 +295,6 @@ export class SimCluster implements Cluster {
     // Do not report an exit of the spare machine to the test runner, which knows only the nodes of the plan.
     // The violation recorded above still fails the run.
     if (!this.nodes.includes(node)) return;
-    const exit: NodeExit = { node, code: 1, signal: null, output: this.#node(node).output };
-    for (const listener of this.#exitListeners) listener(exit);
-    this.clock.settled();
+    this.reportExit({ node, code: 1, signal: null, output: this.node(node).output });
   }
-
-  #node(node: NodeId): SimNode {
-    const found = this.#nodes.get(node);
-    if (found === undefined) throw new LabError('environment', `${node} is not a node of this cluster.`);
-    return found;
-  }
-}
-
-function misuse(message: string): Promise<never> {
-  return Promise.reject(new LabError('environment', message));
 }

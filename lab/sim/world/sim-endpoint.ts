@@ -11,10 +11,10 @@ import {
   type EndpointErrorCode,
   type EndpointRequest,
 } from '../../adapters/endpoint.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import { randomFraction } from './conditions.ts';
 import type { Packet } from './sim-flow.ts';
 import type { SimLinks } from './sim-links.ts';
-import type { HttpReply, SimNode } from './sim-node.ts';
 import { nsPerMs, type VirtualTime } from './virtual-time.ts';
 
 const delayMsMin = 0.05;
@@ -22,11 +22,21 @@ const delayMsMax = 0.5;
 /** Approximate size of the HTTP headers. */
 const headerBytes = 200;
 
+/** `closed` means that the connection closed without a response. */
+export type HttpReply = EndpointResponse | 'closed';
+
+export interface HttpServer {
+  readonly id: NodeId;
+  /** Whether connections succeed. */
+  readonly isUp: boolean;
+  serve(request: EndpointRequest, reply: (reply: HttpReply) => void): void;
+}
+
 export interface SimEndpointOptions {
   readonly time: VirtualTime;
   readonly random: Random;
   readonly links: SimLinks;
-  readonly node: Pick<SimNode, 'id' | 'isUp' | 'serve'>;
+  readonly node: HttpServer;
   readonly via: AccessPath;
 }
 

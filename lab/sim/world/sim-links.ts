@@ -18,6 +18,7 @@ export class SimLinks implements Links {
   readonly #world: SimContext;
   readonly #messageFaults = new Map<string, MessageFault>();
   #listener: MessageListener | undefined;
+  #triggeredAtNs: number | undefined;
 
   /**
    * @param ends the endpoints. Every pair of them gets a link.
@@ -49,11 +50,16 @@ export class SimLinks implements Links {
     return Promise.resolve();
   }
 
-  /** The network calls this when a node sends a message. Returns whether the message triggers a step. */
-  announce(line: MessageLine): boolean {
-    const triggers = this.#listener?.(line) === true;
-    if (triggers) this.#world.time.settled();
-    return triggers;
+  /** The network calls this when a node sends a message. */
+  announce(line: MessageLine): void {
+    if (this.#listener?.(line) !== true) return;
+    this.#triggeredAtNs = line.time;
+    this.#world.time.settled();
+  }
+
+  /** Whether a message has triggered a fault at this instant. */
+  get hasJustTriggered(): boolean {
+    return this.#triggeredAtNs === this.#world.time.nowNs();
   }
 
   hasMet(name: string): Promise<boolean> {

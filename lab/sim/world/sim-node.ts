@@ -5,7 +5,6 @@
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 import { votersOnly } from '@raft-lab/node/core/configuration.ts';
 import type { Message } from '@raft-lab/node/core/messages.ts';
-import type { HttpResponse } from '@raft-lab/node/http/exchange.ts';
 import { compose } from '@raft-lab/node/mutants/mutant.ts';
 import { referenceComposition, type Composition } from '@raft-lab/node/runtime/composition.ts';
 import { Node } from '@raft-lab/node/runtime/node.ts';
@@ -20,10 +19,8 @@ import { withClockStops } from './clock-stops.ts';
 import { SimDisk } from './sim-disk.ts';
 import { nsPerMs } from './virtual-time.ts';
 import type { World } from './world.ts';
+import type { HttpReply } from './sim-endpoint.ts';
 import type { ProcessState } from './world-event.ts';
-
-/** `closed` means that the connection closed without a response. */
-export type HttpReply = HttpResponse | 'closed';
 
 /** A node between one start and the following exit. */
 interface Incarnation {
