@@ -1,10 +1,10 @@
 /** Selects the few lines of a node's output that are evidence. All other output belongs in the report. */
 import { parseExitOutput } from '../../check/properties/exit-output.ts';
 import type { Evidence } from '../../check/property.ts';
+import { findException } from '../../formats/history/find-exception.ts';
 import { quotedLine } from '../../formats/history/free-form-lines.ts';
 import type { HistoryEvent } from '../../formats/history/history.ts';
 import { redact } from '../../support/secrets.ts';
-import { findException } from './find-exception.ts';
 import type { NodeOutput } from './node-output.ts';
 
 const stackLinesMax = 8;

@@ -1,10 +1,10 @@
 /** Shows on a failure screen what the nodes printed: an exception, and the path of the whole output. */
 import type { Judgement } from '../../check/verdict.ts';
+import { findException, mostRelevant, type PrintedException } from '../../formats/history/find-exception.ts';
 import type { NodeLogs } from '../../formats/history/free-form-lines.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { SourceLocation } from '../story/source-story.ts';
 import type { FailureScreen, Row } from './failure-screen.ts';
-import { findException, mostRelevant, type PrintedException } from './find-exception.ts';
 import { notInjected, type IsRelated } from './related-exceptions.ts';
 import type { RunInfo } from './run-info.ts';
 

@@ -2,10 +2,10 @@
 import { timesOf } from '../../check/diagnosis/can-explain.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import type { PropertyResult } from '../../check/property.ts';
+import type { PrintedException } from '../../formats/history/find-exception.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { diskFaultsIn } from '../story/story-events.ts';
 import type { Story } from '../story/story.ts';
-import type { PrintedException } from './find-exception.ts';
 
 export type IsRelated = (node: NodeId, exception: PrintedException) => boolean;
 

@@ -3,6 +3,9 @@
  * so that `raft-lab check` can rewrite the reports after the code has changed.
  */
 import * as z from 'zod';
+import { quotedLine, sourceLocation, type SourceLocation } from '../../formats/source-location.ts';
+
+export type { SourceLocation };
 
 const sourceStep = z.object({
   /** Time since the start of the run. */
@@ -11,25 +14,11 @@ const sourceStep = z.object({
   /** `stall`: the simulator held a goroutine at the line. `failure`: the line is part of the failure itself. */
   kind: z.enum(['stall', 'failure']),
   sentence: z.string(),
-  /** The name of the student's file. */
-  file: z.string(),
-  line: z.int(),
-  /** The line and its neighbours. */
-  excerpt: z.array(z.object({ line: z.int(), text: z.string() })).readonly(),
+  ...quotedLine.shape,
   /** The last lines that the node printed before this step. */
   printed: z.array(z.string()).readonly(),
 });
 export type SourceStep = Readonly<z.infer<typeof sourceStep>>;
-
-/** The statement at which a violation shows. The cause may be in code that ran earlier. */
-const sourceLocation = sourceStep.pick({ file: true, line: true, excerpt: true }).extend({
-  function: z.string().optional(),
-  /** What the node did there, as a clause: "n1 granted n3 its vote in term 20". */
-  action: z.string(),
-  /** Set if the statement is the call of a helper, in which this line performed the action. */
-  helper: sourceStep.pick({ file: true, line: true }).optional(),
-});
-export type SourceLocation = Readonly<z.infer<typeof sourceLocation>>;
 
 /** Returns a text such as "raft.go:27, in RequestVote". */
 export function describeLocation(at: Pick<SourceLocation, 'file' | 'line' | 'function'>): string {

@@ -1,6 +1,6 @@
 /** What the simulator needs from a guest, whether that is a process or runs in this thread. */
+import type { SourceLocation } from '../../formats/source-location.ts';
 import type { SourceFile } from '../../raftgo/course-folder.ts';
-import type { SourceLocation } from '../../results/story/source-story.ts';
 import { LabError } from '../../support/lab-error.ts';
 
 /** One incarnation of a node. */

@@ -1,7 +1,6 @@
 /** A cluster of a student's Raft on a virtual clock, network and disks. It is fully determined by its seed. */
 import { NodeStartError, type Cluster, type NodeExit } from '../../cluster/cluster.ts';
 import type { PeerEvents, PeerSimulator } from '../../adapters/peers/peer-simulator.ts';
-import type { TestTarget } from '../../conformance/runner/test-runner.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { stacksMark } from '../../formats/history/stacks.ts';
 import type { Skip } from '../../support/check-outcome.ts';
@@ -33,6 +32,14 @@ const withStalls: Skip = {
   remedy: 'Run "raft-lab test --course" to check this.',
 };
 
+interface SingleNodeSettings extends Pick<
+  CourseClusterOptions,
+  'nodes' | 'heartbeatMs' | 'electionMs' | 'snapshotEntries'
+> {
+  /** How many of the first nodes are voters. */
+  readonly voters: number;
+}
+
 /** Returns a factory for clusters in which only the node under test runs, for the conformance tests. */
 export function courseSingleNode(program: SimulatedProgram, seed: number, recordsStacks = false) {
   return ({
@@ -41,7 +48,7 @@ export function courseSingleNode(program: SimulatedProgram, seed: number, record
     heartbeatMs,
     electionMs,
     snapshotEntries,
-  }: Parameters<TestTarget['open']>[0]): Promise<CourseCluster> =>
+  }: SingleNodeSettings): Promise<CourseCluster> =>
     Promise.resolve(
       new CourseCluster({
         program,
@@ -223,7 +230,8 @@ export class CourseCluster extends VirtualCluster<CourseNode> implements Cluster
   }
 
   #nodeEvents(): NodeEvents {
-    const report = ({ id, output }: CourseNode, exit: Pick<NodeExit, 'code' | 'limit'>): void => this.reportExit({ ...exit, node: id, signal: null, output: output.tail });
+    const report = ({ id, output }: CourseNode, exit: Pick<NodeExit, 'code' | 'limit'>): void =>
+      this.reportExit({ ...exit, node: id, signal: null, output: output.tail });
     return {
       send: (from, peer, line, stack) => {
         const to = this.nodesById.get(peer ?? '');

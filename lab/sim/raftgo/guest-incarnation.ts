@@ -1,6 +1,6 @@
 /** Runs a guest as a node: gives it one event at a time, and carries out the effects. */
 import type { EndpointRequest } from '../../adapters/endpoint.ts';
-import { findException } from '../../results/report/find-exception.ts';
+import { findException } from '../../formats/history/find-exception.ts';
 import { GuestEnded, type Guest, type GuestProgram } from '../guest/guest.ts';
 import { openGuest } from '../guest/open-guest.ts';
 import { clientEvent, formatEvent, parseResponse, type Effect, type GuestEvent } from '../guest/protocol.ts';

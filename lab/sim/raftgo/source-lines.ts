@@ -1,6 +1,6 @@
 /** Looks up lines in a student's source files. */
+import type { SourceLocation } from '../../formats/source-location.ts';
 import type { SourceFile } from '../../raftgo/course-folder.ts';
-import type { SourceStep } from '../../results/story/source-story.ts';
 import type { SourceLine } from './course-run.ts';
 
 /** The lines of each file, by the file's name. */
@@ -18,7 +18,7 @@ export function sourcesOf(files: readonly SourceFile[]): Sources {
 
 export const nameOf = ({ file, line }: SourceLine): string => `${file}:${line}`;
 
-export function excerptOf(sources: Sources, { file, line }: SourceLine): SourceStep['excerpt'] {
+export function excerptOf(sources: Sources, { file, line }: SourceLine): SourceLocation['excerpt'] {
   return (sources.get(file) ?? [])
     .map((text, at) => ({ line: at + 1, text: text.slice(0, charactersMax) }))
     .filter((each) => Math.abs(each.line - line) <= excerptRadius);
