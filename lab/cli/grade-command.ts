@@ -23,7 +23,7 @@ import { inconclusiveExitCode } from './exit-codes.ts';
 import { interruptSignal } from './interrupt.ts';
 import { numberOption } from './option-values.ts';
 import { logLine } from './log-line.ts';
-import { defaultJobs, runWorker, workerNameOption, type WorkerOptions } from './worker-command.ts';
+import { defaultJobs, runWorker, workerNameOption, type WorkerOptions } from './grade-worker.ts';
 
 interface GradeCommandOptions extends WorkerOptions, RubricChoice {
   readonly worker?: true;
@@ -125,7 +125,7 @@ export function defineGrade(command: Command, finish: (exitCode: number) => void
     .addOption(
       new Option(
         '--clock <kind>',
-        "the time in which students' raft.go files run (default: as before in --out, or else virtual)",
+        'the time in which raft.go files and starters run (default: as before in --out, or else virtual)',
       ).choices(clocks),
     )
     .addOption(

@@ -16,7 +16,7 @@ import { nodeOfRun, recordOfRun } from '../stages/recorded-node.ts';
 import { openStore } from '../prepare/own-folders.ts';
 import { clusterKinds, durationOption } from './option-values.ts';
 import { addRunOptions, type RunOptions } from './run-options.ts';
-import { shrink, shrinkDefaults } from './shrink-command.ts';
+import { shrink, shrinkDefaults } from './shrink.ts';
 import { usage } from '../support/lab-error.ts';
 import {
   addExpectedFailuresOptions,
@@ -109,18 +109,21 @@ async function replayRun(path: string, options: ReplayOptions): Promise<number> 
   const record = await recordOfRun(run);
   if (record?.simulated !== undefined && options.cluster === undefined) {
     const spec = await nodeOfRun(run, record, options);
-    const { program, env } = spec;
+    const { program } = spec;
     const isCourse = program.kind === 'course' && record.simulated.invariants !== true;
     if (program.kind === 'reference' || program.kind === 'project' || isCourse) {
       // Loaded lazily, because the simulator is slow to load.
-      const { replaySimulatedRun } = await import('./sim-search-run.ts');
-      const choice = program.kind === 'course' ? { course: program.folder, hint: program.hint, env } : spec;
-      return replaySimulatedRun(run, program.kind === 'reference' ? program : choice, {
-        ...options,
-        ...record.simulated,
-        expected: await openExpectedFailures(options),
-        out: await openStore(options.out),
-      });
+      const { replaySimulatedRun } = await import('./simulated-run.ts');
+      return replaySimulatedRun(
+        run,
+        { ...spec, cluster: 'auto' },
+        {
+          ...options,
+          mode: record.simulated,
+          expected: await openExpectedFailures(options),
+          out: await openStore(options.out),
+        },
+      );
     }
   }
   const { plan, pins, diskFaultsOptional } = await readRecorded(run);

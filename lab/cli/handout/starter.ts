@@ -2,11 +2,11 @@
 import { cp, mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { listed } from '../../check/format.ts';
-import { partsNamed } from '../../grade/rubric/rubric.ts';
 import { defaultRubric, readRubric } from '../../grade/rubric/read-rubric.ts';
+import { partsNamed } from '../../grade/rubric/rubric.ts';
+import { startersFolder } from '../../prepare/starters.ts';
 import { flag } from '../../support/lab-command.ts';
 import { messageOf, usage } from '../../support/lab-error.ts';
-import { starterFolder } from '../../support/starter-folder.ts';
 import { readSteps, stepsNamed } from '../../tutorial/steps.ts';
 import { fillTemplate } from './template.ts';
 
@@ -59,7 +59,7 @@ export async function writeStarter(
     command: ['verify', ...flag('--step', step), ...flag('--part', part)].join(' '),
   });
   await createEmptyFolder(folder);
-  await cp(starterFolder(language), folder, { recursive: true });
+  await cp(join(startersFolder, language), folder, { recursive: true });
   await writeFile(join(folder, '.gitignore'), `/store/\n${buildOutput[language]}\n`);
   await mkdir(join(folder, workflowFile, '..'), { recursive: true });
   await writeFile(join(folder, workflowFile), workflow);

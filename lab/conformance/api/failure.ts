@@ -4,7 +4,7 @@
  */
 import * as z from 'zod';
 import { redact } from '../../support/secrets.ts';
-import { describeOutcome, excerpt, type Exchange } from './exchange.ts';
+import { describeOutcome, forReport, type Exchange } from './exchange.ts';
 import type { FailedCheck } from './finding.ts';
 
 export const failureSchema = z.strictObject({
@@ -16,7 +16,7 @@ export const failureSchema = z.strictObject({
   /** The last output lines of a node that exited or failed to start. */
   output: z.array(z.string()).optional(),
 });
-export type Failure = z.infer<typeof failureSchema>;
+export type StoredApiFailure = z.infer<typeof failureSchema>;
 
 const outputLinesMax = 8;
 const outputLineLengthMax = 300;
@@ -30,7 +30,7 @@ export function failureOf({
   hint,
   output,
   hasAdapter,
-}: FailedCheck): Failure {
+}: FailedCheck): StoredApiFailure {
   return {
     link: hasAdapter === true ? 'docs/stores.md' : link,
     expected,
@@ -42,7 +42,7 @@ export function failureOf({
 }
 
 /** Returns only requests that the node received. If the lab could not see them, it names the operation. */
-function callsOf(exchange: Exchange): Failure['calls'] {
+function callsOf(exchange: Exchange): StoredApiFailure['calls'] {
   const { node, translated } = exchange;
   if (translated !== undefined && translated.length > 0)
     return translated.map(({ request, response }) => ({ request: `${node} ${request}`, outcome: response }));
@@ -53,7 +53,7 @@ function callsOf(exchange: Exchange): Failure['calls'] {
 function describeOperation({ node, request: { method, path, body = '' } }: Exchange): string {
   const [, resource, key, action = method === 'GET' ? 'read' : 'write'] = path.split('/');
   const operation = key === undefined ? resource : `${action} ${key}`;
-  return excerpt(`${node} ${operation === 'leader' ? 'transfer' : operation} ${body}`.trimEnd());
+  return forReport(`${node} ${operation === 'leader' ? 'transfer' : operation} ${body}`.trimEnd());
 }
 
 /**
@@ -61,7 +61,7 @@ function describeOperation({ node, request: { method, path, body = '' } }: Excha
  * @param requirement the violated requirement; omit it if the caller has already printed it
  */
 export function failureLines(
-  { link, expected, seen, calls, hint, output }: Failure,
+  { link, expected, seen, calls, hint, output }: StoredApiFailure,
   requirement?: string,
 ): string[] {
   return [
@@ -82,8 +82,8 @@ function describeRequest({ node, request }: Exchange): string {
   const headers = Object.entries(request.headers ?? {})
     .map(([name, value]) => ` [${name}: ${name === 'authorization' ? 'Bearer …' : value}]`)
     .join('');
-  const body = request.body === undefined ? '' : ` ${excerpt(request.body)}`;
-  return `${node} ${request.method} ${excerpt(request.path)}${headers}${body}`;
+  const body = request.body === undefined ? '' : ` ${forReport(request.body)}`;
+  return `${node} ${request.method} ${forReport(request.path)}${headers}${body}`;
 }
 
 function lastLines(output: string): string[] {

@@ -6,16 +6,16 @@ import {
   type Comparison,
   type ExpectedFailure,
   type ExpectedFailures,
-  type Failure,
+  type ObservedFailure,
 } from '../../check/expected/expected-failures.ts';
 import { allCases } from '../cases/all-cases.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import { stepsCaseName } from '../steps/steps-case.ts';
-import { exitCodeOf, failedCases } from './suite-result.ts';
+import { exitCodeOfCases, failedCases } from './suite-result.ts';
 import type { FailedResult, TestResult } from './test-result.ts';
 import { findingsOf, type CaseGroup } from './findings.ts';
 
-function failureOf({ testCase, rule, seen, isCrash, ownResult }: FailedResult<CheckName>): Failure {
+function failureOf({ testCase, rule, seen, isCrash, ownResult }: FailedResult<CheckName>): ObservedFailure {
   // A crash has a name of its own, so that an entry for the test case's rule does not accept it.
   const violated = isCrash === true ? 'runs-on' : rule;
   const isCutShort = testCase.name !== stepsCaseName && violated !== testCase.rule && ownResult === undefined;
@@ -23,9 +23,7 @@ function failureOf({ testCase, rule, seen, isCrash, ownResult }: FailedResult<Ch
 }
 
 export function failsAsExpected(list: ExpectedFailures | undefined, result: TestResult<CheckName>): boolean {
-  return (
-    result.outcome === 'failed' && result.testCase.isAdvice !== true && isExpected(list, failureOf(result))
-  );
+  return result.outcome === 'failed' && isExpected(list, failureOf(result));
 }
 
 /** Returns the expected failure that a result counts as, if there is one. */
@@ -92,10 +90,9 @@ function compare(
   results: readonly TestResult<CheckName>[],
   failed: readonly FailedResult<CheckName>[],
 ): Comparison {
-  const unexpected = failed.filter((result) => !isExpected(list, failureOf(result)));
   return {
     ...compareFailures(list, failed.map(failureOf), (entry) => hasPassed(entry, results)),
-    exitCode: exitCodeOf(results, unexpected),
+    exitCode: exitCodeOfCases(results, (result) => failsAsExpected(list, result)),
   };
 }
 

@@ -6,17 +6,18 @@ import { allCases } from '../../conformance/cases/all-cases.ts';
 import type { CheckName } from '../../conformance/harness/outcome.ts';
 import { NodeNotTestable } from '../../conformance/runner/node-not-testable.ts';
 import { runSuite } from '../../conformance/runner/run-suite.ts';
-import type { TestResult } from '../../conformance/runner/test-result.ts';
+import { isDeviation, type TestResult } from '../../conformance/runner/test-result.ts';
 import { TestRunner } from '../../conformance/runner/test-runner.ts';
 import { violationOf } from '../../conformance/shrink/shrink-plan.ts';
+import { searchPlan } from '../../formats/plan/generate/plan-shape.ts';
 import { failureToExplain } from '../../results/story/build-story.ts';
 import { removeChunks } from '../../support/remove-chunks.ts';
-import { searchPlan } from '../search/search-seed.ts';
-import { searchSetup } from '../sim-plan.ts';
-import { simulateReference } from '../sim-run.ts';
-import type { ChangedNode } from '../world/world.ts';
 import { withVariants } from '../changed-node.ts';
 import { simulatedSingleNode } from '../conformance.ts';
+import { searchSetup } from '../sim-plan.ts';
+import { simulateReference } from '../sim-run.ts';
+import { referencePlanLimits } from '../simulator/reference-simulator.ts';
+import type { ChangedNode } from '../world/world.ts';
 
 /** The name under which a seed of the search is listed among the test cases. */
 export const searchCaseName = 'simulation';
@@ -42,7 +43,8 @@ export interface Accusation {
 }
 
 /** `hint` is the failure of a test case that checks only a recommendation. It is no accusation. */
-export type CaseOutcome = TestResult['outcome'] | 'hint';
+/** `sim-variants.json` calls advice a hint. */
+export type CaseOutcome = Exclude<TestResult['outcome'], 'advice'> | 'hint';
 
 export interface CombinationResult {
   readonly seed: number;
@@ -122,7 +124,7 @@ async function runCases({ seed, cases }: Trial, mutant: ChangedNode): Promise<re
 }
 
 async function runSearch(seed: number, node: ChangedNode): Promise<CaseResult> {
-  const setup = searchSetup(searchPlan({ kind: 'reference' }, { seed }));
+  const setup = searchSetup(searchPlan(referencePlanLimits(seed), seed));
   const { judgement } = await simulateReference(node, setup, { stopsAtExit: true });
   const outcomes = {
     pass: 'passed',
@@ -139,11 +141,11 @@ async function runSearch(seed: number, node: ChangedNode): Promise<CaseResult> {
 }
 
 function summarize(result: TestResult<CheckName>): CaseResult {
-  const { name: testCase, isAdvice } = result.testCase;
-  if (result.outcome !== 'failed') return { testCase, outcome: result.outcome, rule: '', seen: '' };
+  const testCase = result.testCase.name;
+  if (!isDeviation(result)) return { testCase, outcome: result.outcome, rule: '', seen: '' };
   return {
     testCase,
-    outcome: isAdvice === true ? 'hint' : 'failed',
+    outcome: result.outcome === 'advice' ? 'hint' : 'failed',
     rule: result.rule,
     seen: result.seen,
   };

@@ -4,9 +4,11 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { argvOf } from '../../cluster/node-spec.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
+import { sandboxUserOf } from '../../os/sandbox-user.ts';
 import { messageOf, usage } from '../../support/lab-error.ts';
 import { prepareGuestProcesses } from './guest-process.ts';
 import type { GuestProgram } from './guest.ts';
+import { loadSandboxedGuest } from './sandboxed-guest.ts';
 
 export interface BuiltGuest {
   readonly node: Pick<BuiltNode, 'spec' | 'program' | 'kind'>;
@@ -17,21 +19,25 @@ export interface BuiltGuest {
 const processesAhead = 3;
 
 /**
- * Returns undefined if the node has not opted in, or was built for containers. The guest has no sandbox, and may run
- * in this process, so never call this for a submission.
+ * Returns undefined if the node has not opted in, or was built for containers. Unless a sandbox user owns the
+ * folder, the guest may run in this process, so grading calls `loadSandboxedGuest` instead.
  * @throws LabError `usage` if a source file cannot be read
  */
 export async function loadGuest(node: BuiltGuest['node']): Promise<BuiltGuest | undefined> {
   const { spec, program, kind } = node;
-  const simulation = spec.program.kind === 'project' ? spec.program.manifest.simulation : undefined;
+  const manifest = spec.program.kind === 'project' ? spec.program.manifest : undefined;
   if (
-    simulation === undefined ||
+    manifest?.simulation === undefined ||
     program.kind !== 'command' ||
     kind !== 'process' ||
     spec.adapter !== undefined
   )
     return undefined;
   const { directory } = program;
+  const { simulation } = manifest;
+  // A replay of a graded run names the submission's copy. The watchdog ends its processes.
+  if ((await sandboxUserOf(directory)) !== undefined)
+    return { node, program: (await loadSandboxedGuest(directory, simulation)).program };
   const sources = await Promise.all(
     simulation.sources.map(async (path) => {
       const text = await readFile(join(directory, path), 'utf8').catch((error: unknown) => {
@@ -47,7 +53,7 @@ export async function loadGuest(node: BuiltGuest['node']): Promise<BuiltGuest | 
   const command = { argv, directory, env: spec.env, build: randomUUID() };
   // Loaded lazily, because the other languages need no parser.
   const script = usesOwnNode
-    ? await (await import('./typescript/thread-script.ts')).threadScript(command)
+    ? await (await import('./typescript/thread-script.ts')).threadScript(command, manifest)
     : undefined;
   const launch = { ...command, script };
   if (script === undefined) prepareGuestProcesses(launch, processesAhead);

@@ -1,9 +1,9 @@
 /** Finds the source line of a failure in a run with recorded stacks, and describes what happened there. */
 import type { Call, RpcResponse } from '../../formats/history/rpc.ts';
-import type { RaftRuleName } from '../../check/rules/rules.ts';
+import { raftRules } from '../../check/rules/rules.ts';
 import type { CourseRun, Crash, Deadlock, NodeStep, SourceLine, SourceTrace } from '../raftgo/course-run.ts';
 import { actionAt, type Action } from './action.ts';
-import type { Failure, RuleViolation } from './identify-failure.ts';
+import type { IdentifiedFailure, RuleViolation } from './identify-failure.ts';
 import { sharedSlice } from './shared-slice.ts';
 import {
   applyCaseLine,
@@ -19,7 +19,11 @@ import { changeBehind } from './state-changes.ts';
 const waitersMax = 3;
 
 /** Returns the action that is the failure, followed by related ones. Empty if the evidence points to no line. */
-export function locateFailure(failure: Failure, run: CourseRun, sources: Sources): readonly Action[] {
+export function locateFailure(
+  failure: IdentifiedFailure,
+  run: CourseRun,
+  sources: Sources,
+): readonly Action[] {
   switch (failure.kind) {
     case 'violation': {
       const steps = run.steps.filter(({ node, atNs }) => node === failure.node && atNs <= failure.atNs);
@@ -45,17 +49,8 @@ export function locateFailure(failure: Failure, run: CourseRun, sources: Sources
   }
 }
 
-/** For the most common rules, the clause that says what is wrong with the message. */
-const clauses: Partial<Record<RaftRuleName, string>> = {
-  'elected-by-quorum': ', which it never won',
-  'one-vote-a-term': ', although it had already voted in that term',
-  'votes-remembered': ', although it had voted in that term before a restart',
-  'committed-on-quorum': ' with a commit index that no majority had acknowledged',
-  'commits-own-term': ' with a commit index that only entries of earlier terms justify',
-};
-
 function violationActions({ node, atNs, rule }: RuleViolation, run: CourseRun, sources: Sources): Action[] {
-  const clause = clauses[rule] ?? `, which broke the rule ${rule}`;
+  const clause = raftRules[rule].messageClause ?? `, which broke the rule ${rule}`;
   const requests = new Map(run.messages.flatMap((line) => ('call' in line ? [[line.id, line]] : [])));
   // No virtual time passes while a node runs, so several messages can have the time of the violation.
   const sentThen = run.messages.filter(({ time }) => time === atNs);

@@ -1,14 +1,14 @@
 /** Checks all captured messages and statuses of a run against the invariants. */
 import type { NodeId, Status } from '../../../formats/history/history.ts';
 import type { MessageLine } from '../../../formats/history/messages.ts';
-import type { RaftRuleName } from '../../rules/rules.ts';
+import { raftRules } from '../../rules/rules.ts';
 import type { VoterConfig } from '../quorums.ts';
-import { withObservedImpact, withOutcomeOfElection } from './harmless-message.ts';
+import { needsLaterMessages, withObservedImpact } from './harmless-message.ts';
 import type { Violation } from '../violation.ts';
 import { checkMessage } from './check-message.ts';
 import { checkReportedCommit, checkReportedLog, checkReportedTerm } from './check-status.ts';
 import { Configurations, UsableConfigurations } from './configurations.ts';
-import { MessageIndex } from './message-index.ts';
+import { MessageIndex, type IndexedMessage } from './message-index.ts';
 
 /** An observation of a node that does not come from its messages. */
 export type NodeEvent = { readonly node: NodeId; readonly timeNs: number } & (
@@ -18,19 +18,6 @@ export type NodeEvent = { readonly node: NodeId; readonly timeNs: number } & (
   | { readonly kind: 'change-requested'; readonly from: readonly NodeId[]; readonly to: readonly NodeId[] }
   | { readonly kind: 'status-requested' | 'status-received'; readonly status: Status }
 );
-
-/**
- * The rules that can still be checked after a gap in the capture, because the captured messages themselves
- * prove a violation. The other rules infer a violation from a missing message (a vote, an acknowledgement, a
- * truncation), so after a gap they would accuse correct nodes.
- */
-const soundAfterGap: ReadonlySet<RaftRuleName> = new Set([
-  'one-vote-a-term',
-  'votes-remembered',
-  'one-leader-a-term',
-  'entries-keep-term',
-  'leader-completeness',
-]);
 
 /**
  * Replays the captured messages of a whole run.
@@ -86,7 +73,7 @@ export class CaptureReplay {
     // Look ahead, because a leader can use a configuration before it sends it.
     for (const [at, line] of lines.entries())
       if ('call' in line) this.#configurations.add(line.call, this.#lineCount + at);
-    const candidacies: { readonly violation: Violation; readonly term: number; readonly atNs: number }[] = [];
+    const postponed: (readonly [IndexedMessage, Violation])[] = [];
     const pendingEvents = events.filter(({ timeNs }) => timeNs > this.#replayedNs).values();
     let event = pendingEvents.next().value;
     for (const line of lines) {
@@ -99,16 +86,16 @@ export class CaptureReplay {
       const message = index.addLine(line);
       if (message === undefined) continue;
       for (const violation of checkMessage(index, message))
-        if (violation.rule === 'one-vote-a-term' && message.response === undefined)
-          candidacies.push({ violation, term: message.exchange.request.term, atNs: line.time });
+        if (needsLaterMessages(message, violation)) postponed.push([message, violation]);
         else this.#keep(this.#inMessages, withObservedImpact(index, message, violation), line.time);
     }
-    for (const { violation, term, atNs } of candidacies)
-      this.#keep(this.#inMessages, withOutcomeOfElection(index, term, violation), atNs);
+    for (const [message, violation] of postponed)
+      this.#keep(this.#inMessages, withObservedImpact(index, message, violation, true), message.timeNs);
   }
 
   #keep(found: Map<string, Violation>, violation: Violation | undefined, atNs: number): void {
-    if (violation === undefined || (this.index.hasGap && !soundAfterGap.has(violation.rule))) return;
+    if (violation === undefined || (this.index.hasGap && raftRules[violation.rule].isSoundAfterGap !== true))
+      return;
     const key = `${violation.node} ${violation.rule} ${violation.impact?.severity}`;
     if (!found.has(key)) found.set(key, { ...violation, atNs });
   }
@@ -121,6 +108,7 @@ function applyEvent(
 ): Violation | undefined {
   const { kind } = event;
   const state = index.node(event.node);
+  if ('status' in event) state.assertConsistent(event.status.term);
   if (kind === 'status-requested') return checkReportedTerm(state, event.status.term);
   if (kind === 'status-received')
     return checkReportedLog(state, event.status) ?? checkReportedCommit(index, state, event.status);

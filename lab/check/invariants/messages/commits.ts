@@ -3,6 +3,7 @@ import type { NodeId } from '../../../formats/history/history.ts';
 import type { Call } from '../../../formats/history/rpc.ts';
 import type { CommittedEntry } from '../rules/commits.ts';
 import type { Position } from '../term-log.ts';
+import { assertAtMost } from './assert.ts';
 import { entriesShownBy, lastPositionIn } from './rpc-facts.ts';
 
 /** What the leader of one term has sent. */
@@ -65,6 +66,11 @@ export class Commits {
     return this.#logsByTerm.get(term)?.firstLeader;
   }
 
+  assertConsistent(term: number): void {
+    const announced = this.#logsByTerm.get(term)?.commitIndex ?? this.initialIndex;
+    assertAtMost(announced, this.#highestIndex, 'the bound on commit indexes covers every announced commit');
+  }
+
   add(from: NodeId, request: Call): void {
     const { term } = request;
     const lastIndex = Math.max(this.lastIndexSentBy(from, term), lastPositionIn(request).index);
@@ -81,11 +87,20 @@ export class Commits {
     this.#logsByTerm.set(term, log);
     for (const entry of entriesShownBy(request)) log.terms.set(entry.index, entry.term);
     log.firstIndex = Math.min(log.firstIndex, request.prevLogIndex);
-    for (let index = Math.max(log.firstIndex, log.commitIndex + 1); index <= leaderCommit; index += 1) {
+    for (const index of indexesToVisit(log, leaderCommit)) {
       const entryTerm = log.terms.get(index);
       if (entryTerm !== undefined && !this.#entries.has(index))
         this.#entries.set(index, { node: from, term, index, entryTerm });
     }
     log.commitIndex = Math.max(log.commitIndex, leaderCommit);
   }
+}
+
+/** Returns the newly committed indexes at which the log may have an entry. A faulty leader's range can be huge. */
+function indexesToVisit({ terms, firstIndex, commitIndex }: SentLog, last: number): readonly number[] {
+  const first = Math.max(firstIndex, commitIndex + 1);
+  if (last < first) return [];
+  return last - first <= terms.size
+    ? Array.from({ length: last - first + 1 }, (_, offset) => first + offset)
+    : [...terms.keys()].filter((index) => index >= first && index <= last);
 }

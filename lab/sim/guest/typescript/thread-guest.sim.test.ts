@@ -3,7 +3,8 @@ import { appendFile, cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
-import { starterFolder } from '../../../support/starter-folder.ts';
+import { manifestSchema } from '../../../formats/manifest.ts';
+import { startersFolder } from '../../../prepare/starters.ts';
 import { buildGuest, writeSolution } from '../../../tutorial/testing/solution.ts';
 import { CourseCluster } from '../../raftgo/course-cluster.ts';
 import { realConditions } from '../../world/conditions.ts';
@@ -14,6 +15,8 @@ import { linesIn } from '../stack-lines.ts';
 import { ThreadGuest } from './thread-guest.ts';
 import { threadScript } from './thread-script.ts';
 
+const starter = join(startersFolder, 'typescript');
+const manifest = manifestSchema.parse(JSON.parse(await readFile(join(starter, 'raft-lab.json'), 'utf8')));
 const root = await mkdtemp(join(tmpdir(), 'raft-lab-thread-'));
 afterAll(() => rm(root, { recursive: true, force: true }));
 
@@ -30,7 +33,7 @@ const raftWith = (statements: string): string =>
 
 async function starterWith(statements: string): Promise<GuestCommand> {
   const folder = await mkdtemp(join(root, 'starter-'));
-  await cp(starterFolder('typescript'), folder, { recursive: true });
+  await cp(starter, folder, { recursive: true });
   await writeFile(join(folder, 'raft.ts'), raftWith(statements));
   return commandOf(folder);
 }
@@ -146,14 +149,16 @@ test.each([
 ])('a starter keeps its process if %s has: %s', async (file, line) => {
   const command = await starterWith('');
   await appendFile(join(command.directory, file), line);
-  expect(await threadScript(command)).toBeUndefined();
+  expect(await threadScript(command, manifest)).toBeUndefined();
 });
 
 test('a starter keeps its process with another command, environment or type of module', async () => {
   const command = await starterWith('');
-  expect(await threadScript({ ...command, argv: [...command.argv, 'fast'] })).toBeUndefined();
-  expect(await threadScript({ ...command, env: { NODE_OPTIONS: '--no-opt' } })).toBeUndefined();
-  const manifest = join(command.directory, 'package.json');
-  await writeFile(manifest, (await readFile(manifest, 'utf8')).replace('module', 'commonjs'));
-  expect(await threadScript(command)).toBeUndefined();
+  const simulation = { command: 'node other.ts', sources: ['raft.ts'] };
+  expect(await threadScript(command, manifest)).toBe(command.script);
+  expect(await threadScript(command, { ...manifest, simulation })).toBeUndefined();
+  expect(await threadScript({ ...command, env: { NODE_OPTIONS: '--no-opt' } }, manifest)).toBeUndefined();
+  const file = join(command.directory, 'package.json');
+  await writeFile(file, (await readFile(file, 'utf8')).replace('module', 'commonjs'));
+  expect(await threadScript(command, manifest)).toBeUndefined();
 });

@@ -1,10 +1,9 @@
 /** Decides whether a TypeScript starter behaves in the lab's thread as it does in its own process. */
-import { readdir, readFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import * as modules from 'node:module';
 import { join } from 'node:path';
-import { isDeepStrictEqual } from 'node:util';
-import { argvOf } from '../../../cluster/node-spec.ts';
-import { starterFolder } from '../../../support/starter-folder.ts';
+import type { Manifest } from '../../../formats/manifest.ts';
+import { whyOtherPlumbing } from '../../../prepare/starters.ts';
 import type { GuestCommand } from '../guest.ts';
 import { linkScript, parseScript } from './link-script.ts';
 import { plumbingNames } from './script-node.ts';
@@ -18,10 +17,10 @@ const stripTypeScriptTypes = Reflect.get(modules, 'stripTypeScriptTypes') as
 const read = (...path: string[]): Promise<string> => readFile(join(...path), 'utf8');
 
 /** Returns the linked raft.ts, or undefined if the node needs its process. It runs none of the user's code. */
-export async function threadScript(command: GuestCommand): Promise<string | undefined> {
+export async function threadScript(command: GuestCommand, manifest: Manifest): Promise<string | undefined> {
   const { directory } = command;
   try {
-    if (!(await isUnchangedStarter(command))) return undefined;
+    if (!(await isUnchangedStarter(command, manifest))) return undefined;
     const parsed = parseScript(stripTypes(await read(directory, 'raft.ts')));
     return isSelfContained(parsed.program)
       ? linkScript(parsed, plumbingNames(loadNodeClass(directory)))
@@ -43,16 +42,8 @@ function stripTypes(source: string): string {
   }
 }
 
-async function isUnchangedStarter({ argv, directory, env }: GuestCommand): Promise<boolean> {
-  const starter = starterFolder('typescript');
-  const { simulation } = JSON.parse(await read(starter, 'raft-lab.json')) as {
-    simulation: { command: string };
-  };
-  if (!isDeepStrictEqual(argv.slice(1), argvOf(simulation.command).slice(1))) return false;
+async function isUnchangedStarter({ directory, env }: GuestCommand, manifest: Manifest): Promise<boolean> {
   const { type } = JSON.parse(await read(directory, 'package.json')) as { type?: unknown };
   if (type !== 'module' || Object.keys(env).length > 0) return false;
-  for (const folder of ['plumbing', 'simulation'])
-    for (const name of await readdir(join(starter, folder)))
-      if ((await read(directory, folder, name)) !== (await read(starter, folder, name))) return false;
-  return true;
+  return (await whyOtherPlumbing(directory, manifest)) === undefined;
 }

@@ -1,0 +1,59 @@
+/** Runs one plan in virtual time, and prints its verdict. */
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import type { NodeSpec } from '../cluster/node-spec.ts';
+import type { Plan } from '../formats/plan/plan.ts';
+import { readStoredPlan } from '../formats/plan/read-plan-file.ts';
+import {
+  simulatedRunStage,
+  type SimulatedRunOptions,
+  type Simulation,
+} from '../stages/search/simulated-run.ts';
+import type { StageContext } from '../stages/stage.ts';
+import { buildVirtualTestbed } from '../stages/testbed/build-testbed.ts';
+import { parseJson } from '../support/parse-json.ts';
+import { interruptSignal } from './interrupt.ts';
+import { logLine } from './log-line.ts';
+import { printRun } from './report.ts';
+
+type ReportOptions = SimulatedRunOptions & { readonly json: boolean };
+
+const onProgress = (text: string): void => logLine(text, 'progress');
+
+/** Repeats a stored run of the simulator with the node's present code. */
+export async function replaySimulatedRun(
+  directory: string,
+  spec: NodeSpec,
+  { out, expected, ...options }: ReportOptions & Pick<StageContext, 'out' | 'expected'>,
+): Promise<number> {
+  const plan = await readPlanAsWritten(join(directory, 'plan.json'));
+  using interrupt = interruptSignal('stopping');
+  const { signal } = interrupt;
+  const simulation = await buildVirtualTestbed(spec, { logLine, signal });
+  return await reportSimulatedRun(simulation, { out, expected, signal, logLine }, plan, {
+    ...options,
+    keepsPlan: true,
+  });
+}
+
+/** Keeps the order of the fields, which validation changes. The history quotes them, and the digest covers its text. */
+async function readPlanAsWritten(file: string): Promise<Plan> {
+  const plan = await readStoredPlan(file);
+  const written = parseJson(await readFile(file, 'utf8'));
+  return isDeepStrictEqual(written, plan) ? (written as Plan) : plan;
+}
+
+/** Runs a plan, prints its verdict, and returns the exit code. */
+export async function reportSimulatedRun(
+  simulation: Simulation,
+  context: StageContext,
+  plan: Plan,
+  { json, ...options }: ReportOptions,
+): Promise<number> {
+  const stage = await simulatedRunStage(simulation, { ...context, onProgress }, plan, {
+    ...options,
+    onDigest: logLine,
+  });
+  return printRun(stage, { json, expected: context.expected });
+}
