@@ -19,20 +19,22 @@ export interface BuiltGuest {
 const processesAhead = 3;
 
 /**
- * Returns undefined if the node has not opted in, or was built for containers.
+ * Returns undefined if the node has not opted in, or was built for containers. Unless a sandbox user owns the
+ * folder, the guest may run in this process, so grading calls `loadSandboxedGuest` instead.
  * @throws LabError `usage` if a source file cannot be read
  */
 export async function loadGuest(node: BuiltGuest['node']): Promise<BuiltGuest | undefined> {
   const { spec, program, kind } = node;
-  const simulation = spec.program.kind === 'project' ? spec.program.manifest.simulation : undefined;
+  const manifest = spec.program.kind === 'project' ? spec.program.manifest : undefined;
   if (
-    simulation === undefined ||
+    manifest?.simulation === undefined ||
     program.kind !== 'command' ||
     kind !== 'process' ||
     spec.adapter !== undefined
   )
     return undefined;
   const { directory } = program;
+  const { simulation } = manifest;
   // A replay of a graded run names the submission's copy. The watchdog ends its processes.
   if ((await sandboxUserOf(directory)) !== undefined)
     return { node, program: (await loadSandboxedGuest(directory, simulation)).program };
@@ -48,7 +50,12 @@ export async function loadGuest(node: BuiltGuest['node']): Promise<BuiltGuest | 
   // The Node on the PATH may be too old to run TypeScript.
   const usesOwnNode = executable === 'node' && Boolean(process.features.typescript);
   const argv = [usesOwnNode ? process.execPath : executable, ...args];
-  const launch = { argv, directory, env: spec.env, build: randomUUID() };
-  prepareGuestProcesses(launch, processesAhead);
+  const command = { argv, directory, env: spec.env, build: randomUUID() };
+  // Loaded lazily, because the other languages need no parser.
+  const script = usesOwnNode
+    ? await (await import('./typescript/thread-script.ts')).threadScript(command, manifest)
+    : undefined;
+  const launch = { ...command, script };
+  if (script === undefined) prepareGuestProcesses(launch, processesAhead);
   return { node: { spec, program, kind }, program: { launch, sources } };
 }
