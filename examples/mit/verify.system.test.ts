@@ -4,7 +4,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { folder, raftLab } from '../../lab/cli/testdata/command-line.ts';
-import type { SourceLocation } from '../../lab/results/story/source-story.ts';
+import type { SourceLocation } from '../../lab/formats/source-location.ts';
 import { writeSolution } from './write-solution.ts';
 
 const hasGo = spawnSync('go', ['version']).status === 0;

@@ -4,8 +4,8 @@ import type { Comparison } from '../check/expected/expected-failures.ts';
 import type { RatedFailure } from '../check/rules/group-failures.ts';
 import type { Impact } from '../check/rules/impacts.ts';
 import type { RaftRuleName } from '../check/rules/rules.ts';
+import type { SourceLocation } from '../formats/source-location.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
-import type { SourceLocation } from '../results/story/source-story.ts';
 import type { Skip } from '../support/check-outcome.ts';
 
 type Status<Name> = Extract<CheckStatus, { readonly outcome: Name }>;

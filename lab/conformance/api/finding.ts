@@ -1,5 +1,5 @@
 /** The result of one check of the stage `api`. */
-import type { SourceLocation } from '../../results/story/source-story.ts';
+import type { SourceLocation } from '../../formats/source-location.ts';
 import type { Examined } from '../../support/check-outcome.ts';
 import type { Exchange } from './exchange.ts';
 

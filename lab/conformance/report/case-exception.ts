@@ -1,7 +1,7 @@
 /** Finds the exception in what the node printed during a test case. */
+import type { SourceLocation } from '../../formats/source-location.ts';
 import type { Row } from '../../results/report/failure-screen.ts';
 import { exceptionRows, type NodeOutput } from '../../results/report/node-output.ts';
-import type { SourceLocation } from '../../results/story/source-story.ts';
 import { realNode } from '../harness/settings.ts';
 
 /** A test result or a `NodeNotTestable`. */

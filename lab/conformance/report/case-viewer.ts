@@ -1,9 +1,9 @@
 /** Shows the result of a test case in the step-by-step view. It also runs in a browser. */
+import type { SourceLocation } from '../../formats/source-location.ts';
 import type { Row } from '../../results/report/failure-screen.ts';
 import { definitions } from '../../results/report/finding-html.ts';
 import { viewerPage } from '../../results/report/viewer-page.ts';
 import { renderViewer, type Side, type View, type ViewerLink } from '../../results/report/viewer.ts';
-import type { SourceLocation } from '../../results/story/source-story.ts';
 import { untranslated } from '../../results/story/text.ts';
 import { markup, nothing, type Markup } from '../../support/escape.ts';
 import { realNode } from '../harness/settings.ts';

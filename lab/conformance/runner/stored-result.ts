@@ -3,7 +3,7 @@
  * values of earlier releases.
  */
 import type { RaftRuleName } from '../../check/rules/rules.ts';
-import type { SourceLocation } from '../../results/story/source-story.ts';
+import type { SourceLocation } from '../../formats/source-location.ts';
 import type { Examined, Skip } from '../../support/check-outcome.ts';
 import type { SkipCause } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';

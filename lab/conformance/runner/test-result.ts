@@ -1,7 +1,7 @@
 /** The result of a test case. Handwritten test cases and sequences of steps share this type. */
 import type { Impact } from '../../check/rules/impacts.ts';
 import type { RaftRuleName } from '../../check/rules/rules.ts';
-import type { SourceLocation } from '../../results/story/source-story.ts';
+import type { SourceLocation } from '../../formats/source-location.ts';
 import type { Examined, Skip } from '../../support/check-outcome.ts';
 import type { DescribedCalls } from '../crash/describe-calls.ts';
 import type { CrashPoint } from '../harness/crash-plan.ts';

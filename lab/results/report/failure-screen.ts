@@ -3,7 +3,7 @@
  * `render-failure.ts` fits the model on one screen.
  */
 import { severityLabels, type Impact } from '../../check/rules/impacts.ts';
-import type { SourceLocation } from '../story/source-story.ts';
+import type { SourceLocation } from '../../formats/source-location.ts';
 
 /** A label of at most 12 columns, and its text. A row with an empty text is not shown. */
 export type Row = readonly [label: string, text: string];

@@ -1,6 +1,7 @@
 /** The parts that the pages with a section for each finding share. */
+import type { SourceLocation } from '../../formats/source-location.ts';
 import { markup, nothing, stacked, type Markup } from '../../support/escape.ts';
-import { describeLocation, type SourceLocation } from '../story/source-story.ts';
+import { describeLocation } from '../story/source-story.ts';
 import type { Row } from './failure-screen.ts';
 import { excerptHtml } from './source-section.ts';
 

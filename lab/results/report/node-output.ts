@@ -3,7 +3,7 @@ import type { Judgement } from '../../check/verdict.ts';
 import { findException, mostRelevant, type PrintedException } from '../../formats/history/find-exception.ts';
 import type { NodeLogs } from '../../formats/history/free-form-lines.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import type { SourceLocation } from '../story/source-story.ts';
+import type { SourceLocation } from '../../formats/source-location.ts';
 import type { FailureScreen, Row } from './failure-screen.ts';
 import { notInjected, type IsRelated } from './related-exceptions.ts';
 import type { RunInfo } from './run-info.ts';

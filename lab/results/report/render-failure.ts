@@ -2,12 +2,8 @@
  * Renders a failure within a budget of lines. Each part of the screen has a function that fits it into a given
  * number of lines, and `claims` decides how the budget is shared among the parts.
  */
-import {
-  actionUnlessQuoted,
-  describeLocation,
-  excerptLines,
-  type SourceLocation,
-} from '../story/source-story.ts';
+import type { SourceLocation } from '../../formats/source-location.ts';
+import { actionUnlessQuoted, describeLocation, excerptLines } from '../story/source-story.ts';
 import { linkRows, type FailureScreen, type Row } from './failure-screen.ts';
 import { fitSteps, keyStepLines, quoted, type Layout } from './fit-steps.ts';
 import { terminalStyle, type TerminalOptions } from './terminal-style.ts';

@@ -2,11 +2,12 @@
  * The step-by-step view of a failure, which runs and test cases share. The HTML contains all steps, and the page
  * script shows one at a time. Nothing here needs Node, so it also runs in a browser.
  */
+import type { SourceLocation } from '../../formats/source-location.ts';
 import { joined, markup, nothing, stacked, type Markup } from '../../support/escape.ts';
+import type { TimeWindow } from '../diagram/moment.ts';
 import { renderRing } from '../diagram/ring.ts';
 import { renderSpaceTime } from '../diagram/space-time.ts';
-import type { TimeWindow } from '../diagram/moment.ts';
-import { actionUnlessQuoted, describeLocation, type SourceLocation } from '../story/source-story.ts';
+import { actionUnlessQuoted, describeLocation } from '../story/source-story.ts';
 import { markSigns, type Story, type StoryStep } from '../story/story.ts';
 import { timeOf, type Text } from '../story/text.ts';
 import { bilingual } from './html-page.ts';

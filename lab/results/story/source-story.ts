@@ -5,8 +5,6 @@
 import * as z from 'zod';
 import { quotedLine, sourceLocation, type SourceLocation } from '../../formats/source-location.ts';
 
-export type { SourceLocation };
-
 const sourceStep = z.object({
   /** Time since the start of the run. */
   atNs: z.number(),

@@ -1,5 +1,5 @@
 /** What a node did at one source line, and how that is reported. */
-import type { SourceLocation } from '../../results/story/source-story.ts';
+import type { SourceLocation } from '../../formats/source-location.ts';
 import type { GoStack, SourceLine } from '../raftgo/course-run.ts';
 import { excerptOf, functionAt, nameOf, type Sources } from '../raftgo/source-lines.ts';
 

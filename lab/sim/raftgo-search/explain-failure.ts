@@ -1,15 +1,15 @@
 /** Explains a failed run of a student's code by its source lines: where it failed, and which stalls led there. */
-import { quotedLine } from '../../formats/history/free-form-lines.ts';
 import { nsPerMs } from '../../check/format.ts';
+import { quotedLine } from '../../formats/history/free-form-lines.ts';
 import type { SourceStep, SourceStory } from '../../results/story/source-story.ts';
-import type { SimulatedProgram } from '../raftgo/course-program.ts';
 import type { CourseRunOptions, GoStack, Print, Stall } from '../raftgo/course-run.ts';
 import { simulateCourse } from '../raftgo/simulate-course.ts';
-import { identifyFailure, type IdentifiedFailure, type JudgedRun } from './identify-failure.ts';
+import type { SimulatedProgram } from '../raftgo/simulated-program.ts';
+import { excerptOf, nameOf, sourcesOf, type Sources } from '../raftgo/source-lines.ts';
 import { locationOf, type Action } from './action.ts';
+import { identifyFailure, type IdentifiedFailure, type JudgedRun } from './identify-failure.ts';
 import { locateFailure } from './locate-failure.ts';
 import { shrinkStalls, type ShrunkStalls } from './shrink-stalls.ts';
-import { excerptOf, nameOf, sourcesOf, type Sources } from '../raftgo/source-lines.ts';
 
 export interface ExplainOptions extends Pick<CourseRunOptions, 'signal' | 'ignoredRules'> {
   readonly shrinks: boolean;

@@ -2,7 +2,7 @@
 import type { Check } from '../../conformance/api/check.ts';
 import { nodesElectLeader } from '../../conformance/api/checks/start.ts';
 import type { FailedCheck } from '../../conformance/api/finding.ts';
-import type { SourceLocation } from '../../results/story/source-story.ts';
+import type { SourceLocation } from '../../formats/source-location.ts';
 import type { GuestProgram } from '../guest/guest.ts';
 import type { SourceTrace } from '../raftgo/course-run.ts';
 import { examineGuest, type ExaminedGuest } from '../raftgo/guest-cluster.ts';

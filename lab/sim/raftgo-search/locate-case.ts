@@ -3,8 +3,8 @@ import type { RaftRuleName } from '../../check/rules/rules.ts';
 import { realNode } from '../../conformance/harness/settings.ts';
 import { isDeviation, type DeviationResult, type UnmetResult } from '../../conformance/runner/test-result.ts';
 import type { Call } from '../../formats/history/rpc.ts';
+import type { SourceLocation } from '../../formats/source-location.ts';
 import type { SourceMap } from '../../raftgo/source-map.ts';
-import type { SourceLocation } from '../../results/story/source-story.ts';
 import type { NodeStep, SourceLine, SourceTrace } from '../raftgo/course-run.ts';
 import {
   acceptance,

@@ -13,9 +13,9 @@ import { needsSnapshot, TestRunner } from '../../conformance/runner/test-runner.
 import { isGuest } from '../guest/guest.ts';
 import { nextTurn, nsPerMs } from '../world/virtual-time.ts';
 import { CourseCluster, courseSingleNode } from './course-cluster.ts';
-import type { SimulatedProgram } from './course-program.ts';
 import type { ExceededLimit, SourceTrace } from './course-run.ts';
 import { nondeterminism, requireNoForbiddenCall, requireWithinLimits } from './guest-errors.ts';
+import type { SimulatedProgram } from './simulated-program.ts';
 
 const seed = 1;
 const emptyTrace: SourceTrace = { steps: [], applied: [], crashes: [], deadlocks: [] };

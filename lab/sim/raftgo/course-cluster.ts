@@ -1,6 +1,6 @@
 /** A cluster of a student's Raft on a virtual clock, network and disks. It is fully determined by its seed. */
-import { NodeStartError, type Cluster, type NodeExit } from '../../cluster/cluster.ts';
 import type { PeerEvents, PeerSimulator } from '../../adapters/peers/peer-simulator.ts';
+import { NodeStartError, type Cluster, type NodeExit } from '../../cluster/cluster.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { stacksMark } from '../../formats/history/stacks.ts';
 import type { Skip } from '../../support/check-outcome.ts';
@@ -16,10 +16,10 @@ import type { CourseClusterOptions, CourseContext, Observations } from './course
 import { CourseNetwork } from './course-network.ts';
 import { CourseNode, type NodeEvents } from './course-node.ts';
 import { CoursePeers } from './course-peers.ts';
-import type { SimulatedProgram } from './course-program.ts';
 import type { ExceededLimit } from './course-run.ts';
 import { clusterToken } from './incarnation.ts';
 import { Usage } from './limits.ts';
+import type { SimulatedProgram } from './simulated-program.ts';
 
 const readyTimeoutMs = 10_000;
 /** A kill that is meant to interrupt the node comes after one of its next few flushes or messages. */
@@ -80,9 +80,13 @@ export class CourseCluster extends VirtualCluster<CourseNode> implements Cluster
   /** The time since which there have been no stalls. */
   #calmSinceNs = 0;
 
-  constructor({ stalls = 'all', ...options }: CourseClusterOptions) {
+  constructor({
+    stalls = 'all',
+    program,
+    ...options
+  }: CourseClusterOptions & { readonly program: SimulatedProgram }) {
     super(options, 'endpoint');
-    const { seed, nodes, conditions, program } = options;
+    const { seed, nodes, conditions } = options;
     const time = this.clock;
     this.exceededLimit = this.#exceeded.promise;
     this.timingSkipped =
@@ -115,7 +119,7 @@ export class CourseCluster extends VirtualCluster<CourseNode> implements Cluster
     this.links = new SimLinks(linkContext, [...nodes, 'clients'], () => this.#stopFaults());
     this.#network = new CourseNetwork(this.#context, this.links);
     const events = this.#nodeEvents();
-    for (const id of nodes) this.nodesById.set(id, new CourseNode(id, this.#context, events));
+    for (const id of nodes) this.nodesById.set(id, new CourseNode(id, program, this.#context, events));
   }
 
   /** The first limit that a node exceeded. */

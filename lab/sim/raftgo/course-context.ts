@@ -6,7 +6,6 @@ import type { RunDigest } from '../run-digest.ts';
 import type { Conditions } from '../world/conditions.ts';
 import type { VirtualTime } from '../world/virtual-time.ts';
 import type { WorldEvent } from '../world/world-event.ts';
-import type { SimulatedProgram } from './course-program.ts';
 import type {
   AppliedMessage,
   CourseRunOptions,
@@ -40,7 +39,6 @@ export interface CourseClusterOptions
   extends
     Pick<ClusterOptions, 'nodes' | 'voters' | 'heartbeatMs' | 'electionMs' | 'snapshotEntries'>,
     Pick<CourseRunOptions, 'stalls' | 'recordsStacks'> {
-  readonly program: SimulatedProgram;
   readonly seed: number;
   readonly conditions: Conditions;
   readonly watch?: (event: CourseEvent) => void;

@@ -12,10 +12,11 @@ import type { ExceededLimit, GoStack } from './course-run.ts';
 import { GoIncarnation } from './go-incarnation.ts';
 import { GuestIncarnation } from './guest-incarnation.ts';
 import type { Incarnation, IncarnationHost, NodeInput } from './incarnation.ts';
-import { ProgramExit } from './program-exit.ts';
 import { LimitExceeded } from './limits.ts';
 import { MemoryDisk } from './memory-disk.ts';
 import { NodeOutput } from './node-output.ts';
+import { ProgramExit } from './program-exit.ts';
+import type { SimulatedProgram } from './simulated-program.ts';
 
 export interface NodeEvents {
   /** The node sent a line to a peer. `stack` is set if stacks are recorded. */
@@ -40,6 +41,7 @@ export class CourseNode {
   readonly output: NodeOutput;
   /** If set, it is called after each flush and each message to a peer, and may call `end`. */
   onEffect: (() => void) | undefined;
+  readonly #program: SimulatedProgram;
   readonly #context: CourseContext;
   readonly #events: NodeEvents;
   #state: ProcessState = 'down';
@@ -52,8 +54,9 @@ export class CourseNode {
   readonly #open = new Map<number, OpenRequest>();
   #lastId = 0;
 
-  constructor(id: NodeId, context: CourseContext, events: NodeEvents) {
+  constructor(id: NodeId, program: SimulatedProgram, context: CourseContext, events: NodeEvents) {
     this.id = id;
+    this.#program = program;
     this.#context = context;
     this.#events = events;
     this.output = new NodeOutput(
@@ -78,7 +81,7 @@ export class CourseNode {
 
   /** Calls `onStarted` once: when the node is ready, or when it ends before that. */
   start(onStarted: (isReady: boolean) => void): void {
-    const { program } = this.#context;
+    const program = this.#program;
     this.#starts += 1;
     this.#enter('starting');
     this.#onStarted = onStarted;

@@ -1,17 +1,16 @@
 /** Prepares a built module for any number of runs. */
-import { LabError, messageOf } from '../../support/lab-error.ts';
+import { quotedLine } from '../../formats/history/free-form-lines.ts';
 import { doesNotStart, type NotSimulated } from '../../raftgo/not-simulated.ts';
 import { sourceMapSchema, type SourceMap } from '../../raftgo/source-map.ts';
 import { memberTrials } from '../../raftgo/trial-start.ts';
-import { quotedLine } from '../../formats/history/free-form-lines.ts';
-import type { GuestProgram } from '../guest/guest.ts';
+import { LabError, messageOf } from '../../support/lab-error.ts';
 import { Frame } from './frames.ts';
 import { GoInstance, type CompiledModule } from './go-instance.ts';
-import { ProgramExit } from './program-exit.ts';
 import { limitModule } from './limit-module.ts';
 import { LimitExceeded, Usage } from './limits.ts';
 import { dataFolder, MemoryDisk } from './memory-disk.ts';
 import { NodeOutput } from './node-output.ts';
+import { ProgramExit } from './program-exit.ts';
 import { wasm, type WasmModule } from './web-assembly.ts';
 
 /** It can be posted to a worker, which then shares the compiled code. */
@@ -27,9 +26,6 @@ export interface CourseProgram extends SourceMap, CompiledModule {
   /** The version of Go that built the module, such as `go1.26.1`. Another version gives other runs. */
   readonly goVersion: string;
 }
-
-/** A student's Raft in a form that the simulator runs. */
-export type SimulatedProgram = CourseProgram | GuestProgram;
 
 export const traitsPath = `${dataFolder}/learned.json`;
 /** `labrpc.Learn` gives up earlier than this. */

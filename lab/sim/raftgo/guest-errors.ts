@@ -1,8 +1,8 @@
 /** Stops the tests of a guest that does something which virtual time cannot run. */
 import { findForbiddenCall } from '../guest/forbidden-calls.ts';
 import { GuestError, isGuest, type GuestProgram } from '../guest/guest.ts';
-import type { SimulatedProgram } from './course-program.ts';
 import type { ExceededLimit, NodeStep, SourceLine } from './course-run.ts';
+import type { SimulatedProgram } from './simulated-program.ts';
 import { excerptOf, functionAt, sourcesOf } from './source-lines.ts';
 
 export function errorAt(

@@ -5,8 +5,8 @@ import { hasFreeFormLines } from '../../formats/history/free-form-lines.ts';
 import { run } from '../../run/run.ts';
 import { generateConditions } from '../world/conditions.ts';
 import { CourseCluster } from './course-cluster.ts';
-import type { SimulatedProgram } from './course-program.ts';
 import type { CourseRun, CourseRunOptions } from './course-run.ts';
+import type { SimulatedProgram } from './simulated-program.ts';
 
 export async function simulateCourse(
   program: SimulatedProgram,

@@ -11,8 +11,9 @@ import type { Plan } from '../../formats/plan/plan.ts';
 import type { RunInfo } from '../../results/report/run-info.ts';
 import type { NodeRecord } from '../../results/run-store/node-record.ts';
 import type { JudgedRun } from '../raftgo-search/identify-failure.ts';
-import type { CourseProgram, SimulatedProgram } from '../raftgo/course-program.ts';
+import type { CourseProgram } from '../raftgo/course-program.ts';
 import type { ExaminedGuest } from '../raftgo/guest-cluster.ts';
+import type { SimulatedProgram } from '../raftgo/simulated-program.ts';
 
 export type Reference = Extract<Program, { kind: 'reference' }>;
 

@@ -3,10 +3,10 @@ import { withExpectedFailures } from '../../check/expected/compare-run.ts';
 import type { SourceStory } from '../../results/story/source-story.ts';
 import { explainFailure } from '../raftgo-search/explain-failure.ts';
 import { identifyFailure, type JudgedRun } from '../raftgo-search/identify-failure.ts';
-import type { SimulatedProgram } from '../raftgo/course-program.ts';
 import type { CourseRunOptions } from '../raftgo/course-run.ts';
 import { reliableConditions } from '../raftgo/reliable-conditions.ts';
 import { simulateCourse } from '../raftgo/simulate-course.ts';
+import type { SimulatedProgram } from '../raftgo/simulated-program.ts';
 import type { SimulatedRun, SimulationRequest, SourceOptions } from './simulator.ts';
 
 export function runOptionsOf({
