@@ -32,7 +32,7 @@ const sublayers = {
   hosts: ['supervisor', 'process', 'compose', 'docker'],
   conformance: ['api', 'harness', 'crash', 'cases', 'steps', 'runner', 'reproducer', 'report', 'shrink'],
   results: ['diagram', 'story', 'report', 'run-store', 'serve'],
-  sim: ['world', 'guest', 'raftgo', 'raftgo-search', 'campaign', 'measure', 'browser', 'playground'],
+  sim: ['world', 'reference', 'incarnation', 'go', 'guest', 'program', 'locate', 'simulator', 'campaign'],
 };
 
 function importsOnlyDownwards(parent, folders) {
@@ -112,7 +112,8 @@ module.exports = {
           '^lab/results/(run-store/run-into|report/write-reports)\\.ts$',
           '^lab/run/run\\.ts$',
           '^lab/conformance/(api/examine|runner/test-node|reproducer/replay)\\.ts$',
-          '^lab/sim/raftgo/(course-cases|simulate-course)\\.ts$',
+          '^lab/sim/(simulator/program-cases|program/simulate-program)\\.ts$',
+          '^lab/stages/testbed/(real|virtual)-host\\.ts$',
           '^lab/hosts/choose-cluster\\.ts$',
         ],
         dependencyTypesNot: ['type-only'],

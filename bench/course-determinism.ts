@@ -7,9 +7,9 @@ import { Worker } from 'node:worker_threads';
 import { writeSolution } from '../examples/mit/write-solution.ts';
 import { searchPlan } from '../lab/formats/plan/generate/plan-shape.ts';
 import { buildCourseWasm } from '../lab/raftgo/build-wasm.ts';
-import { loadCourseProgram } from '../lab/sim/raftgo/course-program.ts';
-import { simulateCourse } from '../lab/sim/raftgo/simulate-course.ts';
-import { addPrints } from '../lab/sim/raftgo/testdata/with-prints.ts';
+import { loadGoProgram } from '../lab/sim/go/go-program.ts';
+import { simulateProgram } from '../lab/sim/program/simulate-program.ts';
+import { addPrints } from '../lab/sim/go/testdata/with-prints.ts';
 import { coursePlanLimits } from '../lab/sim/simulator/go-simulator.ts';
 import { temporaryDirectory } from './session.ts';
 
@@ -18,10 +18,10 @@ const folder = await writeSolution(temporaryDirectory('raft-lab-bench-course'));
 
 /** Compiles the module again each time, so that the passes share no state. */
 async function digestsOf(bytes: Uint8Array, seeds: number): Promise<string[]> {
-  const program = loadCourseProgram(bytes);
+  const program = loadGoProgram(bytes);
   const digests: string[] = [];
   for (let seed = 1; seed <= seeds; seed += 1) {
-    const { digest, judgement } = await simulateCourse(program, {
+    const { digest, judgement } = await simulateProgram(program, {
       plan: searchPlan(coursePlanLimits, seed, { durationMs }),
     });
     if (judgement.verdict !== 'pass') process.stdout.write(`Seed ${seed} did not pass.\n`);

@@ -9,8 +9,8 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { searchPlan } from '../lab/formats/plan/generate/plan-shape.ts';
 import { buildCourseWasm } from '../lab/raftgo/build-wasm.ts';
-import { loadCourseProgram } from '../lab/sim/raftgo/course-program.ts';
-import { simulateCourse } from '../lab/sim/raftgo/simulate-course.ts';
+import { loadGoProgram } from '../lab/sim/go/go-program.ts';
+import { simulateProgram } from '../lab/sim/program/simulate-program.ts';
 import { coursePlanLimits } from '../lab/sim/simulator/go-simulator.ts';
 import { LabError } from '../lab/support/lab-error.ts';
 import { home, machine, median, writeResults } from './session.ts';
@@ -32,10 +32,10 @@ const row = (...cells: (string | number)[]): void =>
 async function measure(number: number, folder: string): Promise<number> {
   const bytes = await buildCourseWasm(folder);
   const began = cpuSeconds();
-  const program = loadCourseProgram(bytes);
+  const program = loadGoProgram(bytes);
   let [runs, passed, virtualSeconds] = [0, 0, 0];
   for (; cpuSeconds() - began < Number(values.seconds); runs += 1) {
-    const run = await simulateCourse(program, {
+    const run = await simulateProgram(program, {
       plan: searchPlan(coursePlanLimits, Number(values.seed) + runs),
     });
     virtualSeconds += run.virtualSeconds;

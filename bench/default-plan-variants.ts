@@ -5,7 +5,7 @@
  *     node --conditions=raft-lab:source bench/default-plan-variants.ts [FIRST_SEED] [SEEDS]
  */
 import type { Step } from '../lab/formats/plan/plan.ts';
-import { withVariants } from '../lab/sim/changed-node.ts';
+import { withVariants } from '../lab/sim/reference/changed-node.ts';
 import { generateSimRun, simDefaults } from '../lab/sim/sim-plan.ts';
 import { simulateReference } from '../lab/sim/sim-run.ts';
 import { randomVariants } from '../lab/support/variants.ts';

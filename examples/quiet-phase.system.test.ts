@@ -7,8 +7,8 @@ import { afterAll, expect, test } from '@jest/globals';
 import { searchPlan } from '../lab/formats/plan/generate/plan-shape.ts';
 import { buildCourseWasm, canSimulate } from '../lab/raftgo/build-wasm.ts';
 import type { Results } from '../lab/results/report/results.ts';
-import { loadCourseProgram } from '../lab/sim/raftgo/course-program.ts';
-import { simulateCourse } from '../lab/sim/raftgo/simulate-course.ts';
+import { loadGoProgram } from '../lab/sim/go/go-program.ts';
+import { simulateProgram } from '../lab/sim/program/simulate-program.ts';
 import { coursePlanLimits } from '../lab/sim/simulator/go-simulator.ts';
 import { retryIf, retryTest } from '../lab/support/testing/retry-test.ts';
 import { writeSolution } from './mit/write-solution.ts';
@@ -40,9 +40,9 @@ const seedsMax = 150;
     const course = await writeSolution(join(directory, rule), {
       patches: [{ file: 'replication.go', changes: [[from, to]] }],
     });
-    const program = loadCourseProgram(await buildCourseWasm(course));
+    const program = loadGoProgram(await buildCourseWasm(course));
     const judge = async (seed: number) =>
-      (await simulateCourse(program, { plan: searchPlan(coursePlanLimits, seed) })).judgement;
+      (await simulateProgram(program, { plan: searchPlan(coursePlanLimits, seed) })).judgement;
     let judgement = await judge(knownSeed);
     for (let n = 1; n < seedsMax && judgement.verdict !== 'fail'; n += 1)
       judgement = await judge(knownSeed + n);

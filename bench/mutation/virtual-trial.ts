@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { casesWithoutCrashPoints } from '../../lab/conformance/cases/all-cases.ts';
 import type { TestResult } from '../../lab/conformance/runner/test-result.ts';
 import { violationOf } from '../../lab/conformance/shrink/shrink-plan.ts';
-import { loadCourseProgram } from '../../lab/sim/raftgo/course-program.ts';
+import { loadGoProgram } from '../../lab/sim/go/go-program.ts';
 import { simulate } from '../../lab/sim/sim-run.ts';
 import { goSimulator } from '../../lab/sim/simulator/go-simulator.ts';
 import { referenceSimulator } from '../../lab/sim/simulator/reference-simulator.ts';
@@ -15,7 +15,7 @@ const { signal } = new AbortController();
 const simulator =
   wasm === undefined
     ? referenceSimulator({ kind: 'reference' })
-    : goSimulator(loadCourseProgram(readFileSync(wasm)));
+    : goSimulator(loadGoProgram(readFileSync(wasm)));
 
 function outcomeOf(verdict: string | undefined): Outcome['outcome'] {
   if (verdict === 'fail') return 'killed';

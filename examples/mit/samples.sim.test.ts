@@ -10,10 +10,10 @@ import { unsupportedDesign } from '../../lab/formats/history/limits.ts';
 import { searchPlan } from '../../lab/formats/plan/generate/plan-shape.ts';
 import { buildCourseWasm, canSimulate } from '../../lab/raftgo/build-wasm.ts';
 import { temporaryFolder } from '../../lab/raftgo/temporary-folder.ts';
-import { locateCaseFailure } from '../../lab/sim/raftgo-search/locate-case.ts';
-import { testCourseProgram } from '../../lab/sim/raftgo/course-cases.ts';
-import { loadCourseProgram, type CourseProgram } from '../../lab/sim/raftgo/course-program.ts';
-import { simulateCourse } from '../../lab/sim/raftgo/simulate-course.ts';
+import { locateCaseFailure } from '../../lab/sim/locate/locate-case.ts';
+import { testProgram } from '../../lab/sim/simulator/program-cases.ts';
+import { loadGoProgram, type GoProgram } from '../../lab/sim/go/go-program.ts';
+import { simulateProgram } from '../../lab/sim/program/simulate-program.ts';
 import { coursePlanLimits } from '../../lab/sim/simulator/go-simulator.ts';
 import { samples } from './samples.ts';
 import { writeSolution } from './write-solution.ts';
@@ -23,12 +23,12 @@ const hasGo = canSimulate(Number(goMinor));
 if (!hasGo) process.stderr.write('\nSKIPPED: the course samples did not run. They need Go 1.24.\n\n');
 
 (hasGo ? describe : describe.skip)('a solution', () => {
-  let built: CourseProgram;
+  let built: GoProgram;
   beforeAll(async () => {
     await using folder = await temporaryFolder(join(tmpdir(), 'raft-lab-samples-'));
-    built = loadCourseProgram(await buildCourseWasm(await writeSolution(folder.path, { patches: samples })));
+    built = loadGoProgram(await buildCourseWasm(await writeSolution(folder.path, { patches: samples })));
   });
-  const programWith = (names: string): CourseProgram => ({ ...built, env: { SAMPLES: names } });
+  const programWith = (names: string): GoProgram => ({ ...built, env: { SAMPLES: names } });
 
   async function resultOf(
     names: string,
@@ -36,12 +36,7 @@ if (!hasGo) process.stderr.write('\nSKIPPED: the course samples did not run. The
     locate?: typeof locateCaseFailure,
   ): Promise<TestResult> {
     const cases = allCases.filter(({ name }) => name === caseName);
-    for await (const result of testCourseProgram(
-      programWith(names),
-      cases,
-      new AbortController().signal,
-      locate,
-    ))
+    for await (const result of testProgram(programWith(names), cases, new AbortController().signal, locate))
       return { ...result, transcript: [] };
     throw new Error(`${caseName} has no result`);
   }
@@ -105,7 +100,7 @@ if (!hasGo) process.stderr.write('\nSKIPPED: the course samples did not run. The
   test('whose followers reject appends below their snapshots is shown the rejected request', async () => {
     const program = programWith('rejects-below-snapshot probes-from-snapshot leader-keeps-log');
     const stalling = searchPlan(coursePlanLimits, 1, { nodes: 3, durationMs: 6_000 });
-    const { exitCode, properties } = (await simulateCourse(program, { plan: stalling })).judgement;
+    const { exitCode, properties } = (await simulateProgram(program, { plan: stalling })).judgement;
     expect(exitCode).toBe(2);
     for (const { evidence } of properties.filter(({ verdict }) => verdict === 'fail'))
       expect(evidence[0]?.details?.join()).toMatch(/AppendEntries.*prevLogIndex.*snapshot/);
@@ -116,12 +111,12 @@ if (!hasGo) process.stderr.write('\nSKIPPED: the course samples did not run. The
   test('is not blamed for a panic in the bridge', async () => {
     const names = 'panics-in-bridge';
     expect(await resultOf(names, 'one-vote')).toMatchObject({ outcome: 'skipped', skipCause: 'unmapped' });
-    const { verdict, facts } = (await simulateCourse(programWith(names), { plan })).judgement;
+    const { verdict, facts } = (await simulateProgram(programWith(names), { plan })).judgement;
     expect(verdict).toBe('undecided');
     expect(facts.history.find(({ f }) => f === 'limit')?.value).toMatchObject({ kind: unsupportedDesign });
   });
 
   test('is blamed for a panic in its own code that the bridge has called', async () => {
-    expect((await simulateCourse(programWith('panics-in-start'), { plan })).judgement.exitCode).toBe(1);
+    expect((await simulateProgram(programWith('panics-in-start'), { plan })).judgement.exitCode).toBe(1);
   });
 });

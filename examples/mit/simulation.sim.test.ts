@@ -10,10 +10,10 @@ import { searchPlan } from '../../lab/formats/plan/generate/plan-shape.ts';
 import { judgeItem } from '../../lab/grade/score/judge-item.ts';
 import { buildCourseWasm, canSimulate } from '../../lab/raftgo/build-wasm.ts';
 import type { Results } from '../../lab/results/report/results.ts';
-import { explainFailure } from '../../lab/sim/raftgo-search/explain-failure.ts';
-import { testCourseProgram } from '../../lab/sim/raftgo/course-cases.ts';
-import { loadCourseProgram, type CourseProgram } from '../../lab/sim/raftgo/course-program.ts';
-import { simulateCourse } from '../../lab/sim/raftgo/simulate-course.ts';
+import { explainFailure } from '../../lab/sim/locate/explain-failure.ts';
+import { testProgram } from '../../lab/sim/simulator/program-cases.ts';
+import { loadGoProgram, type GoProgram } from '../../lab/sim/go/go-program.ts';
+import { simulateProgram } from '../../lab/sim/program/simulate-program.ts';
 import { coursePlanLimits } from '../../lab/sim/simulator/go-simulator.ts';
 import { leadsToLine, rareBugs, type RareBugName } from './bugs.ts';
 import { writeSolution } from './write-solution.ts';
@@ -62,13 +62,13 @@ const seedsMax = 150;
 /** Returns the bug's folder, and the first seed from the known one whose failure leads to the bug's line. */
 async function search(bug: RareBugName): Promise<{ course: string; seed: number | undefined }> {
   const course = await writeSolution(join(directory, bug), { bug });
-  const program = loadCourseProgram(await buildCourseWasm(course));
+  const program = loadGoProgram(await buildCourseWasm(course));
   for (let seed = knownSeeds[bug]; seed < knownSeeds[bug] + seedsMax; seed += 1) {
     const plan = searchPlan(coursePlanLimits, seed);
     // Stacks are slow to record, so any other seed must first fail without them.
-    if (seed !== knownSeeds[bug] && (await simulateCourse(program, { plan })).judgement.verdict !== 'fail')
+    if (seed !== knownSeeds[bug] && (await simulateProgram(program, { plan })).judgement.verdict !== 'fail')
       continue;
-    const run = await simulateCourse(program, { plan, recordsStacks: true });
+    const run = await simulateProgram(program, { plan, recordsStacks: true });
     if (leadsToLine(await explainFailure(program, run, { shrinks: false }), bug)) return { course, seed };
   }
   return { course, seed: undefined };
@@ -110,12 +110,12 @@ describeWithGo('a rare bug', () => {
   });
 });
 
-const load = async (course: string) => loadCourseProgram(await buildCourseWasm(course));
+const load = async (course: string) => loadGoProgram(await buildCourseWasm(course));
 
-async function outcomeOf(program: CourseProgram, name: string): Promise<string | undefined> {
+async function outcomeOf(program: GoProgram, name: string): Promise<string | undefined> {
   const cases = allCases.filter((testCase) => testCase.name === name);
   const { signal } = new AbortController();
-  for await (const result of testCourseProgram(program, cases, signal)) return result.outcome;
+  for await (const result of testProgram(program, cases, signal)) return result.outcome;
   return undefined;
 }
 
@@ -143,7 +143,7 @@ describeWithGo('a gap in applyCh after a restart', () => {
     const schedule = [
       { id: 'all', afterMs: 3_000, fault: { kind: 'kill', target: 'all' }, forMs: 400 },
     ] as const;
-    const { judgement } = await simulateCourse(program, { plan: { ...plan, schedule: [...schedule] } });
+    const { judgement } = await simulateProgram(program, { plan: { ...plan, schedule: [...schedule] } });
     expect(judgement.verdict).toBe('undecided');
     expect(judgeItem(judgement, { run: '', replay: '' }).verdict).toBe('skipped');
   });
@@ -176,10 +176,10 @@ describeWithGo('a term that is lost in a restart', () => {
 
   /** Returns the judgement of the first seed in which a node reports a lower term than before. */
   async function judgeLoss(course: string): Promise<Judgement | undefined> {
-    const program = loadCourseProgram(await buildCourseWasm(course));
+    const program = loadGoProgram(await buildCourseWasm(course));
     for (let seed = 1; seed <= seedsMax; seed += 1) {
       const plan = { ...searchPlan(coursePlanLimits, seed, { durationMs: 8_000 }), schedule };
-      const { judgement } = await simulateCourse(program, { plan, stalls: 'none' });
+      const { judgement } = await simulateProgram(program, { plan, stalls: 'none' });
       const terms = [...judgement.facts.pollsByNode.values()].map((polls) =>
         polls.map(({ status }) => status.term),
       );

@@ -5,8 +5,8 @@ import { searchPlan } from '../../lab/formats/plan/generate/plan-shape.ts';
 import { runWorkload, startCluster } from '../../lab/jest/index.ts';
 import { buildCourse } from '../../lab/raftgo/build-course.ts';
 import { buildCourseWasm } from '../../lab/raftgo/build-wasm.ts';
-import { loadCourseProgram } from '../../lab/sim/raftgo/course-program.ts';
-import { simulateCourse } from '../../lab/sim/raftgo/simulate-course.ts';
+import { loadGoProgram } from '../../lab/sim/go/go-program.ts';
+import { simulateProgram } from '../../lab/sim/program/simulate-program.ts';
 import { coursePlanLimits } from '../../lab/sim/simulator/go-simulator.ts';
 import {
   changed,
@@ -59,19 +59,19 @@ testWithGo(
 testWithSimulator(
   'the simulator passes the solution, repeats a seed exactly, and fails a commit without a quorum',
   async () => {
-    const load = async (folder: string) => loadCourseProgram(await buildCourseWasm(folder));
+    const load = async (folder: string) => loadGoProgram(await buildCourseWasm(folder));
     const plan = searchPlan(coursePlanLimits, 1);
     const program = await load(course);
     const [first, second] = [
-      await simulateCourse(program, { plan }),
-      await simulateCourse(program, { plan }),
+      await simulateProgram(program, { plan }),
+      await simulateProgram(program, { plan }),
     ];
     expect(first.judgement.verdict).toBe('pass');
     expect(second.digest).toBe(first.digest);
     const wrong = await load(
       await changed('commits-alone', 'matches[(len(matches)-1)/2]', 'matches[len(matches)-1]'),
     );
-    expect((await simulateCourse(wrong, { plan })).judgement.verdict).toBe('fail');
+    expect((await simulateProgram(wrong, { plan })).judgement.verdict).toBe('fail');
   },
   timeoutMs,
 );

@@ -6,7 +6,7 @@ import { buildCourse, type BuildCourseOptions } from './build-course.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 import { memberTrials, runTrial, type TrialOptions } from './trial-start.ts';
 
-/** Builds the folder as a program, and starts its Raft in the same ways as `loadCourseProgram`. */
+/** Builds the folder as a program, and starts its Raft in the same ways as `loadGoProgram`. */
 export async function startsNatively(
   folder: string,
   options: BuildCourseOptions & TrialOptions,

@@ -5,7 +5,7 @@ import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
 import type { Step } from '../formats/plan/plan.ts';
 import { run } from '../run/run.ts';
 import { realConditions } from './world/conditions.ts';
-import { SimCluster } from './world/sim-cluster.ts';
+import { ReferenceCluster } from './reference/reference-cluster.ts';
 
 const isolate = { kind: 'partition', shape: 'isolate', target: 'followers:2', cut: 'close' } as const;
 const remove = { kind: 'membership', change: 'remove', target: 'unlike:cut' } as const;
@@ -32,7 +32,7 @@ const both = ['cut, again', 'change, again'];
 async function simulated(schedule: Step[], unmet: string[] = []) {
   const generated = generatePlan({ seed: 1, nodes: 5, durationMs: 40_000, kinds: ['membership'], rate: 20 });
   const plan = { ...generated, snapshotEntries: 2, schedule };
-  const cluster = new SimCluster({ ...plan, conditions: realConditions, checksInvariants: false });
+  const cluster = new ReferenceCluster({ ...plan, conditions: realConditions, checksInvariants: false });
   const source = { kind: 'command', argv: ['core'] } as const;
   const { history } = await run({
     plan,

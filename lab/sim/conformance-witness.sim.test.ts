@@ -11,7 +11,7 @@ import { stepsCase } from '../conformance/steps/steps-case.ts';
 import type { Receivers, Step } from '../conformance/steps/steps.ts';
 import { stallMsMax } from '../formats/plan/plan.ts';
 import { mutantNamed } from '../support/mutants.ts';
-import { withVariants } from './changed-node.ts';
+import { withVariants } from './reference/changed-node.ts';
 import { runCasesInVirtualTime, simulatedSingleNode } from './conformance.ts';
 import { courseBugs, forgettingOwnVote, confusesCommands } from './testdata/course-bugs.ts';
 

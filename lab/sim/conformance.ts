@@ -10,7 +10,7 @@ import { runSuite, type SuiteOptions } from '../conformance/runner/run-suite.ts'
 import type { TestResult } from '../conformance/runner/test-result.ts';
 import { TestRunner, type TestTarget } from '../conformance/runner/test-runner.ts';
 import { realConditions } from './world/conditions.ts';
-import { SimCluster } from './world/sim-cluster.ts';
+import { ReferenceCluster } from './reference/reference-cluster.ts';
 
 interface SimulatedNode {
   readonly seed: number;
@@ -32,7 +32,7 @@ export function simulatedSingleNode({ seed, mutant, wrapCluster }: SimulatedNode
   return ({ nodes, voters, heartbeatMs, electionMs, snapshotEntries }) => {
     const settings = { nodes, voters: nodes.slice(0, voters), heartbeatMs, electionMs, snapshotEntries };
     const conditions = { ...realConditions, snapshotEntries };
-    const cluster = new SimCluster({ ...settings, seed, mutant, conditions, checksInvariants: false });
+    const cluster = new ReferenceCluster({ ...settings, seed, mutant, conditions, checksInvariants: false });
     return Promise.resolve(wrapCluster?.(cluster) ?? cluster);
   };
 }

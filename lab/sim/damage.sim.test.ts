@@ -11,7 +11,7 @@ import { ManualDriver } from '../run/manual-driver.ts';
 import { run } from '../run/run.ts';
 import { simClusterOptions } from './world/cluster-options.ts';
 import { realConditions as conditions } from './world/conditions.ts';
-import { SimCluster } from './world/sim-cluster.ts';
+import { ReferenceCluster } from './reference/reference-cluster.ts';
 import { options, simulated, testSurvival } from './testdata/damage-tests.ts';
 
 const base = generatePlan(options);
@@ -23,9 +23,9 @@ function withFaults(...faults: Fault[]): Plan {
 }
 
 async function scripted(
-  script: (driver: ManualDriver, cluster: SimCluster) => Promise<void>,
+  script: (driver: ManualDriver, cluster: ReferenceCluster) => Promise<void>,
 ): Promise<ReturnType<typeof judge>> {
-  await using cluster = new SimCluster({ ...base, conditions });
+  await using cluster = new ReferenceCluster({ ...base, conditions });
   const driver = new ManualDriver(base);
   const running = run({
     plan: base,

@@ -14,7 +14,7 @@ import { run, type RunSettings } from '../run/run.ts';
 import { judge } from '../check/verdict.ts';
 import { withoutDiskFaults } from '../support/check-outcome.ts';
 import { realConditions } from './world/conditions.ts';
-import { SimCluster } from './world/sim-cluster.ts';
+import { ReferenceCluster } from './reference/reference-cluster.ts';
 
 const schedule: Plan['schedule'] = [
   { id: 'stall', afterMs: 500, forMs: 300, fault: { kind: 'stalled-disk', target: 'leader' } },
@@ -27,7 +27,7 @@ const diskFaults = ['fault:failing-disk', 'fault:power-cut', 'fault:stalled-disk
 const noRoot = 'the lab does not run as root';
 
 async function historyOf(settings: Partial<RunSettings>, hasDisks = false): Promise<readonly HistoryEvent[]> {
-  await using cluster = new SimCluster({ ...plan, conditions: realConditions, checksInvariants: true });
+  await using cluster = new ReferenceCluster({ ...plan, conditions: realConditions, checksInvariants: true });
   if (!hasDisks) Object.assign(cluster, { diskFaultsSkipped: withoutDiskFaults(noRoot) });
   const { history } = await run({
     plan,
@@ -81,7 +81,11 @@ describe('disk faults that cannot be injected', () => {
   });
 
   test('make the run inconclusive if that shows only when the nodes start', async () => {
-    await using cluster = new SimCluster({ ...plan, conditions: realConditions, checksInvariants: true });
+    await using cluster = new ReferenceCluster({
+      ...plan,
+      conditions: realConditions,
+      checksInvariants: true,
+    });
     const start = cluster.start.bind(cluster);
     cluster.start = (node) => {
       Object.assign(cluster, { diskFaultsSkipped: withoutDiskFaults(noRoot) });

@@ -5,7 +5,7 @@
 import { expect, test } from '@jest/globals';
 import type { InvariantName } from '../check/invariants/violation.ts';
 import { nsPerMs } from './world/virtual-time.ts';
-import { SimCluster } from './world/sim-cluster.ts';
+import { ReferenceCluster } from './reference/reference-cluster.ts';
 import { generateSimRun } from './sim-plan.ts';
 import { simulate } from './sim-run.ts';
 
@@ -18,7 +18,7 @@ test(
     const intervalNs = 333 * nsPerMs;
     let pauses = 0;
     let isOver = false;
-    const drive = async ({ clock }: SimCluster): Promise<void> => {
+    const drive = async ({ clock }: ReferenceCluster): Promise<void> => {
       for (; !isOver; pauses += 1) {
         await clock.runTo(pauses * intervalNs);
         expect(clock.nowNs()).toBeLessThanOrEqual(pauses * intervalNs);
@@ -41,7 +41,7 @@ test(
 test('disabling a rule during a run reports violations, and the nodes keep running', async () => {
   const { plan, conditions } = generateSimRun(options);
   const violations: { readonly rule: InvariantName; readonly atNs: number }[] = [];
-  await using cluster = new SimCluster({ ...plan, conditions, keepGoing: true });
+  await using cluster = new ReferenceCluster({ ...plan, conditions, keepGoing: true });
   cluster.onEvent((event, atNs) => {
     if (event.kind === 'violation') violations.push({ rule: event.rule, atNs });
   });

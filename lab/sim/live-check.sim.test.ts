@@ -6,7 +6,7 @@ import { judge } from '../check/verdict.ts';
 import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { CheckThread } from '../results/run-store/check-thread/check-thread.ts';
-import { changedNode } from './changed-node.ts';
+import { changedNode } from './reference/changed-node.ts';
 import { simulateReference, type SimOutcome } from './sim-run.ts';
 import { realConditions } from './world/conditions.ts';
 

@@ -7,7 +7,7 @@ import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
 import type { Fault, WorkloadName } from '../formats/plan/plan.ts';
 import { mutantNamed } from '../support/mutants.ts';
 import { expectGolden } from '../support/testing/golden.ts';
-import { withVariants } from './changed-node.ts';
+import { withVariants } from './reference/changed-node.ts';
 import { simulateReference } from './sim-run.ts';
 import { realConditions } from './world/conditions.ts';
 

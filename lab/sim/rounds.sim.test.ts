@@ -1,6 +1,6 @@
 /** Runs single rounds of the default plan on the simulated reference node and its mutants. */
 import { expect, test } from '@jest/globals';
-import { changedNode } from './changed-node.ts';
+import { changedNode } from './reference/changed-node.ts';
 import { generateSimRun, simDefaults } from './sim-plan.ts';
 import { simulateReference } from './sim-run.ts';
 

@@ -7,10 +7,10 @@ import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
 import { requestedPlan } from '../formats/plan/generate/requested-plan.ts';
 import { generatedKinds, type Plan } from '../formats/plan/plan.ts';
 import { generateConditions, realConditions } from './world/conditions.ts';
-import type { SimOptions } from './world/sim-cluster.ts';
+import type { ReferenceClusterOptions } from './reference/reference-cluster.ts';
 
 /** A plan, and the simulated machines on which it runs. */
-export interface SimSetup extends Pick<SimOptions, 'conditions' | 'timingSkipped' | 'usesRpc'> {
+export interface SimSetup extends Pick<ReferenceClusterOptions, 'conditions' | 'timingSkipped' | 'usesRpc'> {
   readonly plan: Plan;
 }
 

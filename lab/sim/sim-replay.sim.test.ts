@@ -3,7 +3,7 @@
  * different leaders, so a target such as "the leader" would otherwise resolve to different nodes.
  */
 import { expect, test } from '@jest/globals';
-import { SimCluster } from './world/sim-cluster.ts';
+import { ReferenceCluster } from './reference/reference-cluster.ts';
 import { generateSimRun } from './sim-plan.ts';
 import { pinsOf, type Pins } from '../run/nemesis/pins.ts';
 import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
@@ -17,7 +17,7 @@ const plan = generatePlan({ ...options, kinds: ['partition', 'latency', 'kill', 
 
 /** Runs the plan on a cluster with the given seed, and returns the nodes that each step targeted. */
 async function targetsIn(seed: number, pins?: Pins): Promise<Pins> {
-  await using cluster = new SimCluster({ ...plan, seed, conditions });
+  await using cluster = new ReferenceCluster({ ...plan, seed, conditions });
   const { history } = await run({
     plan,
     createCluster: () => Promise.resolve(cluster),

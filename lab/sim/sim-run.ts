@@ -13,13 +13,13 @@ import type { LiveCheck } from '../run/live-check.ts';
 import { LiveChecker } from '../check/live-checker.ts';
 import { judge, type ExitCode, type Judgement, type OverallVerdict } from '../check/verdict.ts';
 import type { PropertyResult } from '../check/property.ts';
-import type { Counts } from './counters.ts';
+import type { Counts } from './world/counters.ts';
 import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
 import { simClusterOptions } from './world/cluster-options.ts';
-import { SimCluster } from './world/sim-cluster.ts';
+import { ReferenceCluster } from './reference/reference-cluster.ts';
 import type { WorldListener } from './world/world-event.ts';
-import { SimMessageCapture } from './sim-message-capture.ts';
-import { RunDigest } from './run-digest.ts';
+import { MessageTranslator } from './reference/message-translator.ts';
+import { RunDigest } from './world/run-digest.ts';
 import { generateSimRun, type SimRunOptions, type SimSetup } from './sim-plan.ts';
 
 /** The first property or invariant that failed or was inconclusive. */
@@ -64,7 +64,7 @@ interface Observers {
   /** Whether the run stops at its first certain violation, as a real run does. */
   readonly checksLive?: boolean;
   /** Called before the run starts. It can observe or drive the cluster, and end the run with `stop`. */
-  readonly onCluster?: ((cluster: SimCluster, stop: () => void) => void) | undefined;
+  readonly onCluster?: ((cluster: ReferenceCluster, stop: () => void) => void) | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -103,7 +103,7 @@ export async function simulateReference(
   }: Observers = {},
 ): Promise<SimOutcome> {
   const { seed } = plan;
-  await using cluster = new SimCluster({
+  await using cluster = new ReferenceCluster({
     ...plan,
     ...machines,
     checksInvariants: invariants !== undefined,
@@ -116,7 +116,7 @@ export async function simulateReference(
   cluster.onEvent((event, atNs) => digest.event(event, atNs));
   const traces = new Map<NodeId, TraceEvent[]>();
   if (traced) cluster.onEvent(traceRecorder(traces));
-  const capture = new SimMessageCapture();
+  const capture = new MessageTranslator();
   if (captured) cluster.onEvent((event, atNs) => capture.see(event, atNs));
   const messages = machines.usesRpc === true ? cluster.messages : capture.passed;
   const stopping = new AbortController();

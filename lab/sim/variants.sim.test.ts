@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { expect, test } from '@jest/globals';
 import { withNeeded } from '@raft-lab/node/variants/variants.ts';
 import { variants } from '../support/variants.ts';
-import { withVariants } from './changed-node.ts';
+import { withVariants } from './reference/changed-node.ts';
 import { checkCapture, type NodeEvent } from '../check/invariants/messages/check-capture.ts';
 import { readPlan } from '../formats/plan/read-plan.ts';
 import { generateSimRun } from './sim-plan.ts';

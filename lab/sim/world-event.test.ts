@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { expect, test } from '@jest/globals';
 import type { RaftStatus } from '@raft-lab/node/core/status.ts';
 import type { NodeId } from '../formats/history/history.ts';
-import { ShadowLog } from './invariants/shadow-log.ts';
+import { ShadowLog } from './reference/invariants/shadow-log.ts';
 import { simulate } from './sim-run.ts';
 import type { LossReason, ProcessState, WorldEvent } from './world/world-event.ts';
 

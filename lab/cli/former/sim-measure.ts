@@ -6,7 +6,7 @@ import { openOutput } from '../../support/make-folder.ts';
 import { mutants } from '../../support/mutants.ts';
 import { describeFault } from '../../formats/plan/describe-fault.ts';
 import { replaceFile } from '../../support/replace-file.ts';
-import { changedNode } from '../../sim/changed-node.ts';
+import { changedNode } from '../../sim/reference/changed-node.ts';
 import { minePlans, type MinedPlan } from '../../sim/measure/mine.ts';
 import { runMutantBank, type MutantBank } from '../../sim/measure/mutant-bank.ts';
 import { mutantTable } from '../../sim/measure/mutant-table.ts';

@@ -17,7 +17,7 @@ interface CourseChoice {
   readonly staging: string;
 }
 
-interface CourseNode {
+interface ProgramNode {
   readonly directory: string;
   readonly digest: string;
   readonly node: { readonly course: string } | ManifestProblem;
@@ -40,7 +40,7 @@ export async function courseNode({
   chosen,
   candidates,
   staging,
-}: CourseChoice): Promise<CourseNode> {
+}: CourseChoice): Promise<ProgramNode> {
   const main = chosen.entry.path;
   const course = dirname(main);
   const node = chosen.kind === 'tinykv' && !hasTinyKvModule(entries) ? withoutModule : { course };

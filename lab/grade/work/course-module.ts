@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { BuildEnd, BuildLimits } from '../../hosts/build-watch.ts';
 import { notCompiled } from '../../raftgo/not-simulated.ts';
 import { courseProgram, writeBridgeInto } from '../../raftgo/write-bridge.ts';
-import { loadCourseProgram } from '../../sim/raftgo/course-program.ts';
+import { loadGoProgram } from '../../sim/go/go-program.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { copySubmission, removeLinks } from '../submission/copy-submission.ts';
 import { makeFoldersWritable } from '../../support/make-folder.ts';
@@ -60,7 +60,7 @@ export async function buildModule(build: CourseBuild): Promise<string | undefine
 /** The simulator offers less than Linux does, so the tests in real time decide whether the code is at fault. */
 function whyNoStart(bytes: Uint8Array): string | undefined {
   try {
-    return loadCourseProgram(bytes).failedStart?.reason;
+    return loadGoProgram(bytes).failedStart?.reason;
   } catch (error) {
     if (error instanceof LabError) return error.message;
     throw error;

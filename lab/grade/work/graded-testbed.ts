@@ -9,9 +9,9 @@ import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { whyOtherPlumbing } from '../../prepare/starters.ts';
 import { readCourseFolder } from '../../raftgo/course-folder.ts';
 import { loadSandboxedGuest } from '../../sim/guest/sandboxed-guest.ts';
-import { loadCourseProgram } from '../../sim/raftgo/course-program.ts';
-import { requireDeterministic } from '../../sim/raftgo/guest-cluster.ts';
-import { requireNoForbiddenCall } from '../../sim/raftgo/guest-errors.ts';
+import { loadGoProgram } from '../../sim/go/go-program.ts';
+import { requireDeterministic } from '../../sim/simulator/examine-guest.ts';
+import { requireNoForbiddenCall } from '../../sim/program/guest-errors.ts';
 import { goSimulator } from '../../sim/simulator/go-simulator.ts';
 import { guestSimulator } from '../../sim/simulator/guest-simulator.ts';
 import { referenceSimulator } from '../../sim/simulator/reference-simulator.ts';
@@ -58,7 +58,7 @@ async function gradedSimulator(
     );
   const bytes = await readModule(copy);
   if (bytes === undefined) return noModule;
-  return goSimulator(loadCourseProgram(bytes), {
+  return goSimulator(loadGoProgram(bytes), {
     spec,
     folder: await readCourseFolder(join(copy, manifest.course), copy),
   });

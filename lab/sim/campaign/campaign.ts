@@ -1,5 +1,5 @@
 /** Runs a campaign: one simulated run for each of many seeds, combined into a single result. */
-import { addCounts, counterNames, zeroCounts, type CounterName } from '../counters.ts';
+import { addCounts, counterNames, zeroCounts, type CounterName } from '../world/counters.ts';
 import type { SeedSummary } from './seed-summary.ts';
 import { withConsecutiveSeeds, Workers, type CampaignOptions } from './workers.ts';
 

@@ -12,12 +12,12 @@ import { violationOf } from '../../conformance/shrink/shrink-plan.ts';
 import { searchPlan } from '../../formats/plan/generate/plan-shape.ts';
 import { failureToExplain } from '../../results/story/build-story.ts';
 import { removeChunks } from '../../support/remove-chunks.ts';
-import { withVariants } from '../changed-node.ts';
+import { withVariants } from '../reference/changed-node.ts';
 import { simulatedSingleNode } from '../conformance.ts';
 import { searchSetup } from '../sim-plan.ts';
 import { simulateReference } from '../sim-run.ts';
 import { referencePlanLimits } from '../simulator/reference-simulator.ts';
-import type { ChangedNode } from '../world/world.ts';
+import type { ChangedNode } from '../reference/world.ts';
 
 /** The name under which a seed of the search is listed among the test cases. */
 export const searchCaseName = 'simulation';

@@ -5,7 +5,7 @@
 import { causeWithoutTraces } from '../../check/diagnosis/cause.ts';
 import type { InvariantName } from '../../check/invariants/violation.ts';
 import { assertions } from '@raft-lab/node/core/assert.ts';
-import { changedNode } from '../changed-node.ts';
+import { changedNode } from '../reference/changed-node.ts';
 import type { SimRunOptions } from '../sim-plan.ts';
 import { simulate } from '../sim-run.ts';
 import type { WorldEvent } from '../world/world-event.ts';

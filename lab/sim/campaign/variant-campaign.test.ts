@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { casesWithoutCrashPoints } from '../../conformance/cases/all-cases.ts';
 import { mutantNamed } from '../../support/mutants.ts';
-import { withVariants } from '../changed-node.ts';
+import { withVariants } from '../reference/changed-node.ts';
 import { checkCombination, searchCaseName } from './check-combination.ts';
 import { casesOf, runVariantCampaign } from './variant-campaign.ts';
 import { addResult, describeAccusation, emptyTally, exitCodeOfTally } from './variant-tally.ts';

@@ -1,6 +1,6 @@
 /** The Raft rules of the reference node that can be disabled while the cluster is running. */
 import { mutants, type MutantTheme, type NamedMutant } from '../../support/mutants.ts';
-import { mutantImplementations } from '../mutant-implementations.ts';
+import { mutantImplementations } from '../reference/mutant-implementations.ts';
 
 /**
  * The mutants that only replace Raft rules, grouped by theme. A mutant that replaces another component of the

@@ -3,9 +3,9 @@ import { raftRules } from '../../check/rules/rules.ts';
 import type { Mark } from '../../results/diagram/moment.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 import { Moments } from '../moments.ts';
-import { mutantImplementations } from '../mutant-implementations.ts';
-import { SimCluster } from '../world/sim-cluster.ts';
-import type { ChangedNode } from '../world/world.ts';
+import { mutantImplementations } from '../reference/mutant-implementations.ts';
+import { ReferenceCluster } from '../reference/reference-cluster.ts';
+import type { ChangedNode } from '../reference/world.ts';
 import type { Setup, TimedAction } from './actions.ts';
 import { actsUpTo, conditions, ManualRun, nodeNames, planOf } from './manual-run.ts';
 
@@ -16,14 +16,14 @@ export class Experiment extends ManualRun {
    * that breaks this rule.
    */
   readonly disabledRules = new Set<string>();
-  readonly #cluster: SimCluster;
-  readonly #rules: SimCluster['rules'];
+  readonly #cluster: ReferenceCluster;
+  readonly #rules: ReferenceCluster['rules'];
 
   /** @param changed what the nodes run if the setup names no mutant; by default, the reference node */
   constructor(setup: Setup, acts: readonly TimedAction[] = [], changed?: ChangedNode) {
     const { mutant, entriesMax = Infinity, flushMs = 2 } = setup;
     const { network, disk } = conditions;
-    const cluster = new SimCluster({
+    const cluster = new ReferenceCluster({
       ...planOf(setup),
       conditions: {
         ...conditions,

@@ -15,7 +15,7 @@ import { Operator } from '../../run/operator.ts';
 import { Recorder } from '../../run/recorder.ts';
 import { RunContext } from '../../run/run-context.ts';
 import type { Mark } from '../../results/diagram/moment.ts';
-import { RunDigest } from '../run-digest.ts';
+import { RunDigest } from '../world/run-digest.ts';
 import { realConditions, type Conditions } from '../world/conditions.ts';
 import { nsPerMs, type VirtualTime } from '../world/virtual-time.ts';
 import { factsOf } from '../../check/facts/facts.ts';

@@ -4,10 +4,10 @@ import { kindsWhere } from '../../formats/plan/fault-traits.ts';
 import type { PlanLimits } from '../../formats/plan/generate/plan-shape.ts';
 import type { CourseFolder } from '../../raftgo/course-folder.ts';
 import { withoutComments } from '../../raftgo/go-source.ts';
-import type { JudgedRun } from '../raftgo-search/identify-failure.ts';
-import { locateCaseFailure } from '../raftgo-search/locate-case.ts';
-import { testCourseProgram } from '../raftgo/course-cases.ts';
-import type { CourseProgram } from '../raftgo/course-program.ts';
+import type { JudgedRun } from '../locate/identify-failure.ts';
+import { locateCaseFailure } from '../locate/locate-case.ts';
+import { testProgram } from './program-cases.ts';
+import type { GoProgram } from '../go/go-program.ts';
 import type { Simulator } from './simulator.ts';
 import { traceableRun } from './traceable-run.ts';
 
@@ -31,7 +31,7 @@ interface Origin {
 }
 
 /** @param origin where the code comes from, for the advice in a report */
-export function goSimulator(program: CourseProgram, origin?: Origin): Simulator {
+export function goSimulator(program: GoProgram, origin?: Origin): Simulator {
   const { goVersion, isPrintSafe, blocks } = program;
   const notesOn = (run: JudgedRun): string[] => [
     ...(origin === undefined ? [] : unsavedStateNotes(origin, run)),
@@ -48,7 +48,7 @@ export function goSimulator(program: CourseProgram, origin?: Origin): Simulator 
     shrinkRunsMax: 50,
     planLimits: () => coursePlanLimits,
     run: (request) => traceableRun(program, request, notesOn),
-    testCases: (cases, { signal }) => testCourseProgram(program, cases, signal, locateCaseFailure),
+    testCases: (cases, { signal }) => testProgram(program, cases, signal, locateCaseFailure),
   };
 }
 

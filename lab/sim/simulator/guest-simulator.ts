@@ -3,12 +3,12 @@ import type { PlanLimits } from '../../formats/plan/generate/plan-shape.ts';
 import { findForbiddenCall } from '../guest/forbidden-calls.ts';
 import type { GuestProgram } from '../guest/guest.ts';
 import { describeUnboundCallback, describeUnreadField } from '../guest/source-hints.ts';
-import { examineAndLocate } from '../raftgo-search/locate-api.ts';
-import { locateCaseFailure } from '../raftgo-search/locate-case.ts';
-import { testCourseProgram } from '../raftgo/course-cases.ts';
-import { requireDeterministic } from '../raftgo/guest-cluster.ts';
-import { nondeterminism, requireWithinLimits } from '../raftgo/guest-errors.ts';
-import { simulateCourse } from '../raftgo/simulate-course.ts';
+import { examineAndLocate } from './locate-api.ts';
+import { locateCaseFailure } from '../locate/locate-case.ts';
+import { testProgram } from './program-cases.ts';
+import { requireDeterministic } from './examine-guest.ts';
+import { nondeterminism, requireWithinLimits } from '../program/guest-errors.ts';
+import { simulateProgram } from '../program/simulate-program.ts';
 import type { Simulator } from './simulator.ts';
 import { runOptionsOf, traceableRun } from './traceable-run.ts';
 
@@ -30,13 +30,13 @@ export function guestSimulator(program: GuestProgram, { findsLines = true } = {}
     planLimits: () => guestPlanLimits,
     run: (request) => traceableRun(program, request),
     testCases: (cases, { signal, starter }) =>
-      testCourseProgram(program, cases, signal, findsLines ? locateCaseFailure : undefined, starter),
+      testProgram(program, cases, signal, findsLines ? locateCaseFailure : undefined, starter),
     examine: (checks, signal) => examineAndLocate(program, checks, signal),
     async requireValid(run, request, digest = run.digest) {
       requireWithinLimits(program, run.limit);
       if (digest === run.digest) return;
       const traced = { ...runOptionsOf(request), recordsStacks: true };
-      throw await nondeterminism(program, async () => (await simulateCourse(program, traced)).steps);
+      throw await nondeterminism(program, async () => (await simulateProgram(program, traced)).steps);
     },
     requireDeterministic: () => (determinism ??= requireDeterministic(program)),
     sourceHint: () => describeUnboundCallback(sources) ?? describeUnreadField(sources),

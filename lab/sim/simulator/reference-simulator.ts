@@ -7,9 +7,9 @@ import { TestRunner } from '../../conformance/runner/test-runner.ts';
 import type { PlanLimits } from '../../formats/plan/generate/plan-shape.ts';
 import type { UnjudgedInfo } from '../../results/run-store/stored-run.ts';
 import { flag, labCommand } from '../../support/lab-command.ts';
-import { changedNode } from '../changed-node.ts';
+import { changedNode } from '../reference/changed-node.ts';
 import { simulatedSingleNode } from '../conformance.ts';
-import { SimMessageCapture } from '../sim-message-capture.ts';
+import { MessageTranslator } from '../reference/message-translator.ts';
 import { generateSimRun, searchSetup, simDefaults } from '../sim-plan.ts';
 import { simulateReference, type SimOutcome } from '../sim-run.ts';
 import { generateConditions } from '../world/conditions.ts';
@@ -61,7 +61,7 @@ async function runReference(
 ): Promise<SimOutcome> {
   const node = changedNode(program);
   if (invariants !== true) return simulateReference(node, searchSetup(plan), { stopsAtExit: true, signal });
-  const capture = new SimMessageCapture();
+  const capture = new MessageTranslator();
   const setup = { plan, conditions: generateConditions(plan.seed) };
   const run = await simulateReference(node, setup, {
     invariants: 'fail',

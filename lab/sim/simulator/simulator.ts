@@ -10,10 +10,10 @@ import type { PlanLimits } from '../../formats/plan/generate/plan-shape.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { RunInfo } from '../../results/report/run-info.ts';
 import type { NodeRecord } from '../../results/run-store/node-record.ts';
-import type { JudgedRun } from '../raftgo-search/identify-failure.ts';
-import type { CourseProgram } from '../raftgo/course-program.ts';
-import type { ExaminedGuest } from '../raftgo/guest-cluster.ts';
-import type { SimulatedProgram } from '../raftgo/simulated-program.ts';
+import type { JudgedRun } from '../locate/identify-failure.ts';
+import type { GoProgram } from '../go/go-program.ts';
+import type { ExaminedGuest } from './examine-guest.ts';
+import type { SimulatedProgram } from '../program/simulated-program.ts';
 
 export type Reference = Extract<Program, { kind: 'reference' }>;
 
@@ -58,7 +58,7 @@ export interface Simulator {
   /** What compiled the code, if another version would give other runs. */
   readonly toolchain?: string;
   /** The blocks of statements that `blockCounts` refers to. */
-  readonly blocks?: CourseProgram['blocks'];
+  readonly blocks?: GoProgram['blocks'];
   /** A call in the source that escapes virtual time. Only a checkpoint, which rejects it, is then simulated. */
   readonly forbiddenCall?: string | undefined;
   readonly shrinkRunsMax: number;

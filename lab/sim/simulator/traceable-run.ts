@@ -1,18 +1,18 @@
 /** Runs a plan on a student's code, and repeats a failed run to find its source lines. */
 import { withExpectedFailures } from '../../check/expected/compare-run.ts';
 import type { SourceStory } from '../../results/story/source-story.ts';
-import { explainFailure } from '../raftgo-search/explain-failure.ts';
-import { identifyFailure, type JudgedRun } from '../raftgo-search/identify-failure.ts';
-import type { CourseRunOptions } from '../raftgo/course-run.ts';
-import { reliableConditions } from '../raftgo/reliable-conditions.ts';
-import { simulateCourse } from '../raftgo/simulate-course.ts';
-import type { SimulatedProgram } from '../raftgo/simulated-program.ts';
+import { explainFailure } from '../locate/explain-failure.ts';
+import { identifyFailure, type JudgedRun } from '../locate/identify-failure.ts';
+import type { ProgramRunOptions } from '../incarnation/program-run.ts';
+import { reliableConditions } from '../world/reliable-conditions.ts';
+import { simulateProgram } from '../program/simulate-program.ts';
+import type { SimulatedProgram } from '../program/simulated-program.ts';
 import type { SimulatedRun, SimulationRequest, SourceOptions } from './simulator.ts';
 
 export function runOptionsOf({
   plan,
   mode: { stalls, reliable, ignoredRules },
-}: SimulationRequest): CourseRunOptions {
+}: SimulationRequest): ProgramRunOptions {
   return {
     plan,
     ignoredRules,
@@ -28,7 +28,7 @@ export async function traceableRun(
   notesOn?: (run: JudgedRun) => string[],
 ): Promise<SimulatedRun> {
   const options = runOptionsOf(request);
-  const run = await simulateCourse(program, { ...options, signal: request.signal });
+  const run = await simulateProgram(program, { ...options, signal: request.signal });
   return {
     ...run,
     judgement: withExpectedFailures(run.judgement, request.expected),
@@ -42,14 +42,14 @@ export async function traceableRun(
 async function sourceOf(
   program: SimulatedProgram,
   run: JudgedRun,
-  options: CourseRunOptions,
+  options: ProgramRunOptions,
   { shrink, signal, onProgress }: SourceOptions,
 ): Promise<SourceStory | undefined> {
   const failure = identifyFailure(run);
   const shrinks = shrink && run.stalls.length > 0;
   // Stacks are slow to record, and show nothing unless the failure points to a node or to stalls.
   if (failure === undefined || (failure.node === undefined && !shrinks)) return undefined;
-  const traced = await simulateCourse(program, { ...options, recordsStacks: true });
+  const traced = await simulateProgram(program, { ...options, recordsStacks: true });
   // Recording counts as work, so this run may end at a limit. The failure stands without its lines.
   if (traced.digest !== run.digest) return undefined;
   if (shrinks)

@@ -7,7 +7,7 @@ import { runSuite } from '../../conformance/runner/run-suite.ts';
 import { TestRunner } from '../../conformance/runner/test-runner.ts';
 import { renderSuiteResult } from '../../conformance/report/render-results.ts';
 import { realConditions } from '../world/conditions.ts';
-import { SimCluster } from '../world/sim-cluster.ts';
+import { ReferenceCluster } from '../reference/reference-cluster.ts';
 
 /**
  * The minimum number of test cases that must pass. The simulated overload may make a few test cases
@@ -31,7 +31,7 @@ export function testOverload(seeds: readonly number[]): void {
     await using runner = new TestRunner({
       open: ({ nodes, voters, snapshotEntries, ...settings }) => {
         const conditions = { ...busy, snapshotEntries };
-        const cluster = new SimCluster({
+        const cluster = new ReferenceCluster({
           seed,
           nodes,
           voters: nodes.slice(0, voters),

@@ -8,7 +8,7 @@ import {
 } from '../../adapters/endpoint.ts';
 import type { AccessPath } from '../../cluster/cluster.ts';
 import type { NodeId, Status } from '../../formats/history/history.ts';
-import { SimCluster } from '../world/sim-cluster.ts';
+import { ReferenceCluster } from '../reference/reference-cluster.ts';
 
 export interface StoreTraits {
   /** The fields of its status. By default, it has none. */
@@ -20,13 +20,13 @@ export interface StoreTraits {
   readonly serviceMs?: number;
 }
 
-export class ReducedStore extends SimCluster {
+export class ReducedStore extends ReferenceCluster {
   readonly hasAdapter = true;
   readonly hasTransparentLinks = true;
   readonly #traits: StoreTraits;
   readonly #busyUntilMs = new Map<NodeId, number>();
 
-  constructor(options: ConstructorParameters<typeof SimCluster>[0], traits: StoreTraits) {
+  constructor(options: ConstructorParameters<typeof ReferenceCluster>[0], traits: StoreTraits) {
     super(options);
     this.#traits = traits;
   }

@@ -1,7 +1,7 @@
 /** Shared by `variants.sim.test.ts` and `variants.soak.test.ts`. */
 import { expect, test } from '@jest/globals';
 import { randomVariants } from '../../support/variants.ts';
-import { withVariants } from '../changed-node.ts';
+import { withVariants } from '../reference/changed-node.ts';
 import { simulate } from '../sim-run.ts';
 
 export const limitMs = 300_000;

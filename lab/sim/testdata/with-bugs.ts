@@ -1,5 +1,5 @@
 import { compose, type Mutant } from '@raft-lab/node/mutants/mutant.ts';
-import { mutantImplementations } from '../mutant-implementations.ts';
+import { mutantImplementations } from '../reference/mutant-implementations.ts';
 
 /** Returns a node that has the bugs of several mutants. They must change different rules or components. */
 export function withBugs(...names: readonly string[]): Mutant {

@@ -1,4 +1,4 @@
-import type { Counts } from '../counters.ts';
+import type { Counts } from './counters.ts';
 import type { Conditions } from './conditions.ts';
 import type { VirtualTime } from './virtual-time.ts';
 import type { WorldEvent } from './world-event.ts';

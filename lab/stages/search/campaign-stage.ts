@@ -7,7 +7,7 @@ import { fillRunDirectory } from '../../results/run-store/run-directory.ts';
 import { runCampaign, type CampaignResult } from '../../sim/campaign/campaign.ts';
 import type { SeedSummary } from '../../sim/campaign/seed-summary.ts';
 import type { CampaignOptions } from '../../sim/campaign/workers.ts';
-import { changedNode } from '../../sim/changed-node.ts';
+import { changedNode } from '../../sim/reference/changed-node.ts';
 import { generateSimRun, type SimRunOptions } from '../../sim/sim-plan.ts';
 import { referenceSimulator } from '../../sim/simulator/reference-simulator.ts';
 import type { Reference } from '../../sim/simulator/simulator.ts';

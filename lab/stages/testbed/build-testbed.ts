@@ -91,7 +91,7 @@ async function buildSimulator(
     return (await import('../../sim/simulator/reference-simulator.ts')).referenceSimulator(program);
   }
   if (program.kind === 'course') {
-    const { buildForSimulator } = await import('../../sim/raftgo/build-for-simulator.ts');
+    const { buildForSimulator } = await import('../../sim/go/build-for-simulator.ts');
     const { goSimulator } = await import('../../sim/simulator/go-simulator.ts');
     const onProgress = (text: string): void => logLine?.(text, 'progress');
     const course = await buildForSimulator(

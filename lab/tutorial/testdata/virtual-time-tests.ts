@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { describe, expect, test } from '@jest/globals';
 import { folder, raftLab } from '../../cli/testdata/command-line.ts';
 import { searchPlan } from '../../formats/plan/generate/plan-shape.ts';
-import { simulateCourse } from '../../sim/raftgo/simulate-course.ts';
+import { simulateProgram } from '../../sim/program/simulate-program.ts';
 import { guestPlanLimits } from '../../sim/simulator/guest-simulator.ts';
 import { buildGuest, edited, writeSolution } from '../testing/solution.ts';
 
@@ -86,7 +86,7 @@ export function describeBugs(rowsMax: Readonly<Record<string, number>>): void {
       await writeSolution(language, cwd);
       const run = async (recordsStacks: boolean) => {
         const { program } = await buildGuest(cwd);
-        const { digest, judgement } = await simulateCourse(program, {
+        const { digest, judgement } = await simulateProgram(program, {
           plan: searchPlan(guestPlanLimits, 1, { durationMs: 2_000 }),
           recordsStacks,
         });

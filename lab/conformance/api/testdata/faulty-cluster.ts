@@ -9,7 +9,7 @@ import type { NodeId } from '../../../formats/history/history.ts';
 import type { RpcResponse } from '../../../formats/history/rpc.ts';
 import { mutantNamed } from '../../../support/mutants.ts';
 import { realConditions } from '../../../sim/world/conditions.ts';
-import { SimCluster } from '../../../sim/world/sim-cluster.ts';
+import { ReferenceCluster } from '../../../sim/reference/reference-cluster.ts';
 import type { WorldEvent } from '../../../sim/world/world-event.ts';
 import {
   EndpointError,
@@ -56,7 +56,7 @@ export interface Fault {
 /** How long `stop` waits before it kills a node that ignores SIGTERM. */
 const stopMs = 5_000;
 
-export class FaultyCluster extends SimCluster {
+export class FaultyCluster extends ReferenceCluster {
   readonly running = new Set<NodeId>();
   /** The most recently elected leader. */
   leader: NodeId | undefined;

@@ -1,7 +1,7 @@
 //go:build wasip1
 // +build wasip1
 
-// Package host exchanges frames with the simulator (lab/sim/raftgo/go-instance.ts). The clock, random numbers
+// Package host exchanges frames with the simulator (lab/sim/go/go-instance.ts). The clock, random numbers
 // and files come through WASI instead.
 //
 // The module has one thread and no preemption, so code that runs only in the simulator needs no locks.
@@ -13,7 +13,7 @@ import (
 	"unsafe"
 )
 
-// The kinds of frames. lab/sim/raftgo/frames.ts describes them, and has the same numbers.
+// The kinds of frames. lab/sim/go/frames.ts describes them, and has the same numbers.
 const (
 	None = iota
 	PeerRequest
@@ -50,7 +50,7 @@ func Stall(site int32) int32
 //go:wasmimport lab isDiskStalled
 func IsDiskStalled() int32
 
-// Refuel is called by the code that counts the module's work (lab/sim/raftgo/limit-module.ts). The node calls
+// Refuel is called by the code that counts the module's work (lab/sim/go/limit-module.ts). The node calls
 // it once too, so that the linker keeps the import.
 //
 //go:wasmimport lab refuel

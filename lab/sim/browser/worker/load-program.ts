@@ -1,7 +1,7 @@
 /** Turns the text of a student's file into a guest that runs in this thread, which should be a worker. */
 import type { GuestProgram } from '../../guest/guest.ts';
 import { SourceProblem } from '../../guest/typescript/source-problem.ts';
-import { errorAt } from '../../raftgo/guest-errors.ts';
+import { errorAt } from '../../program/guest-errors.ts';
 import { languages, type Language } from '../languages.ts';
 import { loadPython } from './python-guest.ts';
 import { loadTypeScript } from './typescript-guest.ts';

@@ -9,8 +9,8 @@ import { searchPlan } from '../../../formats/plan/generate/plan-shape.ts';
 import { labRoot } from '../../../support/lab-root.ts';
 import { readSteps } from '../../../tutorial/steps.ts';
 import { buildGuest, edited, writeSolution } from '../../../tutorial/testing/solution.ts';
-import { testCourseProgram } from '../../raftgo/course-cases.ts';
-import { simulateCourse } from '../../raftgo/simulate-course.ts';
+import { testProgram } from '../../simulator/program-cases.ts';
+import { simulateProgram } from '../../program/simulate-program.ts';
 import { guestPlanLimits } from '../../simulator/guest-simulator.ts';
 import { openGuestProcess } from '../guest-process.ts';
 import type { GuestProgram } from '../guest.ts';
@@ -116,16 +116,16 @@ const starters: readonly Starter[] = [
 async function outcomesOf(program: GuestProgram, names: readonly string[]): Promise<string[]> {
   const cases = (await readSteps()).flatMap((step) => step.cases).filter(({ name }) => names.includes(name));
   const outcomes: string[] = [];
-  for await (const { outcome } of testCourseProgram(program, cases, new AbortController().signal))
+  for await (const { outcome } of testProgram(program, cases, new AbortController().signal))
     outcomes.push(outcome);
   return outcomes;
 }
 
 async function expectSeedToRepeat(program: GuestProgram): Promise<void> {
   const plan = searchPlan(guestPlanLimits, 1, { durationMs: 3_000 });
-  const result = await simulateCourse(program, { plan });
+  const result = await simulateProgram(program, { plan });
   expect(result.judgement.verdict).toBe('pass');
-  expect((await simulateCourse(program, { plan })).digest).toBe(result.digest);
+  expect((await simulateProgram(program, { plan })).digest).toBe(result.digest);
 }
 
 /** Returns what a node prints in its first election. */

@@ -7,10 +7,10 @@ import { detailsOf } from '../../../check/violation-formats.ts';
 import { isClientEvent } from '../../../formats/history/operations.ts';
 import type { Mark } from '../../../results/diagram/moment.ts';
 import type { GuestProgram } from '../../guest/guest.ts';
-import { CourseCluster } from '../../raftgo/course-cluster.ts';
-import type { CourseEvent } from '../../raftgo/course-context.ts';
-import { requireNoForbiddenCall, requireWithinLimits } from '../../raftgo/guest-errors.ts';
-import { excerptOf, sourcesOf } from '../../raftgo/source-lines.ts';
+import { ProgramCluster } from '../../program/program-cluster.ts';
+import type { ProgramEvent } from '../../incarnation/program-context.ts';
+import { requireNoForbiddenCall, requireWithinLimits } from '../../program/guest-errors.ts';
+import { excerptOf, sourcesOf } from '../../incarnation/source-lines.ts';
 import type { Setup, TimedAction } from '../actions.ts';
 import { conditions, ManualRun, planOf } from '../manual-run.ts';
 import { GuestWatcher } from './guest-watcher.ts';
@@ -23,7 +23,7 @@ const quietCheckNs = 500e6;
 export class GuestExperiment extends ManualRun {
   readonly #program: GuestProgram;
   readonly #passedStep: string | undefined;
-  readonly #cluster: CourseCluster;
+  readonly #cluster: ProgramCluster;
   readonly #watcher: GuestWatcher;
   readonly #marks: Mark[] = [];
   #takenHistory = 0;
@@ -42,8 +42,14 @@ export class GuestExperiment extends ManualRun {
   ) {
     requireNoForbiddenCall(program);
     const plan = planOf(setup);
-    const watch = (event: CourseEvent): void => this.#see(event);
-    const cluster: CourseCluster = new CourseCluster({ ...plan, program, conditions, stalls: 'none', watch });
+    const watch = (event: ProgramEvent): void => this.#see(event);
+    const cluster: ProgramCluster = new ProgramCluster({
+      ...plan,
+      program,
+      conditions,
+      stalls: 'none',
+      watch,
+    });
     super(setup, acts, cluster);
     this.#program = program;
     this.#passedStep = passedStep;
@@ -94,7 +100,7 @@ export class GuestExperiment extends ManualRun {
     throw new Error('only the reference node has rules that can be disabled');
   }
 
-  #see(event: CourseEvent): void {
+  #see(event: ProgramEvent): void {
     const { clock } = this.#cluster;
     this.#watcher.see(event, clock.nowNs());
     if (this.#isStepping && ['sent', 'delivered', 'lost'].includes(event.kind)) clock.interrupt();

@@ -9,8 +9,8 @@ import { logEntrySchema, rpcResponseSchema } from '../../../formats/history/rpc.
 import { unknownTerm, type NodeMoment } from '../../../results/diagram/moment.ts';
 import { parseJson } from '../../../support/parse-json.ts';
 import type { MomentEvent } from '../../moments.ts';
-import type { CourseEvent } from '../../raftgo/course-context.ts';
-import type { Print } from '../../raftgo/course-run.ts';
+import type { ProgramEvent } from '../../incarnation/program-context.ts';
+import type { Print } from '../../incarnation/program-run.ts';
 import { inNs } from '../manual-run.ts';
 
 /** A student's field can hold anything. */
@@ -45,7 +45,7 @@ export class GuestWatcher {
     this.#plan = plan;
   }
 
-  see(event: CourseEvent, atNs: number): void {
+  see(event: ProgramEvent, atNs: number): void {
     if (event.kind === 'printed') this.prints.push({ node: event.node, atNs, text: event.text });
     else if (event.kind === 'inspected') this.#seeState(event.node, event.state, atNs);
     else if (event.kind === 'sent') this.#seeMessage(event, atNs);
@@ -54,7 +54,7 @@ export class GuestWatcher {
     if (event.kind === 'state' && event.state === 'down') this.#setVotes(event.node, unknownTerm, [], atNs);
   }
 
-  #seeMessage({ id, from, to, line, rpc }: Extract<CourseEvent, { kind: 'sent' }>, atNs: number): void {
+  #seeMessage({ id, from, to, line, rpc }: Extract<ProgramEvent, { kind: 'sent' }>, atNs: number): void {
     const response = rpc?.isResponse === true ? rpcResponseSchema.safeParse(parseJson(line)) : undefined;
     if (rpc === undefined || response?.success === false) {
       const says = line.trim().slice(0, quotedMax);

@@ -3,7 +3,7 @@ import type { HistoryEvent, NodeId } from '../../../formats/history/history.ts';
 import type { Mark } from '../../../results/diagram/moment.ts';
 import type { SourceStep } from '../../../results/story/source-story.ts';
 import type { MomentEvent } from '../../moments.ts';
-import type { Print } from '../../raftgo/course-run.ts';
+import type { Print } from '../../incarnation/program-run.ts';
 import type { Action, Setup, TimedAction } from '../actions.ts';
 import type { Alerts } from '../manual-run.ts';
 

@@ -1,7 +1,7 @@
 /** The page's copy of a `GuestExperiment` that runs in a worker. The page uses it like an `Experiment`. */
 import type { HistoryEvent } from '../../../formats/history/history.ts';
 import { Moments } from '../../moments.ts';
-import type { Print } from '../../raftgo/course-run.ts';
+import type { Print } from '../../incarnation/program-run.ts';
 import { nsPerMs } from '../../world/virtual-time.ts';
 import type { Action, Setup, TimedAction } from '../actions.ts';
 import { actsUpTo, nodeNames, type Alerts } from '../manual-run.ts';

@@ -4,7 +4,7 @@ import { renderIndexes, renderLog } from '../../../results/diagram/log-strip.ts'
 import type { Moment, RoleSpan, Transmission } from '../../../results/diagram/moment.ts';
 import { renderBadge, renderSpaceTime } from '../../../results/diagram/space-time.ts';
 import { markup, stacked, type Markup } from '../../../support/escape.ts';
-import { withVariants } from '../../changed-node.ts';
+import { withVariants } from '../../reference/changed-node.ts';
 import { nsPerMs } from '../../world/virtual-time.ts';
 import { Experiment } from '../experiment.ts';
 import { ScenarioDriver } from '../scenario.ts';

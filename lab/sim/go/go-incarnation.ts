@@ -1,0 +1,167 @@
+/** Runs a student's Go module as a node: translates between the simulator and the module's frames. */
+import type { EndpointRequest } from '../../adapters/endpoint.ts';
+import type { HttpReply } from '../world/sim-endpoint.ts';
+import { traitsPath, type GoProgram } from './go-program.ts';
+import type { SourceLine } from '../incarnation/program-run.ts';
+import { Frame } from './frames.ts';
+import { GoInstance } from './go-instance.ts';
+import {
+  clusterToken,
+  type Incarnation,
+  type IncarnationHost,
+  type NodeInput,
+} from '../incarnation/incarnation.ts';
+import { ProgramExit } from '../incarnation/program-exit.ts';
+import { LimitExceeded, outOfMemory } from '../incarnation/limits.ts';
+import { GoObserver } from './go-observer.ts';
+
+/**
+ * The garbage is estimated from the steps and the bytes that the node sends and saves. The real amount is not
+ * used, because it depends on what the node prints.
+ */
+const garbage = { perStep: 3_000, perByte: 8, collectedAt: 12 * 2 ** 20 };
+/** Go exits with this code after a panic. */
+const crashCode = 2;
+
+export class GoIncarnation implements Incarnation {
+  readonly #host: IncarnationHost;
+  readonly #instance: GoInstance;
+  readonly #observer: GoObserver;
+  #garbage = 0;
+  #isReady = false;
+
+  constructor(program: GoProgram, host: IncarnationHost) {
+    const { id, seed, disk, output, context } = host;
+    const { voters, electionMs, snapshotEntries, recordsStacks, usage } = context;
+    if (!disk.files.has(traitsPath)) disk.create(traitsPath, Buffer.from(program.traits));
+    this.#host = host;
+    this.#observer = new GoObserver({ ...host, program });
+    this.#instance = new GoInstance(program, {
+      seed,
+      disk,
+      usage,
+      env: {
+        ...program.env,
+        RAFT_ID: id,
+        RAFT_VOTERS: voters.join(),
+        RAFT_CLUSTER_TOKEN: clusterToken,
+        RAFT_ELECTION_MS: electionMs.join('-'),
+        RAFT_SNAPSHOT_ENTRIES: snapshotEntries,
+        RAFT_LAB_STACKS: Number(recordsStacks === true),
+        RAFT_LAB_PACKAGE: program.packagePath,
+      },
+      print: (text) => {
+        usage.addWork(text.length);
+        output.write(text.toString());
+      },
+      stall: (site) => this.#observer.stall(site, !this.#isReady),
+      flushed: (data) => {
+        this.#garbage += garbage.perByte * data.length;
+        host.flushed(data);
+      },
+      receive: (kind, frameId, data) => this.#receive(kind, frameId, data),
+    });
+  }
+
+  get wakeNs(): number {
+    return this.#instance.wakeNs;
+  }
+
+  step(input: NodeInput): void {
+    const [kind, id, data] = frameOf(input);
+    this.#run(() => {
+      this.#instance.step(this.#host.context.time.nowNs(), kind, id, data);
+      this.#observer.endStep(this.#instance, input.kind === 'request' ? data : undefined);
+      this.#host.output.survived();
+      this.#garbage += garbage.perStep + garbage.perByte * (data?.length ?? 0);
+      if (this.#garbage <= garbage.collectedAt) return;
+      this.#garbage = 0;
+      this.#instance.call('collect');
+    });
+  }
+
+  dumpStacks(): string {
+    return this.#run(() => this.#observer.dump(this.#instance).text);
+  }
+
+  findDeadlocks(sinceNs: number): void {
+    this.#run(() => this.#observer.findDeadlocks(this.#instance, sinceNs));
+  }
+
+  lastLine(): SourceLine | undefined {
+    return this.#observer.lastLine(this.#instance);
+  }
+
+  crashed(): void {
+    this.#observer.crashed(this.#host.output.fatal, this.#host.output.tail);
+  }
+
+  end(): void {
+    this.#observer.countBlocks(this.#instance);
+    this.#instance.memory.release();
+  }
+
+  #receive(kind: number, id: number, data: Buffer): void {
+    const host = this.#host;
+    if (kind === Frame.peerRequest || kind === Frame.peerNotice) {
+      this.#garbage += garbage.perByte * data.length;
+      host.send(host.context.voters.toSorted()[id], data, this.#observer.sent(data));
+    } else if (kind === Frame.peerResponse) {
+      this.#garbage += garbage.perByte * data.length;
+      this.#observer.responded(data);
+      host.respond(id, data);
+    } else if (kind === Frame.clientResponse) host.reply(id, replyOf(data));
+    else if (kind === Frame.ready && !this.#isReady) {
+      this.#isReady = true;
+      host.ready();
+    } else this.#observer.receive(kind, id, data);
+  }
+
+  /** Turns the engine's errors into an exit or a limit. */
+  #run<T>(work: () => T): T {
+    const { output } = this.#host;
+    try {
+      return work();
+    } catch (error) {
+      if (error instanceof LimitExceeded) throw error;
+      if (isNamed(error, 'RangeError') && error.message.includes('call stack'))
+        throw new LimitExceeded(
+          'memory',
+          'nested more calls than the simulator has room for, as in an endless recursion',
+        );
+      if (/^fatal error: .*out of memory/.test(output.fatal ?? '')) throw outOfMemory();
+      // A RangeError means that the node passed an address outside its memory.
+      if (!(isNamed(error, 'RuntimeError') || isNamed(error, 'RangeError'))) throw error;
+      // Go ends with a trap after it has reported a panic.
+      if (output.fatal === undefined) output.write(`fatal error: ${error.message}\n`);
+      throw new ProgramExit(crashCode);
+    }
+  }
+}
+
+function frameOf(input: NodeInput): [kind: number, id?: number, data?: Uint8Array | undefined] {
+  switch (input.kind) {
+    case 'timer':
+      return [Frame.none];
+    case 'request':
+      return [Frame.peerRequest, input.id, input.line];
+    case 'response':
+      return [Frame.peerResponse, input.id, input.line];
+    case 'client':
+      return [Frame.clientRequest, input.id, requestText(input.request)];
+  }
+}
+
+function requestText({ method, path, headers = {}, body = '' }: EndpointRequest): Buffer {
+  return Buffer.from([method, path, ...Object.entries(headers).flat(), '', body].join('\n'));
+}
+
+function replyOf(response: Buffer): HttpReply {
+  const [status, type = '', body = ''] = response.toString().split('\n');
+  return { status: Number(status), headers: { 'content-type': type }, body };
+}
+
+/** Checks the name, because `instanceof` fails for the engine's errors in Jest's VM context. */
+function isNamed(error: unknown, name: string): error is Error {
+  return (error as Error | undefined)?.name === name;
+}

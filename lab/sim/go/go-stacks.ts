@@ -1,0 +1,17 @@
+/** Reads Go's stack traces, and keeps the frames that are in the student's package. */
+import type { SourceMap } from '../../raftgo/source-map.ts';
+import type { SourceStack, SourceLine } from '../incarnation/program-run.ts';
+
+/** Returns the stacks of all goroutines in the text. */
+export function readStacks(text: string, { packagePath, files }: SourceMap): SourceStack[] {
+  const linesIn = (frames = ''): SourceLine[] =>
+    [...frames.matchAll(/^\t(\S+)\/([^/\n]+\.go):(\d+)/gm)].flatMap(([, folder, file = '', line]) =>
+      folder === packagePath && files.includes(file) ? [{ file, line: Number(line) }] : [],
+    );
+  return text.split(/^(?=goroutine \d)/m).flatMap((stack) => {
+    const [, id, state] = /^goroutine (\d+) [^[\n]*\[([^\],\n]+)/.exec(stack) ?? [];
+    if (state === undefined) return [];
+    const [calls, creator] = stack.split('\ncreated by ');
+    return [{ goroutine: Number(id), state, frames: linesIn(calls), createdAt: linesIn(creator)[0] }];
+  });
+}

@@ -1,0 +1,235 @@
+/** Runs a guest as a node: gives it one event at a time, and carries out the effects. */
+import type { EndpointRequest } from '../../adapters/endpoint.ts';
+import { findException } from '../../formats/history/find-exception.ts';
+import { GuestEnded, type Guest, type GuestProgram } from './guest.ts';
+import { openGuest } from './open-guest.ts';
+import { clientEvent, formatEvent, parseResponse, type Effect, type GuestEvent } from './protocol.ts';
+import { linesIn } from './stack-lines.ts';
+import type { HttpReply } from '../world/sim-endpoint.ts';
+import { nsPerMs } from '../world/virtual-time.ts';
+import type { SourceLine } from '../incarnation/program-run.ts';
+import { GuestObserver } from './guest-observer.ts';
+import type { Incarnation, IncarnationHost, NodeInput } from '../incarnation/incarnation.ts';
+import { ProgramExit } from '../incarnation/program-exit.ts';
+import { LimitExceeded } from '../incarnation/limits.ts';
+import { dataFolder, type DiskFile } from '../incarnation/memory-disk.ts';
+import { sourcesOf, stuckLine } from '../incarnation/source-lines.ts';
+
+const tickNs = 10 * nsPerMs;
+const clientTimeoutNs = 10_000 * nsPerMs;
+const journalPath = `${dataFolder}/journal`;
+const problemStatus = { unsupported: 501, 'precondition-required': 428 };
+
+export class GuestIncarnation implements Incarnation {
+  wakeNs = 0;
+  readonly #program: GuestProgram;
+  readonly #host: IncarnationHost;
+  readonly #guest: Guest;
+  readonly #observer: GuestObserver;
+  readonly #journal: DiskFile;
+  /** The events and the effects that wait while the node is in a flush to a stalled disk. */
+  readonly #events: GuestEvent[] = [];
+  #effects: (Effect | 'ready')[] = [];
+  readonly #clients = new Map<number, { readonly path: string; dueNs: number }>();
+  /** The guest gets the simulator's ID of each peer's request. This has the peer's own. */
+  readonly #peerIds = new Map<number, unknown>();
+  #lastLine: SourceLine | undefined;
+
+  constructor(program: GuestProgram, host: IncarnationHost) {
+    const { id, seed, disk, context } = host;
+    const { nodes, voters, heartbeatMs, electionMs, snapshotEntries, recordsStacks = false } = context;
+    this.#program = program;
+    this.#host = host;
+    this.#observer = new GuestObserver(program, host);
+    this.#journal = disk.files.get(journalPath) ?? { data: new Uint8Array(), flushed: new Uint8Array() };
+    disk.files.set(journalPath, this.#journal);
+    const records = Buffer.from(this.#journal.data).toString().split('\n').slice(0, -1);
+    this.#events.push({
+      event: 'start',
+      ...{ id, nodes, voters: voters.includes(id) ? voters : [], heartbeatMs, electionMs, snapshotEntries },
+      seed: seed >>> 0,
+      journal: records.map((record): unknown => JSON.parse(record)),
+      trace: recordsStacks,
+      ...(context.watch && { inspect: true }),
+    });
+    this.wakeNs = context.time.nowNs() + tickNs;
+    this.#guest = openGuest(program);
+  }
+
+  step(input: NodeInput): void {
+    if (input.kind === 'timer') this.#tick();
+    else if (input.kind === 'client') this.#serve(input.id, input.request);
+    else if (input.line !== undefined) {
+      const message = JSON.parse(Buffer.from(input.line).toString()) as { id?: unknown };
+      if (input.kind === 'request') {
+        this.#peerIds.set(input.id, message.id);
+        message.id = input.id;
+      }
+      this.#events.push({ event: input.kind, message });
+    }
+    for (let event; this.#carryOutEffects() && (event = this.#events.shift()) !== undefined;)
+      this.#handle(event);
+  }
+
+  dumpStacks(): string {
+    return '';
+  }
+
+  findDeadlocks(): void {
+    // A guest has no locks.
+  }
+
+  lastLine(): SourceLine | undefined {
+    return this.#lastLine;
+  }
+
+  crashed(): void {
+    const { id: node, output, context } = this.#host;
+    const { message = output.tail.trimEnd().split('\n').at(-1) ?? '', frame } =
+      findException(output.tail, 'last') ?? {};
+    const frames = linesIn(output.tail, this.#program.sources);
+    // Python prints the innermost frame last.
+    const at = output.tail.includes('most recent call last') ? frames.at(-1) : undefined;
+    const [innermost = at ?? frames[0]] = linesIn(`${frame?.file}:${frame?.line}`, this.#program.sources);
+    const stack = innermost && { goroutine: 0, state: 'running', frames: [innermost] };
+    context.observed.crashes.push({ node, atNs: context.time.nowNs(), message, stack });
+  }
+
+  end(): void {
+    this.#guest.close();
+  }
+
+  #tick(): void {
+    const nowNs = this.#host.context.time.nowNs();
+    if (nowNs < this.wakeNs) return;
+    this.wakeNs = nowNs + tickNs;
+    for (const [client, waiting] of this.#clients) {
+      if (waiting.dueNs > nowNs) continue;
+      waiting.dueNs = Infinity;
+      this.#events.push({ event: 'timeout', client });
+    }
+    // Ticks do not pile up while the node is blocked.
+    if (this.#events.at(-1)?.event !== 'tick') this.#events.push({ event: 'tick' });
+  }
+
+  #serve(client: number, request: EndpointRequest): void {
+    const event = clientEvent(request);
+    this.#clients.set(client, {
+      path: request.path,
+      dueNs: this.#host.context.time.nowNs() + clientTimeoutNs,
+    });
+    if (typeof event === 'object') this.#events.push(Object.assign(event, { client }));
+    else
+      this.#reply(client, problemStatus[event], { type: event, title: event, status: problemStatus[event] });
+  }
+
+  #handle(event: GuestEvent): void {
+    const response = parseResponse(this.#exchange(event));
+    if (typeof response === 'string')
+      throw new LimitExceeded(
+        'protocol',
+        `sent an invalid response to the event ${event.event}: ${response}`,
+      );
+    this.#host.output.survived();
+    this.#observer.see(event, response);
+    const { state } = response;
+    if (state !== undefined) this.#host.context.watch?.({ kind: 'inspected', node: this.#host.id, state });
+    this.#effects = event.event === 'start' ? [...response.effects, 'ready'] : response.effects;
+  }
+
+  #exchange(event: GuestEvent): string {
+    const { context, output } = this.#host;
+    const line = formatEvent(event, context.time.nowNs() / nsPerMs);
+    try {
+      return this.#guest.exchange(line, (text) => output.write(text));
+    } catch (error) {
+      if (!(error instanceof GuestEnded)) throw error;
+      output.flush();
+      if ('code' in error.how) throw new ProgramExit(error.how.code);
+      const { sources } = this.#program;
+      this.#lastLine = stuckLine(sourcesOf(sources), linesIn(error.how.stack, sources));
+      throw new LimitExceeded('stuck', `did not return from a method within ${error.how.stuckMs / 1_000} s`);
+    }
+  }
+
+  /** Returns false if a flush has to wait. The node may be killed between any two effects. */
+  #carryOutEffects(): boolean {
+    const { disk, context } = this.#host;
+    for (let effect; (effect = this.#effects[0]) !== undefined;) {
+      const flushes = effect !== 'ready' && (effect.effect === 'flush' || effect.effect === 'rewrite');
+      if (flushes && context.time.nowNs() < disk.stalledUntilNs) return false;
+      this.#effects.shift();
+      if (effect === 'ready') this.#host.ready();
+      else this.#carryOut(effect);
+    }
+    return true;
+  }
+
+  #carryOut(effect: Effect): void {
+    const host = this.#host;
+    switch (effect.effect) {
+      case 'send': {
+        const stack = this.#observer.stackOf(effect.stack);
+        this.#lastLine = stack?.frames[0];
+        host.send(effect.to, linesOf([effect.message]), stack);
+        break;
+      }
+      case 'respond': {
+        const id = Number(effect.message?.re);
+        const re = this.#peerIds.get(id);
+        if (this.#peerIds.delete(id)) host.respond(id, linesOf([{ ...effect.message, re }]));
+        break;
+      }
+      case 'reply':
+        this.#reply(effect.client, effect.status, effect.body);
+        break;
+      case 'append':
+        this.#write(this.#journal.data.length, linesOf([effect.record]));
+        break;
+      case 'rewrite':
+        this.#write(0, linesOf([]));
+        this.#write(0, linesOf(effect.records));
+        this.#flush(0);
+        break;
+      case 'flush':
+        this.#flush(this.#journal.flushed.length);
+        break;
+    }
+  }
+
+  /** As in a starter's real journal, an error of the disk ends the node. */
+  #write(offset: number, data: Buffer): void {
+    const failure = this.#host.disk.write(this.#journal, offset + data.length, data, offset);
+    if (failure === undefined) return;
+    if (this.#host.disk.failure === undefined) throw new LimitExceeded('memory', 'has filled its disk');
+    throw new ProgramExit(1);
+  }
+
+  #flush(from: number): void {
+    if (this.#host.disk.failure !== undefined) throw new ProgramExit(1);
+    this.#journal.flushed = this.#journal.data;
+    this.#host.flushed(this.#journal.data.subarray(from));
+  }
+
+  #reply(client: number, status: number, body: unknown): void {
+    const { path } = this.#clients.get(client) ?? {};
+    if (path === undefined) return;
+    this.#clients.delete(client);
+    this.#host.reply(client, replyOf(path, status, body ?? {}));
+  }
+}
+
+function linesOf(values: readonly unknown[]): Buffer {
+  return Buffer.from(values.map((value) => `${JSON.stringify(value ?? null)}\n`).join(''));
+}
+
+/** Adds what a starter's HTTP server adds. */
+function replyOf(path: string, status: number, body: { readonly index?: unknown }): HttpReply {
+  if (status >= 400)
+    return { status, headers: { 'content-type': 'application/problem+json' }, body: JSON.stringify(body) };
+  const headers = { 'content-type': 'application/json' };
+  if (path !== '/membership')
+    return { status: path === '/snapshot' ? 202 : status, headers, body: JSON.stringify(body) };
+  const etag = JSON.stringify(String(body.index));
+  return { status, headers: { ...headers, etag }, body: JSON.stringify({ joint: null, ...body }) };
+}

@@ -1,0 +1,70 @@
+import type { ClusterOptions } from '../../cluster/cluster.ts';
+import type { NodeId } from '../../formats/history/history.ts';
+import type { MessageLine } from '../../formats/history/messages.ts';
+import type { Call } from '../../formats/history/rpc.ts';
+import type { RunDigest } from '../world/run-digest.ts';
+import type { Conditions } from '../world/conditions.ts';
+import type { VirtualTime } from '../world/virtual-time.ts';
+import type { WorldEvent } from '../world/world-event.ts';
+import type {
+  AppliedMessage,
+  ProgramRunOptions,
+  Crash,
+  Deadlock,
+  NodeStep,
+  ReachedLine,
+  SentRequest,
+  Stall,
+} from './program-run.ts';
+import type { Usage } from './limits.ts';
+
+/** What the playground needs to draw a cluster. */
+export type ProgramEvent =
+  | Extract<WorldEvent, { readonly kind: 'due' | 'lost' | 'state' | 'cut' }>
+  | {
+      readonly kind: 'sent';
+      readonly id: number;
+      readonly from: NodeId;
+      readonly to: NodeId;
+      readonly line: string;
+      /** Undefined if the request is not valid. */
+      readonly rpc: { readonly request: Call; readonly isResponse: boolean } | undefined;
+    }
+  | { readonly kind: 'delivered'; readonly id: number }
+  | { readonly kind: 'printed'; readonly node: NodeId; readonly text: string }
+  /** The field `state` of a guest's response. */
+  | { readonly kind: 'inspected'; readonly node: NodeId; readonly state: unknown };
+
+export interface ProgramClusterOptions
+  extends
+    Pick<ClusterOptions, 'nodes' | 'voters' | 'heartbeatMs' | 'electionMs' | 'snapshotEntries'>,
+    Pick<ProgramRunOptions, 'stalls' | 'recordsStacks'> {
+  readonly seed: number;
+  readonly conditions: Conditions;
+  readonly watch?: (event: ProgramEvent) => void;
+}
+
+/** What the nodes and the network of a cluster have observed. `ProgramRun` describes the fields. */
+export interface Observations {
+  readonly digest: RunDigest;
+  readonly messages: MessageLine[];
+  readonly stalls: Stall[];
+  readonly sent: SentRequest[];
+  readonly applied: AppliedMessage[];
+  readonly steps: NodeStep[];
+  readonly reached: ReachedLine[];
+  readonly crashes: Crash[];
+  readonly deadlocks: Deadlock[];
+  readonly blockCounts: Uint32Array;
+}
+
+/** The context that the nodes and the network of a cluster share. */
+export interface ProgramContext extends Omit<ProgramClusterOptions, 'stalls'> {
+  readonly time: VirtualTime;
+  readonly usage: Usage;
+  readonly observed: Observations;
+  /** Whether goroutines stall, and messages are lost and reordered. */
+  isFaulty: boolean;
+  /** Whether the stall with this ID may happen. */
+  readonly allowsStall: (id: string) => boolean;
+}

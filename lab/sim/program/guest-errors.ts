@@ -1,0 +1,60 @@
+/** Stops the tests of a guest that does something which virtual time cannot run. */
+import { findForbiddenCall } from '../guest/forbidden-calls.ts';
+import { GuestError, isGuest, type GuestProgram } from '../guest/guest.ts';
+import type { ExceededLimit, NodeStep, SourceLine } from '../incarnation/program-run.ts';
+import type { SimulatedProgram } from './simulated-program.ts';
+import { excerptOf, functionAt, sourcesOf } from '../incarnation/source-lines.ts';
+
+export function errorAt(
+  program: Pick<GuestProgram, 'sources'>,
+  problem: string,
+  at: SourceLine | undefined,
+  action: string,
+): GuestError {
+  const sources = sourcesOf(program.sources);
+  const location = at && {
+    ...{ file: at.file, line: at.line, action },
+    function: functionAt(sources, at)?.name,
+    excerpt: excerptOf(sources, at),
+  };
+  return new GuestError(problem, location);
+}
+
+/** @throws GuestError if a source file sleeps, starts a thread, or reads the real clock or real random numbers */
+export function requireNoForbiddenCall(program: GuestProgram): void {
+  const [call] = program.sources.flatMap((file) => findForbiddenCall(file) ?? []);
+  if (call !== undefined) throw errorAt(program, call.problem, call, 'the call is here');
+}
+
+const remedies: Readonly<Partial<Record<ExceededLimit['kind'], string>>> = {
+  stuck: 'Look for a loop that never ends, or for a wait.',
+  protocol: 'See docs/simulation-protocol.md, and do not print the character U+001E.',
+  messages: 'Make sure that each retry differs from the request that was rejected, or waits for a tick.',
+};
+
+/**
+ * Course code that exceeds a limit is tested in real time instead. A guest would only hang there.
+ * @throws GuestError
+ */
+export function requireWithinLimits(program: SimulatedProgram, limit: ExceededLimit | undefined): void {
+  if (limit === undefined || !isGuest(program)) return;
+  const problem = [limit.message, remedies[limit.kind] ?? []].flat().join(' ');
+  throw errorAt(program, problem, limit.at, `${limit.node} was here when the lab stopped it`);
+}
+
+/** @param trace repeats the test whose two results have differed, and returns what the nodes did */
+export async function nondeterminism(
+  program: GuestProgram,
+  trace: () => Promise<readonly NodeStep[]>,
+): Promise<GuestError> {
+  const [one, other] = [await trace(), await trace()];
+  const at = one.findIndex((step, index) => JSON.stringify(step) !== JSON.stringify(other[index]));
+  const [step] = [one[at], other[at]].flatMap((each) => each ?? []).toSorted((a, b) => a.atNs - b.atNs);
+  const { stack } = step?.changes[0] ?? step?.sent[0] ?? {};
+  return errorAt(
+    program,
+    'Your node is not deterministic: two runs with the same events and seed differed. Look for random numbers, times, addresses, files or an order of iteration that the plumbing does not control.',
+    stack?.frames[0] ?? step?.blocks[0],
+    `the runs first differed here, on ${step?.node}`,
+  );
+}

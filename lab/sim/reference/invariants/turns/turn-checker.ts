@@ -1,0 +1,130 @@
+/**
+ * Checks that a node reacts correctly to its inputs, one turn at a time. A turn is a batch of inputs together
+ * with the resulting messages and disk writes. Checking each turn finds bugs early, before they corrupt the
+ * state of the cluster. The checks follow the Raft literature, and are written independently of the Raft
+ * core.
+ */
+import type { Configuration } from '@raft-lab/node/core/configuration.ts';
+import type { Effects, Input } from '@raft-lab/node/core/effects.ts';
+import type { Position } from '@raft-lab/node/core/entry.ts';
+import type { LogIndex, NodeId } from '@raft-lab/node/core/ids.ts';
+import type { Message } from '@raft-lab/node/core/messages.ts';
+import type { Timing } from '@raft-lab/node/core/state.ts';
+import type { RaftStatus } from '@raft-lab/node/core/status.ts';
+import type { ReportViolation } from '../../../../check/invariants/full-view/cluster-checker.ts';
+import type { ShadowLog } from '../shadow-log.ts';
+import { ElectionChecker } from './elections.ts';
+import { FollowerChecker } from './follower.ts';
+import { LeaderChecker } from './leadership.ts';
+import { MembershipChecker } from './membership.ts';
+import { changesConfiguration, type Arrival, type TurnEnd, type Turn } from './turn.ts';
+
+interface TurnCheckerOptions {
+  readonly node: NodeId;
+  readonly timing: Timing;
+  /**
+   * A copy of the node's log. The caller must apply the node's latest writes to it before calling
+   * `onEffects`.
+   */
+  readonly log: ShadowLog;
+  /** The status of the node at startup. */
+  readonly status: RaftStatus;
+  /** The indexes of the configuration entries in the node's log at startup. */
+  readonly configurations: readonly LogIndex[];
+  /** Returns the committed configuration at an index. */
+  readonly configurationAt: (index: LogIndex) => Configuration;
+  readonly report: ReportViolation;
+}
+
+/** Checks the behaviour of one node between a start and the next exit. */
+export class TurnChecker {
+  readonly #options: TurnCheckerOptions;
+  readonly #elections: ElectionChecker;
+  readonly #follower: FollowerChecker;
+  readonly #membership: MembershipChecker;
+  #leader: LeaderChecker | null = null;
+  #before: TurnEnd;
+  /** The inputs that the node has received since the last call to `onEffects`. */
+  #inputs: Input[] = [];
+  #arrival: Arrival | null = null;
+
+  constructor(options: TurnCheckerOptions) {
+    const { status, timing, configurations, configurationAt } = options;
+    this.#options = options;
+    this.#elections = new ElectionChecker(timing, configurationAt);
+    this.#follower = new FollowerChecker(status.commitIndex);
+    this.#membership = new MembershipChecker(configurations);
+    this.#before = { status, term: status.term };
+  }
+
+  /** Records an input. Call this before the node's Raft core processes the input. */
+  onInput(input: Input): void {
+    this.#inputs.push(input);
+    if (input.kind === 'message') this.#arrival = this.#arrivalOf(input.from, input.message);
+  }
+
+  /**
+   * Checks the messages and disk writes that the node has produced for all inputs since the previous call.
+   * @param snapshotIndex the last index that the node's latest snapshot covers. This index may be before the
+   * start of the log.
+   */
+  onEffects(effects: Effects, status: RaftStatus, snapshotIndex: LogIndex): void {
+    const { node, log, timing, report } = this.#options;
+    const { send, append } = effects;
+    const turn: Turn = {
+      report,
+      node,
+      log,
+      before: this.#before,
+      after: { status, term: append?.hardState?.term ?? this.#before.term },
+      inputs: this.#inputs,
+      arrival: this.#arrival,
+      effects,
+      outgoing: append === null || append.then.length === 0 ? send : [...send, ...append.then],
+    };
+    this.#inputs = [];
+    this.#arrival = null;
+    this.#before = turn.after;
+    this.#elections.check(turn);
+    this.#follower.check(turn);
+    this.#membership.update(turn);
+    if (status.role !== 'leader') {
+      this.#leader = null;
+      return;
+    }
+    if (this.#leader?.term === turn.after.term) this.#leader.update(turn);
+    else this.#leader = new LeaderChecker(turn.after.term);
+    this.#leader.check(turn, timing);
+    this.#membership.check(turn, this.#leader, snapshotIndex);
+    if (changesConfiguration(turn)) this.#leader.forgetRemovedPeers(status);
+  }
+
+  #arrivalOf(from: NodeId, message: Message): Arrival {
+    const { log } = this.#options;
+    const position = positionIn(message);
+    return {
+      from,
+      message,
+      last: log.last,
+      localTerm: position === null ? undefined : log.termAt(position.index),
+    };
+  }
+}
+
+/**
+ * Returns the log index and term that a message refers to: the sender's last committed entry, the entry
+ * before the appended ones, or the last entry of a snapshot.
+ */
+function positionIn(message: Message): Position | null {
+  switch (message.kind) {
+    case 'vote':
+    case 'vote-request':
+      return message.committed;
+    case 'append':
+      return message.previous;
+    case 'snapshot-chunk':
+      return message.base;
+    default:
+      return null;
+  }
+}

@@ -1,0 +1,63 @@
+/**
+ * An extra machine, not part of the test plan, that periodically loses its disk. It rejoins the cluster under
+ * a new node name each time, as docs/contract.md requires: a node that has lost its votes and its log must
+ * not keep its identity.
+ */
+import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
+import { randomDelayMs } from '../world/conditions.ts';
+import type { ReferenceNode } from './reference-node.ts';
+import type { SimContext } from '../world/sim-context.ts';
+import { nsPerMs } from '../world/virtual-time.ts';
+
+/**
+ * The number of node names that the spare machine can use. Each disk wipe uses up one name, so the wipes stop
+ * when the last name is reached.
+ */
+const namesMax = 8;
+
+export const spareNames: readonly string[] = Array.from({ length: namesMax }, (_, i) => `s${i + 1}`);
+
+export class SpareMachine {
+  readonly #world: SimContext;
+  readonly #random: Random;
+  readonly #names: readonly ReferenceNode[];
+  #current = 0;
+  #faultsStopped = false;
+
+  /** @param names the nodes that this machine runs one after another, moving to the next at each disk wipe */
+  constructor(world: SimContext, names: readonly ReferenceNode[], everyMs: number) {
+    this.#world = world;
+    this.#random = seededRandom(forkSeed(world.seed, 'spare'));
+    this.#names = names;
+    this.node?.start(() => undefined);
+    this.#wipeLater(everyMs);
+  }
+
+  /** The node that the machine currently runs. It changes at each disk wipe. */
+  get node(): ReferenceNode | undefined {
+    return this.#names[this.#current];
+  }
+
+  /** Stops wiping the disk. */
+  stopFaults(): void {
+    this.#faultsStopped = true;
+  }
+
+  #wipeLater(everyMs: number): void {
+    this.#world.time.after(randomDelayMs(this.#random, [1, everyMs]) * nsPerMs, () => {
+      if (this.#faultsStopped || this.#current === this.#names.length - 1) return;
+      this.#wipe();
+      this.#wipeLater(everyMs);
+    });
+  }
+
+  #wipe(): void {
+    const { node } = this;
+    const status = node?.running?.monitor.status;
+    this.#world.counts.wipes += 1;
+    if (node !== undefined && status?.voters.includes(node.id) === true) this.#world.counts.votersWiped += 1;
+    node?.end('loses its disk');
+    this.#current += 1;
+    this.node?.start(() => undefined);
+  }
+}

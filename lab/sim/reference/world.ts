@@ -1,0 +1,51 @@
+/** The services and settings that a simulated node gets from its cluster. */
+import type { Rules } from '@raft-lab/node/core/rules.ts';
+import type { NodeOptions } from '@raft-lab/node/runtime/node.ts';
+import type { NodeId } from '../../formats/history/history.ts';
+import type { Leader, ReportViolation } from '../../check/invariants/full-view/cluster-checker.ts';
+import type { RaftRuleName } from '../../check/rules/rules.ts';
+import type { SimInvariants } from './invariants/sim-invariants.ts';
+import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
+import type { PeerNetwork } from './peer-network.ts';
+import type { SimContext } from '../world/sim-context.ts';
+
+/** A mutant, or a combination of variants (`lab/sim/reference/changed-node.ts`). */
+export interface ChangedNode extends Mutant {
+  /** Rules that describe the reference node's own design, and that are not checked against this node's state. */
+  readonly waivedRules?: readonly RaftRuleName[];
+}
+
+export interface World extends SimContext {
+  readonly invariants: SimInvariants;
+  readonly network: PeerNetwork;
+  /**
+   * The names of all nodes that can ever join the cluster, including each name that the spare machine can
+   * take.
+   */
+  readonly nodes: readonly NodeId[];
+  readonly voters: readonly NodeId[];
+  readonly settings: Omit<NodeOptions['settings'], 'id'>;
+  readonly tickMs: number;
+  /** Time that new voters get to catch up before a membership change is abandoned. */
+  readonly catchUpTicks: number;
+  readonly mutant: ChangedNode | undefined;
+  /** Whether the invariants are checked after every step. */
+  readonly checksInvariants: boolean;
+  /** Whether the nodes print their traces. */
+  readonly isTraced: boolean;
+  /** The keys of all registers that have been written. */
+  readonly keys: Set<string>;
+  /**
+   * The Raft rules (decision functions, such as `mayVote`) that all nodes share. Nodes look them up on each
+   * use, so a rule can be replaced during a run.
+   */
+  readonly rules: Rules;
+  /** Returns the running nodes that currently consider themselves leader, with their logs. */
+  readonly leaders: () => Iterable<Leader>;
+  /** Returns whether any node has a membership change in progress. */
+  readonly isChanging: () => boolean;
+  /** Reports an invariant violation. Throws, and so crashes the node, unless `keepGoing` is set. */
+  readonly report: ReportViolation;
+  /** Called when a node crashes because of an invariant violation or an internal error. */
+  readonly failed: (node: NodeId, error: unknown) => void;
+}

@@ -1,0 +1,205 @@
+/** Runs conformance test cases against course code or a guest in virtual time. */
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { TestCase } from '../../conformance/harness/test-case.ts';
+import { starterProfile, type ProbedProfile, type Starter } from '../../conformance/runner/node-profiles.ts';
+import { runSuite } from '../../conformance/runner/run-suite.ts';
+import {
+  isUnmetCase,
+  resultWithoutRun,
+  type TestResult,
+  type UnmetResult,
+} from '../../conformance/runner/test-result.ts';
+import { needsSnapshot, TestRunner } from '../../conformance/runner/test-runner.ts';
+import { isGuest } from '../guest/guest.ts';
+import { nextTurn, nsPerMs } from '../world/virtual-time.ts';
+import { ProgramCluster, programSingleNode } from '../program/program-cluster.ts';
+import type { ExceededLimit, SourceTrace } from '../incarnation/program-run.ts';
+import { nondeterminism, requireNoForbiddenCall, requireWithinLimits } from '../program/guest-errors.ts';
+import type { SimulatedProgram } from '../program/simulated-program.ts';
+
+const seed = 1;
+const emptyTrace: SourceTrace = { steps: [], applied: [], crashes: [], deadlocks: [] };
+
+type Locate = (
+  program: SimulatedProgram,
+  failure: UnmetResult,
+  trace: SourceTrace,
+) => UnmetResult['location'];
+type Ended<Result> = { readonly result: Result } | { readonly limit: ExceededLimit };
+
+/** By whether the profile has a snapshot. The checkpoints of one call share them. */
+const guestProfiles = new WeakMap<SimulatedProgram, Map<boolean, Ended<ProbedProfile>>>();
+
+/**
+ * Yields the result of each test case. A result depends only on the program and the test case, so a test case
+ * that is run alone gives the same transcript as in a suite.
+ * @param locate finds the source line of a failure
+ * @param starter set in a checkpoint of the tutorial
+ * @throws NodeNotTestable if the node does not start or respond
+ * @throws GuestError
+ */
+export async function* testProgram(
+  program: SimulatedProgram,
+  cases: readonly TestCase[],
+  signal: AbortSignal,
+  locate?: Locate,
+  starter?: Starter,
+): AsyncGenerator<TestResult> {
+  const profiles = guestProfiles.get(program) ?? new Map<boolean, Ended<ProbedProfile>>();
+  if (isGuest(program)) requireNoForbiddenCall(program);
+  if (starter !== undefined) guestProfiles.set(program, profiles);
+  const profileFor = async (testCase: TestCase): Promise<Ended<ProbedProfile>> => {
+    if (starter !== undefined && testCase.withoutWrites === true) return { result: starterProfile(starter) };
+    const withSnapshot = starter === undefined || needsSnapshot(testCase);
+    const profile =
+      profiles.get(withSnapshot) ??
+      (await withNewRunner({ program, starter }, (runner) => runner.profiles.standard(withSnapshot)));
+    profiles.set(withSnapshot, profile);
+    return profile;
+  };
+  for (const testCase of cases) {
+    // Lets the process handle Ctrl-C.
+    await nextTurn();
+    if (signal.aborted) return;
+    const probe = await profileFor(testCase);
+    if ('limit' in probe) {
+      yield beyondLimit(testCase, probe.limit);
+      continue;
+    }
+    const run: RunCase = (chosen, recordsStacks) =>
+      runAlone({ program, starter, recordsStacks }, probe.result, chosen, signal);
+    const result = await run(testCase, false);
+    if (result === undefined) return;
+    const { failure } = probe.result;
+    if (locate === undefined || !isShown(result, starter)) yield result;
+    else if (result.outcome === 'inconclusive' && failure !== undefined) {
+      // The test case has not run, so the evidence is that of the probe.
+      const { transcript, output } = failure;
+      const location = locate(program, result, await traceOfProbe({ program, starter }));
+      yield { ...result, transcript, output, ms: transcript.at(-1)?.atMs ?? 0, location };
+    } else yield await located(program, result, testCase, run, locate);
+  }
+}
+
+/** A checkpoint requires what is otherwise only advice, and also stops at a test case that gets stuck. */
+function isShown(result: TestResult, starter: Starter | undefined): result is UnmetResult {
+  return starter === undefined ? result.outcome === 'failed' : isUnmetCase(result);
+}
+
+async function traceOfProbe(options: RunnerOptions): Promise<SourceTrace> {
+  const end = await withNewRunner({ ...options, recordsStacks: true }, async (runner, clusters) => {
+    await runner.profiles.standard(false);
+    return clusters.at(-1)?.observed ?? emptyTrace;
+  });
+  return 'limit' in end ? emptyTrace : end.result;
+}
+
+/** Resolves with undefined if it is interrupted. */
+type RunCase = (testCase: TestCase, recordsStacks: boolean) => Promise<TestResult | undefined>;
+
+interface RunnerOptions {
+  readonly program: SimulatedProgram;
+  readonly starter: Starter | undefined;
+  readonly recordsStacks?: boolean;
+}
+
+async function runAlone(
+  options: RunnerOptions,
+  profile: ProbedProfile,
+  testCase: TestCase,
+  signal: AbortSignal,
+): ReturnType<RunCase> {
+  const end = await withNewRunner(options, async (runner) => {
+    runner.profiles.adoptStandard(profile);
+    for await (const result of runSuite(runner, [testCase], { signal })) return result;
+    return undefined;
+  });
+  return 'limit' in end ? beyondLimit(testCase, end.limit) : end.result;
+}
+
+/** Repeats a failed test case with stacks. Course code may then end otherwise, because recording counts as work. */
+async function located(
+  program: SimulatedProgram,
+  failure: UnmetResult,
+  testCase: TestCase,
+  run: RunCase,
+  locate: Locate,
+): Promise<UnmetResult> {
+  const { result, trace } = await traceOf(testCase, run);
+  if (result === undefined) return failure;
+  if (result.outcome === failure.outcome && result.ms === failure.ms && trace !== undefined)
+    return { ...failure, location: locate(program, failure, trace) ?? failure.location };
+  if (!isGuest(program)) return failure;
+  throw await nondeterminism(program, async () => (await traceOf(testCase, run)).trace?.steps ?? []);
+}
+
+/** Runs a test case with stacks, and returns what the node did in the attempt that was reported. */
+async function traceOf(
+  testCase: TestCase,
+  run: RunCase,
+): Promise<{ readonly result: TestResult | undefined; readonly trace?: SourceTrace }> {
+  const attempts: { readonly cluster: Cluster; readonly startNs: number }[] = [];
+  const noting: TestCase['run'] = (harness) => {
+    const { cluster, time } = harness;
+    attempts.push({ cluster, startNs: cluster.clock.nowNs() - time.nowNs });
+    return testCase.run(harness);
+  };
+  const result = await run({ ...testCase, run: noting }, true);
+  const { cluster, startNs = 0 } = attempts.at(-1) ?? {};
+  if (result === undefined) return { result };
+  if (!(cluster instanceof ProgramCluster)) return { result, trace: emptyTrace };
+  const { ms, transcript } = result;
+  const until =
+    (endMs: number) =>
+    ({ atNs }: { readonly atNs: number }): boolean =>
+      atNs > startNs && atNs <= startNs + endMs * nsPerMs;
+  const { steps, reached, applied, crashes, deadlocks } = cluster.observed;
+  const inAttempt = until(ms + 1);
+  const trace = {
+    // The transcript ends with the violation.
+    steps: steps.filter('isTimeout' in result ? inAttempt : until(transcript.at(-1)?.atMs ?? ms)),
+    reached: reached.filter(inAttempt),
+    applied: applied.filter(inAttempt),
+    crashes: crashes.filter(inAttempt),
+    deadlocks: deadlocks.filter(inAttempt),
+  };
+  return { result, trace };
+}
+
+/**
+ * A shared runner would reuse its clusters, whose clocks and random numbers depend on earlier test cases.
+ * @returns the result of `use`, or the limit of the simulator that the node exceeded
+ */
+async function withNewRunner<Result>(
+  { program, starter, recordsStacks = false }: RunnerOptions,
+  use: (runner: TestRunner, clusters: readonly ProgramCluster[]) => Promise<Result>,
+): Promise<Ended<Result>> {
+  const clusters: ProgramCluster[] = [];
+  const open = programSingleNode(program, seed, recordsStacks);
+  await using runner = new TestRunner(
+    {
+      labSyncsWrites: !isGuest(program),
+      async open(settings) {
+        const cluster = await open(settings);
+        clusters.push(cluster);
+        return cluster;
+      },
+    },
+    { isUnfinished: starter !== undefined },
+  );
+  const [end] = await Promise.allSettled([use(runner, clusters)]);
+  const limit = clusters.find((cluster) => cluster.limit !== undefined)?.limit;
+  requireWithinLimits(program, limit);
+  if (limit !== undefined) return { limit };
+  if (end.status === 'rejected') throw end.reason;
+  return { result: end.value };
+}
+
+/**
+ * At a limit, the simulator ends the node, which the harness cannot tell from a crash. As with an overloaded
+ * machine, the node is not to blame.
+ */
+function beyondLimit(testCase: TestCase, { message }: ExceededLimit): TestResult {
+  const reason = { precondition: "n1 stays within the simulator's limits", seen: message };
+  return resultWithoutRun(testCase, { outcome: 'inconclusive', ...reason, wasOverloaded: true });
+}
