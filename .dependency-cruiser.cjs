@@ -18,8 +18,9 @@ const layers = [
   'conformance',
   'sim',
   'stages',
+  'measure',
   'tutorial',
-  'browser',
+  'web',
   'grade',
   'testkit',
   'jest',
@@ -33,6 +34,7 @@ const sublayers = {
   conformance: ['api', 'harness', 'crash', 'cases', 'steps', 'runner', 'reproducer', 'report', 'shrink'],
   results: ['diagram', 'story', 'report', 'run-store', 'serve'],
   sim: ['world', 'reference', 'incarnation', 'go', 'guest', 'program', 'locate', 'simulator', 'campaign'],
+  web: ['runtime', 'playground', 'tutorial'],
 };
 
 function importsOnlyDownwards(parent, folders) {
@@ -83,7 +85,7 @@ module.exports = {
     },
     {
       name: 'only-sim-imports-node',
-      from: { path: '^lab/', pathNot: '^lab/sim/' },
+      from: { path: '^lab/', pathNot: '^lab/(sim|web/playground)/' },
       to: { path: '^node/' },
     },
     {
@@ -106,7 +108,7 @@ module.exports = {
     },
     {
       name: 'entry-points-test-only-through-stages',
-      from: { path: '^lab/(cli|tutorial|browser|grade|testkit|jest)/', pathNot: '\\.test\\.ts$' },
+      from: { path: '^lab/(cli|tutorial|web/tutorial|grade|testkit|jest)/', pathNot: '\\.test\\.ts$' },
       to: {
         path: [
           '^lab/results/(run-store/run-into|report/write-reports)\\.ts$',

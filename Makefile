@@ -67,7 +67,7 @@ grade: $(RUNTIME) ## grade examples/class; CLASS= RUBRIC= OUT= JOBS= CLUSTER=
 
 .PHONY: playground
 playground: $(BROWSER) ## build docs/playground.html: the simulator, with guided tours
-	@node --conditions=raft-lab:source lab/sim/playground/main.ts docs
+	@node --conditions=raft-lab:source lab/web/playground/main.ts docs
 
 .PHONY: released
 released: $(RUNTIME) ## list known bugs of released software, or reproduce NAME= (needs python3 or Go); VERSION=fixed runs the fixed version

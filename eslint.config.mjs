@@ -59,8 +59,8 @@ export default tseslint.config(
     files: ['{checker,lab,node,workloads}/**/*.ts'],
     ignores: [
       'lab/cli/**',
-      'lab/sim/playground/**',
-      'lab/**/browser/worker/**',
+      'lab/web/playground/**',
+      'lab/web/*/worker/**',
       '**/page/**',
       '**/*.test.ts',
       '**/{testdata,testing}/**',

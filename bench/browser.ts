@@ -3,11 +3,11 @@
  * after which typing starts a check. Each step has two edits: one that leaves it failing, and one that solves it.
  */
 import { loadavg } from 'node:os';
-import { laptop, solutionOf, TutorialPage } from '../lab/browser/testing/tutorial-page.ts';
+import { laptop, solutionOf, TutorialPage } from '../lab/web/tutorial/testing/tutorial-page.ts';
 import { loadTutorialSite } from '../lab/cli/handout/tutorial-site.ts';
 import { launchBrowser } from '../lab/results/report/testdata/chromium.ts';
 import { servePlayground, tutorialPath } from '../lab/results/serve/playground-server.ts';
-import { findPyodide } from '../lab/sim/browser/pyodide-files.ts';
+import { findPyodide } from '../lab/web/runtime/pyodide-files.ts';
 import { readSteps } from '../lab/tutorial/steps.ts';
 import { print } from './commits.ts';
 import { median } from './session.ts';

@@ -54,7 +54,7 @@ const otherFiles: Record<string, string> = {
   'lab/formats/history/main.ts': '',
   'lab/results/serve/main.ts': '',
   'lab/conformance/shrink/main.ts': '',
-  'lab/sim/playground/main.ts': '',
+  'lab/web/playground/main.ts': '',
   'node/index.ts': '',
   'node/registers/map.ts': '',
   'workloads/index.ts': '',

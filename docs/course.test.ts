@@ -3,7 +3,7 @@ import { cpSync, globSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
-import { scenarios } from '../lab/sim/playground/scenarios/scenarios.ts';
+import { scenarios } from '../lab/web/playground/scenarios/scenarios.ts';
 import { labRoot } from '../lab/support/lab-root.ts';
 import {
   applyPatch,

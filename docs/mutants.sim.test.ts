@@ -10,7 +10,9 @@ import { simDefaults } from '../lab/sim/sim-plan.ts';
 import { simulate } from '../lab/sim/sim-run.ts';
 import { findable, checkThatCatches, rows, seedsMax } from './testing/mutants-page.ts';
 
-const checkers = ['sim/invariants/turns/*.ts', 'check/invariants/full-view/*.ts'].flatMap(sourcesOf);
+const checkers = ['sim/reference/invariants/turns/*.ts', 'check/invariants/full-view/*.ts'].flatMap(
+  sourcesOf,
+);
 /**
  * Rules that are not required to detect a mutant here. `sim-invariants.test.ts` already shows that the
  * simulator reports their violations.

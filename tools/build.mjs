@@ -32,7 +32,7 @@ const dataFiles = [
   'grade/rubric/default',
   'results/report/page',
   'results/serve/page',
-  'sim/playground/page/page.css',
+  'web/playground/page/page.css',
   'support/polyfills.cjs',
 ];
 const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
@@ -79,7 +79,7 @@ const { bundleScript, packagedScript, scriptNames } = await import(
 );
 for (const name of scriptNames) writeFileSync(packagedScript(name), bundleScript(name));
 const { packagedPage, playgroundPage } = await import(
-  new URL('../dist/sim/playground/build-page.js', import.meta.url).href
+  new URL('../dist/web/playground/build-page.js', import.meta.url).href
 );
 writeFileSync(packagedPage, await playgroundPage());
 const { packagedSite, tutorialSite, writeSite } = await import(

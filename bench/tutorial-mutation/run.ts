@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { readSteps } from '../../lab/tutorial/steps.ts';
 import { firstUnmet, type Unmet } from '../../lab/tutorial/testing/first-unmet.ts';
-import { threadGuest } from '../../lab/tutorial/testing/thread-guest.ts';
+import { threadGuest } from '../../lab/web/runtime/testing/thread-guest.ts';
 import { print } from '../commits.ts';
 import { applyEdit } from '../mutation/edit.ts';
 import { withLabels } from '../mutation/labels.ts';

@@ -5,9 +5,9 @@
 import { cp, mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { tutorialSite, writeSite } from '../../lab/cli/handout/tutorial-site.ts';
-import { findPyodide, pyodideFiles } from '../../lab/sim/browser/pyodide-files.ts';
+import { findPyodide, pyodideFiles } from '../../lab/web/runtime/pyodide-files.ts';
 import { mutantNamed } from '../../lab/support/mutants.ts';
-import { playgroundPage } from '../../lab/sim/playground/build-page.ts';
+import { playgroundPage } from '../../lab/web/playground/build-page.ts';
 import { sampleReport } from './sample-report.ts';
 
 /** Mutants whose `source` names a real project that had the same bug. */

@@ -5,7 +5,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { launchBrowser } from '../../lab/results/report/testdata/chromium.ts';
-import { renderPictures } from '../../lab/sim/playground/pictures/pictures.ts';
+import { renderPictures } from '../../lab/web/playground/pictures/pictures.ts';
 import { photographTutorial } from './tutorial-page.ts';
 import { sampleReport } from '../.vitepress/sample-report.ts';
 

@@ -1,7 +1,7 @@
 /** Takes the screenshot of the tutorial's page: a failure, with its line marked in the editor. */
 import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
-import { laptop, solutionOf, TutorialPage } from '../../lab/browser/testing/tutorial-page.ts';
+import { laptop, solutionOf, TutorialPage } from '../../lab/web/tutorial/testing/tutorial-page.ts';
 import { loadTutorialSite } from '../../lab/cli/handout/tutorial-site.ts';
 import { servePlayground, tutorialPath } from '../../lab/results/serve/playground-server.ts';
 

@@ -1,7 +1,7 @@
 /** Parses the rows of `bench/results/mutants.md`, and reruns their simulations. */
 import { readFileSync } from 'node:fs';
 import { mutantNamed } from '../../lab/support/mutants.ts';
-import { outOfReach } from '../../lab/sim/measure/out-of-reach.ts';
+import { outOfReach } from '../../lab/measure/out-of-reach.ts';
 import { simDefaults } from '../../lab/sim/sim-plan.ts';
 import { simulate } from '../../lab/sim/sim-run.ts';
 

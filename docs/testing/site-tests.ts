@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Browser, Page } from 'playwright-core';
 import { barriersOn, describeInBrowser, launchBrowser } from '../../lab/results/report/testdata/browser.ts';
-import type { Content } from '../../lab/browser/content.ts';
-import { pyodideFiles } from '../../lab/sim/browser/pyodide-files.ts';
+import type { Content } from '../../lab/web/tutorial/content.ts';
+import { pyodideFiles } from '../../lab/web/runtime/pyodide-files.ts';
 
 const limitMs = 1_200_000;
 const playground = 'docs/playground/index.html';

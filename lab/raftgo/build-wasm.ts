@@ -1,4 +1,4 @@
-/** Builds a student's raft.go as a WebAssembly module, which `lab/sim/raftgo` runs in virtual time. */
+/** Builds a student's raft.go as a WebAssembly module, which `lab/sim/go` runs in virtual time. */
 import { readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -7,7 +7,7 @@ import { readSteps, stepsNamed } from './steps.ts';
 import { teachingStep } from './teaching-step.ts';
 import { firstUnmet } from './testing/first-unmet.ts';
 import { edited, writeSolution } from './testing/solution.ts';
-import { threadGuest } from './testing/thread-guest.ts';
+import { threadGuest } from '../web/runtime/testing/thread-guest.ts';
 
 const steps = await readSteps();
 

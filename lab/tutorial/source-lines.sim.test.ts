@@ -6,7 +6,7 @@ import { expect, test } from '@jest/globals';
 import { readSteps, stepsNamed } from './steps.ts';
 import { firstUnmet } from './testing/first-unmet.ts';
 import { edited, writeSolution } from './testing/solution.ts';
-import { threadGuest } from './testing/thread-guest.ts';
+import { threadGuest } from '../web/runtime/testing/thread-guest.ts';
 
 const steps = await readSteps();
 

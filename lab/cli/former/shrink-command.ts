@@ -4,7 +4,6 @@ import { addFlagAlias } from '../flag-alias.ts';
 import { clusterOption, durationOption } from '../option-values.ts';
 import { addAdapterOption, addNodeOptions } from '../run-options.ts';
 import { shrink, shrinkDefaults, type ShrinkOptions } from '../shrink.ts';
-import * as z from 'zod';
 
 export function defineShrink(command: Command, finish: (exitCode: number) => void): void {
   command.argument(

@@ -7,19 +7,13 @@ import { mutants } from '../../support/mutants.ts';
 import { describeFault } from '../../formats/plan/describe-fault.ts';
 import { replaceFile } from '../../support/replace-file.ts';
 import { changedNode } from '../../sim/reference/changed-node.ts';
-import { minePlans, type MinedPlan } from '../../sim/measure/mine.ts';
-import { runMutantBank, type MutantBank } from '../../sim/measure/mutant-bank.ts';
-import { mutantTable } from '../../sim/measure/mutant-table.ts';
-import { measureDiagnosis } from '../../sim/measure/diagnosis-accuracy.ts';
-import { outOfReach } from '../../sim/measure/out-of-reach.ts';
-import {
-  findingsOf,
-  measurePower,
-  powerFigures,
-  powerTable,
-  type PowerRun,
-} from '../../sim/measure/power.ts';
-import { conformancePower } from '../../sim/measure/conformance-power.ts';
+import { minePlans, type MinedPlan } from '../../measure/mine.ts';
+import { runMutantBank, type MutantBank } from '../../measure/mutant-bank.ts';
+import { mutantTable } from '../../measure/mutant-table.ts';
+import { measureDiagnosis } from '../../measure/diagnosis-accuracy.ts';
+import { outOfReach } from '../../measure/out-of-reach.ts';
+import { findingsOf, measurePower, powerFigures, powerTable, type PowerRun } from '../../measure/power.ts';
+import { conformancePower } from '../../measure/conformance-power.ts';
 import { runVariantCampaign } from '../../sim/campaign/variant-campaign.ts';
 import { describeTally, exitCodeOfTally, type VariantTally } from '../../sim/campaign/variant-tally.ts';
 import type { CampaignOptions } from '../../sim/campaign/workers.ts';

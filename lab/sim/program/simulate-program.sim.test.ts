@@ -20,7 +20,7 @@ import { simulateProgram } from './simulate-program.ts';
 import { addPrints } from '../go/testdata/with-prints.ts';
 
 const hasGo = spawnSync('go', ['version']).status === 0;
-if (!hasGo) process.stderr.write('\nSKIPPED: the tests of lab/sim/raftgo did not run. They need Go.\n\n');
+if (!hasGo) process.stderr.write('\nSKIPPED: the tests of lab/sim/go did not run. They need Go.\n\n');
 
 const timeoutMs = 300_000;
 /** A lost request would make a storm pause. The rate is not zero, so that no time limits are checked. */

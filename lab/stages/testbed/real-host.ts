@@ -1,14 +1,9 @@
 /** The host that runs a node in processes or containers, in real time. */
-import { adapterFor, withoutPeerProtocol } from '../../adapters/load-adapter.ts';
-import { protocolNames } from '../../adapters/protocols/known-protocols.ts';
-import { commandFor } from '../../cluster/node-spec.ts';
 import { testNode } from '../../conformance/runner/test-node.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { describePosition } from '../../run/describe-position.ts';
 import { Progress } from '../../run/progress.ts';
-import { usage } from '../../support/lab-error.ts';
 import { clusterStage, withReproducer } from '../cluster-stage.ts';
-import type { NoFakePeers } from '../evidence.ts';
 import { countOf, outcomeOf, type StageResult } from '../result.ts';
 import type { CheckedRun } from '../run-result.ts';
 import { clusterSearcher } from '../search/cluster-search.ts';
@@ -59,24 +54,4 @@ async function runPlan(
   });
   if (outcomeOf(checked) !== 'failed' && context.signal.aborted) throw interrupted('during a run');
   return file === undefined ? checked : withReproducer(node, context, checked, { file });
-}
-
-export async function whyNoFakePeers({ spec, unmapped }: BuiltNode): Promise<NoFakePeers | undefined> {
-  if (unmapped !== undefined)
-    return {
-      reason: 'the lab cannot tell what the fields of your RPC messages mean',
-      remedy: `Describe them in a file for --hint. To see which fields are unclear: ${commandFor('verify', spec, '--only one-vote')}`,
-      error: usage(`${unmapped}\n`),
-    };
-  if (spec.program.kind === 'compose') {
-    const reason = 'a service of a Compose file cannot run among fake peers';
-    const remedy = `If the lab knows their peer protocol (${protocolNames.join(', ')}), use --image with an adapter that names it.`;
-    return { reason, remedy, error: usage(`These tests cannot run, because ${reason}. ${remedy}`) };
-  }
-  if (spec.adapter === undefined || (await adapterFor(spec.adapter)).wire !== undefined) return undefined;
-  return {
-    reason: 'the adapter names no peer protocol',
-    remedy: `If the nodes use one that the lab knows (${protocolNames.join(', ')}), name it in the field "wire" (docs/adapter.md). Other stores cannot have these tests.`,
-    error: withoutPeerProtocol(spec.adapter),
-  };
 }

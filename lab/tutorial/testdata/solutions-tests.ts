@@ -6,7 +6,7 @@ import { describe, expect, test } from '@jest/globals';
 import { readSteps } from '../steps.ts';
 import { firstUnmet } from '../testing/first-unmet.ts';
 import { buildGuest, writeSolution } from '../testing/solution.ts';
-import { threadGuest } from '../testing/thread-guest.ts';
+import { threadGuest } from '../../web/runtime/testing/thread-guest.ts';
 
 export const steps = await readSteps();
 

@@ -1,3 +1,0 @@
-import { readFileSync } from 'node:fs';
-
-export const stepsYaml: string = readFileSync(new URL('../tutorial/steps.yaml', import.meta.url), 'utf8');

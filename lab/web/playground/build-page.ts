@@ -1,0 +1,53 @@
+/** Bundles the playground into one HTML file that works offline. */
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { keyCss } from '../../results/diagram/key.ts';
+import { htmlPage, moduleScript } from '../../results/report/html-page.ts';
+import { styleSheets } from '../../results/report/page-script.ts';
+import { LabError, messageOf } from '../../support/lab-error.ts';
+import { labRoot } from '../../support/lab-root.ts';
+
+const sources = join(labRoot, 'lab/web/playground/page');
+/** Written by `tools/build.mjs`. The package has neither the page's sources nor a bundler. */
+export const packagedPage = join(labRoot, 'dist/web/playground/playground.html');
+
+/** Returns the page of the installed package, or builds it in a checkout. Writes no file. */
+export async function loadPlaygroundPage(): Promise<string> {
+  if (!import.meta.url.endsWith('.ts')) return readFile(packagedPage, 'utf8');
+  try {
+    return await playgroundPage();
+  } catch (cause) {
+    const advice = `To install its dependencies, run make playground in ${labRoot}.`;
+    throw new LabError('environment', `cannot build the playground: ${messageOf(cause)}\n${advice}`, {
+      cause,
+    });
+  }
+}
+
+/**
+ * Returns the playground as a self-contained HTML page.
+ * @param docs the relative URL from the playground to a documentation page, with `*` standing for the page's
+ * path
+ */
+export async function playgroundPage(docs = '*.md'): Promise<string> {
+  const { build } = await import('esbuild');
+  const { outputFiles } = await build({
+    entryPoints: [join(sources, 'main.ts')],
+    bundle: true,
+    write: false,
+    minify: true,
+    charset: 'utf8',
+    legalComments: 'eof',
+    platform: 'browser',
+    alias: { 'node:events': join(sources, 'node-events.ts') },
+    define: { DOCS_URL: JSON.stringify(docs) },
+    conditions: ['raft-lab:source'],
+    format: 'esm',
+    target: 'es2022',
+    logLevel: 'silent',
+  });
+  const css = styleSheets('results/report/page/panels.css', 'web/playground/page/page.css') + keyCss;
+  // Escape `</script`, which would close the script element even inside a string.
+  const script = outputFiles.map(({ text }) => text.replaceAll('</script', '<\\/script')).join('');
+  return htmlPage('Raft playground', css, [moduleScript(script)], 'scripts');
+}

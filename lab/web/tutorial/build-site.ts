@@ -1,0 +1,123 @@
+/** Builds the files of the tutorial's page. All its URLs are relative, so it works under any path of a static host. */
+import { createHash } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
+import { basename, join, posix } from 'node:path';
+import { build } from 'esbuild';
+import { paletteCss } from '../../results/diagram/palette.ts';
+import { baseCss } from '../../results/report/html-page.ts';
+import { viewerScript } from '../../results/report/viewer-assets.ts';
+import { browserBuild } from '../runtime/bundle.ts';
+import type { Language } from '../runtime/languages.ts';
+import { markup, stacked, trusted } from '../../support/escape.ts';
+import { labRoot } from '../../support/lab-root.ts';
+import { readSteps } from '../../tutorial/steps.ts';
+import type { Content, Starter, StarterFile } from './content.ts';
+import { docsUrl, readGuide, readChapters, type Neighbours } from './chapters.ts';
+import { licencesOf } from './licences.ts';
+
+/** The text of each file, by its path. Pyodide is not among them. */
+export type Site = ReadonlyMap<string, string>;
+
+const sources = join(labRoot, 'lab/web/tutorial');
+const read = (path: string): Promise<string> => readFile(join(labRoot, path), 'utf8');
+
+export async function buildSite(
+  neighbours: Neighbours,
+  starterFiles: (language: Language) => Promise<StarterFile[]>,
+): Promise<Site> {
+  const steps = await readSteps();
+  const [page, workers, en, zh] = await Promise.all([
+    bundle(['page/main.ts'], { inject: [] }),
+    bundle(['worker/check-worker.ts', 'worker/playground-worker.ts']),
+    readChapters(steps, 'en', neighbours),
+    readChapters(steps, 'zh', neighbours),
+  ]);
+  const scripts = new Map([...page.files, ...workers.files]);
+  const script = (name: string): string => [...scripts.keys()].find((file) => file.startsWith(name)) ?? '';
+  const starter = async (language: Language): Promise<Starter> => {
+    const files = await starterFiles(language);
+    return { files, guide: await readGuide(language, files, neighbours) };
+  };
+  const help = (path: string): string => docsUrl(neighbours.docs, path) ?? '';
+  const content: Content = {
+    sections: { en: en.sections, zh: zh.sections },
+    steps: steps.map(({ id, lab, endsLab, cases }) => {
+      const crashPoints = cases.filter(({ crashPlan }) => crashPlan !== undefined).map(({ name }) => name);
+      return { id, lab, endsLab, crashPoints };
+    }),
+    starters: { typescript: await starter('typescript'), python: await starter('python') },
+    pyodideVersion: await pyodideVersion(),
+    urls: {
+      checkWorker: script('check-worker'),
+      playgroundWorker: script('playground-worker'),
+      playground: neighbours.playground,
+      help: { en: help('docs/browser.md'), zh: help('docs/zh/browser.md') },
+    },
+  };
+  const pictures = [...en.pictures, ...zh.pictures].map(
+    async (path) => [posix.relative('docs', path), await read(path)] as const,
+  );
+  return new Map([
+    ['index.html', indexPage(content, script('main'), await read('lab/web/tutorial/page/page.css'))],
+    ['licences.txt', await licencesOf([...page.inputs, ...workers.inputs], content.pyodideVersion)],
+    ...scripts,
+    ...(await Promise.all(pictures)),
+  ]);
+}
+
+async function bundle(entries: readonly string[], options: { readonly inject?: string[] } = {}) {
+  const { outputFiles, metafile } = await build({
+    ...browserBuild,
+    ...options,
+    entryPoints: entries.map((entry) => join(sources, entry)),
+    outdir: 'site',
+    // With the hash, a cache cannot mix two releases.
+    entryNames: '[name]-[hash]',
+    splitting: true,
+    metafile: true,
+  });
+  return {
+    files: outputFiles.map(({ path, text }) => [basename(path), text] as const),
+    inputs: Object.keys(metafile.inputs),
+  };
+}
+
+async function pyodideVersion(): Promise<string> {
+  const manifest = JSON.parse(await read('tools/browser/package.json')) as {
+    readonly devDependencies: { readonly pyodide: string };
+  };
+  return manifest.devDependencies.pyodide;
+}
+
+function indexPage(content: Content, script: string, css: string): string {
+  // The viewer's frame and the workers inherit this policy. The student's code needs `eval`.
+  const policy = [
+    "default-src 'none'",
+    `script-src 'self' 'unsafe-eval' 'sha256-${createHash('sha256').update(viewerScript()).digest('base64')}'`,
+    "worker-src 'self' blob:",
+    "style-src 'unsafe-inline'",
+    "img-src 'self' data:",
+    "connect-src 'self'",
+    "frame-src 'self'",
+    "base-uri 'none'",
+    "form-action 'none'",
+  ].join('; ');
+  return stacked([
+    markup`<!doctype html>`,
+    markup`<html lang="en">`,
+    markup`<head>`,
+    markup`<meta charset="utf-8">`,
+    markup`<meta http-equiv="Content-Security-Policy" content="${policy}">`,
+    markup`<meta name="viewport" content="width=device-width, initial-scale=1">`,
+    markup`<title>Raft Lab</title>`,
+    markup`<link rel="icon" href="data:,">`,
+    markup`<style>${trusted([paletteCss, baseCss, css].join('\n'))}</style>`,
+    markup`<script type="module" src="${script}"></script>`,
+    markup`</head>`,
+    markup`<body>`,
+    markup`<p id="waiting">Loading. This page needs JavaScript and a web server: it does not work as a local file.</p>`,
+    markup`<script type="application/json" id="content">${trusted(JSON.stringify(content).replaceAll('<', '\\u003c'))}</script>`,
+    markup`</body>`,
+    markup`</html>`,
+  ]).text;
+}

@@ -1,0 +1,47 @@
+/** What the build puts into the page, as JSON. */
+import type { Language } from '../runtime/languages.ts';
+import type { Locale } from './protocol.ts';
+
+/** A lab's introduction (`lab-1`), one of its steps (`1.2`), or its ending (`lab-1-end`). */
+export interface Section {
+  readonly id: string;
+  readonly lab: number;
+  readonly kind: 'introduction' | 'step' | 'ending';
+  readonly title: string;
+  readonly html: string;
+}
+
+export interface StepInfo {
+  readonly id: string;
+  readonly lab: number;
+  readonly endsLab: boolean;
+  /** The test cases that need a real disk. */
+  readonly crashPoints: readonly string[];
+}
+
+export interface StarterFile {
+  readonly path: string;
+  readonly text: string;
+  readonly mode: number;
+}
+
+export interface Starter {
+  /** What `raft-lab new` writes. */
+  readonly files: readonly StarterFile[];
+  /** The README as HTML. */
+  readonly guide: string;
+}
+
+export interface Content {
+  readonly sections: Readonly<Record<Locale, readonly Section[]>>;
+  readonly steps: readonly StepInfo[];
+  readonly starters: Readonly<Record<Language, Starter>>;
+  readonly pyodideVersion: string;
+  /** All are relative to the page. */
+  readonly urls: {
+    readonly checkWorker: string;
+    readonly playgroundWorker: string;
+    readonly playground: string;
+    readonly help: Readonly<Record<Locale, string>>;
+  };
+}

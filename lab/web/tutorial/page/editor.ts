@@ -1,0 +1,153 @@
+/** The code editor. */
+import {
+  autocompletion,
+  closeBrackets,
+  closeBracketsKeymap,
+  completeAnyWord,
+} from '@codemirror/autocomplete';
+import { defaultKeymap, history, historyKeymap, indentWithTab } from '@codemirror/commands';
+import { javascript } from '@codemirror/lang-javascript';
+import { python } from '@codemirror/lang-python';
+import {
+  bracketMatching,
+  HighlightStyle,
+  indentOnInput,
+  indentUnit,
+  syntaxHighlighting,
+} from '@codemirror/language';
+import { lintGutter, lintKeymap, setDiagnostics } from '@codemirror/lint';
+import { highlightSelectionMatches, searchKeymap } from '@codemirror/search';
+import { Annotation, EditorState, StateEffect, StateField, type Extension } from '@codemirror/state';
+import { Decoration, EditorView, highlightActiveLineGutter, keymap, lineNumbers } from '@codemirror/view';
+import { tags } from '@lezer/highlight';
+import { languages, type Language } from '../../runtime/languages.ts';
+import type { PageFailure } from '../protocol.ts';
+
+const modes: Readonly<Record<Language, Extension>> = {
+  typescript: [javascript({ typescript: true }), indentUnit.of('  ')],
+  python: [python(), indentUnit.of('    ')],
+};
+
+const colours = HighlightStyle.define([
+  { tag: tags.keyword, color: 'var(--error)' },
+  { tag: tags.comment, color: 'var(--soft)' },
+  { tag: tags.string, color: 'var(--pass)' },
+  { tag: [tags.number, tags.bool, tags.null, tags.typeName, tags.className], color: 'var(--undecided)' },
+  { tag: [tags.function(tags.propertyName), tags.function(tags.variableName)], color: 'var(--accent)' },
+  { tag: tags.definition(tags.propertyName), color: 'var(--accent)' },
+]);
+
+/** Marks a change that the student did not type. */
+const external = Annotation.define<true>();
+
+/** Its value is the start of the line. */
+const markLine = StateEffect.define<number | undefined>();
+const markedLine = StateField.define({
+  create: () => Decoration.none,
+  update(marks, { effects, changes }) {
+    const effect = effects.find((each): each is StateEffect<number | undefined> => each.is(markLine));
+    if (effect === undefined) return marks.map(changes);
+    const line = Decoration.line({ class: 'marked-line' });
+    return effect.value === undefined ? Decoration.none : Decoration.set(line.range(effect.value));
+  },
+  provide: (field) => EditorView.decorations.from(field),
+});
+
+/** Indents the continuation of a wrapped line more deeply than its start. */
+const hangingIndent = EditorView.decorations.compute(['doc'], ({ doc }) => {
+  const marks = Array.from({ length: doc.lines }, (_, at) => {
+    const { from, text } = doc.line(at + 1);
+    const style = `--indent:${Math.max(0, text.search(/[^ ]/)) + 4}ch`;
+    return Decoration.line({ attributes: { style } }).range(from);
+  });
+  return Decoration.set(marks);
+});
+
+export class Editor {
+  readonly #view = new EditorView();
+  readonly #onEdit: (source: string) => void;
+
+  constructor(onEdit: (source: string) => void) {
+    this.#onEdit = onEdit;
+  }
+
+  get element(): HTMLElement {
+    return this.#view.dom;
+  }
+
+  /** Starts with an empty undo history. */
+  open(language: Language, source: string): void {
+    const extensions = [
+      modes[language],
+      [lineNumbers(), lintGutter(), highlightActiveLineGutter(), markedLine, EditorView.lineWrapping],
+      [history(), indentOnInput(), bracketMatching(), closeBrackets(), highlightSelectionMatches()],
+      [syntaxHighlighting(colours), hangingIndent],
+      // Without a selected suggestion, Enter still starts a new line.
+      autocompletion({ override: [completeAnyWord], selectOnOpen: false, icons: false }),
+      keymap.of([
+        // The page handles this key.
+        { key: 'Mod-Enter', run: () => true },
+        ...[
+          closeBracketsKeymap,
+          defaultKeymap,
+          searchKeymap,
+          historyKeymap,
+          lintKeymap,
+          indentWithTab,
+        ].flat(),
+      ]),
+      EditorView.contentAttributes.of({
+        'aria-label': languages[language].file,
+        'aria-describedby': 'editor-keys',
+        tabindex: '0',
+      }),
+      EditorView.updateListener.of(({ transactions, state }) => {
+        if (transactions.some((each) => each.docChanged && each.annotation(external) === undefined))
+          this.#onEdit(state.doc.toString());
+      }),
+    ];
+    this.#view.setState(EditorState.create({ doc: source, extensions }));
+  }
+
+  /** Replaces the text in a way that can be undone. */
+  replace(source: string): void {
+    const { doc, selection } = this.#view.state;
+    this.#view.dispatch({
+      changes: { from: 0, to: doc.length, insert: source },
+      annotations: external.of(true),
+    });
+    this.#view.dispatch({
+      selection: { anchor: Math.min(selection.main.head, this.#view.state.doc.length) },
+    });
+    this.mark(undefined);
+  }
+
+  mark(at: PageFailure['line']): void {
+    const { state } = this.#view;
+    const line = at && this.#line(at.number);
+    const from = line && line.from + Math.max(0, line.text.search(/\S/));
+    const diagnostics =
+      at && line ? [{ from: from ?? 0, to: line.to, severity: 'error', message: at.action } as const] : [];
+    this.#view.dispatch(setDiagnostics(state, diagnostics), { effects: markLine.of(line?.from) });
+  }
+
+  scrollTo(number: number): void {
+    this.#view.dispatch({ effects: EditorView.scrollIntoView(this.#line(number).from, { y: 'center' }) });
+  }
+
+  /** Moves the cursor to the end of the line. */
+  goTo(number: number): void {
+    this.#view.dispatch({ selection: { anchor: this.#line(number).to } });
+    this.scrollTo(number);
+    this.focus();
+  }
+
+  focus(): void {
+    this.#view.focus();
+  }
+
+  #line(number: number) {
+    const { doc } = this.#view.state;
+    return doc.line(Math.max(1, Math.min(number, doc.lines)));
+  }
+}

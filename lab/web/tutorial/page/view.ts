@@ -1,0 +1,190 @@
+/** The frame of the page: the header, the notices, the editor's pane, the viewer, and the earlier versions. */
+import { html, nothing, type TemplateResult } from 'lit-html';
+import { keyed } from 'lit-html/directives/keyed.js';
+import { isLanguage, languages } from '../../runtime/languages.ts';
+import type { App } from './app.ts';
+import { divider } from './divider.ts';
+import { download } from './files.ts';
+import { chapterView } from './chapter-view.ts';
+import { resultView, statusText } from './result-view.ts';
+import { switchTheme } from './theme.ts';
+
+const valueOf = ({ target }: Event): string => (target as HTMLSelectElement).value;
+const versionsDialog = (): HTMLDialogElement | null => document.querySelector('dialog#versions');
+
+export function view(app: App): TemplateResult {
+  const { texts, viewer, status, result } = app;
+  return html`${header(app)}
+    <main>
+      ${notices(app)}
+      <div class="panes ${viewer === undefined ? '' : 'with-viewer'}">
+        ${chapterView(app)} ${divider('left', texts.chapterWidth, 34)} ${editorPane(app)}
+        ${divider('right', texts.resultWidth, 25)} ${resultView(app)}
+        ${viewer === undefined ? nothing : viewerPane(app, viewer)}
+      </div>
+      <p class="unseen" role="status">
+        ${status === 'done' ? (result?.failure?.headline ?? texts.completed) : ''}
+      </p>
+    </main>
+    ${versions(app)}`;
+}
+
+function header(app: App): TemplateResult {
+  const { texts, locale, sections, section, passed, content } = app;
+  const labs = sections.filter(({ kind }) => kind === 'introduction');
+  const option = ({ id, title, kind }: App['section']): TemplateResult =>
+    html`<option value=${id} .selected=${id === section.id}>
+      ${passed.some((step) => step.id === id) ? '✓ ' : ''}${kind === 'introduction' ? texts.introduction(title) : title}
+    </option>`;
+  const stateOf = (id: string): string =>
+    passed.some((step) => step.id === id) ? 'passed' : id === app.currentStep?.id ? 'current' : '';
+  const chooseSection = (event: Event): void => {
+    location.hash = valueOf(event);
+  };
+  const changeTheme = (): void => {
+    switchTheme(app.store);
+    app.update({});
+  };
+  return html`<header>
+    <button class="skip" @click=${() => app.editor.focus()}>${texts.skipToEditor}</button>
+    <h1>Raft Lab</h1>
+    <select id="sections" aria-label=${texts.contents} @change=${chooseSection}>
+      ${labs.map(({ lab, title }) => html`<optgroup label=${title}>${sections.filter((each) => each.lab === lab).map(option)}</optgroup>`)}
+    </select>
+    <span class="progress" aria-hidden="true"
+      >${content.steps.map(({ id, lab }, at) => html`<i class="${stateOf(id)} ${content.steps[at - 1]?.lab === lab ? '' : 'first'}" title=${id}></i>`)}</span
+    >
+    <span id="count" class="soft">${texts.count(passed.length, content.steps.length)}</span>
+    <span class="gap"></span>
+    <button id="playground" title=${texts.playgroundHint} @click=${() => app.openPlayground()}>
+      ▶ ${texts.playground}
+    </button>
+    <button id="download" title=${texts.downloadHint} @click=${() => download(app.work, content)}>
+      ${texts.download}
+    </button>
+    <button
+      id="locale"
+      lang=${locale === 'en' ? 'zh' : 'en'}
+      @click=${() => app.setLocale(locale === 'en' ? 'zh' : 'en')}
+    >
+      ${locale === 'en' ? '中文' : 'English'}
+    </button>
+    <button id="theme" aria-label=${texts.theme} title=${texts.theme} @click=${changeTheme}>◐</button>
+    <a href=${content.urls.help[locale]} target="_blank">${texts.help}</a>
+    <a href="licences.txt" target="_blank">${texts.licences}</a>
+  </header>`;
+}
+
+function notices(app: App): TemplateResult {
+  const { texts, notice, store } = app;
+  return html`<div role="alert">
+    ${store.hasRefused ? html`<p id="refused" class="notice fail">${texts.refused} <button @click=${() => download(app.work, app.content)}>${texts.download}</button></p>` : nothing}
+    ${
+      notice === undefined
+        ? nothing
+        : html`<p id="notice" class="notice undecided" data-notice=${notice}>
+            ${texts.notices[notice]}
+            ${notice === 'unreadable' ? nothing : html`<button @click=${() => versionsDialog()?.showModal()}>${texts.versions}</button>`}
+            <button @click=${() => app.update({ notice: undefined })}>${texts.close}</button>
+          </p>`
+    }
+  </div>`;
+}
+
+function editorPane(app: App): TemplateResult {
+  const { texts, work } = app;
+  const chooseLanguage = (event: Event): void => {
+    const language = valueOf(event);
+    if (isLanguage(language)) app.setLanguage(language);
+  };
+  const load = async ({ target }: Event): Promise<void> => {
+    const input = target as HTMLInputElement;
+    for (const file of input.files ?? []) await app.load(file);
+    input.value = '';
+  };
+  const toggle = ({ target }: Event): void => app.setChecksWhileTyping((target as HTMLInputElement).checked);
+  return html`<section id="editor" class="pane" aria-label=${texts.editor}>
+    <div class="bar">
+      <select id="language" aria-label=${texts.language} @change=${chooseLanguage}>
+        ${Object.entries(languages).map(([id, { name }]) => html`<option value=${id} .selected=${id === work.language}>${name}</option>`)}
+      </select>
+      <button id="load" @click=${() => document.querySelector<HTMLElement>('#file')?.click()}>
+        ${texts.load}
+      </button>
+      <input id="file" type="file" accept=".ts,.py,.zip" hidden @change=${load} />
+      <button id="reset" @click=${() => app.reset()}>${texts.reset}</button>
+      <button id="open-versions" @click=${() => versionsDialog()?.showModal()}>${texts.versions}</button>
+      <span class="gap"></span>
+      <button
+        id="check"
+        class="primary"
+        aria-keyshortcuts="Control+Enter Meta+Enter"
+        @click=${() => app.check(true)}
+      >
+        ${texts.check}
+      </button>
+    </div>
+    ${app.editor.element}
+    <div class="bar foot soft">
+      <span id="editor-keys">${texts.keys(navigator.userAgent.includes('Mac') ? '⌘' : 'Ctrl')}</span>
+      <span class="gap"></span>
+      <label
+        ><input id="while-typing" type="checkbox" .checked=${app.checksWhileTyping} @change=${toggle} />
+        ${texts.whileTyping}</label
+      >
+    </div>
+  </section>`;
+}
+
+/** The viewer takes the room of the chapter and the result, so that the code stays beside it. */
+function viewerPane(app: App, page: string): TemplateResult {
+  const { texts, locale, result } = app;
+  const close = (): void => {
+    app.update({ viewer: undefined });
+    app.editor.focus();
+  };
+  const onKey = ({ key }: KeyboardEvent): void => {
+    if (key === 'Escape') close();
+  };
+  const onLoad = ({ target }: Event): void =>
+    (target as HTMLIFrameElement).contentWindow?.addEventListener('keydown', onKey);
+  const { theme = '' } = document.documentElement.dataset;
+  const settings = `data-language="${locale}" data-theme="${theme === 'dark' || theme === 'light' ? theme : ''}"`;
+  const source = page.replace('<html', `<html ${settings}`);
+  const isCurrent = result?.failure?.viewer === page;
+  // A new frame for each page, because navigating one would add to the browser's history.
+  return html`<section id="viewer" class="pane" aria-label=${texts.viewer} @keydown=${onKey}>
+    <div class="bar">
+      <button id="close-viewer" @click=${close}>← ${texts.closeViewer}</button>
+      <span class="soft status">${statusText(app)}</span>
+    </div>
+    ${isCurrent ? nothing : html`<p class="notice fail">${result?.failure?.headline}</p>`}
+    ${keyed(source, html`<iframe class=${isCurrent ? '' : 'stale'} title=${texts.viewer} .srcdoc=${source} @load=${onLoad}></iframe>`)}
+  </section>`;
+}
+
+function versions(app: App): TemplateResult {
+  const { texts, locale, work } = app;
+  const all = work.versions;
+  const item = (version: (typeof all)[number]): TemplateResult => {
+    const restore = (): void => {
+      versionsDialog()?.close();
+      app.restore(version);
+    };
+    return html`<li>
+      <details>
+        <summary>${new Date(version.atMs).toLocaleString(locale)}: ${texts.reasons[version.reason]}</summary>
+        <pre tabindex="0">${version.source}</pre>
+      </details>
+      <button class="restore" @click=${restore}>${texts.restore}</button>
+    </li>`;
+  };
+  return html`<dialog id="versions" aria-label=${texts.versions}>
+    <h2>${texts.versions}</h2>
+    <p class="soft">${texts.versionsHint}</p>
+    <ul>
+      ${all.length === 0 ? html`<li>${texts.noVersions}</li>` : all.map(item)}
+    </ul>
+    <button @click=${() => versionsDialog()?.close()}>${texts.close}</button>
+  </dialog>`;
+}

@@ -1,0 +1,66 @@
+/** The messages between the page and the worker that runs the checks. */
+import type { Language } from '../runtime/languages.ts';
+
+export type Locale = 'en' | 'zh';
+
+/** By the id of a step, as in the `steps.json` of the command line. */
+export type Outcomes = Readonly<Record<string, 'passed' | 'skipped'>>;
+
+export interface Code {
+  readonly language: Language;
+  readonly source: string;
+  readonly pyodideUrl: string;
+}
+
+export interface CheckRequest {
+  readonly code: Code;
+  readonly outcomes: Outcomes;
+  readonly locale: Locale;
+}
+
+/** Each message cancels the running check. */
+export interface ToWorker {
+  readonly id: number;
+  readonly request?: CheckRequest;
+}
+
+/** One line of `verify`. */
+export interface StageLine {
+  /** `step 1.2`, `earlier steps` or `lab 1`. */
+  readonly name: string;
+  readonly outcome: 'running' | 'passed' | 'failed' | 'inconclusive' | 'skipped';
+  /** The checks that the simulator could not decide. */
+  readonly skipped: readonly string[];
+}
+
+type Row = readonly [label: string, text: string];
+
+/** Why the check stopped. */
+export interface PageFailure {
+  /** `invalid`: the file cannot be loaded. `error`: the lab is at fault. */
+  readonly verdict: 'fail' | 'unfinished' | 'undecided' | 'invalid' | 'error';
+  readonly headline: string;
+  /** The step to work on, and an earlier one that teaches the violated rule. */
+  readonly step?: string | undefined;
+  readonly taughtIn?: string | undefined;
+  /** The API check, test case or property. */
+  readonly check?: string | undefined;
+  readonly line?: { readonly number: number; readonly action: string } | undefined;
+  readonly rows?: readonly Row[];
+  readonly events?: readonly { readonly label: string; readonly text: string; readonly isKey: boolean }[];
+  /** The step-by-step view, as a whole page. */
+  readonly viewer?: string | undefined;
+}
+
+export type CheckEvent =
+  | { readonly kind: 'loading' | 'loaded' }
+  | { readonly kind: 'stage'; readonly line: StageLine }
+  | { readonly kind: 'progress'; readonly outcomes: Outcomes }
+  | { readonly kind: 'done'; readonly failure: PageFailure | undefined; readonly printed: string }
+  | { readonly kind: 'no-python'; readonly reason: string };
+
+/** Without an event, it only shows that the worker is not blocked. */
+export interface FromWorker {
+  readonly id: number;
+  readonly event?: CheckEvent;
+}

@@ -1,0 +1,395 @@
+/**
+ * Tests the tutorial's page in Chromium, served as plain files under a base path.
+ * @background
+ */
+import { execFileSync } from 'node:child_process';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from '@jest/globals';
+import type { Browser, BrowserContext } from 'playwright-core';
+import { writeStarter } from '../../cli/handout/starter.ts';
+import { tutorialSite, writeSite } from '../../cli/handout/tutorial-site.ts';
+import { directory, folder, raftLab } from '../../cli/testdata/command-line.ts';
+import { searchPlan } from '../../formats/plan/generate/plan-shape.ts';
+import type { FailureScreen } from '../../results/report/failure-screen.ts';
+import { barriersOn, describeInBrowser, launchBrowser } from '../../results/report/testdata/browser.ts';
+import { listen, type LocalServer } from '../../results/serve/listen.ts';
+import type { Language } from '../runtime/languages.ts';
+import { findPyodide } from '../runtime/pyodide-files.ts';
+import { playgroundPage } from '../playground/build-page.ts';
+import { guestPlanLimits, guestSimulator } from '../../sim/simulator/guest-simulator.ts';
+import { seedResult } from '../../sim/simulator/seed-result.ts';
+import { readSteps } from '../../tutorial/steps.ts';
+import { buildGuest, edited, writeSolution } from '../../tutorial/testing/solution.ts';
+import { laptop, solutionOf, TutorialPage } from './testing/tutorial-page.ts';
+import express from 'express';
+
+const base = 'any/where/';
+const steps = await readSteps();
+const limitMs = 1_800_000;
+
+const lineOf = (source: string, text: string): number =>
+  source.slice(0, source.indexOf(text)).split('\n').length;
+const inTick = (source: string, code: string): string =>
+  edited(source, 'tick(): void {', `tick(): void {\n${code}\n`);
+
+describeInBrowser("the tutorial's page", () => {
+  let browser: Browser;
+  let server: LocalServer;
+  let context: BrowserContext;
+  let hasPyodide: boolean;
+  /** The paths that the server was asked for, also by workers. */
+  let served: string[];
+  let problems: string[];
+
+  beforeAll(async () => {
+    const site = join(directory, 'site');
+    await writeSite(await tutorialSite({ docs: '*.html', playground: 'playground.html' }), site);
+    await writeFile(join(site, 'playground.html'), await playgroundPage());
+    const pyodide = express.static(findPyodide() ?? '');
+    const app = express()
+      .use(({ path }, _, next) => {
+        served.push(path);
+        next();
+      })
+      .use(`/${base}pyodide`, (...args) => (hasPyodide ? pyodide(...args) : args[2]()))
+      .use(`/${base}`, express.static(site));
+    [browser, server] = await Promise.all([launchBrowser(), listen(app, 0)]);
+  });
+  afterAll(async () => {
+    await browser.close();
+    await server[Symbol.asyncDispose]();
+  });
+  beforeEach(async () => {
+    [hasPyodide, served, problems] = [true, [], []];
+    context = await browser.newContext({ viewport: laptop });
+    context.setDefaultTimeout(limitMs / 4);
+    context.on('weberror', (error) => problems.push(error.error().message));
+    context.on('request', (request) => {
+      if (
+        !request
+          .url()
+          .replace(/^blob:/, '')
+          .startsWith(server.url)
+      )
+        problems.push(request.url());
+    });
+  });
+  afterEach(async () => {
+    await context.close();
+    expect([...problems, ...served.filter((path) => !path.startsWith(`/${base}`))]).toEqual([]);
+  });
+
+  const open = (section = ''): Promise<TutorialPage> =>
+    TutorialPage.open(context, `${server.url}${base}#${section}`);
+
+  /** The node of the command line, with the same bug. */
+  async function starterWith(language: Language, step: string, from: string, to: string) {
+    const cwd = await folder();
+    const solution = await writeSolution(language, cwd, step);
+    const source = edited(solution.source, from, to);
+    await writeFile(solution.file, source);
+    return { cwd, source };
+  }
+
+  /** Only the search starts n2 for this long. */
+  async function expectSameDigest(
+    tab: TutorialPage,
+    language: Language,
+    from: string,
+    to: string,
+  ): Promise<void> {
+    const { cwd, source } = await starterWith(language, '1.4', from, to);
+    const { program } = await buildGuest(cwd);
+    const plan = searchPlan(guestPlanLimits, 1, steps.find(({ id }) => id === '1.4')?.search?.shape);
+    const { verdict, digest } = seedResult(
+      await guestSimulator(program).run({ plan, mode: { stalls: true } }),
+    );
+    expect(await tab.check(source)).toMatchObject({ step: '1.4', verdict });
+    expect(await tab.page.textContent('[data-label=seed]')).toBe(`1, digest ${digest}`);
+    await tab.page.click('#open-viewer');
+    await tab.page.frameLocator('#viewer iframe').locator('.story').waitFor();
+    await tab.page.click('#close-viewer');
+  }
+
+  async function expectSolutionsPass(
+    tab: TutorialPage,
+    language: Language,
+    some: typeof steps,
+  ): Promise<void> {
+    for (const { id } of some) {
+      const at = steps.findIndex((step) => step.id === id);
+      const next = steps[at + 1];
+      const { step } = await tab.check(await solutionOf(language, id));
+      const passed = await tab.page.locator('.progress .passed').count();
+      expect({ id, step, passed }).toEqual({
+        id,
+        step: next?.optional === true ? undefined : next?.id,
+        passed: at + 1,
+      });
+    }
+  }
+
+  /** Cancels each check after its first step, because the earlier steps and the searches take minutes in all. */
+  async function expectEachStepPasses(tab: TutorialPage): Promise<void> {
+    const { page } = tab;
+    const sources = [await tab.source()];
+    for (const { id } of steps) sources.push(await solutionOf('typescript', id));
+    for (const [at, { id }] of steps.entries()) {
+      const outcomes = JSON.stringify(
+        Object.fromEntries(steps.slice(0, at).map((step) => [step.id, 'passed'])),
+      );
+      const line = `[data-stage="step ${id}"]`;
+      const outcomeOf = async (source: string, ended: string): Promise<string | null> => {
+        await tab.paste(source);
+        await page.evaluate(`localStorage.setItem('raft-lab:tutorial:typescript:outcomes', '${outcomes}');
+          dispatchEvent(new Event('storage'))`);
+        await page.keyboard.press('Control+s');
+        await page.waitForSelector(`${line}${ended}, [data-status=done]`);
+        return page.getAttribute(line, 'data-outcome');
+      };
+      const [previous = '', solution = ''] = sources.slice(at);
+      expect([id, await outcomeOf(previous, ':not([data-outcome=running])')]).toEqual([
+        id,
+        expect.stringMatching(/failed|inconclusive|skipped/),
+      ]);
+      expect([id, await outcomeOf(solution, '[data-outcome=passed]')]).toEqual([id, 'passed']);
+    }
+    expect(await tab.result()).toMatchObject({ verdict: undefined });
+  }
+
+  test(
+    "in TypeScript, each step's solution passes that step and not the next",
+    async () => {
+      const tab = await open();
+      await expectEachStepPasses(tab);
+      const left = await tab.page.locator('#left-over li').allTextContents();
+      const crashPoints = steps
+        .flatMap(({ cases }) => cases)
+        .filter(({ crashPlan }) => crashPlan !== undefined);
+      expect(crashPoints.filter(({ name }) => !left.join().includes(name))).toEqual([]);
+      expect(left.filter((text) => text.includes('cluster'))).toHaveLength(
+        steps.filter((step) => step.endsLab).length,
+      );
+    },
+    limitMs,
+  );
+
+  test(
+    'Python loads on demand, reports errors with their lines, and passes the steps',
+    async () => {
+      hasPyodide = false;
+      const tab = await open();
+      expect(await tab.choose('python')).toMatchObject({ verdict: 'error' });
+      expect(await tab.page.textContent('[data-label=fix]')).toMatch(/install pyodide@\d/);
+      hasPyodide = true;
+      const starter = await tab.source();
+      const tick = '"""Called every 10 ms."""';
+      const line = lineOf(starter, tick);
+      expect(await tab.check(edited(starter, tick, 'if'))).toMatchObject({ verdict: 'invalid', line });
+      expect(await tab.check(edited(starter, tick, 'while True: pass'))).toMatchObject({
+        verdict: 'unfinished',
+        line,
+      });
+      expect(await tab.check(edited(starter, tick, 'print("é"); {}["a"]'))).toMatchObject({
+        verdict: 'fail',
+        line,
+      });
+      expect(await tab.page.textContent('#printed')).toMatch(/é\n[^]*KeyError/);
+      const [first, rest] = [steps.slice(0, 3), steps.slice(3, 4)];
+      await expectSolutionsPass(tab, 'python', first);
+      const term = '"term": self.current_term, "leader"';
+      await expectSameDigest(
+        tab,
+        'python',
+        term,
+        '"term": 0 if ME == "n2" and now() > 7000 else self.current_term, "leader"',
+      );
+      await expectSolutionsPass(tab, 'python', rest);
+    },
+    limitMs,
+  );
+
+  test('a seed has the same verdict and digest as on the command line', async () => {
+    const lie = "term: ME === 'n2' && now() > 7000 ? 0 : this.currentTerm, leader";
+    await expectSameDigest(await open(), 'typescript', 'term: this.currentTerm, leader', lie);
+  });
+
+  test('a bug gets the verdict, step and line of the command line', async () => {
+    const tab = await open();
+    for (const [step, from, to] of [
+      ['1.2', 'this.votedFor = ME;', ''],
+      ['1.3', 'this.votes.clear();', ''],
+      ['1.3', 'this.leader = ME;', 'this.leader = ME; Date.now();'],
+    ] as const) {
+      const { cwd, source } = await starterWith('typescript', step, from, to);
+      const [{ stdout }, shown] = await Promise.all([raftLab(['verify', '--json'], cwd), tab.check(source)]);
+      const {
+        verdict = 'fail',
+        headline,
+        location,
+        links,
+      } = (JSON.parse(stdout) as { failure: FailureScreen }).failure;
+      const next = links.find(([label]) => label === 'next step')?.[1].split(':')[0];
+      expect(shown).toMatchObject({ verdict, headline, step: next, line: location?.line });
+      await tab.page.click('#reset');
+    }
+  });
+
+  test('a failure marks its line, and opens the viewer by keyboard', async () => {
+    const tab = await open('1.2');
+    const { page } = tab;
+    await tab.paste(await solutionOf('typescript', '1.1'));
+    expect(await tab.result()).toMatchObject({ step: '1.2', check: 'one-vote' });
+    await page.keyboard.press('Control+Enter');
+    const viewer = page.frameLocator('#viewer iframe');
+    await viewer.locator('.story').waitFor();
+    expect(await page.textContent('.marked-line')).toContain('voteGranted: true');
+    await page.keyboard.press('Escape');
+    for (let tabs = 0; tabs < 3; tabs += 1) await page.keyboard.press('Tab');
+    await page.keyboard.press('ArrowLeft');
+    await viewer.locator('[data-picture="0"]').waitFor();
+    await page.keyboard.press('Escape');
+    await page.locator('#chapter').waitFor();
+  });
+
+  test('a syntax error, an exception, a loop and a blocked worker each get a message', async () => {
+    const tab = await open();
+    const starter = await tab.source();
+    const line = lineOf(starter, 'tick(): void {') + 1;
+    expect(await tab.check(inTick(starter, 'let a = ;'))).toMatchObject({ verdict: 'invalid', line });
+    expect(await tab.check(inTick(starter, 'console.log({ a: 1 }); b();'))).toMatchObject({
+      verdict: 'fail',
+      line,
+    });
+    expect(await tab.page.textContent('#printed')).toMatch(/\{ a: 1 \}[^]*ReferenceError/);
+    expect(await tab.page.textContent('#hint')).toContain('this.b');
+    expect(await tab.check(inTick(starter, 'for (;;) {}'))).toMatchObject({ verdict: 'unfinished', line });
+    // This match takes years, and has no loop that could be stopped.
+    const blocking = inTick(starter, "console.log(/(a+)+b/.test('a'.repeat(60)));");
+    expect(await tab.check(blocking)).toMatchObject({ verdict: 'undecided', line: undefined });
+    await tab.paste(blocking);
+    await tab.page.locator('[data-outcome=running]').waitFor();
+    expect(await tab.check(await solutionOf('typescript', '1.1'))).toMatchObject({ step: '1.2' });
+  });
+
+  test('code and progress survive a reload, a reset, a loaded file and another tab', async () => {
+    const [one, other] = [await open(), await open()];
+    const solution = await solutionOf('typescript', '1.1');
+    const restore = async ({ page }: TutorialPage): Promise<void> => {
+      await page.click('#open-versions');
+      await page.locator('.restore').first().click();
+    };
+    await one.check(solution);
+    await other.page.locator('[data-notice=followed]').waitFor();
+    expect(await other.source()).toBe(solution);
+    await one.page.reload();
+    await one.result();
+    expect(await one.page.locator('[data-stage]').first().getAttribute('data-stage')).toBe('step 1.2');
+
+    await other.paste('// other');
+    await one.page.locator('[data-notice=followed]').waitFor();
+    await restore(one);
+    expect(await one.source()).toBe(solution);
+    await other.page.close();
+
+    // A tab gets no event for its own write, so this is a change that it has missed.
+    await one.page.evaluate(`localStorage.setItem('raft-lab:tutorial:typescript:source', '"// missed"')`);
+    await one.paste('// mine');
+    await one.page.locator('[data-notice=conflict]').waitFor();
+    await restore(one);
+    expect(await one.source()).toBe('// missed');
+
+    const load = (name: string, bytes: Buffer): Promise<void> =>
+      one.page.setInputFiles('#file', { name, mimeType: 'text/plain', buffer: bytes });
+    await load('raft.ts', Buffer.of(0xff));
+    await one.page.locator('[data-notice=unreadable]').waitFor();
+    await load('raft.ts', Buffer.from('// loaded'));
+    await one.page.locator('[data-notice=load]').waitFor();
+    await one.page.click('#reset');
+    await one.page.reload();
+    expect(await one.page.locator('#versions pre').allTextContents()).toEqual(
+      expect.arrayContaining(['// loaded', '// missed', '// mine', '// other', solution]),
+    );
+  });
+
+  test('a refusal to store is shown, and the page still works', async () => {
+    const tab = await open();
+    await tab.page.evaluate(`for (let size = 2 ** 23, at = 0; size >= 1; at += 1)
+      try { localStorage.setItem(at, 'x'.repeat(size)); } catch { size /= 2; }`);
+    await tab.paste('// too long');
+    await tab.page.locator('#refused').waitFor();
+    await tab.page.evaluate('localStorage.clear()');
+    await tab.paste('// fits');
+    await tab.page.locator('#refused').waitFor({ state: 'detached' });
+    await tab.page.close();
+
+    await context.addInitScript(
+      "Object.defineProperty(window, 'localStorage', { get() { throw new Error(); } })",
+    );
+    const denied = await open();
+    await denied.page.locator('#refused').waitFor();
+    expect(await denied.check(await solutionOf('typescript', '1.1'))).toMatchObject({ step: '1.2' });
+  });
+
+  test('the download is a starter in which verify continues, and can be loaded again', async () => {
+    const tab = await open();
+    const source = await solutionOf('typescript', '1.2');
+    await tab.check(source);
+    const [download] = await Promise.all([tab.page.waitForEvent('download'), tab.page.click('#download')]);
+    const cwd = await folder();
+    await download.saveAs(join(cwd, 'work.zip'));
+    execFileSync('unzip', ['-q', 'work.zip'], { cwd });
+    await writeStarter('typescript', join(cwd, 'expected'), {});
+    await writeFile(join(cwd, 'expected/raft.ts'), source);
+    execFileSync('diff', ['--recursive', '--exclude=store', 'expected', 'my-raft'], { cwd });
+    const { stdout, stderr } = await raftLab(['verify'], join(cwd, 'my-raft'));
+    expect(stdout + stderr).toMatch(/earlier: 1\.1 to 1\.2\n[^]*#step-13-/);
+
+    await tab.page.click('#reset');
+    await tab.page.setInputFiles('#file', join(cwd, 'work.zip'));
+    await tab.page.locator('.progress .passed').first().waitFor();
+    expect(await tab.source()).toBe(source);
+  });
+
+  test("the playground runs the editor's code", async () => {
+    const tab = await open();
+    await tab.check(
+      inTick(await tab.source(), "if (!this.leader) console.log(this.leader = 'from-the-editor');"),
+    );
+    await tab.page.click('#playground');
+    await tab.page.frameLocator('dialog iframe').getByText('from-the-editor').first().waitFor();
+  });
+
+  test('TypeScript loads at most 2 MB compressed, and no code can reach another origin', async () => {
+    const tab = await open();
+    const files = [...new Set(served)].map((path) => path.slice(base.length + 1) || 'index.html');
+    const sizes = files.map(async (file) => gzipSync(await readFile(join(directory, 'site', file))).length);
+    expect(files.filter((file) => file.includes('worker'))).toHaveLength(1);
+    expect((await Promise.all(sizes)).reduce((sum, size) => sum + size)).toBeLessThan(2e6);
+    expect(await readdir(join(directory, 'site'))).toContain('licences.txt');
+
+    let requests = 0;
+    await using foreign = await listen((_, response) => response.end(String((requests += 1))), 0);
+    const request = `const r = new XMLHttpRequest(); r.open('GET', '${foreign.url}', false); r.send();`;
+    expect(await tab.check(inTick(await tab.source(), request))).toMatchObject({ verdict: 'fail' });
+    expect(await tab.page.textContent('#printed')).toContain('NetworkError');
+    expect(requests).toBe(0);
+    problems = problems.filter((problem) => problem !== foreign.url);
+  });
+
+  test('has every step in both languages, and no accessibility violations', async () => {
+    const tab = await open('1.2');
+    const { page } = tab;
+    await tab.check(await solutionOf('typescript', '1.1'));
+    for (const word of ['Step', '步骤']) {
+      const titles = await page.locator('#sections option').allTextContents();
+      expect(titles.filter((title) => title.includes(`${word} `))).toHaveLength(steps.length);
+      await tab.result();
+      expect(await barriersOn(page)).toEqual([]);
+      await page.click('#locale');
+      await page.click('#theme');
+    }
+  });
+});

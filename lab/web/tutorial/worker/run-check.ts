@@ -1,0 +1,74 @@
+/** Does what `verify` does in a starter, up to what needs real sockets and disks. */
+import { loadProgram } from '../../runtime/worker/load-program.ts';
+import { PythonUnavailable } from '../../runtime/worker/python-guest.ts';
+import { GuestError, type GuestProgram } from '../../../sim/guest/guest.ts';
+import { guestSimulator } from '../../../sim/simulator/guest-simulator.ts';
+import type { Progress } from '../../../stages/progress.ts';
+import { outcomeOf, skippedChecks } from '../../../stages/result.ts';
+import { runStages, type StageObserver } from '../../../stages/run-stages.ts';
+import { memoryTestbed } from '../../../stages/testbed/memory-testbed.ts';
+import { checkpointsOf } from '../../../tutorial/checkpoint.ts';
+import { StepStages } from '../../../tutorial/step-stages.ts';
+import { parseSteps } from '../../../tutorial/steps.ts';
+import type { CheckEvent, CheckRequest } from '../protocol.ts';
+import { stepsYaml } from '../steps-assets.ts';
+import { describeFailure, printedIn } from './describe-failure.ts';
+import { reportOf } from './report.ts';
+
+type Emit = (event: CheckEvent) => void;
+
+const steps = parseSteps(stepsYaml, 'steps.yaml');
+
+export async function runCheck(request: CheckRequest, signal: AbortSignal, emit: Emit): Promise<void> {
+  const guest = await load(request, emit);
+  if (guest === undefined) return;
+  const testbed = memoryTestbed(guestSimulator(guest), request.locale);
+  // Shrinking the plan of a failure would take up to 50 more runs.
+  const stages = new StepStages(steps, checkpointsOf(testbed, { shrink: false }));
+  const outcomes = new Map(Object.entries(request.outcomes));
+  const progress: Progress = {
+    outcomes,
+    save() {
+      emit({ kind: 'progress', outcomes: Object.fromEntries(outcomes) });
+      return Promise.resolve();
+    },
+  };
+  const verdict = await runStages(stages.resume(progress), { out: '', signal }, observer(emit));
+  if (signal.aborted) return;
+  const screen = stages.explain() ?? verdict.screen;
+  const stage = stages.lastResult;
+  const report = reportOf(stage?.evidence ?? {}, request.locale);
+  emit({
+    kind: 'done',
+    failure: screen && describeFailure({ screen, stage, report }, steps, guest.sources),
+    printed: report === undefined ? '' : printedIn(report.logs),
+  });
+}
+
+async function load({ code }: CheckRequest, emit: Emit): Promise<GuestProgram | undefined> {
+  emit({ kind: 'loading' });
+  try {
+    const guest = await loadProgram(code.language, code.source, code.pyodideUrl);
+    emit({ kind: 'loaded' });
+    return guest;
+  } catch (error) {
+    if (error instanceof PythonUnavailable) emit({ kind: 'no-python', reason: error.message });
+    else if (error instanceof GuestError) {
+      const line = error.location && { number: error.location.line, action: error.problem };
+      emit({ kind: 'done', failure: { verdict: 'invalid', headline: error.problem, line }, printed: '' });
+    } else throw error;
+    return undefined;
+  }
+}
+
+function observer(emit: Emit): StageObserver {
+  return {
+    onProgress: ({ name }) => emit({ kind: 'stage', line: { name, outcome: 'running', skipped: [] } }),
+    onEnd({ name }, result) {
+      if (result === undefined) return;
+      const outcome = outcomeOf(result);
+      const skipped = outcome === 'passed' ? skippedChecks(result).map((check) => check.name) : [];
+      emit({ kind: 'stage', line: { name, outcome, skipped } });
+    },
+  };
+}
