@@ -53,9 +53,9 @@ export function toStoredCaseResult(result: TestResult): StoredCaseResult {
   const { isAdvice: _, ...decisive } = result.testCase;
   // The format has no outcome for advice: `broken` is a failure unless its test case has the mark.
   const marked = { failed: decisive, advice: { ...decisive, isAdvice: true } } as const;
-  const question = isDeviation(result) ? marked[result.outcome] : result.testCase;
+  const testCase = isDeviation(result) ? marked[result.outcome] : result.testCase;
   const common = {
-    question,
+    question: testCase,
     ms,
     conversation: transcript.map(({ nodes: _, ...entry }) => entry),
     ...(crash && { crash: { point: crash.point, calls: crash.calls } }),
