@@ -36,7 +36,7 @@ parts:
 
 async function grade(variables = '') {
   const { exitCode } = await user.run(
-    `${variables} ./raft-lab grade class --rubric rubric.yaml --cluster process --out grades -j 1`,
+    `${variables} ./raft-lab grade class --rubric rubric.yaml --clock real --out grades -j 1`,
   );
   return { exitCode, rows: parse(read(`grades/grades.csv`), { columns: true }) };
 }

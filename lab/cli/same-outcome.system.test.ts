@@ -100,9 +100,12 @@ test(
   'the reference node, which runs in real time only if a cluster is named',
   async () => {
     const mutant = 'votes-twice';
-    const lab = await LabFixture.create({ 'rubric.yaml': rubric, 'node/raft-lab.json': { mutant } });
+    const lab = await LabFixture.create({
+      'rubric.yaml': rubric,
+      'node/raft-lab.json': { name: 'Mutant', mutant },
+    });
     const printed = async (...flags: string[]) =>
-      (await raftLab(['verify', '--reference', '--only', 'one-vote', ...flags], lab.cwd)).stdout;
+      (await raftLab(['verify', 'node', '--only', 'own-vote-elects-nobody', ...flags], lab.cwd)).stdout;
     expect(await printed()).toContain('virtual time');
     expect(await printed('--cluster', 'process')).toMatch(/1 test case passed$/m);
     await expectSameOutcome(lab, { mutant }, undefined);

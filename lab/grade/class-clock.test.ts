@@ -28,12 +28,17 @@ afterEach(async () => {
 });
 
 /** Writes an output folder with one finished job. Without a clock, its journal is as in earlier releases. */
-async function graded(name: string, clock: GradingClock | undefined, who = ada): Promise<string> {
+async function graded(
+  name: string,
+  clock: GradingClock | undefined,
+  who = ada,
+  build: JobOutcome = pass,
+): Promise<string> {
   const out = join(directory, name);
   await using cleanup = new AsyncDisposableStack();
   const gradedClass = { cluster: 'process', clock, rubric: smallRubric, submissions: [who] } as const;
   const journal = await beginGrading(cleanup, out, gradedClass, logLine);
-  await journal.done(who, 'prepare', pass, { ms: 1, by: { worker: 'here', widening: 1 } });
+  await journal.done(who, 'prepare', build, { ms: 1, by: { worker: 'here', widening: 1 } });
   return out;
 }
 const clockIn = (out: string, wanted?: GradingClock) =>
@@ -55,6 +60,19 @@ test.each([
     await expect(clockIn(out, other)).rejects.toMatchObject({ code: 'usage' });
   },
 );
+
+test.each([
+  ['an earlier release', pass, 'real'],
+  ['this release', { ...pass, isSimulated: true }, 'virtual'],
+  ['this release, with edited plumbing', { ...pass, whyRealTime: 'it differs' }, 'virtual'],
+] as const)('a late starter gets the clock of those that %s has graded', async (_, build, clock) => {
+  const starter = submission(
+    { steps: true, simulation: { command: 'simulate', sources: ['raft.py'] } },
+    'sam',
+  );
+  const out = await graded('grades', 'virtual', starter, build);
+  expect(await classClock(undefined, { out, submissions: [starter], logLine })).toBe(clock);
+});
 
 test('shares with different clocks are merged only if one of them has no raft.go', async () => {
   const virtual = await graded('virtual', 'virtual');

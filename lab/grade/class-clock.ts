@@ -2,7 +2,7 @@
 import { usage } from '../support/lab-error.ts';
 import { gradedSoFar, type ClassRubricOptions } from './class-rubric.ts';
 import { isCourse } from './disk-fault-items.ts';
-import { isSimulatedStarter } from './submission/submission.ts';
+import { dependsOnClock, isSimulatedStarter } from './submission/submission.ts';
 import type { GradedClass, JobLine } from './work/journal-lines.ts';
 import type { GradingClock } from './work/task.ts';
 
@@ -19,14 +19,13 @@ export async function classClock(
   const recorded = gradedClass?.clock;
   if (jobs.length === 0) return wanted ?? recorded ?? 'virtual';
   const clock = recorded ?? 'real';
-  // Earlier releases ran starters in real time, whatever the clock of their class was.
-  const starters = (gradedClass?.submissions ?? []).filter(isSimulatedStarter).map(({ digest }) => digest);
-  const ranInRealTime = ({ job, digest, outcome }: JobLine): boolean =>
-    job === 'prepare' &&
-    starters.includes(digest) &&
-    outcome.verdict === 'pass' &&
-    (outcome.isSimulated ?? outcome.whyRealTime) === undefined;
-  if (!submissions.some(isCourse)) return jobs.some(ranInRealTime) ? 'real' : clock;
+  if (
+    clock === 'virtual' &&
+    !submissions.some(isCourse) &&
+    hasFormerStarter(gradedClass?.submissions ?? [], jobs)
+  )
+    return 'real';
+  if (!submissions.some(dependsOnClock)) return clock;
   if (wanted !== undefined && wanted !== clock)
     throw usage(
       `${out} was graded in ${clock} time. To grade the class in ${wanted} time, choose a new --out.`,
@@ -34,4 +33,15 @@ export async function classClock(
   if (wanted === undefined && clock === 'real')
     logLine(`Continuing in real time, in which ${out} was graded. A new --out would use virtual time.`);
   return clock;
+}
+
+/** Earlier releases ran starters in real time whatever the clock of their class was, and recorded no reason. */
+function hasFormerStarter(submissions: GradedClass['submissions'], jobs: readonly JobLine[]): boolean {
+  const starters = submissions.filter(isSimulatedStarter).map(({ digest }) => digest);
+  return jobs
+    .filter(({ job, digest }) => job === 'prepare' && starters.includes(digest))
+    .some(
+      ({ outcome }) =>
+        outcome.verdict === 'pass' && (outcome.isSimulated ?? outcome.whyRealTime) === undefined,
+    );
 }

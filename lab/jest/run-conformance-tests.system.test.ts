@@ -46,7 +46,11 @@ test(
   async () => {
     using _disks = selectDisks('none');
     const printed = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
-    const results = await runConformanceTests({ mutant: 'never-flushes', only: 'log-survives-restart' });
+    const results = await runConformanceTests({
+      mutant: 'never-flushes',
+      cluster: 'process',
+      only: 'log-survives-restart',
+    });
     const text = printed.mock.calls.map(([chunk]) => String(chunk)).join('');
     printed.mockRestore();
     expect(() => expect(results).toPassConformanceTests()).toThrow();

@@ -2,6 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { casesWithoutCrashPoints } from '../conformance/cases/all-cases.ts';
 import type { Harness } from '../conformance/harness/harness.ts';
+import { isDeviation } from '../conformance/runner/test-result.ts';
 import { runCasesInVirtualTime } from './conformance.ts';
 
 const stallMs = 1_500;
@@ -29,7 +30,7 @@ test.each(casesWithoutCrashPoints)(
     }));
     const results = await runCasesInVirtualTime({ seed: 1, cases });
     expect(results).toHaveLength(cases.length);
-    const failed = results.filter(({ outcome }) => outcome === 'failed');
+    const failed = results.filter(isDeviation);
     expect(failed.map((result) => result.testCase.name)).toEqual([]);
   },
 );

@@ -172,7 +172,7 @@ test.each([
   ['snapshots-with-old-members', 'snapshot-keeps-configuration'],
   ['installs-the-index-alone', 'snapshot-brings-state'],
   ['begins-with-an-uncommitted-configuration', 'restart-commits-no-configuration'],
-  ['pre-votes-on-transfer', 'timeout-now-starts-election'],
+  ['pre-votes-on-transfer', 'timeout-now-starts-election', 'advice'],
   ['forgets-vote-once-led', 'vote-remembered-under-its-leader'],
   ['campaigns-with-cut-entries', 'candidate-tells-its-log'],
   ['retries-with-new-entries-only', 'lost-entries-sent-again'],
@@ -196,7 +196,7 @@ test.each([
   ['cuts-more-than-the-conflict', 'entries-before-conflict-stay'],
   ['cuts-its-log-at-a-snapshot', 'entries-behind-snapshot-stay'],
   ['sets-request-numbers-back', 'late-request-without-effect'],
-  ['ignores-pre-votes-as-candidate', 'candidate-gives-pre-votes'],
+  ['ignores-pre-votes-as-candidate', 'candidate-gives-pre-votes', 'advice'],
   ['keeps-its-vote-until-somebody-leads', 'one-vote'],
   ['gives-later-reads-the-index-of-the-first', 'read-index-covers-later-commits'],
   ['refuses-the-chosen-successor-as-follower', 'successor-gets-vote'],
@@ -218,10 +218,10 @@ test.each([
   ['shares-an-open-round-while-handing-over', 'old-answers-end-with-leadership'],
   ['jams-its-pipeline-at-a-rejection', 'row-of-refusals-led-back'],
   ['stays-candidate-in-a-snapshot', 'slow-snapshot-goes-on'],
-])('the bug report %s is caught by %s', async (name, caseName) => {
+])('the bug report %s is caught by %s', async (name, caseName, expected: string = 'failed') => {
   const mutant = { ...bugReports[name], name };
   const results = await runCasesInVirtualTime({ seed: 1, mutant, cases: selectCases(caseName) });
-  expect(results.map(({ outcome }) => outcome)).toEqual(['failed']);
+  expect(results.map(({ outcome }) => outcome)).toEqual([expected]);
 });
 
 describe('after a restart the registers are compared with the committed log', () => {

@@ -10,6 +10,8 @@ afterAll(() => user[Symbol.dispose]());
 
 /** Runs `raft-lab rules`. `variables` are assignments to put before the command. */
 export async function rules(options: string, variables = '') {
-  const { exitCode, stdout } = await user.run(`${variables} ./raft-lab rules ${options} --json`);
+  const { exitCode, stdout } = await user.run(
+    `${variables} ./raft-lab rules ${options} --cluster process --json`,
+  );
   return { exitCode, answers: (JSON.parse(stdout) as { answers: { outcome: string }[] }).answers };
 }

@@ -2,15 +2,14 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { usage } from '../../support/lab-error.ts';
-import { isCourse } from '../disk-fault-items.ts';
-import type { GradedClass } from '../work/journal-lines.ts';
-import type { ReviewedGrade } from '../review/reviewed-grade.ts';
-import { haveSameScoring } from '../rubric/rubric.ts';
-import type { SubmissionRecord } from '../submission/submission.ts';
-import { journalName } from '../work/journal.ts';
-import { gather, readGradedFolder, type GradedFolder } from './gather.ts';
 import { classDecisions } from '../class-decisions.ts';
 import { readOverrides } from '../review/read-overrides.ts';
+import type { ReviewedGrade } from '../review/reviewed-grade.ts';
+import { haveSameScoring } from '../rubric/rubric.ts';
+import { dependsOnClock, type SubmissionRecord } from '../submission/submission.ts';
+import type { GradedClass } from '../work/journal-lines.ts';
+import { journalName } from '../work/journal.ts';
+import { gather, readGradedFolder, type GradedFolder } from './gather.ts';
 
 /**
  * @param out the destination folder; any grades that it already contains are kept
@@ -44,14 +43,14 @@ function joinClasses(
 ): GradedClass {
   const [{ folder: first, gradedClass }] = parts;
   const { cluster, rubric } = gradedClass;
-  // The clock matters only for students' raft.go files.
-  const withCourse = parts.filter((part) => part.gradedClass.submissions.some(isCourse));
-  const clocks = new Map(withCourse.map((part) => [part.gradedClass.clock ?? 'real', part.folder]));
+  // The clock matters only for raft.go files and starters.
+  const clocked = parts.filter((part) => part.gradedClass.submissions.some(dependsOnClock));
+  const clocks = new Map(clocked.map((part) => [part.gradedClass.clock ?? 'real', part.folder]));
   if (clocks.size > 1)
     throw usage(
       `${clocks.get('virtual')} was graded in virtual time, and ${clocks.get('real')} in real time. Grade one of them again into a new folder, with the other's --clock.`,
     );
-  const { clock } = (withCourse[0] ?? parts[0]).gradedClass;
+  const { clock } = (clocked[0] ?? parts[0]).gradedClass;
   const submissions = new Map<string, SubmissionRecord>();
   for (const { folder, gradedClass: other } of parts) {
     if (!haveSameScoring(other.rubric, rubric))

@@ -11,13 +11,16 @@ import { combine } from '../../raftgo/go-test/skeleton.ts';
 import { coursePlanLimits } from '../../sim/simulator/go-simulator.ts';
 import { clusterPlan, defaultRun, planRequest } from '../../stages/random-runs.ts';
 import { casesNamed } from '../../stages/selection/selection.ts';
+import { readSteps } from '../../tutorial/steps.ts';
 import { taskOf } from '../job-task.ts';
 import { requiredJobs } from '../score/required-jobs.ts';
 import { isAttempted, type SubmissionRecord } from '../submission/submission.ts';
 import { progressWith } from '../testdata/built-in-grade.ts';
 import { submission } from '../testdata/small-class.ts';
 import { chosenRubric, type RubricChoice } from './chosen-rubric.ts';
-import { caseNamesOf, rubricPoints, type PartSearch } from './rubric.ts';
+import { pinRubric } from './pin-rubric.ts';
+import { caseNamesOf, rubricPoints, withDigest, type PartSearch } from './rubric.ts';
+import { stepsRubric } from './steps-rubric.ts';
 
 async function searchOf(part: string): Promise<PartSearch> {
   const search = (await chosenRubric({ part })).rubric.parts[0]?.search;
@@ -146,3 +149,16 @@ test.each(['1.15', '1.23'])(
     expect(files['raft/raft.go']).toContain('"mit/labrpc"');
   },
 );
+
+test('each whole lab has the search of verify, unless its class was graded without one', async () => {
+  const rubric = await stepsRubric('1,2.1,3');
+  const searches = (await readSteps())
+    .filter(({ lab }) => lab === 1 || lab === 3)
+    .flatMap(({ search }) => search ?? []);
+  expect(rubric.parts.flatMap(({ search }) => search ?? [])).toEqual(
+    searches.map(({ seeds, shape }) => ({ seeds, clusterRuns: 0, ...shape })),
+  );
+  const former = withDigest({ ...rubric, parts: rubric.parts.map(({ search: _, ...part }) => part) });
+  expect(pinRubric(rubric, [former])).toEqual(former);
+  expect(pinRubric(rubric, [await stepsRubric('1.1')])).toEqual(rubric);
+});

@@ -4,6 +4,7 @@
  */
 import * as z from 'zod';
 import { manifestSchema } from '../../formats/manifest.ts';
+import { isCourse } from '../disk-fault-items.ts';
 import type { Part } from '../rubric/rubric.ts';
 
 export const submissionLimits = { entriesMax: 50_000, bytesMax: 2 ** 30 };
@@ -54,4 +55,9 @@ export function isLabNode({ manifest }: SubmissionRecord): boolean {
 /** Whether the submission says that it is a starter which runs in virtual time. */
 export function isSimulatedStarter({ manifest }: SubmissionRecord): boolean {
   return 'simulation' in manifest && manifest.steps === true;
+}
+
+/** Whether `--clock` changes the tests that grade a student's submission. */
+export function dependsOnClock(submission: SubmissionRecord): boolean {
+  return isCourse(submission) || isSimulatedStarter(submission);
 }

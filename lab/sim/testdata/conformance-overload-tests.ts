@@ -3,11 +3,12 @@ import { expect, test } from '@jest/globals';
 import { seededRandom } from '@raft-lab/workloads';
 import type { PeerEvents } from '../../adapters/peers/peer-simulator.ts';
 import { casesWithoutCrashPoints } from '../../conformance/cases/all-cases.ts';
-import { runSuite } from '../../conformance/runner/run-suite.ts';
-import { TestRunner } from '../../conformance/runner/test-runner.ts';
 import { renderSuiteResult } from '../../conformance/report/render-results.ts';
-import { realConditions } from '../world/conditions.ts';
+import { runSuite } from '../../conformance/runner/run-suite.ts';
+import { isDeviation } from '../../conformance/runner/test-result.ts';
+import { TestRunner } from '../../conformance/runner/test-runner.ts';
 import { ReferenceCluster } from '../reference/reference-cluster.ts';
+import { realConditions } from '../world/conditions.ts';
 
 /**
  * The minimum number of test cases that must pass. The simulated overload may make a few test cases
@@ -64,7 +65,7 @@ export function testOverload(seeds: readonly number[]): void {
     });
     const results = [];
     for await (const result of runSuite(runner, casesWithoutCrashPoints)) results.push(result);
-    const failed = results.filter(({ outcome }) => outcome === 'failed');
+    const failed = results.filter(isDeviation);
     expect(failed.map((result) => renderSuiteResult([result], 'raft-lab'))).toEqual([]);
     expect(results.filter(({ outcome }) => outcome === 'passed').length).toBeGreaterThanOrEqual(passedMin);
   });

@@ -61,6 +61,7 @@ export async function buildVirtualTestbed(
     throw usage(
       `${describeNode(spec)} cannot be simulated: ${simulator.reason}. To test it in real time: ${commandFor('test', spec)}`,
     );
+  if (simulator.forbiddenCall !== undefined) throw usage(simulator.forbiddenCall);
   const node: TestedNode = program.kind === 'project' ? await built() : { spec, program, kind: 'process' };
   return { ...(await withoutRealHost(node, simulator, true)), simulator };
 }
@@ -86,10 +87,12 @@ async function buildSimulator(
   built: () => Promise<BuiltNode>,
 ): Promise<Simulator | NotSimulated | Skip> {
   const { program, env } = spec;
-  if (program.kind === 'reference') {
+  // A project's manifest may name the reference node too.
+  const started = program.kind === 'project' ? (await built()).program : program;
+  if (started.kind === 'reference') {
     if (Object.keys(env).length > 0)
       return notSimulated('the simulated reference node has no environment variables');
-    return (await import('../../sim/simulator/reference-simulator.ts')).referenceSimulator(program);
+    return (await import('../../sim/simulator/reference-simulator.ts')).referenceSimulator(started);
   }
   if (program.kind === 'course') {
     const { buildForSimulator } = await import('../../sim/go/build-for-simulator.ts');
