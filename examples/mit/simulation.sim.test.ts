@@ -85,8 +85,11 @@ describeWithGo('a rare bug', () => {
   );
 
   test(`${race} leads to its stall, and its stored run can be checked and replayed with prints`, async () => {
-    const { course, seed } = await search(race);
-    const args = ['sim', '--course', course, '--first-seed', String(seed), '--workers', '1'];
+    const { course, seed = 0 } = await search(race);
+    // A given plan keeps its faults, so only the stalls are shrunk.
+    const plan = join(directory, 'race.json');
+    writeFileSync(plan, JSON.stringify(searchPlan(coursePlanLimits, seed)));
+    const args = ['sim', '--course', course, '--plan', plan];
     const { code, stdout, stderr } = await raftLab(args);
     expect({ code, isOneScreen: stdout.split('\n').length <= 41 }).toEqual({ code: 1, isOneScreen: true });
     const found = latest();

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import { retryIf, retryTest } from '../../lab/support/testing/retry-test.ts';
-import { bugs } from '../mit/bugs.ts';
-import { skeletonYears, writeSolution } from '../mit/write-solution.ts';
+import type { bugs } from '../mit/bugs.ts';
+import { writeSolution, type skeletonYears } from '../mit/write-solution.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 export const directory = mkdtempSync(join(tmpdir(), 'raft-lab-mit-'));
@@ -72,7 +72,7 @@ export function testSkeleton(
   testWithGo(`the skeleton of ${year} passes a run and the conformance tests`, async () => {
     const folder = await writeSolution(join(directory, String(year)), { year });
     expect(await runUntil(0, '--course', folder, '--time', '20')).toMatchObject({ code: 0 });
-    const { code, results } = await runSuite(folder, ...selection);
+    const { code, results } = await runSuite(folder, '--cluster', 'process', ...selection);
     // Advisory test cases are reported as hints, and do not fail the suite.
     const failed = results.filter(({ outcome, isAdvice }) => outcome === 'broken' && isAdvice !== true);
     expect({ code, failed }).toEqual({

@@ -52,7 +52,7 @@ export function testConformance(selection: readonly string[], passedMin: number)
   testWithGo(
     'the solution passes the conformance tests',
     () => {
-      const { status, results } = runSuite(course, ...selection);
+      const { status, results } = runSuite(course, '--cluster', 'process', ...selection);
       // Advisory test cases are reported as hints, and do not fail the suite.
       const failed = results.filter(({ outcome, isAdvice }) => outcome === 'broken' && isAdvice !== true);
       expect({ status, failed }).toEqual({

@@ -131,12 +131,16 @@ describeInBrowser("the tutorial's page", () => {
     }
   }
 
-  /** Cancels each check after its first step, because the earlier steps and the searches take minutes in all. */
-  async function expectEachStepPasses(tab: TutorialPage): Promise<void> {
+  /**
+   * Tries the first step of each lab, and the last of all. `solutions.sim.test.ts` has the others. Each check is
+   * cancelled after its first step, because the earlier steps and the searches take minutes in all.
+   */
+  async function expectStepsPass(tab: TutorialPage): Promise<void> {
     const { page } = tab;
     const sources = [await tab.source()];
     for (const { id } of steps) sources.push(await solutionOf('typescript', id));
     for (const [at, { id }] of steps.entries()) {
+      if (!id.endsWith('.1') && at < steps.length - 1) continue;
       const outcomes = JSON.stringify(
         Object.fromEntries(steps.slice(0, at).map((step) => [step.id, 'passed'])),
       );
@@ -160,10 +164,10 @@ describeInBrowser("the tutorial's page", () => {
   }
 
   test(
-    "in TypeScript, each step's solution passes that step and not the next",
+    "in TypeScript, a step's solution passes that step, and the one before it does not",
     async () => {
       const tab = await open();
-      await expectEachStepPasses(tab);
+      await expectStepsPass(tab);
       const left = await tab.page.locator('#left-over li').allTextContents();
       const crashPoints = steps
         .flatMap(({ cases }) => cases)
