@@ -7,6 +7,14 @@ import { selectCases } from '../conformance/cases/all-cases.ts';
 import { runCasesInVirtualTime } from './conformance.ts';
 import { oneVoteRequestAtATime, situations } from './testdata/situations.ts';
 
+/** These mutants are slow or unlucky, but safe. */
+const getAdvice = [
+  'time-outs-drawn-anew',
+  'later-reads-wait-for-themselves',
+  'writes-need-no-heartbeat',
+  'laggard-caught-up-at-once',
+];
+
 test.each(Object.entries(situations))('%s', async (name, mutation) => {
   const options = { seed: 1, cases: selectCases(name) };
   const outcomeOf = async (mutant?: typeof mutation): Promise<unknown> => {
@@ -16,7 +24,7 @@ test.each(Object.entries(situations))('%s', async (name, mutation) => {
     });
     return result?.outcome;
   };
-  expect(await outcomeOf(mutation)).toBe('failed');
+  expect(await outcomeOf(mutation)).toBe(getAdvice.includes(name) ? 'advice' : 'failed');
   expect(await outcomeOf()).toBe('passed');
 });
 
