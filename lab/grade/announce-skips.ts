@@ -1,9 +1,9 @@
 /** Warns, before grading starts, about the rubric items that will be skipped for lack of disk faults. */
 import type { Skip } from '../support/check-outcome.ts';
-import { diskFaultItems, diskFaultNotice, isCourse, type DiskFaultItem } from './disk-fault-items.ts';
+import { diskFaultItems, diskFaultNotice, type DiskFaultItem } from './disk-fault-items.ts';
 import { wholePart, type Rubric } from './rubric/rubric.ts';
 import type { Grade } from './score/grade.ts';
-import type { SubmissionRecord } from './submission/submission.ts';
+import { isCourse, type SubmissionRecord } from './submission/submission.ts';
 import type { GradedClass } from './work/journal-lines.ts';
 import { clusterFor } from './work/node-under-test.ts';
 import type { GradingCluster } from './work/task.ts';

@@ -1,8 +1,7 @@
 /** Determines whether a class is graded in virtual or in real time. */
 import { usage } from '../support/lab-error.ts';
 import { gradedSoFar, type ClassRubricOptions } from './class-rubric.ts';
-import { isCourse } from './disk-fault-items.ts';
-import { dependsOnClock, isSimulatedStarter } from './submission/submission.ts';
+import { dependsOnClock, isCourse, isSimulatedStarter } from './submission/submission.ts';
 import type { GradedClass, JobLine } from './work/journal-lines.ts';
 import type { GradingClock } from './work/task.ts';
 

@@ -2,12 +2,12 @@
  * Finds the rubric items and grading tasks that need power cuts or disk faults, and formats the notice that
  * they will be skipped.
  */
-import { describeSkip, type Skip } from '../support/check-outcome.ts';
-import { affectsDisks, type Plan } from '../formats/plan/plan.ts';
-import { needsDiskFaults } from '../conformance/harness/test-case.ts';
 import { allCases } from '../conformance/cases/all-cases.ts';
+import { needsDiskFaults } from '../conformance/harness/test-case.ts';
+import { affectsDisks, type Plan } from '../formats/plan/plan.ts';
+import { describeSkip, type Skip } from '../support/check-outcome.ts';
 import type { Item, Part, RulesItem } from './rubric/rubric.ts';
-import type { SubmissionRecord } from './submission/submission.ts';
+import { isCourse } from './submission/submission.ts';
 import type { Task } from './work/task.ts';
 
 function planNeedsDiskFaults({ schedule }: Plan): boolean {
@@ -24,15 +24,6 @@ function casesNeedDiskFaults(names: readonly string[], labSyncsWrites: boolean):
 function isSkippedWithoutDisks({ questions, isWeighted }: RulesItem, labSyncsWrites: boolean): boolean {
   const { length } = questions.filter((name) => casesNeedDiskFaults([name], labSyncsWrites));
   return length > 0 && (isWeighted !== true || 2 * length >= questions.length);
-}
-
-/**
- * Returns whether the submission is a student's raft.go from a university course. Such code saves state only
- * through the lab's Persister, which flushes every write. A power cut would therefore test nothing more than
- * a kill does.
- */
-export function isCourse({ manifest }: SubmissionRecord): boolean {
-  return 'course' in manifest && manifest.course !== undefined;
 }
 
 export function taskNeedsDiskFaults(task: Task): boolean {

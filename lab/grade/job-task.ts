@@ -8,7 +8,6 @@ import { runReproducer } from '../stages/cluster-stage.ts';
 import { clusterPlan } from '../stages/random-runs.ts';
 import { labCommand, replayCommand } from '../support/lab-command.ts';
 import { shellWord } from '../support/shell-word.ts';
-import { isCourse } from './disk-fault-items.ts';
 import { apiChecksOf } from './rubric/item-selection.ts';
 import {
   caseNamesOf,
@@ -20,7 +19,7 @@ import {
 } from './rubric/rubric.ts';
 import { featuresOf } from './score/item-jobs.ts';
 import { gradedItems, implementedParts } from './score/required-jobs.ts';
-import { isLabNode, isSimulatedStarter, type Submission } from './submission/submission.ts';
+import { isCourse, isLabNode, isSimulatedStarter, type Submission } from './submission/submission.ts';
 import { jobKey, type Job, type SubmissionProgress } from './work/job.ts';
 import {
   buildLogOf,

@@ -167,7 +167,7 @@ test.each([
   expect(results.map(({ outcome }) => outcome)).toEqual(['failed']);
 });
 
-test.each([
+test.each<[string, string, string?]>([
   ['reads-with-the-saved-commit', 'read-index-covers-earlier-terms'],
   ['snapshots-with-old-members', 'snapshot-keeps-configuration'],
   ['installs-the-index-alone', 'snapshot-brings-state'],
@@ -218,7 +218,7 @@ test.each([
   ['shares-an-open-round-while-handing-over', 'old-answers-end-with-leadership'],
   ['jams-its-pipeline-at-a-rejection', 'row-of-refusals-led-back'],
   ['stays-candidate-in-a-snapshot', 'slow-snapshot-goes-on'],
-])('the bug report %s is caught by %s', async (name, caseName, expected: string = 'failed') => {
+])('the bug report %s is caught by %s', async (name, caseName, expected = 'failed') => {
   const mutant = { ...bugReports[name], name };
   const results = await runCasesInVirtualTime({ seed: 1, mutant, cases: selectCases(caseName) });
   expect(results.map(({ outcome }) => outcome)).toEqual([expected]);

@@ -1,9 +1,8 @@
 /** Finds the reasons why an instructor should review a grade. */
-import { isCourse } from '../disk-fault-items.ts';
 import type { Item, Rubric } from '../rubric/rubric.ts';
 import type { Grade, ItemGrade } from '../score/grade.ts';
 import { planJobs, testFor } from '../score/item-jobs.ts';
-import type { SubmissionRecord } from '../submission/submission.ts';
+import { isCourse, type SubmissionRecord } from '../submission/submission.ts';
 import { checksOf, finalOutcome, jobKey, type CheckResult, type SubmissionProgress } from '../work/job.ts';
 import { isVeryLow } from './low-grade.ts';
 

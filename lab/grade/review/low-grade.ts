@@ -1,9 +1,8 @@
 /** Decides when a grade is so low that the course's own tests should give a second opinion. */
-import { isCourse } from '../disk-fault-items.ts';
 import { letterOf } from '../rubric/chosen-rubric.ts';
 import type { Rubric } from '../rubric/rubric.ts';
 import { gradeOf, type Grade, type PartGrade } from '../score/grade.ts';
-import type { SubmissionRecord } from '../submission/submission.ts';
+import { isCourse, type SubmissionRecord } from '../submission/submission.ts';
 import { finalOutcome, type Job, type SubmissionProgress } from '../work/job.ts';
 
 const lowShare = 0.5;

@@ -1,16 +1,15 @@
 /**
  * Computes a submission's points from the outcomes of its jobs. Pure: the same journal gives the same grade.
  */
-import type { SubmissionProgress } from '../work/job.ts';
 import { pointsOf, type Part, type Rubric } from '../rubric/rubric.ts';
-import { isCourse } from '../disk-fault-items.ts';
-import { isAttempted, isLabNode, nameOf, type SubmissionRecord } from '../submission/submission.ts';
+import { isAttempted, isCourse, isLabNode, nameOf, type SubmissionRecord } from '../submission/submission.ts';
+import type { SubmissionProgress } from '../work/job.ts';
+import { findBlocker } from './blocker.ts';
+import { clockOf } from './clock.ts';
 import { missingFeatures, testFor } from './item-jobs.ts';
-import { isUngraded, rounded, unmapped, type GradedStatus, type ItemGrade } from './item-score.ts';
+import { type GradedStatus, isUngraded, type ItemGrade, rounded, unmapped } from './item-score.ts';
 import { itemGrades } from './legacy/item-grades.ts';
 import { partScores } from './part-scores.ts';
-import { clockOf } from './clock.ts';
-import { findBlocker } from './blocker.ts';
 
 export { isUngraded, rounded, type GradedStatus, type ItemGrade };
 

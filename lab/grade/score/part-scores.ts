@@ -1,8 +1,7 @@
 /** Scores the parts of a rubric with caps. */
 import { worstFirst } from '../../check/rules/impacts.ts';
-import { isCourse } from '../disk-fault-items.ts';
 import { wholePart, type Caps, type Part, type Rubric } from '../rubric/rubric.ts';
-import { isAttempted } from '../submission/submission.ts';
+import { isAttempted, isCourse } from '../submission/submission.ts';
 import { finalOutcome, jobKey, noEvidence, type Job } from '../work/job.ts';
 import type { Blocker } from './blocker.ts';
 import { scoreOf, type Calculation } from './calculation.ts';

@@ -1,6 +1,6 @@
 /** Collects the results of a part's tests, and decides which of them are its functional tests. */
-import { isCourse } from '../disk-fault-items.ts';
 import type { Item, Part, Rubric } from '../rubric/rubric.ts';
+import { isCourse } from '../submission/submission.ts';
 import type { Calculation } from './calculation.ts';
 import { testFor } from './item-jobs.ts';
 import { unmapped } from './item-score.ts';

@@ -1,7 +1,6 @@
 /** Lists the jobs that grade a submission by a rubric with caps. None is left out because another has failed. */
-import { isCourse } from '../disk-fault-items.ts';
 import { hasCheckpoints, type Item, type Part, type Rubric } from '../rubric/rubric.ts';
-import { isAttempted, isLabNode, type SubmissionRecord } from '../submission/submission.ts';
+import { isAttempted, isCourse, isLabNode, type SubmissionRecord } from '../submission/submission.ts';
 import { searchJobs, type Job, type SubmissionProgress } from '../work/job.ts';
 import { featuresOf, missingFeatures, planJobs, testFor } from './item-jobs.ts';
 import { runsPlans } from './test-results.ts';

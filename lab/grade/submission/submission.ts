@@ -4,7 +4,6 @@
  */
 import * as z from 'zod';
 import { manifestSchema } from '../../formats/manifest.ts';
-import { isCourse } from '../disk-fault-items.ts';
 import type { Part } from '../rubric/rubric.ts';
 
 export const submissionLimits = { entriesMax: 50_000, bytesMax: 2 ** 30 };
@@ -60,4 +59,13 @@ export function isSimulatedStarter({ manifest }: SubmissionRecord): boolean {
 /** Whether `--clock` changes the tests that grade a student's submission. */
 export function dependsOnClock(submission: SubmissionRecord): boolean {
   return isCourse(submission) || isSimulatedStarter(submission);
+}
+
+/**
+ * Returns whether the submission is a student's raft.go from a university course. Such code saves state only
+ * through the lab's Persister, which flushes every write. A power cut would therefore test nothing more than
+ * a kill does.
+ */
+export function isCourse({ manifest }: SubmissionRecord): boolean {
+  return 'course' in manifest && manifest.course !== undefined;
 }

@@ -2,9 +2,8 @@
  * Scores a rubric without `caps`. Classes that earlier releases graded must keep their grades, so the arithmetic in
  * this folder is frozen.
  */
-import { isCourse } from '../../disk-fault-items.ts';
 import type { Item, Part, Rubric } from '../../rubric/rubric.ts';
-import { isAttempted, type SubmissionRecord } from '../../submission/submission.ts';
+import { isAttempted, isCourse, type SubmissionRecord } from '../../submission/submission.ts';
 import type { SubmissionProgress } from '../../work/job.ts';
 import type { Blocker } from '../blocker.ts';
 import { testFor } from '../item-jobs.ts';
