@@ -15,7 +15,8 @@ import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { generatePlan } from '../../lab/formats/plan/generate/generate-plan.ts';
-import { withStoreRounds } from '../../lab/formats/plan/generate/store-rounds.ts';
+import { allAbilities } from '../../lab/formats/plan/generate/scenarios/source.ts';
+import { withScenariosFor } from '../../lab/formats/plan/generate/scenarios/with-scenarios.ts';
 import { referenceCommand, referenceNodeDirectory } from '../../lab/hosts/reference-node.ts';
 
 /** Those that bench/results/power.md lists as caught, unless they need messages, a joint change or a demotion. */
@@ -53,11 +54,19 @@ const programs = await referenceNodeDirectory();
 function measure(job: Job): Result {
   const { node, side, seed } = job;
   const base = generatePlan({ seed, nodes: 3, durationMs: 6_000, kinds: [], rate: 400, workload: 'mixed' });
-  const store = { kinds: ['membership', 'fall-behind'], hasSpares: true, lists: true } as const;
+  const abilities = { ...allAbilities, contract: false, capture: false, rejoin: false };
+  const kinds = ['membership', 'fall-behind'] as const;
+  const limits = {
+    nodes: 3,
+    kinds: [...kinds, 'kill'] as const,
+    timeoutMs: base.electionMs[1],
+    changesJointly: false,
+    abilities,
+  };
   const out = join(options.out, nameOf(job));
   const plan = join(out, 'plan.json');
   mkdirSync(out, { recursive: true });
-  writeFileSync(plan, JSON.stringify(withStoreRounds(base, store, ['kill', 'partition', 'latency'])));
+  writeFileSync(plan, JSON.stringify(withScenariosFor(kinds, base, limits)));
   const argv = referenceCommand(process.execPath, programs, node === 'correct' ? undefined : node);
   const adapter = side === 'yaml' ? ['--adapter', join(import.meta.dirname, 'reference.yaml')] : [];
   const { status, stdout, stderr } = spawnSync(

@@ -49,7 +49,7 @@ export function frame(plan: Plan, title: string, progress: Progress, nowNs: numb
   const row = (name: string, value: string) => `  ${styleText('dim', name.padEnd(8))} ${value}`;
   return [
     styleText('bold', title),
-    row('phase', `${phaseOf(plan, progress)}${overdue(plan, progress, nowNs)}`),
+    row('phase', `${phaseOf(plan, progress, nowNs)}${overdue(plan, progress, nowNs)}`),
     row('elapsed', `${Math.floor(nowNs / 1e9)} s`),
     row(
       'clients',
@@ -66,38 +66,38 @@ export function frame(plan: Plan, title: string, progress: Progress, nowNs: numb
   ].join('\n');
 }
 
-/** Prints a plain line at each new phase or round, and every five seconds, for logs and pipes. */
+/** Prints a plain line at each new phase or scenario, and every five seconds, for logs and pipes. */
 function plainLines({ plan, title, progress, stream, nowNs }: ScreenOptions): Screen {
   stream.write(`${title}\n`);
   let printed = '';
   let printedAtMs = 0;
   const timer = setInterval(() => {
     const now = nowNs();
-    const { phase, steps } = progress;
-    const position = `${phase} ${plan.schedule.findLast(({ id, round }) => round !== undefined && steps.has(id))?.round}`;
+    const position = `${progress.phase} ${progress.scenario?.name}`;
     if (position === printed && now / 1e6 - printedAtMs < lineEveryMs) return;
     printed = position;
     printedAtMs = now / 1e6;
     const { counts } = progress;
     const leader = progress.leader === undefined ? 'no leader' : `${progress.leader} leads${progress.inTerm}`;
-    // A round's description stands for its faults.
-    const isInRound = plan.schedule.some(({ id, round }) => round !== undefined && progress.faults.has(id));
+    // A scenario's title stands for its faults.
     const faults =
-      progress.faults.size === 0 || isInRound ? '' : `; ${[...progress.faults.values()].join(' · ')}`;
+      progress.faults.size === 0 || progress.scenario !== undefined
+        ? ''
+        : `; ${[...progress.faults.values()].join(' · ')}`;
     const done = `${counts.ok} ok, ${counts.fail} refused, ${counts.info} unknown`;
     stream.write(
-      `${(now / 1e9).toFixed(1).padStart(6)} s  ${phaseOf(plan, progress)}${overdue(plan, progress, now)} (${done}${progress.knowsLeader ? `; ${leader}` : ''}${faults})\n`,
+      `${(now / 1e9).toFixed(1).padStart(6)} s  ${phaseOf(plan, progress, now)}${overdue(plan, progress, now)} (${done}${progress.knowsLeader ? `; ${leader}` : ''}${faults})\n`,
     );
   }, redrawEveryMs);
   return { close: () => clearInterval(timer) };
 }
 
-function phaseOf(plan: Plan, progress: Progress): string {
+function phaseOf(plan: Plan, progress: Progress, nowNs: number): string {
   const label = phaseLabels[progress.phase];
   if (progress.isInterrupted) return `${label}; interrupted, press Ctrl-C again to exit immediately`;
   return progress.isOpenEnded && progress.phase === 'faults'
     ? `${label}, until Ctrl-C`
-    : describePosition(plan, progress);
+    : describePosition(plan, progress, nowNs);
 }
 
 /** Names what a plan without rounds still waits for, once its duration has passed. */

@@ -56,6 +56,9 @@ const slowStoreLatencies = 3;
 
 const fillerClients = 16;
 
+/** Long enough for the node, rather than the client, to decide the outcome of a write. */
+const scriptedRoundMs = 5_000;
+
 /** Runs the clients, assigns their process numbers, and records their operations in the history. */
 export class Clients implements ClientControl {
   readonly workload: ActiveWorkload;
@@ -73,6 +76,7 @@ export class Clients implements ClientControl {
   readonly #avoided: NodeId[] = [];
   #settings: Plan['workload'];
   #processes = 0;
+  #isWorking = false;
   #hasCompareAndSet = true;
 
   constructor(context: RunContext) {
@@ -96,6 +100,7 @@ export class Clients implements ClientControl {
     const roles = clientRoles(settings.concurrency, this.#context.plan.nodes);
     const generator = this.workload.start(settings, roles);
     this.#settings = settings;
+    this.#isWorking = true;
     await Promise.all(
       roles.map((role, client) => this.#workAs(role, client, () => generator.next(client), signal)),
     );
@@ -166,15 +171,25 @@ export class Clients implements ClientControl {
    * Performs an operation that a user's test chose. It is sent once, and only to `node`. Calls may overlap,
    * because each operation in flight has its own process number.
    */
-  async performScripted(request: RegisterRequest, node: NodeId, timeoutMs: number): Promise<Outcome> {
-    const process = this.#idleProcesses.pop() ?? this.#newProcess();
+  performScripted(request: RegisterRequest, node: NodeId, timeoutMs: number): Promise<Outcome> {
     this.#scriptedKeys.add(request.key);
-    const performing = this.#perform(
-      process,
-      request,
-      { ...this.#once(node), timeoutMs },
-      { scripted: true },
-    );
+    return this.#performExtra(request, { ...this.#once(node), timeoutMs }, { scripted: true });
+  }
+
+  /** Performs an operation of a round, once. Before the workload has started, only a user's test can run a round. */
+  performChosen(request: RegisterRequest, node: NodeId): Promise<Outcome> {
+    if (!this.#isWorking) return this.performScripted(request, node, scriptedRoundMs);
+    if (request.f !== 'read') this.#scriptedKeys.add(request.key);
+    return this.#performExtra(request, this.#once(node));
+  }
+
+  async #performExtra(
+    request: RegisterRequest,
+    policy: RetryPolicy,
+    origin?: { readonly scripted: true },
+  ): Promise<Outcome> {
+    const process = this.#idleProcesses.pop() ?? this.#newProcess();
+    const performing = this.#perform(process, request, policy, origin);
     this.#extraOperations.push(performing);
     const { outcome } = await performing;
     if (outcome.type !== 'info') this.#idleProcesses.push(process);

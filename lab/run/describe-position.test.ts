@@ -1,26 +1,19 @@
-import { expect, test } from '@jest/globals';
-import { describeRound } from '../formats/plan/describe-round.ts';
+import { test } from '@jest/globals';
 import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
-import { generatedKinds as kinds } from '../formats/plan/plan.ts';
+import { scenarioPlan } from '../formats/plan/scenario/scenario-file.ts';
 import { expectGolden } from '../support/testing/golden.ts';
 import { describePosition } from './describe-position.ts';
 import { Progress } from './progress.ts';
+const base = generatePlan({ seed: 1, nodes: 3, durationMs: 1, kinds: [], rate: 1 });
+const plan = scenarioPlan('# the leader crashes\nkill leader\nwrite x', 'crash.scenario', base);
 
-const plan = generatePlan({ seed: 1, nodes: 5, durationMs: 60_000, kinds, rate: 1, hasRounds: true });
-
-test('every round of a default run has a description', () => {
-  const rounds = plan.schedule.flatMap(({ round }) => round ?? []);
-  expect(rounds).not.toEqual([]);
-  expect(rounds.filter((name) => describeRound(name) === name)).toEqual([]);
-});
-
-test('a default run counts its rounds', () => {
+test('a run names its scenario, and the line for which it has waited long', () => {
   const progress = new Progress();
   progress.phase = 'faults';
-  const positions = new Set([describePosition(plan, progress)]);
-  for (const { id } of plan.schedule) {
-    progress.steps.set(id, { stage: 'begins', what: '' });
-    positions.add(describePosition(plan, progress));
+  const positions = [describePosition(plan, progress)];
+  for (const stage of ['runs', 'reached'] as const) {
+    progress.scenario = { name: 'crash', stage, line: 3, timeNs: 0 };
+    positions.push(describePosition(plan, progress, 1e9), describePosition(plan, progress, 9e9));
   }
-  expectGolden(`${[...positions].join('\n')}\n`, new URL('testdata/positions.golden.txt', import.meta.url));
+  expectGolden(`${positions.join('\n')}\n`, new URL('testdata/positions.golden.txt', import.meta.url));
 });

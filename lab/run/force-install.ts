@@ -1,16 +1,14 @@
 /** Keeps a follower behind for longer and longer, until a store that compacts by itself sends it a snapshot. */
-import { behindMsMax } from '../formats/plan/generate/store-rounds.ts';
+import { behindMsMax, writesBeyondDefaults } from './leave-behind.ts';
 import type { NemesisRunner } from './nemesis-runner.ts';
 
-/** By default, etcd and openraft keep up to 6,000 entries, and hashicorp/raft and raftexample up to 20,000. */
-const writesOfAttempts = [6_500, 25_000];
 /** A leader backs off from an unreachable follower, for longer after a longer absence. */
 const installWithinMs = { first: 5_000, later: 15_000 };
 
 export async function forceInstall(nemesis: NemesisRunner): Promise<void> {
   const { context } = nemesis;
   const { observer, recorder, clock, signal } = context;
-  for (const writes of [...writesOfAttempts, undefined]) {
+  for (const writes of [...writesBeyondDefaults, undefined]) {
     const last = recorder.events
       .filter((event) => event.process === 'nemesis')
       .findLast(({ f, value }) => f === 'fall-behind' && value.stage === 'in-force');
@@ -19,7 +17,7 @@ export async function forceInstall(nemesis: NemesisRunner): Promise<void> {
     if (node === undefined) return;
     const isOver = (): boolean =>
       !observer.seesInstalls || observer.hasInstalled(node, last.time) || signal.aborted;
-    const withinMs = installWithinMs[writes === writesOfAttempts[0] ? 'first' : 'later'];
+    const withinMs = installWithinMs[writes === writesBeyondDefaults[0] ? 'first' : 'later'];
     const { leader } = observer;
     const goal = (leader === null ? undefined : observer.status(leader)?.appliedIndex) ?? Infinity;
     await context.until(() => isOver() || (observer.status(node)?.appliedIndex ?? 0) > goal, withinMs);

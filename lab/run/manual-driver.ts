@@ -3,25 +3,28 @@
  * run's plan, so that the run can be replayed.
  */
 import type { RegisterRequest, Workload } from '@raft-lab/workloads';
-import { describeSkip } from '../support/check-outcome.ts';
-import { LabError, usage } from '../support/lab-error.ts';
 import type { NodeId } from '../formats/history/history.ts';
+import { whyIncompatible } from '../formats/plan/fits-cluster.ts';
 import {
-  faultTraits,
   affectsDisks,
   faultSchema,
+  faultTraits,
   type Fault,
   type Plan,
   type Step,
 } from '../formats/plan/plan.ts';
-import { whyIncompatible } from '../formats/plan/fits-cluster.ts';
 import { contradictions, stepNeeds } from '../formats/plan/read-plan.ts';
+import { quoteLine } from '../formats/plan/scenario/actions.ts';
+import { compileScenario } from '../formats/plan/scenario/compile.ts';
+import { describeSkip } from '../support/check-outcome.ts';
+import { LabError, usage } from '../support/lab-error.ts';
 import type { Outcome } from './client/outcome.ts';
 import type { Clients } from './clients.ts';
 import { isDoneBefore } from './is-done-before.ts';
 import type { NemesisRunner } from './nemesis-runner.ts';
 import type { RunDriver } from './phases.ts';
 import { PreconditionError } from './precondition-error.ts';
+import { noRoles } from './rounds/waits.ts';
 import type { RunContext } from './run-context.ts';
 import { RunOver } from './run-over.ts';
 
@@ -198,6 +201,28 @@ export class ManualDriver implements RunDriver {
     };
     this.#driven.push(driven);
     return driven;
+  }
+
+  /**
+   * Runs the lines of a scenario, and heals its faults. Without roles in the status, it takes the likely leader.
+   * @throws PreconditionError if it does not reach its state
+   */
+  async play(name: string, text: string): Promise<void> {
+    const { clock, recorder, plan } = this.context;
+    this.#injections += 1;
+    const options = {
+      name,
+      nodes: plan.nodes.length,
+      timeoutMs: plan.electionMs[1],
+      idPrefix: `h${this.#injections}.`,
+    };
+    const { scenario, steps } = compileScenario(text, options);
+    this.#phaseNs ??= { from: clock.nowNs() };
+    recorder.enter('faults');
+    const { stage, line, reason } = await this.#requireActors().nemesis.rounds.play(steps, scenario);
+    this.requireActive();
+    if (stage !== 'reached' && reason !== noRoles.reason)
+      throw new PreconditionError(`${line === undefined ? name : quoteLine(scenario, line)}: ${reason}.`);
   }
 
   /** The active faults, in the order in which they were injected. */

@@ -1,10 +1,5 @@
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 import type { NemesisEvent, NodeId } from '../formats/history/history.ts';
-import { LabError, messageOf } from '../support/lab-error.ts';
-import { fallbackFor, fallbackId } from './nemesis/disks.ts';
-import { nemesisFor } from './nemesis/nemeses.ts';
-import { skipped, type Context, type Resolution, type ResolvedFault, type View } from './nemesis/nemesis.ts';
-import { pinnedFault, pinnedRemark, resolvePinned, turnOf, type Pins } from './nemesis/pins.ts';
 import {
   affectsDisks,
   followsEvents,
@@ -14,11 +9,18 @@ import {
   type Fault,
   type Step,
 } from '../formats/plan/plan.ts';
+import { LabError, messageOf } from '../support/lab-error.ts';
+import type { Clients } from './clients.ts';
 import { guardedDamage } from './damage-guard.ts';
 import { leaveBehind } from './leave-behind.ts';
 import { viewOf } from './nemesis-view.ts';
+import { fallbackFor, fallbackId } from './nemesis/disks.ts';
+import { nemesisFor } from './nemesis/nemeses.ts';
+import { skipped, type Context, type Resolution, type ResolvedFault, type View } from './nemesis/nemesis.ts';
+import { pinnedFault, pinnedRemark, resolvePinned, turnOf, type Pins } from './nemesis/pins.ts';
 import { QuietRunner, type QuietStep } from './quiet-phase.ts';
-import { Rounds } from './rounds.ts';
+import { Rounds } from './rounds/rounds.ts';
+import { notCaptured } from './rounds/waits.ts';
 import type { RunContext } from './run-context.ts';
 import { StepClock } from './step-clock.ts';
 import { Triggers, withNamedOthers, type Trigger } from './triggers.ts';
@@ -53,6 +55,7 @@ const doneEveryMs = 20;
  */
 export class NemesisRunner {
   readonly context: RunContext;
+  readonly rounds: Rounds;
   readonly #actors: Pick<Context, 'operator' | 'clients'>;
   readonly #pins: Pins;
   /** The target nodes of each step that has started, by step id. */
@@ -62,19 +65,23 @@ export class NemesisRunner {
   readonly #clock: StepClock;
   readonly #quiet: QuietRunner;
   readonly #triggers: Triggers;
-  readonly #rounds: Rounds;
 
   /** @param pins for a replay, the nodes that each plan step targeted in the original run */
-  constructor(context: RunContext, actors: Pick<Context, 'operator' | 'clients'>, pins: Pins = new Map()) {
+  constructor(
+    context: RunContext,
+    actors: Pick<Context, 'operator'> & { readonly clients: Clients },
+    pins: Pins = new Map(),
+  ) {
     this.context = context;
     this.#actors = actors;
     this.#pins = pins;
     this.#clock = new StepClock(context);
     this.#quiet = new QuietRunner(context, actors.clients, pins, (...stage) => this.#record(...stage));
     this.#triggers = new Triggers(context);
-    this.#rounds = new Rounds(context, actors.clients, this.#triggers, (...args) =>
-      this.runTriggered(...args),
-    );
+    this.rounds = new Rounds(context, actors.clients, this.#triggers, {
+      inject: (...args) => this.runTriggered(...args),
+      quiet: (step) => this.quiet(step, context.signal),
+    });
   }
 
   /**
@@ -99,7 +106,7 @@ export class NemesisRunner {
         const steps = rounds.get(step.round) ?? [];
         if (step !== steps[0]) continue;
         await this.awaitSteps(running.splice(0));
-        await this.#rounds.run(steps, signal);
+        await this.rounds.run(steps);
         beganNs = clock.nowNs() - Math.max(...steps.map(({ afterMs, forMs }) => afterMs + forMs)) * 1e6;
         this.#clock.startSchedule(beganNs);
         continue;
@@ -171,7 +178,7 @@ export class NemesisRunner {
     const isUncaptured =
       step.round !== undefined && step.fault.kind === 'message' && !this.#triggers.seesMessages;
     const resolution = isUncaptured
-      ? skipped('missing-feature', 'the messages are not captured')
+      ? skipped('missing-feature', notCaptured)
       : nemesisFor(step.fault).resolve(step.fault, { ...this.#view(), ...view }, random);
     return this.#carryOut(
       { ...step, fault: withNamedOthers(step.fault, view) },
@@ -211,7 +218,7 @@ export class NemesisRunner {
     // Store the target nodes even if this step is skipped below, because a later step can refer to the same
     // nodes (`like:<step>`).
     this.#targets.set(step.id, found.nodes);
-    const remark = pin === undefined ? undefined : pinnedRemark(step.fault, found, this.#view());
+    const remark = pin === undefined ? resolution.remark : pinnedRemark(step.fault, found, this.#view());
     if (cluster.diskFaultsSkipped === undefined || !affectsDisks(fault)) {
       await this.#inject(step, found, remark, random, signal);
       return;

@@ -73,6 +73,8 @@ export interface PhaseSettings {
    * Returns whether the history proves that the cluster has stopped serving although it should be available.
    */
   readonly isStuck?: (history: readonly HistoryEvent[]) => boolean;
+  /** Returns whether the history already violates a liveness property. It is called when a round has waited in vain. */
+  readonly hasStalled?: (history: readonly HistoryEvent[]) => boolean;
   /** Returns what the run must still do, so that no check is skipped. */
   readonly checkNeeds?: (history: readonly HistoryEvent[]) => CheckNeeds;
 }
@@ -86,7 +88,7 @@ interface PhaseHooks {
 export async function runPhases(
   context: RunContext,
   durationsMs: { start: number; run: number },
-  { pins, conductor: driver, lacking, isStuck, checkNeeds, customWorkload }: PhaseSettings,
+  { pins, conductor: driver, lacking, isStuck, hasStalled, checkNeeds, customWorkload }: PhaseSettings,
   { onStarted, onClientsEnded }: PhaseHooks,
 ): Promise<void> {
   const { plan, recorder, observer, signal } = context;
@@ -113,6 +115,9 @@ export async function runPhases(
     const workload = (await driver?.begin(nemesis, clients)) ?? plan.workload;
     if (hasAdapter && hasLeader && workload.name !== 'registers')
       clients.workload.valueBytesMax = await probeValueLength(context, clients);
+    nemesis.rounds.onStall = () => {
+      if (hasStalled?.(recorder.events) === true) context.stopWith('the cluster made no progress');
+    };
     if (isStuck !== undefined && driver === undefined)
       stopWhenStuck(context, isStuck, workloadStop.signal).catch(fail);
     const working = clients.work(workload, AbortSignal.any([signal, workloadStop.signal]));

@@ -1,5 +1,5 @@
 /** Tracks the progress of a run from its events, for live display. */
-import type { HistoryEvent, NemesisEvent, Phase } from '../formats/history/history.ts';
+import type { HistoryEvent, NemesisEvent, Phase, ScenarioProgress } from '../formats/history/history.ts';
 import { describeFault } from '../formats/plan/describe-fault.ts';
 
 /** The display name of each phase. */
@@ -39,6 +39,8 @@ export class Progress {
    * Messages about events that are certain to fail the run, such as a node crash. They are shown immediately.
    */
   readonly alarms: string[] = [];
+  /** The latest progress of a scenario, and its time. */
+  scenario: (ScenarioProgress & { readonly timeNs: number }) | undefined;
   readonly #okTimesNs: number[] = [];
 
   see(event: HistoryEvent): void {
@@ -75,6 +77,9 @@ export class Progress {
       case 'phase':
         this.phase = event.value;
         this.phaseBeganNs = event.time;
+        return;
+      case 'scenario':
+        this.scenario = { ...event.value, timeNs: event.time };
         return;
       case 'status': {
         const { role, term } = event.value.status;

@@ -6,8 +6,8 @@ import {
   restartsNodes,
   type EventName,
   type Fault,
-  type Step,
   type ProtocolEvent,
+  type Step,
 } from '../formats/plan/plan.ts';
 import type { ResolvedFault, View } from './nemesis/nemesis.ts';
 import { ProtocolEvents } from './protocol-events.ts';
@@ -18,7 +18,7 @@ export interface Trigger {
   /** Undefined if the step's time ran out, or if it waited for no event. */
   readonly event: ProtocolEvent | undefined;
   /** What the messages add to the statuses, which can be a poll behind. */
-  readonly view: Pick<View, 'event' | 'leader'> & Partial<Pick<View, 'voters'>>;
+  readonly view: Pick<View, 'event' | 'leader'> & Partial<View>;
 }
 
 /** The methods of `NemesisRunner` that carry out a step. */
@@ -55,6 +55,8 @@ export class Triggers {
   readonly #active = new Set<ActiveStep>();
   #listening: Promise<void> | undefined;
   #seesMessages = false;
+  /** The latest event of each name at each node. */
+  readonly #latest = new Map<string, { readonly event: ProtocolEvent; readonly timeNs: number }>();
 
   constructor(context: RunContext) {
     this.#context = context;
@@ -68,7 +70,10 @@ export class Triggers {
   listen(): Promise<void> | undefined {
     return (this.#listening ??= this.#context.cluster.links.onMessage?.((line) => {
       this.#seesMessages ||= 'call' in line;
-      return this.#wake(this.#events.see(line));
+      const events = this.#events.see(line);
+      for (const event of events)
+        this.#latest.set(`${event.name} ${event.node}`, { event, timeNs: line.time });
+      return this.#wake(events);
     }));
   }
 
@@ -129,6 +134,13 @@ export class Triggers {
   ): Promise<void> {
     const nodes = fault.kind === 'message' ? rules.map(({ flow }) => flow.to) : undefined;
     await this.next(until, nodes, forMs, signal);
+  }
+
+  /** Returns an event of one of the nodes that came after `sinceNs`. */
+  latest(name: EventName, nodes: readonly NodeId[], sinceNs: number): ProtocolEvent | undefined {
+    return nodes
+      .flatMap((node) => this.#latest.get(`${name} ${node}`) ?? [])
+      .find(({ timeNs }) => timeNs > sinceNs)?.event;
   }
 
   /** Resolves with the next of these events, or without one after `withinMs`. */

@@ -2,25 +2,26 @@
  * Runs a plan on the reference node in virtual time. The test runner and the checks are the same as for a
  * real cluster.
  */
-import { LabError } from '../support/lab-error.ts';
-import type { HistoryEvent, NodeId } from '../formats/history/history.ts';
-import type { TraceEvent, TraceLine } from '../formats/history/trace.ts';
-import type { MessageLine } from '../formats/history/messages.ts';
-import type { Plan } from '../formats/plan/plan.ts';
-import { isClientEvent } from '../formats/history/operations.ts';
-import { run } from '../run/run.ts';
-import type { LiveCheck } from '../run/live-check.ts';
-import { LiveChecker } from '../check/live-checker.ts';
-import { judge, type ExitCode, type Judgement, type OverallVerdict } from '../check/verdict.ts';
-import type { PropertyResult } from '../check/property.ts';
-import type { Counts } from './world/counters.ts';
 import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
-import { simClusterOptions } from './world/cluster-options.ts';
-import { ReferenceCluster } from './reference/reference-cluster.ts';
-import type { WorldListener } from './world/world-event.ts';
+import { hasStalled } from '../check/has-stalled.ts';
+import { LiveChecker } from '../check/live-checker.ts';
+import type { PropertyResult } from '../check/property.ts';
+import { judge, type ExitCode, type Judgement, type OverallVerdict } from '../check/verdict.ts';
+import type { HistoryEvent, NodeId } from '../formats/history/history.ts';
+import type { MessageLine } from '../formats/history/messages.ts';
+import { isClientEvent } from '../formats/history/operations.ts';
+import type { TraceEvent, TraceLine } from '../formats/history/trace.ts';
+import type { Plan } from '../formats/plan/plan.ts';
+import type { LiveCheck } from '../run/live-check.ts';
+import { run } from '../run/run.ts';
+import { LabError } from '../support/lab-error.ts';
 import { MessageTranslator } from './reference/message-translator.ts';
-import { RunDigest } from './world/run-digest.ts';
+import { ReferenceCluster } from './reference/reference-cluster.ts';
 import { generateSimRun, type SimRunOptions, type SimSetup } from './sim-plan.ts';
+import { simClusterOptions } from './world/cluster-options.ts';
+import type { Counts } from './world/counters.ts';
+import { RunDigest } from './world/run-digest.ts';
+import type { WorldListener } from './world/world-event.ts';
 
 /** The first property or invariant that failed or was inconclusive. */
 export interface FirstFinding {
@@ -132,6 +133,7 @@ export async function simulateReference(
       if (stopsAtExit && event.f === 'exit') stopping.abort();
     },
     liveCheck: checksLive ? liveCheckOf(plan, messages) : undefined,
+    hasStalled: (events) => checksLive && hasStalled({ plan, history: events }),
     virtualClock: cluster.clock,
   });
   const violation = stopsAtExit ? undefined : cluster.violation;

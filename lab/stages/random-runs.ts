@@ -6,12 +6,13 @@ import {
   planOptionsForAdapter,
   unsupportedFaultsOf,
 } from '../adapters/load-adapter.ts';
-import { allowsAnyChange } from '../adapters/membership/steps.ts';
+import { allowsAnyChange, hasLearners } from '../adapters/membership/steps.ts';
+import { isReadable } from '../adapters/protocols/known-protocols.ts';
 import type { NodeSpec } from '../cluster/node-spec.ts';
-import { randomSeed, type PlanOptions, type StoreRounds } from '../formats/plan/generate/generate-plan.ts';
+import { randomSeed, type PlanOptions } from '../formats/plan/generate/generate-plan.ts';
 import { shapedPlan, type PlanShape } from '../formats/plan/generate/plan-shape.ts';
 import { requestedPlan } from '../formats/plan/generate/requested-plan.ts';
-import { storeRoundSizes } from '../formats/plan/generate/store-rounds.ts';
+import { allAbilities, type Abilities } from '../formats/plan/generate/scenarios/source.ts';
 import { generatedKinds, type FaultKind, type Plan } from '../formats/plan/plan.ts';
 import { allowsSpares, defaultSizeOf } from '../hosts/cluster-size.ts';
 import type { Skip } from '../support/check-outcome.ts';
@@ -49,8 +50,8 @@ interface WantedPlan extends Omit<PlanOptions, 'kinds' | 'nodes'> {
 /** Adapts the options of a plan to the node. Without `kinds`, the plan has all faults that the node should survive. */
 export async function planRequest(spec: NodeSpec, wanted: WantedPlan): Promise<PlanRequest> {
   const nodes = wanted.nodes ?? (await defaultSizeOf(spec, defaultRun.nodes));
-  const store = await storeRoundsOf(spec);
-  const impossible = [...(await impossibleFaults(spec)), ...unfitRounds(store, nodes)];
+  const store = await storeLimitsOf(spec);
+  const impossible = [...(await impossibleFaults(spec)), ...unfitScenarios(store, nodes)];
   const maintains = await hasMaintenance(spec.adapter);
   for (const { kinds, reason } of [...impossible, ...(maintains ? [] : [withoutMaintenance])]) {
     const kind = kinds.find((each) => wanted.kinds?.includes(each));
@@ -62,24 +63,42 @@ export async function planRequest(spec: NodeSpec, wanted: WantedPlan): Promise<P
   if (maintains && usual.includes('kill')) usual.push('maintenance-kill');
   const all = wanted.kinds ?? usual;
   const kinds = all.filter((kind) => !store.kinds.includes(kind));
-  const storeRounds = { ...store, kinds: all.filter((kind) => store.kinds.includes(kind)) };
+  const storeRounds = { kinds: all.filter((kind) => store.kinds.includes(kind)) };
   const options = { ...wanted, nodes, kinds, ...(await planOptionsForAdapter(spec.adapter)) };
-  return { options: { ...options, ...(storeRounds.kinds.length > 0 && { storeRounds }) }, leftOut };
+  return {
+    options: { ...options, abilities: store.abilities, ...(storeRounds.kinds.length > 0 && { storeRounds }) },
+    leftOut,
+  };
 }
 
-/** Selects the kinds of fault for which the usual templates assume too much about the store. */
-async function storeRoundsOf(spec: NodeSpec): Promise<StoreRounds> {
-  const { members, snapshotInstallLine } = spec.adapter === undefined ? {} : await adapterFor(spec.adapter);
-  const hasSpares = await allowsSpares(spec);
+interface StoreLimits {
+  /** The kinds of fault for which random plans assume too much about the store. */
+  readonly kinds: readonly FaultKind[];
+  readonly abilities: Abilities;
+}
+
+async function storeLimitsOf(spec: NodeSpec): Promise<StoreLimits> {
+  const spares = await allowsSpares(spec);
+  if (spec.adapter === undefined) return { kinds: [], abilities: { ...allAbilities, spares } };
+  const { members, snapshotInstallLine, wire } = await adapterFor(spec.adapter);
   const kinds: FaultKind[] =
-    members === undefined || (allowsAnyChange(members) && hasSpares) ? [] : ['membership'];
+    members === undefined || (allowsAnyChange(members) && spares) ? [] : ['membership'];
   if (kinds.length > 0 || isYamlAdapter(spec.adapter) || snapshotInstallLine !== undefined)
     kinds.push('fall-behind');
-  return { kinds, hasSpares, lists: members?.list !== undefined };
+  const abilities = {
+    contract: false,
+    capture: isReadable(wire),
+    spares,
+    learners: members !== undefined && hasLearners(members),
+    rejoin: members?.rejoin !== 'never' || !spares,
+    list: members?.list !== undefined,
+  };
+  return { kinds, abilities };
 }
 
-function unfitRounds({ kinds }: StoreRounds, nodes: number): Omission[] {
-  const { min, max } = storeRoundSizes;
+/** The scenarios need a majority without one node, and room for their spares. */
+function unfitScenarios({ kinds }: StoreLimits, nodes: number): Omission[] {
+  const [min, max] = [3, 14];
   if (kinds.length === 0 || (nodes >= min && nodes <= max)) return [];
   return [{ kinds, reason: `this store needs ${min} to ${max} nodes for that`, remedy: 'Change --nodes.' }];
 }

@@ -48,8 +48,9 @@ function isDefaultPlan(plan: Plan): boolean {
   if (voters.length !== defaultVoters) return false;
   const options = { seed, nodes: defaultVoters, durationMs, kinds: generatedKinds, rate: workload.rate };
   const schedule = plan.schedule.filter(({ fault }) => fault.kind !== 'quiet');
-  // The stored runs of earlier releases have no rounds.
-  return [true, false].some((hasRounds) =>
-    isDeepStrictEqual(generatePlan({ ...options, hasRounds }).schedule, schedule),
+  // The stored runs of earlier releases begin with this round, or have only random faults.
+  return (
+    schedule[0]?.round?.endsWith('isolated-leader') ??
+    isDeepStrictEqual(generatePlan(options).schedule, schedule)
   );
 }

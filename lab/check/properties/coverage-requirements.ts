@@ -2,11 +2,11 @@
  * Describes the coverage requirements that a plan can have, and the node features that each one needs. A
  * coverage requirement is an event that must occur in the run, such as an election. `coverage.ts` lists them.
  */
-import type { Skip } from '../../support/check-outcome.ts';
-import { cutDescriptions, shapeDescriptions } from '../../formats/plan/describe-fault.ts';
-import { faultTraits, affectsDisks } from '../../formats/plan/plan.ts';
-import { lacksTerms, type Facts } from '../facts/facts.ts';
 import { lagWithin } from '../../formats/history/delays.ts';
+import { cutDescriptions, shapeDescriptions } from '../../formats/plan/describe-fault.ts';
+import { affectsDisks, faultTraits } from '../../formats/plan/plan.ts';
+import type { Skip } from '../../support/check-outcome.ts';
+import { lacksTerms, type Facts } from '../facts/facts.ts';
 import type { SkippedCheck } from '../property.ts';
 import { withoutFeature, withoutStatusFields, withoutTerms } from './skips.ts';
 
@@ -14,6 +14,7 @@ const meanings = new Map([
   ...Object.entries({
     'operations-ok': 'successful operations',
     'scripted-writes': 'a successful write by the test itself',
+    scenarios: 'a scenario reaches its state',
     elections: 'leader changes under load',
     failovers: 'a different voter is away while the others accept a write',
     'deposed-leaders': 'a read at a deposed leader after its successor has written',
@@ -125,7 +126,7 @@ export function skipOfRequirement(facts: Facts, need: string): Skip | undefined 
   if (
     need === 'snapshot-installs' &&
     facts.hasAdapter === true &&
-    plan.schedule.some(({ fault }) => 'writes' in fault)
+    (plan.scenarios !== undefined || plan.schedule.some(({ fault }) => 'writes' in fault))
   )
     return seesInstalls(facts) ? neverInstalled : installsUnseen;
   const needed = featuresNeeded.find(([prefix]) => need.startsWith(prefix))?.[1] ?? [];

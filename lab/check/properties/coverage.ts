@@ -5,6 +5,7 @@
  * | --- | --- |
  * | `operations-ok` | successful operations |
  * | `scripted-writes` | successful writes that a user's test chose |
+ * | `scenarios` | scenarios that were seen to reach their state |
  * | `elections` | leader changes (a leader in a higher term) observed while operations were in flight |
  * | `failovers` | voters that were away while the others accepted a write; replaces `elections` if the nodes report no terms |
  * | `deposed-leaders` | leaders that received a read of a key after their successor had acknowledged a write to it |
@@ -16,27 +17,28 @@
  * A requirement is skipped if it needs a feature that no node lists, or disk faults that the cluster cannot
  * inject.
  */
-import { conclude, describeSkip } from '../../support/check-outcome.ts';
-import { firstIndex } from '../../support/first-index.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { hasWritten, isScripted, type Operation } from '../../formats/history/operations.ts';
+import { failoverFault } from '../../formats/plan/failover-fault.ts';
 import { needsOfFault } from '../../formats/plan/needs-of-fault.ts';
 import { faultTraits, type Fault } from '../../formats/plan/plan.ts';
+import { conclude, describeSkip } from '../../support/check-outcome.ts';
+import { firstIndex } from '../../support/first-index.ts';
+import { connectivityOf, mayDeliver } from '../facts/connectivity.ts';
 import { factsOf, lacksTerms, type Facts, type Run } from '../facts/facts.ts';
 import { overlapsAny } from '../facts/overlaps.ts';
 import type { Span } from '../facts/periods.ts';
+import { describeOutcome, scenarioOutcomes, type ScenarioOutcome } from '../facts/scenarios.ts';
 import { injectedSteps, type StepTimes } from '../facts/steps.ts';
+import { listed } from '../format.ts';
+import { inconclusive, notApplicable, property, type Finding, type SkippedCheck } from '../property.ts';
+import { starvation } from '../starvation.ts';
 import {
   adviceOn,
   describeRequirement,
   skipOfRequirement,
   skippedDiskRequirements,
 } from './coverage-requirements.ts';
-import { inconclusive, notApplicable, property, type Finding, type SkippedCheck } from '../property.ts';
-import { starvation } from '../starvation.ts';
-import { listed } from '../format.ts';
-import { failoverFault } from '../../formats/plan/failover-fault.ts';
-import { connectivityOf, mayDeliver } from '../facts/connectivity.ts';
 
 export interface CoverageCount {
   readonly name: string;
@@ -57,6 +59,8 @@ export const coverage = property('coverage', 'coverage', (facts) => {
       remedy: 'List requirements under "coverage" in the plan (docs/plan.md).',
     });
   const unmet = counts.filter(isUnmet).map(({ name, needed, seen }) => {
+    if (name === 'scenarios')
+      return unreached(scenarioOutcomes(facts).filter(({ outcome }) => outcome !== 'reached'));
     const skipped = facts.steps
       .filter(({ fault, last }) => last.value.stage === 'skipped' && couldMeet(fault, name))
       .map(({ last }) => last);
@@ -73,10 +77,32 @@ export const coverage = property('coverage', 'coverage', (facts) => {
     reason: 'none of the requirements of the plan can be met here',
     remedy: 'Use a plan whose faults these nodes and this machine support.',
   };
-  const findings = [...uninjected, ...[starvation(facts) ?? []].flat(), ...unmet];
+  const findings = [
+    ...uninjected,
+    ...[starvation(facts) ?? []].flat(),
+    ...unmet,
+    ...(counts.some(({ name }) => name === 'scenarios') ? [] : abandonedScenarios(facts)),
+  ];
   const requirements = counts.filter(({ notJudged }) => notJudged === undefined).length;
   return { findings, ...conclude({ requirements }, unmeetable) };
 });
+
+/** A default run may miss the states of some scenarios, but it must try them all, and get through half of them. */
+function abandonedScenarios(facts: Facts): Finding[] {
+  const tried = scenarioOutcomes(facts).filter(({ outcome }) => outcome !== 'skipped');
+  const open = tried.filter(({ outcome }) => outcome === 'missed' || outcome === 'unfinished');
+  return 2 * open.length > tried.length || open.some(({ outcome }) => outcome === 'unfinished')
+    ? [unreached(open)]
+    : [];
+}
+
+function unreached(open: readonly ScenarioOutcome[]): Finding {
+  const subject =
+    open.length === 1
+      ? 'A scenario was not seen to reach its state'
+      : `${open.length} scenarios were not seen to reach their states`;
+  return inconclusive('coverage', `${[subject, ...open.slice(0, 2).map(describeOutcome)].join('. ')}.`);
+}
 
 /**
  * Returns an inconclusive finding if the user explicitly requested disk faults and they could not be
@@ -171,6 +197,7 @@ export function seenCounts(facts: Facts): ReadonlyMap<string, number> {
       'scripted-writes',
       operations.filter(({ invoke, completion }) => isScripted(invoke) && hasWritten(completion)).length,
     ],
+    ['scenarios', scenarioOutcomes(facts).filter(({ outcome }) => outcome === 'reached').length],
     ['elections', electionsUnderLoad(facts, hasLoad)],
     ['deposed-leaders', deposedLeaders(facts)],
     ['snapshot-installs', sum(installs.map(({ count }) => count))],

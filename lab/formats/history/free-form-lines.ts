@@ -53,6 +53,14 @@ export function printedAt(logs: NodeLogs, node: NodeId, atNs: number): readonly 
   return found;
 }
 
+/** Returns the lines that a node has printed from `sinceNs` on, without their timestamps, which are rounded to 1 ms. */
+export function printedSince(log: string, sinceNs: number): string[] {
+  return log
+    .slice(endOf(log, sinceNs - 5e5))
+    .split('\n')
+    .flatMap((line) => /^ *\d+\.\d{3} s {2}(?!--- life )(.*)/.exec(line)?.[1] ?? []);
+}
+
 /**
  * Finds the last line whose timestamp is at most `byNs`, and returns the offset at which that line ends. Uses
  * binary search, because logs can be huge.

@@ -289,6 +289,16 @@ export const observerEventSchema = z.discriminatedUnion('f', [
   aboutRun('lag', { ms: z.number() }),
   /** How long processes on the lab's machine waited for a CPU during the last second. */
   aboutRun('processor-wait', { ms: z.number(), loadPerCore: z.number().optional() }),
+  /**
+   * The progress of a scenario. It `runs` each of its lines, and has then `reached` its state, or is `unconfirmed` if
+   * the lab could not observe that. It has `missed` its state if a line did not succeed.
+   */
+  aboutRun('scenario', {
+    name: z.string(),
+    stage: z.enum(['runs', 'reached', 'unconfirmed', 'missed', 'skipped']),
+    line: z.int().optional(),
+    reason: z.string().optional(),
+  }),
   /** The lab or its environment failed. This never counts against a node. */
   aboutRun('lab-failure', { message: z.string() }),
   /** The run was stopped because what it had recorded up to the time `until` violates `property`. */
@@ -336,3 +346,5 @@ export const historyEventSchema = z.union([
 export type HistoryEvent = z.infer<typeof historyEventSchema>;
 
 export type CertainViolation = Extract<HistoryEvent, { f: 'violation' }>['value'];
+
+export type ScenarioProgress = Extract<HistoryEvent, { f: 'scenario' }>['value'];

@@ -60,7 +60,7 @@ export function describeFault(fault: Fault, nodes: readonly string[]): string {
     case 'maintenance-kill':
       return `kill ${targets} during maintenance`;
     case 'membership':
-      return describeChange(fault, nodes);
+      return describeChange(fault, nodes) + (fault.learner === true ? ' as a learner' : '');
     case 'transfer':
       return `transfer to ${targets}`;
     case 'quiet':

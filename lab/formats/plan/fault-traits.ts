@@ -112,3 +112,8 @@ export function blocksNode(fault: Fault): boolean {
 export function restartsNodes({ kind }: Fault): boolean {
   return faultTraits[kind].ending === 'restart';
 }
+
+/** Returns whether the cluster carries the fault out in its own time, so that a scenario can wait until it is done. */
+export function isRequest({ kind }: Fault): boolean {
+  return faultTraits[kind].feature !== null && kind !== 'message';
+}

@@ -130,6 +130,8 @@ export const faultSchema = z.discriminatedUnion(
       change: z.enum(['remove', 'add', 'replace', 'demote']),
       target: targetSchema,
       stays: z.literal(true).optional(),
+      /** With `add`: the node joins as a learner. */
+      learner: z.literal(true).optional(),
     }),
     /** Requests an immediate snapshot from each target. */
     fault('snapshot', {}),

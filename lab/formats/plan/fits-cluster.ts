@@ -54,11 +54,12 @@ function whyNoMessage({ of, answer, entries, how }: Extract<Fault, { kind: 'mess
 }
 
 function whyNoChange(
-  { change, target, stays }: Extract<Fault, { kind: 'membership' }>,
+  { change, target, stays, learner }: Extract<Fault, { kind: 'membership' }>,
   size: number,
 ): string | undefined {
   if ((change === 'add') !== (target === 'spare'))
     return change === 'add' ? 'add needs spare as its target' : `${change} needs a voter as its target`;
+  if (learner === true && change !== 'add') return 'only add takes the field learner; remove it';
   if (change === 'demote' && stays === true) return 'a demotion is always reverted; remove the field stays';
   return change !== 'add' && size < 2 ? `${change} needs at least two nodes` : undefined;
 }

@@ -19,7 +19,7 @@ export function changesOf(fault: Fault): string[] {
   const isOne = !/:[2-9]$/.test(fault.target);
   switch (fault.change) {
     case 'add':
-      return ['change:add'];
+      return fault.learner === true ? [] : ['change:add'];
     case 'demote':
       return [isOne ? 'change:demote' : 'change:joint'];
     case 'replace':

@@ -3,8 +3,11 @@
  * a seed and options, written to `plan.json` before the run starts, and can be passed back with `--plan`.
  */
 import * as z from 'zod';
+import { eventNames } from './event-names.ts';
 import { durationMsMax, faultSchema, positiveMs } from './fault.ts';
+import { scenarioSchema } from './scenario/actions.ts';
 
+export * from './event-names.ts';
 export * from './fault.ts';
 export * from './fault-traits.ts';
 
@@ -12,21 +15,6 @@ const nodeId = z
   .string()
   .regex(/^[A-Za-z0-9._-]{1,64}$/, 'a node name is 1-64 characters of A-Z a-z 0-9 . _ -');
 
-/** What a node can be seen to do in its messages. `lab/run/protocol-events.ts` derives these events. */
-export const eventNames = [
-  'campaigns',
-  'votes',
-  'is-elected',
-  'steps-down',
-  'appends',
-  'appends-configuration',
-  'acknowledges',
-  'rejects',
-  'commits',
-  'sends-snapshot',
-  'installs-snapshot',
-] as const;
-export type EventName = (typeof eventNames)[number];
 const events = z.array(z.enum(eventNames)).optional();
 
 /** Something that `node` did, as shown by its message to `peer`. */
@@ -39,10 +27,6 @@ export type ProtocolEvent = z.infer<typeof protocolEventSchema>;
 
 /** What a round can wait for. Only the protocol events need captured messages. */
 const roundWait = z.enum([...eventNames, 'write', 'leader', 'no-leader', 'done']);
-export type RoundWait = z.infer<typeof roundWait>;
-/** A round waits at most this multiple of the time that something usually takes. */
-export const roundTimeoutFactor = 4;
-
 const roundActionSchema = z.union([
   /** Waits for `ms`, or until something happens that usually takes that long. */
   z.strictObject({ until: roundWait.optional(), ms: positiveMs }),
@@ -142,6 +126,9 @@ const workloadSchema = z.strictObject({
 const needSchema = z.strictObject({ name: z.string(), atLeast: z.int().min(1) });
 export type CoverageNeed = z.infer<typeof needSchema>;
 
+/** The most nodes of a plan, including its spares. */
+export const nodesMax = 16;
+
 export const planSchema = z.strictObject({
   version: z.literal(1),
   seed: z
@@ -149,7 +136,7 @@ export const planSchema = z.strictObject({
     .min(0)
     .max(2 ** 32 - 1),
   /** Every node that may take part in the run, including spares. */
-  nodes: z.array(nodeId).min(1).max(16),
+  nodes: z.array(nodeId).min(1).max(nodesMax),
   /** The initial configuration. All other nodes are spares, which are started when a step adds them. */
   voters: z.array(nodeId).min(1).max(15),
   /**
@@ -174,8 +161,17 @@ export const planSchema = z.strictObject({
    * The steps of the plan. The limit is this high because a generated plan has about 5,000 steps per hour.
    */
   schedule: z.array(stepSchema).max(200_000),
+  /** The actions of the rounds that were compiled from scenarios. Each has the name of its round. */
+  scenarios: z.array(scenarioSchema).optional(),
+  /** The scenarios of the core that this cluster cannot run. */
+  omittedScenarios: z.array(z.strictObject({ name: z.string(), reason: z.string() })).optional(),
   coverage: z.array(needSchema),
   /** The properties that decide the verdict. By default, all do. */
   judgedBy: z.array(z.string()).min(1).readonly().optional(),
 });
 export type Plan = z.infer<typeof planSchema>;
+
+/** Returns the names n1, n2, and so on. */
+export function numberedNodes(count: number): string[] {
+  return Array.from({ length: count }, (_, at) => `n${at + 1}`);
+}

@@ -5,9 +5,11 @@ import { readText } from '../../support/read-text.ts';
 import { documentMebibytesMax } from './located-document.ts';
 import { planSchema, type Plan } from './plan.ts';
 import { readPlan } from './read-plan.ts';
+import { isScenarioFile, scenarioPlan } from './scenario/scenario-file.ts';
 
 /** @throws LabError `usage` if the file cannot be read or is not a valid plan */
 export async function readPlanFile(path: string, base: Plan): Promise<Plan> {
+  if (isScenarioFile(path)) return scenarioPlan(await readText(path, 'the scenario', 1), path, base);
   const plan = readPlan(await planText(path), path, base);
   const { file } = plan.workload;
   return file === undefined

@@ -1,10 +1,10 @@
-import type { z } from 'zod';
+import { z } from 'zod';
 import { usage } from '../../support/lab-error.ts';
 import { whyIncompatible, whyUnfit } from './fits-cluster.ts';
 import { FileError, LocatedDocument, type Path, type Problem } from './located-document.ts';
 import {
-  faultTraits,
   endedBy,
+  faultTraits,
   followsEvents,
   isTriggered,
   namedNodes,
@@ -117,13 +117,16 @@ export function contradictions(plan: Plan): { path: Path; message: string }[] {
   const kinds = plan.schedule.map(({ fault }) => fault.kind);
   const conflict = whyIncompatible(plan.othersChangeVoters === true ? [...kinds, 'membership'] : kinds);
   if (conflict !== undefined) report(['schedule', kinds.indexOf('corrupt'), 'fault'], conflict);
+  const scenarios = new Set<string | undefined>(plan.scenarios?.map(({ name }) => name));
   const ids = new Set<string>();
   const roundOf = new Map<string, string | undefined>();
   let previousMs = 0;
   plan.schedule.forEach((step, i) => {
     const at: Path = ['schedule', i];
     if (ids.has(step.id)) report([...at, 'id'], `the id "${step.id}" is used by two steps`);
-    for (const [field, target] of targetsOf(step.fault)) {
+    // The targets of a scenario are its own names, which its compiler has checked.
+    const isCompiled = scenarios.has(step.round);
+    for (const [field, target] of isCompiled ? [] : targetsOf(step.fault)) {
       const like = stepNamed(target);
       if (like !== undefined && !ids.has(like))
         report([...at, 'fault', field], `no earlier step has the id "${like}"`);
@@ -163,7 +166,7 @@ export function contradictions(plan: Plan): { path: Path; message: string }[] {
       report([...at, 'anewEveryMs'], `only applies to a partition, not to ${step.fault.kind}`);
     const { forMsMax = Infinity } = faultTraits[step.fault.kind];
     if (step.forMs > forMsMax) report([...at, 'forMs'], `${step.fault.kind} can last at most ${forMsMax} ms`);
-    const refused = whyUnfit(step.fault, plan.nodes.length);
+    const refused = isCompiled ? undefined : whyUnfit(step.fault, plan.nodes.length);
     if (refused !== undefined) report([...at, 'fault'], refused);
   });
   return found;

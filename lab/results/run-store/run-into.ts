@@ -1,17 +1,25 @@
 /** Runs a plan, and stores the run in a folder. */
 import { basename, join } from 'node:path';
 import { factsOf } from '../../check/facts/facts.ts';
+import { hasStalled } from '../../check/has-stalled.ts';
 import { isStuck } from '../../check/properties/available.ts';
 import { unmetRequirements } from '../../check/properties/coverage.ts';
-import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { requireValidPlan } from '../../formats/plan/read-plan.ts';
+import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { historyFile } from '../../run/history-file.ts';
 import { run, type RunOutcome, type RunSettings } from '../../run/run.ts';
 import { checkNeeds } from './check-needs.ts';
 import { CheckThread } from './check-thread/check-thread.ts';
 
 type OwnSettings =
-  'createCluster' | 'clusterOptions' | 'lacking' | 'isStuck' | 'checkNeeds' | 'liveCheck' | 'openHistory';
+  | 'createCluster'
+  | 'clusterOptions'
+  | 'lacking'
+  | 'isStuck'
+  | 'hasStalled'
+  | 'checkNeeds'
+  | 'liveCheck'
+  | 'openHistory';
 
 interface StoredRunSettings extends Omit<RunSettings, OwnSettings> {
   /** Overrides of the default cluster options. */
@@ -46,7 +54,12 @@ export async function runInto(
     },
     lacking: (history) => unmetRequirements({ plan, history }),
     checkNeeds: (history) => checkNeeds({ plan, history }),
-    ...(settings.keepGoing === true ? {} : { isStuck: (history) => isStuck(factsOf({ plan, history })) }),
+    ...(settings.keepGoing === true
+      ? {}
+      : {
+          isStuck: (history) => isStuck(factsOf({ plan, history })),
+          hasStalled: (history) => hasStalled({ plan, history }),
+        }),
     openHistory: (onFailure) => historyFile(join(directory, 'history.jsonl'), onFailure),
   });
 }

@@ -28,7 +28,7 @@ export const fallBehind: Nemesis<FallBehind> = {
 };
 
 /** Returns whether every other voter has discarded the log entries that the isolated `nodes` need next. */
-function hasCompacted(view: View, nodes: readonly string[], snapshotEntries: number): boolean {
+export function hasCompacted(view: View, nodes: readonly string[], snapshotEntries: number): boolean {
   const ends = nodes.map((node) => view.status(node)?.lastLogIndex ?? Infinity);
   const needed = Math.max(...ends) + thresholdsKept * snapshotEntries;
   const others = view.voters.filter((node) => !nodes.includes(node));

@@ -5,9 +5,9 @@ import {
   noLeader,
   noSpare,
   skipped,
-  type RequestOutcome,
   type Context,
   type Nemesis,
+  type RequestOutcome,
   type Resolution,
   type View,
 } from './nemesis.ts';
@@ -51,7 +51,10 @@ export const membership: Nemesis<Change> = {
     if (joining.length === 0 && fault.change !== 'remove' && fault.change !== 'demote') return noSpare;
     if (leaving.length - joining.length >= view.voters.length)
       return skipped('no-voter-left', 'no voter would be left');
-    const resolved: Resolution = { kind: 'resolved', nodes: [...leaving, ...joining], rules: [] };
+    const remark = target !== fault.target && {
+      remark: `the leader ${seed} is never removed, so a follower takes its place`,
+    };
+    const resolved: Resolution = { kind: 'resolved', nodes: [...leaving, ...joining], rules: [], ...remark };
     const isJoint = leaving.length + joining.length > 1;
     // A store's later removals rely on its earlier additions, so the operator waits for the election instead.
     if (view.leader === null) return view.memberLimits === undefined || isJoint ? noLeader : resolved;
@@ -127,9 +130,9 @@ function splitTargets({ change }: Change, nodes: readonly NodeId[]): ChangeTarge
   }
 }
 
-function editFor({ change }: Change, leaving: readonly NodeId[], joining: readonly NodeId[]): Edit {
+function editFor({ change, learner }: Change, leaving: readonly NodeId[], joining: readonly NodeId[]): Edit {
   const role = change === 'demote' ? 'learner' : 'outside';
-  return new Map([...editOf(leaving, role), ...editOf(joining, 'voter')]);
+  return new Map([...editOf(leaving, role), ...editOf(joining, learner === true ? 'learner' : 'voter')]);
 }
 
 /**

@@ -13,7 +13,8 @@ const pollIntervalMs = 20;
 const onMessage = linkFault<Message>({
   resolve(fault, view, random) {
     // A triggered step cannot wait for the first status of a node that has just restarted.
-    const known = view.running.filter((node) => view.event === undefined || view.status(node) !== undefined);
+    const mayWait = view.event === undefined && fault.upTo === undefined;
+    const known = view.running.filter((node) => mayWait || view.status(node) !== undefined);
     const ends = missingFeature(view, known, 'rpc') ?? resolveEnds(fault, view, random);
     if ('reason' in ends) return ends;
     const { nodes, others } = ends;

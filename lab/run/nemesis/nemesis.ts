@@ -4,9 +4,9 @@
  */
 import type { Random } from '@raft-lab/workloads';
 import type { MemberLimits } from '../../cluster/cluster.ts';
-import type { Membership, Status, NodeId } from '../../formats/history/history.ts';
-import type { LinkRule, Links } from '../../network/links.ts';
+import type { Membership, NodeId, Status } from '../../formats/history/history.ts';
 import type { CorruptFault, DiskFailure, Fault, ProtocolEvent } from '../../formats/plan/plan.ts';
+import type { LinkRule, Links } from '../../network/links.ts';
 import type { Edit } from './edit.ts';
 
 /** The state of the cluster, from which a nemesis chooses its target nodes. */
@@ -144,7 +144,13 @@ export const noOtherSide = skipped('no-other-side', 'no node is left on the othe
 
 /** The nodes and link rules that a fault will affect, or the reason why the fault is skipped. */
 export type Resolution =
-  | { readonly kind: 'resolved'; readonly nodes: readonly NodeId[]; readonly rules: readonly LinkRule[] }
+  | {
+      readonly kind: 'resolved';
+      readonly nodes: readonly NodeId[];
+      readonly rules: readonly LinkRule[];
+      /** Set if these are not the nodes that the target asked for. */
+      readonly remark?: string;
+    }
   | Skip;
 
 export interface ResolvedFault<F extends Fault = Fault> {

@@ -1,5 +1,6 @@
 /** The host that runs a node in processes or containers, in real time. */
 import { testNode } from '../../conformance/runner/test-node.ts';
+import { isClientEvent } from '../../formats/history/operations.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { describePosition } from '../../run/describe-position.ts';
 import { Progress } from '../../run/progress.ts';
@@ -48,7 +49,7 @@ async function runPlan(
     plan,
     onEvent(event) {
       progress.see(event);
-      if (event.process === 'nemesis' || event.f === 'phase') position = describePosition(plan, progress);
+      if (!isClientEvent(event)) position = describePosition(plan, progress, event.time);
       context.onProgress?.(`${position} (${countOf(progress.counts.ok, 'operation')})`);
     },
   });

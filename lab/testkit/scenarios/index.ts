@@ -1,31 +1,35 @@
-import type { Round } from '../../formats/plan/generate/rounds/round.ts';
-import * as rounds from '../../formats/plan/generate/rounds/scenarios.ts';
+import * as readyMade from '../../formats/plan/generate/scenarios/ready-made.ts';
+import type { ScenarioSource } from '../../formats/plan/generate/scenarios/source.ts';
 import type { Scenario } from '../scenario.ts';
-import { partitionDuringSnapshotInstall } from './partition-during-snapshot-install.ts';
-import { RoundPlayer } from './play-round.ts';
+import { runOf } from '../start-cluster.ts';
 
-function scenarioOf(round: Round, catches: string, fields: Partial<Scenario> = {}): Scenario {
+function scenarioOf(source: ScenarioSource, catches: string, fields: Partial<Scenario> = {}): Scenario {
+  const name = source.name.replace(/.*\//, '');
   return {
-    name: round.name,
+    name,
     nodes: 3,
     catches,
-    run: (cluster) => new RoundPlayer(cluster).play(round),
+    run: (cluster) => runOf(cluster).act((driver) => driver.play(name, source.text)),
     ...fields,
   };
 }
 
 /** The ready-made scenarios. Every correct Raft passes them, unless it lacks a feature that one of them needs. */
 export const scenarios = {
-  isolatedLeader: scenarioOf(rounds.isolatedLeader, 'stale-reads'),
-  minorityWrite: scenarioOf(rounds.minorityWrite, 'early-ack'),
-  asymmetricPartition: scenarioOf(rounds.asymmetricPartition, 'denies-appended'),
-  bridge: scenarioOf(rounds.bridge, 'reads-at-followers'),
+  isolatedLeader: scenarioOf(readyMade.isolatedLeader, 'stale-reads'),
+  minorityWrite: scenarioOf(readyMade.minorityWrite, 'early-ack'),
+  asymmetricPartition: scenarioOf(readyMade.asymmetricPartition, 'denies-appended'),
+  bridge: scenarioOf(readyMade.bridge, 'reads-at-followers'),
   partitionDuringMembershipChange: scenarioOf(
-    rounds.partitionDuringMembershipChange(3),
+    readyMade.partitionDuringMembershipChange,
     'commits-with-learners',
     { features: ['membership'] },
   ),
-  partitionDuringSnapshotInstall,
-  restartAll: scenarioOf(rounds.restartAll, 'forgets-log'),
-  staggeredKills: scenarioOf(rounds.staggeredKills(4), 'votes-for-any-log', { nodes: 4 }),
+  partitionDuringSnapshotInstall: scenarioOf(
+    readyMade.partitionDuringSnapshotInstall,
+    'installs-without-restoring',
+    { features: ['snapshot'] },
+  ),
+  restartAll: scenarioOf(readyMade.restartAll, 'forgets-log'),
+  staggeredKills: scenarioOf(readyMade.staggeredKills(4), 'votes-for-any-log', { nodes: 4 }),
 } as const satisfies Record<string, Scenario>;

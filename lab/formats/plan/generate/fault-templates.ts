@@ -1,27 +1,14 @@
 /** The fault templates from which random plans are generated. */
 import type { Random } from '@raft-lab/workloads';
-import {
-  atOnce,
-  changeOf,
-  cuts,
-  isolate,
-  slow,
-  type FaultTemplate,
-  type Change,
-  type Cut,
-  type TemplateStep,
-  type Range,
-} from './fault-template.ts';
 import { faultTraits, type Fault, type FaultKind } from '../plan.ts';
 import {
   changeWithoutNewMajority,
-  deposedDuringChange,
   changeWithoutQuorum,
   concurrentVotes,
+  deposedDuringChange,
   everyNodeDown,
   lateResponses,
   longTail,
-  unreachableNewNode,
   removedWhileIsolated,
   retriesAtNextLeader,
   shiftingMajorities,
@@ -29,9 +16,20 @@ import {
   unflushedLeader,
   unflushedSnapshots,
   unflushedVotes,
+  unreachableNewNode,
 } from './combinations.ts';
-import { templateOf } from './rounds/round.ts';
-import * as scenarios from './rounds/scenarios.ts';
+import {
+  atOnce,
+  changeOf,
+  cuts,
+  isolate,
+  slow,
+  type Change,
+  type Cut,
+  type FaultTemplate,
+  type Range,
+  type TemplateStep,
+} from './fault-template.ts';
 
 const bytesLost: readonly Cut[] = ['black-hole', 'hold'];
 
@@ -107,8 +105,8 @@ const lost = (kind: 'lost-answers' | 'lost-requests', generateFault = someNode):
  * exceeds the time limit for recovery. A shorter isolation would not show whether the next leader completes
  * the change.
  */
-export const longCutMs = 6_500;
-export const longIsolation = single(
+const longCutMs = 6_500;
+const longIsolation = single(
   'partition',
   3,
   [longCutMs, longCutMs],
@@ -120,15 +118,35 @@ export const longCuts: readonly FaultTemplate[] = [
   longIsolation,
 ];
 
-export const removedLeader: FaultTemplate = {
+const removedLeader: FaultTemplate = {
   ...changed('remove', 'leader', 3),
   lane: 'hard',
   deposes: true,
 };
 
-/** The round for three nodes needs no partition, and suits larger clusters too. */
+const killInRound = (target: string, afterMs: number, forMs: number): TemplateStep => ({
+  fault: { kind: 'kill', target },
+  next: [],
+  round: 'staggered-kills',
+  afterMs,
+  forMs,
+});
+
+/** A follower is killed before a write, and the others after it. It restarts first, and must not be elected (Raft §5.4.1). */
 export const staggeredKills: FaultTemplate = {
-  ...templateOf(scenarios.staggeredKills(3)),
+  lane: 'hard',
+  kinds: ['kill'],
+  nodesMin: 3,
+  deposes: true,
+  generate: () => [
+    { as: 'short', ...killInRound('followers:1', 0, 700), next: [{ until: 'write', ms: 300 }] },
+    killInRound('leader', 300, 2_400),
+    {
+      as: 'rest',
+      ...killInRound('all', 300, 800),
+      next: [{ ends: ['short'] }, { ends: ['rest'] }, { ms: 1_600 }],
+    },
+  ],
   combination: { name: 'staggered kills', reports: ['jgroups-extras/jgroups-raft#251, 2024'] },
   gapMs: 400,
 };

@@ -1,10 +1,20 @@
 import { seededRandom } from '@raft-lab/workloads';
+import { changesOf } from '../needs-of-fault.ts';
+import {
+  numberedNodes,
+  type CoverageNeed,
+  type Fault,
+  type FaultKind,
+  type Plan,
+  type Step,
+  type WorkloadName,
+} from '../plan.ts';
 import { votersMax, type FaultTemplate, type TemplateStep } from './fault-template.ts';
 import { faultTemplates, staggeredKills } from './fault-templates.ts';
+import type { ScenarioLimits } from './scenarios/chooser.ts';
+import { allAbilities, type Abilities } from './scenarios/source.ts';
+import { durationMsMin, withDefaultScenarios } from './scenarios/with-scenarios.ts';
 import { scheduleTemplates, type ScheduledTemplate } from './schedule-templates.ts';
-import { defaultSchedule } from './default-schedule.ts';
-import { changesOf } from '../needs-of-fault.ts';
-import type { CoverageNeed, Fault, FaultKind, Plan, Step, WorkloadName } from '../plan.ts';
 
 export { shiftedBy } from './schedule-templates.ts';
 
@@ -31,7 +41,7 @@ export interface PlanOptions {
   readonly operationsPerSecondMin?: number;
   /** Whether the plan may kill the nodes one after another, which leaves logs of different lengths. Default true. */
   readonly staggersKills?: boolean;
-  /** Whether a long plan has the rounds of a default run, instead of only random faults. Default false. */
+  /** Whether a long plan has the scenarios of a default run, instead of only random faults. Default false. */
   readonly hasRounds?: boolean;
   /**
    * The fault kinds that must occur for the run to pass, even if the schedule has no time for them. The
@@ -39,16 +49,16 @@ export interface PlanOptions {
    * timeout, it has all of `kinds` that the cluster size allows.
    */
   readonly requiredKinds?: readonly FaultKind[];
-  /** The faults that `requestedPlan` adds for an unmodified store. They are not among `kinds`. */
-  readonly storeRounds?: StoreRounds;
-}
-
-export interface StoreRounds {
-  /** `membership`, `fall-behind` or both. */
-  readonly kinds: readonly FaultKind[];
-  readonly hasSpares: boolean;
-  /** Whether the store lists its members. */
-  readonly lists: boolean;
+  /** Set for a store with an adapter. */
+  readonly abilities?: Abilities;
+  /** The kinds of fault that a store gets only in scenarios, never at random times. They are not among `kinds`. */
+  readonly storeRounds?: {
+    readonly kinds: readonly FaultKind[];
+    /** @deprecated Use `abilities`. */
+    readonly hasSpares?: boolean;
+    /** @deprecated Use `abilities`. */
+    readonly lists?: boolean;
+  };
 }
 
 export type Times = Pick<Plan, 'heartbeatMs' | 'electionMs'>;
@@ -74,7 +84,7 @@ const snapshotEntries = 100;
 /** Generates a plan. The same options always produce an identical plan. */
 export function generatePlan(options: PlanOptions): Plan {
   const { seed, durationMs, times = defaultTimes } = options;
-  const names = Array.from({ length: options.nodes + 1 }, (_, i) => `n${i + 1}`);
+  const names = numberedNodes(options.nodes + 1);
   const voters = names.slice(0, options.nodes);
   const nodes = hasSpare(options) ? names : voters;
   const { requiredKinds = slowdownOf(options) === 1 ? [] : possibleKinds(options) } = options;
@@ -85,10 +95,9 @@ export function generatePlan(options: PlanOptions): Plan {
     isApplicable: applicableWith(options),
     slowdown: slowdownOf(options),
   };
-  const scheduled =
-    options.hasRounds === true ? defaultSchedule(timing, options.nodes) : scheduleTemplates(timing);
+  const scheduled = hasScenarios(options) ? [] : scheduleTemplates(timing);
   const schedule = scheduleOf(scheduled.map(({ steps }) => steps));
-  return {
+  const plan: Plan = {
     version: 1,
     seed,
     nodes,
@@ -106,7 +115,31 @@ export function generatePlan(options: PlanOptions): Plan {
       keys: options.keys ?? keysByDefault,
     },
     schedule,
-    coverage: coverageNeeds(schedule, scheduled, options, requiredKinds),
+    coverage: coverageNeeds(schedule, scheduled, options, hasScenarios(options) ? [] : requiredKinds),
+  };
+  return hasScenarios(options) ? withDefaultScenarios(plan, scenarioLimitsOf(options)) : plan;
+}
+
+/** Returns whether the plan consists of scenarios instead of random faults. */
+export function hasScenarios({ hasRounds, durationMs, nodes, kinds }: PlanOptions): boolean {
+  return hasRounds === true && durationMs >= durationMsMin && nodes >= 3 && kinds.includes('partition');
+}
+
+export function scenarioLimitsOf(options: PlanOptions): ScenarioLimits {
+  const {
+    nodes,
+    kinds,
+    storeRounds,
+    times = defaultTimes,
+    changesJointly = true,
+    abilities = allAbilities,
+  } = options;
+  return {
+    nodes,
+    kinds: [...kinds, ...(storeRounds?.kinds ?? [])],
+    timeoutMs: times.electionMs[1],
+    changesJointly,
+    abilities: { ...abilities, spares: abilities.spares && nodes < votersMax },
   };
 }
 
@@ -142,11 +175,11 @@ function isJointChange(fault: Fault): boolean {
  * Merges the steps of several templates into one chronological schedule. References between the steps of a
  * template (`like:NAME`) are rewritten to step ids.
  */
-export function scheduleOf(scheduled: readonly (readonly TemplateStep[])[], idPrefix = 's'): Step[] {
+export function scheduleOf(scheduled: readonly (readonly TemplateStep[])[]): Step[] {
   return scheduled
     .flatMap((steps, group) => steps.map((templateStep) => ({ ...templateStep, group })))
     .sort((a, b) => a.afterMs - b.afterMs)
-    .map((templateStep, i) => ({ ...templateStep, id: `${idPrefix}${i + 1}` }))
+    .map((templateStep, i) => ({ ...templateStep, id: `s${i + 1}` }))
     .map(({ group, as: _name, ...step }, _, all): Step => {
       const idOf = (name: string) =>
         all.find((other) => other.group === group && other.as === name)?.id ?? name;
@@ -179,10 +212,7 @@ function coverageNeeds(
 ): CoverageNeed[] {
   const deposed = scheduled.filter(({ template }) => template.deposes).length;
   const kinds = new Set(
-    [...schedule.map(({ fault }) => fault.kind), ...requiredKinds]
-      // Messages may not be captured.
-      .filter((kind) => kind !== 'message')
-      .map((kind) => `fault:${kind}`),
+    [...schedule.map(({ fault }) => fault.kind), ...requiredKinds].map((kind) => `fault:${kind}`),
   );
   // Require a membership change to succeed only if it runs alone. Other faults at the same time can prevent
   // the change.

@@ -3,14 +3,19 @@
  * requested.
  */
 import { usage } from '../../../support/lab-error.ts';
-import { durationMsMin } from './default-schedule.ts';
-import { votersMax } from './fault-template.ts';
-import { generatePlan, possibleKinds, type PlanOptions } from './generate-plan.ts';
 import { defaultWorkload, storageKinds, type Plan } from '../plan.ts';
+import { votersMax } from './fault-template.ts';
+import {
+  generatePlan,
+  hasScenarios,
+  possibleKinds,
+  scenarioLimitsOf,
+  type PlanOptions,
+} from './generate-plan.ts';
 import { withQuietSteps } from './quiet-steps.ts';
+import { durationMsMin, withScenariosFor } from './scenarios/with-scenarios.ts';
 import { defaultDurationMs, shortPlanRemark } from './short-plan.ts';
 import { withStorageSteps } from './storage-steps.ts';
-import { withStoreRounds } from './store-rounds.ts';
 
 interface Request {
   /** Whether the user listed fault kinds explicitly instead of using `all`. */
@@ -50,9 +55,9 @@ export function requestedPlan(
     notes.push(isRequired ? `${remark} This run can only fail or be inconclusive.` : remark);
   const { kinds, storeRounds } = wanted;
   const usual = withStorageSteps(withQuietSteps(plan), [...kinds, ...(storeRounds?.kinds ?? [])]);
-  if (storeRounds === undefined) return { plan: usual, notes };
-  if (hasNemesisOption || options.durationMs >= durationMsMin)
-    return { plan: withStoreRounds(usual, storeRounds, kinds), notes };
+  if (storeRounds === undefined || hasScenarios(options)) return { plan: usual, notes };
+  if (hasNemesisOption)
+    return { plan: withScenariosFor(storeRounds.kinds, usual, scenarioLimitsOf(options)), notes };
   notes.push(
     `A run of less than ${durationMsMin / 1_000} s has no ${storeRounds.kinds.join(' and no ')}, unless you select that with --nemesis.`,
   );

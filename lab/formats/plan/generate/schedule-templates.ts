@@ -1,8 +1,8 @@
 /** Chooses the fault templates of a generated plan, and assigns their start times. */
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
+import { faultTraits, type FaultKind } from '../plan.ts';
 import type { FaultTemplate, TemplateStep } from './fault-template.ts';
 import { faultTemplates, lastChange, longCuts } from './fault-templates.ts';
-import { faultTraits, type FaultKind } from '../plan.ts';
 
 /** Clients run for this long before the first fault. */
 const quietMs = 1_000;
@@ -23,25 +23,21 @@ const longFromMs = 40_000;
  */
 const moderateSlowdown = 2;
 
-export interface ScheduleOptions {
+interface ScheduleOptions {
   readonly seed: number;
   readonly durationMs: number;
   readonly isApplicable: (template: FaultTemplate) => boolean;
   /** The factor by which all times in the templates are multiplied. */
   readonly slowdown: number;
-  /** When the first template may start. */
-  readonly fromMs?: number;
-  /** Whether a long run ends with a permanent change and a long isolation. Default true. */
-  readonly hasEnding?: boolean;
 }
 
 /** Returns the scheduled templates. All of them end within the duration. */
 export function scheduleTemplates(options: ScheduleOptions): ScheduledTemplate[] {
-  const { seed, durationMs, isApplicable, slowdown, hasEnding = true } = options;
+  const { seed, durationMs, isApplicable, slowdown } = options;
   const applicable = faultTemplates.filter(isApplicable);
   // A long run ends with a permanent membership change and a long isolation of the leader. On a slow system
   // these take longer, so the run must be longer too, to leave time for other faults.
-  const isLong = hasEnding && durationMs >= longFromMs * Math.max(1, slowdown / moderateSlowdown);
+  const isLong = durationMs >= longFromMs * Math.max(1, slowdown / moderateSlowdown);
   const usual = scheduleLanes(applicable, isLong, options);
   if (slowdown <= moderateSlowdown) return usual;
   // On a slow system, just a few combined faults would fill the whole run. So also build a schedule with
@@ -61,7 +57,7 @@ function kindCount(scheduled: readonly ScheduledTemplate[]): number {
 }
 
 /** Returns the first template of each fault kind, shortest first. */
-export function oneOfEachKind(singles: readonly FaultTemplate[], seed: number): FaultTemplate[] {
+function oneOfEachKind(singles: readonly FaultTemplate[], seed: number): FaultTemplate[] {
   const byKind = new Map<FaultKind, FaultTemplate>();
   for (const template of singles) if (!byKind.has(template.kinds[0])) byKind.set(template.kinds[0], template);
   const lengthMs = (template: FaultTemplate): number =>
@@ -75,7 +71,7 @@ function scheduleLanes(
   isLong: boolean,
   options: ScheduleOptions,
 ): ScheduledTemplate[] {
-  const { seed, durationMs, isApplicable, slowdown, fromMs: firstMs = quietMs } = options;
+  const { seed, durationMs, isApplicable, slowdown } = options;
   const random = seededRandom(forkSeed(seed, 'schedule'));
   const slowed = slowedBy(slowdown);
   const applicable = candidates.map(slowed);
@@ -84,12 +80,12 @@ function scheduleLanes(
   const lasting = isLong && isApplicable(lastChange);
   const untilMs = Math.min(durationMs, ...ending.map(({ fromMs }) => fromMs - hardGapMs[1]));
   const changesUntilMs = untilMs - (lasting ? Math.ceil(lastChangeMs * slowdown) : 0);
-  const hard = fillLane(applicable, 'hard', hardGapMs, [firstMs, changesUntilMs], random);
+  const hard = fillLane(applicable, 'hard', hardGapMs, [quietMs, changesUntilMs], random);
   const reserved = hard.filter(({ template }) => template.combination !== undefined);
   return [
     ...hard,
-    ...fillLane(applicable, 'soft', softGapMs, [firstMs, untilMs], random, reserved),
-    ...fillLane(applicable, 'membership', changeGapMs, [firstMs, changesUntilMs], random, reserved),
+    ...fillLane(applicable, 'soft', softGapMs, [quietMs, untilMs], random, reserved),
+    ...fillLane(applicable, 'membership', changeGapMs, [quietMs, changesUntilMs], random, reserved),
     ...(lasting ? [startingAt(changesUntilMs, slowed(lastChange), random)] : []),
     ...ending,
   ];
@@ -98,7 +94,7 @@ function scheduleLanes(
 /**
  * Returns a function that multiplies all times of a template by `factor`, within the limits of a valid plan.
  */
-export function slowedBy(factor: number): (template: FaultTemplate) => FaultTemplate {
+function slowedBy(factor: number): (template: FaultTemplate) => FaultTemplate {
   const slow = (ms: number): number => Math.round(ms * factor);
   const slowStep = (templateStep: TemplateStep): TemplateStep => ({
     ...templateStep,
@@ -131,7 +127,7 @@ export interface ScheduledTemplate {
   readonly toMs: number;
 }
 
-export function startingAt(
+function startingAt(
   atMs: number,
   template: FaultTemplate,
   random: Random,

@@ -1,6 +1,6 @@
 /** Checks whether a run is long enough for the requested fault kinds, and finds a duration that is. */
-import { generatePlan, possibleKinds, slowdownOf, type PlanOptions } from './generate-plan.ts';
 import { durationMsMax, type FaultKind } from '../plan.ts';
+import { generatePlan, hasScenarios, possibleKinds, slowdownOf, type PlanOptions } from './generate-plan.ts';
 
 /** A suggested duration must work for this many seeds, since the next run may use a different seed. */
 const seedsTried = 20;
@@ -8,6 +8,8 @@ const kindsNamedMax = 4;
 
 /** Returns the requested fault kinds that this cluster allows, but for which the plan has no time. */
 function missingKinds(options: PlanOptions): FaultKind[] {
+  // Scenarios take the time that they need.
+  if (hasScenarios(options)) return [];
   const planned = new Set(generatePlan(options).schedule.map(({ fault }) => fault.kind));
   return possibleKinds(options).filter((kind) => !planned.has(kind));
 }

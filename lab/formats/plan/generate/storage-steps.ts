@@ -68,7 +68,8 @@ function nextGap({ schedule, durationMs }: Plan, fromMs: number): number {
   let freeMs = fromMs;
   for (const [at, { afterMs, forMs, round }] of schedule.entries()) {
     const isInRound = round !== undefined && round === schedule[at - 1]?.round;
-    if (afterMs >= freeMs + gapMsMin && !isInRound) break;
+    // A round waits for all earlier faults, so it needs no gap.
+    if (afterMs >= freeMs + (round === undefined ? gapMsMin : 0) && !isInRound) break;
     freeMs = Math.max(freeMs, afterMs + forMs);
   }
   return Math.min(freeMs, durationMs - 1);

@@ -1,0 +1,126 @@
+import { nodesMax, restartsNodes, type FaultKind } from '../../plan.ts';
+import { compileScenario, type CompiledScenario } from '../../scenario/compile.ts';
+import { namedSpares } from '../../scenario/scenario-file.ts';
+import type { Alternatives } from './catalogue.ts';
+import type { Abilities, ScenarioSource } from './source.ts';
+
+export interface ScenarioLimits {
+  /** The number of voters. */
+  readonly nodes: number;
+  readonly kinds: readonly FaultKind[];
+  readonly timeoutMs: number;
+  readonly changesJointly: boolean;
+  readonly abilities: Abilities;
+}
+
+const withoutAbility: Readonly<Record<keyof Abilities, string>> = {
+  contract: 'only the node contract requires this',
+  capture: 'the messages are not captured',
+  spares: 'the cluster has no spare node',
+  learners: 'the adapter has no learners',
+  rejoin: 'a removed node may not rejoin',
+  list: 'the adapter does not list the members',
+};
+
+/** Each further node has links to all others, even before it starts. */
+const sparesMax = 8;
+
+/** What actions usually take, in milliseconds. An election takes about one timeout more. */
+const usualMs = { action: 10, restart: 500, 'fall-behind': 1_000 };
+
+/** Collects the scenarios that a cluster can run. */
+export class Chooser {
+  readonly chosen: CompiledScenario[] = [];
+  /** The estimated time of the chosen scenarios. */
+  lengthMs = 0;
+  /** The spare nodes that they need. */
+  spares = 0;
+  readonly #limits: ScenarioLimits;
+  readonly #counts = new Map<string, number>();
+
+  constructor(limits: ScenarioLimits) {
+    this.#limits = limits;
+  }
+
+  has({ name }: ScenarioSource): boolean {
+    return this.#counts.has(name);
+  }
+
+  /** Takes the first alternative that can run. If there is none, returns why the first cannot. */
+  take(alternatives: Alternatives, isCore = false): string | undefined {
+    let firstReason: string | undefined;
+    for (const source of alternatives) {
+      const compiled = this.compile(source);
+      const reason = this.#whyImpossible(source, compiled);
+      firstReason ??= reason;
+      if (reason !== undefined) continue;
+      this.chosen.push({ ...compiled, scenario: { ...compiled.scenario, ...(isCore && { isCore }) } });
+      this.#counts.set(source.name, (this.#counts.get(source.name) ?? 0) + 1);
+      this.spares = this.#sparesWith(compiled);
+      this.lengthMs += this.#estimateMs(compiled);
+      return undefined;
+    }
+    return firstReason;
+  }
+
+  compile({ name, text }: ScenarioSource): CompiledScenario {
+    const count = this.#counts.get(name);
+    return compileScenario(text, {
+      ...this.#limits,
+      name: count === undefined ? name : `${name}-${count + 1}`,
+      idPrefix: `r${this.chosen.length + 1}.`,
+    });
+  }
+
+  #whyImpossible(
+    { nodesMin = 3, needs = [] }: ScenarioSource,
+    compiled: CompiledScenario,
+  ): string | undefined {
+    const { nodes, kinds, changesJointly, abilities } = this.#limits;
+    const { scenario, steps } = compiled;
+    const faults = steps.map(({ fault }) => fault);
+    const absent = faults.find(({ kind }) => kind !== 'message' && !kinds.includes(kind));
+    const changes = faults.filter((fault) => fault.kind === 'membership');
+    const demotes = changes.some(({ change }) => change === 'demote');
+    const implied = {
+      capture: scenario.features.includes('rpc'),
+      spares: namedSpares(scenario) > 0,
+      learners: demotes || changes.some(({ learner }) => learner),
+      rejoin: demotes,
+    };
+    const lacking = [
+      ...needs,
+      ...(Object.keys(implied) as (keyof typeof implied)[]).filter((name) => implied[name]),
+    ].find((name) => !abilities[name]);
+    if (absent !== undefined) return `the run has no fault of the kind ${absent.kind}`;
+    if (lacking !== undefined) return withoutAbility[lacking];
+    if (!changesJointly && scenario.features.includes('joint'))
+      return 'an adapter changes one voter at a time';
+    if (nodes < nodesMin) return `the cluster has fewer than ${nodesMin} nodes`;
+    return this.#sparesWith(compiled) > Math.min(sparesMax, nodesMax - nodes)
+      ? 'no spare node is left'
+      : undefined;
+  }
+
+  /** If no node can rejoin, each that is added, or that replaces a removed one, must be new. */
+  #sparesWith({ scenario, steps }: CompiledScenario): number {
+    if (this.#limits.abilities.rejoin) return Math.max(this.spares, namedSpares(scenario));
+    const removals = steps.filter(({ fault }) => fault.kind === 'membership' && fault.change === 'remove');
+    return this.spares + Math.max(namedSpares(scenario), removals.length);
+  }
+
+  #estimateMs({ scenario: { actions }, steps }: CompiledScenario): number {
+    const { timeoutMs } = this.#limits;
+    const ofActions = actions.map((action) =>
+      action.kind === 'sleep'
+        ? action.ms
+        : action.kind === 'wait' || action.kind === 'perform'
+          ? timeoutMs / 2
+          : usualMs.action,
+    );
+    const ofFaults = steps.map(({ fault }) =>
+      restartsNodes(fault) ? usualMs.restart : fault.kind === 'fall-behind' ? usualMs[fault.kind] : 0,
+    );
+    return [...ofActions, ...ofFaults].reduce((sum, ms) => sum + ms, timeoutMs / 2);
+  }
+}

@@ -1,0 +1,101 @@
+/** Puts the built-in scenarios into a plan. */
+import { forkSeed, seededRandom } from '@raft-lab/workloads';
+import { durationMsMax, faultTraits, numberedNodes, type FaultKind, type Plan } from '../../plan.ts';
+import { coreScenarios, furtherScenarios, longOutage, shuffledPairs } from './catalogue.ts';
+import { Chooser, type ScenarioLimits } from './chooser.ts';
+
+/** A shorter plan has only random faults, and needs its time to have every kind. */
+export const durationMsMin = 45_000;
+
+/** Five consecutive seeds have all the further scenarios. */
+const furtherPerRun = Math.ceil(furtherScenarios.length / 5);
+/** The seed chooses at least this many generated scenarios, even if the core has used up the time. */
+const pairsMin = 2;
+/** Keeps the plan of a whole day within the size limit of a file. */
+const scenariosMax = 5_000;
+
+/** Without these, no scenario can make a node decisive. */
+const scenarioKinds: readonly FaultKind[] = ['partition', 'latency', 'bandwidth', 'rest'];
+
+/** Returns the default plan: the whole core, however long it takes, and what the seed chooses for the time left. */
+export function withDefaultScenarios(plan: Plan, limits: ScenarioLimits): Plan {
+  const { nodes, abilities } = limits;
+  const chooser = new Chooser(limits);
+  const omittedScenarios = coreScenarios(nodes, abilities).flatMap((alternatives) => {
+    const reason = chooser.take(alternatives, true);
+    return reason === undefined ? [] : { name: alternatives[0]?.name ?? '', reason };
+  });
+  const random = seededRandom(forkSeed(plan.seed, 'scenarios'));
+  const hasTime = (): boolean =>
+    chooser.lengthMs + plan.recoverWithinMs < plan.durationMs && chooser.chosen.length < scenariosMax;
+  let pairs = 0;
+  for (let turn = 0; turn === 0 || hasTime(); turn += 1) {
+    const first = ((plan.seed + turn) * furtherPerRun) % furtherScenarios.length;
+    for (const source of [...furtherScenarios, ...furtherScenarios].slice(first, first + furtherPerRun))
+      chooser.take([source]);
+    for (const alternatives of shuffledPairs(nodes, abilities, random)) {
+      const newFirst = alternatives.toSorted((a, b) => Number(chooser.has(a)) - Number(chooser.has(b)));
+      if ((pairs < pairsMin || hasTime()) && chooser.take(newFirst) === undefined) pairs += 1;
+    }
+  }
+  chooser.take([longOutage(plan.recoverWithinMs)], true);
+  const { coverage, ...filled } = withChosen(plan, chooser, 0, plan.durationMs - 1);
+  return {
+    ...filled,
+    ...(omittedScenarios.length > 0 && { omittedScenarios }),
+    coverage: [...coverage, { name: 'elections', atLeast: 3 }],
+  };
+}
+
+/** Ends a store's plan with the core's generated scenarios for those of its faults that cannot come at random times. */
+export function withScenariosFor(wanted: readonly FaultKind[], plan: Plan, limits: ScenarioLimits): Plan {
+  const chooser = new Chooser({ ...limits, kinds: [...limits.kinds, ...scenarioKinds] });
+  for (const alternatives of coreScenarios(limits.nodes, limits.abilities))
+    chooser.take(
+      alternatives.filter((source) =>
+        chooser.compile(source).steps.some(({ fault }) => wanted.includes(fault.kind)),
+      ),
+      true,
+    );
+  const fromMs = Math.min(plan.durationMs, durationMsMax - chooser.chosen.length);
+  const durationMs = fromMs + chooser.chosen.length;
+  return { ...withChosen(plan, chooser, fromMs, durationMs), durationMs };
+}
+
+/** The coverage that a plan requires if it has a fault of the kind. */
+const needsOfKind: Readonly<Partial<Record<FaultKind, readonly string[]>>> = {
+  partition: ['fault:partition'],
+  kill: ['fault:kill'],
+  'power-cut': ['fault:power-cut'],
+  membership: ['change:add', 'change:remove'],
+  'fall-behind': ['snapshot-installs'],
+};
+
+/** A scenario takes as long as it needs. The times only give it a place in the schedule. */
+function withChosen(plan: Plan, { chosen, spares }: Chooser, fromMs: number, toMs: number): Plan {
+  const startOf = (at: number): number => fromMs + Math.floor((at * (toMs - fromMs)) / chosen.length);
+  const added = chosen.flatMap(({ steps }, at) =>
+    steps.map((step) => ({
+      ...step,
+      afterMs: startOf(at),
+      forMs: Math.min(startOf(at + 1) - startOf(at), faultTraits[step.fault.kind].forMsMax ?? Infinity),
+    })),
+  );
+  const needs = new Set(added.flatMap(({ fault }) => needsOfKind[fault.kind] ?? []));
+  const size = Math.max(plan.nodes.length, plan.voters.length + spares);
+  return {
+    ...plan,
+    nodes: numberedNodes(size),
+    // Two clients are pinned to each node, and are idle while it is no member.
+    workload: {
+      ...plan.workload,
+      concurrency: Math.min(1_000, plan.workload.concurrency + 2 * (size - plan.nodes.length)),
+    },
+    schedule: [...plan.schedule, ...added],
+    scenarios: chosen.map(({ scenario }) => scenario),
+    coverage: [
+      ...plan.coverage.filter(({ name }) => !needs.has(name)),
+      ...[...needs].map((name) => ({ name, atLeast: 1 })),
+    ],
+  };
+}

@@ -1,0 +1,105 @@
+/** The lines of a scenario that inject a fault. Each reads the rest of its line. */
+import { parseJson } from '../../../support/parse-json.ts';
+import { faultKinds, faultSchema, messageEffectSchema, runsAlone, type Fault } from '../plan.ts';
+import { LineError, type Line } from './line.ts';
+
+type Verb = (line: Line) => Record<string, unknown>;
+
+const onNodes =
+  (kind: Fault['kind'], fields = {}): Verb =>
+  (line) => ({ kind, target: line.nodes(), ...fields });
+
+function cutOf(line: Line, usual = 'black-hole'): string {
+  return line.has('by') ? line.oneOf(['close', 'black-hole', 'hold']) : usual;
+}
+
+/** Reads `-> NODES`. A fault's target cannot be all nodes if it needs another side. */
+function directed(from: string, line: Line): Record<string, string> {
+  line.oneOf(['->']);
+  const to = line.nodes();
+  if (from === 'all') return { target: to, direction: 'inbound' };
+  return { target: from, direction: 'outbound', ...(to !== 'all' && { others: to }) };
+}
+
+const messagesMax = 1_000;
+
+const onMessages =
+  (how: string): Verb =>
+  (line) => {
+    const upTo = line.startsWithNumber ? line.count(messagesMax) : messagesMax;
+    const of = line.oneOf(messageEffectSchema.shape.of.options);
+    return {
+      kind: 'message',
+      how,
+      upTo,
+      of,
+      ...(line.has('entries') && { entries: true }),
+      ...(line.has('responses') && { answer: true }),
+      target: line.has('from') ? line.nodes() : 'all',
+      ...(line.has('to') && { others: line.nodes() }),
+    };
+  };
+
+const anyFault: Verb = (line) => {
+  const fields: Record<string, unknown> = {
+    kind: line.oneOf(faultKinds, 'a kind of fault (docs/plan.md)'),
+    target: line.nodes(),
+  };
+  while (line.peek(1) === '=') {
+    const name = line.text('a field');
+    line.oneOf(['=']);
+    const value = name === 'others' ? line.nodes() : line.text(`the value of ${name}`);
+    fields[name] = parseJson(value) ?? value;
+  }
+  return fields;
+};
+
+const verbs = {
+  kill: onNodes('kill'),
+  pause: onNodes('pause'),
+  'power-cut': onNodes('power-cut'),
+  'stall-disk': onNodes('stalled-disk'),
+  snapshot: onNodes('snapshot'),
+  transfer: onNodes('transfer'),
+  add: onNodes('membership', { change: 'add' }),
+  'add-learner': onNodes('membership', { change: 'add', learner: true }),
+  promote: onNodes('membership', { change: 'add' }),
+  demote: onNodes('membership', { change: 'demote' }),
+  remove: onNodes('membership', { change: 'remove' }),
+  'stop-clients': () => ({ kind: 'rest', target: 'all' }),
+  'fall-behind': (line) => ({ kind: 'fall-behind', target: line.nodes(), cut: cutOf(line, 'close') }),
+  isolate: (line) => ({
+    kind: 'partition',
+    shape: 'isolate',
+    target: line.nodes(),
+    ...(line.has('from') && { others: line.nodes() }),
+    cut: cutOf(line),
+  }),
+  cut: (line) => ({ kind: 'partition', shape: 'one-way', ...directed(line.nodes(), line), cut: cutOf(line) }),
+  delay(line) {
+    const target = line.nodes();
+    const ends = line.peek() === '->' ? directed(target, line) : { target };
+    line.oneOf(['by']);
+    return { kind: 'latency', ...ends, latencyMs: line.durationMs(), jitterMs: 0 };
+  },
+  drop: onMessages('lose'),
+  hold: onMessages('hold'),
+  repeat: onMessages('repeat'),
+  inject: anyFault,
+} satisfies Record<string, Verb>;
+
+export type FaultVerb = keyof typeof verbs;
+export const faultVerbs = Object.keys(verbs) as FaultVerb[];
+
+export function readFault(verb: FaultVerb, line: Line): Fault {
+  const read = faultSchema.safeParse(verbs[verb](line));
+  if (!read.success) {
+    const [issue] = read.error.issues;
+    throw new LineError(`${[...(issue?.path ?? []), issue?.message].join(': ')} (docs/plan.md)`);
+  }
+  if (runsAlone(read.data))
+    throw new LineError(`${read.data.kind} must run alone, so only a plan can have it`);
+  if (read.data.kind === 'membership' && verb === 'inject')
+    throw new LineError('use add, add-learner, promote, demote or remove');
+  return read.data;
+}

@@ -1,0 +1,78 @@
+/** Tells the nemesis which nodes a fault of a round means. */
+import type { NodeId } from '../../formats/history/history.ts';
+import { affectsLinks, impairsNodes, type Fault, type Step } from '../../formats/plan/plan.ts';
+import type { RunContext } from '../run-context.ts';
+import type { Trigger, Triggers } from '../triggers.ts';
+import { missed, type Miss } from './miss.ts';
+import type { Names } from './names.ts';
+
+export interface AimedFault {
+  readonly fault: Fault;
+  readonly trigger: Trigger;
+}
+
+/**
+ * Replaces a scenario's names by nodes. Returns undefined if they stand for none, like the minority of two voters.
+ * @param writes how many writes a node must miss to need a snapshot
+ */
+export function aimByName(
+  { keeper, observer, cluster }: RunContext,
+  names: Names,
+  planned: Fault,
+  writes: number,
+): AimedFault | Miss | undefined {
+  const known = [...new Set([...keeper.started, ...names.named])];
+  const isOfProcess = impairsNodes(planned) && !affectsLinks(planned);
+  const named =
+    planned.kind === 'rest' && planned.target === 'all' ? keeper.nodes : names.resolve(planned.target);
+  const nodes = isOfProcess ? named.filter((node) => keeper.isThere(node)) : named;
+  const others =
+    'others' in planned && planned.others !== undefined ? names.resolve(planned.others) : undefined;
+  if (named.length === 0 || others?.length === 0) return undefined;
+  if (nodes.length === 0) return missed(`${named.join(', ')} is not running`);
+  const view = {
+    leader: observer.leader,
+    nodes: known,
+    running: [...known, ...nodes],
+    spares: nodes,
+    temporaryMembers: [],
+  };
+  const trigger = { event: names.event, view };
+  const fault = { ...planned, target: nodes.join('+'), ...(others && { others: others.join('+') }) };
+  if (fault.kind === 'fall-behind') return { fault: { writes, ...fault }, trigger };
+  if (fault.kind !== 'membership') return { fault, trigger };
+  const { memberLimits } = cluster;
+  if (fault.change !== 'add' && nodes.some((node) => node === memberLimits?.seed))
+    return missed(
+      `the lab does not remove ${memberLimits?.seed}, because the arguments of the other nodes may name it`,
+    );
+  if (
+    fault.change === 'add'
+      ? memberLimits?.mayJoin(fault.target) === false
+      : fault.change === 'demote' && memberLimits?.rejoins === false
+  )
+    return missed('a removed node may not rejoin; set "rejoin" in the adapter');
+  // The voters are restored after the scenario, because a store may not be able to revert each change.
+  return { fault: { ...fault, stays: true }, trigger };
+}
+
+/**
+ * Leaves the targets of a plan's own round to the nemesis.
+ * @param earlier the round's faults so far. `followers:K` skips the followers that they picked.
+ */
+export function aimByTarget(
+  { observer }: RunContext,
+  names: Names,
+  triggers: Triggers,
+  step: Step,
+  earlier: readonly { readonly step: Step; readonly nodes: readonly NodeId[] }[],
+): AimedFault {
+  const picksFollowers = ({ fault }: Step): boolean => fault.target.startsWith('followers:');
+  const picked = earlier.flatMap((each) => (picksFollowers(each.step) ? each.nodes : []));
+  const view = {
+    event: names.event ?? triggers.defaultEnds(step),
+    leader: observer.leader,
+    ...(picksFollowers(step) && { voters: names.voters.filter((node) => !picked.includes(node)) }),
+  };
+  return { fault: step.fault, trigger: { event: names.event, view } };
+}

@@ -1,0 +1,144 @@
+import { isQuorum } from '../../formats/history/configurations.ts';
+import type { HistoryEvent, LinkRule, NodeId } from '../../formats/history/history.ts';
+import {
+  affectsDisks,
+  blocksNode,
+  durationMsMax,
+  faultTraits,
+  impairsNodes,
+  isRequest,
+  killsNodes,
+  restartsNodes,
+  type Step,
+} from '../../formats/plan/plan.ts';
+import { fallbackId } from '../nemesis/disks.ts';
+import type { RunContext } from '../run-context.ts';
+import { nodeWaitMsMax } from '../step-clock.ts';
+import type { Trigger } from '../triggers.ts';
+import type { AimedFault } from './aim.ts';
+import { missed, unconfirmed, type Miss } from './miss.ts';
+import type { Watch } from './watch.ts';
+
+export type Inject = (step: Step, trigger: Trigger, signal: AbortSignal) => Promise<void>;
+
+interface RoundFault {
+  readonly step: Step;
+  readonly healing: AbortController;
+  over: Promise<void>;
+  state: 'begun' | 'in-force' | 'over';
+  nodes: readonly NodeId[];
+  rules: readonly LinkRule[];
+  miss: Miss | undefined;
+}
+
+/** How long a scenario waits for a request. It may need the scenario's other faults to end. */
+const requestWithinMs = 20_000;
+
+/** Begins and ends the faults of the current round, and follows them in the history. */
+export class RoundFaults {
+  all: RoundFault[] = [];
+  readonly #context: RunContext;
+  readonly #watch: Watch;
+  readonly #inject: Inject;
+
+  constructor(context: RunContext, watch: Watch, inject: Inject) {
+    this.#context = context;
+    this.#watch = watch;
+    this.#inject = inject;
+    context.recorder.onEvent((event) => this.#see(event));
+  }
+
+  get impairsNodes(): boolean {
+    return this.all.some(({ step, state }) => state !== 'over' && impairsNodes(step.fault));
+  }
+
+  /** Resolves when the fault is in force. A request is only sent, because it may need a later action to succeed. */
+  async begin(planned: Step, { fault, trigger }: AimedFault): Promise<Miss | undefined> {
+    const { ending, forMsMax = durationMsMax } = faultTraits[fault.kind];
+    const step = { ...planned, fault, forMs: ending === 'instant' ? 1 : forMsMax };
+    const begun: RoundFault = {
+      step,
+      healing: new AbortController(),
+      over: Promise.resolve(),
+      state: 'begun',
+      nodes: [],
+      rules: [],
+      miss: undefined,
+    };
+    this.all.push(begun);
+    begun.over = this.#inject(step, trigger, AbortSignal.any([this.#context.signal, begun.healing.signal]))
+      .catch((error: unknown) => this.#context.fail(error))
+      .finally(() => {
+        begun.state = 'over';
+        this.#watch.notify();
+      });
+    if (impairsNodes(fault)) await this.#watch.until(() => begun.state !== 'begun', Infinity);
+    return begun.miss;
+  }
+
+  /** Waits until the latest request has been carried out. */
+  async untilDone(withinMs?: number): Promise<Miss | undefined> {
+    const request = this.all.findLast(({ step }) => isRequest(step.fault));
+    if (request === undefined) return missed('nothing was requested');
+    const endsItself = request.step.fault.kind === 'fall-behind';
+    // Without a limit here, those of the operator and of the fault apply.
+    const limitMs = withinMs ?? (this.impairsNodes && !endsItself ? requestWithinMs : Infinity);
+    const isDone = await this.#watch.until(
+      () => (endsItself ? request.state === 'over' : request.state !== 'begun'),
+      limitMs,
+    );
+    return isDone ? request.miss : missed(`the request was not done after ${limitMs / 1_000} s`);
+  }
+
+  /**
+   * Heals these faults. Some nodes start only once they have a leader, and must not be blamed for that. So the wait
+   * is short for a node that cannot reach a majority.
+   */
+  async end(ids: readonly string[]): Promise<Miss | undefined> {
+    const faults = this.all.filter(({ step }) => ids.includes(step.id));
+    for (const { healing } of faults) healing.abort('healed');
+    const restarted = faults.flatMap(({ step, nodes }) => (restartsNodes(step.fault) ? nodes : []));
+    const withinMs = restarted.every((node) => this.#reachesMajority(node)) ? Infinity : nodeWaitMsMax;
+    if (!(await this.#watch.until(() => faults.every(({ state }) => state === 'over'), withinMs)))
+      return missed(
+        `${restarted.join(', ')} did not start within ${nodeWaitMsMax / 1_000} s, and may need a majority for that`,
+      );
+    const lost = restarted.find((node) => this.#context.keeper.state(node) === 'lost');
+    return lost === undefined ? undefined : missed(`${lost} did not start`);
+  }
+
+  async endAll(): Promise<void> {
+    for (const { healing } of this.all) healing.abort('healed');
+    await Promise.all(this.all.map(({ over }) => over));
+    this.all = [];
+  }
+
+  #reachesMajority(node: NodeId): boolean {
+    const unreachable = this.all
+      .filter(({ state, healing }) => state !== 'over' && !healing.signal.aborted)
+      .flatMap(({ step, nodes, rules }) =>
+        killsNodes(step.fault) || blocksNode(step.fault)
+          ? nodes
+          : rules.flatMap(({ flow: { from, to } }) => (from === node ? to : to === node ? from : [])),
+      );
+    return isQuorum(this.#context.configurations.possible, (voter) => !unreachable.includes(voter));
+  }
+
+  #see(event: HistoryEvent): void {
+    if (event.process !== 'nemesis' && event.f !== 'take-snapshot') return;
+    const fault = this.all.find(({ step: { id } }) => [id, fallbackId(id)].includes(event.value.step));
+    if (fault === undefined) return;
+    if (event.process === 'operator') {
+      // A node may have nothing to add to the snapshot that it has just taken by itself.
+      if (event.error !== undefined) fault.miss = unconfirmed(`${event.node} responded with ${event.error}`);
+      return;
+    }
+    const { stage, nodes, rules, reason = '' } = event.value;
+    fault.nodes = nodes;
+    if (stage === 'skipped') fault.miss = (affectsDisks(fault.step.fault) ? unconfirmed : missed)(reason);
+    if (stage !== 'in-force') return;
+    fault.state = 'in-force';
+    fault.rules = rules;
+    this.#watch.notify();
+  }
+}

@@ -1,0 +1,14 @@
+/** Why an action did not succeed. None of these is a verdict: the checks derive that from the history. */
+export interface Miss {
+  /**
+   * - `unconfirmed`: the lab cannot observe it here, and the scenario goes on.
+   * - `missed`: it did not happen.
+   * - `stalled`: it did not happen within the limit for recovery.
+   */
+  readonly kind: 'unconfirmed' | 'missed' | 'stalled';
+  readonly reason: string;
+}
+
+export const unconfirmed = (reason: string): Miss => ({ kind: 'unconfirmed', reason });
+export const missed = (reason: string): Miss => ({ kind: 'missed', reason });
+export const stalled = (reason: string): Miss => ({ kind: 'stalled', reason });

@@ -1,0 +1,116 @@
+import { forkSeed, randomText, seededRandom, type Random, type RegisterRequest } from '@raft-lab/workloads';
+import type { NodeId } from '../../formats/history/history.ts';
+import type { ActionOf } from '../../formats/plan/scenario/actions.ts';
+import { limitFactorMax } from '../../support/overload.ts';
+import type { Clients } from '../clients.ts';
+import type { RunContext } from '../run-context.ts';
+import { missed, stalled, type Miss } from './miss.ts';
+import type { Names } from './names.ts';
+import type { Watch } from './watch.ts';
+
+type Operation = Pick<ActionOf<'send'>, 'f' | 'at' | 'key' | 'value' | 'bytes'>;
+
+/** How many of the workload's keys a read-back samples. The final reads have them all. */
+const keysSampled = 24;
+/** An outage must last longer than the limit for recovery to count. */
+const marginMs = 1_000;
+/** A refused operation is repeated after this share of an election timeout. */
+const retryShare = 1 / 4;
+
+/** The reads and writes of rounds. They assert nothing, because the history is checked. */
+export class RoundOperations {
+  readonly #context: RunContext;
+  readonly #clients: Clients;
+  readonly #watch: Watch;
+  readonly #random: Random;
+  /** The keys that rounds have written. */
+  readonly #keys = new Set<string>();
+  #sent = 0;
+  #latest = { open: 0 };
+
+  constructor(context: RunContext, clients: Clients, watch: Watch) {
+    this.#context = context;
+    this.#clients = clients;
+    this.#watch = watch;
+    this.#random = seededRandom(forkSeed(context.plan.seed, 'rounds'));
+  }
+
+  /** Whether all operations of the latest `send` have ended. */
+  get hasResponses(): boolean {
+    return this.#latest.open === 0;
+  }
+
+  send(action: ActionOf<'send'>, names: Names): void {
+    this.#latest = { open: 0 };
+    for (const node of names.resolve(action.at))
+      for (let n = 0; n < action.count; n += 1) this.#start(action, node, this.#latest);
+  }
+
+  /** Repeats an operation until it succeeds, or until the history has enough evidence of an outage. */
+  async perform(operation: Operation, names: Names): Promise<Miss | undefined> {
+    const { observer, plan, recoveryLimitMs, signal, clock } = this.#context;
+    const [, timeoutMs] = plan.electionMs;
+    const isForLeader = operation.at === 'leader';
+    // A follower may refuse every request, so a longer wait for it would prove nothing.
+    const limitMs = isForLeader ? recoveryLimitMs : plan.recoverWithinMs;
+    const hasTime = this.#context.fairTime(limitMs + marginMs, limitFactorMax * limitMs);
+    const overdueNs = clock.nowNs() + (plan.recoverWithinMs / 2) * 1e6;
+    const served = new Set<NodeId>();
+    const unserved = (): NodeId[] => names.resolve(operation.at).filter((node) => !served.has(node));
+    const isDone = (): boolean => {
+      if (!isForLeader) return unserved().length === 0;
+      return served.size > 0 && (!observer.hasSeen.leader || served.has(observer.leader ?? ''));
+    };
+    while (!isDone() && hasTime() && !signal.aborted) {
+      const { leader } = observer;
+      const isOverdue = clock.nowNs() > overdueNs;
+      const batch = { open: 0 };
+      // An outage counts only if every voter got a request.
+      for (const node of isForLeader && (isOverdue || !observer.hasSeen.leader) ? names.voters : unserved())
+        this.#start(operation, node, batch, () => served.add(node));
+      // A new leader without a no-op entry serves reads only after a write.
+      if (isOverdue && operation.f === 'read' && leader !== null)
+        this.#start({ f: 'write', at: leader }, leader, batch);
+      const hasNews = (): boolean => isDone() || observer.leader !== leader;
+      await this.#watch.until(hasNews, retryShare * timeoutMs);
+      await this.#watch.until(() => hasNews() || (batch.open === 0 && !isOverdue), timeoutMs);
+    }
+    return isDone()
+      ? undefined
+      : (isForLeader ? stalled : missed)(`no ${operation.f} succeeded in ${limitMs / 1_000} s`);
+  }
+
+  /** Reads the rounds' own keys, and a sample of the workload's, at the leader. */
+  async readBack(names: Names): Promise<Miss | undefined> {
+    const lasting = this.#context.plan.workload.name === 'mixed' ? this.#clients.workload.finalReads() : [];
+    const keys = [...this.#keys, ...this.#random.sample(lasting, keysSampled)];
+    const misses = await Promise.all(
+      keys.map((key) => this.perform({ f: 'read', key, at: 'leader' }, names)),
+    );
+    return misses.find((miss) => miss !== undefined);
+  }
+
+  #start(operation: Operation, node: NodeId, batch: { open: number }, onServed?: () => void): void {
+    if (!this.#context.keeper.isThere(node)) return;
+    batch.open += 1;
+    this.#clients.performChosen(this.#requestOf(operation), node).then(
+      ({ type }) => {
+        batch.open -= 1;
+        if (type === 'ok') onServed?.();
+        this.#watch.notify();
+      },
+      (error: unknown) => this.#context.fail(error),
+    );
+  }
+
+  /** Without a key, operations take the contended registers in turn. Each attempt of a write has a new value. */
+  #requestOf({ f, key: chosen, value, bytes = 0 }: Operation): RegisterRequest {
+    this.#sent += 1;
+    const key = chosen ?? this.#clients.keys[this.#sent % this.#context.plan.workload.keys] ?? '';
+    if (f === 'read') return { f, key };
+    if (chosen !== undefined) this.#keys.add(chosen);
+    const unique = `r${this.#sent}-`;
+    const padding = Math.min(bytes, this.#clients.workload.valueBytesMax) - unique.length - 1;
+    return { f, key, value: value ?? `${unique}${randomText(this.#random, Math.max(1, padding))}` };
+  }
+}

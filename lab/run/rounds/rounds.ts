@@ -1,0 +1,201 @@
+/** Runs the rounds of a plan one after another, on a recovered cluster. `NemesisRunner` injects their faults. */
+import { certainVoters } from '../../formats/history/configurations.ts';
+import type { ScenarioProgress } from '../../formats/history/history.ts';
+import type { Step } from '../../formats/plan/plan.ts';
+import type { PlannedScenario } from '../../formats/plan/scenario/actions.ts';
+import type { Clients } from '../clients.ts';
+import { writesToFallBehind } from '../leave-behind.ts';
+import type { QuietStep } from '../quiet-phase.ts';
+import type { RunContext } from '../run-context.ts';
+import type { Triggers } from '../triggers.ts';
+import { aimByName } from './aim.ts';
+import { RoundFaults, type Inject } from './faults.ts';
+import { missed, stalled, type Miss } from './miss.ts';
+import { Names } from './names.ts';
+import { RoundOperations } from './operations.ts';
+import { restoringChange } from './restore-voters.ts';
+import { Round, type RoundResult } from './round.ts';
+import { caughtUp, notCaptured, type RoundTools } from './waits.ts';
+import { Watch } from './watch.ts';
+
+interface Injector {
+  readonly inject: Inject;
+  readonly quiet: (step: QuietStep) => Promise<boolean>;
+}
+
+/** Each stall takes the whole limit for recovery. No round begins after this many, which bounds the time of a run. */
+const stallsMax = 3;
+/** For how many election timeouts the voters may lag, before a quiet phase collects evidence of it. */
+const lagTimeouts = 3;
+
+export class Rounds {
+  /** Called when the cluster has made no progress within the limit for recovery. It may stop the run. */
+  onStall: (() => void) | undefined;
+  readonly #tools: RoundTools;
+  readonly #injector: Injector;
+  /** Whether there has been no fault since the wait that ended the previous round. */
+  #isRecovered = false;
+  #stalls = 0;
+  #extraSteps = 0;
+  /** The numbers of missed writes that may make a node need a snapshot. One remains once it has. */
+  #writesBehind: readonly number[];
+  #hasInstalled = false;
+
+  constructor(context: RunContext, clients: Clients, triggers: Triggers, injector: Injector) {
+    const watch = new Watch(context);
+    this.#tools = {
+      context,
+      triggers,
+      watch,
+      faults: new RoundFaults(context, watch, injector.inject),
+      operations: new RoundOperations(context, clients, watch),
+    };
+    this.#injector = injector;
+    this.#writesBehind = writesToFallBehind(context);
+    context.recorder.onEvent(({ process }) => (this.#isRecovered &&= process !== 'nemesis'));
+  }
+
+  /** Runs a round of the plan. Resolves when its faults are healed, and the cluster has recovered. */
+  async run(steps: readonly Step[]): Promise<void> {
+    const { plan } = this.#tools.context;
+    const scenario = plan.scenarios?.find(({ name }) => name === steps[0]?.round);
+    await this.#tools.triggers.listen();
+    await this.#recover();
+    if (!this.#mayGoOn) return;
+    if (scenario === undefined) await this.#attempt(steps, undefined);
+    else await this.play(steps, scenario);
+    if (scenario?.features.includes('membership') === true && steps.at(-1) !== plan.schedule.at(-1))
+      await this.#restoreVoters();
+    await this.#recover();
+  }
+
+  /** Runs a scenario on the cluster as it is, heals its faults, and records whether it reached its state. */
+  async play(steps: readonly Step[], scenario: PlannedScenario): Promise<ScenarioProgress> {
+    const { name } = scenario;
+    const { recorder } = this.#tools.context;
+    await this.#tools.triggers.listen();
+    const fallsBehind = steps.some(({ fault }) => fault.kind === 'fall-behind');
+    const reason = this.#whySkipped(scenario, fallsBehind);
+    let value: ScenarioProgress = { name, stage: 'skipped', reason };
+    if (reason === undefined) {
+      const result = await (fallsBehind
+        ? this.#untilInstalled(steps, scenario)
+        : this.#attempt(steps, scenario));
+      const stage = result?.kind === 'unconfirmed' ? 'unconfirmed' : 'missed';
+      value =
+        result === undefined
+          ? { name, stage: 'reached' }
+          : { name, stage, line: result.action.line, reason: result.reason };
+    }
+    recorder.observe({ f: 'scenario', value });
+    return value;
+  }
+
+  get #mayGoOn(): boolean {
+    return this.#stalls < stallsMax && !this.#tools.context.signal.aborted;
+  }
+
+  #whySkipped({ features }: PlannedScenario, fallsBehind: boolean): string | undefined {
+    const { observer, cluster, configurations, keeper } = this.#tools.context;
+    const listed = keeper.running.flatMap((node) => observer.status(node)?.features ?? []);
+    if (features.includes('rpc') && !this.#tools.triggers.seesMessages) return notCaptured;
+    // A store may compact its log without reporting it.
+    const missing = features.find(
+      (feature) => !listed.includes(feature) && !(feature === 'snapshot' && cluster.hasAdapter === true),
+    );
+    if (missing !== undefined) return `the nodes lack the feature "${missing}"`;
+    if (features.includes('membership') && configurations.certain === undefined)
+      return 'an earlier membership change is unfinished';
+    return fallsBehind && this.#writesBehind.length === 0
+      ? 'no follower was seen to need a snapshot'
+      : undefined;
+  }
+
+  /** Repeats the first scenario that needs a snapshot install with more and more missed writes, until it sees one. */
+  async #untilInstalled(steps: readonly Step[], scenario: PlannedScenario): Promise<RoundResult> {
+    const { observer, recorder, plan, cluster } = this.#tools.context;
+    for (let idSuffix = ''; ; idSuffix += ', again') {
+      const sinceNs = recorder.timeNs();
+      const result = await this.#attempt(steps, scenario, idSuffix);
+      this.#hasInstalled ||= plan.nodes.some((node) => observer.hasInstalled(node, sinceNs));
+      const lacksInstall =
+        result?.kind === 'missed' &&
+        result.action.kind === 'wait' &&
+        result.action.until === 'installs-snapshot';
+      if (!lacksInstall || this.#hasInstalled || cluster.hasAdapter !== true) return result;
+      this.#writesBehind = this.#writesBehind.slice(1);
+      await this.#recover();
+      if (this.#writesBehind.length === 0 || !this.#mayGoOn) return result;
+    }
+  }
+
+  async #attempt(
+    steps: readonly Step[],
+    scenario: PlannedScenario | undefined,
+    idSuffix = '',
+  ): Promise<RoundResult> {
+    const result = await new Round(this.#tools, {
+      steps,
+      scenario,
+      idSuffix,
+      writesBehind: this.#writesBehind[0] ?? 1,
+      converge: (names) => this.#converge(names),
+      onStall: () => this.#countStall(),
+    }).run();
+    await this.#tools.faults.endAll();
+    return result;
+  }
+
+  async #recover(): Promise<void> {
+    if (this.#isRecovered || !this.#mayGoOn) return;
+    const miss = await this.#converge(new Names(this.#tools.context, []));
+    if (miss?.kind === 'stalled') this.#countStall();
+    this.#isRecovered = true;
+  }
+
+  /** Waits until the leader accepts a write, and the voters follow it. An election would hide one that is stuck. */
+  async #converge(names: Names): Promise<Miss | undefined> {
+    const { context, operations, watch, faults } = this.#tools;
+    const { observer, keeper, plan, configurations } = context;
+    const unwritten = await operations.perform({ f: 'write', at: 'leader' }, names);
+    if (unwritten !== undefined) return unwritten;
+    const voters = certainVoters(configurations.possible).filter(
+      (node) => keeper.isThere(node) && !keeper.damaged.has(node),
+    );
+    const hasCaughtUp = caughtUp(context, voters);
+    const hasOneTerm = (): boolean => new Set(voters.map((node) => observer.status(node)?.term)).size === 1;
+    if (await watch.until(() => hasCaughtUp() && hasOneTerm(), lagTimeouts * plan.electionMs[1]))
+      return undefined;
+    const reason = 'a voter did not catch up with the leader';
+    if (faults.impairsNodes || plan.scenarios === undefined) return missed(reason);
+    const fault = { kind: 'quiet', target: 'all', stableMs: 1 } as const;
+    return (await this.#injector.quiet({ id: this.#extraId('converge'), fault }))
+      ? undefined
+      : stalled(reason);
+  }
+
+  async #restoreVoters(): Promise<void> {
+    const { context, faults } = this.#tools;
+    const names = new Names(context, []);
+    while (restoringChange(context, names) !== undefined && this.#mayGoOn) {
+      await this.#recover();
+      const fault = restoringChange(context, names);
+      const aimed = fault && aimByName(context, names, fault, 0);
+      if (aimed === undefined || 'reason' in aimed) return;
+      await faults.begin({ id: this.#extraId('restore'), afterMs: 0, forMs: 1, fault: aimed.fault }, aimed);
+      const miss = await faults.untilDone();
+      await faults.endAll();
+      if (miss !== undefined) return;
+    }
+  }
+
+  #countStall(): void {
+    this.#stalls += 1;
+    if (!this.#tools.context.signal.aborted) this.onStall?.();
+  }
+
+  #extraId(purpose: string): string {
+    this.#extraSteps += 1;
+    return `${purpose}-${this.#extraSteps}`;
+  }
+}

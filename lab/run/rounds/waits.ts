@@ -1,0 +1,167 @@
+/** What a round can wait for, and how the lab observes each. */
+import { printedSince } from '../../formats/history/free-form-lines.ts';
+import type { NodeId, Status } from '../../formats/history/history.ts';
+import type { ActionOf } from '../../formats/plan/scenario/actions.ts';
+import type { RunContext } from '../run-context.ts';
+import type { Triggers } from '../triggers.ts';
+import type { RoundFaults } from './faults.ts';
+import { missed, unconfirmed, type Miss } from './miss.ts';
+import type { Names } from './names.ts';
+import type { RoundOperations } from './operations.ts';
+import type { Watch } from './watch.ts';
+
+export interface RoundTools {
+  readonly context: RunContext;
+  readonly triggers: Triggers;
+  readonly watch: Watch;
+  readonly faults: RoundFaults;
+  readonly operations: RoundOperations;
+}
+
+type Wait = ActionOf<'wait'>;
+
+/** A wait's limit is about this multiple of the time that its event usually takes. */
+export const limitPerUsualTime = 4;
+/** A leader backs off from a follower that was unreachable. */
+const storeCatchUpMs = 15_000;
+const pollIntervalMs = 50;
+
+export const noRoles = unconfirmed('the status does not say which node leads');
+
+/** @param sinceNs events count from this time on, because they may come while a fault is still being injected */
+export async function waitFor(
+  tools: RoundTools,
+  names: Names,
+  wait: Wait,
+  sinceNs: number,
+): Promise<Miss | undefined> {
+  const { context, faults, operations } = tools;
+  const { observer, plan, cluster } = context;
+  if (wait.until === 'done') return faults.untilDone(wait.withinMs);
+  const isElection = wait.until === 'leader' || wait.until === 'leads';
+  const usualLimitMs = Math.max(plan.recoverWithinMs, cluster.hasAdapter === true ? storeCatchUpMs : 0);
+  const withinMs = wait.withinMs ?? (isElection ? context.recoveryLimitMs : usualLimitMs);
+  const nodes = wait.nodes === undefined ? plan.nodes : names.resolve(wait.nodes);
+  if (isElection && !observer.hasSeen.leader)
+    return (await operations.perform({ f: 'write', at: 'leader' }, names)) ?? noRoles;
+  const result = await observe(tools, names, { ...wait, until: wait.until }, { nodes, sinceNs, withinMs });
+  if (typeof result === 'boolean')
+    return result ? undefined : missed(`it did not happen within ${withinMs / 1_000} s`);
+  if (result.kind === 'unconfirmed')
+    await context.sleep(wait.withinMs === undefined ? plan.electionMs[1] : withinMs / limitPerUsualTime);
+  return result;
+}
+
+interface Scope {
+  readonly nodes: readonly NodeId[];
+  readonly sinceNs: number;
+  readonly withinMs: number;
+}
+
+/** Returns whether it happened in time, or why there was no point in waiting. */
+async function observe(
+  tools: RoundTools,
+  names: Names,
+  wait: Wait & { until: Exclude<Wait['until'], 'done'> },
+  scope: Scope,
+): Promise<boolean | Miss> {
+  const { context, watch, triggers, operations } = tools;
+  const { observer, configurations, signal } = context;
+  const { nodes, sinceNs, withinMs } = scope;
+  const until = (holds: () => boolean): Promise<boolean> => watch.until(holds, withinMs);
+  switch (wait.until) {
+    case 'leader':
+    case 'leads':
+      return until(() => nodes.some((node) => node === observer.leader));
+    case 'no-leader':
+      return observer.hasSeen.leader ? until(() => observer.leader === null) : noRoles;
+    case 'changing':
+      return until(() => configurations.possible.length > 1);
+    case 'responses':
+      return until(() => operations.hasResponses);
+    case 'has-uncommitted':
+      return (
+        unreported(context, 'lastLogIndex') ??
+        unreported(context, 'commitIndex') ??
+        until(() =>
+          nodes.every((node) => {
+            const { lastLogIndex = 0, commitIndex = 0 } = observer.statusSince(node, sinceNs) ?? {};
+            return lastLogIndex > commitIndex;
+          }),
+        )
+      );
+    case 'catches-up':
+      return unreported(context, 'appliedIndex') ?? until(caughtUp(context, nodes));
+    case 'prints':
+      return poll(context, withinMs, () => hasPrinted(context, scope, new RegExp(wait.pattern ?? '')));
+    case 'traffic': {
+      const sent = async (): Promise<number> =>
+        [...(await context.cluster.peerBytesSent()).values()].reduce((a, b) => a + b, 0);
+      const goal = (await sent()) + (wait.bytes ?? 0);
+      return poll(context, withinMs, async () => (await sent()) >= goal);
+    }
+    default:
+      if (
+        wait.until === 'installs-snapshot' &&
+        observer.seesInstalls &&
+        !(triggers.seesMessages && wait.nodes === undefined)
+      )
+        return untilInstalled(tools, scope);
+      if (!triggers.seesMessages)
+        return unconfirmed(wait.until === 'installs-snapshot' ? installsUnseen : notCaptured);
+      names.event =
+        triggers.latest(wait.until, nodes, sinceNs) ??
+        (await triggers.next([wait.until], nodes, withinMs, signal));
+      return names.event !== undefined;
+  }
+}
+
+export const notCaptured = 'the messages are not captured';
+const installsUnseen = 'neither snapshotInstallLine nor snapshotsInstalled shows a snapshot install';
+
+async function untilInstalled(
+  { context, watch }: RoundTools,
+  { nodes, sinceNs, withinMs }: Scope,
+): Promise<boolean | Miss> {
+  const hasInstalled = (): boolean => nodes.some((node) => context.observer.hasInstalled(node, sinceNs));
+  const hasCaughtUp =
+    unreported(context, 'appliedIndex') === undefined ? caughtUp(context, nodes) : () => false;
+  if (!(await watch.until(() => hasInstalled() || hasCaughtUp(), withinMs))) return false;
+  // The log line may follow the status.
+  return (
+    (await watch.until(hasInstalled, context.plan.electionMs[1])) ||
+    missed('the node caught up without a snapshot')
+  );
+}
+
+/** Returns a test of whether the nodes have applied all that any node has applied by now, as far as they report it. */
+export function caughtUp({ observer, plan }: RunContext, nodes: readonly NodeId[]): () => boolean {
+  const applied = (node: NodeId): number =>
+    observer.status(node)?.appliedIndex ?? observer.status(node)?.commitIndex ?? 0;
+  const goal = Math.max(...plan.nodes.map(applied));
+  return () => nodes.every((node) => applied(node) >= goal);
+}
+
+function unreported({ observer, plan }: RunContext, field: keyof Status): Miss | undefined {
+  return plan.nodes.some((node) => observer.status(node)?.[field] !== undefined)
+    ? undefined
+    : unconfirmed(`the status has no ${field}`);
+}
+
+async function hasPrinted(
+  { cluster }: RunContext,
+  { nodes, sinceNs }: Scope,
+  pattern: RegExp,
+): Promise<boolean> {
+  const logs = await Promise.all(nodes.map((node) => cluster.log(node)));
+  return logs.some((log) => printedSince(log, sinceNs).some((line) => pattern.test(line)));
+}
+
+async function poll(context: RunContext, withinMs: number, holds: () => Promise<boolean>): Promise<boolean> {
+  const untilNs = context.clock.nowNs() + withinMs * 1e6;
+  while (!(await holds())) {
+    if (context.clock.nowNs() >= untilNs || context.signal.aborted) return false;
+    await context.sleep(pollIntervalMs);
+  }
+  return true;
+}
