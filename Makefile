@@ -34,7 +34,7 @@ FIRST_SEED ?=
 MUTANT_SEEDS ?= 2000
 RESUME ?=
 # The number of runs per mutant in `make power`.
-POWER_SEEDS ?= 3
+POWER_SEEDS ?= 5
 
 .DEFAULT_GOAL := help
 

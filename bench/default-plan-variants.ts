@@ -4,6 +4,7 @@
  *
  *     node --conditions=raft-lab:source bench/default-plan-variants.ts [FIRST_SEED] [SEEDS]
  */
+import { scenarioOutcomes } from '../lab/check/facts/scenarios.ts';
 import type { Step } from '../lab/formats/plan/plan.ts';
 import { withVariants } from '../lab/sim/reference/changed-node.ts';
 import { generateSimRun, simDefaults } from '../lab/sim/sim-plan.ts';
@@ -13,7 +14,7 @@ import { randomVariants } from '../lab/support/variants.ts';
 const rate = 30;
 const roundsPerRun = 2;
 
-/** Returns consecutive rounds, with the timed faults that follow each. */
+/** Returns consecutive scenarios. */
 function excerpt(schedule: readonly Step[], seed: number): Step[] {
   const starts = schedule.flatMap(({ round }, i) =>
     round === undefined || round === schedule[i - 1]?.round ? [] : [i],
@@ -25,19 +26,21 @@ function excerpt(schedule: readonly Step[], seed: number): Step[] {
 
 const [firstSeed = 1, seeds = 1_000] = process.argv.slice(2).map(Number);
 const verdicts = { pass: 0, fail: 0, undecided: 0, error: 0 };
+const outcomes = { reached: 0, unconfirmed: 0, missed: 0, unfinished: 0, skipped: 0 };
 for (let seed = firstSeed; seed < firstSeed + seeds; seed += 1) {
   const setup = generateSimRun({ ...simDefaults, seed, rate, isDefaultRun: true });
   const schedule = excerpt(setup.plan.schedule, seed);
-  const durationMs = Math.max(...schedule.map(({ afterMs, forMs }) => afterMs + forMs));
+
   // At this rate, the default threshold would give no snapshots.
-  const plan = { ...setup.plan, schedule, durationMs, snapshotEntries: 10, coverage: [] };
+  const plan = { ...setup.plan, schedule, durationMs: 1, snapshotEntries: 10, coverage: [] };
   const variants = randomVariants(seed);
-  const { verdict, finding } = await simulateReference(withVariants(variants), { ...setup, plan });
+  const { verdict, finding, history } = await simulateReference(withVariants(variants), { ...setup, plan });
   verdicts[verdict] += 1;
+  for (const { outcome } of scenarioOutcomes({ plan, history })) outcomes[outcome] += 1;
   if (finding !== undefined)
     console.log(
       `seed ${seed}, from ${schedule[0]?.round}, ${variants.join()}: ${verdict}, ${finding.property}: ${finding.message}`,
     );
 }
-console.log(verdicts);
+console.log(verdicts, outcomes);
 process.exitCode = verdicts.fail > 0 ? 1 : 0;

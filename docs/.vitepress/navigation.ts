@@ -40,7 +40,7 @@ const groups: readonly (Readonly<Record<Language, string>> & { readonly pages: r
     pages: [
       'docs/verify.md',
       'docs/rules.md',
-      'docs/{crash-points,plan,damage,workloads}.md',
+      'docs/{crash-points,scenarios,plan,damage,workloads}.md',
       'docs/jest.md',
       'docs/grading.md',
     ],

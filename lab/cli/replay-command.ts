@@ -1,28 +1,31 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { Option, type Command } from 'commander';
 import { referencedRun } from '../conformance/reproducer/run-reference.ts';
 import { isScripted } from '../formats/history/operations.ts';
 import { readHistory } from '../formats/history/read-history.ts';
 import { setupOf } from '../formats/history/setup.ts';
-import { pinsOf, hasReplayableFaults, type Pins } from '../run/nemesis/pins.ts';
+import { generatePlan, randomSeed } from '../formats/plan/generate/generate-plan.ts';
 import type { Plan } from '../formats/plan/plan.ts';
-import { readStoredPlan } from '../formats/plan/read-plan-file.ts';
-import { addReproducerOptions, replayReproducers } from './replay-reproducers.ts';
-import { executeRun } from './execute-run.ts';
-import { labCommand } from '../support/lab-command.ts';
-import { optionsNamed, rejectFlags } from './reject-flags.ts';
-import { nodeOfRun, recordOfRun } from '../stages/recorded-node.ts';
+import { readPlanFile, readStoredPlan } from '../formats/plan/read-plan-file.ts';
+import { isScenarioFile } from '../formats/plan/scenario/scenario-file.ts';
 import { openStore } from '../prepare/own-folders.ts';
-import { clusterKinds, durationOption } from './option-values.ts';
-import { addRunOptions, type RunOptions } from './run-options.ts';
-import { shrink, shrinkDefaults } from './shrink.ts';
+import { hasReplayableFaults, pinsOf, type Pins } from '../run/nemesis/pins.ts';
+import { defaultRun, planRequest } from '../stages/random-runs.ts';
+import { nodeOfRun, recordedNode, recordOfRun } from '../stages/recorded-node.ts';
+import { labCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
+import { executeRun } from './execute-run.ts';
 import {
   addExpectedFailuresOptions,
   openExpectedFailures,
   type ExpectedFailuresOptions,
 } from './expected-failures.ts';
+import { clusterKinds, durationOption } from './option-values.ts';
+import { optionsNamed, rejectFlags } from './reject-flags.ts';
+import { addReproducerOptions, replayReproducers } from './replay-reproducers.ts';
+import { addRunOptions, type RunOptions } from './run-options.ts';
+import { shrink, shrinkDefaults } from './shrink.ts';
 
 interface ReplayOptions extends RunOptions, ExpectedFailuresOptions {
   readonly times: number;
@@ -42,7 +45,7 @@ export function defineReplay(command: Command, finish: (exitCode: number) => voi
   command
     .argument(
       '<paths...>',
-      'the directory of one run, such as store/latest, or reproducer files, such as my-bug.json',
+      'the directory of one run, such as store/latest, one .scenario file, or reproducer files, such as my-bug.json',
     )
     .addOption(
       new Option('--cluster <kind>', 'where nodes run; by default, a run uses its recorded cluster').choices(
@@ -71,17 +74,33 @@ type Paths = readonly [string, ...string[]];
 async function replay(command: Command, paths: Paths, options: ReplayOptions): Promise<number> {
   if (options.writesReproducer === true) return shrinkFolder(command, paths, options);
   rejectFlags(command, ['--for'], 'applies only with --shrink');
-  const run = paths.find((path) => !isReproducer(path)) ?? (await referencedRun(paths[0]));
+  const run =
+    paths.find((path) => isScenarioFile(path) || !isReproducer(path)) ?? (await referencedRun(paths[0]));
   if (run === undefined) {
     rejectFlags(command, runFlags, `applies only to a run, but ${paths[0]} is a reproducer file`);
     return replayReproducers(paths, options);
   }
   if (paths.length > 1)
     throw usage(
-      `${run} is not a reproducer file. Specify either one run directory or only reproducer files.`,
+      `${run} is not a reproducer file. Specify either one run directory, one scenario, or only reproducer files.`,
     );
   rejectFlags(command, reproducerFlags, `applies only to reproducer files, but ${run} is not one`);
-  return replayRun(run, options);
+  return isScenarioFile(run) ? replayScenario(run, options) : replayRun(run, options);
+}
+
+/** A scenario in the folder of a run is about that run's node. */
+async function replayScenario(file: string, options: ReplayOptions): Promise<number> {
+  const spec = await recordedNode(
+    file,
+    existsSync(join(dirname(file), 'plan.json')) ? await recordOfRun(dirname(file)) : undefined,
+    options,
+  );
+  const { options: wanted } = await planRequest(spec, {
+    ...defaultRun,
+    nodes: undefined,
+    seed: randomSeed(),
+  });
+  return executeRun(spec, { ...options, plan: await readPlanFile(file, generatePlan(wanted)) });
 }
 
 async function shrinkFolder(command: Command, paths: Paths, options: ReplayOptions): Promise<number> {

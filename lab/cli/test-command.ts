@@ -91,7 +91,7 @@ export function defineTest(command: Command, finish: (exitCode: number) => void)
     .addOption(
       numberOption('--seed <number>', 'seed of the plan and the requests (default: random)', [0, seedMax]),
     )
-    .option('--plan <file>', 'run this plan (YAML or JSON) instead of a random one')
+    .option('--plan <file>', 'run this plan (YAML or JSON) or .scenario file instead of a generated plan')
     .option(
       '--thorough',
       `repeat with new seeds for ${defaultSearchMs.thorough / 60_000} minutes, until a run fails`,

@@ -34,14 +34,13 @@ export const unobservableMutants: Readonly<Record<string, string>> = {
   'hands-over-to-removed': 'the removed node gets no votes, so only the leadership transfer fails',
   'commits-beyond-what-it-knows':
     'each append reaches the end of the leader’s log, so no entry of another leader remains after it',
-  'votes-as-voter-only': 'a node that does not yet know that it is a voter learns it from the next message',
+
   'says-no-farewell':
     'a node that is not notified of its removal starts elections, which the other nodes ignore',
   'hands-over-to-laggards': 'the lagging target gets no votes, so only the leadership transfer fails',
   'validates-nothing':
     'with one membership change at a time, every proposed configuration is still a valid successor of the active one when it commits',
-  'commits-earlier-terms':
-    'an entry of the leader’s own term is replicated together with the earlier entries, and commits them at the same time',
+
   'takes-chunks-in-any-order': 'the leader sends the next chunk only after the previous one is acknowledged',
   'installs-snapshots-of-others':
     'the node is about to be added and needs the snapshot anyway; it merely installs the snapshot early',

@@ -1,7 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { expectGolden } from '../support/testing/golden.ts';
 import { mutants, type NamedMutant } from '../support/mutants.ts';
-import { chanceWithin } from './chance.ts';
+import { expectGolden } from '../support/testing/golden.ts';
 import { unobservableMutants } from './out-of-reach.ts';
 import { powerFigures, powerTable, type Power, type PowerRun } from './power.ts';
 
@@ -21,7 +20,7 @@ const runs = (name: string | null, ...findings: PowerRun['finding'][]): PowerRun
     needsCapture: found !== null && seed === 2,
   }));
 const powers: readonly Power[] = [
-  { mutant: 'one', runs: runs('one', finding, null, { ...finding, atSeconds: 30.2 }) },
+  { mutant: 'one', runs: runs('one', null, null, { ...finding, atSeconds: 30.2 }) },
   { mutant: 'leads-alone', runs: runs('leads-alone', null, null, null) },
   { mutant: null, runs: runs(null, null, null) },
 ];
@@ -41,20 +40,11 @@ function summaryOf(text: string): string[][] {
   );
 }
 
-test('computes the probability that a sample of runs detects a bug', () => {
-  expect(chanceWithin(1, 2, 4)).toBeCloseTo(1 / 2);
-  // Five of the six possible pairs of runs include a run that detected the bug.
-  expect(chanceWithin(2, 2, 4)).toBeCloseTo(5 / 6);
-  expect(chanceWithin(3, 2, 4)).toBe(1);
-  expect(chanceWithin(3, 0, 4)).toBe(0);
-  expect(chanceWithin(9, 1, 4)).toBe(1);
-});
-
 test('computes the share caught in one run and in three: of all mutants, without capture, of observable ones, and with traces', () => {
   expect(summaryOf(page())).toEqual([
-    ['2', '33 %', '50 %'],
-    ['2', '17 %', '50 %'],
-    ['1', '67 %', '100 %'],
+    ['2', '0 %', '50 %'],
+    ['2', '0 %', ''],
+    ['1', '0 %', '100 %'],
     ['1', '100 %', '100 %'],
   ]);
   expectGolden(page(), new URL('testdata/power.golden.txt', import.meta.url));
@@ -74,13 +64,13 @@ test('counts the mutants that lose old data separately', () => {
   const summary = summaryOf(powerTable(listed, powers, 1));
   expect([summary[0], summary.at(-1)]).toEqual([
     ['1', '0 %', '0 %'],
-    ['1', '67 %', '100 %'],
+    ['1', '0 %', '100 %'],
   ]);
 });
 
 test('writes the seconds until each catch as JSON', () => {
   expect(JSON.parse(powerFigures(powers))).toEqual({
-    one: { captured: [13, null, 31], uncaptured: [13, null, null] },
+    one: { captured: [null, null, 31], uncaptured: [null, null, null] },
     'leads-alone': { captured: [null, null, null], uncaptured: [null, null, null] },
   });
 });

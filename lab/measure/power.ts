@@ -2,28 +2,21 @@
  * Measures how often a black-box run with default settings catches each mutant. The reference node is run as
  * a control, and must never fail.
  */
-import type { NamedMutant } from '../support/mutants.ts';
-import { chanceWithin } from './chance.ts';
-import type { FirstFinding } from '../sim/sim-run.ts';
-import { markdownPage, markdownTable } from './markdown-table.ts';
-import { unobservableMutants } from './out-of-reach.ts';
 import {
   hasFailed,
-  withConsecutiveSeeds,
-  mutantsOf,
   logMutantResult,
+  mutantsOf,
+  withConsecutiveSeeds,
   Workers,
   type CampaignOptions,
   type FinishedRun,
   type ResultFile,
   type RunRequest,
 } from '../sim/campaign/workers.ts';
-
-/**
- * The number of runs that a careful user is assumed to make. The table shows the probability that at least
- * one of these runs catches the mutant.
- */
-const repeatedRuns = 3;
+import type { FirstFinding } from '../sim/sim-run.ts';
+import type { NamedMutant } from '../support/mutants.ts';
+import { markdownPage, markdownTable } from './markdown-table.ts';
+import { unobservableMutants } from './out-of-reach.ts';
 
 /** One run of a mutant, or of the reference node if `mutant` is null. Stored in `sim-power.json`. */
 export interface PowerRun {
@@ -45,7 +38,7 @@ export interface Power {
 }
 
 /**
- * Runs every mutant with every seed. Runs that are already in the result file are skipped. If the measurement
+ * Runs every mutant with one seed after another, until a run catches it. Runs that are already in the result file are skipped. If the measurement
  * is interrupted, returns only the mutants whose runs have all finished.
  */
 export async function measurePower(
@@ -55,10 +48,6 @@ export async function measurePower(
   const { firstSeed, seeds } = runs;
   const nodes = [...mutantsOf(runs).map(({ name }) => name), null];
   const results = [...file.earlier];
-  // A run that finds nothing costs the most.
-  const isHopeless = (mutant: string | null): boolean =>
-    unobservableMutants[mutant ?? ''] !== undefined &&
-    !results.some((run) => run.mutant === mutant && run.seed === firstSeed && run.finding !== null);
   const tasksOf = (mutant: string | null) => {
     const task = {
       seed: firstSeed,
@@ -67,7 +56,11 @@ export async function measurePower(
       traced: true,
       isDefaultRun: true,
     };
-    return [...withConsecutiveSeeds(task, isHopeless(mutant) ? 1 : seeds)];
+    if (mutant === null) return [...withConsecutiveSeeds(task, seeds)];
+    // A run that finds nothing costs the most.
+    const tasks = [...withConsecutiveSeeds(task, mutant in unobservableMutants ? 1 : seeds)];
+    const last = tasks.findIndex((each) => resultOf(each)?.finding !== null);
+    return last < 0 ? tasks : tasks.slice(0, last + 1);
   };
   const resultOf = ({ seed, mutant }: RunRequest) =>
     results.find((run) => run.seed === seed && run.mutant === (mutant ?? null));
@@ -106,15 +99,12 @@ export function powerTable(
   const rows = mutants.flatMap((mutant) => {
     const power = powers.find((candidate) => candidate.mutant === mutant.name);
     if (power === undefined) return [];
-    const findings = findingsOf(power);
-    const tracesOnly = power.runs.filter(({ isTold }) => isTold).length;
-    const captureOnly = power.runs.filter(({ needsCapture }) => needsCapture === true).length;
-    return { mutant, findings, runs: power.runs.length, caught: findings.length, tracesOnly, captureOnly };
+    return { mutant, runs: power.runs };
   });
   const visible = rows.filter(
-    ({ mutant, caught }) => caught > 0 || unobservableMutants[mutant.name] === undefined,
+    ({ mutant, runs }) => runs.some(isCaught) || unobservableMutants[mutant.name] === undefined,
   );
-  const seeds = Math.max(0, ...rows.map(({ runs }) => runs));
+  const seeds = Math.max(0, ...powers.map(({ runs }) => runs.length));
   const retention = rows.filter(({ mutant }) => mutant.theme === 'retention');
   const protocol = rows.filter((row) => !retention.includes(row));
   const observable = visible.filter((row) => protocol.includes(row));
@@ -126,27 +116,22 @@ export function powerTable(
       'This page shows how many mutants a run found when it was last measured. Each mutant runs in the simulator with the plan and the workload of `make jepsen`, until the first violation. A simulated fault takes effect at the instant of its event, so a real run catches fewer of the bugs that need exact timing.',
       'The mutant is tested as a black box, like a real node. The simulated network and disks are as reliable as real ones. The invariant checks of the simulator and the assertions of the reference node are turned off.',
       'Only the mutant’s responses to clients, its status and its messages to other nodes can reveal the bug.',
-      `\`make power FIRST_SEED=${firstSeed} POWER_SEEDS=${seeds}\` runs the mutants and writes this page. It used seeds ${firstSeed} to ${firstSeed + seeds - 1}, which were not used to tune the plans.`,
+      `\`make power FIRST_SEED=${firstSeed} POWER_SEEDS=${seeds}\` runs the mutants and writes this page. It used seeds ${firstSeed} to ${firstSeed + seeds - 1}, which were not used to tune the plans. A mutant gets them in this order until a run catches it, so “one run” is the first seed. Several scenarios were written for these mutants; [real bugs](../../docs/evidence.md#real-regressions) are the independent test.`,
     ],
     markdownTable(
-      [
-        '',
-        'mutants',
-        'caught by one run',
-        `caught within ${Math.min(repeatedRuns, seeds)} runs`,
-        'median seconds',
-      ],
+      ['', 'mutants', 'caught by one run', `caught within ${seeds} runs`, 'median seconds'],
       [
         ['protocol bugs', ...summaryOf(protocol)],
         [
           'of these, not counting runs that only [the messages](../../docs/rpc.md) stopped',
-          ...sharesOf(protocol.map((row) => ({ ...row, caught: row.caught - row.captureOnly }))),
+          ...sharesOf(protocol, (run) => isCaught(run) && run.needsCapture !== true).slice(0, 2),
+          '',
           '',
         ],
         ['of these, externally observable', ...summaryOf(observable)],
         [
           'externally observable, counting [trace lines](../../docs/trace.md)',
-          ...sharesOf(observable.map((row) => ({ ...row, caught: row.caught + row.tracesOnly }))),
+          ...sharesOf(observable, (run) => isCaught(run) || run.isTold),
           '',
         ],
         ...(retention.length > 0 ? [['bugs that lose or corrupt old data', ...summaryOf(retention)]] : []),
@@ -157,22 +142,22 @@ export function powerTable(
       'If a run passes but the nodes’ trace output shows that a Raft rule was violated, the lab adds a note to the result.',
     ],
     markdownTable(
-      ['mutant', 'what it does', 'caught', 'traces only', 'seconds', 'caught by'],
-      visible.map(({ mutant, findings, runs, caught, tracesOnly }) => [
+      ['mutant', 'what it does', 'caught in run', 'traces only', 'seconds', 'caught by'],
+      visible.map(({ mutant, runs }) => [
         `\`${mutant.name}\``,
         mutant.does,
-        `${caught} of ${runs}`,
-        tracesOnly > 0 ? tracesOnly : '',
-        medianSeconds(findings),
-        [...new Set(findings.map(({ property }) => property))].join(', '),
+        runs.some(isCaught) ? runs.findIndex(isCaught) + 1 : 'none',
+        runs.filter(({ isTold }) => isTold).length || '',
+        medianSeconds([{ runs }]),
+        findingsOf({ runs })[0]?.property ?? '',
       ]),
     ),
     [
-      '“Seconds” is the median time from the start of the nodes until the run ended with a violation.',
+      '“Seconds” is the time from the start of the nodes until the run ended with a violation.',
       'The column “traces only” counts the runs that passed, although the nodes’ trace output showed that a Raft rule was violated.',
     ],
     '## Not externally observable',
-    'These mutants get further seeds only if the first one catches them.',
+    'These mutants get only the first seed.',
     markdownTable(
       ['mutant', 'what it does', 'why'],
       rows
@@ -182,29 +167,32 @@ export function powerTable(
   );
 }
 
-interface Tally {
-  readonly caught: number;
-  readonly runs: number;
-}
-
-function sharesOf(rows: readonly Tally[]): string[] {
-  const mean = (among: number): string => {
-    const sum = rows.reduce((all, { caught, runs }) => all + chanceWithin(among, caught, runs), 0);
-    return `${Math.round((100 * sum) / Math.max(1, rows.length))} %`;
-  };
-  return [`${rows.length}`, mean(1), mean(repeatedRuns)];
-}
-
 export function findingsOf({ runs }: Pick<Power, 'runs'>): readonly FirstFinding[] {
   return runs.flatMap(({ finding }) => finding ?? []);
 }
 
-function summaryOf(rows: readonly (Tally & { readonly findings: readonly FirstFinding[] })[]): string[] {
-  return [...sharesOf(rows), medianSeconds(rows.flatMap(({ findings }) => findings))];
+type Row = Pick<Power, 'runs'>;
+
+const isCaught = ({ finding }: PowerRun): boolean => finding !== null;
+
+/** Returns the number of rows, and the shares of them with a catch in the first run and in any run. */
+function sharesOf(rows: readonly Row[], counts = isCaught): string[] {
+  const share = (within: number): string => {
+    const caught = rows.filter(({ runs }) => runs.slice(0, within).some(counts)).length;
+    return `${Math.round((100 * caught) / Math.max(1, rows.length))} %`;
+  };
+  return [`${rows.length}`, share(1), share(Infinity)];
 }
 
-function medianSeconds(findings: readonly FirstFinding[]): string {
-  const times = findings.map(({ atSeconds }) => atSeconds).toSorted((a, b) => a - b);
+function summaryOf(rows: readonly Row[]): string[] {
+  return [...sharesOf(rows), medianSeconds(rows)];
+}
+
+function medianSeconds(rows: readonly Row[]): string {
+  const times = rows
+    .flatMap(findingsOf)
+    .map(({ atSeconds }) => atSeconds)
+    .toSorted((a, b) => a - b);
   return times[Math.floor(times.length / 2)]?.toFixed(1) ?? '';
 }
 

@@ -21,6 +21,13 @@ export async function isOwnFolder(path: string): Promise<boolean> {
   }
 }
 
+export function isWritable(path: string): Promise<boolean> {
+  return access(path, constants.W_OK).then(
+    () => true,
+    () => false,
+  );
+}
+
 /** Returns a path in the user's temporary folder that stands in for `folder`. It is the same in every call. */
 export async function standInFor(folder: string, purpose: string): Promise<string> {
   const name = `${purpose}-${hash('sha256', resolve(folder)).slice(0, 8)}`;
@@ -30,11 +37,12 @@ export async function standInFor(folder: string, purpose: string): Promise<strin
 /**
  * Creates the folder for reports and reproducers, and returns its path.
  * @param out the value of `--out`
+ * @param mayUse decides whether the default folder may be used. Otherwise, a temporary one stands in for it.
  */
-export async function openStore(out: string | undefined): Promise<string> {
+export async function openStore(out: string | undefined, mayUse = isOwnFolder): Promise<string> {
   const wanted = out ?? ((await isPackage(defaultStore)) ? otherStore : defaultStore);
   const isNew = out === undefined && !existsSync(wanted);
-  const isUsable = out !== undefined || (await isOwnFolder(isNew ? '.' : wanted));
+  const isUsable = out !== undefined || (await mayUse(isNew ? '.' : wanted));
   const store = isUsable ? wanted : await standInFor('.', 'store');
   await openOutput(store);
   // The folder is usually inside the user's repository, and must not show up in `git status`.

@@ -2,7 +2,7 @@
  * Lets a test or a user send operations, and inject and heal faults, while a run is in progress. The faults are recorded as the
  * run's plan, so that the run can be replayed.
  */
-import type { RegisterRequest, Workload } from '@raft-lab/workloads';
+import { forkSeed, seededRandom, type RegisterRequest, type Workload } from '@raft-lab/workloads';
 import type { NodeId } from '../formats/history/history.ts';
 import { whyIncompatible } from '../formats/plan/fits-cluster.ts';
 import {
@@ -22,6 +22,8 @@ import type { Outcome } from './client/outcome.ts';
 import type { Clients } from './clients.ts';
 import { isDoneBefore } from './is-done-before.ts';
 import type { NemesisRunner } from './nemesis-runner.ts';
+import { viewOf } from './nemesis-view.ts';
+import { resolveTarget } from './nemesis/targets.ts';
 import type { RunDriver } from './phases.ts';
 import { PreconditionError } from './precondition-error.ts';
 import { noRoles } from './rounds/waits.ts';
@@ -223,6 +225,13 @@ export class ManualDriver implements RunDriver {
     this.requireActive();
     if (stage !== 'reached' && reason !== noRoles.reason)
       throw new PreconditionError(`${line === undefined ? name : quoteLine(scenario, line)}: ${reason}.`);
+  }
+
+  /** Returns the running nodes that a target selects now. */
+  nodesOf(target: string): readonly NodeId[] {
+    const random = seededRandom(forkSeed(this.#plan.seed, `step-h${this.#injections + 1}`));
+    const nodes = resolveTarget(target, viewOf(this.context, new Map()), random);
+    return 'reason' in nodes ? [] : nodes;
   }
 
   /** The active faults, in the order in which they were injected. */

@@ -252,7 +252,7 @@ export class NemesisRunner {
       view: () => this.#view(),
       damage: (resolved) => guardedDamage(this.context, resolved, tools, signal),
       snapshotEntries: plan.snapshotEntries,
-      isTriggered: isTriggered(step),
+      isTriggered: followsEvents(step),
       random,
       sleep: (ms) => this.context.sleep(ms, signal),
       delaySchedule: (work) => this.#clock.waitForNodes(work),

@@ -1,31 +1,110 @@
-/** Runs single rounds of the default plan on the simulated reference node and its mutants. */
+/** Runs single scenarios on the simulated reference node and its mutants. */
+import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
+import { scenarioOutcomes } from '../check/facts/scenarios.ts';
+import { coreScenarios, furtherScenarios } from '../formats/plan/generate/scenarios/catalogue.ts';
+import { allAbilities } from '../formats/plan/generate/scenarios/source.ts';
+import { compileScenario } from '../formats/plan/scenario/compile.ts';
+import { scenarioFileOf, scenarioPlan } from '../formats/plan/scenario/scenario-file.ts';
+import { failedScenario } from '../results/report/failed-scenario.ts';
 import { changedNode } from './reference/changed-node.ts';
 import { generateSimRun, simDefaults } from './sim-plan.ts';
 import { simulateReference } from './sim-run.ts';
 
-function runRound(name: string, mutant?: string, usesRpc = true) {
-  const setup = generateSimRun({ ...simDefaults, seed: 1, rate: 30, isDefaultRun: true });
-  const schedule = setup.plan.schedule.filter(({ round }) => round === name);
-  const plan = { ...setup.plan, schedule, durationMs: 1_000, coverage: [] };
-  return simulateReference(changedNode({ mutant }), { ...setup, plan, usesRpc });
+const setup = generateSimRun({ ...simDefaults, seed: 1, rate: 30, isDefaultRun: true });
+const builtIn = [...coreScenarios(5, allAbilities).flat(), ...furtherScenarios];
+const textOf = (name: string) => builtIn.find((each) => each.name === name)?.text ?? '';
+
+function play(text: string, mutant?: string, usesRpc = true) {
+  return simulateReference(changedNode({ mutant }), {
+    ...setup,
+    plan: scenarioPlan(text, 'a.scenario', setup.plan),
+    usesRpc,
+  });
 }
 
-const catches = [
-  ['restarted-voter', 'forgets-vote'],
-  ['votes-of-several-terms', 'counts-old-votes'],
-  ['change-before-commit', 'changes-too-early'],
-  ['split-while-joint', 'elected-by-union'],
-];
-
-test.each(catches)('%s fails %s, and passes the reference node', async (round, mutant) => {
-  expect((await runRound(round, mutant)).verdict).toBe('fail');
-  expect((await runRound(round)).verdict).toBe('pass');
+test.each([
+  ['elections/restarted-voter', 'forgets-vote'],
+  ['elections/votes-of-several-terms', 'counts-old-votes'],
+  ['elections/long-tail', 'commits-earlier-terms'],
+  ['membership/change-before-commit', 'changes-too-early'],
+  ['membership/split-while-joint', 'elected-by-union'],
+  ['membership/unaware-voter', 'ignores-who-came-back'],
+  ['membership/removed-successor', 'waits-for-removed'],
+  ['membership/restart-among-removed', 'forgets-commit-index'],
+  ['clients/late-heartbeat-responses', 'reads-by-earlier-round'],
+  ['clients/slow-follower', 'shares-read-index'],
+  ['reelected/disconnect', 'proposes-again'],
+  ['even-voters/disconnect', 'commits-with-half'],
+  ['installed-snapshot/write-and-kill', 'forgets-last-entry'],
+])('%s fails %s, and reaches its state on the reference node', async (name, mutant) => {
+  expect((await play(textOf(name), mutant)).verdict).toBe('fail');
+  expect((await play(textOf(name))).finding).toBeUndefined();
 });
 
-test('without captured messages, a round skips only its faults on single messages', async () => {
-  const { verdict, judgement } = await runRound('votes-of-several-terms', undefined, false);
-  const skipped = judgement.facts.steps.filter(({ last }) => last.value.stage === 'skipped');
-  expect([verdict, new Set(skipped.map(({ fault }) => fault.kind))]).toEqual(['pass', new Set(['message'])]);
-  expect((await runRound('isolated-leader', 'stale-reads', false)).finding?.property).toBe('linearizable');
+test.each([
+  ['kill n1\nwait n1 leads within 1s', 'missed', /^line 2 /],
+  ['kill n1\nlet a = 5 followers', 'missed', /^line 2 /],
+  ['kill n1\nwait n2 prints "never" within 1s', 'missed', /^line 2 /],
+  ['kill n1 n2 n3\n\nwrite x', 'missed', /^line 3 /],
+  ['isolate leader\nwait votes', 'unconfirmed', /^line 2 /],
+  ['drop RequestVote', 'skipped', /^$/],
+])('%j is %s without captured messages, and the run is inconclusive', async (text, outcome, line) => {
+  const run = await play(text, undefined, false);
+  const [scenario] = scenarioOutcomes(run);
+  expect([run.verdict, scenario?.outcome, scenario?.at ?? '']).toEqual([
+    'undecided',
+    outcome,
+    expect.stringMatching(line),
+  ]);
+});
+
+test('elect makes each chosen node the leader', async () => {
+  const { finding, judgement } = await play('elect n2\nelect n5\nelect n2');
+  const leaders = new Map(
+    judgement.facts.polls.flatMap(({ node, status }) =>
+      status.role === 'leader' ? [[status.term, node]] : [],
+    ),
+  );
+  expect([finding, [...leaders.values()].join()]).toEqual([undefined, expect.stringContaining('n2,n5,n2')]);
+});
+
+test('a chosen value that was refused before it succeeded accuses no node', async () => {
+  const text =
+    'isolate n1\nsleep 3 timeouts\ntry write x = same at n1\nwait responses\nheal\nwrite x = same\nread x at all';
+  expect((await play(text)).finding).toBeUndefined();
+});
+
+test('the scenario at which a default run failed fails alone too', async () => {
+  const { judgement, plan } = await simulateReference(changedNode({ mutant: 'stale-reads' }), setup);
+  const { scenario } = failedScenario(judgement) ?? {};
+  expect(scenario?.name).toBe('partitions/isolated-leader');
+  expect(scenario && (await play(scenarioFileOf(scenario, plan), 'stale-reads', false)).verdict).toBe('fail');
+});
+
+test('a cluster that stalls again and again does not get the remaining scenarios, and cannot pass', async () => {
+  const compiled = ['a', 'b', 'c', 'd'].map((name) =>
+    compileScenario('pause all\nwrite x', { name, idPrefix: name, nodes: 5, timeoutMs: 300 }),
+  );
+  const plan = {
+    ...setup.plan,
+    durationMs: 1,
+    schedule: compiled.flatMap(({ steps }) => steps),
+    scenarios: compiled.map(({ scenario }) => scenario),
+    coverage: [{ name: 'operations-ok', atLeast: 1 }],
+  };
+  const run = await simulateReference(undefined, { ...setup, plan });
+  expect([run.verdict, ...scenarioOutcomes(run).map(({ outcome }) => outcome)]).toEqual([
+    'undecided',
+    'missed',
+    'missed',
+    'missed',
+    'unfinished',
+  ]);
+});
+
+const examples = new URL('../../examples/scenarios/', import.meta.url);
+
+test.each(readdirSync(examples))('the example %s passes', async (file) => {
+  expect((await play(readFileSync(new URL(file, examples), 'utf8'))).finding).toBeUndefined();
 });

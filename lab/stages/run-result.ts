@@ -11,6 +11,7 @@ import { runOutput, withNodeOutput } from '../results/report/node-output.ts';
 import { renderResults, type Results } from '../results/report/results.ts';
 import { runFailure } from '../results/report/run-failure.ts';
 import { testedOf, type RunInfo } from '../results/report/run-info.ts';
+import { scenarioLines } from '../results/report/scenario-table.ts';
 import type { Language } from '../results/story/text.ts';
 import type { SimulatedRun } from '../sim/simulator/simulator.ts';
 import { countOf, type CheckResult, type StageResult } from './result.ts';
@@ -63,7 +64,11 @@ export function runResult(
   return {
     checks,
     summary: `${countOf(results.operations.ok, 'operation')} on ${voters.length} nodes under ${countOf(faults, 'fault')}`,
-    notes: [`The cluster survived ${describeSurvived(results.survived)}.`, ...(info.notes ?? [])],
+    notes: [
+      ...(results.scenarios === undefined ? [] : [scenarioLines(results.scenarios).join('\n')]),
+      `The cluster survived ${describeSurvived(results.survived)}.`,
+      ...(info.notes ?? []),
+    ],
     untested: {
       topics: untestedIn(facts, results.survived).map(({ en }) => en),
       additions: info.additions ?? [],

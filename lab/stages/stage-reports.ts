@@ -66,7 +66,9 @@ export function toMarkdown(node: string, { stages, findings, exitCode, screen }:
         codeBlock(renderFailure(screenOf(finding), { lines: failureLines })),
       ]),
     ...stages.flatMap(({ comparison }) => comparisonMarkdown(comparison)),
-    ...stages.flatMap(({ notes = [] }) => notes.map(markdownText)),
+    ...stages.flatMap(({ notes = [] }) =>
+      notes.map((note) => (note.startsWith(' ') ? codeBlock(note) : markdownText(note))),
+    ),
     notTested === '' ? '' : codeBlock(notTested),
   ]);
 }

@@ -57,26 +57,23 @@ test.each([
 });
 
 test.each([
-  ['', 3, []],
-  ['members: { remove: PUT / }', 5, ['add', 'remove', 'add', 'remove']],
-  ['members: { remove: PUT / }\nnodes: 3', 3, ['remove and revert', 'remove and revert']],
-])(
-  'the default plan for %j has %d nodes, the changes %j, and a follower that falls behind',
-  async (yaml, size, changes) => {
-    const spec = await findNode({ adapter: storeFile('command: kv', yaml) });
-    const { options } = await planRequest(spec, { seed: 1, durationMs: 60_000, rate: 1 });
-    const { plan } = requestedPlan(options, { hasNemesisOption: false, hasTimeOption: true });
-    const faults = plan.schedule.map(({ fault }) => fault);
-    expect(contradictions(plan)).toEqual([]);
-    expect(plan.nodes).toHaveLength(size);
-    expect(
-      faults
-        .filter((fault) => fault.kind === 'membership')
-        .map(({ change, stays }) => (stays === true ? change : `${change} and revert`)),
-    ).toEqual(changes);
-    expect(faults.filter(({ kind }) => kind === 'fall-behind')).toMatchObject([{ writes: 600 }]);
-  },
-);
+  ['', false, ['installed-snapshot']],
+  [
+    'members: { remove: PUT / }',
+    true,
+    ['installed-snapshot', 'joined', 'even-voters', 'leaving', 'missed-change'],
+  ],
+  ['members: { remove: PUT / }\nnodes: 3', false, ['installed-snapshot', 'joined', 'even-voters', 'leaving']],
+])('the default plan for %j has spares: %s, and the states %j', async (yaml, hasSpares, states) => {
+  const spec = await findNode({ adapter: storeFile('command: kv', yaml) });
+  const { options } = await planRequest(spec, { seed: 1, durationMs: 60_000, rate: 1 });
+  const { plan } = requestedPlan(options, { hasNemesisOption: false, hasTimeOption: true });
+
+  expect(contradictions(plan)).toEqual([]);
+  expect(plan.nodes.length > 3).toBe(hasSpares);
+  expect(plan.scenarios?.map(({ name }) => name.split('/')[0])).toEqual(expect.arrayContaining(states));
+  expect(plan.omittedScenarios?.some(({ name }) => name.startsWith('missed-change'))).toBe(!hasSpares);
+});
 
 test('a cluster of a fixed size rejects another', async () => {
   const spec = await findNode({ adapter: storeFile('command: kv', 'nodes: 3') });

@@ -68,7 +68,7 @@ function isFromIteration(values: readonly unknown[]): boolean {
 }
 
 /** Words the issues for which the schema has no message of its own. Zod's wording remains for the rest. */
-function describeIssue(issue: z.core.$ZodRawIssue): string | undefined {
+export function describeIssue(issue: z.core.$ZodRawIssue): string | undefined {
   if (issue.code === 'unrecognized_keys') {
     const known = issue.inst instanceof z.ZodObject ? Object.keys(issue.inst.shape) : [];
     const intended = issue.keys.flatMap((key) => intendedField(key, known) ?? []);

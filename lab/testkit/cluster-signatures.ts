@@ -57,6 +57,7 @@ export function clusterSignatures(nodes: readonly NodeId[]) {
       example: "'n2', { how: 'truncate' }",
     },
     pause: ofTarget,
+    fallBehind: ofNode,
     changeMembers: {
       parameters: { change: z.enum(['remove', 'replace', 'demote', 'add']), target: target.optional() },
       example: "'remove', 'leader'",

@@ -1,9 +1,10 @@
 /** Runs a scenario on a cluster of its own, and derives the scenario's outcome. */
-import { describeSkip, type Skip } from '../support/check-outcome.ts';
 import { withoutFeature } from '../check/properties/skips.ts';
 import { PreconditionError } from '../run/precondition-error.ts';
 import { RunOver } from '../run/run-over.ts';
+import { describeSkip, type Skip } from '../support/check-outcome.ts';
 import { describeRun, type RunHistory } from './run-history.ts';
+import { runPlan } from './run-plan.ts';
 import type { Scenario } from './scenario.ts';
 import type { NodeSettings } from './settings.ts';
 import { startCluster, type ClusterSettings } from './start-cluster.ts';
@@ -31,8 +32,13 @@ export class ScenarioResult {
 /**
  * Starts a cluster, runs the scenario, and checks every property of the history. The scenario is skipped if the
  * node lacks a feature that it needs, and inconclusive if it throws a `PreconditionError` and no property failed.
+ * @param scenario an object, or the path of a scenario file (docs/scenarios.md)
  */
-export async function runScenario(scenario: Scenario, settings: NodeSettings = {}): Promise<ScenarioResult> {
+export async function runScenario(
+  scenario: Scenario | string,
+  settings: NodeSettings = {},
+): Promise<ScenarioResult> {
+  if (typeof scenario === 'string') return resultOf(scenario, await runPlan(scenario, settings));
   const { nodes } = settings as ClusterSettings;
   if (nodes !== undefined && nodes !== scenario.nodes)
     warnOnce(`runScenario ignores nodes: ${nodes}, because ${scenario.name} sets its own number of nodes.`);
@@ -52,7 +58,10 @@ export async function runScenarioOn(cluster: TestCluster, scenario: Scenario): P
     if (!(error instanceof PreconditionError || error instanceof RunOver)) throw error;
     unreached = error;
   }
-  const history = await cluster.history();
+  return resultOf(name, await cluster.history(), unreached);
+}
+
+function resultOf(name: string, history: RunHistory, unreached?: Error): ScenarioResult {
   const judged = history.withoutExpectedFailures();
   const { properties } = judged.judgement;
   if (judged.verdict === 'fail') {

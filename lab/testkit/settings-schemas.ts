@@ -2,8 +2,10 @@
 import * as z from 'zod';
 import { features } from '../formats/history/features.ts';
 import { durationMsMax, planSchema } from '../formats/plan/plan.ts';
+import { isScenarioFile } from '../formats/plan/scenario/scenario-file.ts';
 import { intendedName } from '../support/similar-names.ts';
 import { callback, isText, matching, options, plainObject, text } from './argument-schemas.ts';
+import { describeIssue } from './check-arguments.ts';
 import type { ConformanceSettings } from './run-conformance-tests.ts';
 import type { PlanSettings } from './run-plan.ts';
 import type { WorkloadSettings } from './run-workload.ts';
@@ -94,11 +96,23 @@ const scenarioFields = {
 } satisfies Fields<Scenario>;
 
 /** A scenario may be an object with further fields of its own, unless one looks like a misspelled field. */
-export const scenario = z.looseObject(scenarioFields).superRefine((value, context) => {
+const scenarioObject = z.looseObject(scenarioFields).superRefine((value, context) => {
   const absent = Object.keys(scenarioFields).filter((field) => !(field in value));
   for (const key of Object.keys(value)) {
     const intended = intendedName(key, absent);
     if (intended !== undefined)
       context.addIssue({ code: 'custom', message: `unknown field '${key}'. Did you mean '${intended}'?` });
   }
+});
+
+const scenarioPath = matching('a scenario, or the path of a .scenario file', (value) =>
+  isScenarioFile(String(value)),
+);
+
+/** A union would not say which field is wrong. */
+export const scenario = z.unknown().superRefine((value, context) => {
+  const { error } = (typeof value === 'string' ? scenarioPath : scenarioObject).safeParse(value, {
+    error: describeIssue,
+  });
+  for (const { path, message } of error?.issues ?? []) context.addIssue({ code: 'custom', path, message });
 });

@@ -1,10 +1,10 @@
 /** A test's settings for the node and its cluster. */
 import type { Adapter } from '../adapters/adapter.ts';
-import { defaultSizeOf } from '../hosts/cluster-size.ts';
 import type { NodeSpec, SpellOption } from '../cluster/node-spec.ts';
 import { readExpectedFailures } from '../conformance/expected/read-file.ts';
+import { defaultSizeOf } from '../hosts/cluster-size.ts';
 import { findNode } from '../prepare/find-node.ts';
-import { openStore } from '../prepare/own-folders.ts';
+import { isWritable, openStore } from '../prepare/own-folders.ts';
 import type { StageContext } from '../stages/stage.ts';
 
 /**
@@ -94,5 +94,6 @@ export async function defaultNodesOf(settings: NodeSettings): Promise<number> {
 export async function contextFrom(settings: NodeSettings, signal: AbortSignal): Promise<StageContext> {
   const expected = await readExpectedFailures(settings.expectedFailures);
   const logLine = (line: string): void => void process.stderr.write(`${line}\n`);
-  return { out: await openStore(settings.out), signal, expected, logLine };
+  // In CI, a project often belongs to another account than the one that runs its tests.
+  return { out: await openStore(settings.out, isWritable), signal, expected, logLine };
 }

@@ -156,7 +156,7 @@ export class TestCluster implements AsyncDisposable {
 
   /** Kills the target with SIGKILL. `restart` starts it again with its data. */
   kill(target: Targets): Promise<ActiveFault> {
-    return this.#inject({ kind: 'kill', target: targetOf(target) });
+    return this.#injectEach({ kind: 'kill', target: targetOf(target) });
   }
 
   /**
@@ -164,7 +164,7 @@ export class TestCluster implements AsyncDisposable {
    * Rejects with `LabError('environment')` if the machine cannot inject disk faults (docs/plan.md).
    */
   cutPower(target: Targets): Promise<ActiveFault> {
-    return this.#inject({ kind: 'power-cut', target: targetOf(target) });
+    return this.#injectEach({ kind: 'power-cut', target: targetOf(target) });
   }
 
   /**
@@ -177,7 +177,7 @@ export class TestCluster implements AsyncDisposable {
 
   /** Pauses the target with SIGSTOP, until `resume` is called. */
   pause(target: Targets): Promise<ActiveFault> {
-    return this.#inject({ kind: 'pause', target: targetOf(target) });
+    return this.#injectEach({ kind: 'pause', target: targetOf(target) });
   }
 
   /**
@@ -194,6 +194,16 @@ export class TestCluster implements AsyncDisposable {
   changeMembers(change: MemberChange, target: Targets = 'spare'): Promise<ActiveFault> {
     const fault = { kind: 'membership', change, target: targetOf(target) } as const;
     return this.#inject(change === 'demote' ? fault : { ...fault, stays: true });
+  }
+
+  /**
+   * Isolates a node until the others have compacted the entries that it lacks, and resolves when it has installed a snapshot.
+   * @throws PreconditionError if the lab sees no install
+   */
+  fallBehind(node: NodeId): Promise<void> {
+    return this.#run.act((driver) =>
+      driver.play('fall-behind', `fall-behind ${node}\nwait ${node} installs-snapshot`),
+    );
   }
 
   /** Injects any fault of docs/plan.md. Resolves when the fault is active. */
@@ -243,6 +253,15 @@ export class TestCluster implements AsyncDisposable {
   async #inject(wanted: Fault): Promise<ActiveFault> {
     const { id, fault, nodes, lift } = await this.#run.act((driver) => driver.injectFault(wanted));
     return { id, fault, nodes, lift: guard('lift', lift, noArguments) };
+  }
+
+  /** Gives each node a fault of its own, so that they can return one by one. */
+  async #injectEach(fault: Fault): Promise<ActiveFault> {
+    const nodes = await this.#run.act((driver) => Promise.resolve(driver.nodesOf(fault.target)));
+    if (nodes.length < 2) return this.#inject(fault);
+    const each = await Promise.all(nodes.map((target) => this.#inject({ ...fault, target })));
+    const lift = async (): Promise<void> => void (await Promise.all(each.map((one) => one.lift())));
+    return { id: each[0]?.id ?? '', fault, nodes, lift: guard('lift', lift, noArguments) };
   }
 
   async #lift(which: (fault: ActiveFault) => boolean): Promise<void> {

@@ -2,27 +2,27 @@
  * Renders `report.html`. It contains the verdict or a step-by-step explanation of the failure, the timeline,
  * the evidence and the statistics.
  */
-import type { Story } from '../story/story.ts';
-import { buildStory } from '../story/build-story.ts';
-import type { Judgement } from '../../check/verdict.ts';
-import { joined, markup, stacked, type Markup } from '../../support/escape.ts';
-import { ruleViolationNote, headline } from './headline.ts';
-import { bilingual, htmlPage, moduleScript, notationHelp } from './html-page.ts';
-import { checkCommand, type RunInfo } from './run-info.ts';
-import { packedData } from './packed-data.ts';
-import { propertyCards } from './property-cards.ts';
-import type { Results } from './results.ts';
-import { describeProxy } from './skips.ts';
-import { describeUnreached } from './search-info.ts';
-import { sourceSection } from './source-section.ts';
-import { faultsSection, storySection } from './story-section.ts';
-import { coverageTable, faultTable, latencyTable, planDetails } from './tables.ts';
-import { timelineData } from './timeline-data.ts';
-import { pageScript } from './page-script.ts';
 import { reportedJudgement } from '../../check/expected/compare-run.ts';
 import { describeSurvived } from '../../check/survived.ts';
-import { viewerCss } from './viewer-assets.ts';
+import type { Judgement } from '../../check/verdict.ts';
+import { joined, markup, stacked, type Markup } from '../../support/escape.ts';
+import { buildStory } from '../story/build-story.ts';
+import type { Story } from '../story/story.ts';
 import { comparisonCss, comparisonHtml } from './comparison.ts';
+import { headline, ruleViolationNote } from './headline.ts';
+import { bilingual, htmlPage, moduleScript, notationHelp } from './html-page.ts';
+import { packedData } from './packed-data.ts';
+import { pageScript } from './page-script.ts';
+import { propertyCards } from './property-cards.ts';
+import type { Results } from './results.ts';
+import { checkCommand, type RunInfo } from './run-info.ts';
+import { describeUnreached } from './search-info.ts';
+import { describeProxy } from './skips.ts';
+import { sourceSection } from './source-section.ts';
+import { faultsSection, storySection } from './story-section.ts';
+import { coverageTable, faultTable, latencyTable, planDetails, scenarioTable } from './tables.ts';
+import { timelineData } from './timeline-data.ts';
+import { viewerCss } from './viewer-assets.ts';
 
 export function renderHtml(whole: Judgement, results: Results, info: RunInfo): string {
   const judgement = reportedJudgement(whole);
@@ -46,6 +46,7 @@ export function renderHtml(whole: Judgement, results: Results, info: RunInfo): s
     latencyTable(results),
     coverageTable(results),
     markup`</div>`,
+    scenarioTable(results),
     faultTable(timeline),
     planDetails(facts.plan),
     footer(info),

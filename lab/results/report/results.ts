@@ -1,12 +1,13 @@
 /**
  * Builds `results.json`, the machine-readable verdict and statistics. `docs/results.md` documents the format.
  */
-import type { Operation } from '../../formats/history/operations.ts';
+import { scenarioOutcomes } from '../../check/facts/scenarios.ts';
 import { powerEstimate } from '../../check/notes/power-estimate.ts';
 import { responseTimesDuringFaults } from '../../check/starvation.ts';
 import { survivedIn } from '../../check/survived.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { simViolationOf } from '../../check/violation-formats.ts';
+import type { Operation } from '../../formats/history/operations.ts';
 import type { RunInfo } from './run-info.ts';
 
 export type Results = ReturnType<typeof renderResults>;
@@ -49,6 +50,7 @@ export function renderResults(judgement: Judgement, info: RunInfo) {
     /** Everything that was not checked: faults, properties and sub-checks. */
     skipped: judgement.skipped,
     coverage: judgement.coverage,
+    ...(plan.scenarios && { scenarios: scenarioOutcomes(judgement.facts) }),
     /** The faults and events that the nodes went through. */
     survived: survivedIn(judgement.facts),
     /** Successful operations per second during the fault phase. */

@@ -10,6 +10,7 @@ import type { Story, StoryStep } from '../story/story.ts';
 import { timeOf, type Language } from '../story/text.ts';
 import { comparisonRows } from './comparison.ts';
 import { exitIn, linesWithoutException } from './crash-lines.ts';
+import { describeFailedScenario } from './failed-scenario.ts';
 import { describeFailureFaults } from './failure-faults.ts';
 import type { FailureScreen, Row, ScreenStep } from './failure-screen.ts';
 import { runOutput, withNodeOutput } from './node-output.ts';
@@ -45,6 +46,7 @@ export function runFailure(
   // The details of a linearizability violation are client operations, which the steps already show.
   const details = isLinearizability(explained.name) ? [] : (evidence.details ?? []);
   const [extent = '', timing = ''] = isLinearizability(explained.name) ? describeDataLoss(facts) : [];
+  const scenario = describeFailedScenario(judgement, info);
   const screen: FailureScreen = {
     headline: (language === 'en' ? source?.headline : undefined) ?? story.headline[language],
     steps,
@@ -75,7 +77,7 @@ export function runFailure(
     node: testedOf(info),
     replay: reproducer?.again ?? info.replay,
     report: `${info.directory}/report.html`,
-    links: links(info),
+    links: [...(scenario === '' ? [] : [['scenario', scenario] as const]), ...links(info)],
   };
   return withNodeOutput(screen, {
     ...runOutput(judgement, info),

@@ -1,17 +1,18 @@
 /** Renders the summary that is printed to the terminal at the end of a run that did not fail. */
+import { reportedJudgement } from '../../check/expected/compare-run.ts';
 import type { PropertyResult } from '../../check/property.ts';
 import { describeSurvived } from '../../check/survived.ts';
 import { untestedIn } from '../../check/untested.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import type { Language } from '../story/text.ts';
-import { ruleViolationNote, headline } from './headline.ts';
-import { exceptionRows, runOutput } from './node-output.ts';
-import { checkCommand, testedOf, type RunInfo } from './run-info.ts';
-import type { Results } from './results.ts';
-import { describeProxy, groupSkips } from './skips.ts';
-import { reportedJudgement } from '../../check/expected/compare-run.ts';
 import { comparisonLines } from './comparison.ts';
+import { headline, ruleViolationNote } from './headline.ts';
+import { exceptionRows, runOutput } from './node-output.ts';
+import type { Results } from './results.ts';
+import { checkCommand, testedOf, type RunInfo } from './run-info.ts';
+import { scenarioLines } from './scenario-table.ts';
 import { describeUnreached } from './search-info.ts';
+import { describeProxy, groupSkips } from './skips.ts';
 import { terminalStyle, type TerminalOptions, type TerminalStyle } from './terminal-style.ts';
 import { wrapped } from './wrapped.ts';
 
@@ -91,6 +92,7 @@ export function renderSummary(
       wrapped(`  ${paint('yellow', '– skipped')} `, `${skippedNames}: ${why}`, columns, factWidth),
     ),
     '',
+    ...(results.scenarios === undefined ? [] : [...scenarioLines(results.scenarios, columns), '']),
     ...(compared.length === 0 ? [] : [...compared, '']),
     ...fact('node', testedOf(info)),
     ...fact('unreached', describeUnreached(info.search, unreachedShownMax)),

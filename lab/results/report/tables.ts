@@ -1,9 +1,10 @@
 /** The tables below the timeline in `report.html`. */
-import type { Plan } from '../../formats/plan/plan.ts';
-import { meaningOfRequirement } from '../../check/properties/coverage-requirements.ts';
 import { seconds } from '../../check/format.ts';
+import { meaningOfRequirement } from '../../check/properties/coverage-requirements.ts';
+import type { Plan } from '../../formats/plan/plan.ts';
 import { markup, nothing, type Content, type Markup } from '../../support/escape.ts';
 import type { Results } from './results.ts';
+import { outcomeWords } from './scenario-table.ts';
 import type { TimelineData } from './timeline-data.ts';
 
 export function latencyTable({ latencyMs }: Results): Markup {
@@ -25,6 +26,19 @@ export function coverageTable({ coverage }: Results): Markup {
   ]);
   const head = markup`<th>event</th>${numberHead('required')}${numberHead('seen')}`;
   return markup`<section><h2>Coverage required for a pass</h2>${table(head, rows)}</section>`;
+}
+
+export function scenarioTable({ scenarios }: Results): Markup {
+  if (scenarios === undefined) return nothing;
+  const rows = scenarios.map(({ name, isCore, outcome, at, reason = '' }) => [
+    cell(markup`<code>${name}</code>`),
+    cell(isCore ? 'yes' : 'no'),
+    cell(outcomeWords[outcome]),
+    cell(at === undefined ? reason : `${at}: ${reason}`),
+  ]);
+  const head = markup`<th>scenario</th><th>core</th><th>state</th><th>reason</th>`;
+  const reached = scenarios.filter(({ outcome }) => outcome === 'reached').length;
+  return markup`<details><summary>Scenarios: ${reached} of ${scenarios.length} reached their state</summary><div class="scroll" tabindex="0">${table(head, rows)}</div></details>`;
 }
 
 export function faultTable({ faults }: TimelineData): Markup {

@@ -1,8 +1,11 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { reportedJudgement } from '../../check/expected/compare-run.ts';
+import type { Judgement } from '../../check/verdict.ts';
+import { scenarioFileOf } from '../../formats/plan/scenario/scenario-file.ts';
 import { writeError } from '../../support/lab-error.ts';
 import { replaceFile } from '../../support/replace-file.ts';
-import type { Judgement } from '../../check/verdict.ts';
+import { failedScenario, failedScenarioFile } from './failed-scenario.ts';
 import { renderHtml } from './html.ts';
 import { renderResults } from './results.ts';
 import type { RunInfo } from './run-info.ts';
@@ -21,8 +24,14 @@ export async function writeReports(
 ): Promise<void> {
   const { directory } = info;
   const page = renderHtml(judgement, results, info);
+  const failed = failedScenario(reportedJudgement(judgement));
   try {
     await writeFile(join(directory, 'report.html'), page);
+    if (failed !== undefined)
+      await writeFile(
+        join(directory, failedScenarioFile),
+        scenarioFileOf(failed.scenario, judgement.facts.plan),
+      );
   } catch (cause) {
     throw writeError(`cannot write the report into ${directory}`, cause, advice);
   }

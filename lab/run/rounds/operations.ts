@@ -64,6 +64,8 @@ export class RoundOperations {
     while (!isDone() && hasTime() && !signal.aborted) {
       const { leader } = observer;
       const isOverdue = clock.nowNs() > overdueNs;
+      if (isForLeader && leader !== null && served.size > 1)
+        return missed(`other nodes served the ${operation.f}, but the leader ${leader} did not`);
       const batch = { open: 0 };
       // An outage counts only if every voter got a request.
       for (const node of isForLeader && (isOverdue || !observer.hasSeen.leader) ? names.voters : unserved())

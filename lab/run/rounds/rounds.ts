@@ -158,15 +158,18 @@ export class Rounds {
     const { context, operations, watch, faults } = this.#tools;
     const { observer, keeper, plan, configurations } = context;
     const unwritten = await operations.perform({ f: 'write', at: 'leader' }, names);
-    if (unwritten !== undefined) return unwritten;
+    if (unwritten?.kind === 'stalled') return unwritten;
     const voters = certainVoters(configurations.possible).filter(
       (node) => keeper.isThere(node) && !keeper.damaged.has(node),
     );
     const hasCaughtUp = caughtUp(context, voters);
     const hasOneTerm = (): boolean => new Set(voters.map((node) => observer.status(node)?.term)).size === 1;
-    if (await watch.until(() => hasCaughtUp() && hasOneTerm(), lagTimeouts * plan.electionMs[1]))
+    if (
+      unwritten === undefined &&
+      (await watch.until(() => hasCaughtUp() && hasOneTerm(), lagTimeouts * plan.electionMs[1]))
+    )
       return undefined;
-    const reason = 'a voter did not catch up with the leader';
+    const reason = unwritten?.reason ?? 'a voter did not catch up with the leader';
     if (faults.impairsNodes || plan.scenarios === undefined) return missed(reason);
     const fault = { kind: 'quiet', target: 'all', stableMs: 1 } as const;
     return (await this.#injector.quiet({ id: this.#extraId('converge'), fault }))

@@ -72,3 +72,14 @@ test('a scenario that throws an error of its own rejects with that error', async
   const error = new Error('from the scenario');
   await expect(simulate({ ...onlyWrites, run: () => Promise.reject(error) })).rejects.toBe(error);
 });
+
+test('a test lets a node fall behind, and restarts the nodes of one kill one by one', async () => {
+  await using cluster = await simulatedCluster();
+  await cluster.writeAtLeader('x');
+  await cluster.fallBehind('n2');
+  expect(await cluster.status('n2')).toMatchObject({ snapshotsInstalled: 1 });
+  expect((await cluster.kill('all')).nodes).toEqual(cluster.nodes);
+  await cluster.restart('n2');
+  expect([await cluster.status('n1'), await cluster.status('n2')]).toMatchObject([undefined, { id: 'n2' }]);
+  expect((await cluster.history()).verdict).toBe('pass');
+});

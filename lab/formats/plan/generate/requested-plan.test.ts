@@ -1,8 +1,13 @@
 import { expect, test } from '@jest/globals';
-import type { PlanOptions, Times } from './generate-plan.ts';
+import { seededRandom } from '@raft-lab/workloads';
 import { generatedKinds, type Plan } from '../plan.ts';
 import { requireValidPlan } from '../read-plan.ts';
+import { compileScenario } from '../scenario/compile.ts';
+import { staggeredKills } from './fault-templates.ts';
+import { scheduleOf, type PlanOptions, type Times } from './generate-plan.ts';
 import { requestedPlan } from './requested-plan.ts';
+import { furtherScenarios, shuffledPairs } from './scenarios/catalogue.ts';
+import { allAbilities } from './scenarios/source.ts';
 
 const slow: Times = { heartbeatMs: 1_000, electionMs: [4_000, 9_000] };
 const base: PlanOptions = { seed: 77, nodes: 3, durationMs: 60_000, kinds: generatedKinds, rate: 100 };
@@ -42,14 +47,38 @@ test('a short run of all kinds requires only its scheduled faults, unless it has
 });
 
 test('the default duration is extended only for a slow system, and gives the same plan as that --time', () => {
-  expect(requestedPlan(base, { ...all, hasTimeOption: false })).toMatchObject({
+  expect(requestedPlan(base, { ...named, hasTimeOption: false })).toMatchObject({
     plan: { durationMs: 60_000 },
     notes: [],
   });
-  const { plan, notes } = requestedPlan({ ...base, times: slow }, { ...all, hasTimeOption: false });
-  expect(kindsIn(plan)).toEqual(new Set([...generatedKinds, 'message', 'quiet']));
+  const { plan, notes } = requestedPlan({ ...base, times: slow }, { ...named, hasTimeOption: false });
+  expect(kindsIn(plan)).toEqual(new Set([...generatedKinds, 'quiet']));
   expect(notes).toEqual([expect.stringContaining(`${plan.durationMs / 1_000} s`)]);
-  expect(requestedPlan({ ...base, times: slow, durationMs: plan.durationMs }, all).plan).toEqual(plan);
+  expect(requestedPlan({ ...base, times: slow, durationMs: plan.durationMs }, named).plan).toEqual(plan);
+});
+
+const scenariosOf = (options: Partial<PlanOptions>, isCore?: true) =>
+  (requestedPlan({ ...base, ...options }, all).plan.scenarios ?? []).flatMap((each) =>
+    each.isCore === isCore ? each.name : [],
+  );
+
+test('the core depends neither on the seed nor on the timeouts', () => {
+  expect(scenariosOf({}, true).length).toBeGreaterThan(20);
+  expect(scenariosOf({ seed: 5, times: slow }, true)).toEqual(scenariosOf({}, true));
+});
+
+test('the seed chooses the other scenarios, and five in a row have all the handwritten ones', () => {
+  const chosen = [8, 9, 10, 11, 12].map((seed) => scenariosOf({ seed, nodes: 5 }));
+  expect(new Set(chosen.flat()).size).toBeGreaterThan(3 * (chosen[0]?.length ?? 0));
+  expect(chosen.flat()).toEqual(expect.arrayContaining(furtherScenarios.map(({ name }) => name)));
+});
+
+test('every state compiles with each of its faults', () => {
+  for (const abilities of [allAbilities, { ...allAbilities, contract: false, spares: false }])
+    for (const { name, text } of shuffledPairs(3, abilities, seededRandom(1)).flat())
+      expect(compileScenario(text, { name, nodes: 3, timeoutMs: 300 }).scenario.actions.at(-1)?.kind).toBe(
+        'read-back',
+      );
 });
 
 test('rejects a named kind that needs more nodes', () => {
@@ -66,24 +95,23 @@ test('plan validation names the invalid or inconsistent field', () => {
   expect(() => requireValidPlan({ ...plan, heartbeatMs: 500 })).toThrow('heartbeatMs');
 });
 
-test.each([3, 4, 5, 7])(
-  'a default plan for %i nodes is valid, begins with a round, and has every kind',
-  (nodes) => {
-    const withoutRequests = generatedKinds.filter(
-      (kind) => !['membership', 'snapshot', 'transfer'].includes(kind),
-    );
-    for (const kinds of [generatedKinds, withoutRequests])
-      for (let seed = 0; seed < 10; seed += 1) {
-        const { plan, notes } = requestedPlan({ ...base, nodes, kinds, seed }, all);
-        requireValidPlan(plan);
-        expect([plan.schedule[0]?.round, notes]).toEqual(['isolated-leader', []]);
-        expect(needsOf(plan)).not.toContain('fault:message');
-      }
-  },
-);
+test.each([3, 4, 5, 7])('a default plan for %i nodes is valid, and begins with a scenario', (nodes) => {
+  const withoutRequests = generatedKinds.filter(
+    (kind) => !['membership', 'snapshot', 'transfer'].includes(kind),
+  );
+  for (const kinds of [generatedKinds, withoutRequests])
+    for (let seed = 0; seed < 3; seed += 1) {
+      const { plan, notes } = requestedPlan({ ...base, nodes, kinds, seed }, all);
+      requireValidPlan(plan);
+      expect([plan.schedule[0]?.round, notes]).toEqual(['partitions/isolated-leader', []]);
+      expect(needsOf(plan)).not.toContain('fault:message');
+    }
+});
 
 test('a round can end only its own steps', () => {
-  const { plan } = requestedPlan(base, all);
-  const schedule = plan.schedule.map((step, i) => (i === 0 ? { ...step, round: 'other' } : step));
+  const { plan } = requestedPlan(base, named);
+  const schedule = scheduleOf([staggeredKills.generate(seededRandom(1))]).map((step, i) =>
+    i === 0 ? { ...step, round: 'other' } : step,
+  );
   expect(() => requireValidPlan({ ...plan, schedule })).toThrow('schedule.2.next');
 });

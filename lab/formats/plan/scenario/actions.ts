@@ -96,7 +96,11 @@ export function titleOf({ name, text }: PlannedScenario): string {
   return /^# *(\S.*)/.exec(text)?.[1] ?? name;
 }
 
+export function lineText({ text }: PlannedScenario, line: number): string {
+  return text.split('\n')[line - 1]?.trim() ?? '';
+}
+
 /** Returns a reference such as `line 7 (write x)`. */
-export function quoteLine({ text }: PlannedScenario, line: number): string {
-  return `line ${line} (${text.split('\n')[line - 1]?.trim() ?? ''})`;
+export function quoteLine(scenario: PlannedScenario, line: number): string {
+  return `line ${line} (${lineText(scenario, line)})`;
 }
