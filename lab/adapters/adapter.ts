@@ -154,7 +154,7 @@ export interface Members {
   add?(node: NodeHandle, newNode: NodeId, address: string, change: MemberChange): Promise<void>;
   /** Promotes a learner to voter, after a leader has contacted it. */
   promote?(node: NodeHandle, learner: NodeId, change: MemberChange): Promise<void>;
-  /** Removes a member. The removed node may exit. */
+  /** Removes a member. The removed node may shut down, but must not crash. */
   remove?(node: NodeHandle, member: NodeId, change: MemberChange): Promise<void>;
   /** Replaces the voters with `change.voters`. It stands in for a missing `promote` or `remove`. */
   set?(node: NodeHandle, change: MemberChange): Promise<void>;

@@ -3,16 +3,16 @@
  * clients depend only on this file. `testing/cluster.conformance.ts` has the tests that the implementations
  * share.
  */
-import type { Skip } from '../support/check-outcome.ts';
-import type { LabError } from '../support/lab-error.ts';
-import type { Links } from '../network/links.ts';
-import type { Damage, NodeId } from '../formats/history/history.ts';
-import type { DiskFailure } from '../formats/plan/plan.ts';
 import type { Adapter } from '../adapters/adapter.ts';
 import type { Endpoint } from '../adapters/endpoint.ts';
-import type { Recording } from '../disks/recording.ts';
 import type { PeerEvents, PeerSimulator } from '../adapters/peers/peer-simulator.ts';
 import type { StoredData } from '../disks/file-damage.ts';
+import type { Recording } from '../disks/recording.ts';
+import type { Damage, ExitExcuse, NodeId } from '../formats/history/history.ts';
+import type { DiskFailure } from '../formats/plan/plan.ts';
+import type { Links } from '../network/links.ts';
+import type { Skip } from '../support/check-outcome.ts';
+import type { LabError } from '../support/lab-error.ts';
 
 export interface MemberLimits {
   /** Whether a removed node can be added again. */
@@ -109,6 +109,8 @@ export interface NodeExit {
   readonly signal: string | null;
   /** The limit that the node exceeded, such as "it used more than 512 MiB of memory". */
   readonly limit?: string | undefined;
+  /** Set if a node that joins or leaves exited before it was ready. */
+  readonly isDuringStart?: true;
   /** The last lines the node printed. */
   readonly output: string;
 }
@@ -224,8 +226,10 @@ export interface Cluster extends AsyncDisposable {
 
   /** The HTTP endpoint of a node. Usable whether the node runs or not. */
   endpoint(node: NodeId, via: AccessPath): Endpoint;
-  /** Calls `listener` each time a node exits, unless the lab caused the exit. */
+  /** Calls `listener` each time a node exits, unless the lab caused the exit or it is excused. */
   onExit(listener: (exit: NodeExit) => void): void;
+  /** Calls `listener` for each exit that `exits.ts` excuses. */
+  onExcusedExit?(listener: (exit: NodeExit, excuse: ExitExcuse) => void): void;
   /**
    * Calls `listener` when the lab wipes the disk of a node that is about to join the cluster. This happens
    * only with systems such as etcd, in which a node is added before it starts.
@@ -277,9 +281,18 @@ export class NodeStartError extends Error {
   readonly node: NodeId;
   readonly reason: 'exited' | 'not-ready' | 'bad-status';
   readonly output: string;
+  /** Set if the node exited on its own. */
+  readonly exit?: NodeExit | undefined;
 
-  constructor(node: NodeId, reason: 'exited' | 'not-ready' | 'bad-status', message: string, output: string) {
+  constructor(
+    node: NodeId,
+    reason: 'exited' | 'not-ready' | 'bad-status',
+    message: string,
+    output: string,
+    exit?: NodeExit,
+  ) {
     super(message);
+    this.exit = exit;
     this.node = node;
     this.reason = reason;
     this.output = output;

@@ -61,6 +61,9 @@ export class NodeController implements NodeControl {
       recorder.observe({ f: 'exit', node, value });
       onLost(node);
     });
+    cluster.onExcusedExit?.(({ node, code, signal, output }, excuse) =>
+      recorder.observe({ f: 'excused-exit', node, value: { code, signal, excuse, output } }),
+    );
     cluster.onEmptied?.((node) => recorder.observe({ f: 'emptied', node, value: {} }));
   }
 

@@ -117,6 +117,7 @@ export class Progress {
       case 'snapshot-install':
       case 'damaged':
       case 'stays-down':
+      case 'excused-exit':
       case 'digest':
       case 'read-back':
       case 'workload-check':

@@ -91,7 +91,7 @@ test('without a list, a request that timed out stays open until a repetition suc
 test('a node that may have been removed may exit, and restarts with its data', async () => {
   const { joins, change, done } = await fakeStore(undefined, { remove: timeout });
   await expect(change(two)).rejects.toThrow('timeout');
-  expect(['n2', 'n3'].map((node) => joins.onExit(node))).toEqual([true, false]);
+  expect(['n2', 'n3'].map((node) => joins.onExit(node))).toEqual([undefined, 'no-member']);
   joins.onNodeDown('n3');
   await joins.start('n3');
   await new Promise(setImmediate);
@@ -110,6 +110,16 @@ test.each([
   };
   await change(four);
   expect(done.slice(1, 4)).toEqual(['empty n4', `${disk} n4`, 'start n4']);
+});
+
+test('each failed start of a learner is reported, and the lab is to blame after a second wipe', async () => {
+  const { joins, change, cluster } = await fakeStore();
+  const { start } = cluster;
+  const excuses: unknown[] = [];
+  Object.assign(cluster, { onLaunchError: (node: string) => excuses.push(joins.excuseOf(node)) });
+  cluster.start = (node) => (excuses.length < 2 ? timeout() : start(node));
+  await change(four);
+  expect([...excuses, joins.excuseOf('n4')]).toEqual(['no-member', 'wiped', undefined]);
 });
 
 test('a name is reused only if there is no spare, and then with its data', async () => {

@@ -5,7 +5,7 @@
  * therefore repeated until it is certain, before any other begins. Only then is a removed node stopped or wiped.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Membership, MembershipResponse, NodeId } from '../../formats/history/history.ts';
+import type { ExitExcuse, Membership, MembershipResponse, NodeId } from '../../formats/history/history.ts';
 import { messageOf } from '../../support/lab-error.ts';
 import { retry } from '../../support/retry.ts';
 import type { LaunchSettings, Members, NodeHandle } from '../adapter.ts';
@@ -62,6 +62,8 @@ export class MembershipCoordinator {
   /** The new nodes that are not yet known to have the cluster's state. */
   readonly #joining = new Set<NodeId>();
   readonly #unwiped = new Set<NodeId>();
+  /** How often each node has been wiped for its latest addition. */
+  readonly #wipeCounts = new Map<NodeId, number>();
   readonly #removed = new Set<NodeId>();
 
   constructor(adapter: ProbedAdapter, members: Members, cluster: CoordinatedCluster) {
@@ -92,10 +94,16 @@ export class MembershipCoordinator {
     this.#processes.release(node);
   }
 
-  /** Returns whether the exit is a crash. A node that may not be a member is allowed to exit. */
-  onExit(node: NodeId): boolean {
+  /** Returns what may excuse the exit. */
+  onExit(node: NodeId): ExitExcuse | undefined {
     this.#processes.onExit(node);
-    return this.standingOf(node) === 'member';
+    return this.excuseOf(node);
+  }
+
+  excuseOf(node: NodeId): ExitExcuse | undefined {
+    if (this.standingOf(node) === 'member') return undefined;
+    // The leader may remember entries that a learner acknowledged before it had to begin again.
+    return this.#joining.has(node) && (this.#wipeCounts.get(node) ?? 0) > 1 ? 'wiped' : 'no-member';
   }
 
   /** What a node that is `outside` or `joining` reports says nothing about the cluster. */
@@ -193,6 +201,7 @@ export class MembershipCoordinator {
       if (!this.#cluster.hasFakePeers) this.#joining.add(subject);
       this.#joinCounts.set(subject, this.timesJoined(subject) + 1);
       if (this.rejoin === 'empty') this.#unwiped.add(subject);
+      this.#wipeCounts.delete(subject);
       this.#probes.renewMarker();
     }
     this.#index += 1;
@@ -285,6 +294,8 @@ export class MembershipCoordinator {
       this.#unwiped.delete(node);
       if (isLearner) this.#joining.delete(node);
     });
+    if (hasBegun && this.#unwiped.has(node))
+      this.#wipeCounts.set(node, (this.#wipeCounts.get(node) ?? 0) + 1);
     // A node that may be a voter must keep its promises. A learner begins again if its first start fails.
     if (hasBegun && !isLearner) this.#unwiped.delete(node);
   }

@@ -7,6 +7,8 @@ export interface ProcessControl {
   /** Tells the checks that the node, which is down, is about to join. */
   prepare(node: NodeId, disk: 'empty' | 'with-data'): Promise<void>;
   kill(node: NodeId): Promise<void>;
+  /** Receives the error of a start in the background, which nobody awaits. */
+  onLaunchError?(node: NodeId, error: unknown): void;
 }
 
 interface Process {
@@ -65,7 +67,7 @@ export class MemberProcesses {
 
   /**
    * Starts a node in the background, unless it is running or a fault keeps it down. A node that may not be a member
-   * is allowed to exit, or to wait for its peers, so the caller repeats this call until the node is ready.
+   * is allowed to shut down, or to wait for its peers, so the caller repeats this call until the node is ready.
    * Returns whether it has begun a start.
    */
   launch(node: NodeId, disk: 'empty' | 'with-data', onReady: () => void): boolean {
@@ -87,6 +89,7 @@ export class MemberProcesses {
     const onError = (error: unknown): void => {
       process.state = 'ended';
       this.#problems.set(node, messageOf(error));
+      this.#control.onLaunchError?.(node, error);
     };
     this.#launches.set(
       node,

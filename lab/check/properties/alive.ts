@@ -1,10 +1,10 @@
 /** Checks that every node starts, and does not exit unless the lab stops it. */
-import { conclude } from '../../support/check-outcome.ts';
+import { parseExitOutput } from '../../formats/history/exit-output.ts';
 import type { HistoryEvent, NodeId } from '../../formats/history/history.ts';
-import { parseExitOutput } from './exit-output.ts';
+import { conclude } from '../../support/check-outcome.ts';
+import { nsPerMs, seconds } from '../format.ts';
 import { inconclusive, late, property, violation, type Finding } from '../property.ts';
 import { runToTheEnd } from './skips.ts';
-import { nsPerMs, seconds } from '../format.ts';
 
 /** The contract's time limit for a started node to respond to `GET /status` with 200. */
 const readyWithinMs = 10_000;

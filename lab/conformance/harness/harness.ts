@@ -2,12 +2,12 @@
  * The single-node test harness: one real node, surrounded by fake peers and a client. Every conformance test
  * case runs in such a harness.
  */
+import { isUpToDate } from '../../check/invariants/term-log.ts';
 import type { ViolationError } from '../../check/invariants/violation.ts';
 import type { RaftRuleName } from '../../check/rules/rules.ts';
-import { isUpToDate } from '../../check/invariants/term-log.ts';
-import { parseExitOutput } from '../../check/properties/exit-output.ts';
 import { NodeStartError, type Cluster, type NodeExit } from '../../cluster/cluster.ts';
 import { unsupportedDesignIn } from '../../cluster/unsupported-design.ts';
+import { parseExitOutput } from '../../formats/history/exit-output.ts';
 import type { Feature } from '../../formats/history/features.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Outcome } from '../../run/client/outcome.ts';

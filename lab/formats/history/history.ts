@@ -204,6 +204,9 @@ export type Damage = z.infer<typeof damage>;
 export const digestSchema = z.object({ appliedIndex: index, appliedHash: z.string() });
 export type Digest = z.infer<typeof digestSchema>;
 
+const exitExcuse = z.enum(['no-member', 'failed-disk', 'wiped']);
+export type ExitExcuse = z.infer<typeof exitExcuse>;
+
 const observer = { index, time, process: z.literal('observer'), type: z.literal('info') };
 const aboutRun = <F extends string, Value extends z.ZodRawShape>(f: F, value: Value) =>
   z.strictObject({ ...observer, f: z.literal(f), value: z.strictObject(value) });
@@ -276,6 +279,13 @@ export const observerEventSchema = z.discriminatedUnion('f', [
     code: z.number().nullable(),
     signal: z.string().nullable(),
     limit: z.string().optional(),
+    output: z.string(),
+  }),
+  /** A node exited on its own, which `excuse` allows. */
+  aboutNode('excused-exit', {
+    code: z.number().nullable(),
+    signal: z.string().nullable(),
+    excuse: exitExcuse,
     output: z.string(),
   }),
   /** A node did not come up after the lab (re)started it. */

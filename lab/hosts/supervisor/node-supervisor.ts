@@ -35,7 +35,7 @@ export interface SupervisorOptions {
   readonly hasAdapter?: boolean;
   /** Called when the node's process has started. The function that it returns is awaited once the node is ready. */
   readonly afterStart?: ((ended: AbortSignal) => () => Promise<void>) | undefined;
-  readonly onExit: (exit: NodeExit) => void;
+  readonly onExit: (exit: NodeExit, hasFailedDisk: boolean) => void;
   readonly onFailure: (error: LabError) => void;
 }
 
@@ -45,6 +45,8 @@ interface Running {
    * Whether the node's exit is expected, usually because the lab has sent or is about to send it a signal.
    */
   isEndedByLab: boolean;
+  /** Whether the exit is expected only because the lab has made the disk fail. */
+  hasFailedDisk?: boolean;
   /** Whether `GET /status` has returned 200 since this start. */
   wasReady: boolean;
   /** The resource limit that the node exceeded. Set before the lab kills it. */
@@ -132,6 +134,7 @@ export class NodeSupervisor {
   async failDisk(how: DiskFailure): Promise<void> {
     if (this.#running === undefined) return;
     this.expectExit();
+    this.#running.hasFailedDisk = true;
     this.#isDiskFailing = true;
     await this.#options.disk?.fail(how);
   }
@@ -186,7 +189,9 @@ export class NodeSupervisor {
   /** Marks the next exit of the running node as expected, so that it is not reported. */
   expectExit(): void {
     this.#isEndWanted = true;
-    if (this.#running !== undefined) this.#running.isEndedByLab = true;
+    if (this.#running === undefined) return;
+    this.#running.isEndedByLab = true;
+    this.#running.hasFailedDisk = false;
   }
 
   /** Discards unflushed data. This also repairs a failed disk. */
@@ -243,7 +248,7 @@ export class NodeSupervisor {
     const giveUp = new AbortController();
     const ended = incarnation.ended.then((end) => {
       const whole = { ...end, limit: running.exceededLimit ?? end.limit };
-      giveUp.abort(this.#endedEarly(whole));
+      giveUp.abort(this.#endedEarly(running, whole));
       this.#onEnd(running, whole);
     });
     try {
@@ -282,6 +287,7 @@ export class NodeSupervisor {
     const running = this.#running;
     if (running === undefined) return;
     running.isEndedByLab = true;
+    running.hasFailedDisk = false;
     await this.#options.gate.suspend(this.#options.id);
     await how(running.incarnation);
     await running.incarnation.ended;
@@ -296,19 +302,25 @@ export class NodeSupervisor {
     const { id, log, onExit, onFailure } = this.#options;
     if (end.limit !== undefined) log.write(Buffer.from(`[raft-lab] killed because ${end.limit}\n`));
     if (this.#running === running) this.#running = undefined;
+    const { failure, ...how } = end;
+    const exit = { node: id, ...how, output: log.tail() };
+    if (running.hasFailedDisk === true) onExit(exit, true);
     if (running.isEndedByLab || !running.wasReady) return;
-    const { failure, ...exit } = end;
     if (failure !== undefined) onFailure(failure);
-    else onExit({ node: id, ...exit, output: log.tail() });
+    else onExit(exit, false);
   }
 
-  #endedEarly({ code, signal, limit, failure }: NodeEnd): NodeStartError | LabError {
+  #endedEarly(
+    { isEndedByLab }: Running,
+    { code, signal, limit, failure }: NodeEnd,
+  ): NodeStartError | LabError {
     if (failure !== undefined) return failure;
     const { id, log, hasAdapter } = this.#options;
     const readiness = hasAdapter === true ? 'it was ready' : 'GET /status returned 200';
     const how = signal === null ? `exit code ${code}` : `signal ${signal}`;
     const why = limit === undefined ? '' : `, because ${limit},`;
     const message = `${id} exited with ${how}${why} before ${readiness}. See its last output for the cause.`;
-    return new NodeStartError(id, 'exited', message, log.tail());
+    const exit = { node: id, code, signal, limit, output: log.tail(), isDuringStart: true } as const;
+    return new NodeStartError(id, 'exited', message, exit.output, isEndedByLab ? undefined : exit);
   }
 }

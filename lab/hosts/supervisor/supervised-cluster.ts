@@ -1,40 +1,42 @@
-import type { LabError } from '../../support/lab-error.ts';
-import type { Links } from '../../network/links.ts';
-import { TransparentLinks } from '../../network/transparent/transparent-links.ts';
-import type { NodeId } from '../../formats/history/history.ts';
+import { AdapterEndpoint, createHandle } from '../../adapters/adapter-endpoint.ts';
 import type { Exec, Launch, LaunchSettings } from '../../adapters/adapter.ts';
+import type { NodeAddresses } from '../../adapters/addressing.ts';
 import { initialDataOf, type DataEntry } from '../../adapters/data-files.ts';
 import type { Endpoint, TlsOptions } from '../../adapters/endpoint.ts';
+import { HttpEndpoint } from '../../adapters/http-endpoint.ts';
 import { MembershipCoordinator, type CoordinatedCluster } from '../../adapters/membership/coordinator.ts';
 import { allowsAnyChange } from '../../adapters/membership/steps.ts';
-import { AdapterEndpoint, createHandle } from '../../adapters/adapter-endpoint.ts';
-import type { DiskFailure } from '../../formats/plan/plan.ts';
-import type {
-  Cluster,
-  ClusterKind,
-  ClusterOptions,
-  AccessPath,
-  CreateCluster,
-  DamageData,
-  NodeExit,
+import { openPeers } from '../../adapters/peers/open-peers.ts';
+import {
+  NodeStartError,
+  type AccessPath,
+  type Cluster,
+  type ClusterKind,
+  type ClusterOptions,
+  type CreateCluster,
+  type DamageData,
+  type NodeExit,
 } from '../../cluster/cluster.ts';
+import { validExcuse } from '../../cluster/exits.ts';
 import { watchDisks } from '../../disks/disk-limit.ts';
-import { HttpEndpoint } from '../../adapters/http-endpoint.ts';
-import { beginAfterStart } from './after-start.ts';
-import { lineMatcher } from './line-matcher.ts';
-import { MonotonicClock } from './monotonic-clock.ts';
-import { hostsOf, launchOf, namesIn, runningNodes, settingsOf } from './launch.ts';
 import type { Disk, NodeDisks } from '../../disks/disk.ts';
 import { RecordedDisk } from '../../disks/recorded-disk.ts';
 import type { Recording } from '../../disks/recording.ts';
+import type { ExitExcuse, NodeId } from '../../formats/history/history.ts';
+import type { DiskFailure } from '../../formats/plan/plan.ts';
+import type { Links } from '../../network/links.ts';
+import { TransparentLinks } from '../../network/transparent/transparent-links.ts';
+import { loadPerCore, processorWaitMs } from '../../os/proc.ts';
+import type { LabError } from '../../support/lab-error.ts';
+import { beginAfterStart } from './after-start.ts';
+import { hostsOf, launchOf, namesIn, runningNodes, settingsOf } from './launch.ts';
+import { lineMatcher } from './line-matcher.ts';
+import { MonotonicClock } from './monotonic-clock.ts';
 import type { NodeHost } from './node-host.ts';
 import { NodeLog } from './node-log.ts';
-import { loadPerCore, processorWaitMs } from '../../os/proc.ts';
 import { NodeSupervisor, type LinkGate } from './node-supervisor.ts';
 import { OrderedStart, startsInOrder, type StartingNode } from './ordered-start.ts';
 import { RecorderControl } from './recorder-control.ts';
-import { openPeers } from '../../adapters/peers/open-peers.ts';
-import type { NodeAddresses } from '../../adapters/addressing.ts';
 
 /** `peers` and `client-peers` lead to a node's peer port. Only the second is subject to the clients' faults. */
 export type LabAccess = AccessPath | 'peers' | 'client-peers';
@@ -118,6 +120,7 @@ export class SupervisedCluster implements Cluster {
   readonly #disks: NodeDisks;
   readonly #control: RecorderControl;
   readonly #exitListeners: ((exit: NodeExit) => void)[] = [];
+  readonly #excusedListeners: ((exit: NodeExit, excuse: ExitExcuse) => void)[] = [];
   readonly #emptiedListeners: ((node: NodeId) => void)[] = [];
   readonly #resources: AsyncDisposableStack;
   readonly #installListeners: ((node: NodeId) => void)[] = [];
@@ -258,6 +261,10 @@ export class SupervisedCluster implements Cluster {
     this.#exitListeners.push(listener);
   }
 
+  onExcusedExit(listener: (exit: NodeExit, excuse: ExitExcuse) => void): void {
+    this.#excusedListeners.push(listener);
+  }
+
   onEmptied(listener: (node: NodeId) => void): void {
     this.#emptiedListeners.push(listener);
   }
@@ -330,9 +337,7 @@ export class SupervisedCluster implements Cluster {
       readyTimeoutMs: options.readyTimeoutMs,
       hasAdapter: adapter !== undefined && !this.#hasFakePeers,
       afterStart: adapter?.afterStart && ((ended) => beginAfterStart(adapter, settings(), handle, ended)),
-      onExit: (exit) => {
-        if (joins?.onExit(id) !== false) for (const listener of this.#exitListeners) listener(exit);
-      },
+      onExit: (exit, hasFailedDisk) => this.#report(exit, hasFailedDisk ? 'failed-disk' : joins?.onExit(id)),
       onFailure: this.#failure.resolve,
     });
     let ownPorts: ReturnType<typeof portsAt> | undefined;
@@ -347,6 +352,17 @@ export class SupervisedCluster implements Cluster {
     return { supervisor, log, endpoints, settings, handle, initialData };
   }
 
+  #report(exit: NodeExit, claimed: ExitExcuse | undefined): void {
+    const excuse = validExcuse(exit, claimed);
+    if (excuse !== undefined) {
+      for (const listener of this.#excusedListeners) listener(exit, excuse);
+      return;
+    }
+    // A crashed joiner is not started again.
+    this.#joins?.onNodeDown(exit.node);
+    for (const listener of this.#exitListeners) listener(exit);
+  }
+
   /** Operations on fake peers do nothing. */
   #coordinated({ nodes, voters, electionMs, alone }: ClusterOptions): CoordinatedCluster {
     return {
@@ -357,6 +373,10 @@ export class SupervisedCluster implements Cluster {
       handleOf: (node, timeoutMs) => this.#member(alone ?? node).handle(timeoutMs),
       settingsOf: (id) => ({ ...this.#member(alone ?? id).settings(), id }),
       start: (node) => this.#startable(node).start(),
+      onLaunchError: (node, error) => {
+        if (error instanceof NodeStartError && error.exit !== undefined)
+          this.#report(error.exit, this.#joins?.excuseOf(node) ?? 'no-member');
+      },
       kill: async (node) => this.#members.get(node)?.supervisor.kill(),
       prepare: async (node, disk) => {
         if (disk === 'empty') await this.#startable(node).wipe();

@@ -1,6 +1,6 @@
 /** Selects the few lines of a node's output that are evidence. All other output belongs in the report. */
-import { parseExitOutput } from '../../check/properties/exit-output.ts';
 import type { Evidence } from '../../check/property.ts';
+import { parseExitOutput } from '../../formats/history/exit-output.ts';
 import { findException } from '../../formats/history/find-exception.ts';
 import { quotedLine } from '../../formats/history/free-form-lines.ts';
 import type { HistoryEvent } from '../../formats/history/history.ts';

@@ -17,7 +17,13 @@ async function start(restart: string, codes: readonly number[], windowMs = Infin
       resume: done,
     });
   };
-  return startWithRestarts({ restart }, next, () => undefined, { windowMs, pauseMs: 1 });
+  return startWithRestarts(
+    { restart },
+    next,
+    () => undefined,
+    ({ code }) => code === 134,
+    { windowMs, pauseMs: 1 },
+  );
 }
 
 test.each([
@@ -26,6 +32,10 @@ test.each([
   ['on-failure', 0],
 ])('with the policy %s, the last exit code is %i', async (policy, code) => {
   expect(await (await start(policy, [1, 2, 0, 4])).ended).toEqual({ code, signal: null });
+});
+
+test('a crash is reported', async () => {
+  expect(await (await start('always', [1, 134, 2])).ended).toMatchObject({ code: 134 });
 });
 
 test('a late exit is reported', async () => {

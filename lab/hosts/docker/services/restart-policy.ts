@@ -9,11 +9,15 @@ import type { Incarnation, NodeEnd } from '../../supervisor/node-host.ts';
 
 const defaultTimes = { windowMs: 15_000, pauseMs: 500 };
 
-/** @param note receives a line for each restart */
+/**
+ * @param note receives a line for each restart
+ * @param isFinal whether an exit must be reported, whatever the policy
+ */
 export async function startWithRestarts(
   { restart, deploy }: Pick<ServiceModel, 'restart' | 'deploy'>,
   start: () => Promise<Incarnation>,
   note: (line: string) => void,
+  isFinal: (end: NodeEnd) => boolean,
   { windowMs, pauseMs } = defaultTimes,
 ): Promise<Incarnation> {
   const [policy = 'no', restartsMax = 'Infinity'] = (
@@ -36,6 +40,7 @@ export async function startWithRestarts(
     for (let restarts = 0; ; restarts++) {
       const end = await current.ended;
       exited = current;
+      if (isFinal(end)) return end;
       if (!mayRestart(end) || restarts >= Number(restartsMax) || performance.now() >= untilMs) return end;
       await sleep(pauseMs);
       await pause?.promise;

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type Docker from 'dockerode';
 import type { Exec } from '../../../adapters/adapter.ts';
+import { isCrash } from '../../../cluster/exits.ts';
 import { LabError, messageOf, usage } from '../../../support/lab-error.ts';
 import type { Incarnation, NodeEnd } from '../../supervisor/node-host.ts';
 import type { NodeLog } from '../../supervisor/node-log.ts';
@@ -10,6 +10,7 @@ import { engineStatus, tolerate } from '../engine.ts';
 import type { LabContainer } from '../lab-container.ts';
 import { startWithRestarts } from './restart-policy.ts';
 import type { Service } from './service-container.ts';
+import type Docker from 'dockerode';
 
 const healthPollMs = 100;
 const healthPollsMax = 100;
@@ -51,10 +52,13 @@ export class ServiceRunner {
 
   async start(): Promise<Incarnation> {
     this.#end = undefined;
+    // While a cluster forms, some stores panic until their peers are there.
+    const isRestart = this.container !== undefined;
     const incarnation = await startWithRestarts(
       this.service.model,
       () => this.#startOnce(),
       (line) => this.log.note(line),
+      (end) => isRestart && isCrash({ ...end, output: this.log.tail() }),
     );
     void incarnation.ended.then((end) => (this.#end = end));
     return (this.#incarnation = incarnation);
