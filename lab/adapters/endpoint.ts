@@ -27,7 +27,7 @@ export interface TlsOptions {
   /** The client certificate and its key. */
   readonly cert?: string | undefined;
   readonly key?: string | undefined;
-  /** The server name to send in the handshake (SNI). */
+  /** The server name to send in the handshake (SNI), and as `Host`. */
   readonly servername?: string | undefined;
 }
 

@@ -25,6 +25,8 @@ function connectorFor(tls: TlsOptions | undefined): Connect {
   const trust = tls && {
     ...tls,
     rejectUnauthorized: tls.ca !== undefined,
+    // The authority may be an intermediate one.
+    allowPartialTrustChain: true,
     checkServerIdentity: () => undefined,
   };
   return buildConnector({ timeout: 0, allowH2: false, ...trust }) as Connect;
@@ -38,12 +40,15 @@ export class HttpEndpoint implements Endpoint, AsyncDisposable {
   readonly #pool: Pool;
   /** The pool does not end its connection attempts. One to a removed container would last two minutes. */
   readonly #connecting = new Set<Socket>();
+  /** Some servers reject a request whose `Host` differs from the name in the handshake. */
+  readonly #host: string | undefined;
   readonly origin: string;
 
   /** @param origin a URL without a path, such as `http://127.0.0.1:8080` */
   constructor(origin: string, tls?: TlsOptions) {
     const connect = connectorFor(tls);
     this.origin = tls === undefined ? origin : origin.replace(/^http:/, 'https:');
+    this.#host = tls?.servername;
     this.#pool = new Pool(this.origin, {
       connect: (options, callback) => {
         const socket = connect(options, (...result) => {
@@ -66,8 +71,10 @@ export class HttpEndpoint implements Endpoint, AsyncDisposable {
     const { method, path, headers, body = null, timeoutMs } = request;
     const call = new Call(`${method} ${this.origin}${path}`, timeoutMs);
     Transcript.current?.add(`${method} ${path} ${body ?? ''}`, call.response.promise);
+    const hasHost = Object.keys(headers ?? {}).some((name) => name.toLowerCase() === 'host');
+    const host = hasHost || this.#host === undefined ? {} : { host: this.#host };
     try {
-      this.#pool.dispatch({ method, path, headers: { ...headers }, body }, call);
+      this.#pool.dispatch({ method, path, headers: { ...host, ...headers }, body }, call);
     } catch (error) {
       // If undici refuses the request (a line break in the path, a closed pool), it was definitely not sent.
       call.onResponseError(undefined, error instanceof Error ? error : new Error(String(error)));
@@ -152,5 +159,8 @@ class Call implements Dispatcher.DispatchHandler {
 }
 
 function reasonOf(error: Error): string {
+  // Node's own advice, which follows a semicolon, is about the system's authorities.
+  if ('code' in error && /SELF_SIGNED|UNABLE_TO_(GET_ISSUER|VERIFY_LEAF)/.test(String(error.code)))
+    return `${error.message.replace(/;.*/, '')}; the adapter's "ca" must have signed the node's certificate`;
   return error.message === '' && 'code' in error ? String(error.code) : error.message;
 }

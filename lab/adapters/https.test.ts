@@ -10,13 +10,15 @@ import { HttpEndpoint } from './http-endpoint.ts';
 import { adapterFor } from './load-adapter.ts';
 import { folder, storeFile } from './yaml/testdata/store-files.ts';
 
-for (const name of ['server', 'client']) {
+function certify(name: string, ...issuer: string[]): void {
   const form = `req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=${name}`.split(' ');
-  execFileSync('openssl', [...form, '-keyout', `${name}.key`, '-out', `${name}.pem`], {
+  execFileSync('openssl', [...form, ...issuer, '-keyout', `${name}.key`, '-out', `${name}.pem`], {
     cwd: folder,
     stdio: 'ignore',
   });
 }
+
+for (const name of ['server', 'client']) certify(name);
 const [key, cert, ca] = ['server.key', 'server.pem', 'client.pem'].map((name) =>
   readFileSync(join(folder, name)),
 );
@@ -37,4 +39,23 @@ test.each([
     (error: unknown) => (error as EndpointError).code,
   );
   expect(outcome).toMatch(expected);
+});
+
+test('accepts an intermediate authority, and sends the server name as Host', async () => {
+  certify('middle', '-CA', 'server.pem', '-CAkey', 'server.key');
+  certify('leaf', '-CA', 'middle.pem', '-CAkey', 'middle.key');
+  const own = { key: readFileSync(join(folder, 'leaf.key')), cert: readFileSync(join(folder, 'leaf.pem')) };
+  await using server = createServer(own, ({ headers }, response) => response.end(headers.host));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const hostSeen = async (authority: string, headers = {}): Promise<string> => {
+    const { tls } = await adapterFor(storeFile(`https: { ca: ${authority}.pem, servername: leaf }`));
+    await using endpoint = new HttpEndpoint(
+      `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+      tls,
+    );
+    return (await endpoint.send({ method: 'GET', path: '/', headers, timeoutMs: 30_000 })).body;
+  };
+  expect(await hostSeen('middle')).toBe('leaf');
+  expect(await hostSeen('middle', { Host: 'own' })).toBe('own');
+  await expect(hostSeen('client')).rejects.toThrow('"ca"');
 });
