@@ -54,6 +54,8 @@ runs:
       run: exec "$GITHUB_ACTION_PATH/tools/action.sh" run
     - if: always() && inputs.artifact != '' && steps.run.outputs.reports != ''
       uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
+      # A full storage quota must not change the verdict.
+      continue-on-error: true
       with:
         name: ${{ inputs.artifact }}
         path: ${{ steps.run.outputs.reports }}

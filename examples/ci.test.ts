@@ -24,3 +24,10 @@ test('action.yml pins every action to a commit, as some repositories require', (
   expect(uses.length).toBeGreaterThan(0);
   expect(uses.filter((action) => !/@[0-9a-f]{40}$/.test(action))).toEqual([]);
 });
+
+test.each(['action.yml', '.github/workflows/ci.yaml'])('in %s, a failed upload fails no job', (file) => {
+  const text = readFileSync(join(import.meta.dirname, '..', file), 'utf8');
+  const steps = text.split(/^ *- /m).filter((step) => step.includes('actions/upload-artifact'));
+  expect(steps.length).toBeGreaterThan(0);
+  for (const step of steps) expect(step).toContain('continue-on-error: true');
+});

@@ -37,6 +37,7 @@ jobs:
       - run: make jepsen CLUSTER=${{ matrix.cluster }}
       - if: always()
         uses: actions/upload-artifact@v6
+        continue-on-error: true
         with: { name: 'jepsen-${{ matrix.cluster }}', path: 'store/2*' }
   # Native processes, without a container engine. Most other tests need Linux.
   macos:
@@ -54,6 +55,7 @@ jobs:
       - run: ./raft-lab verify examples/mit --part 3b
       - if: always()
         uses: actions/upload-artifact@v6
+        continue-on-error: true
         with:
           name: macos
           path: |
