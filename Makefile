@@ -351,21 +351,29 @@ MANIFESTS := package-lock.json package.json lab/cli/pinned-node.json $(wildcard 
 # A fresh checkout installs exactly the lock file (npm ci). An existing one installs only the changes, and
 # keeps the packages of the workspaces that are not named.
 NPM_INSTALL = npm $(if $(wildcard node_modules),install --no-save,ci) --workspaces --include-workspace-root --no-audit --no-fund --loglevel=error
+# While this file names a running make, ./raft-lab waits instead of starting a second install.
+INSTALLING := .installing
 
 # Jest is left out, unless it is installed already.
 $(RUNTIME): $(MANIFESTS)
+	@echo $$PPID > $(INSTALLING)
 	$(NPM_INSTALL) --workspace tools/runtime --$(if $(wildcard $(TOOLS)),include,omit)=dev
 	@node tools/install-node.mjs
 	@touch $@
+	@rm -f $(INSTALLING)
 
 # Without the root, whose development dependencies include Jest.
 $(BROWSER): $(RUNTIME)
+	@echo $$PPID > $(INSTALLING)
 	npm install --no-save --workspaces --workspace tools/browser --include=dev --no-audit --no-fund --loglevel=error
 	@touch $@
+	@rm -f $(INSTALLING)
 
 # npm links `tsc` to whichever TypeScript it installed last. It must be version 6, which the build uses.
 $(TOOLS): $(MANIFESTS)
+	@echo $$PPID > $(INSTALLING)
 	$(NPM_INSTALL) --include=dev
 	@ln -sf ../typescript/bin/tsc node_modules/.bin/tsc
 	@node tools/install-node.mjs
 	@touch $(RUNTIME) $(BROWSER) $@
+	@rm -f $(INSTALLING)

@@ -1,4 +1,5 @@
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -22,4 +23,17 @@ test("the launcher falls back to the system's Node if the pinned one cannot run,
     status: 4,
     stderr: expect.stringContaining('Node 24'),
   });
+});
+
+test('the launcher waits for a running install', async () => {
+  const root = join(checkout, 'installing');
+  mkdirSync(join(root, 'node_modules/.bin'), { recursive: true });
+  execFileSync('cp', [join(import.meta.dirname, '../../raft-lab'), root]);
+  writeFileSync(join(root, '.installing'), `${process.pid}\n`);
+  const launcher = spawn(join(root, 'raft-lab'));
+  const exited = once(launcher, 'exit');
+  await once(launcher.stderr, 'data');
+  writeFileSync(join(root, 'node_modules/.bin/node'), '#!/bin/sh\n', { mode: 0o755 });
+  rmSync(join(root, '.installing'));
+  expect(await exited).toEqual([0, null]);
 });
