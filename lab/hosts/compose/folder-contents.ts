@@ -8,6 +8,9 @@ const dataName =
   /(data|(^|[^a-z])(datadir|database|db|state|storage|volumes?|node-?\d+|wal|snapshots?|logs?|tmp|var\/lib))($|[^a-z])/i;
 const settingsName = /conf|cert|tls|ssl|script|secret|\.d$/i;
 const settingsFile = /\.(conf|cfg|ini|toml|hcl|ya?ml|properties|sh|pem|crt|key|cookie|env)$|^config\.json$/i;
+/** Words in a flag, a variable or a file name which show that a file is read at the start. */
+const inputName =
+  /conf|cfg|setting|peer|member|cluster|genesis|cert|tls|auth|passw|secret|token|licen[sc]e|^-c$/i;
 const sourceFile =
   /\.(py|[cm]?[jt]s|go|rs|java|jar|class|kt|scala|clj|rb|php|pl|lua|exs?|erl|beam|hs|ml|zig|c|cc|cpp|h|cs|dll|so|wasm)$/i;
 const stateFile =
@@ -59,12 +62,18 @@ export function isNamedLikeData(source: string, target: string): boolean {
   );
 }
 
+/** A word of a service's command or environment, read as a path in the container. */
+export interface PathReference {
+  readonly path: string;
+  /** The flag or the variable before it. */
+  readonly label: string;
+}
+
 interface Mounted {
   readonly source: string;
   readonly target: string;
   readonly isData: boolean;
-  /** The paths in the container that the services' commands name. */
-  readonly commandPaths: readonly string[];
+  readonly references: readonly PathReference[];
 }
 
 /**
@@ -72,7 +81,7 @@ interface Mounted {
  * @throws if the folder seems to hold both old data and other things that the nodes need
  */
 export function guessCopied(mounted: Mounted, entries: readonly Entry[]): 'all' | string[] {
-  const { source, target, isData, commandPaths } = mounted;
+  const { source, target, isData, references } = mounted;
   const files = entries
     .filter(({ stats }) => stats.isFile())
     .map(({ path, stats }) => ({
@@ -83,13 +92,23 @@ export function guessCopied(mounted: Mounted, entries: readonly Entry[]): 'all' 
   const related = files.filter(({ name }) => !unrelated.test(name));
   const isSettings = (name: string): boolean =>
     settingsFile.test(basename(name)) && !stateFile.test(basename(name));
+  const labelsOf = (name: string): string[] =>
+    references.filter(({ path }) => path === join(target, name)).map(({ label }) => label);
+  // A command may also name the file in which the node stores its data.
+  const isInput = (name: string): boolean =>
+    !stateFile.test(basename(name)) &&
+    !stateFolder.test(name) &&
+    ((target.startsWith('/etc/') && dirname(name) === '.' && name.endsWith('.json')) ||
+      labelsOf(name).some((label) => inputName.test(label) || inputName.test(basename(name))));
   const hasProgram = related.some(
-    ({ name, isExecutable }) =>
-      sourceFile.test(name) || (isExecutable && commandPaths.includes(join(target, name))),
+    ({ name, isExecutable }) => sourceFile.test(name) || (isExecutable && labelsOf(name).length > 0),
   );
   if (isData && !hasProgram)
     return files
-      .filter(({ name }) => (dirname(name) === '.' ? isSettings(name) : settingsName.test(dirname(name))))
+      .filter(
+        ({ name }) =>
+          isInput(name) || (dirname(name) === '.' ? isSettings(name) : settingsName.test(dirname(name))),
+      )
       .map(({ name }) => join(source, name));
   const old = related
     .filter(({ size }) => size > 0)

@@ -17,6 +17,15 @@ async function storageOf(mounts: string, files: string[], choices: ComposeChoice
   }
   const service = (number: string) => ({
     image: 'kv',
+    command: [
+      '--config=/kv/a.json',
+      '--file',
+      '/kv/values.json',
+      '/kv/peers.txt',
+      '--cluster',
+      '/kv/raft.db',
+    ],
+    environment: { KV_MEMBERS: '/kv/b' },
     volumes: mounts.split(' ').map((mount) => {
       const [source = '', target] = mount.replaceAll('#', number).split(':');
       return source.startsWith('.')
@@ -43,6 +52,10 @@ test.each<[string, string[], string, ComposeChoices?]>([
   ['./raftdata1:/app/n1', ['raftdata1/old'], ''],
   ['./a:/var/lib/kv', ['a/old', 'a/state.yaml', 'a/kv.conf'], 'a/kv.conf'],
   ['./node1:/app/node1', ['node1/old', 'node1/config/peers.json'], 'node1/config/peers.json'],
+  ['./node1:/etc/kv', ['node1/peers.json', 'node1/state.json'], 'node1/peers.json'],
+  ['./node1:/kv', ['node1/a.json', 'node1/values.json', 'node1/raft.db'], 'node1/a.json'],
+  ['./node1:/kv', ['node1/b', 'node1/peers.json'], 'node1/b'],
+  ['./node1:/kv', ['node1/peers.txt'], 'node1/peers.txt'],
   ['./data/config:/etc/kv', ['data/config/peers'], 'all'],
   ['./src:/app', ['src/kv'], 'all'],
   ['.:/data', ['kv'], 'all'],

@@ -3,7 +3,13 @@ import { existsSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { dirname, join, posix, relative } from 'node:path';
 import { messageOf, usage } from '../../support/lab-error.ts';
-import { entriesOf, guessCopied, isNamedLikeData, requireNoOldData } from './folder-contents.ts';
+import {
+  entriesOf,
+  guessCopied,
+  isNamedLikeData,
+  requireNoOldData,
+  type PathReference,
+} from './folder-contents.ts';
 import type { NamedService, ServiceModel } from './model.ts';
 import type { ComposeProject } from './read-compose.ts';
 
@@ -146,18 +152,25 @@ async function contentsOf(
   if (kept.includes(target)) return { copied: 'all', except };
   if (project.keepFiles !== undefined)
     return { copied: kept.map((path) => hostPathOf(mount, path)).filter((path) => existsSync(path)) };
-  const commandPaths = project.nodes.flatMap(({ model }) =>
-    [...(model.entrypoint ?? []), ...(model.command ?? [])]
-      .flatMap((word) => word.split(/\s+/))
-      .map((word) => posix.resolve(model.working_dir ?? target, word)),
-  );
+  const references = project.nodes.flatMap(({ model }) => referencesOf(model, target));
   // A data folder often belongs to the container's user.
   const entries = await entriesOf(
     source,
     (path) => !except.includes(dirname(path)),
     () => true,
   );
-  return { copied: guessCopied({ source, target, isData: isData(mount), commandPaths }, entries), except };
+  return { copied: guessCopied({ source, target, isData: isData(mount), references }, entries), except };
+}
+
+function referencesOf(model: ServiceModel, defaultFolder: string): PathReference[] {
+  const variables = Object.entries(model.environment).map(([name, value]) => `${name}=${value ?? ''}`);
+  const words = [...(model.entrypoint ?? []), ...(model.command ?? []), ...variables].flatMap((word) =>
+    word.split(/[\s='";]+/),
+  );
+  return words.map((word, at) => ({
+    path: posix.resolve(model.working_dir ?? defaultFolder, word),
+    label: words[at - 1] ?? '',
+  }));
 }
 
 function grantedFile(

@@ -5,7 +5,9 @@ import { mountDisks, noDisks, type NodeDisks } from '../../../disks/disk.ts';
 import type { NodeId } from '../../../formats/history/history.ts';
 import { volumeMountsOf, type MountedService, type VolumeMount } from '../../compose/data-volumes.ts';
 import { labelsOf } from '../engine.ts';
+import { prepareRouterImage } from '../images/router-image.ts';
 import { createDiskVolumes, loopDisksOver } from '../volume-disks.ts';
+import { requireBoundVolumes } from './bound-volumes.ts';
 import { idOf } from './service-volumes.ts';
 
 export interface StoringService extends MountedService {
@@ -37,9 +39,11 @@ export async function serviceDisks(
       for (const [id, root] of created)
         for (const { volume } of nodes.get(id)?.data ?? [])
           directories.set(volume.key, `${root}/${idOf(volume)}`);
-      return loopDisksOver(engine, labels, created, (shell) =>
-        shell('mkdir -m 0755 "$@"', ...directories.values()),
-      );
+      return loopDisksOver(engine, labels, created, async (shell) => {
+        const [image, directory] = [await prepareRouterImage(engine), `${created[0]?.[1]}/trial`];
+        await requireBoundVolumes(engine, shell, { runId: options.runId, image, directory });
+        await shell('mkdir -m 0755 "$@"', ...directories.values());
+      });
     },
     recorder: () => Promise.reject(new Error('it does not support Compose services')),
   });

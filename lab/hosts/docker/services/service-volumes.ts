@@ -1,11 +1,12 @@
 /** Creates the volumes that stand in for the user's volumes and folders. */
 import { hash } from 'node:crypto';
-import type Docker from 'dockerode';
 import type { FreshVolume } from '../../compose/storage.ts';
 import { allFinished, labelsOf } from '../engine.ts';
 import { prepareRouterImage } from '../images/router-image.ts';
 import { tarArchive, tarMember } from '../tar.ts';
+import { boundTo } from './bound-volumes.ts';
 import { copyOf } from './file-copies.ts';
+import type Docker from 'dockerode';
 
 export function idOf({ key }: FreshVolume): string {
   return hash('sha256', key).slice(0, 12);
@@ -37,8 +38,7 @@ export class ServiceVolumes {
     await allFinished(
       volumes.map((volume) => {
         const device = this.#directories.get(volume.key);
-        // The engine mounts such a volume at each start of a container, which so sees the disk after a power cut.
-        const options = device === undefined ? {} : { type: 'none', o: 'bind', device };
+        const options = device === undefined ? {} : boundTo(device);
         return engine.createVolume({ Name: this.nameOf(volume), Labels: labels, DriverOpts: options });
       }),
     );
