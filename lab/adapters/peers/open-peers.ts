@@ -37,5 +37,5 @@ function withWholeSnapshots(peers: PeerSimulator): PeerSimulator {
     const response = await peers.call(from, { type: 'AppendEntries', term: call.term, ...nothing }, true);
     return response && { term: response.term, ...(!isNext && { nextOffset: before.length }) };
   };
-  return { ...peers, call };
+  return { ...peers, call, assemblesChunks: true };
 }

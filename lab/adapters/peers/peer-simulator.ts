@@ -28,6 +28,8 @@ export interface PeerSimulator extends AsyncDisposable {
   hangUp(peer: NodeId): void;
   /** Set if followers forward client requests through the peer protocol. A fake leader never responds to those. */
   readonly dropsForwardedRequests?: true;
+  /** Set if the node receives a snapshot in one message, whatever chunks a test case sends. */
+  readonly assemblesChunks?: true;
 }
 
 export interface PeerAddresses {

@@ -136,3 +136,11 @@ test('a removed node need not compact its log', () => {
     .status(10, 'n2', { features: ['snapshot'], appliedIndex: 100, snapshotIndex: 50 });
   expect(compaction(run.build())).toMatchObject({ verdict: 'pass' });
 });
+
+test('an adapter is told that snapshots need snapshotIndex', () => {
+  const run = new RunBuilder()
+    .observe(0, { f: 'setup', value: { hasAdapter: true } })
+    .allUp(1)
+    .build();
+  expect(JSON.stringify(compaction(run))).toContain('snapshotIndex');
+});

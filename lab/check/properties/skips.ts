@@ -29,6 +29,11 @@ export const unknownProtocol: Skip = {
 };
 
 export function withoutFeature(feature: string, { hasAdapter }: Pick<Facts, 'hasAdapter'> = {}): Skip {
+  if (hasAdapter === true && feature === 'snapshot')
+    return {
+      reason: 'the adapter needs both "snapshot" and a status with snapshotIndex',
+      remedy: withoutTerms.remedy,
+    };
   return {
     reason: `${hasAdapter === true ? 'the adapter lacks' : 'no node lists'} the feature "${feature}"`,
     remedy:

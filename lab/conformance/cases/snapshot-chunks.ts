@@ -3,10 +3,9 @@ import { waitOutLeader } from '../harness/actions.ts';
 import { isCampaign } from '../harness/calls.ts';
 import { allLost } from '../harness/delivery.ts';
 import { requirePunctual } from '../harness/gaps.ts';
+import type { Harness } from '../harness/harness.ts';
 import { probeLogEnd } from '../harness/log-end.ts';
-import * as must from '../harness/must.ts';
-import { hint, notApplicable, Inconclusive } from '../harness/outcome.ts';
-import { requiringFeatures, type CaseDefinitions } from '../harness/test-case.ts';
+import { hint, Inconclusive, notApplicable } from '../harness/outcome.ts';
 import {
   install,
   leadFromSnapshot,
@@ -17,6 +16,13 @@ import {
   sendSecondChunk,
   sendSnapshot,
 } from '../harness/send-snapshot.ts';
+import { requiringFeatures, type CaseDefinitions } from '../harness/test-case.ts';
+import * as must from '../harness/must.ts';
+
+function requireChunks({ peers }: Harness): void {
+  if (peers.assemblesChunks)
+    throw notApplicable('n1 receives a snapshot in one message, so it would not see the chunks');
+}
 
 export const snapshotChunks: CaseDefinitions = requiringFeatures(['snapshot'], {
   'half-a-snapshot-is-none': {
@@ -26,6 +32,7 @@ export const snapshotChunks: CaseDefinitions = requiringFeatures(['snapshot'], {
     says: 'A follower does not install a snapshot until its last chunk has arrived.',
     reports: ['camunda/camunda#4346, 2020'],
     async run(harness) {
+      requireChunks(harness);
       const leader = leadFromSnapshot(harness);
       await sendSnapshot(harness, leader, 1);
       leader.write('x', 'three');
@@ -48,6 +55,7 @@ export const snapshotChunks: CaseDefinitions = requiringFeatures(['snapshot'], {
     says: 'A follower discards a partial snapshot when a new leader sends its own snapshot.',
     reports: ['vesoft-inc/nebula#4019, 2022'],
     async run(harness) {
+      requireChunks(harness);
       await sendSnapshot(harness, leadFromSnapshot(harness), 1);
       const leader = leadFromSnapshot(harness, 'n3');
       await must.eventually(
@@ -112,6 +120,7 @@ export const snapshotChunks: CaseDefinitions = requiringFeatures(['snapshot'], {
     reports: ['logcabin/logcabin#174, 2015'],
     cluster: { powerCuts: true },
     async run(harness) {
+      requireChunks(harness);
       const leader = leadFromSnapshot(harness);
       await sendSnapshot(harness, leader, 1);
       await harness.restart();
@@ -126,6 +135,7 @@ export const snapshotChunks: CaseDefinitions = requiringFeatures(['snapshot'], {
     source: 'Raft, figure 13',
     says: 'A follower stores a chunk at its offset, so a duplicate in the middle of a transfer does not corrupt the snapshot.',
     async run(harness) {
+      requireChunks(harness);
       const leader = leadFromSnapshot(harness);
       const { data } = learnedSnapshot(harness).call;
       const size = Math.ceil(data.length / 3);
@@ -148,6 +158,7 @@ export const snapshotChunks: CaseDefinitions = requiringFeatures(['snapshot'], {
     isAdvice: true,
     excusesExit: true,
     async run(harness) {
+      requireChunks(harness);
       const leader = leadFromSnapshot(harness);
       await sendSnapshot(harness, leader, 1);
       const lastIncludedIndex = leader.lastIndex - 1;
@@ -167,6 +178,7 @@ export const snapshotChunks: CaseDefinitions = requiringFeatures(['snapshot'], {
     source: 'Raft, figure 13',
     says: 'A duplicate snapshot chunk does not corrupt the snapshot.',
     async run(harness) {
+      requireChunks(harness);
       const leader = leadFromSnapshot(harness);
       await sendSnapshot(harness, leader, 1);
       await install(harness, leader);

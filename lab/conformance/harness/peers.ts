@@ -89,6 +89,10 @@ export class FakePeers {
     });
   }
 
+  get assemblesChunks(): boolean {
+    return this.#connections?.assemblesChunks === true;
+  }
+
   get dropsForwardedRequests(): boolean {
     return this.#connections?.dropsForwardedRequests === true;
   }

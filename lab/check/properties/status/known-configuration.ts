@@ -15,7 +15,7 @@ export function forgottenConfigurations(facts: Facts): Check {
   const { features, polls, pollsByNode } = facts;
   if (facts.hasAdapter === true) return outdatedLists(facts);
   if (!features.has('snapshot'))
-    return { findings: [], skipped: withoutChanges(facts) ?? withoutFeature('snapshot') };
+    return { findings: [], skipped: withoutChanges(facts) ?? withoutFeature('snapshot', facts) };
   const committed = new Map<number, Poll>();
   for (const poll of polls) {
     const index = committedConfiguration(poll.status)?.index;
