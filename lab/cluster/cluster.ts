@@ -177,7 +177,7 @@ export interface Cluster extends AsyncDisposable {
   readonly onSnapshotInstall?: ((listener: (node: NodeId) => void) => void) | undefined;
   /**
    * Why the disks do not support power cuts and other disk faults. Undefined if they support them. `start` sets it
-   * if the node starts only without the recorder.
+   * if the node starts only without the recorder. It is also set once the recorder has lost track of a node's files.
    */
   readonly diskFaultsSkipped: Skip | undefined;
 

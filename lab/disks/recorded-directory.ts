@@ -25,6 +25,10 @@ export class RecordedDirectory {
     this.#path = path;
   }
 
+  get problem(): string | undefined {
+    return this.#problem;
+  }
+
   get position(): number {
     return this.#interpreter.log.position;
   }

@@ -57,6 +57,11 @@ export class RecordedDisk implements Disk, Recording {
     return this.#directory.isRebuilt;
   }
 
+  /** Why the recorder has lost track of the running node's files, if it has. */
+  get problem(): string | undefined {
+    return this.#incarnation === undefined ? undefined : this.#directory.problem;
+  }
+
   async mount(): Promise<void> {
     this.#mountedChannel = await Channel.create(this.options.channelFolder);
     await this.#directory.adopt();

@@ -166,17 +166,15 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
       });
       context = new RunContext({ plan, cluster: withFallbacks(own), recorder, signal, stopWith, requests });
       const { cluster } = context;
-      const { diskFaultsSkipped } = cluster;
-      recordSetup(recorder, cluster, settings);
+      const updateSetup = trackSetup(recorder, cluster, settings);
       if (liveCheck !== undefined)
         await startLiveCheck(context, liveCheck, (found) =>
           stopAt(found, `the property ${found.property} was violated`),
         );
       await runPhases(context, durationsMs, settings, {
-        onStarted() {
-          if (cluster.diskFaultsSkipped !== diskFaultsSkipped) recordSetup(recorder, cluster, settings);
-        },
+        onStarted: updateSetup,
         async onClientsEnded(clients) {
+          updateSetup();
           if (context === undefined || !showingDataLoss.has(stoppedAt?.property)) return;
           requests?.reopen();
           await readAfterViolation(context, clients, settings.signal);
@@ -233,6 +231,16 @@ function startRecorder(
   if (virtualClock !== undefined) return { recorder: new Recorder(() => virtualClock.nowNs(), sink) };
   const originNs = process.hrtime.bigint();
   return { recorder: new Recorder(() => Number(process.hrtime.bigint() - originNs), sink, 0), originNs };
+}
+
+/** Records the set-up. The returned function records it again if the cluster has given up its disk faults since. */
+function trackSetup(recorder: Recorder, cluster: Cluster, settings: RunSettings): () => void {
+  let recorded = cluster.diskFaultsSkipped;
+  recordSetup(recorder, cluster, settings);
+  return () => {
+    if (cluster.diskFaultsSkipped !== recorded) recordSetup(recorder, cluster, settings);
+    recorded = cluster.diskFaultsSkipped;
+  };
 }
 
 function recordSetup(

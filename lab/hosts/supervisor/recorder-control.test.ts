@@ -86,3 +86,14 @@ test('a spare node ends the test, whose disk faults have begun', async () => {
 test.each(['cancelled', 'bad-status'] as const)('there is no experiment after %s', async (launch) => {
   expect(await newProgram()([launch])).toEqual({ steps: 'recorded', ...blamed });
 });
+
+test.each([
+  [undefined, expect.stringContaining('io_submit')],
+  ['n1', undefined],
+])('an incomplete record skips the disk faults of a cluster, but not of a test case: %s', (alone, reason) => {
+  const control = new RecorderControl({ alone } as ClusterOptions, () => Promise.reject(new Error('unused')));
+  control.checkRecords([{ problem: undefined }]);
+  expect(control.skip).toBeUndefined();
+  control.checkRecords([{ problem: undefined }, { problem: 'it used io_submit' }]);
+  expect(control.skip?.reason).toEqual(reason);
+});

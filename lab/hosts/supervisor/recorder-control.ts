@@ -6,11 +6,11 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { NodeId } from '../../formats/history/history.ts';
 import { NodeStartError, type ClusterOptions, type CreateCluster } from '../../cluster/cluster.ts';
 import type { RecordedDisk } from '../../disks/recorded-disk.ts';
 import { recorderFindings, type RecorderFindings } from '../../disks/recorder-findings.ts';
-import { RecorderLimit, RecorderSkip } from '../../disks/recording.ts';
+import { IncompleteRecord, RecorderLimit, RecorderSkip } from '../../disks/recording.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 
 /** One start of a node, which may take several launches. */
 export interface NodeStart {
@@ -81,6 +81,13 @@ export class RecorderControl {
     if (!(await startsAgain(true))) throw new RecorderLimit(this.#giveUp(cause, failure));
     await start.kill();
     throw failure;
+  }
+
+  /** Gives up a cluster's disk faults once a record is incomplete, so that its run goes on. A test case is repeated instead. */
+  checkRecords(disks: readonly Pick<RecordedDisk, 'problem'>[]): void {
+    const { problem } = disks.find((disk) => disk.problem !== undefined) ?? {};
+    if (problem !== undefined && this.#options.alone === undefined)
+      this.skip ??= new IncompleteRecord(problem).skip;
   }
 
   #giveUp(cause: string, { output }: NodeStartError): RecorderSkip {

@@ -240,6 +240,9 @@ export class SupervisedCluster implements Cluster {
   }
 
   get diskFaultsSkipped(): Cluster['diskFaultsSkipped'] {
+    this.#control.checkRecords(
+      [...this.#disks.disks.values()].filter((disk) => disk instanceof RecordedDisk),
+    );
     return this.#disks.diskFaultsSkipped ?? this.#control.skip;
   }
 
