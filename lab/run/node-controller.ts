@@ -119,8 +119,8 @@ export class NodeController implements NodeControl {
       this.#onLost(node);
       return;
     }
-    // The simulator reports a failed start as an exit.
-    if (this.damaged.has(node) && this.state(node) === 'lost') return;
+    // The simulator reports a failed start as an exit, and a store may crash while its adapter is checked.
+    if ((this.damaged.has(node) || this.#cluster.hasAdapter === true) && this.state(node) === 'lost') return;
     entry.state = 'up';
     this.#recorder.observe({ f: 'life', node, value: { life, state: 'up' } });
   }

@@ -81,25 +81,29 @@ export async function openRun(node: BuiltNode, context: StageContext, options: R
     runId,
     directory,
     async start(signal, driver, onEvent) {
-      const outcome = await runInto(directory, withAdapterCheck(node, signal, hasChanges), {
-        plan,
-        signal,
-        clusterOptions: {
-          // Fixed folders of different submissions have the same name.
-          ...(options.fixed && { runId: `grade-${process.pid}-${randomBytes(4).toString('hex')}` }),
-          env: node.spec.env,
-          readyTimeoutMs: readyTimeoutMs(context),
-          ...(firstPort !== undefined && { firstPort }),
+      const outcome = await runInto(
+        directory,
+        withAdapterCheck(node, signal, hasChanges, context.onProgress),
+        {
+          plan,
+          signal,
+          clusterOptions: {
+            // Fixed folders of different submissions have the same name.
+            ...(options.fixed && { runId: `grade-${process.pid}-${randomBytes(4).toString('hex')}` }),
+            env: node.spec.env,
+            readyTimeoutMs: readyTimeoutMs(context),
+            ...(firstPort !== undefined && { firstPort }),
+          },
+          keepGoing: options.keepGoing === true || needsWholeRun(context.expected),
+          // A test that chooses its own faults also chooses which properties it asserts.
+          checksLive: driver === undefined && context.stopsAtFailure !== false,
+          diskFaultsOptional,
+          customWorkload,
+          ...(driver && { conductor: driver }),
+          ...(replayed && { pins: replayed.pins }),
+          ...(onEvent && { onEvent }),
         },
-        keepGoing: options.keepGoing === true || needsWholeRun(context.expected),
-        // A test that chooses its own faults also chooses which properties it asserts.
-        checksLive: driver === undefined && context.stopsAtFailure !== false,
-        diskFaultsOptional,
-        customWorkload,
-        ...(driver && { conductor: driver }),
-        ...(replayed && { pins: replayed.pins }),
-        ...(onEvent && { onEvent }),
-      });
+      );
       // The nodes' logs are complete only after the cluster is removed.
       await waitForRemoval(outcome).catch((error: unknown) => warnAboutCleanup(context, error));
       return { ...outcome, removed: Promise.resolve() };

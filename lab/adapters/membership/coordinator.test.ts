@@ -32,6 +32,13 @@ test('does not promote a learner that no leader has contacted, and can remove it
   expect(done).not.toContain('promote n4');
 });
 
+test('promotes a learner that serves no read, in a store whose learners name no leader', async () => {
+  const { adapter, change } = await fakeStore();
+  adapter.read = timeout;
+  adapter.status = ({ id }) => Promise.resolve(id === 'n4' ? { role: 'follower' } : { leader: 'n1' });
+  expect(await change(four)).toMatchObject(four);
+});
+
 test('a new node whose start hangs does not block its removal', async () => {
   const { change, cluster } = await fakeStore();
   cluster.start = () => new Promise(() => undefined);

@@ -306,7 +306,8 @@ export class MembershipCoordinator {
       if (why !== undefined) return why;
       await this.#probes.barrier(node);
       const hasHadTime = (this.#processes.ageMs(joiner) ?? 0) >= 2 * this.#cluster.electionMs[1];
-      const isReached = (await this.#probes.isReached(joiner, node.id)) ?? hasHadTime;
+      const isLearner = this.#certain.learners.includes(joiner);
+      const isReached = (await this.#probes.isReached(joiner, node.id, isLearner)) ?? hasHadTime;
       return isReached ? this.#whyDown(joiner) : `no leader has contacted ${joiner} yet`;
     });
     this.#joining.delete(joiner);

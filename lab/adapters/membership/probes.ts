@@ -13,6 +13,7 @@ export class ChangeProbes {
   readonly #adapter: ProbedAdapter;
   readonly #handleOf: HandleOf;
   #marker = 0;
+  #hasJoinerNamedLeader = false;
 
   constructor(adapter: ProbedAdapter, handleOf: HandleOf) {
     this.#adapter = adapter;
@@ -41,9 +42,10 @@ export class ChangeProbes {
   }
 
   /** Returns whether a leader has contacted the joiner, or undefined if the adapter cannot show that. */
-  async isReached(joiner: NodeId, leader: NodeId): Promise<boolean | undefined> {
+  async isReached(joiner: NodeId, leader: NodeId, isLearner: boolean): Promise<boolean | undefined> {
     const [own, leaders] = await Promise.all([this.#status(joiner), this.#status(leader)]);
-    if (own !== undefined && ![joiner, ''].includes(own.leader ?? '')) return true;
+    if (own !== undefined && ![joiner, ''].includes(own.leader ?? ''))
+      return (this.#hasJoinerNamedLeader = true);
     const hasMarker = await this.hasMarker(joiner);
     if (hasMarker !== undefined) return hasMarker;
     if (own === undefined || leaders === undefined) return false;
@@ -52,6 +54,8 @@ export class ChangeProbes {
     // A learner of etcd names no leader and serves no read.
     if (leaders.term !== undefined && own.term === leaders.term) return true;
     if (own.appliedIndex !== undefined) return own.appliedIndex > 0;
+    // In dqlite, only a voter names the leader.
+    if (isLearner && own.term === undefined && !this.#hasJoinerNamedLeader) return undefined;
     return (leaders.term ?? leaders.leader ?? '') === '' ? undefined : false;
   }
 

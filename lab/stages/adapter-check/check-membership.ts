@@ -19,9 +19,10 @@ export async function checkMembership(
   cluster: Cluster,
   { nodes, voters }: Pick<ClusterOptions, 'nodes' | 'voters'>,
   signal: AbortSignal,
+  onProgress?: Probe['onProgress'],
 ): Promise<void> {
   if (voters.length < votersMin) return;
-  const probe = new Probe(cluster, voters, adapterLimitMs, signal);
+  const probe = new Probe(cluster, voters, adapterLimitMs, signal, onProgress);
   const [leader] = await leadersAmong(probe, voters);
   const removed = voters.findLast((node) => node !== leader) ?? '';
   const kept = voters.filter((node) => node !== removed);
@@ -50,6 +51,7 @@ async function writeWithout(
   problem: SetupProblem,
 ): Promise<void> {
   const { links } = probe.cluster;
+  probe.onProgress?.(`waiting for ${rest.join(', ')} to accept a write without ${cut.join(', ')}`);
   await links.impose(
     'adapter-check',
     cut.flatMap((node) => isolating(node, rest)),
@@ -68,6 +70,9 @@ async function change(
   from: readonly NodeId[],
   to: readonly NodeId[],
 ): Promise<void> {
+  probe.onProgress?.(
+    `checking the adapter's members: waiting for ${subject} to ${problem === 'remove' ? 'leave' : 'join'}`,
+  );
   let first: Call | undefined;
   let attempts = 0;
   await probe.eventually(async () => {

@@ -16,12 +16,15 @@ export interface CheckOptions {
   /** Whether the other nodes have joined the first one. */
   readonly hasJoiners: boolean;
   readonly signal: AbortSignal;
+  readonly onProgress?: Probe['onProgress'];
 }
 
 const stepMsMin = 10_000;
 const electionsInStep = 3;
 const votersMin = 3;
 const retryMs = 100;
+/** The pauses between the tests of the joiners. Consul promotes a node only after it has been reachable for 10 to 20 s. */
+const promotionPausesMs = [0, 1_000, 2_000, 4_000, 8_000, 30_000];
 const casDelayMs = 200;
 /** These mean a wrong request. They get some time all the same, because a server may add its routes late. */
 const wrongRequestStatuses = [401, 404, 405, 415, 501];
@@ -36,7 +39,7 @@ const scratchKey = keyNamed('first');
 export async function checkOperations(cluster: ProbedCluster, options: CheckOptions): Promise<void> {
   const { voters, electionMs, hasStatus, hasCas, signal } = options;
   const stepMs = Math.max(stepMsMin, electionsInStep * electionMs[1]);
-  const probe = new Probe(cluster, voters, stepMs, signal);
+  const probe = new Probe(cluster, voters, stepMs, signal, options.onProgress);
   await acceptsWrite(probe, hasStatus, stepMs);
   await readsBack(probe, 'old-1', 'lost-write');
   const missing = await readsMissing(probe);
@@ -149,20 +152,30 @@ async function keepsWrites(probe: Probe, node: NodeId): Promise<void> {
 async function joinersVote(probe: Probe, stepMs: number, signal: AbortSignal): Promise<void> {
   const { links, clock } = probe.cluster;
   const [first = '', ...joiners] = probe.nodes;
-  let attempts = 0;
+  const write = (node: NodeId): Promise<Call> => probe.write(node, scratchKey, 'first-0');
+  const pausesMs = [...promotionPausesMs];
+  let elections = 0;
   await probe.eventually(async () => {
-    // Consul promotes a node only after it has been reachable for 10 to 20 s.
-    if (attempts++ > 0) await clock.sleep(adapterLimitMs / 2, signal);
+    const pauseMs = pausesMs.shift() ?? 0;
+    probe.onProgress?.(
+      `waiting for ${joiners.join(', ')} to become voters, and to elect a leader without ${first}`,
+    );
+    await clock.sleep(pauseMs, signal);
     await links.impose('adapter-check', isolating(first, joiners));
-    const untilNs = clock.nowNs() + attempts * stepMs * 1e6;
+    // A store with a bug also writes alone, so the first and the last attempt wait for an election anyway.
+    const isAlone = pauseMs > 0 && pausesMs.length > 0 && (await write(first)).isOk;
+    const untilNs = clock.nowNs() + (isAlone ? 0 : ++elections * stepMs * 1e6);
     let calls: Call[] = [];
     const isWritten = (): boolean => calls.some(({ isOk }) => isOk);
     while (!isWritten() && clock.nowNs() < untilNs) {
       await clock.sleep(retryMs, signal);
-      calls = await Promise.all(joiners.map((node) => probe.write(node, scratchKey, 'first-0')));
+      calls = await Promise.all(joiners.map(write));
     }
     await links.lift('adapter-check');
-    return isWritten() ? undefined : { problem: 'not-voters', calls, outputOf: joiners[0] };
+    // After two long waits in vain, only the last attempt is left.
+    if (elections > 1) pausesMs.splice(0, pausesMs.length - 1);
+    const limitMs = pausesMs.length > 0 ? Infinity : 0;
+    return isWritten() ? undefined : { problem: 'not-voters', calls, outputOf: joiners[0], limitMs };
   });
 }
 

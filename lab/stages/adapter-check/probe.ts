@@ -7,7 +7,8 @@ import { storeChangeMs } from '../../formats/history/limits.ts';
 import { excerpt } from '../../support/excerpt.ts';
 import { extendedLimitMs } from '../../support/overload.ts';
 import { parseJson } from '../../support/parse-json.ts';
-import { SetupError, type SetupProblem, type ShownCall } from './setup-error.ts';
+import type { StageContext } from '../stage.ts';
+import { describeSetupProblem, SetupError, type SetupProblem, type ShownCall } from './setup-error.ts';
 
 export type ProbedCluster = Pick<
   Cluster,
@@ -39,13 +40,22 @@ const attemptsMin = 3;
 export class Probe {
   readonly cluster: ProbedCluster;
   readonly nodes: readonly NodeId[];
+  /** Receives what the check waits for. */
+  readonly onProgress: StageContext['onProgress'];
   readonly #limitMs: number;
   readonly #signal: AbortSignal;
   /** The key to which each value was sent. */
   readonly #keys = new Map<unknown, string>();
   #preferred: NodeId | undefined;
 
-  constructor(cluster: ProbedCluster, nodes: readonly NodeId[], limitMs: number, signal: AbortSignal) {
+  constructor(
+    cluster: ProbedCluster,
+    nodes: readonly NodeId[],
+    limitMs: number,
+    signal: AbortSignal,
+    onProgress?: Probe['onProgress'],
+  ) {
+    this.onProgress = onProgress;
     this.cluster = cluster;
     this.nodes = nodes;
     this.#limitMs = limitMs;
@@ -122,6 +132,10 @@ export class Probe {
         const printed = node === undefined ? undefined : { node, output: await cluster.output(node) };
         throw new SetupError(problem, calls, printed);
       }
+      if (limitMs !== Infinity)
+        this.onProgress?.(
+          `retrying for ${Math.ceil((limitMs ?? this.#limitMs) / 1_000)} s: ${describeSetupProblem(problem)}`,
+        );
       await cluster.clock.sleep(retryMs, this.#signal);
     }
   }

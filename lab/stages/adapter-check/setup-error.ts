@@ -83,6 +83,10 @@ const problems = {
 
 export type SetupProblem = keyof typeof problems;
 
+export function describeSetupProblem(problem: SetupProblem): string {
+  return problems[problem][0];
+}
+
 /** An operation, what the adapter sent and received for it, and what the adapter made of that. */
 export interface ShownCall {
   readonly node: NodeId;

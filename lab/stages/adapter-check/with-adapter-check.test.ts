@@ -3,10 +3,10 @@ import { AdapterEndpoint } from '../../adapters/adapter-endpoint.ts';
 import type { Adapter, NodeHandle } from '../../adapters/adapter.ts';
 import { clientListeners } from '../../adapters/client-program/client-events.ts';
 import { Transcript } from '../../adapters/transcript.ts';
-import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { NodeStartError, type Cluster, type ClusterOptions, type NodeExit } from '../../cluster/cluster.ts';
+import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { LabError } from '../../support/lab-error.ts';
-import type { SetupProblem } from './setup-error.ts';
+import { describeSetupProblem, type SetupProblem } from './setup-error.ts';
 import { withAdapterCheck } from './with-adapter-check.ts';
 
 const voters = ['n1', 'n2', 'n3'];
@@ -29,7 +29,11 @@ function memoryAdapter() {
 type Change = (right: ReturnType<typeof memoryAdapter>, nowMs: () => number) => Partial<Adapter>;
 
 /** Returns a checked cluster whose clock advances only by sleeping. */
-function create(change: Change, overrides: Partial<Cluster> = {}): Promise<Cluster> {
+function create(
+  change: Change,
+  overrides: Partial<Cluster> = {},
+  onProgress?: (text: string) => void,
+): Promise<Cluster> {
   let nowMs = 0;
   const right = memoryAdapter();
   const adapter = { ...right, ...change(right, () => nowMs) };
@@ -47,7 +51,9 @@ function create(change: Change, overrides: Partial<Cluster> = {}): Promise<Clust
   };
   const node = { spec: { adapter }, create: () => Promise.resolve(cluster) } as unknown as BuiltNode;
   const options: Partial<ClusterOptions> = { voters, electionMs: [150, 300] };
-  return withAdapterCheck(node, new AbortController().signal).create(options as ClusterOptions);
+  return withAdapterCheck(node, new AbortController().signal, false, onProgress).create(
+    options as ClusterOptions,
+  );
 }
 
 const startAll = (cluster: Cluster) => Promise.all(voters.map((node) => cluster.start(node)));
@@ -222,6 +228,44 @@ test.each([false, true])(
   },
 );
 
+test("a crash during the check is the store's, and ends the check", async () => {
+  const crash = { node: 'n2', code: null, signal: 'SIGABRT', output: '' };
+  const listeners: ((exit: NodeExit) => void)[] = [];
+  const read = (): Promise<never> => {
+    for (const listener of listeners.splice(0)) listener(crash);
+    return fail();
+  };
+  await using cluster = await create(() => ({ read }), {
+    onExit: (listener) => void listeners.push(listener),
+  });
+  const exits: NodeExit[] = [];
+  cluster.onExit((exit) => exits.push(exit));
+  await startAll(cluster);
+  expect(exits).toEqual([crash]);
+});
+
+test('the set-up says what it waits for, and goes on soon after the joiners are promoted', async () => {
+  let isCut = false;
+  const links = { impose: () => (isCut = true), lift: () => (isCut = false) } as unknown as Cluster['links'];
+  const shown: string[] = [];
+  await using cluster = await create(
+    (right, nowMs) => ({
+      startsInOrder: true,
+      write: (node, ...rest) =>
+        nowMs() === 0 || (isCut && (node.id === 'n1') === nowMs() > 20_000)
+          ? fail()
+          : right.write(node, ...rest),
+    }),
+    { links },
+    (text) => shown.push(text),
+  );
+  await startAll(cluster);
+  expect(cluster.clock.nowNs()).toBeLessThan(30e9);
+  expect(shown[0]).toContain('n1, n2, n3');
+  expect(shown.join()).toContain(describeSetupProblem('no-write'));
+  expect(shown.at(-1)).toMatch(/n2, n3.*n1/);
+});
+
 test('a failure of the client program is a set-up error at first, and later a failure of the cluster', async () => {
   const error = new LabError('environment', 'a stack trace');
   await using early = await create(() => ({}));
@@ -254,5 +298,5 @@ test.each([
     (error: unknown) => (error as { problem: string }).problem,
   );
   expect([outcome, faults.size]).toEqual([expected, 0]);
-  expect(cluster.clock.nowNs()).toBeGreaterThan(20e9);
+  expect(cluster.clock.nowNs()).toBeGreaterThanOrEqual(20e9);
 });

@@ -6,38 +6,48 @@ import { clientListeners, type ClientListener } from '../../adapters/client-prog
 import { adapterFor } from '../../adapters/load-adapter.ts';
 import { allowsAnyChange } from '../../adapters/membership/steps.ts';
 import { Transcript } from '../../adapters/transcript.ts';
-import type { BuiltNode } from '../../hosts/choose-cluster.ts';
-import { NodeStartError, type Cluster, type ClusterOptions } from '../../cluster/cluster.ts';
-import { startsInOrder } from '../../hosts/supervisor/ordered-start.ts';
+import { NodeStartError, type Cluster, type ClusterOptions, type NodeExit } from '../../cluster/cluster.ts';
+import { isCrash } from '../../cluster/exits.ts';
 import type { NodeId } from '../../formats/history/history.ts';
+import type { BuiltNode } from '../../hosts/choose-cluster.ts';
+import { startsInOrder } from '../../hosts/supervisor/ordered-start.ts';
 import { isDoneBefore } from '../../run/is-done-before.ts';
 import { usage, type LabError } from '../../support/lab-error.ts';
-import { interrupted } from '../stage.ts';
+import { interrupted, type StageContext } from '../stage.ts';
 import { checkMembership } from './check-membership.ts';
 import { checkOperations } from './check-operations.ts';
 import { SetupError } from './setup-error.ts';
 
+type OnProgress = StageContext['onProgress'];
+
 /**
  * Returns the node with clusters that check its adapter, if it has one. The check is part of the start of the last
  * voter, so it needs no cluster of its own. Until it has passed, whatever goes wrong makes `start` reject with a
- * usage error.
+ * usage error. Only the crash of a node that has started is the store's, and ends the check.
  * @param hasChanges whether the run changes the membership
+ * @param onProgress receives what the set-up waits for
  */
-export function withAdapterCheck(node: BuiltNode, signal: AbortSignal, hasChanges = false): BuiltNode {
+export function withAdapterCheck(
+  node: BuiltNode,
+  signal: AbortSignal,
+  hasChanges = false,
+  onProgress?: OnProgress,
+): BuiltNode {
   const { adapter: source } = node.spec;
   if (source === undefined) return node;
   const create: BuiltNode['create'] = async (options) => {
     const adapter = await adapterFor(source);
+    let trialCrash: NodeExit | undefined;
     if (
       hasChanges &&
       adapter.members !== undefined &&
       !allowsAnyChange(adapter.members) &&
       !changed.has(node.spec)
     ) {
-      await tryChanges(node, adapter, options, signal);
-      changed.add(node.spec);
+      trialCrash = await tryChanges(node, adapter, options, signal, onProgress);
+      if (trialCrash === undefined) changed.add(node.spec);
     }
-    return checked(await node.create(options), adapter, options, signal);
+    return checked(await node.create(options), adapter, options, signal, { onProgress, trialCrash });
   };
   return { ...node, create };
 }
@@ -45,23 +55,35 @@ export function withAdapterCheck(node: BuiltNode, signal: AbortSignal, hasChange
 /** The nodes whose membership changes have passed the check. */
 const changed = new WeakSet<BuiltNode['spec']>();
 
-/** A change uses up a node's name, so this check has its own cluster. */
+/** A change uses up a node's name, so this check has its own cluster. Returns the crash that ended it, if any. */
 async function tryChanges(
   node: BuiltNode,
   adapter: Adapter,
   ofRun: ClusterOptions,
   signal: AbortSignal,
-): Promise<void> {
+  onProgress: OnProgress,
+): Promise<NodeExit | undefined> {
   const logDirectory = join(ofRun.logDirectory, '..', 'adapter-check', 'nodes');
   await mkdir(logDirectory, { recursive: true });
   const options = { ...ofRun, runId: `${ofRun.runId}-check`, logDirectory, powerCuts: false };
-  await using cluster = checked(await node.create(options), adapter, options, signal);
-  await Promise.all(options.voters.map((voter) => cluster.start(voter)));
+  await using cluster = checked(await node.create(options), adapter, options, signal, { onProgress });
   const failed = new AbortController();
-  cluster.onExit((exit) => failed.abort(new SetupError('exited', [], exit)));
+  let crash: NodeExit | undefined;
+  cluster.onExit((exit) => {
+    const note = `[raft-lab] This happened while the lab tried membership changes. See ${logDirectory}.`;
+    // Wrong arguments may make a new node panic at once.
+    if (isCrash(exit) && exit.isDuringStart !== true)
+      crash ??= { ...exit, output: `${note}\n${exit.output}` };
+    failed.abort(new SetupError('exited', [], exit));
+  });
   void cluster.failure?.then((error) => failed.abort(error));
   const either = AbortSignal.any([signal, failed.signal]);
-  if (await isDoneBefore(either, checkMembership(cluster, options, either))) return;
+  const check = async (): Promise<void> => {
+    await Promise.all(options.voters.map((voter) => cluster.start(voter)));
+    await checkMembership(cluster, options, either, onProgress);
+  };
+  const isDone = await isDoneBefore(either, check());
+  if (isDone || crash !== undefined) return crash;
   failed.signal.throwIfAborted();
   throw interrupted('before the adapter was checked');
 }
@@ -71,6 +93,7 @@ function checked(
   adapter: Adapter,
   { voters, electionMs }: ClusterOptions,
   interruption: AbortSignal,
+  { onProgress, trialCrash }: { readonly onProgress: OnProgress; readonly trialCrash?: NodeExit | undefined },
 ): Cluster {
   const start = cluster.start.bind(cluster);
   const onExit = cluster.onExit.bind(cluster);
@@ -81,13 +104,24 @@ function checked(
   const stallListeners: ClientListener['onStall'][] = [];
   const stalled = new Set<NodeId>();
   const unstarted = new Set(voters);
+  const crashed = new AbortController();
+  const exitListeners: ((exit: NodeExit) => void)[] = [];
   let isChecked = false;
 
   void cluster.failure?.then((error) => {
     setup.abort(error);
     failure.resolve(error);
   });
-  onExit((exit) => setup.abort(new SetupError('exited', [], exit)));
+  function report(exit: NodeExit): void {
+    if (!isChecked && (unstarted.has(exit.node) || !isCrash(exit))) {
+      setup.abort(new SetupError('exited', [], exit));
+      return;
+    }
+    isChecked = true;
+    crashed.abort();
+    for (const listener of exitListeners) listener(exit);
+  }
+  onExit(report);
   clientListeners.set(cluster.token, {
     onFailure: (error) => (isChecked ? failure.resolve(error) : setup.abort(usage(error.message))),
     onStall(stall) {
@@ -98,8 +132,36 @@ function checked(
   });
 
   async function startAndCheck(node: NodeId): Promise<void> {
-    await firstStart(() => start(node));
-    if (!unstarted.delete(node) || unstarted.size > 0) return;
+    showUnstarted();
+    await firstStart(() => start(node)).catch(async (error: unknown) => {
+      if (!crashed.signal.aborted) throw error;
+      throw new NodeStartError(
+        node,
+        'not-ready',
+        `${node} did not start after a peer had crashed.`,
+        await cluster.output(node),
+      );
+    });
+    const isLast = unstarted.delete(node) && unstarted.size === 0;
+    showUnstarted();
+    if (!isLast) return;
+    if (trialCrash !== undefined) {
+      await cluster.kill(trialCrash.node);
+      report(trialCrash);
+    }
+    if (!crashed.signal.aborted)
+      await isDoneBefore(crashed.signal, check(AbortSignal.any([signal, crashed.signal])));
+  }
+
+  function showUnstarted(): void {
+    if (unstarted.size > 0)
+      onProgress?.(
+        `waiting for ${[...unstarted].join(', ')} to start${startsInOrder(adapter) ? ' and join' : ''}`,
+      );
+  }
+
+  async function check(signal: AbortSignal): Promise<void> {
+    onProgress?.("checking the adapter's operations");
     const [hasStatus, hasCas] = [adapter.status !== undefined, adapter.compareAndSet !== undefined];
     await checkOperations(cluster, {
       voters,
@@ -108,14 +170,15 @@ function checked(
       hasCas,
       hasJoiners: startsInOrder(adapter),
       signal,
+      onProgress,
     });
-    isChecked = !signal.aborted;
+    isChecked ||= !signal.aborted;
   }
 
   return Object.assign(cluster, {
     failure: failure.promise,
     onClientStall: (listener) => void stallListeners.push(listener),
-    onExit: (listener) => onExit((exit) => isChecked && listener(exit)),
+    onExit: (listener) => void exitListeners.push(listener),
     async start(node) {
       if (isChecked) return start(node);
       if (await isDoneBefore(signal, startAndCheck(node))) return;

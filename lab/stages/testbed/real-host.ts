@@ -49,9 +49,12 @@ async function runPlan(
     onEvent(event) {
       progress.see(event);
       if (event.process === 'nemesis' || event.f === 'phase') position = describePosition(plan, progress);
-      context.onProgress?.(`${position} (${countOf(progress.counts.ok, 'operation')})`);
+      // Until the faults begin, the set-up says what it waits for.
+      if (progress.phase !== 'start' || event.f === 'phase')
+        context.onProgress?.(`${position} (${countOf(progress.counts.ok, 'operation')})`);
     },
   });
-  if (outcomeOf(checked) !== 'failed' && context.signal.aborted) throw interrupted('during a run');
+  if (outcomeOf(checked) !== 'failed' && context.signal.aborted)
+    throw interrupted(`during the run ${checked.evidence.info.directory}`);
   return file === undefined ? checked : withReproducer(node, context, checked, { file });
 }

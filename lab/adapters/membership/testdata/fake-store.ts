@@ -59,5 +59,5 @@ export async function fakeStore(
   for (const node of nodes) await joins.start(node);
   done.length = 0;
   const change = (to: Membership, leftMs = 60_000) => joins.change(handleOf('n1', leftMs), to);
-  return { joins, change, members, cluster, store, done };
+  return { adapter, joins, change, members, cluster, store, done };
 }
