@@ -112,6 +112,25 @@ test.each([
   expect(await readFile(join(out, 'summary.md'), 'utf8')).toMatch(/^## (?:UNDECIDED|FAIL): \.\/mine/);
 });
 
+test('an interrupt shows the finished stages, what the others waited for, and the evidence', async () => {
+  const waiting: Stage = {
+    name: 'slow',
+    run({ onProgress }) {
+      onProgress?.('n4 joins');
+      interrupt.abort();
+      onProgress?.('stopping');
+      return Promise.reject(interrupted('during run 7'));
+    },
+  };
+  expect((await run([returning(passed, 'api')], [waiting])).screen).toMatchObject({
+    facts: [
+      ['api', expect.stringContaining('passed')],
+      ['slow', expect.stringMatching(/run 7.*n4 joins/)],
+    ],
+    links: [['evidence', out]],
+  });
+});
+
 async function printed(...results: StageResult[]): Promise<string> {
   const names = ['passed', 'skipped'];
   const verdict = await run(...results.map((result, at) => [returning(result, names[at])]));

@@ -1,6 +1,6 @@
 /** Runs stages, and derives the verdict of all of them. After a failure, only those in virtual time still run. */
 import { worstExitCode, type ExitCode } from '../check/exit-code.ts';
-import type { FailureScreen } from '../results/report/failure-screen.ts';
+import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
 import { GuestError } from '../sim/guest/guest.ts';
 import { firstCause, LabError } from '../support/lab-error.ts';
 import { distinctFindings, screenOfAll, withFindings } from './findings.ts';
@@ -52,17 +52,41 @@ export async function runStages(
 ): Promise<Verdict> {
   const stages: EndedStage[] = [];
   let isComplete = true;
+  const stopped: Row[] = [];
   for await (const group of groups) {
     if (stages.some(endsAll) && !group.every(({ isVirtual }) => isVirtual)) continue;
-    const ended = await runGroup(group, { ...context, findings: distinctFindings(stages) }, observer);
+    const ended = await runGroup(
+      group,
+      { ...context, findings: distinctFindings(stages) },
+      observer,
+      stopped,
+    );
     stages.push(...ended);
     isComplete = ended.length === group.length;
     if (!isComplete || ended.some(({ blocks }) => blocks)) break;
   }
   const verdict = verdictOf(stages);
   if (isComplete || stages.some(endsAll)) return verdict;
-  const { screen } = inconclusiveStage('', 'node', 'Interrupted before all stages had run.');
+  const screen = interruptedScreen(stages, stopped, context.out);
   return worstExitCode([verdict.exitCode, 3]) === 3 ? { ...verdict, exitCode: 3, screen } : verdict;
+}
+
+/** @param stopped how far each stage without a result had got */
+function interruptedScreen(
+  stages: readonly EndedStage[],
+  stopped: readonly Row[],
+  out: string,
+): FailureScreen {
+  const ended = stages.map((stage): Row => [stage.name, `${outcomeOf(stage)}: ${stage.summary}`]);
+  const reports = stages.flatMap(({ name, screen }): Row[] =>
+    screen?.report === undefined ? [] : [[name, screen.report]],
+  );
+  return {
+    verdict: 'undecided',
+    headline: 'Interrupted before all stages had run. None had failed so far.',
+    facts: [...ended, ...stopped],
+    links: [...reports, ['evidence', out]],
+  };
 }
 
 export function verdictOf(stages: readonly EndedStage[]): Verdict {
@@ -84,6 +108,7 @@ async function runGroup(
   group: readonly Stage[],
   context: StageContext,
   observer: StageObserver,
+  stopped: Row[],
 ): Promise<EndedStage[]> {
   const stop = new AbortController();
   const signal = AbortSignal.any([context.signal, stop.signal]);
@@ -91,7 +116,7 @@ async function runGroup(
     result !== undefined && (context.stopsAtFailure === false ? result.blocks === true : endsAll(result));
   const running = group.map((stage) => {
     const onProgress = (text: string): void => observer.onProgress?.(stage, text);
-    const ending = runStage(stage, { ...context, signal, onProgress }).finally(() =>
+    const ending = runStage(stage, { ...context, signal, onProgress }, stopped).finally(() =>
       observer.onStop?.(stage),
     );
     const stopsOthers = ending.then(endsGroup, () => true);
@@ -112,25 +137,42 @@ async function runGroup(
   return ended;
 }
 
-/** Resolves with undefined if the stage was stopped before it had found a failure. */
-async function runStage(stage: Stage, context: StageContext): Promise<EndedStage | undefined> {
+/** Resolves with undefined, and adds to `stopped`, if the stage was stopped before it had found a failure. */
+async function runStage(
+  stage: Stage,
+  context: StageContext,
+  stopped: Row[],
+): Promise<EndedStage | undefined> {
   const { name } = stage;
   const isAborted = (): boolean => context.signal.aborted;
   if (isAborted()) return undefined;
   const beganMs = performance.now();
   context.onProgress?.('');
+  let position = '';
+  const onProgress = (text: string): void => {
+    if (!isAborted()) position = text;
+    context.onProgress?.(text);
+  };
+  const noteStop = (how: string): number =>
+    stopped.push([name, position === '' ? how : `${how}; last: ${position}`]);
   let result: StageResult;
   try {
-    result = await stage.run(context);
+    result = await stage.run({ ...context, onProgress });
   } catch (thrown) {
     const error = firstCause(thrown);
     if (!(error instanceof LabError)) throw thrown;
-    if (isAborted() || error.code === 'interrupted') return undefined;
+    if (isAborted() || error.code === 'interrupted') {
+      noteStop(error.code === 'interrupted' ? error.message : 'interrupted');
+      return undefined;
+    }
     if (error instanceof GuestError) result = guestErrorStage(name, error);
     else if (error.code === 'usage') throw thrown;
     else result = { ...inconclusiveStage(name, 'lab', error.message), blocks: true };
   }
   // Ctrl-C during the search for a reproducer ends only that search.
-  if (isAborted() && outcomeOf(result) !== 'failed') return undefined;
+  if (isAborted() && outcomeOf(result) !== 'failed') {
+    noteStop('interrupted');
+    return undefined;
+  }
   return { ...result, name, ms: performance.now() - beganMs };
 }
