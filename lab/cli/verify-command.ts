@@ -6,6 +6,7 @@ import { openStore } from '../prepare/own-folders.ts';
 import type { Row } from '../results/report/failure-screen.ts';
 import { withSavedReproducers } from '../stages/last-failure.ts';
 import { laterLabAdvice, laterLabStages } from '../stages/later-lab.ts';
+import { isUnmet } from '../stages/result.ts';
 import type { StageGroups } from '../stages/run-stages.ts';
 import type { StageContext } from '../stages/stage.ts';
 import { isExact, resolveStages, standardStages, type StageRequest } from '../stages/standard-stages.ts';
@@ -119,6 +120,11 @@ async function show(
     json: options.json,
   });
   for (const { comparison } of stages) await updateIfRequested(context.expected, comparison);
+  if (context.expected?.isUpdating === true)
+    for (const { name } of stages.filter((stage) => isUnmet(stage) && stage.comparison === undefined))
+      logLine(
+        `${context.expected.file} cannot list the result of the stage ${name} (docs/expected-failures.md).`,
+      );
   return exitCode;
 }
 

@@ -1,11 +1,20 @@
 /** Converts the findings of the API checks into the checks of a stage. */
+import type { ExpectedFailures } from '../check/expected/expected-failures.ts';
+import { isExpectedFinding } from '../conformance/api/expected-findings.ts';
 import type { CheckFinding, CheckSkipCause } from '../conformance/api/finding.ts';
 import type { CheckResult } from './result.ts';
 import { featureSkip, type TestedProgram } from './stage.ts';
 
-export function apiChecks(node: TestedProgram, findings: readonly CheckFinding[]): CheckResult[] {
+export function apiChecks(
+  node: TestedProgram,
+  findings: readonly CheckFinding[],
+  expected?: ExpectedFailures,
+): CheckResult[] {
   const hasFailure = findings.some(({ outcome }) => outcome === 'failed');
-  return findings.map((finding) => checkOf(node, finding, hasFailure));
+  return findings.map((finding) => ({
+    ...checkOf(node, finding, hasFailure),
+    ...(isExpectedFinding(expected, finding) && { isExpected: true }),
+  }));
 }
 
 const skipCauses = {

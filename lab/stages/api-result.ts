@@ -1,21 +1,41 @@
 /** Derives the result of the stage `api` from its findings. */
+import type { ExpectedFailures } from '../check/expected/expected-failures.ts';
 import { apiFailure } from '../conformance/api/api-failure.ts';
 import { nodesElectLeader } from '../conformance/api/checks/start.ts';
+import { compareFindings, isExpectedFinding } from '../conformance/api/expected-findings.ts';
 import type { CheckFinding } from '../conformance/api/finding.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 import { withNodeOutput, type NodeOutput } from '../results/report/node-output.ts';
 import { apiChecks } from './api-checks.ts';
-import { countOf, inconclusiveStage, type StageResult } from './result.ts';
+import { countOf, exitCodeOf, inconclusiveStage, type CheckResult, type StageResult } from './result.ts';
 import type { TestedProgram } from './stage.ts';
+
+interface ApiResultOptions {
+  readonly isCoursework?: boolean;
+  readonly command: string;
+  readonly expected?: ExpectedFailures | undefined;
+}
 
 export function apiResult(
   node: TestedProgram,
   findings: readonly CheckFinding[],
   output: NodeOutput,
-  { isCoursework = false, command }: { readonly isCoursework?: boolean; readonly command: string },
+  options: ApiResultOptions,
+): Omit<StageResult, 'evidence'> {
+  const { expected } = options;
+  const unexpected = findings.filter((finding) => !isExpectedFinding(expected, finding));
+  const result = explain(apiChecks(node, findings, expected), unexpected, output, options);
+  if (expected === undefined) return result;
+  return { ...result, comparison: { ...compareFindings(expected, findings), exitCode: exitCodeOf(result) } };
+}
+
+function explain(
+  checks: readonly CheckResult[],
+  findings: readonly CheckFinding[],
+  output: NodeOutput,
+  { isCoursework = false, command }: ApiResultOptions,
 ): Omit<StageResult, 'evidence'> {
   const failed = findings.find((finding) => finding.outcome === 'failed');
-  const checks = apiChecks(node, findings);
   const screen = apiFailure(findings, command, output);
   if (failed !== undefined && screen !== undefined) {
     const summary = `the check ${failed.check} failed`;

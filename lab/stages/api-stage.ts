@@ -2,13 +2,14 @@
 import type { NodeSpec } from '../cluster/node-spec.ts';
 import { catalogue, checksOfSystems } from '../conformance/api/catalogue.ts';
 import type { Check } from '../conformance/api/check.ts';
+import { isExpectedFinding } from '../conformance/api/expected-findings.ts';
 import { withNodeOutput, type NodeOutput } from '../results/report/node-output.ts';
 import { apiResult } from './api-result.ts';
 import type { ApiEvidence } from './evidence.ts';
 import { describeOverload } from './overload.ts';
 import { asRequired, inconclusiveStage, type StageResult } from './result.ts';
 import type { Purpose } from './selection/selection.ts';
-import { interrupted, withNode, type StageContext } from './stage.ts';
+import { expectedFlag, interrupted, withNode, type StageContext } from './stage.ts';
 import type { ApiOptions } from './testbed/host.ts';
 import { requireHost, type Testbed } from './testbed/testbed.ts';
 
@@ -28,12 +29,16 @@ export async function apiStage(
   const host = requireHost(testbed, { ...options, kind: 'api' });
   const { wasOverloaded, ...evidence } = await host.examine(context, { ...options, checks });
   const { findings, output } = evidence;
-  if (context.signal.aborted && findings.every(({ outcome }) => outcome !== 'failed'))
+  const { expected, signal } = context;
+  if (
+    signal.aborted &&
+    findings.every((finding) => finding.outcome !== 'failed' || isExpectedFinding(expected, finding))
+  )
     throw interrupted('before all API checks had run');
-  const command = store.verifyCommand(selectingFlag(node.spec, checks));
+  const command = store.verifyCommand([selectingFlag(node.spec, checks), ...expectedFlag(context)].join(' '));
   const { screen, ...rest } = wasOverloaded
     ? overloaded(output)
-    : apiResult(node, findings, output, { ...options, command });
+    : apiResult(node, findings, output, { ...options, command, expected });
   const result = { ...rest, screen: screen && withNode(screen, node), evidence };
   const report = await store.saveApi(context, {
     ...asRequired(result),

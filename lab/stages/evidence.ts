@@ -9,7 +9,7 @@ import type { Skip } from '../support/check-outcome.ts';
 import type { LabError } from '../support/lab-error.ts';
 
 export interface ApiEvidence {
-  /** Empty if the machine was overloaded in every attempt. */
+  /** Only the exits if the machine was overloaded in every attempt. */
   readonly findings: readonly CheckFinding[];
   /** The features that all nodes list in their status. */
   readonly features: readonly Feature[];

@@ -57,7 +57,10 @@ export function reportedJudgement(judgement: Judgement): Judgement {
 
 /** Returns whether a run must continue after a violation, because that violation may be an expected one. */
 export function needsWholeRun(list: ExpectedFailures | undefined): boolean {
-  return list !== undefined && (list.isUpdating === true || list.entries.some((entry) => !entry.case));
+  return (
+    list !== undefined &&
+    (list.isUpdating === true || list.entries.some((entry) => !entry.case && !entry.api))
+  );
 }
 
 export function failuresOf({ properties }: Judgement): ObservedFailure[] {

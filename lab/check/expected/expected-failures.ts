@@ -1,11 +1,12 @@
 /**
  * Expected failures are known failures that a user has accepted (docs/expected-failures.md). This file
- * compares them with the failures of a run or of the conformance tests.
+ * compares them with the failures of a run, of the API checks or of the conformance tests.
  */
 import type { ViolatedCheck } from '../invariants/violation.ts';
 
-/** Identifies a failure by the test case or the property that found it, and by the violated rule. */
+/** Identifies a failure by the API check, the test case or the property that found it, and by the violated rule. */
 export interface FailureId {
+  readonly api?: string | undefined;
   readonly case?: string | undefined;
   readonly property?: string | undefined;
   readonly rule?: ViolatedCheck;
@@ -45,11 +46,15 @@ export interface Comparison {
 
 const placeholderReason = 'TODO: explain why this failure is accepted';
 
+export function isRuleOnly(entry: FailureId): boolean {
+  return (entry.api ?? entry.case ?? entry.property) === undefined;
+}
+
 function matches(entry: ExpectedFailure, failure: ObservedFailure): boolean {
   if (entry.rule !== failure.rule) return false;
   // A test case that was cut short may have hidden another bug, so the user has to list it by name.
-  if (entry.case === undefined && entry.property === undefined) return failure.isCutShort !== true;
-  return entry.case === failure.case && entry.property === failure.property;
+  if (isRuleOnly(entry)) return failure.isCutShort !== true;
+  return entry.api === failure.api && entry.case === failure.case && entry.property === failure.property;
 }
 
 export function isListed({ entries }: ExpectedFailures, failure: ObservedFailure): boolean {
@@ -61,8 +66,8 @@ export function isExpected(list: ExpectedFailures | undefined, failure: Observed
 }
 
 /** Formats an id with the field names of the file: "property messages, rule terms-grow". */
-export function describeId({ case: name, property, rule }: FailureId): string {
-  return Object.entries({ case: name, property, rule })
+export function describeId({ api, case: name, property, rule }: FailureId): string {
+  return Object.entries({ api, case: name, property, rule })
     .flatMap(([field, value]) => (value === undefined ? [] : `${field} ${value}`))
     .join(', ');
 }

@@ -3,21 +3,21 @@
  * It always terminates, because every wait has a timeout. Nodes that crash are restarted between
  * checks.
  */
-import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import type { Cluster, ClusterOptions } from '../../cluster/cluster.ts';
+import type { Feature } from '../../formats/history/features.ts';
+import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
+import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import type { NodeOutput } from '../../results/report/node-output.ts';
 import { killOnAbort } from '../kill-on-abort.ts';
 import { catalogue } from './catalogue.ts';
 import type { Check } from './check.ts';
+import { ExaminedNodes } from './examined-nodes.ts';
 import { exchange, featuresIn, jsonObjectOf } from './exchange.ts';
-import type { Feature } from '../../formats/history/features.ts';
 import type { CheckFinding } from './finding.ts';
-import { runCheck, skippedFinding } from './run-check.ts';
-import { defaultLimits, type DoctorLimits } from './limits.ts';
+import { defaultLimits, storeChecksMs, type DoctorLimits } from './limits.ts';
 import { Mismatch, SkipError } from './mismatch.ts';
 import { clearLogs, readLogs } from './node-logs.ts';
-import { ExaminedNodes } from './examined-nodes.ts';
-import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
+import { runCheck, skippedFinding } from './run-check.ts';
 
 /** After this many unexpected node exits, the remaining checks are skipped. */
 const exitsMax = 10;
@@ -102,7 +102,13 @@ export async function* examine(cluster: Cluster, options: ExamineOptions = {}): 
     return end.value;
   };
   let blocker = await unlessInterrupted(() => startCluster(nodes), interruption);
+  const untilNs = cluster.clock.nowNs() + (nodes.hasAdapter ? storeChecksMs * 1e6 : Infinity);
   for (const check of options.checks ?? catalogue) {
+    if (cluster.clock.nowNs() > untilNs)
+      blocker ??= new SkipError(
+        'earlier-failure',
+        `the earlier checks took more than ${storeChecksMs / 1_000} s`,
+      );
     if (signal?.aborted) blocker = interruption;
     const runsWithNodesDown = check.runsWithNodesDown === true && blocker?.skipCause === 'earlier-failure';
     if (blocker !== undefined && !runsWithNodesDown) {

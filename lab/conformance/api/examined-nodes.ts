@@ -114,6 +114,7 @@ export class ExaminedNodes {
         this.#leader = node;
         return response;
       }
+      this.#requireNoExit();
       if (this.cluster.clock.nowNs() > until) return response;
       // A new leader that appends no no-op entry can serve reads only after a write.
       if (this.hasAdapter && request.method === 'GET' && this.cluster.clock.nowNs() > overdue)
@@ -205,8 +206,11 @@ export class ExaminedNodes {
   async eventually<T>(limitMs: number, poll: () => Promise<T | false | undefined>): Promise<T | undefined> {
     const until = this.#deadline(limitMs);
     for (;;) {
+      // The poll itself may be waiting for an exit, so it gets to see a new one.
+      const exit = this.records.newExit;
       const result = await poll();
       if (result !== undefined && result !== false) return result;
+      if (exit !== undefined) this.#requireNoExit();
       if (this.cluster.clock.nowNs() > until) return undefined;
       await this.cluster.clock.sleep(pollMs, this.#signal);
     }
@@ -265,6 +269,12 @@ export class ExaminedNodes {
     const response = await send(node, this.cluster.endpoint(node, via), request);
     this.records.addExchange(response);
     return response;
+  }
+
+  /** An exit has decided the check, so nothing is worth waiting for. */
+  #requireNoExit(): void {
+    const exit = this.records.newExit;
+    if (exit !== undefined) throw new SkipError('earlier-failure', `${exit.node} has exited`);
   }
 
   #deadline(limitMs: number): number {

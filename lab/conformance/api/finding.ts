@@ -27,6 +27,8 @@ export interface FailedCheck extends CheckInfo {
   readonly hint: string;
   /** The output of a node that exited during the check, or failed to start. */
   readonly output?: string;
+  /** Set if a node exited, which no timeout explains. */
+  readonly hasExited?: true;
   /** Where the failure shows in the source of a node in virtual time. */
   readonly location?: SourceLocation | undefined;
   /** Set for a store with an adapter, which the contract does not bind. */

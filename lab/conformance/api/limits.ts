@@ -23,6 +23,9 @@ export const defaultLimits = {
   checkMs: 180_000,
 };
 
+/** A store may take a minute for each election. After this time, no further check of a store begins. */
+export const storeChecksMs = 300_000;
+
 /** A student's unfinished node should fail soon if it elects no leader. The rubrics' plans have the same limit. */
 export const courseworkLeaderMs = 5_000;
 

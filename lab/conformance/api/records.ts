@@ -31,6 +31,8 @@ export interface Comparisons {
 
 export class Records {
   readonly exits: NodeExit[] = [];
+  /** How many of the exits have failed a check. */
+  exitsReported = 0;
   /** The first error response whose content type was not `application/problem+json`. */
   mislabelledProblem: Exchange | undefined;
   /** The first 200 response with a JSON body whose content type was not `application/json`. */
@@ -50,6 +52,11 @@ export class Records {
     NodeId,
     { readonly exchange: Exchange; readonly isOfThisIncarnation: boolean }
   >();
+
+  /** The first exit that has not failed a check yet. It may have happened before the current check. */
+  get newExit(): NodeExit | undefined {
+    return this.exits[this.exitsReported];
+  }
 
   /** The last exchanges of the current check, excluding `GET /status`. */
   get latestOfCheck(): readonly Exchange[] {

@@ -24,18 +24,23 @@ export async function runCheck(nodes: ExaminedNodes, check: Check): Promise<Chec
 }
 
 async function checkAndWatchNodes(nodes: ExaminedNodes, check: Check): Promise<CheckFinding> {
-  const exitsBefore = nodes.records.exits.length;
+  const { records } = nodes;
   const finding = await attemptCheck(nodes, check);
-  if (finding.outcome === 'skipped' && finding.cause === 'lab') return finding;
+  if (finding.outcome === 'skipped' && finding.cause === 'lab' && records.newExit === undefined)
+    return finding;
   // A node counts as unresponsive only if it misses two polls, because an overloaded machine can delay a
   // response.
   const [unresponsive] = await nodes.unresponsive(await nodes.unresponsive());
   if (unresponsive !== undefined)
-    await nodes.eventually(exitNoticeMs, () => Promise.resolve(nodes.records.exits.length > exitsBefore));
-  const exit = nodes.records.exits[exitsBefore];
+    await nodes.eventually(exitNoticeMs, () => Promise.resolve(records.newExit));
+  const exit = records.newExit;
+  records.exitsReported = records.exits.length;
   if (exit !== undefined) {
     const how = exit.signal === null ? `with code ${exit.code}` : `on signal ${exit.signal}`;
-    return nodeFailure(check, finding, nodes, `${exit.node} exited ${how}`, exit.output);
+    return {
+      ...nodeFailure(check, finding, nodes, `${exit.node} exited ${how}`, exit.output),
+      hasExited: true,
+    };
   }
   if (unresponsive === undefined) return finding;
   const output = await nodes.cluster.output(unresponsive);
@@ -103,7 +108,8 @@ async function attemptCheck(nodes: ExaminedNodes, check: Check, tries = 1): Prom
       (last !== undefined && isUnknown(last)) ||
       type === 'change-in-progress' ||
       nodes.records.hasPendingWrite;
-    return isSuspicion && tries < triesMax ? attemptCheck(nodes, check, tries + 1) : failed(check, error);
+    const mayRepeat = isSuspicion && tries < triesMax && nodes.records.newExit === undefined;
+    return mayRepeat ? attemptCheck(nodes, check, tries + 1) : failed(check, error);
   }
 }
 

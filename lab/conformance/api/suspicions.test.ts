@@ -2,6 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { EndpointError, viaAdapter, type EndpointRequest } from '../../adapters/endpoint.ts';
 import { catalogue } from './catalogue.ts';
+import { nodesElectLeader, nodesStart } from './checks/start.ts';
 import { examine } from './examine.ts';
 import { problem, refusing, rewriteResponses, status } from './testdata/faults.ts';
 import { FaultyCluster, type Fault, type Reply } from './testdata/faulty-cluster.ts';
@@ -101,4 +102,32 @@ test.each([
 test('an error of an adapter is an unknown outcome', async () => {
   const thrown = once(isWrite, () => ({ status: 500, headers: { via: viaAdapter }, body: '{}' }));
   expect(await outcomeOf('reads-what-was-written', thrown)).toBe('passed');
+});
+
+test('a request is not repeated after a node has exited', async () => {
+  let writes = 0;
+  const reply: Reply = (request, forward, node, cluster) => {
+    if (!isWrite(request)) return forward();
+    writes += 1;
+    return cluster.exit(node).catch(() => problem('maybe', 'unknown'));
+  };
+  expect([await outcomeOf('keys-allowed', { reply }), writes]).toEqual(['failed', 1]);
+});
+
+const twoChecks = { checks: [nodesStart, nodesElectLeader] };
+
+test('an exit between two checks fails the second', async () => {
+  await using cluster = new FaultyCluster();
+  const findings = examine(cluster, twoChecks);
+  await findings.next();
+  await cluster.exit('n2').catch(() => undefined);
+  expect((await findings.next()).value).toMatchObject({ outcome: 'failed', hasExited: true });
+});
+
+test('no check of a store begins after five minutes', async () => {
+  await using cluster = Object.assign(new FaultyCluster(), { hasAdapter: true });
+  const findings = examine(cluster, twoChecks);
+  await findings.next();
+  await cluster.clock.sleep(301_000);
+  expect((await findings.next()).value).toMatchObject({ outcome: 'skipped', cause: 'earlier-failure' });
 });

@@ -1,20 +1,21 @@
 /** Reads and validates a file of expected failures (docs/expected-failures.md). */
 import { existsSync } from 'node:fs';
-import * as z from 'zod';
-import { labProperties } from '../../check/judged-by.ts';
 import {
   describeId,
   type ExpectedFailure,
   type ExpectedFailures,
 } from '../../check/expected/expected-failures.ts';
+import { labProperties } from '../../check/judged-by.ts';
 import { propertyNames } from '../../check/verdict.ts';
 import { FileError, LocatedDocument } from '../../formats/plan/located-document.ts';
 import { usage } from '../../support/lab-error.ts';
 import { readText } from '../../support/read-text.ts';
 import { similarNames } from '../../support/similar-names.ts';
+import { catalogue } from '../api/catalogue.ts';
 import { allCases } from '../cases/all-cases.ts';
 import { checkNames } from '../reproducer/reproducer.ts';
 import { stepsCaseName } from '../steps/steps-case.ts';
+import * as z from 'zod';
 
 const mebibytesMax = 1;
 
@@ -36,6 +37,10 @@ const noReason = 'say why this failure is accepted, for example with a link to a
 const entrySchema = z
   .strictObject(
     {
+      api: nameIn(
+        'API check',
+        catalogue.map(({ name }) => name),
+      ).optional(),
       case: nameIn('test case', [...allCases.map(({ name }) => name), stepsCaseName]).optional(),
       property: nameIn(
         'property of the nodes',
@@ -51,8 +56,12 @@ const entrySchema = z
     const rule = entry.rule ?? allCases.find(({ name }) => name === entry.case)?.rule;
     if (entry.case !== undefined && entry.property !== undefined)
       context.addIssue('has both a case and a property; write one entry for each');
-    else if (rule === undefined && entry.property === undefined)
-      context.addIssue(entry.case === undefined ? 'needs a case, a property or a rule' : 'needs a rule');
+    else if (entry.api !== undefined && (entry.case ?? entry.property) !== undefined)
+      context.addIssue('has both an API check and another check; write one entry for each');
+    else if ((rule ?? entry.property ?? entry.api) === undefined)
+      context.addIssue(
+        entry.case === undefined ? 'needs an api, a case, a property or a rule' : 'needs a rule',
+      );
     return { ...entry, rule };
   });
 

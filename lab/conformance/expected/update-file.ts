@@ -17,7 +17,7 @@ const seenLabel = ' Seen: ';
 const seenCharactersMax = 200;
 
 /**
- * Adds the failures that the file does not list, and removes the handwritten test cases that passed. Other
+ * Adds the failures that the file does not list, and removes the API checks and handwritten test cases that passed. Other
  * entries stay, because a random run that misses a bug does not show that the bug is fixed.
  * @returns the number of entries that were added and removed
  */
@@ -51,8 +51,8 @@ export async function updateExpectedFailures({
     );
   }
   list.items = list.items.filter((_, at) => isFixed[at] !== true);
-  for (const { case: name, property, rule, reason, seen } of added) {
-    const entry = document.createNode({ case: name, property, rule, reason });
+  for (const { api, case: name, property, rule, reason, seen } of added) {
+    const entry = document.createNode({ api, case: name, property, rule, reason });
     entry.commentBefore = `${seenLabel}${seen.replaceAll(/[\s\p{Cc}]+/gu, ' ').slice(0, seenCharactersMax)}`;
     list.items.push(entry);
   }
@@ -70,5 +70,5 @@ export async function updateExpectedFailures({
 }
 
 function isHandwritten(entry: ExpectedFailure): boolean {
-  return entry.case !== undefined && entry.case !== stepsCaseName;
+  return entry.api !== undefined || (entry.case !== undefined && entry.case !== stepsCaseName);
 }

@@ -3,6 +3,7 @@ import {
   compareFailures,
   describeId,
   isExpected,
+  isRuleOnly,
   type Comparison,
   type ExpectedFailure,
   type ExpectedFailures,
@@ -11,9 +12,9 @@ import {
 import { allCases } from '../cases/all-cases.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import { stepsCaseName } from '../steps/steps-case.ts';
+import { findingsOf, type CaseGroup } from './findings.ts';
 import { exitCodeOfCases, failedCases } from './suite-result.ts';
 import type { FailedResult, TestResult } from './test-result.ts';
-import { findingsOf, type CaseGroup } from './findings.ts';
 
 function failureOf({ testCase, rule, seen, isCrash, ownResult }: FailedResult<CheckName>): ObservedFailure {
   // A crash has a name of its own, so that an entry for the test case's rule does not accept it.
@@ -63,7 +64,7 @@ export async function runPastExpected<Rule extends CheckName>(
     const entries = list?.entries.filter(({ rule }) => rule === failure.rule) ?? [];
     return (
       failure.isCutShort === true &&
-      entries.some((entry) => (entry.case ?? entry.property) === undefined) &&
+      entries.some(isRuleOnly) &&
       entries.every((entry) => entry.case !== failure.case)
     );
   };
@@ -116,7 +117,7 @@ export function compareReplays(
 
 /** Returns whether the entry's test case passed or, for an entry with only a rule, every test case of that rule. */
 function hasPassed(entry: ExpectedFailure, results: readonly TestResult<CheckName>[]): boolean {
-  if (entry.property !== undefined) return false;
+  if ((entry.property ?? entry.api) !== undefined) return false;
   const cases = allCases.filter(({ name, rule }) =>
     entry.case === undefined ? rule === entry.rule : name === entry.case,
   );

@@ -8,6 +8,7 @@ import {
   examinedFeatures,
   examinedOutput,
 } from '../../conformance/api/examine.ts';
+import { isExpectedFinding } from '../../conformance/api/expected-findings.ts';
 import type { CheckFinding, FailedCheck } from '../../conformance/api/finding.ts';
 import { courseworkLeaderMs, defaultLimits } from '../../conformance/api/limits.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
@@ -29,16 +30,33 @@ export async function examineCluster(
   options: ApiOptions,
 ): ReturnType<Host['examine']> {
   const logDirectory = apiLogFolder(context);
-  const examined = await despiteOverload((more) => {
+  const exits = new Map<string, CheckFinding>();
+  const examined = await despiteOverload(async (more) => {
     const limitFactor = (context.limitFactor ?? 1) * more;
     const onProgress = (text: string): void =>
       context.onProgress?.(more > 1 ? `again, with longer timeouts: ${text}` : text);
-    return examineOnce(node, { ...context, limitFactor, onProgress }, options, logDirectory);
+    const attempt = await examineOnce(node, { ...context, limitFactor, onProgress }, options, logDirectory);
+    for (const finding of attempt.result.findings.filter(isExit)) exits.set(finding.check, finding);
+    return attempt;
   });
   const output = await examinedOutput(logDirectory);
-  return examined === 'overloaded'
-    ? { findings: [], features: [], output, wasOverloaded: true }
-    : { ...examined, output };
+  if (examined === 'overloaded')
+    return {
+      findings: [...exits.values()],
+      features: [],
+      output,
+      ...(exits.size === 0 && { wasOverloaded: true }),
+    };
+  // An exit counts even if the repetition does not show it.
+  const findings = new Map([
+    ...examined.findings.map((finding) => [finding.check, finding] as const),
+    ...exits,
+  ]);
+  return { ...examined, findings: [...findings.values()], output };
+}
+
+function isExit(finding: CheckFinding): boolean {
+  return finding.outcome === 'failed' && finding.hasExited === true;
 }
 
 async function examineOnce(
@@ -51,7 +69,13 @@ async function examineOnce(
   await using cleanup = new AsyncDisposableStack();
   const size = await fixedSizeOf(node.spec);
   const nodes = size === undefined ? undefined : Array.from({ length: size }, (_, at) => `n${at + 1}`);
-  const checked = withAdapterCheck(toleratingCleanup(node, context), context.signal);
+  const checked = withAdapterCheck(
+    toleratingCleanup(node, context),
+    context.signal,
+    false,
+    context.onProgress,
+  );
+  context.onProgress?.('starting nodes');
   const cluster = await clusterToExamine(cleanup, checked, {
     runId: `api-${process.pid}-${randomBytes(4).toString('hex')}`,
     readyTimeoutMs: readyTimeoutMs(context),
@@ -67,7 +91,8 @@ async function examineOnce(
   cluster.onClientStall?.(({ message }) => (stall ??= new LabError('environment', message)));
   const onFinding = (finding: CheckFinding): void => {
     // A late client program explains a missing response, but no wrong one.
-    if (stall !== undefined && finding.outcome === 'failed' && !hasWrongResponse(finding)) throw stall;
+    if (stall !== undefined && finding.outcome === 'failed' && !hasWrongResponse(finding) && !isExit(finding))
+      throw stall;
     options.onFinding?.(finding);
   };
   const signal = AbortSignal.any([context.signal, failed.signal]);
@@ -83,7 +108,13 @@ function hasWrongResponse({ exchanges }: FailedCheck): boolean {
 
 async function runChecks(
   cluster: Cluster,
-  { limitFactor, stopsAtFailure, signal, onProgress }: StageContext & { readonly limitFactor: number },
+  {
+    limitFactor,
+    stopsAtFailure,
+    signal,
+    onProgress,
+    expected,
+  }: StageContext & { readonly limitFactor: number },
   { checks, isCoursework, onFinding }: ApiOptions,
 ): Promise<Examination> {
   const leaderMs = isCoursework === true ? courseworkLeaderMs : defaultLimits.leaderMs;
@@ -100,11 +131,15 @@ async function runChecks(
       `${findings.length} of ${checks.length} checks; now ${checks[findings.length]?.name ?? 'done'}`,
     );
     if (mayBeTimeout(finding, load.ms, Math.min(leaderMs, defaultLimits.callMs))) timeouts.push(load);
-    if (stopsAtFailure === true && finding.outcome === 'failed') break;
+    if (stopsAtFailure === true && finding.outcome === 'failed' && !isExpectedFinding(expected, finding))
+      break;
   }
   // A failure that overload may explain must be confirmed, which an aborted stage cannot do.
   if (signal.aborted)
-    return { result: { findings: timeouts.length > 0 ? [] : findings, features: [] }, timeouts: [] };
+    return {
+      result: { findings: timeouts.length > 0 ? findings.filter(isExit) : findings, features: [] },
+      timeouts: [],
+    };
   if (findings.some((finding) => finding.outcome === 'skipped' && finding.cause === 'lab'))
     return { result: { findings, features: [] }, timeouts: [] };
   const { features, hasTimedOut } = await examinedFeatures(cluster, limitFactor * defaultLimits.callMs);
@@ -121,7 +156,7 @@ const serverError = 500;
  * that came in time would be wrong on a fast machine too.
  */
 function mayBeTimeout(finding: CheckFinding, ms: number, limitMs: number): boolean {
-  if (finding.outcome === 'passed') return false;
+  if (finding.outcome === 'passed' || isExit(finding)) return false;
   if (finding.outcome === 'skipped') return ms >= limitMs;
   const last = finding.exchanges.at(-1)?.outcome;
   return ms >= limitMs || (last?.kind === 'answer' && last.answer.status > serverError);
