@@ -61,6 +61,9 @@ export class NodeController implements NodeControl {
       recorder.observe({ f: 'exit', node, value });
       onLost(node);
     });
+    cluster.onExcusedExit?.(({ node, code, signal, output }, excuse) =>
+      recorder.observe({ f: 'excused-exit', node, value: { code, signal, excuse, output } }),
+    );
     cluster.onEmptied?.((node) => recorder.observe({ f: 'emptied', node, value: {} }));
   }
 
@@ -116,8 +119,8 @@ export class NodeController implements NodeControl {
       this.#onLost(node);
       return;
     }
-    // The simulator reports a failed start as an exit.
-    if (this.damaged.has(node) && this.state(node) === 'lost') return;
+    // The simulator reports a failed start as an exit, and a store may crash while its adapter is checked.
+    if ((this.damaged.has(node) || this.#cluster.hasAdapter === true) && this.state(node) === 'lost') return;
     entry.state = 'up';
     this.#recorder.observe({ f: 'life', node, value: { life, state: 'up' } });
   }

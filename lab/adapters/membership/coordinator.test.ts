@@ -32,6 +32,13 @@ test('does not promote a learner that no leader has contacted, and can remove it
   expect(done).not.toContain('promote n4');
 });
 
+test('promotes a learner that serves no read, in a store whose learners name no leader', async () => {
+  const { adapter, change } = await fakeStore();
+  adapter.read = timeout;
+  adapter.status = ({ id }) => Promise.resolve(id === 'n4' ? { role: 'follower' } : { leader: 'n1' });
+  expect(await change(four)).toMatchObject(four);
+});
+
 test('a new node whose start hangs does not block its removal', async () => {
   const { change, cluster } = await fakeStore();
   cluster.start = () => new Promise(() => undefined);
@@ -91,7 +98,7 @@ test('without a list, a request that timed out stays open until a repetition suc
 test('a node that may have been removed may exit, and restarts with its data', async () => {
   const { joins, change, done } = await fakeStore(undefined, { remove: timeout });
   await expect(change(two)).rejects.toThrow('timeout');
-  expect(['n2', 'n3'].map((node) => joins.onExit(node))).toEqual([true, false]);
+  expect(['n2', 'n3'].map((node) => joins.onExit(node))).toEqual([undefined, 'no-member']);
   joins.onNodeDown('n3');
   await joins.start('n3');
   await new Promise(setImmediate);
@@ -110,6 +117,16 @@ test.each([
   };
   await change(four);
   expect(done.slice(1, 4)).toEqual(['empty n4', `${disk} n4`, 'start n4']);
+});
+
+test('each failed start of a learner is reported, and the lab is to blame after a second wipe', async () => {
+  const { joins, change, cluster } = await fakeStore();
+  const { start } = cluster;
+  const excuses: unknown[] = [];
+  Object.assign(cluster, { onLaunchError: (node: string) => excuses.push(joins.excuseOf(node)) });
+  cluster.start = (node) => (excuses.length < 2 ? timeout() : start(node));
+  await change(four);
+  expect([...excuses, joins.excuseOf('n4')]).toEqual(['no-member', 'wiped', undefined]);
 });
 
 test('a name is reused only if there is no spare, and then with its data', async () => {
