@@ -38,7 +38,8 @@ test.each([
   ['even-voters/disconnect', 'commits-with-half'],
   ['installed-snapshot/write-and-kill', 'forgets-last-entry'],
 ])('%s fails %s, and reaches its state on the reference node', async (name, mutant) => {
-  expect((await play(textOf(name), mutant)).verdict).toBe('fail');
+  // The clients write some data first.
+  expect((await play(`rate 60\nsleep 500ms\n${textOf(name)}`, mutant)).verdict).toBe('fail');
   expect((await play(textOf(name))).finding).toBeUndefined();
 });
 

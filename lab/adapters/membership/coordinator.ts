@@ -173,6 +173,13 @@ export class MembershipCoordinator {
         await this.#complete(step);
         hasProgressed = true;
       }
+      // A node stays hidden from clients and status polls until a leader has contacted it.
+      for (const learner of goal.learners.filter(
+        (id) => this.#joining.has(id) && startsFirst(this.#members),
+      )) {
+        hasProgressed = true;
+        await this.#untilReached(node, learner);
+      }
       return { ...this.#certain, index: this.#index, joint: null };
     } catch (error) {
       if (this.#pending?.state === 'unsent') this.#pending = undefined;

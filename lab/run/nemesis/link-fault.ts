@@ -1,6 +1,6 @@
 import type { Random } from '@raft-lab/workloads';
 import type { Flow, LinkEffect } from '../../network/links.ts';
-import type { NodeId } from '../../formats/history/history.ts';
+import type { LinkRule, NodeId } from '../../formats/history/history.ts';
 import type { Fault } from '../../formats/plan/plan.ts';
 import type { Nemesis, Skip, View } from './nemesis.ts';
 
@@ -24,8 +24,12 @@ export function linkFault<F extends Fault>(rules: LinkFaultRules<F>): Nemesis<F>
       const effect = rules.effect(fault);
       return { kind: 'resolved', nodes: found.nodes, rules: found.flows.map((flow) => ({ flow, effect })) };
     },
-    async begin({ step, rules: imposed }, { links }) {
-      await links.impose(step, imposed);
+    async begin({ step, rules: imposed }, { links, view }) {
+      const { memberLimits } = view();
+      // Each link takes time to change, and a node that cannot rejoin has been stopped for good.
+      const isLive = ({ flow }: LinkRule): boolean =>
+        memberLimits === undefined || (memberLimits.mayJoin(flow.from) && memberLimits.mayJoin(flow.to));
+      await links.impose(step, imposed.filter(isLive));
       return undefined;
     },
     end: ({ step }, { links }) => links.lift(step),

@@ -175,11 +175,11 @@ function isJointChange(fault: Fault): boolean {
  * Merges the steps of several templates into one chronological schedule. References between the steps of a
  * template (`like:NAME`) are rewritten to step ids.
  */
-export function scheduleOf(scheduled: readonly (readonly TemplateStep[])[]): Step[] {
+export function scheduleOf(scheduled: readonly (readonly TemplateStep[])[], idPrefix = 's'): Step[] {
   return scheduled
     .flatMap((steps, group) => steps.map((templateStep) => ({ ...templateStep, group })))
     .sort((a, b) => a.afterMs - b.afterMs)
-    .map((templateStep, i) => ({ ...templateStep, id: `s${i + 1}` }))
+    .map((templateStep, i) => ({ ...templateStep, id: `${idPrefix}${i + 1}` }))
     .map(({ group, as: _name, ...step }, _, all): Step => {
       const idOf = (name: string) =>
         all.find((other) => other.group === group && other.as === name)?.id ?? name;

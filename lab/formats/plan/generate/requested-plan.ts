@@ -46,7 +46,7 @@ export function requestedPlan(
   const isRequired = hasNemesisOption || bestEffort.schedule.length === 0;
   const plan = isRequired ? generatePlan({ ...options, requiredKinds: possibleKinds(options) }) : bestEffort;
   const notes: string[] = [];
-  if (options.durationMs > wanted.durationMs)
+  if (options.durationMs > wanted.durationMs && !hasScenarios(options))
     notes.push(
       `The run lasts ${options.durationMs / 1_000} s instead of ${wanted.durationMs / 1_000} s: elections take up to ${plan.electionMs[1]} ms, so every fault lasts longer. Use --time to set a different duration.`,
     );

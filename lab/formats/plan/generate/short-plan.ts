@@ -5,6 +5,7 @@ import { generatePlan, hasScenarios, possibleKinds, slowdownOf, type PlanOptions
 /** A suggested duration must work for this many seeds, since the next run may use a different seed. */
 const seedsTried = 20;
 const kindsNamedMax = 4;
+const uncapturedFactor = 1.5;
 
 /** Returns the requested fault kinds that this cluster allows, but for which the plan has no time. */
 function missingKinds(options: PlanOptions): FaultKind[] {
@@ -40,6 +41,9 @@ function nextDurationMs(durationMs: number): number {
  * longer if a long election timeout would otherwise leave no time for some fault kinds.
  */
 export function defaultDurationMs(options: PlanOptions): number {
+  // Without captured messages, the scenarios are the only test of a store's Raft.
+  if (hasScenarios(options) && options.abilities?.capture === false)
+    return uncapturedFactor * options.durationMs;
   const isEnough = slowdownOf(options) <= 1 || missingKinds(options).length === 0;
   return (isEnough ? undefined : sufficientDurationMs(options)) ?? options.durationMs;
 }

@@ -114,9 +114,10 @@ export function statesFor(nodes: number, { contract, spares }: Abilities) {
       is: 'is removing itself as the leader',
       // Over slow links, it appends further entries before the change commits. Some stores remove only followers.
       reach: `${removableLeader}
-        delay a by 0.07 timeouts
+        delay a by 0.1 timeouts
         try remove a
         wait changing
+        ${'sleep 0.08 timeouts\nsend 2 writes to a\n'.repeat(4)}
         try wait done within 2 timeouts`,
       after: 'wait done',
       isBrief: true,
