@@ -10,7 +10,7 @@ import {
   type Examined,
   type Skip,
 } from '../support/check-outcome.ts';
-import { exceededLimit } from '../formats/history/delays.ts';
+import { exceededLimit, spinningMs } from '../formats/history/delays.ts';
 import type { Facts } from './facts/facts.ts';
 import type { Span } from './facts/periods.ts';
 import type { Impact } from './rules/impacts.ts';
@@ -245,9 +245,17 @@ export function overloaded(concern: Concern, summary: string, events: readonly n
  */
 export function late(facts: Facts, measured: Span, limitNs: number, evidence: Evidence): Finding {
   if (exceededLimit(facts, measured, limitNs / nsPerMs))
-    return { verdict: 'fail', concern: 'liveness', evidence };
+    return { verdict: 'fail', concern: 'liveness', evidence: withSpinning(facts, measured, evidence) };
   const why =
     `However, the machine was overloaded during these ${seconds(measured.toNs - measured.fromNs)} (the lab stalled, or processes waited for a CPU), ` +
     `so the node may not have had its full ${seconds(limitNs)}. Run the test again on a machine with less load.`;
   return overloaded('liveness', `${evidence.summary} ${why}`, evidence.events);
+}
+
+/** Points out a busy loop, if the nodes were spinning for most of the interval. */
+function withSpinning(facts: Facts, measured: Span, evidence: Evidence): Evidence {
+  const spinningNs = spinningMs(facts, measured) * nsPerMs;
+  if (2 * spinningNs <= measured.toNs - measured.fromNs) return evidence;
+  const line = `The nodes kept the CPU or the links busy for ${seconds(spinningNs)} in which no write succeeded.`;
+  return { ...evidence, details: [...(evidence.details ?? []), line] };
 }

@@ -4,7 +4,7 @@
  * that are the nodes' fault are reported by the property `available`.
  */
 import { isQuorum } from '../formats/history/configurations.ts';
-import { loadDuring } from '../formats/history/delays.ts';
+import { loadDuring, wasOverloadedByOthers } from '../formats/history/delays.ts';
 import { isScripted } from '../formats/history/operations.ts';
 import { wasOverloaded } from '../support/overload.ts';
 import { impairsNodes } from '../formats/plan/plan.ts';
@@ -42,7 +42,7 @@ export function starvation(facts: Facts): Finding | undefined {
   const shortfall = shortfallIn(facts, phase);
   if (shortfall === undefined) return undefined;
   const summary = `The faults were barely tested: ${shortfall}.`;
-  return wasOverloaded(loadDuring(facts, phase))
+  return wasOverloadedByOthers(facts, phase)
     ? overloaded(
         'coverage',
         `${summary} The machine was overloaded. Run again with less load on it, or with fewer nodes.`,

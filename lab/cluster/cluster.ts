@@ -255,6 +255,11 @@ export interface Cluster extends AsyncDisposable {
   /** Returns the load average of that machine, divided by its cores. */
   loadPerCore?(): number;
   /**
+   * Starts to measure the CPU time of all nodes, unless this system cannot. Each call of the returned function gives
+   * the milliseconds since the previous one, and reads the whole process table.
+   */
+  measureNodesCpu?(): (() => number) | undefined;
+  /**
    * Replaces all peers of `node` with fake peers, as described in `docs/rpc.md`. The real peers must not be
    * running. A custom cluster may omit this function, but then cannot run the conformance tests.
    */

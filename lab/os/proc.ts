@@ -114,6 +114,11 @@ export function fileLockLimitOf(pid: number): number | undefined {
   return limit === undefined ? undefined : Number(limit);
 }
 
+/** Whether a process runs in this container. Docker and Podman put a container's id into the name of its cgroup. */
+export function isInContainer(pid: number, id: string): boolean {
+  return readProc(`${pid}/cgroup`).includes(id);
+}
+
 export function programNameOf(pid: number): string {
   return readProc(`${pid}/comm`).trim();
 }

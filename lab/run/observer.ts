@@ -2,8 +2,6 @@ import * as z from 'zod';
 import { EndpointError } from '../adapters/endpoint.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Feature } from '../formats/history/features.ts';
-import { cpuWaitMsMin, isExtremeLoad } from '../support/overload.ts';
-import { waitReportIntervalMs } from '../formats/history/delays.ts';
 import {
   partialStatusSchema,
   statusSchema,
@@ -14,6 +12,7 @@ import {
 import { parseJson } from '../support/parse-json.ts';
 import type { NodeController } from './node-controller.ts';
 import type { Recorder } from './recorder.ts';
+import { recordLoad } from './record-load.ts';
 import { RecentWrites } from './recent-writes.ts';
 
 const pollEveryMs = 100;
@@ -79,7 +78,11 @@ export class Observer {
         await this.#cluster.clock.sleep(pollEveryMs, signal).catch(() => undefined);
       }
     });
-    await Promise.all([...polling, this.#recordUsage(signal), this.#recordWaits(signal)]);
+    await Promise.all([
+      ...polling,
+      this.#recordUsage(signal),
+      recordLoad(this.#cluster, this.#recorder, signal),
+    ]);
     this.#isObserving = false;
   }
 
@@ -206,22 +209,6 @@ export class Observer {
       this.#recorder.observe({ f: 'usage', value: { peerBytesSent: Object.fromEntries(sent), diskBytes } });
       if (signal.aborted) return;
       await cluster.clock.sleep(usageEveryMs, signal).catch(() => undefined);
-    }
-  }
-
-  /** Records, once a second, how long processes on the nodes' machine waited for a CPU. */
-  async #recordWaits(signal: AbortSignal): Promise<void> {
-    const cluster = this.#cluster;
-    if (cluster.processorWaitMs === undefined) return;
-    let recordedMs = cluster.processorWaitMs();
-    while (!signal.aborted) {
-      await cluster.clock.sleep(waitReportIntervalMs, signal).catch(() => undefined);
-      const waitedMs = cluster.processorWaitMs();
-      const ms = Math.round(waitedMs - recordedMs);
-      const loadPerCore = Math.round(cluster.loadPerCore?.() ?? 0);
-      const value = { ms, ...(isExtremeLoad(loadPerCore) && { loadPerCore }) };
-      if (ms >= cpuWaitMsMin) this.#recorder.observe({ f: 'processor-wait', value });
-      recordedMs = waitedMs;
     }
   }
 

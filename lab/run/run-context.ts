@@ -5,13 +5,7 @@
 import type { Endpoint } from '../adapters/endpoint.ts';
 import type { Clock, Cluster } from '../cluster/cluster.ts';
 import { Configurations, isQuorum } from '../formats/history/configurations.ts';
-import {
-  exceededLimit,
-  delaysOf,
-  waitReportIntervalMs,
-  type Delays,
-  type Lag,
-} from '../formats/history/delays.ts';
+import { exceededLimit, DelayTracker, waitReportIntervalMs } from '../formats/history/delays.ts';
 import { LabError, messageOf } from '../support/lab-error.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { isDoneBefore } from './is-done-before.ts';
@@ -46,7 +40,7 @@ export class RunContext implements Parts {
   readonly observer: Observer;
   /** The cluster configurations that could currently be in effect, according to the history. */
   readonly configurations: Configurations;
-  readonly #delays = { lags: [] as Lag[], processorWaits: [] as Delays['processorWaits'][number][] };
+  readonly #delays = new DelayTracker();
   /** Aborts when the run stops because the lab has failed. */
   readonly #failed = new AbortController();
   readonly requests: Parts['requests'];
@@ -67,10 +61,7 @@ export class RunContext implements Parts {
     recorder.onEvent((event) => {
       this.configurations.take(event);
       if (event.f === 'limit') stopWith(`${event.node} reached a limit of the lab`);
-      if (event.f !== 'lag' && event.f !== 'processor-wait') return;
-      const { lags, processorWaits } = delaysOf([event]);
-      this.#delays.lags.push(...lags);
-      this.#delays.processorWaits.push(...processorWaits);
+      this.#delays.take(event);
     });
   }
 

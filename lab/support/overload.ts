@@ -105,6 +105,33 @@ export function isExtremeLoad(loadPerCore: number): boolean {
   return loadPerCore > loadPerCoreMax;
 }
 
+/**
+ * Nodes that together use this much of one core are not starved. Correct nodes without work use far less, and a fair
+ * scheduler runs a node that sleeps no later than one that spins.
+ */
+const spinningCoresMin = 1 / 2;
+
+/** Returns whether nodes that used `cpuMs` in an interval of `ms`, in which no write succeeded, were spinning. */
+export function isSpinning(cpuMs: number, ms: number): boolean {
+  return cpuMs >= spinningCoresMin * ms;
+}
+
+/** A busy loop of messages costs the proxy more CPU time than the nodes. Heartbeats need a thousandth of this rate. */
+const floodBytesPerSecond = 8 * 2 ** 20;
+
+/** Returns whether nodes that sent `bytes` to each other in `ms`, in which no write succeeded, were spinning. */
+export function isFlood(bytes: number, ms: number): boolean {
+  return bytes > (floodBytesPerSecond * ms) / 1_000;
+}
+
+/** The longest extension of a time limit for spinning nodes. They may be compiling, or replaying their logs. */
+const spinningExtensionMsMax = 10_000;
+
+/** Returns for how long the nodes may spin, if an idle machine gives them `limitMs`. */
+export function spinningLimitMs(limitMs: number): number {
+  return extendedLimitMs(limitMs, spinningExtensionMsMax);
+}
+
 /** Returns whether the machine was too busy during the interval for a time limit to be meaningful. */
 export function wasOverloaded({ ms, cpuWaitMs, stalledMs }: Load): boolean {
   return cpuWaitMs + stalledMs > lostShareMax * ms || stalledMs > stalledShareMax * ms;

@@ -72,6 +72,15 @@ describe('budget', () => {
     expect(budget({ ...run.build(), hasAdapter: true })).toMatchObject({ kind: 'not-applicable' });
   });
 
+  test('does not blame the machine for the load of spinning nodes', () => {
+    const run = base().observe(900, usage({ n1: 1_000_000 }));
+    const result = budget(
+      run.observe(950, { f: 'processor-wait', value: { ms: 900, nodesCpuMs: 900 } }).build(),
+    );
+    expect(result).toMatchObject({ verdict: 'undecided' });
+    expect(result).not.toHaveProperty('evidence.0.overloaded');
+  });
+
   test('adds up the counts from before and after a restart', () => {
     const run = base()
       .observe(100, usage({ n1: 500 }))

@@ -5,7 +5,7 @@
  */
 import { conclude } from '../../support/check-outcome.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import { waitReportIntervalMs } from '../../formats/history/delays.ts';
+import { waitReportIntervalMs, wasOverloadedByOthers } from '../../formats/history/delays.ts';
 import type { Facts } from '../facts/facts.ts';
 import { inconclusive, notApplicable, overloaded, property, violation } from '../property.ts';
 import { notBoundByContract } from './skips.ts';
@@ -18,6 +18,8 @@ import { wasOverloaded } from '../../support/overload.ts';
 const bytesPerOperation = 32 * 1_024;
 /** The additional bytes that a node may send per second, for heartbeats, elections and other idle traffic. */
 const bytesPerSecond = 64 * 1_024;
+
+const lookForResends = 'If that much traffic is unexpected, look for a request that is sent again and again.';
 
 export const budget = property('budget', 'safety', (facts) => {
   const sent = peerBytesSent(facts);
@@ -43,19 +45,24 @@ export const budget = property('budget', 'safety', (facts) => {
   const wasBusy = wasOverloaded({ ms: facts.endNs / 1e6, cpuWaitMs: waitedMs, stalledMs: 0 });
   const findings = over.map((sender) => {
     const summary = `Expected at most ${kibibytes(bound)} KiB (${bytesPerOperation} bytes per operation plus ${bytesPerSecond} per second), but ${describeTraffic(sender)}.`;
-    return wasBusy
+    if (!wasBusy) return violation({ summary, events: [sent.index] });
+    return wasOverloadedByOthers(facts, { fromNs: 0, toNs: facts.endNs })
       ? overloaded(
           'safety',
           `${summary} However, the machine was overloaded. Run again on a machine with less load.`,
           [sent.index],
         )
-      : violation({ summary, events: [sent.index] });
+      : inconclusive(
+          'safety',
+          `${summary} However, the nodes kept the CPU so busy that responses were late. ${lookForResends}`,
+          [sent.index],
+        );
   });
   const most = [...sent.bytes].reduce((a, b) => (b[1] > a[1] ? b : a));
   if (facts.hasAdapter === true && most[1] > bound)
     return notApplicable({
-      ...notBoundByContract,
       reason: `${describeTraffic(most)}, but ${notBoundByContract.reason}`,
+      remedy: lookForResends,
     });
   if (over.length === 0 && most[1] > bound)
     return notApplicable({

@@ -20,3 +20,21 @@ test('a stall restarts a time limit, and CPU waits extend it', () => {
   expect(exceededLimit(delays, span(2_000, 8_599), 3_000)).toBe(false);
   expect(exceededLimit(delays, span(2_000, 8_600), 3_000)).toBe(true);
 });
+
+test.each([
+  [1_000, 60_000, 74_000, true],
+  [1_000, 60_000, 69_000, false],
+  [1_000, 5_000, 14_000, false],
+  [100, 60_000, 300_000, false],
+])(
+  'nodes that use %d ms of a saturated CPU exceed %d ms after %d ms: %s',
+  (nodesCpuMs, limitMs, ms, isLate) => {
+    const every = (stepMs: number): number[] =>
+      Array.from({ length: 300_000 / stepMs }, (_, at) => at * stepMs);
+    const saturated: Delays = {
+      lags: every(20_000).map((at) => ({ index: 0, ...span(at, at + 200) })),
+      processorWaits: every(1_000).map((at) => ({ ms: 1_000, nodesCpuMs, ...span(at, at + 1_000) })),
+    };
+    expect(exceededLimit(saturated, span(0, ms), limitMs)).toBe(isLate);
+  },
+);

@@ -287,8 +287,15 @@ export const observerEventSchema = z.discriminatedUnion('f', [
   z.strictObject({ ...observer, f: z.literal('phase'), value: z.enum(phaseNames) }),
   /** The lab's event loop stalled for `ms` before `time`. Only stalls above 100 ms are recorded. */
   aboutRun('lag', { ms: z.number() }),
-  /** How long processes on the lab's machine waited for a CPU during the last second. */
-  aboutRun('processor-wait', { ms: z.number(), loadPerCore: z.number().optional() }),
+  /**
+   * How long processes on the lab's machine waited for a CPU during the last second. `nodesCpuMs` is the CPU time of
+   * all nodes in that second, and is measured only while no write succeeds.
+   */
+  aboutRun('processor-wait', {
+    ms: z.number(),
+    loadPerCore: z.number().optional(),
+    nodesCpuMs: z.number().optional(),
+  }),
   /** The lab or its environment failed. This never counts against a node. */
   aboutRun('lab-failure', { message: z.string() }),
   /** The run was stopped because what it had recorded up to the time `until` violates `property`. */

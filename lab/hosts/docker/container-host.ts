@@ -13,6 +13,7 @@ import { incarnationOf, restartContainer } from './container-incarnation.ts';
 import { ContainerInit, type NodeCommand } from './container-init.ts';
 import { engineStatus, tolerate } from './engine.ts';
 import { InitOutput } from './init-output.ts';
+import { isInContainer, type ProcessStat } from '../../os/proc.ts';
 import type { LabContainer } from './lab-container.ts';
 import { commandOf, containerOfInit, containerOfNode, type NodeContainerOptions } from './node-container.ts';
 import { imageVolumesOf, makeDataDirectory, volumeFiles, type Volume } from './node-volume.ts';
@@ -90,6 +91,11 @@ export class ContainerHost implements NodeHost {
     if (this.#init === undefined) return undefined;
     await this.#abandonInit();
     return "starting the node again, as its container's first process";
+  }
+
+  /** The first process of a container leads a session, so most processes need no further look. */
+  owns({ pid, session }: ProcessStat): boolean {
+    return pid === session && this.#container !== undefined && isInContainer(pid, this.#container.id);
   }
 
   async wipe(): Promise<void> {

@@ -51,6 +51,7 @@ export function processHost(options: ProcessHostOptions): NodeHost {
   const node = { hasServed: false };
   let isEmpty = true;
   let started: Command | undefined;
+  let session: number | undefined;
   return {
     async start() {
       const recorded = disk instanceof RecordedDisk ? disk : undefined;
@@ -61,8 +62,11 @@ export function processHost(options: ProcessHostOptions): NodeHost {
       const problem = await whyNotEnterable(command.directory);
       if (problem !== undefined) throw cannotRun(command, problem);
       const recorder = recorded && { ...recorded.options, channel: await recorded.beginIncarnation() };
-      return new ProcessIncarnation(options, command, await spawnCommand({ ...command, recorder }), node);
+      const spawned = await spawnCommand({ ...command, recorder });
+      session = spawned.root.pid;
+      return new ProcessIncarnation(options, command, spawned, node);
     },
+    owns: (stat) => stat.session === session,
     async exec(argv, timeoutMs) {
       if (started === undefined) throw new Error(`${options.id} has not started`);
       return processExec({ ...started, argv, directory: options.directory }, options.watchdog, timeoutMs);

@@ -6,6 +6,7 @@ import type { LabError } from '../../support/lab-error.ts';
 import type { Exec } from '../../adapters/adapter.ts';
 import type { NodeExit } from '../../cluster/cluster.ts';
 import type { StoredFile } from '../../disks/file-damage.ts';
+import type { ProcessStat } from '../../os/proc.ts';
 
 /** How long a node may take to exit after SIGTERM before it gets SIGKILL, as `docs/contract.md` specifies. */
 export const stopLimitMs = 5_000;
@@ -48,6 +49,8 @@ export interface NodeHost {
    */
   fallBack?(): Promise<string | undefined>;
   readonly exec?: Exec;
+  /** Whether a process of this machine belongs to the node. It need not recognize the descendants of one that does. */
+  owns?(stat: ProcessStat): boolean;
   /** Empties the disk of a node that is down. */
   wipe(): Promise<void>;
   /** Reads the files of a node that is down. Absent if the lab has not created its data directory. */

@@ -29,6 +29,7 @@ import { RecordedDisk } from '../../disks/recorded-disk.ts';
 import type { Recording } from '../../disks/recording.ts';
 import type { NodeHost } from './node-host.ts';
 import { NodeLog } from './node-log.ts';
+import { cpuMeter } from '../../os/cpu-meter.ts';
 import { loadPerCore, processorWaitMs } from '../../os/proc.ts';
 import { NodeSupervisor, type LinkGate } from './node-supervisor.ts';
 import { OrderedStart, startsInOrder, type StartingNode } from './ordered-start.ts';
@@ -86,6 +87,7 @@ export interface HostedNode {
 type AddressedEndpoint = Endpoint & { readonly origin: string };
 
 interface Member extends Pick<StartingNode, 'settings' | 'handle'>, Pick<HostedNode, 'initialData'> {
+  readonly host: NodeHost;
   readonly supervisor: NodeSupervisor;
   readonly log: NodeLog;
   readonly endpoints: Readonly<Record<AccessPath, AddressedEndpoint>>;
@@ -112,6 +114,8 @@ export class SupervisedCluster implements Cluster {
   readonly playPeers: Cluster['playPeers'];
   readonly processorWaitMs = processorWaitMs;
   readonly loadPerCore = loadPerCore;
+  readonly measureNodesCpu = (): (() => number) | undefined =>
+    cpuMeter((stat) => [...this.#members.values()].some(({ host }) => host.owns?.(stat)));
   readonly #failure = Promise.withResolvers<LabError>();
   readonly failure = this.#failure.promise;
   readonly #members: ReadonlyMap<NodeId, Member>;
@@ -344,7 +348,7 @@ export class SupervisedCluster implements Cluster {
         const isRestarting = supervisor.starting !== undefined && !supervisor.isEmpty;
         if (!isRestarting) for (const listener of this.#installListeners) listener(id);
       });
-    return { supervisor, log, endpoints, settings, handle, initialData };
+    return { host, supervisor, log, endpoints, settings, handle, initialData };
   }
 
   /** Operations on fake peers do nothing. */

@@ -11,6 +11,7 @@ import type { Cluster, CreateCluster, NodeExit, NodeSource } from '../../cluster
 import { testDisks } from './disks.conformance.ts';
 import { testLinks } from './links.conformance.ts';
 import { EchoClient, lostRequestTimeoutMs, type Fixture } from '../testdata/echo-client.ts';
+import { hasLinuxFacilities } from '../../support/linux-facilities.ts';
 import { eventually } from '../../support/testing/eventually.ts';
 
 export interface ClusterSubject {
@@ -98,6 +99,12 @@ export function describeCluster(name: string, subject: ClusterSubject): void {
     const fixture = (): Fixture => ({ cluster, echo, exits });
     testDisks(fixture, subject.hasPowerCuts);
     testLinks(fixture);
+
+    test('measures the CPU time of its nodes, where Linux shows it', async () => {
+      const usedMs = cluster.measureNodesCpu?.();
+      expect(usedMs !== undefined).toBe(hasLinuxFacilities());
+      if (usedMs !== undefined) await eventually(() => expect(usedMs()).toBeGreaterThan(0));
+    });
 
     test('refuses to wipe or start a running node', async () => {
       await expect(cluster.wipe('n1')).rejects.toThrow(/^n1 .*\brun/);

@@ -116,6 +116,35 @@ test('a stall on an overloaded machine is inconclusive, however long it lasts', 
   expect(checkWithShortLimit()).toMatchObject({ verdict: 'undecided', evidence: [{ overloaded: true }] });
 });
 
+test.each([
+  ['spin', { nodesCpuMs: 1_500 }, 0, 'fail'],
+  ['spin, which once stalls the lab', { nodesCpuMs: 1_500 }, 150, 'fail'],
+  ['spin while the lab hardly runs', { nodesCpuMs: 1_500 }, 3_000, 'undecided'],
+  ['get little CPU time', { nodesCpuMs: 200 }, 0, 'undecided'],
+  ['spin under an extreme load', { nodesCpuMs: 1_500, loadPerCore: 20 }, 0, 'undecided'],
+])('a stall on a saturated machine, where the nodes %s', (_, measured, lagMs, verdict) => {
+  const run = quietRun();
+  for (const ms of times(1_000))
+    run.observe(ms + 1_000, { f: 'processor-wait', value: { ms: 900, ...measured } });
+  if (lagMs > 0) run.lag(5_500, lagMs);
+  const result = converges({ ...run.build(), plan: { ...run.plan, recoverWithinMs: 2_000 } });
+  expect(result).toMatchObject({ verdict });
+});
+
+test.each([
+  [20_000, 'fail'],
+  [200, 'undecided'],
+])('a stall on a saturated machine, where the leader sends %d bytes per ms: %s', (bytesPerMs, verdict) => {
+  const run = quietRun();
+  for (const ms of times(1_000))
+    run.observe(ms + 1_000, { f: 'processor-wait', value: { ms: 900, nodesCpuMs: 200 } });
+  for (const ms of [0, 5_000, 10_000])
+    run.observe(ms, { f: 'usage', value: { peerBytesSent: { n1: ms * bytesPerMs }, diskBytes: {} } });
+  expect(converges({ ...run.build(), plan: { ...run.plan, recoverWithinMs: 2_000 } })).toMatchObject({
+    verdict,
+  });
+});
+
 test('repeated pre-votes under one leader fail, unless the nodes were stalled', () => {
   const preVote: Call = { type: 'RequestVote', term: 2, lastLogIndex: 5, lastLogTerm: 1, preVote: true };
   const every = (ms: number) => [...rpcs(() => append(5), { success: true }), ...rpcs(() => preVote, {}, ms)];

@@ -3,9 +3,8 @@
  * again after a single write, and keep that leader.
  */
 import { QuietPhases, type Convergence } from '../../../formats/history/convergence.ts';
-import { loadDuring } from '../../../formats/history/delays.ts';
+import { wasOverloadedByOthers } from '../../../formats/history/delays.ts';
 import { conclude, type Skip } from '../../../support/check-outcome.ts';
-import { wasOverloaded } from '../../../support/overload.ts';
 import { recoveryLimitMs, type Facts } from '../../facts/facts.ts';
 import { servingMajority } from '../../facts/majorities.ts';
 import { nsPerMs, seconds } from '../../format.ts';
@@ -82,7 +81,7 @@ function checkPhase(view: PhaseView): Finding | Skip | undefined {
   if (phase.isUnstable) return unstableLeader(view, limitNs);
   const explanation = phase.goal === 'leader' ? explainNoLeader(view) : explainStall(view);
   const evidence = evidenceOf(view, explanation);
-  if (!wasOverloaded(loadDuring(facts, waited))) return late(facts, waited, limitNs, evidence);
+  if (!wasOverloadedByOthers(facts, waited)) return late(facts, waited, limitNs, evidence);
   const why = 'However, the machine was overloaded. Run again with less load on it.';
   return overloaded('liveness', `${evidence.summary} ${why}`, evidence.events);
 }
@@ -91,7 +90,7 @@ function checkPhase(view: PhaseView): Finding | Skip | undefined {
 function unfinished({ facts, span }: PhaseView): Finding | Skip {
   const lengthNs = span.toNs - span.fromNs;
   const reason = `the majority may still have been making progress when the quiet phase ended after ${seconds(lengthNs)}`;
-  return lengthNs >= recoveryLimitMs(facts) * nsPerMs && wasOverloaded(loadDuring(facts, span))
+  return lengthNs >= recoveryLimitMs(facts) * nsPerMs && wasOverloadedByOthers(facts, span)
     ? overloaded('liveness', `The machine was overloaded, and ${reason}. Run again with less load on it.`)
     : { reason, remedy: "Let the run finish, or raise the plan's recoverWithinMs." };
 }

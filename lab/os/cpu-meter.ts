@@ -1,0 +1,21 @@
+import { hasLinuxFacilities } from '../support/linux-facilities.ts';
+import { cpuMsOf, type ProcessStat } from './proc.ts';
+import { ProcessSearch } from './process-search.ts';
+
+/**
+ * Returns a function that gives the CPU time that the matching processes and their descendants have used since its
+ * previous call. That is a lower bound: a process counts only if both calls found it. Only Linux can measure it.
+ */
+export function cpuMeter(matches: (stat: ProcessStat) => boolean): (() => number) | undefined {
+  if (!hasLinuxFacilities()) return undefined;
+  const read = (): ReadonlyMap<number, number> => {
+    const search = new ProcessSearch((stat, found) => found.has(stat.parent) || matches(stat));
+    return new Map(search.find().map(({ pid }) => [pid, cpuMsOf(pid) ?? 0]));
+  };
+  let last = read();
+  return () => {
+    const before = last;
+    last = read();
+    return [...last].reduce((sum, [pid, ms]) => sum + Math.max(0, ms - (before.get(pid) ?? ms)), 0);
+  };
+}
