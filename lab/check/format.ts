@@ -22,3 +22,27 @@ export function listed(items: readonly string[]): string {
 export function counted(items: readonly string[]): string[] {
   return [...Map.groupBy(items, (item) => item)].map(([item, all]) => `${all.length} × ${item}`);
 }
+
+const [wholeMax, headLength, tailLength] = [40, 16, 8];
+
+/**
+ * Formats a key or a value for a sentence. A long one keeps both ends. One that is empty, has spaces or invisible
+ * characters, or could be taken for the absent value `∅`, is quoted.
+ */
+export function legible(text: string | null | undefined): string {
+  if (text === null || text === undefined) return '∅';
+  const characters = Array.from(text);
+  if (characters.length > wholeMax) {
+    const ends = [...characters.slice(0, headLength), '…', ...characters.slice(-tailLength)];
+    return `${legible(ends.join(''))} (${characters.length} characters)`;
+  }
+  return /^[^\p{C}\p{Z}"∅]+$/u.test(text) ? text : escapeInvisible(JSON.stringify(text));
+}
+
+/** Replaces each invisible character, except the space, with its code point. */
+export function escapeInvisible(text: string): string {
+  return text.replaceAll(
+    /(?! )[\p{C}\p{Z}]/gu,
+    (character) => `\\u{${character.codePointAt(0)?.toString(16)}}`,
+  );
+}

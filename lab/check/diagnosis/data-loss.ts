@@ -5,9 +5,10 @@ import { isClientEvent } from '../../formats/history/operations.ts';
 import { describeFault } from '../../formats/plan/describe-fault.ts';
 import { impairsNodes, restartsNodes } from '../../formats/plan/plan.ts';
 import type { Facts } from '../facts/facts.ts';
+import { installsIn } from '../facts/installs.ts';
 import type { Span } from '../facts/periods.ts';
 import { injectedSteps } from '../facts/steps.ts';
-import { listed, seconds } from '../format.ts';
+import { legible, listed, seconds } from '../format.ts';
 
 /** A write that one node has lost. The span lasts from the last sign of the write until the node first missed it. */
 interface Loss extends Span {
@@ -72,8 +73,8 @@ function lossesOf(
   });
 }
 
-/** Returns how much was lost and where, and when. */
-export function describeDataLoss(facts: Facts): readonly [extent: string, timing: string] | readonly [] {
+/** Returns a sentence on how much was lost and where. If `shownKey` was lost, a second one says when. */
+export function describeDataLoss(facts: Facts, shownKey: string | undefined): readonly string[] {
   const found = dataLossIn(facts);
   if (found === undefined) return [];
   const { acknowledged, losses, isComplete } = found;
@@ -84,18 +85,13 @@ export function describeDataLoss(facts: Facts): readonly [extent: string, timing
   const extent =
     `${isComplete ? '' : 'At least '}${count} of ${acknowledged} acknowledged writes to write-once keys ${count === 1 ? 'is' : 'are'} lost` +
     `${corrupt === 0 ? '' : ` (${corrupt} with a wrong value)`}, in reads through ${listed(nodes.map(([node, { length }]) => `${node} (${length})`))}.`;
-  return [extent, describeTiming(facts, losses)];
+  const [first] = losses.filter(({ key }) => key === shownKey).toSorted((a, b) => a.toNs - b.toNs);
+  return first === undefined ? [extent] : [extent, describeTiming(facts, first)];
 }
 
-/** Describes the loss with the shortest span in which its node restored its state, or else the first one. */
-function describeTiming(facts: Facts, losses: readonly Loss[]): string {
-  const first = losses.reduce((a, b) => (b.toNs < a.toNs ? b : a));
-  const { node } = first;
+function describeTiming(facts: Facts, loss: Loss): string {
+  const { node } = loss;
   const restores = restoresOf(facts, [node]);
-  const shortest = losses
-    .filter((each) => each.node === node && within(restores, each).length > 0)
-    .toSorted((a, b) => b.fromNs - a.fromNs)[0];
-  const loss = shortest ?? first;
   // A node that forwards reads shows the state of the leader, which may have lost the write earlier.
   const leader = facts.polls.findLast(
     ({ answeredNs, status }) => answeredNs <= loss.toNs && status.role === 'leader',
@@ -107,7 +103,7 @@ function describeTiming(facts: Facts, losses: readonly Loss[]): string {
     within(faultsOf(facts), loss),
   ].filter(({ length }) => length > 0);
   const latest = incidents.toSorted((a, b) => a.atNs - b.atNs).slice(-incidentsMax);
-  const span = `${loss.key} was last seen at ${seconds(loss.fromNs)}, and ${node} missed it at ${seconds(loss.toNs)}${leader === undefined ? '' : `, while ${leader} led`}`;
+  const span = `${legible(loss.key)} was last seen at ${seconds(loss.fromNs)}, and ${node} missed it at ${seconds(loss.toNs)}${leader === undefined ? '' : `, while ${leader} led`}`;
   if (latest.length === 0) return `${span}. The lab saw no fault and no snapshot install in between.`;
   return `${span}. Before that: ${latest.map(({ atNs, text }) => `${text} (${seconds(atNs)})`).join('; ')}.`;
 }
@@ -121,18 +117,12 @@ function restoresOf(facts: Facts, nodes: readonly NodeId[]): Incident[] {
   const steps = facts.steps.filter(
     (step) => restartsNodes(step.fault) && step.nodes.some((node) => nodes.includes(node)),
   );
-  const installs = nodes.flatMap((node) =>
-    (facts.pollsByNode.get(node) ?? []).flatMap(({ status, life }, at, polls) => {
-      const before = polls[at - 1];
-      const known = before?.life === life ? before?.status.snapshotsInstalled : 0;
-      if (before === undefined || life === undefined || (status.snapshotsInstalled ?? 0) <= (known ?? 0))
-        return [];
-      const index = status.snapshotIndex === undefined ? '' : ` up to index ${status.snapshotIndex}`;
-      // The poll that shows the install may come after the read that missed the write.
-      const upNs = facts.lives.get(node)?.find((uptime) => uptime.life === life)?.fromNs ?? 0;
-      return { atNs: Math.max(before.askedNs, upNs), text: `${node} installed a snapshot${index}` };
-    }),
-  );
+  const installs = installsIn(facts)
+    .filter(({ node }) => nodes.includes(node))
+    .map(({ node, atNs, index }) => ({
+      atNs,
+      text: `${node} installed a snapshot${index === undefined ? '' : ` up to index ${index}`}`,
+    }));
   return [...faultsOf({ steps }), ...installs];
 }
 

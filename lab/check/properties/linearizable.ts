@@ -9,6 +9,7 @@ import { describeDataLoss } from '../diagnosis/data-loss.ts';
 import { ruleOfResponses } from '../diagnosis/non-linearizable.ts';
 import { attemptsOf, describeOperation, lastLineOf, nodeOf } from '../describe-operation.ts';
 import type { Facts } from '../facts/facts.ts';
+import { escapeInvisible, legible } from '../format.ts';
 import { operationTimes, type TimeText } from '../operation-times.ts';
 import {
   evidenceMax,
@@ -33,7 +34,7 @@ export function checkLinearizable(facts: Facts, checked: readonly RegisterOperat
   if (verdict !== 'illegal' && later !== undefined)
     return [
       violation({
-        summary: `The operations on key ${later.key} up to line ${later.event + 1} of the history are not linearizable.`,
+        summary: `The operations on key ${legible(later.key)} up to line ${later.event + 1} of the history are not linearizable.`,
         events: [],
       }),
     ];
@@ -42,7 +43,7 @@ export function checkLinearizable(facts: Facts, checked: readonly RegisterOperat
     ...partitions.flatMap(({ key, reason }) =>
       reason === undefined
         ? []
-        : [inconclusive('safety', `The check of key ${key} is inconclusive: ${reason}.`)],
+        : [inconclusive('safety', `The check of key ${legible(key)} is inconclusive: ${reason}.`)],
     ),
   ];
   const missing = missingEvidence(succeeded);
@@ -87,7 +88,8 @@ function earliestFirst(
       violationEvidence(partition, operations, at < evidenceMax || facts.accepts ? facts : undefined),
     );
   if (first === undefined) return [];
-  return [{ ...first, details: [...(first.details ?? []), ...describeDataLoss(facts)] }, ...others];
+  const loss = describeDataLoss(facts, operations.get(first.events[0] ?? -1)?.key);
+  return [{ ...first, details: [...(first.details ?? []), ...loss] }, ...others];
 }
 
 /** The number of accepted violations on one key after which the check of that key gives up. */
@@ -142,7 +144,7 @@ function violationEvidence(
   if (found === undefined) return [];
   const core = found.core.flatMap((id) => operations.get(id) ?? []);
   const timeText = operationTimes(core);
-  const explanation = `${capital(found.anomaly)} on key ${key}: ${found.explain(wordingOf(operations, timeText))}`;
+  const explanation = `${capital(found.anomaly)} on key ${legible(key)}: ${escapeInvisible(found.explain(wordingOf(operations, timeText)))}`;
   // In an "aborted read", a write took effect although its response said that it had not. This usually
   // involves a retry, so list the attempts of the operations.
   const isAborted = found.anomaly === 'aborted read';

@@ -64,6 +64,7 @@ export const clientRules = {
     impact: repeatedWrite,
     part: 'replication',
     step: '2.6',
+    showsInResponses: true,
   },
   'clients-answered': {
     source: 'docs/contract.md',

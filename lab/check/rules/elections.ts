@@ -250,6 +250,7 @@ export const electionRules = {
     causes: electionSafety,
     tour: 'first-election',
     isSoundAfterGap: true,
+    showsInResponses: true,
   },
   'steps-down': {
     source: 'Raft §5.1',

@@ -78,6 +78,7 @@ export const membershipRules = {
     part: 'membership',
     step: '6.3',
     tour: 'joiner-by-snapshot',
+    showsInResponses: true,
   },
   'quorums-intersect': {
     source: 'Raft §6',
@@ -116,6 +117,7 @@ export const membershipRules = {
     impact: stuckChange,
     part: 'membership',
     step: '6.4',
+    showsInResponses: true,
   },
   'farewell-said': {
     source: 'docs/raft.md',

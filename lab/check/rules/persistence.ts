@@ -67,6 +67,7 @@ export const persistenceRules = {
     step: '5.3',
     causes: durableLog,
     needsRestart: true,
+    showsInResponses: true,
   },
   'durable-before-said': {
     source: 'Raft, figure 2',

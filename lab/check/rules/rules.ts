@@ -51,6 +51,8 @@ export interface Rule {
    * contradiction between two nodes.
    */
   readonly showsInOwnStatuses?: true;
+  /** Set if a property of a run names the rule only when responses or statuses prove its violation, never as a guess. */
+  readonly showsInResponses?: true;
 }
 
 const table = {

@@ -1,4 +1,5 @@
 /** Renders the table of the nodes at one step of a failure: their logs, and the value of the key that failed. */
+import { legible } from '../../check/format.ts';
 import { joined, markup, nothing, type Markup } from '../../support/escape.ts';
 import { renderIndexes, renderLog } from '../diagram/log-strip.ts';
 import { noCommitIndex, unknownTerm, type NodeMoment } from '../diagram/moment.ts';
@@ -57,7 +58,7 @@ export function nodeTable(
   const more = marked.length > 0 ? texts.marked : texts.commands;
   const legend = { en: texts.legend.en + more.en, zh: texts.legend.zh + more.zh };
   return joined([
-    markup`<table${hasStates ? markup` class="states"` : ''}><tr>${head}${hasValues ? bilingual('th', texts.valueOf(key ?? '')) : ''}</tr>`,
+    markup`<table${hasStates ? markup` class="states"` : ''}><tr>${head}${hasValues ? bilingual('th', texts.valueOf(legible(key))) : ''}</tr>`,
     ...moment.nodes.map(row),
     markup`</table>`,
     bilingual('small', hasLogs ? legend : texts.unknown),

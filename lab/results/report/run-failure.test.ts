@@ -99,3 +99,109 @@ test.each([
   const facts = { ...judgement.facts, logs: new Map([['n1', panic(ms)]]) };
   expect(exceptionRows(runOutput({ ...judgement, facts }, smallRunInfo)).length > 0).toBe(isQuoted);
 });
+
+const textsOf = (run: RunBuilder): string[] => screenOf(run)?.steps?.map(({ text }) => text) ?? [];
+const killed = (...which: string[]): string => nodeChange('killed', which).sentence.en;
+const miss = { process: 1, from: 3_000, to: 3_010, node: 'n3' };
+
+test.each([
+  ['its output', { f: 'snapshot-install', value: {} }],
+  [
+    'a status without a term',
+    {
+      f: 'partial-status',
+      value: { life: 1, asked: 4e8, status: { id: 'n3', leader: null, features: [], snapshotsInstalled: 1 } },
+    },
+  ],
+])('shows the kills on each side of a lost write, and an install that is known from %s', (_, install) => {
+  const run = started()
+    .observe(500, { ...install, node: 'n3' })
+    .life(1_000, 'n2', 'down', 1)
+    .write('one', { process: 0, from: 1_050, to: 1_060 })
+    .life(1_100, 'n1', 'down', 1)
+    .life(1_110, 'n3', 'down', 1)
+    .life(2_000, 'n2', 'up', 2)
+    .life(2_000, 'n3', 'up', 2);
+  expect(textsOf(run.read(null, miss))).toEqual([
+    expect.stringMatching(/n3.*snapshot/),
+    killed('n2'),
+    expect.stringContaining('one'),
+    killed('n1', 'n3'),
+    expect.stringContaining('∅'),
+  ]);
+});
+
+test('shows the kill of the node that acknowledged a lost write, and the pause of the one that missed it', () => {
+  const run = started()
+    .write('one', { process: 0, from: 100, to: 110 })
+    .life(200, 'n1', 'down', 1)
+    .step(1_000, 2_000, 'p', { kind: 'pause', target: 'n3' }, { nodes: ['n3'] });
+  expect(textsOf(run.read(null, miss))).toEqual(
+    expect.arrayContaining([killed('n1'), nodeChange('paused', ['n3']).sentence.en]),
+  );
+});
+
+test('shows the kill of a single node after which the cluster served nothing', () => {
+  const run = started()
+    .write('one', { process: 0, from: 100, to: 110 })
+    .life(200, 'n1', 'down', 1)
+    .life(300, 'n1', 'up', 2)
+    .phase(1_000, 'recover')
+    .write('two', { process: 0, from: 1_100, to: 9_000, outcome: 'info' });
+  expect(textsOf(run)).toContain(killed('n1'));
+});
+
+/** n3 misses a write that its snapshot covers. That suggests an incomplete snapshot, but does not prove it. */
+const missAfterSnapshot = (): RunBuilder =>
+  started()
+    .write('one', { process: 0, from: 100, to: 110 })
+    .status(200, 'n1', { role: 'leader', lastLogIndex: 5 })
+    .status(2_000, 'n3', { appliedIndex: 9, snapshotIndex: 9, snapshotsInstalled: 1 })
+    .read(null, miss);
+
+test('an inferred rule is the probable cause, but not the headline', () => {
+  const { headline, facts = [] } = screenOf(missAfterSnapshot()) ?? {};
+  expect(headline).not.toContain('snapshot');
+  expect(facts).toContainEqual(['cause', expect.stringMatching(/^Probable.*snapshot/)]);
+  expect(judge(missAfterSnapshot().build()).cause?.rule).toBe('snapshots-are-whole');
+});
+
+test('a screen follows the first key that failed, without the rule or the times of another', () => {
+  const run = missAfterSnapshot()
+    .write('two', { process: 2, from: 50, to: 60, key: 'first' })
+    .read(null, { process: 2, from: 70, to: 80, key: 'first' })
+    .observe(4_000, { f: 'read-back', node: 'n3', value: { since: 0, unread: 0, keys: 2, asLeader: true } });
+  const { headline, steps, facts } = screenOf(run) ?? {};
+  expect(headline).toContain('first');
+  expect(facts).toContainEqual(['when', expect.stringMatching(/^first /)]);
+  expect(JSON.stringify({ steps, facts })).not.toMatch(/\bx\b|§/);
+});
+
+test('different hashes are the headline, with the install that came before them', () => {
+  const run = started()
+    .status(100, 'n2', { appliedIndex: 7, appliedHash: 'aa' })
+    .status(200, 'n3', { appliedIndex: 7, appliedHash: 'bb', snapshotsInstalled: 1 });
+  const { headline, steps } = screenOf(run) ?? {};
+  expect(headline).toMatch(/n2 and n3.* 7/);
+  expect(steps?.[0]?.text).toBe(nodeChange('installed', ['n3']).sentence.en);
+});
+
+test('a rule that was inferred from an earlier finding is not quoted', () => {
+  const run = lostWrite()
+    .status(100, 'n2', { appliedIndex: 1, appliedHash: 'aa' })
+    .status(100, 'n3', { appliedIndex: 1, appliedHash: 'bb' });
+  expect(screenOf(run)?.facts).toContainEqual(['rule', '']);
+});
+
+test.each([
+  ['', '""'],
+  [' a\n\u202e', String.raw`" a\n\u{202e}"`],
+  ['∅', '"∅"'],
+  ['键é', '键é'],
+  [`a${'🙂'.repeat(99)}z`, `a${'🙂'.repeat(15)}…${'🙂'.repeat(7)}z (101 characters)`],
+])('shows an unusual key and value legibly (%#)', (text, shown) => {
+  const run = started().write(text, { process: 0, from: 100, to: 110, key: text });
+  const { headline, steps } = screenOf(run.read(null, { ...miss, key: text })) ?? {};
+  expect(headline).toContain(` ${shown} `);
+  expect(steps?.[0]?.text).toContain(`${shown} to ${shown}`);
+});

@@ -19,6 +19,7 @@ import { checkCommand, testedOf, type RunInfo } from './run-info.ts';
 const labels = {
   observed: { en: 'observed', zh: '现象' },
   cause: { en: 'cause', zh: '原因' },
+  likelyCause: { en: 'likely cause', zh: '可能的原因' },
   rule: { en: 'rule', zh: '规则' },
 } as const;
 
@@ -38,13 +39,15 @@ export function runFailure(
   if (story === undefined || explained === undefined) return undefined;
   const { source, reproducer, notes = [] } = info;
   const { evidence } = story;
-  const cause = story.faultyBehaviour?.[language] ?? '';
+  const cause = (story.faultyBehaviour ?? story.probableCause)?.[language] ?? '';
   const observed = (language === 'en' ? evidence.summary : undefined) ?? story.symptom[language];
   const steps = source === undefined ? storySteps(story, language) : sourceSteps(story, source, language);
   const atExit = exitIn(evidence, facts.history);
   // The details of a linearizability violation are client operations, which the steps already show.
   const details = isLinearizability(explained.name) ? [] : (evidence.details ?? []);
-  const [extent = '', timing = ''] = isLinearizability(explained.name) ? describeDataLoss(facts) : [];
+  const [extent = '', timing = ''] = isLinearizability(explained.name)
+    ? describeDataLoss(facts, story.key)
+    : [];
   const screen: FailureScreen = {
     headline: (language === 'en' ? source?.headline : undefined) ?? story.headline[language],
     steps,
@@ -56,7 +59,7 @@ export function runFailure(
       ['when', timing],
       [labels.observed[language], cause !== '' && observed.includes(cause) ? '' : observed],
       [
-        labels.cause[language],
+        labels[story.certainty === 'observed' ? 'likelyCause' : 'cause'][language],
         steps.some(({ isKey, text }) => isKey === true && text === cause) ? '' : cause,
       ],
       [labels.rule[language], story.correctBehaviour?.[language] ?? ''],
@@ -70,7 +73,7 @@ export function runFailure(
       ...comparisonRows(comparison),
       ['reproducer', reproducer === undefined ? '' : `A single node shows this bug too: ${reproducer.seen}`],
       ['note', source?.stalls ?? ''],
-      ['similar', story.rule === undefined ? '' : (info.known ?? '')],
+      ['similar', story.isDiagnosisObserved ? (info.known ?? '') : ''],
     ],
     node: testedOf(info),
     replay: reproducer?.again ?? info.replay,
@@ -88,12 +91,17 @@ function storySteps({ steps }: Story, language: Language): ScreenStep[] {
   return steps.map((step) => screenStep(step, timeOf(step.atNs), language));
 }
 
-function screenStep({ sentence, mark, printed }: StoryStep, label: string, language: Language): ScreenStep {
+function screenStep(
+  { sentence, mark, printed, isDecisive }: StoryStep,
+  label: string,
+  language: Language,
+): ScreenStep {
   const waits = printed?.isEvidence === true ? printed.lines : [];
   return {
     label,
     text: sentence[language],
     isKey: mark !== undefined || waits.length > 0,
+    ...(isDecisive === true && { isSetup: true }),
     quote: () => waits,
   };
 }

@@ -27,8 +27,8 @@ export function runView(story: Story, facts: Facts): View {
     key: story.key,
     marked: story.marked,
     stateNote,
-    sides: sidesOf(story).map(([heading, sentence], at) => ({
-      style: at === 0 ? 'fail' : 'pass',
+    sides: sidesOf(story).map(([heading, sentence]) => ({
+      style: sentence === story.correctBehaviour ? 'pass' : 'fail',
       heading,
       sentence,
     })),

@@ -26,7 +26,9 @@ export function storySection(story: Story, facts: Facts, info: RunInfo): Markup 
     above: reproducerSection(info),
     besideButtons: markup`<span>${bilingual('span', playground === undefined ? texts.afterFix : texts.play)} <code>${nextCommand(info)}</code></span>`,
     below: [
-      ...(known === undefined ? [] : [markup`<p>${bilingual('span', texts.known)} ${known}</p>`]),
+      ...(known === undefined || !story.isDiagnosisObserved
+        ? []
+        : [markup`<p>${bilingual('span', texts.known)} ${known}</p>`]),
       ...playgroundCommand(story, info),
     ],
   });

@@ -215,12 +215,13 @@ test('a stale read is explained by the partition of its node, even if that cause
   expect(sentencesOf(storyOf(staleRead())?.steps)).toContain(partition.sentence.en);
 });
 
-test('the headline of a stale read names a role only if the node certainly had it', () => {
+test('the probable cause of a stale read names a role only if the node certainly had it', () => {
   const roles = [['leader', 'leader'], ['follower', 'follower'], ['leader', 'follower'], []] as const;
   const stories = roles.map((reported) => storyOf(staleRead(...reported)));
-  expect(new Set(stories.map((story) => story?.headline.en)).size).toBe(3);
+  expect(new Set(stories.map((story) => story?.probableCause?.en)).size).toBe(3);
   const texts = stories.map(
-    (story, at) => `[${roles[at]?.join(', ')}]\n${story?.headline.en}\n${story?.correctBehaviour?.en}\n`,
+    (story, at) =>
+      `[${roles[at]?.join(', ')}]\n${story?.probableCause?.en}\n${story?.correctBehaviour?.en}\n`,
   );
   expectGolden(texts.join('\n'), join(import.meta.dirname, 'testdata/stale-read-roles.txt'));
 });

@@ -8,14 +8,14 @@ import { valueToWrite, type Operation } from '../../formats/history/operations.t
 import { printedAt } from '../../formats/history/free-form-lines.ts';
 import type { Traces } from '../../formats/history/trace.ts';
 import { damageBefore, intolerance } from '../../check/damage.ts';
-import { timesOf } from '../../check/diagnosis/can-explain.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import type { Evidence, PropertyResult } from '../../check/property.ts';
 import { stallsIn } from '../../check/stalled-nodes.ts';
 import { lastWord } from '../../check/invariants/traces/applied-writes.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { causingFaults } from './causing-faults.ts';
-import { describeViolationOf, describeCorrectBehaviour } from './describe-rule.ts';
+import { decisiveEvents } from './decisive-events.ts';
+import { describeViolationOf, describeProbableCause, describeCorrectBehaviour } from './describe-rule.ts';
 import {
   disruptionsIn,
   electionsIn,
@@ -23,15 +23,19 @@ import {
   type Election,
   type StoryEvent,
 } from './story-events.ts';
-import { explainViolation, locateViolation, type LocatedViolation } from './locate-violation.ts';
+import { explainViolation, type LocatedViolation } from './locate-violation.ts';
+import { selectFinding } from './select-finding.ts';
 import * as wording from './step-text.ts';
 import type { Printout, StoryStep, Story } from './story.ts';
+import type { Text } from './text.ts';
 import { watchedCluster } from './watched-cluster.ts';
 
 /**
  * The maximum number of steps in the explanation of a failure. A longer explanation is too hard to follow.
  */
 const stepsMax = 8;
+/** Crashes, pauses and installs of the nodes that are involved may add this many. */
+const decisiveMax = 4;
 const operationsMax = 4;
 const linesMax = 2;
 const stallsMax = 2;
@@ -59,24 +63,14 @@ export function failureToExplain(properties: readonly PropertyResult[]): Propert
   return failures.find(({ name }) => isLag && (name === 'converges' || name === 'recovers')) ?? first;
 }
 
-/** Whether a violation is known only from statuses at another time than the evidence. It is then another finding. */
-function isSeparate(violation: LocatedViolation | undefined, evidence: Evidence, facts: Facts): boolean {
-  if (violation?.atNs === undefined || violation.details !== undefined || violation.rule === evidence.rule)
-    return false;
-  return violation.atNs < (timesOf(evidence, facts)[0] ?? -Infinity);
-}
-
 /** Returns the step-by-step explanation of a failed run, or undefined if the run did not fail. */
-export function buildStory({ facts, verdict, properties, cause: diagnosis }: Judgement): Story | undefined {
+export function buildStory(judgement: Judgement): Story | undefined {
+  const { facts, verdict, properties } = judgement;
   const failed = failureToExplain(properties);
   if (verdict !== 'fail' || failed === undefined) return undefined;
-  const diagnosed = diagnosis && failed.evidence.find(({ rule }) => rule === diagnosis.rule);
-  const evidence: Evidence = diagnosed ??
-    failed.evidence[0] ?? { summary: `${failed.name} failed.`, events: [] };
+  const { evidence, core, violation, certainty } = selectFinding(failed, judgement);
+  const observed = certainty === 'inferred' ? undefined : violation;
   const traces = tracesIn(facts);
-  const core = facts.operations.filter(({ invoke }) => evidence.events.includes(invoke.index));
-  const located = locateViolation(diagnosis, core, facts, properties);
-  const [cause, violation] = isSeparate(located, evidence, facts) ? [] : [diagnosis, located];
   const key = core[0]?.key;
   const damage = damageBefore(evidence, facts)
     .slice(-linesMax)
@@ -85,24 +79,33 @@ export function buildStory({ facts, verdict, properties, cause: diagnosis }: Jud
       describe: () => wording.nodeChange('damaged', [node]),
     }));
   const symptom =
-    damage.length > 0 ? { en: intolerance, zh: '集群不能容忍文件损坏' } : wording.headline(failed.name, key);
+    damage.length > 0
+      ? { en: intolerance, zh: '集群不能容忍文件损坏' }
+      : (differentStatesIn(evidence, facts) ?? wording.headline(failed.name, key));
   const events = withContext(
-    [...damage, ...requiredEvents(failed, evidence, core, violation, facts)],
+    [...damage, ...requiredEvents(failed, evidence, core, observed, facts)],
     violation,
     facts,
     traces,
   );
-  const marked = entriesOf(core, violation, traces);
+  const marked = entriesOf(core, observed, traces);
   const clusterAt = watchedCluster(facts, traces, key, marked);
-  // The headline is what the failed check itself found. A diagnosis from other evidence only appears as the cause.
-  const isFound = failed.name === cause?.rule || diagnosed !== undefined;
+  const isUnshown = certainty === 'observed' && events.every(({ mark }) => mark !== 'violation');
   return {
     headline:
-      violation && isFound ? describeViolationOf(violation.rule, violation.node, violation.role) : symptom,
+      violation && certainty === 'found'
+        ? describeViolationOf(violation.rule, violation.node, violation.role)
+        : symptom,
     evidence,
-    rule: cause?.rule,
+    rule: violation?.rule,
+    certainty,
+    isDiagnosisObserved: observed !== undefined && observed.rule === judgement.cause?.rule,
+    probableCause:
+      violation && certainty === 'inferred'
+        ? describeProbableCause(violation.rule, violation.node, violation.role)
+        : undefined,
     steps: events.map((event): StoryStep => {
-      const { atNs, describe, mark } = event;
+      const { atNs, describe, mark, isDecisive } = event;
       const { moment, part } = clusterAt(atNs);
       const stepText = describe(moment);
       const own = mark === 'violation' ? violation?.node : undefined;
@@ -110,6 +113,7 @@ export function buildStory({ facts, verdict, properties, cause: diagnosis }: Jud
       return {
         atNs,
         mark,
+        isDecisive,
         moment,
         part,
         printed: event.printed ?? printedBy(node, atNs, facts),
@@ -117,12 +121,25 @@ export function buildStory({ facts, verdict, properties, cause: diagnosis }: Jud
       };
     }),
     node: violation?.node,
-    faultyBehaviour: violation?.details && explainViolation(violation),
+    faultyBehaviour:
+      observed && (observed.details !== undefined || isUnshown) ? explainViolation(observed) : undefined,
     symptom: wording.finding(failed.name, key, firstSentence(evidence.summary), evidence.anomaly),
-    correctBehaviour: cause && describeCorrectBehaviour(cause.rule, violation?.role),
+    correctBehaviour: violation && describeCorrectBehaviour(violation.rule, violation.role),
     key,
     marked,
   };
+}
+
+/** Returns a headline if the evidence consists of two different hashes at one applied index. */
+function differentStatesIn({ events }: Evidence, { history }: Facts): Text | undefined {
+  const [one, other] = events.map((line) => {
+    const event = history[line];
+    if (event?.f === 'digest') return { node: event.node, ...event.value };
+    return event?.f === 'status' ? { node: event.node, ...event.value.status } : undefined;
+  });
+  if (one?.appliedIndex === undefined || one.appliedIndex !== other?.appliedIndex) return undefined;
+  const hashes = new Set([one.appliedHash, other.appliedHash].filter((hash) => hash !== undefined));
+  return hashes.size > 1 ? wording.differentStates([one.node, other.node], one.appliedIndex) : undefined;
 }
 
 function printedBy(node: NodeId | undefined, atNs: number, { logs }: Facts): Printout | undefined {
@@ -230,7 +247,9 @@ function eventsOf(event: HistoryEvent | undefined, violation: LocatedViolation |
   if (event.node === violation?.node && event.time === violation.atNs) return [];
   const { node, time: atNs } = event;
   if (event.f === 'status')
-    return [{ atNs, describe: () => wording.status(node, event.value.status), mark: 'symptom' }];
+    return [
+      { atNs, describe: () => wording.status(node, event.value.status), mark: 'symptom', reporter: node },
+    ];
   const isAtStart = event.f === 'start-failed';
   const stepText = wording.nodeChange(isAtStart ? 'start-failed' : 'ended', [node]);
   return [{ atNs, describe: () => stepText, mark: 'symptom', lost: { node, isAtStart } }];
@@ -260,7 +279,7 @@ function selectOperations(
   return [...new Set(wanted)].slice(0, operationsMax);
 }
 
-/** Adds the elections and faults that led to the `needed` events, up to a total of `stepsMax` steps. */
+/** Adds the elections and faults that led to the `needed` events. */
 function withContext(
   needed: readonly StoryEvent[],
   violation: LocatedViolation | undefined,
@@ -268,7 +287,7 @@ function withContext(
   traces: Traces,
 ): readonly StoryEvent[] {
   const elections = electionsIn(facts, traces);
-  const disruptions = disruptionsIn(facts);
+  const disruptions = disruptionsIn(facts, needed);
   const isOwn = ({ node, term, atNs }: Election): boolean => {
     if (node !== violation?.node || violation.operation !== undefined) return false;
     const { line } = violation.details ?? {};
@@ -306,7 +325,15 @@ function withContext(
   const context = [...new Set([...faults, healed, ...leaders, ...causes])]
     .filter((event) => event !== undefined)
     .slice(0, Math.max(0, room));
-  return [...events, ...(own ? [{ ...own, mark: 'violation' as const }] : []), ...context].toSorted(
+  const decisive = new Set<StoryEvent>([
+    ...faults,
+    ...decisiveEvents(needed, disruptions, { ...facts, traces }),
+  ]);
+  const added = [...decisive.difference(new Set(context))]
+    .filter(({ atNs }) => atNs !== violation?.atNs)
+    .slice(0, decisiveMax);
+  const others = [...context, ...added].map((event) => ({ ...event, isDecisive: decisive.has(event) }));
+  return [...events, ...(own ? [{ ...own, mark: 'violation' as const }] : []), ...others].toSorted(
     (a, b) => a.atNs - b.atNs,
   );
 }

@@ -35,26 +35,9 @@ export function causingFaults(
       crash?.nodes.some((node) => affects(node, crash.atNs))
     );
   });
-  const faults = [crash, diskFault, partitionDuring(violation, disruptions, facts)].filter(
+  return [crash, diskFault, partitionDuring(violation, disruptions, facts)].filter(
     (fault) => fault !== undefined,
   );
-  return faults.length > 0 ? faults : absenceOfResponder(events, disruptions);
-}
-
-/** Returns the last crash or pause that made the node with the final response miss part of the other operations. */
-function absenceOfResponder(events: readonly StoryEvent[], disruptions: readonly Disruption[]): Disruption[] {
-  const responses = events
-    .filter(({ operation }) => operation !== undefined)
-    .toSorted((a, b) => a.atNs - b.atNs);
-  const [first, last] = [responses[0]?.operation, responses.at(-1)?.operation];
-  if (first === undefined || last === undefined) return [];
-  const own = disruptions.filter(({ nodes, atNs }) => nodes.includes(nodeOf(last)) && atNs < last.endNs);
-  const fault = own.findLast((each) => isCrash(each) || each.change === 'paused');
-  if (fault === undefined) return [];
-  const back = own.find(
-    ({ change, atNs }) => atNs > fault.atNs && (change === 'started' || change === 'resumed'),
-  );
-  return back === undefined || back.atNs > first.startNs ? [fault] : [];
 }
 
 function losesWrites({ change }: Disruption): boolean {

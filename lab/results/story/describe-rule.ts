@@ -43,6 +43,16 @@ export function describeViolationOf(
   return { en: en.replace('{}', () => node ?? 'A node'), zh: zh.replace('{}', () => node ?? '某个节点') };
 }
 
+/** Like `describeViolationOf`, for a violation that the lab has only inferred. */
+export function describeProbableCause(
+  rule: RaftRuleName,
+  node: string | undefined,
+  role?: Status['role'],
+): Text {
+  const { en, zh } = describeViolationOf(rule, node, role);
+  return { en: `Probable, but not proven: ${en}`, zh: `推测，尚未证实：${zh}` };
+}
+
 /** Returns a sentence about what a correct node does, with the source of the rule. */
 export function describeCorrectBehaviour(rule: RaftRuleName, role?: Status['role']): Text {
   const { en, zh } = textsOf(rule, role).correct;

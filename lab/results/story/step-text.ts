@@ -5,6 +5,7 @@ import type { PartitionResult } from 'porcupine-ts';
 import { valueToWrite, type Operation } from '../../formats/history/operations.ts';
 import type { TraceLine } from '../../formats/history/trace.ts';
 import { describeResult, nodeOf } from '../../check/describe-operation.ts';
+import { legible } from '../../check/format.ts';
 import { names, type Text } from './text.ts';
 
 export interface StepText {
@@ -18,13 +19,6 @@ const bilingualStep = (title: string, sentence: string, titleZh: string, sentenc
   title: { en: title, zh: titleZh },
   sentence: { en: sentence, zh: sentenceZh },
 });
-
-const valueMax = 24;
-const valueText = (value: string | null | undefined): string => {
-  if (value === null || value === undefined) return '∅';
-  if (value === '') return '""';
-  return value.length > valueMax ? `${value.slice(0, valueMax)}…` : value;
-};
 
 /** @param others nodes that still consider themselves leader of an earlier term */
 export function election(
@@ -118,6 +112,7 @@ export type NodeStateChange =
   | 'start-failed'
   | 'paused'
   | 'resumed'
+  | 'installed'
   | 'damaged'
   | 'disk-stalled'
   | 'disk-failed';
@@ -141,6 +136,12 @@ const changes: Readonly<
     'The lab kills {} after the disk failure. Writes that were not flushed to disk are lost.',
     '{} 被终止',
     '磁盘故障之后，Raft Lab 终止 {}。尚未刷盘的写入丢失。',
+  ],
+  installed: [
+    '{} installs a snapshot',
+    '{} installs a snapshot from the leader.',
+    '{} 安装快照',
+    '{} 安装领导者发来的快照。',
   ],
   damaged: [
     '{}: files damaged',
@@ -193,12 +194,13 @@ export function response(operation: Operation): StepText {
 }
 
 function responseText(operation: Operation): StepText {
-  const { f, key, outcome, completion } = operation;
+  const { f, outcome, completion } = operation;
+  const key = legible(operation.key);
   const node = nodeOf(operation);
-  const value = valueText(valueToWrite(operation));
+  const value = legible(valueToWrite(operation));
   if (outcome !== 'ok' || completion?.type !== 'ok') return failureText(operation, node);
   if (completion.f === 'read') {
-    const found = valueText(completion.value);
+    const found = legible(completion.value);
     return bilingualStep(
       `${node}: ${key} is ${found}`,
       `A client reads ${key} from ${node} and gets ${found}.`,
@@ -213,7 +215,7 @@ function responseText(operation: Operation): StepText {
       `${key} := ${value}`,
       `客户端把 ${value} 写入 ${key}，${node} 确认写入成功。`,
     );
-  const from = valueText(
+  const from = legible(
     operation.invoke.f === 'cas' && operation.invoke.type === 'invoke' ? operation.invoke.value.from : null,
   );
   if (completion.f === 'cas' && completion.value.swapped)
@@ -232,7 +234,7 @@ function responseText(operation: Operation): StepText {
       `${node}：${key} 不是 ${from}`,
       `${node} 上的比较并交换期望 ${key} 是 ${from}，但 ${node} 报告不匹配。`,
     );
-  const saw = valueText(found);
+  const saw = legible(found);
   return bilingualStep(
     `${node}: ${key} is ${saw}`,
     `A compare-and-set at ${node} expects ${from} in ${key}, but finds ${saw}.`,
@@ -242,8 +244,9 @@ function responseText(operation: Operation): StepText {
 }
 
 function failureText(operation: Operation, node: NodeId): StepText {
-  const { key, outcome } = operation;
-  const value = valueText(valueToWrite(operation));
+  const { outcome } = operation;
+  const key = legible(operation.key);
+  const value = legible(valueToWrite(operation));
   const error = describeResult(operation);
   if (outcome === 'fail')
     return bilingualStep(
@@ -344,7 +347,7 @@ export function noProgress(sentence: Text): StepText {
 }
 
 /**
- * A one-sentence summary of the failure of each property. It is used unless the property itself names the cause.
+ * A one-sentence summary of the failure of each property. It is used unless the property itself observed a rule's violation.
  */
 const headlines: Readonly<Record<string, Text>> = {
   recovers: {
@@ -384,10 +387,26 @@ const headlines: Readonly<Record<string, Text>> = {
 
 export function headline(property: string, key: string | undefined): Text {
   if (isLinearizability(property) && key !== undefined)
-    return { en: `The operations on ${key} are not linearizable.`, zh: `对 ${key} 的操作不满足线性一致性。` };
+    return {
+      en: `The operations on ${legible(key)} are not linearizable.`,
+      zh: `对 ${legible(key)} 的操作不满足线性一致性。`,
+    };
+  if (property === 'quorum' && key === undefined)
+    return {
+      en: 'A membership change succeeded although it cannot have reached the majorities that it needs.',
+      zh: '一次配置变更不可能到达它所需的多数派，却成功了。',
+    };
   return (
     headlines[property] ?? { en: `The property “${property}” was violated.`, zh: `违反了性质“${property}”。` }
   );
+}
+
+export function differentStates(nodes: readonly NodeId[], index: number): Text {
+  const { en, zh } = names([...new Set(nodes)]);
+  return {
+    en: `${en} reported different states at applied index ${index}.`,
+    zh: `${zh} 在已应用索引 ${index} 处报告了不同的状态。`,
+  };
 }
 
 type Anomaly = NonNullable<PartitionResult['violation']>['anomaly'];
@@ -410,6 +429,6 @@ const anomalies: Readonly<Record<Anomaly, string>> = {
 export function finding(property: string, key: string | undefined, en: string, anomaly?: Anomaly): Text {
   return {
     en,
-    zh: anomaly === undefined ? headline(property, key).zh : `键 ${key} 上${anomalies[anomaly]}。`,
+    zh: anomaly === undefined ? headline(property, key).zh : `键 ${legible(key)} 上${anomalies[anomaly]}。`,
   };
 }

@@ -16,6 +16,10 @@ export interface StoryEvent {
   readonly atNs: number;
   readonly describe: (moment: Moment) => wording.StepText;
   readonly mark?: StepMark;
+  /** Set if the step is a fault or an install without which the failure makes no sense. */
+  readonly isDecisive?: boolean;
+  /** Set if the step is a node's status. */
+  readonly reporter?: NodeId;
   /** Set if the step is the response to a client. */
   readonly operation?: Operation;
   /** The lines to show with this step. By default, the step shows what its node printed at this time. */
@@ -82,8 +86,14 @@ export interface Disruption extends StoryEvent {
  */
 const togetherNs = 3e8;
 
-/** Returns the partitions, crashes and pauses, and the healing of each, in chronological order. */
-export function disruptionsIn({ periods, history }: Facts): readonly Disruption[] {
+/**
+ * Returns the partitions, crashes and pauses, and the healing of each, in chronological order.
+ * @param shown the other events of the explanation. Faults on both sides of one remain separate steps.
+ */
+export function disruptionsIn(
+  { periods, history }: Facts,
+  shown: readonly StoryEvent[],
+): readonly Disruption[] {
   const ended = new Set(
     history.flatMap((event) => {
       // The exit of a damaged node takes effect with the `life` event that follows.
@@ -91,11 +101,15 @@ export function disruptionsIn({ periods, history }: Facts): readonly Disruption[
       return event.f === 'exit' || event.f === 'start-failed' ? [event.index] : [];
     }),
   );
+  const barriers = shown.flatMap(({ atNs, operation }) => [atNs, operation?.startNs ?? atNs]);
   const found: Disruption[] = [];
   const nodesChange = (change: wording.NodeStateChange, nodes: ReadonlySet<NodeId>, atNs: number): void => {
     if (nodes.size === 0) return;
     const last = found.at(-1);
-    const isSame = last?.change === change && atNs - last.atNs < togetherNs;
+    const isSame =
+      last?.change === change &&
+      atNs - last.atNs < togetherNs &&
+      !barriers.some((timeNs) => last.atNs < timeNs && timeNs <= atNs);
     const all = [...new Set([...(isSame ? last.nodes : []), ...nodes])].toSorted();
     if (isSame) found.pop();
     found.push({ change, nodes: all, atNs, describe: () => wording.nodeChange(change, all) });

@@ -8,17 +8,19 @@ const heads = {
     zh: (node: string) => `你的 ${node} 做了什么`,
   },
   symptom: { en: 'What was observed', zh: '观察到的现象' },
+  probableCause: { en: 'Cause', zh: '原因' },
   correctBehaviour: { en: 'What Raft does', zh: 'Raft 的做法' },
 } as const;
 
 /**
- * Returns two paragraphs with headings: what the faulty node did (or the symptom, if that is unknown), and
- * what a correct node does (if the violated rule is known).
+ * Returns paragraphs with headings: what the faulty node did (or the symptom, if that is unknown), the probable
+ * cause (if it is inferred), and what a correct node does (if the violated rule is known).
  */
 export function sidesOf({
   node,
   faultyBehaviour,
   symptom,
+  probableCause,
   correctBehaviour,
 }: Story): readonly (readonly [heading: Text, sentence: Text])[] {
   const { en, zh } = heads.faultyBehaviour;
@@ -26,6 +28,7 @@ export function sidesOf({
     faultyBehaviour === undefined || node === undefined
       ? [heads.symptom, symptom]
       : [{ en: en(node), zh: zh(node) }, faultyBehaviour],
+    ...(probableCause === undefined ? [] : [[heads.probableCause, probableCause] as const]),
     ...(correctBehaviour === undefined ? [] : [[heads.correctBehaviour, correctBehaviour] as const]),
   ];
 }

@@ -29,6 +29,8 @@ export interface Printout {
 export interface StoryStep extends StepText {
   readonly atNs: number;
   readonly mark: StepMark | undefined;
+  /** Set if a small screen should keep this step in preference to other context. */
+  readonly isDecisive?: boolean | undefined;
   /** The state of the nodes at this step, as far as it is known. */
   readonly moment: Moment;
   /** The range of log indexes to show for all nodes. */
@@ -37,12 +39,25 @@ export interface StoryStep extends StepText {
   readonly printed: Printout | undefined;
 }
 
+/**
+ * How the lab knows the violated rule:
+ * - `found`: the failed check itself saw the violation. Only then is it the headline.
+ * - `observed`: other evidence shows the violation, which probably caused the failure.
+ * - `inferred`: nothing shows the violation, but it would explain the evidence.
+ */
+export type Certainty = 'found' | 'observed' | 'inferred';
+
 export interface Story {
   readonly headline: Text;
   /** The one piece of evidence that the story is about. */
   readonly evidence: Evidence;
   /** The violated rule, if it was identified. */
   readonly rule: RaftRuleName | undefined;
+  readonly certainty: Certainty | undefined;
+  /** Whether the story shows a violation of the run's diagnosed rule. Only then are public bugs of that rule listed. */
+  readonly isDiagnosisObserved: boolean;
+  /** What a node may have done, if the rule is inferred. */
+  readonly probableCause: Text | undefined;
   readonly steps: readonly StoryStep[];
   /** The node that violated the rule, if it was identified. */
   readonly node: NodeId | undefined;
