@@ -297,8 +297,6 @@ export const observerEventSchema = z.discriminatedUnion('f', [
   z.strictObject({ ...observer, f: z.literal('phase'), value: z.enum(phaseNames) }),
   /** The lab's event loop stalled for `ms` before `time`. Only stalls above 100 ms are recorded. */
   aboutRun('lag', { ms: z.number() }),
-  /** How long processes on the lab's machine waited for a CPU during the last second. */
-  aboutRun('processor-wait', { ms: z.number(), loadPerCore: z.number().optional() }),
   /**
    * The progress of a scenario. It `runs` each of its lines, and has then `reached` its state, or is `unconfirmed` if
    * the lab could not observe that. It has `missed` its state if a line did not succeed.
@@ -308,6 +306,15 @@ export const observerEventSchema = z.discriminatedUnion('f', [
     stage: z.enum(['runs', 'reached', 'unconfirmed', 'missed', 'skipped']),
     line: z.int().optional(),
     reason: z.string().optional(),
+  }),
+  /**
+   * How long processes on the lab's machine waited for a CPU during the last second. `nodesCpuMs` is the CPU time of
+   * all nodes in that second, and is measured only while no write succeeds.
+   */
+  aboutRun('processor-wait', {
+    ms: z.number(),
+    loadPerCore: z.number().optional(),
+    nodesCpuMs: z.number().optional(),
   }),
   /** The lab or its environment failed. This never counts against a node. */
   aboutRun('lab-failure', { message: z.string() }),

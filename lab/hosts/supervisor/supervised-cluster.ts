@@ -26,6 +26,7 @@ import type { ExitExcuse, NodeId } from '../../formats/history/history.ts';
 import type { DiskFailure } from '../../formats/plan/plan.ts';
 import type { Links } from '../../network/links.ts';
 import { TransparentLinks } from '../../network/transparent/transparent-links.ts';
+import { cpuMeter } from '../../os/cpu-meter.ts';
 import { loadPerCore, processorWaitMs } from '../../os/proc.ts';
 import type { LabError } from '../../support/lab-error.ts';
 import { beginAfterStart } from './after-start.ts';
@@ -88,6 +89,7 @@ export interface HostedNode {
 type AddressedEndpoint = Endpoint & { readonly origin: string };
 
 interface Member extends Pick<StartingNode, 'settings' | 'handle'>, Pick<HostedNode, 'initialData'> {
+  readonly host: NodeHost;
   readonly supervisor: NodeSupervisor;
   readonly log: NodeLog;
   readonly endpoints: Readonly<Record<AccessPath, AddressedEndpoint>>;
@@ -114,6 +116,8 @@ export class SupervisedCluster implements Cluster {
   readonly playPeers: Cluster['playPeers'];
   readonly processorWaitMs = processorWaitMs;
   readonly loadPerCore = loadPerCore;
+  readonly measureNodesCpu = (): (() => number) | undefined =>
+    cpuMeter((stat) => [...this.#members.values()].some(({ host }) => host.owns?.(stat)));
   readonly #failure = Promise.withResolvers<LabError>();
   readonly failure = this.#failure.promise;
   readonly #members: ReadonlyMap<NodeId, Member>;
@@ -352,7 +356,7 @@ export class SupervisedCluster implements Cluster {
         const isRestarting = supervisor.starting !== undefined && !supervisor.isEmpty;
         if (!isRestarting) for (const listener of this.#installListeners) listener(id);
       });
-    return { supervisor, log, endpoints, settings, handle, initialData };
+    return { host, supervisor, log, endpoints, settings, handle, initialData };
   }
 
   #report(exit: NodeExit, claimed: ExitExcuse | undefined): void {
