@@ -131,3 +131,12 @@ test('no check of a store begins after five minutes', async () => {
   await cluster.clock.sleep(301_000);
   expect((await findings.next()).value).toMatchObject({ outcome: 'skipped', cause: 'earlier-failure' });
 });
+
+test('two nodes need not go on without one of them', async () => {
+  await using cluster = Object.assign(new FaultyCluster(), { nodes: ['n1', 'n2'] });
+  const checks = catalogue.filter(({ name }) => name === 'majority-goes-on');
+  expect((await examine(cluster, { checks }).next()).value).toMatchObject({
+    outcome: 'skipped',
+    cause: 'no-evidence',
+  });
+});

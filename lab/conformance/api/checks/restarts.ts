@@ -129,6 +129,8 @@ export const restartChecks: readonly Check[] = [
     hint: 'Followers must start an election when heartbeats stop, and the new leader must need only a majority to commit. Set SO_REUSEADDR on both listeners.',
     run: async (nodes) => {
       requireDisk(nodes);
+      if (nodes.names.length < 3)
+        throw new SkipError('no-evidence', 'the other nodes are no majority without the leader');
       const leader = await nodes.leader();
       const [key, first] = await writeFreshKey(nodes, 'before');
       await nodes.end([leader], 'kill');
