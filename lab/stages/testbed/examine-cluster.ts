@@ -40,13 +40,10 @@ export async function examineCluster(
     return attempt;
   });
   const output = await examinedOutput(logDirectory);
-  if (examined === 'overloaded')
-    return {
-      findings: [...exits.values()],
-      features: [],
-      output,
-      ...(exits.size === 0 && { wasOverloaded: true }),
-    };
+  if (examined === 'overloaded') {
+    const findings = [...exits.values()].filter((exit) => !isExpectedFinding(context.expected, exit));
+    return { findings, features: [], output, ...(findings.length === 0 && { wasOverloaded: true }) };
+  }
   // An exit counts even if the repetition does not show it.
   const findings = new Map([
     ...examined.findings.map((finding) => [finding.check, finding] as const),
