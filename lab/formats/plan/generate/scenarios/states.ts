@@ -22,6 +22,17 @@ const deposeWithTail = `
   wait a has-uncommitted within 1 timeout
   write x`;
 
+/** A pause takes effect at once, so the requests arrive before the leader can notice and step down. */
+const splitWithoutMajority = `
+  let far = voters except a near
+  pause far
+  try write x at a near
+  send 5 reads to a near
+  sleep 0.4 timeouts
+  isolate far
+  resume
+  sleep 1.6 timeouts`;
+
 export function statesFor(nodes: number, { contract, spares }: Abilities) {
   // The lab never removes the first node of a store, so another must lead.
   const removableLeader = contract ? 'let a = leader' : 'let a = follower\nelect a';
@@ -132,6 +143,7 @@ export function statesFor(nodes: number, { contract, spares }: Abilities) {
         isolate a
         try remove old
         wait changing
+        wait a has-uncommitted within 1 timeout
         write x`,
       after: 'wait done',
       isBrief: true,
@@ -159,10 +171,7 @@ export function statesFor(nodes: number, { contract, spares }: Abilities) {
         write x
         wait a catches-up
         let near = minority
-        isolate near a
-        try write x at near
-        send 5 reads to near
-        sleep 2 timeouts`,
+        ${splitWithoutMajority}`,
       isBrief: true,
       isNoVoter: true,
     },
@@ -171,9 +180,7 @@ export function statesFor(nodes: number, { contract, spares }: Abilities) {
       reach: `${nodes % 2 === 0 ? '' : oneMoreOrLess}
         let a = leader
         let near = minority except a
-        isolate a near
-        try write x at a
-        sleep 2 timeouts`,
+        ${splitWithoutMajority}`,
       isBrief: true,
     },
   } as const satisfies Record<string, State>;
