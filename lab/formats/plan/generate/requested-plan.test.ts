@@ -70,7 +70,11 @@ test('the core depends neither on the seed nor on the timeouts', () => {
 test('the seed chooses the other scenarios, and five in a row have all the handwritten ones', () => {
   const chosen = [8, 9, 10, 11, 12].map((seed) => scenariosOf({ seed, nodes: 5 }));
   expect(new Set(chosen.flat()).size).toBeGreaterThan(3 * (chosen[0]?.length ?? 0));
-  expect(chosen.flat()).toEqual(expect.arrayContaining(furtherScenarios.map(({ name }) => name)));
+  expect(chosen.flat()).toEqual(
+    expect.arrayContaining(
+      furtherScenarios.flatMap(({ name, nodesMax }) => (nodesMax === undefined ? name : [])),
+    ),
+  );
 });
 
 test('every state compiles with each of its faults', () => {

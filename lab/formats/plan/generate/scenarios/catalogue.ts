@@ -29,7 +29,7 @@ export function coreScenarios(nodes: number, abilities: Abilities): Alternatives
     pair('installed-snapshot', 'write-and-kill'),
     elections.oldAcknowledgements,
     elections.votesOfSeveralTerms,
-    pair('joined', 'kill'),
+    pair('joined', 'write-and-kill'),
     storage.followersLosePower,
     clients.readBeforeCommit,
     clients.slowFollower,
@@ -79,6 +79,7 @@ export const furtherScenarios: readonly ScenarioSource[] = [
   membership.splitEnteringJoint,
   membership.repeatedChange,
   storage.readOnlyDisks,
+  membership.soleVoter,
 ];
 
 /** Returns every state once, in random order, each with its faults in random order. */

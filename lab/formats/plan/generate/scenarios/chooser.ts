@@ -23,7 +23,7 @@ const withoutAbility: Readonly<Record<keyof Abilities, string>> = {
 };
 
 /** Each further node has links to all others, even before it starts. */
-const sparesMax = 8;
+const sparesMax = 11;
 
 /** What actions usually take, in milliseconds. An election takes about one timeout more. */
 const usualMs = { action: 10, restart: 500, 'fall-behind': 1_000 };
@@ -44,6 +44,10 @@ export class Chooser {
 
   has({ name }: ScenarioSource): boolean {
     return this.#counts.has(name);
+  }
+
+  canRun(source: ScenarioSource): boolean {
+    return this.#whyImpossible(source, this.compile(source)) === undefined;
   }
 
   /** Takes the first alternative that can run. If there is none, returns why the first cannot. */
@@ -73,7 +77,7 @@ export class Chooser {
   }
 
   #whyImpossible(
-    { nodesMin = 3, needs = [] }: ScenarioSource,
+    { nodesMin = 3, nodesMax: votersMax = Infinity, needs = [] }: ScenarioSource,
     compiled: CompiledScenario,
   ): string | undefined {
     const { nodes, kinds, changesJointly, abilities } = this.#limits;
@@ -97,6 +101,7 @@ export class Chooser {
     if (!changesJointly && scenario.features.includes('joint'))
       return 'an adapter changes one voter at a time';
     if (nodes < nodesMin) return `the cluster has fewer than ${nodesMin} nodes`;
+    if (nodes > votersMax) return `the cluster has more than ${votersMax} nodes`;
     return this.#sparesWith(compiled) > Math.min(sparesMax, nodesMax - nodes)
       ? 'no spare node is left'
       : undefined;

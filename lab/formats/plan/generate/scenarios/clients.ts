@@ -48,6 +48,9 @@ export const readBeforeCommit = scenarioSource(
   `# a new leader gets reads before it can commit
   let old = leader
   let others = followers
+  # These followers confirm the next leader before they can accept its entries.
+  let behind = minority except old
+  isolate behind from old
   # The leader acknowledges a write, but its followers never learn that it is committed.
   delay all -> old by 0.3 timeouts
   delay others -> others by 0.2 timeouts
@@ -56,6 +59,7 @@ export const readBeforeCommit = scenarioSource(
   cut old -> all
   try drop AppendEntries entries
   wait others leads within 8 timeouts
+  send 5 reads to leader
   try read x at all
   try wait responses within 0.7 timeouts`,
 );

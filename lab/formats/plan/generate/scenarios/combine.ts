@@ -7,7 +7,7 @@ interface StateFault {
   readonly inject: string;
   /** Follows the healing of the network. */
   readonly recover?: string;
-  /** Set if the fault hits `a` just after it has acknowledged a write, of which it then has the only reachable copy. */
+  /** Set if the fault hits `a` just after it has acknowledged a write, of which it then has the only reachable copy. The nodes `behind` missed that write. */
   readonly followsWrite?: boolean;
 }
 
@@ -17,8 +17,13 @@ const powerCut = { is: 'a power cut', inject: 'power-cut a', recover: 'restart' 
 const faults = {
   kill,
   'power-cut': powerCut,
-  'write-and-kill': { ...kill, is: 'a write and a kill', followsWrite: true },
-  'write-and-power-cut': { ...powerCut, is: 'a write and a power cut', followsWrite: true },
+  'write-and-kill': { ...kill, is: 'a write and a kill', inject: 'kill a behind', followsWrite: true },
+  'write-and-power-cut': {
+    ...powerCut,
+    is: 'a write and a power cut',
+    inject: 'power-cut a behind',
+    followsWrite: true,
+  },
   'snapshot-and-kill': {
     is: 'a snapshot and a kill',
     inject: 'snapshot a\nkill a',

@@ -168,7 +168,6 @@ export const removedSuccessor = scenarioSource(
   try wait done within 2 timeouts
   remove a
   write x`,
-  { needs: ['contract'] },
 );
 
 export const repeatedChange = scenarioSource(
@@ -181,4 +180,23 @@ export const repeatedChange = scenarioSource(
   wait appends-configuration
   sleep 5.3s`,
   { needs: ['contract'] },
+);
+
+export const soleVoter = scenarioSource(
+  'membership/sole-voter',
+  `# the cluster shrinks to one voter, which restarts, and grows again
+  elect n1
+  let one = follower except n1
+  let other = follower except n1 one
+  remove one
+  remove other
+  stop-clients
+  write x
+  sleep 0.5 timeouts
+  kill all
+  restart
+  start-clients
+  write y
+  read-back`,
+  { nodesMax: 3, needs: ['spares', 'list'] },
 );

@@ -26,6 +26,7 @@ export const allAbilities: Abilities = {
 export interface Requirements {
   /** Default 3. */
   readonly nodesMin?: number;
+  readonly nodesMax?: number;
   readonly needs?: readonly (keyof Abilities)[];
 }
 

@@ -110,8 +110,8 @@ export function statesFor(nodes: number, { contract, spares }: Abilities) {
     },
     joined: {
       is: 'has just joined',
-      // The contract forbids a node to vote before it has caught up.
-      reach: `${newNode}\n${contract ? 'isolate a\ntry add a\nwait changing\nsleep 1 timeout\nheal\nwait done' : 'add a'}`,
+      // Without clients, the change is in no snapshot yet. The contract forbids a node to vote before it has caught up.
+      reach: `stop-clients\n${newNode}\n${contract ? 'isolate a\ntry add a\nwait changing\nsleep 1 timeout\nheal\nwait done' : 'add a'}`,
     },
     promoted: {
       is: 'was just promoted',

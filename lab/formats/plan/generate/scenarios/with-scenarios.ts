@@ -28,11 +28,11 @@ export function withDefaultScenarios(plan: Plan, limits: ScenarioLimits): Plan {
   const random = seededRandom(forkSeed(plan.seed, 'scenarios'));
   const hasTime = (): boolean =>
     chooser.lengthMs + plan.recoverWithinMs < plan.durationMs && chooser.chosen.length < scenariosMax;
+  const further = furtherScenarios.filter((source) => chooser.canRun(source));
   let pairs = 0;
   for (let turn = 0; turn === 0 || hasTime(); turn += 1) {
-    const first = ((plan.seed + turn) * furtherPerRun) % furtherScenarios.length;
-    for (const source of [...furtherScenarios, ...furtherScenarios].slice(first, first + furtherPerRun))
-      chooser.take([source]);
+    const first = ((plan.seed + turn) * furtherPerRun) % further.length;
+    for (const source of [...further, ...further].slice(first, first + furtherPerRun)) chooser.take([source]);
     for (const alternatives of shuffledPairs(nodes, abilities, random)) {
       const newFirst = alternatives.toSorted((a, b) => Number(chooser.has(a)) - Number(chooser.has(b)));
       if ((pairs < pairsMin || hasTime()) && chooser.take(newFirst) === undefined) pairs += 1;
