@@ -176,3 +176,13 @@ test.each(['.', '..'])('a node may not be named %s, which is not a folder of its
   expect(problemsOf(`nodes: [n1, n2, '${name}']`)).toEqual([expect.stringMatching(/^1: nodes.*folder/)]);
   expect(problemsOf(`nodes: [n1, n2, '${name}a']`)).toEqual([]);
 });
+
+test.each([{ name: 'mixed', rate: 7 }, { keys: 2 }, {}])(
+  'the workload %j gets its other fields from the base',
+  (workload) => {
+    expect(readPlan(JSON.stringify({ workload }), 'p.json', base).workload).toEqual({
+      ...base.workload,
+      ...workload,
+    });
+  },
+);

@@ -19,7 +19,7 @@ import {
  * Every field of a plan file is optional. A field that is present overrides the value from the generated
  * plan.
  */
-const planFileSchema = planSchema.partial();
+const planFileSchema = planSchema.extend({ workload: planSchema.shape.workload.partial() }).partial();
 type PlanFile = z.infer<typeof planFileSchema>;
 
 export class PlanError extends FileError {
@@ -59,8 +59,13 @@ function tooShort(file: PlanFile, { durationMs, electionMs }: Plan): { path: Pat
 }
 
 function complete(file: PlanFile, base: Plan): Plan {
-  const stated = Object.fromEntries(Object.entries(file).filter(([, value]) => value !== undefined));
-  const plan: Plan = { ...base, ...stated };
+  const stated = (fields: object = {}) =>
+    Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
+  const plan: Plan = { ...base, ...stated(file) };
+  // The optional settings of the base's workload do not carry over to another one.
+  const { name, rate, concurrency, keys } = base.workload;
+  if (file.workload !== undefined)
+    plan.workload = { name, rate, concurrency, keys, ...stated(file.workload) };
   if (file.nodes !== undefined && file.voters === undefined) plan.voters = file.nodes;
   // The coverage requirements of the base plan only apply to its own schedule and duration.
   const isOther = file.schedule !== undefined || file.durationMs !== undefined;
