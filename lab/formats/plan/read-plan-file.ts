@@ -1,24 +1,20 @@
-import { dirname, resolve } from 'node:path';
 import { usage } from '../../support/lab-error.ts';
 import { parseJson } from '../../support/parse-json.ts';
 import { readText } from '../../support/read-text.ts';
 import { documentMebibytesMax } from './located-document.ts';
 import { planSchema, type Plan } from './plan.ts';
 import { readPlan } from './read-plan.ts';
+import { withResolvedWorkload } from './workload-file.ts';
 
 /** @throws LabError `usage` if the file cannot be read or is not a valid plan */
 export async function readPlanFile(path: string, base: Plan): Promise<Plan> {
-  const plan = readPlan(await planText(path), path, base);
-  const { file } = plan.workload;
-  return file === undefined
-    ? plan
-    : { ...plan, workload: { ...plan.workload, file: resolve(dirname(path), file) } };
+  return withResolvedWorkload(readPlan(await planText(path), path, base), path);
 }
 
 /** Reads a complete plan, as stored with a run. */
 export async function readStoredPlan(path: string): Promise<Plan> {
   const read = planSchema.safeParse(parseJson(await planText(path)));
-  if (read.success) return read.data;
+  if (read.success) return withResolvedWorkload(read.data, path);
   const [issue] = read.error.issues;
   throw usage(
     `${path} is not a plan that this version of the lab can read: ${issue?.path.join('.') ?? ''} ${issue?.message ?? ''}`,

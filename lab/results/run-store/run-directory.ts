@@ -3,6 +3,7 @@ import { join, resolve } from 'node:path';
 import { writeError } from '../../support/lab-error.ts';
 import { openOutput } from '../../support/make-folder.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
+import { withRelativeWorkload } from '../../formats/plan/workload-file.ts';
 import { nodeFile, type NodeRecord } from './node-record.ts';
 
 export interface RunDirectory {
@@ -47,7 +48,7 @@ export async function fillRunDirectory(path: string, plan: Plan, node?: NodeReco
 }
 
 export async function writePlanFile(path: string, plan: Plan): Promise<void> {
-  await writeFile(join(path, 'plan.json'), `${JSON.stringify(plan, null, 2)}\n`);
+  await writeFile(join(path, 'plan.json'), `${JSON.stringify(withRelativeWorkload(plan), null, 2)}\n`);
 }
 
 /** The maximum number of runs that one process can start in the same second. */
