@@ -9,11 +9,11 @@ async function historyOf(settings: WorkloadSettings) {
   return await runWorkload(cluster, { durationMs: 500, ...settings });
 }
 
-const own = (methods: Partial<Record<keyof WorkloadRun, unknown>>): Workload => ({
+const own = (methods: object): Workload => ({
   name: 'own',
   start() {
     let count = 0;
-    return { next: () => ({ f: 'write', key: `k${count++}`, value: 'v' }), ...methods } as WorkloadRun;
+    return { next: () => ({ f: 'write', key: `k${count++}`, value: 'v' }), ...methods };
   },
 });
 const settings = { name: 'registers', rate: 1, concurrency: 1, keys: 1 } as const;
@@ -74,4 +74,29 @@ test.each([
 test.each(['mixd', './missing.ts', 'workloads/random.ts'])('%s is no workload', async (source) => {
   const load = async () => loadWorkload(selectWorkload(settings, source));
   await expect(load()).rejects.toMatchObject({ code: 'usage' });
+});
+
+const check = () => [{ message: 'objects' }];
+
+test.each([
+  ['check', { ...own({}), check }],
+  ['checker', { ...own({}), checker: { check } }],
+  ['finalReads', { ...own({}), finalReads: () => [] }],
+  ['checks', own({ checks: [check] })],
+  ['final_reads', own({ final_reads: () => [] })],
+])('a misplaced or misspelt %s is an error', async (name, workload) => {
+  const history = await historyOf({ workload });
+  expect(history.verdict).toBe('error');
+  expect(history.property('lab')?.evidence[0]?.summary).toContain(`"${name}"`);
+});
+
+test('a workload may have state of its own, and be its own run', async () => {
+  const workload = {
+    name: 'own',
+    complete: 0,
+    start: (): WorkloadRun => workload,
+    next: () => ({ f: 'read', key: 'k' }) as const,
+    check,
+  };
+  expect((await historyOf({ workload })).property('workload')?.verdict).toBe('fail');
 });

@@ -6,6 +6,7 @@ import type { Workload, WorkloadRun } from '@raft-lab/workloads';
 import * as z from 'zod';
 import { workloadNames, type Plan } from '../../formats/plan/plan.ts';
 import { messageOf, usage } from '../../support/lab-error.ts';
+import { intendedName } from '../../support/similar-names.ts';
 import { contractValueBytesMax } from './active-workload.ts';
 
 const method = z.custom((given) => typeof given === 'function', 'expected a function');
@@ -67,19 +68,20 @@ export async function loadWorkload(
       'The plan has a custom workload, but names no file. Run its test again, or use test --plan with --workload FILE.',
     );
   const loading = import(pathToFileURL(file).href) as Promise<{ readonly workload: Workload }>;
-  const { workload } = await loading.catch((error: unknown) => {
+  const exported = await loading.catch((error: unknown) => {
     throw usage(`The workload ${file} cannot be loaded: ${messageOf(error)}`);
   });
-  return validated(workload, `The export "workload" of ${file}`);
+  return validated(exported.workload, `The export "workload" of ${file}`, exported);
 }
 
-function validated(workload: Workload, origin: string): Workload {
+function validated(workload: Workload, origin: string, exported: object = {}): Workload {
   requireShape(workloadSchema, workload, origin);
   const { name } = workload;
   return {
     name,
     start(options): WorkloadRun {
       const run = call(name, 'start', () => workload.start(options));
+      rejectIgnored(name, run, [run, workload, exported]);
       const used = new Set<string>();
       const check = run.check?.bind(run);
       return {
@@ -95,6 +97,31 @@ function validated(workload: Workload, origin: string): Workload {
       };
     },
   };
+}
+
+/** Rejects a method that is misspelt or misplaced. Other unknown fields may be the workload's own state. */
+function rejectIgnored(workload: string, run: WorkloadRun, holders: readonly object[]): void {
+  const missing = (['completed', 'finalReads', 'check'] as const).filter((name) => run[name] === undefined);
+  for (const holder of holders)
+    for (const field of fieldsOf(holder)) {
+      const intended = intendedName(field, missing);
+      if (intended !== undefined && hasCode(Reflect.get(holder, field)))
+        throw usage(
+          `The workload "${workload}" has "${field}", which the lab would never call. Return it from start() as the method ${intended}, or give it another name. See docs/workloads.md.`,
+        );
+    }
+}
+
+/** Includes the methods of a class. */
+function fieldsOf(holder: object | null): string[] {
+  return holder === null
+    ? []
+    : [...Object.getOwnPropertyNames(holder), ...fieldsOf(Reflect.getPrototypeOf(holder))];
+}
+
+function hasCode(given: unknown): boolean {
+  const parts: unknown[] = typeof given === 'object' && given !== null ? Object.values(given) : [given];
+  return parts.some((part) => typeof part === 'function');
 }
 
 function call<Result>(workload: string, name: keyof typeof resultSchemas, invoke: () => Result): Result {
