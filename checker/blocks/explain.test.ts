@@ -269,3 +269,8 @@ describe('unknown outcomes', () => {
     expect(explained(...history)).toMatchObject({ anomaly: 'stale read', core: [0, 8, 10] });
   });
 });
+
+test.each(['a\nb', ' a', 'a\0'])('an explanation quotes the value %j', (value) => {
+  const result = checkOperations(model, [write(1, [0, 1], value), read(2, [2, 3], null)]);
+  expect(result.partitions[0]?.violation?.explain()).toContain(JSON.stringify(value));
+});

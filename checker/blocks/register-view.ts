@@ -56,8 +56,8 @@ export function sameValue(a: RegisterValue, b: RegisterValue): boolean {
   return a === b || (Number.isNaN(a) && Number.isNaN(b));
 }
 
-/** Formats a value for an explanation. Strings are not quoted, to keep the sentence readable. */
+/** Formats a value for an explanation. A string is quoted only if a part of it would be invisible. */
 export function describeValue(value: RegisterValue): string {
-  if (value === '') return '""';
+  if (typeof value === 'string' && /^$|^\s|\s$|\p{Cc}/u.test(value)) return JSON.stringify(value);
   return typeof value === 'string' ? value : value === null ? 'nothing' : String(value);
 }

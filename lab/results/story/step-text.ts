@@ -22,8 +22,8 @@ const bilingualStep = (title: string, sentence: string, titleZh: string, sentenc
 const valueMax = 24;
 const valueText = (value: string | null | undefined): string => {
   if (value === null || value === undefined) return '∅';
-  if (value === '') return '""';
-  return value.length > valueMax ? `${value.slice(0, valueMax)}…` : value;
+  const text = value.length > valueMax ? `${value.slice(0, valueMax)}…` : value;
+  return /^[\w.-]+$/.test(value) ? text : JSON.stringify(text);
 };
 
 /** @param others nodes that still consider themselves leader of an earlier term */
