@@ -17,6 +17,7 @@ import { findingsOf } from '../conformance/runner/findings.ts';
 const seed = 1;
 
 const needsMoreData = 'the test cases read back too little data';
+const needsUnusualData = 'the test cases use only plain keys and values';
 const needsOldKeys = 'no test case reads an old key after the sequence of events that loses it';
 
 /**
@@ -42,6 +43,14 @@ const missedAndUnsafe: Readonly<Record<string, string>> = {
   'restores-lazily': needsOldKeys,
   'drops-an-increment': needsOldKeys,
   'replays-in-part': needsOldKeys,
+  'freezes-cold-keys': needsOldKeys,
+  'evicts-old-keys': needsMoreData,
+  'omits-empty-values': needsUnusualData,
+  'saves-only-ascii': needsUnusualData,
+  'lowercases-keys': needsUnusualData,
+  'trims-logged-values': needsUnusualData,
+  'proposes-again': 'no test case looks for a second copy of a write after the node is elected again',
+  'shares-read-index': 'no test case sends a follower a second read while it waits for a read index',
 };
 
 /**

@@ -1,4 +1,5 @@
 const needsMoreData = 'it needs more data than the two to five short registers of these runs';
+const needsUnusualData = 'these runs have only plain keys and values';
 
 /**
  * Mutants that the simulator never or rarely catches, with the reason. `sim --mutants` fails if it misses a
@@ -15,6 +16,15 @@ export const outOfReach: Readonly<Record<string, string>> = {
   'confuses-keys': needsMoreData,
   'frees-batches-early': needsMoreData,
   'installs-blanks': needsMoreData,
+  'omits-empty-values': 'these runs overwrite an empty value within milliseconds',
+  'saves-only-ascii': needsUnusualData,
+  'lowercases-keys': needsUnusualData,
+  'trims-logged-values': needsUnusualData,
+  'freezes-cold-keys': needsMoreData,
+  'evicts-old-keys': needsMoreData,
+  'proposes-again': 'every write of these runs has an idempotency key, so its second copy has no effect',
+  'shares-read-index':
+    'a write must commit between two reads at a follower, while the first read index is still on its way',
 };
 
 /**

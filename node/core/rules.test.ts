@@ -365,6 +365,38 @@ const cases: Readonly<Record<string, Case>> = {
     { onlyMutant: 'n1 serves read 1' },
   ),
 
+  // The response to the first read is still on its way when x commits, and when the second read arrives.
+  'shares-read-index': script(
+    `cluster n1 n2 n3
+     elect n1
+     read n3
+     deliver n3>n1
+     deliver n1>n2
+     deliver n2>n1
+     propose n1 x
+     deliver n1>n2
+     deliver n2>n1
+     read n3
+     deliver n1>n3`,
+    { onlyMutant: 'n3 serves read 3' },
+  ),
+  // n2 commits x, which n1 has not seen commit while it led.
+  'proposes-again': script(
+    `cluster n1 n2 n3
+     elect n1
+     propose n1 x
+     deliver n1>n2 n1>n3
+     lose n2>n1 n3>n1
+     cut n1 n2,n3
+     elect n2
+     heal
+     tick n2 2
+     settle
+     transfer n2 n1
+     settle`,
+    { onlyMutant: /n3 applies .*x[^]*n3 applies .*x/ },
+  ),
+
   'changes-too-early': golden('membership-2015.txt', { onlyCorrect: 'n2 change 3: in-progress' }),
   // The mutant accepts the second change while the first is in progress. The second does not list n4, so n4
   // is removed right after it is added.

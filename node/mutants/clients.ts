@@ -1,5 +1,5 @@
 /** Mutants that replicate correctly, but give clients incorrect responses (docs/contract.md). */
-import type { Effects } from '../core/effects.ts';
+import type { Effects, Input } from '../core/effects.ts';
 import type { Entry } from '../core/entry.ts';
 import { Raft } from '../core/raft.ts';
 import { decodeCommand, encodeCommand } from '../registers/command.ts';
@@ -45,6 +45,33 @@ class AppliesWritten extends Raft {
   }
 }
 
+/** Keeps the commands that were uncommitted when it stepped down, and appends them when it leads again. */
+class ProposesAgain extends Raft {
+  readonly #pending = new Map<number, Uint8Array>();
+
+  override step(input: Input, nowMs?: number): void {
+    const { state } = this;
+    const [wasLeader, { lastIndex }] = [state.role.kind === 'leader', state.log];
+    super.step(input, nowMs);
+    if (state.role.kind !== 'leader') return;
+    const { log, term } = state;
+    if (wasLeader) {
+      for (const { index, payload } of log.slice(lastIndex + 1, log.lastIndex, Infinity))
+        if (payload.kind === 'command') this.#pending.set(index, payload.command);
+      return;
+    }
+    for (const command of this.#pending.values())
+      log.append({ index: log.lastIndex + 1, term, payload: { kind: 'command', command } });
+    this.#pending.clear();
+  }
+
+  override takeEffects(): Effects {
+    const effects = super.takeEffects();
+    if (this.state.role.kind === 'leader') for (const { index } of effects.apply) this.#pending.delete(index);
+    return effects;
+  }
+}
+
 export const clients: Mutations = {
   'early-ack': { parts: () => ({ acknowledgeAt: 'appended' }) },
   'denies-appended': { parts: () => ({ atDeadline: 'refused' }) },
@@ -54,4 +81,5 @@ export const clients: Mutations = {
   },
   'applies-early': { parts: withCore(AppliesWritten) },
   'empty-is-null': { parts: () => ({ createRegisters: () => new RegistersWithoutEmpty() }) },
+  'proposes-again': { parts: withCore(ProposesAgain) },
 };

@@ -12,10 +12,10 @@ const configuration = votersOnly(['n1', 'n2']);
 const keyOf = (number: number): string => `key-${String(number).padStart(3, '0')}`;
 const range = (from: number, to: number): number[] => Array.from({ length: to - from }, (_, at) => from + at);
 
-/** A node's core and registers. It writes each key once, and numbers the keys from 0. */
+/** A node's core and registers. It numbers the keys from 0, in the order of their first writes. */
 class Store {
   readonly #parts: Composition;
-  readonly #written: string[] = [];
+  readonly #written = new Map<string, string>();
   #registers: StateMachine;
   #snapshot: Snapshot | null = null;
   #entries: Entry[] = [];
@@ -33,19 +33,19 @@ class Store {
   }
 
   write(keys: number, length = 10): this {
-    for (const request of range(this.#written.length, this.#written.length + keys)) {
-      const operation = {
-        kind: 'write',
-        key: keyOf(request),
-        value: String(request).padEnd(length, '.'),
-      } as const;
-      this.#written.push(operation.value);
-      this.commit({
-        kind: 'command',
-        command: encodeCommand({ incarnation: 1, request, session: null, operation }),
-      });
-    }
+    for (const number of range(this.#written.size, this.#written.size + keys))
+      this.put(keyOf(number), String(number).padEnd(length, '.'));
     return this;
+  }
+
+  put(key: string, value: string): this {
+    this.#written.set(key, value);
+    const operation = { kind: 'write', key, value } as const;
+    const request = this.#registers.appliedIndex;
+    return this.commit({
+      kind: 'command',
+      command: encodeCommand({ incarnation: 1, request, session: null, operation }),
+    });
   }
 
   read(key: number): this {
@@ -81,7 +81,7 @@ class Store {
 
   /** The keys that no longer have their value. */
   get lost(): number[] {
-    return this.#written.flatMap((value, key) => (this.#registers.read(keyOf(key)) === value ? [] : key));
+    return [...this.#written].flatMap(([key, value], at) => (this.#registers.read(key) === value ? [] : at));
   }
 
   #takeSnapshot(): Snapshot {
@@ -140,6 +140,16 @@ const cases: [name: string, act: (store: Store) => Store, lost: number[]][] = [
   ['replays-in-part', (store) => store.write(60).compact().write(10).restart(), range(60, 64)],
   ['frees-batches-early', (store) => store.write(600).transfer(), [249, 499]],
   ['installs-blanks', (store) => store.write(140, 1_000).transfer(), range(129, 140)],
+  ['omits-empty-values', (store) => store.write(1).put('a', '').compact().put('b', '').restart(), [1]],
+  ['saves-only-ascii', (store) => store.write(1).put('a', 'ö').transfer(), [1]],
+  ['lowercases-keys', (store) => store.write(1).put('a', 'one').put('A', 'two').transfer(), [1, 2]],
+  ['trims-logged-values', (store) => store.put('a', ' a').compact().put('b', ' b').restart(), [1]],
+  [
+    'freezes-cold-keys',
+    (store) => store.write(2).compact().compact().compact().compact().put(keyOf(1), 'new').transfer(),
+    [1],
+  ],
+  ['evicts-old-keys', (store) => store.write(1_002), [0, 1]],
 ];
 
 const storeOf = (name: string): Store =>

@@ -1,5 +1,5 @@
 /**
- * Mutants that replicate correctly, but later lose or corrupt old data. Each transfers a publicly reported bug to
+ * Mutants that replicate correctly, but later lose or corrupt old data. Most transfer a publicly reported bug to
  * this node. Sizes are scaled to a store of some hundreds of keys and a few hundred kB.
  */
 import type { Entry } from '../core/entry.ts';
@@ -48,18 +48,6 @@ class LazyRegisters extends Registers {
     super.restore(bytes);
     this.#unloaded.clear();
     return bytes;
-  }
-}
-
-const compactedBytesMax = 192 * 1_024;
-
-/** vmware/splinterdb#454: a compaction discards what exceeds its maximum output, there with 20 million keys. */
-class CappedRegisters extends Registers {
-  override snapshot(): Uint8Array {
-    return rewriteValues(super.snapshot(), (values) => {
-      const sorted = values.toSorted((a, b) => (a.key < b.key ? -1 : 1));
-      return sorted.slice(0, countWithin(sorted, compactedBytesMax));
-    });
   }
 }
 
@@ -186,13 +174,119 @@ const installs = (change: ChangeValues): ChangeParts =>
       : { ...effects, install: { ...install, data: rewriteValues(install.data, change) } };
   });
 
+/** Changes the snapshots that the node takes. */
+const saves = (change: ChangeValues): ChangeParts => {
+  class LossyRegisters extends Registers {
+    override snapshot(): Uint8Array {
+      return rewriteValues(super.snapshot(), change);
+    }
+  }
+  return () => ({ createRegisters: () => new LossyRegisters() });
+};
+
+const compactedBytesMax = 192 * 1_024;
+
+/** vmware/splinterdb#454: a compaction discards what exceeds its maximum output, there with 20 million keys. */
+const withinCompaction: ChangeValues = (values) => {
+  const sorted = values.toSorted((a, b) => (a.key < b.key ? -1 : 1));
+  return sorted.slice(0, countWithin(sorted, compactedBytesMax));
+};
+
+const coldAfterSnapshots = 4;
+
+/** A key that several snapshots found unchanged counts as cold, and later snapshots reuse its saved value. */
+class TieredRegisters extends Registers {
+  readonly #saved = new Map<string, { readonly value: string; readonly snapshots: number }>();
+
+  override restore(bytes: Uint8Array): void {
+    super.restore(bytes);
+    this.#saved.clear();
+  }
+
+  override snapshot(): Uint8Array {
+    return rewriteValues(super.snapshot(), (values) =>
+      values.map(({ key, value }) => {
+        const saved = this.#saved.get(key);
+        if (saved !== undefined && saved.snapshots >= coldAfterSnapshots) return { key, value: saved.value };
+        this.#saved.set(key, { value, snapshots: saved?.value === value ? saved.snapshots + 1 : 1 });
+        return { key, value };
+      }),
+    );
+  }
+}
+
+const cachedKeysMax = 1_000;
+
+/** Serves only the keys that were written last, although its snapshots are complete. */
+class EvictingRegisters extends Registers {
+  #cached = new Set<string>();
+
+  override restore(bytes: Uint8Array): void {
+    super.restore(bytes);
+    this.#cached = new Set(valuesIn(bytes).map(({ key }) => key));
+  }
+
+  override read(key: string): string | null {
+    return this.#cached.has(key) ? super.read(key) : null;
+  }
+
+  override apply(entry: Entry): AppliedCommand | null {
+    const applied = super.apply(entry);
+    if (applied === null) return null;
+    const { key } = applied.command.operation;
+    this.#cached.delete(key);
+    this.#cached.add(key);
+    for (const oldest of this.#cached) {
+      if (this.#cached.size <= cachedKeysMax) break;
+      this.#cached.delete(oldest);
+    }
+    return applied;
+  }
+}
+
+/** Values in the recovered log lose the white space around them, as with a parser of lines. */
+const trimsAtRecovery: ChangeParts = ({ createRaft }) => {
+  let lastRecovered = 0;
+  class TrimmingRegisters extends Registers {
+    override apply(entry: Entry): AppliedCommand | null {
+      const applied = super.apply(entry);
+      if (applied === null || entry.index > lastRecovered) return applied;
+      const { key } = applied.command.operation;
+      const value = this.read(key)?.trim();
+      // The state is changed instead of the entry, so that the applied hash stays correct.
+      if (value !== undefined && value !== this.read(key))
+        this.restore(rewriteValues(this.snapshot(), (values) => [...values, { key, value }]));
+      return applied;
+    }
+  }
+  return {
+    createRaft(options) {
+      lastRecovered = options.recovered.entries.at(-1)?.index ?? 0;
+      return createRaft(options);
+    },
+    createRegisters: () => new TrimmingRegisters(),
+  };
+};
+
 export const retention: Mutations = {
   'restores-lazily': { parts: () => ({ createRegisters: () => new LazyRegisters() }) },
-  'overflows-compaction': { parts: () => ({ createRegisters: () => new CappedRegisters() }) },
+  'overflows-compaction': { parts: saves(withinCompaction) },
   'distrusts-records': { parts: () => ({ createRegisters: () => new DistrustfulRegisters() }) },
   'drops-an-increment': { parts: () => ({ createRegisters: () => new IncrementalRegisters() }) },
   'confuses-keys': { parts: () => ({ createRegisters: () => new HashedRegisters() }) },
   'replays-in-part': { parts: replaysOneSegment },
   'frees-batches-early': { parts: installs(withoutBatchEnds) },
   'installs-blanks': { parts: installs(blankAfterFirstChunk) },
+  'omits-empty-values': { parts: saves((values) => values.filter(({ value }) => value !== '')) },
+  'saves-only-ascii': {
+    parts: saves((values) =>
+      values.map(({ key, value }) => ({ key, value: value.replaceAll(/[\u0080-\uffff]/g, '?') })),
+    ),
+  },
+  'lowercases-keys': {
+    parts: saves((values) => values.map(({ key, value }) => ({ key: key.toLowerCase(), value }))),
+  },
+  'trims-logged-values': { parts: trimsAtRecovery },
+  'freezes-cold-keys': { parts: () => ({ createRegisters: () => new TieredRegisters() }) },
+  'evicts-old-keys': { parts: () => ({ createRegisters: () => new EvictingRegisters() }) },
 };
