@@ -11,6 +11,13 @@ export { clientRoles, registerKeys, registersGenerator } from './registers/gener
 export { registers } from './registers/registers.ts';
 export { mixed } from './mixed/mixed.ts';
 export { lostWrites, type LostWrite } from './mixed/lost-writes.ts';
+export {
+  dataKinds,
+  isUnusualValue,
+  unusualKeys,
+  unusualValues,
+  type DataKind,
+} from './mixed/unusual-data.ts';
 export type {
   ClientRole,
   Completion,

@@ -1,5 +1,6 @@
 /** The interface of a workload, and the types of its requests and clients. */
 import type { CasRegisterInput, Operation, RegisterOutput } from 'porcupine-ts';
+import type { DataKind } from './mixed/unusual-data.ts';
 
 /** Decides what the clients send, what is read at the end, and what must hold besides linearizability. */
 export interface Workload {
@@ -15,6 +16,14 @@ export interface WorkloadOptions extends GeneratorOptions {
   readonly valueBytesMax: number;
   /** Returns the time since the workload started, on the run's clock. */
   readonly elapsedMs: () => number;
+  /** If set, `mixed` also writes unusual data, and changes some old keys. */
+  readonly data?: VariedData | undefined;
+}
+
+export interface VariedData {
+  readonly kinds: readonly DataKind[];
+  /** Whether an unusual key may have an unusual value, and whether either may be part of a compare-and-set. */
+  readonly combines: boolean;
 }
 
 export interface WorkloadRun {

@@ -5,6 +5,7 @@ import { referencedRun } from '../conformance/reproducer/run-reference.ts';
 import { isScripted } from '../formats/history/operations.ts';
 import { readHistory } from '../formats/history/read-history.ts';
 import { setupOf } from '../formats/history/setup.ts';
+import { withAcceptedData } from '../formats/history/workload-data.ts';
 import { pinsOf, hasReplayableFaults, type Pins } from '../run/nemesis/pins.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { readStoredPlan } from '../formats/plan/read-plan-file.ts';
@@ -165,7 +166,8 @@ async function readRecorded(run: string): Promise<RecordedRun> {
     );
   const pins = pinsOf(events);
   const diskFaultsOptional = setupOf(events).skippedDiskFaults?.required === false;
-  if (plan.schedule.length === 0 || hasReplayableFaults(pins)) return { plan, pins, diskFaultsOptional };
+  if (plan.schedule.length === 0 || hasReplayableFaults(pins))
+    return { plan: withAcceptedData(plan, events), pins, diskFaultsOptional };
   throw usage(
     `${run} has no fault targets to replay, because it ended before any fault became active. To rerun its plan: ${labCommand} test --plan ${planFile}`,
   );

@@ -187,7 +187,10 @@ async function testOnce(
   const { plan, notes } =
     file === undefined
       ? requestedPlan(wanted, { hasNemesisOption: !isDefaultPlan, hasTimeOption: options.hasTimeOption })
-      : { plan: await readPlanFile(file, generatePlan({ ...wanted, requiredKinds: [] })), notes: [] };
+      : {
+          plan: await readPlanFile(file, generatePlan({ ...wanted, requiredKinds: [], data: undefined })),
+          notes: [],
+        };
   if (options.workload !== undefined) plan.workload = selectWorkload(plan.workload, options.workload);
   // Print the notes before the run too, so that the user can restart with another --time.
   for (const note of notes) logLine(note);

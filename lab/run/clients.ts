@@ -108,8 +108,9 @@ export class Clients implements ClientControl {
   }
 
   /** Sends a request that the history omits, so no recorded operation may use its key. */
-  async sendUnrecorded(request: RegisterRequest, node: NodeId): Promise<Outcome> {
-    return (await this.#send(request, this.#once(node))).outcome;
+  async sendUnrecorded(request: RegisterRequest, node: NodeId, timeoutMs?: number): Promise<Outcome> {
+    return (await this.#send(request, { ...this.#once(node), ...(timeoutMs !== undefined && { timeoutMs }) }))
+      .outcome;
   }
 
   sendBurst(node: NodeId, f: 'read' | 'write', count: number, name: string): void {
@@ -248,8 +249,10 @@ export class Clients implements ClientControl {
   ): RetryPolicy {
     const { observer, keeper } = this.#context;
     const hasIdempotency = (): boolean => observer.everyNodeLists('idempotency');
-    const keyed = this.#settings.retries !== false && hasIdempotency();
     const retries = random.chance(retryShare);
+    // A session hides a command that the node itself appends twice.
+    const omitsKey = this.#settings.keylessWrites === true && !retries;
+    const keyed = this.#settings.retries !== false && !omitsKey && hasIdempotency();
     return {
       first,
       timeoutMs: this.#timeoutMs(isPatient),

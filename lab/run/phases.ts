@@ -18,7 +18,8 @@ import { Operator } from './operator.ts';
 import { retryForCoverage } from './retry-steps.ts';
 import type { RunContext } from './run-context.ts';
 import { stalledNodes } from './stalled-nodes.ts';
-import { probeValueLength, writeBallast } from './workload/unchecked-writes.ts';
+import { probeData } from './workload/probe-data.ts';
+import { writeBallast } from './workload/unchecked-writes.ts';
 
 /**
  * How long to wait for the first leader. If none is elected in time, no faults are injected and the missing
@@ -111,8 +112,7 @@ export async function runPhases(
     else await context.until(() => observer.leader !== null, firstLeaderWithinMs);
     const hasLeader = observer.leader !== null;
     const workload = (await driver?.begin(nemesis, clients)) ?? plan.workload;
-    if (hasAdapter && hasLeader && workload.name !== 'registers')
-      clients.workload.valueBytesMax = await probeValueLength(context, clients);
+    if (hasAdapter && hasLeader && workload.name !== 'registers') await probeData(context, clients, workload);
     if (isStuck !== undefined && driver === undefined)
       stopWhenStuck(context, isStuck, workloadStop.signal).catch(fail);
     const working = clients.work(workload, AbortSignal.any([signal, workloadStop.signal]));

@@ -120,6 +120,7 @@ export class Progress {
       case 'digest':
       case 'read-back':
       case 'workload-check':
+      case 'workload-data':
       case 'cut-off':
       case 'usage':
     }

@@ -63,9 +63,13 @@ export async function planRequest(spec: NodeSpec, wanted: WantedPlan): Promise<P
   const all = wanted.kinds ?? usual;
   const kinds = all.filter((kind) => !store.kinds.includes(kind));
   const storeRounds = { ...store, kinds: all.filter((kind) => store.kinds.includes(kind)) };
-  const options = { ...wanted, nodes, kinds, ...(await planOptionsForAdapter(spec.adapter)) };
+  const data = isYamlAdapter(spec.adapter) && { data: yamlData };
+  const options = { ...wanted, nodes, kinds, ...data, ...(await planOptionsForAdapter(spec.adapter)) };
   return { options: { ...options, ...(storeRounds.kinds.length > 0 && { storeRounds }) }, leftOut };
 }
+
+/** A YAML adapter encodes all other unusual data as letters and digits, so the store would never see it. */
+const yamlData = ['case-keys', 'prefix-keys', 'long-keys'] as const;
 
 /** Selects the kinds of fault for which the usual templates assume too much about the store. */
 async function storeRoundsOf(spec: NodeSpec): Promise<StoreRounds> {
@@ -105,13 +109,13 @@ async function impossibleFaults(spec: NodeSpec): Promise<Omission[]> {
   return kinds.length === 0 ? [] : [{ kinds, reason: 'the adapter has no such operation', remedy }];
 }
 
-/** Returns the plan of the stage `cluster` for a node that implements the contract. */
+/** Returns the plan of the stage `cluster` for a rubric. Its workload has no unusual data, so that grades stay the same. */
 export function clusterPlan(shape: PlanShape, seed: number): Plan {
   const asked = { hasNemesisOption: false, hasTimeOption: false };
   return shapedPlan(
     shape,
     generatedKinds,
-    (kinds) => requestedPlan({ ...defaultRun, ...shape, seed, kinds }, asked).plan,
+    (kinds) => requestedPlan({ ...defaultRun, ...shape, seed, kinds, data: undefined }, asked).plan,
   );
 }
 

@@ -2,7 +2,7 @@ import { forkSeed, seededRandom } from '../random.ts';
 import { registers } from '../registers/registers.ts';
 import type { Workload } from '../workload.ts';
 import { KeyBudget } from './key-budget.ts';
-import { WriteOnceKeys } from './write-once-keys.ts';
+import { LastingKeys } from './lasting-keys.ts';
 
 /** The largest share of the plain writes that goes to new keys. */
 const newKeyShare = 0.5;
@@ -10,7 +10,7 @@ const newKeyShare = 0.5;
 const sampleShare = 0.2;
 
 /**
- * The contended registers, and keys that are written only once. The registers show errors of ordering, but are
+ * The contended registers, and keys that are written once or rarely. The registers show errors of ordering, but are
  * overwritten too soon to show the loss of older data.
  */
 export const mixed: Workload = {
@@ -18,7 +18,7 @@ export const mixed: Workload = {
   start(options) {
     const contended = registers.start(options);
     const random = seededRandom(forkSeed(options.seed, 'write-once'));
-    const keys = new WriteOnceKeys(random, options.valueBytesMax);
+    const keys = new LastingKeys(random, options);
     const budget = new KeyBudget(options);
     return {
       next(client) {
@@ -26,14 +26,15 @@ export const mixed: Workload = {
         if (request.f === 'read' && keys.count > 0 && random.chance(sampleShare)) return keys.sample();
         // Each register gets the empty value only once, so that write is kept.
         const isReplaceable = request.f === 'write' && request.value !== '';
-        return isReplaceable && keys.count < budget.keys && random.chance(newKeyShare)
-          ? keys.write()
-          : request;
+        if (!isReplaceable) return request;
+        return (
+          keys.change() ?? (keys.count < budget.keys && random.chance(newKeyShare) ? keys.write() : request)
+        );
       },
       completed(request, completion) {
         if (completion.type === 'ok') budget.countOperation();
         if (!keys.has(request.key)) contended.completed?.(request, completion);
-        else if (request.f === 'write') keys.written(request, completion);
+        else if (request.f !== 'read') keys.written(request, completion);
       },
       finalReads: () => keys.all,
     };

@@ -7,6 +7,7 @@ import { stallsIn } from '../stalled-nodes.ts';
 import { listed, nsPerMs, seconds } from '../format.ts';
 import { applyOrder } from './apply-order.ts';
 import { lowThroughput } from './low-throughput.ts';
+import { omittedData } from './omitted-data.ts';
 import { powerEstimate } from './power-estimate.ts';
 import { servingIntervals } from '../facts/majorities.ts';
 import { hasWritten } from '../../formats/history/operations.ts';
@@ -19,6 +20,7 @@ export function notesOn(facts: Facts): string[] {
     lowThroughput,
     slowRecovery,
     spuriousElections,
+    omittedData,
     powerEstimate,
   ]
     .map((note) => note(facts))

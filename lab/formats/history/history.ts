@@ -314,6 +314,12 @@ export const observerEventSchema = z.discriminatedUnion('f', [
     /** Set if the voter did not return the latest write, so that its misses may be stale reads. */
     isBehind: z.boolean().optional(),
   }),
+  /** The kinds of unusual data that were tried on a store with an adapter. The workload has only the accepted ones. */
+  aboutRun('workload-data', {
+    accepted: z.array(z.string()),
+    refused: z.array(z.string()),
+    valueBytesMax: z.int().min(0),
+  }),
   /** The result of a custom workload's own check. It is recorded, so that checking a stored run executes no code. */
   aboutRun('workload-check', {
     name: z.string(),

@@ -111,6 +111,20 @@ export type WorkloadName = (typeof workloadNames)[number];
 /** The workload of `test`, `verify` and `runWorkload`. A plan file that names none has `registers`. */
 export const defaultWorkload: WorkloadName = 'mixed';
 
+/** The proxy's process loads this file, and cannot import the workloads. The compiler compares the two lists. */
+const dataKinds = [
+  'empty-values',
+  'case-keys',
+  'prefix-keys',
+  'unicode-values',
+  'json-values',
+  'punctuated-keys',
+  'long-keys',
+  'punctuated-values',
+  'control-values',
+  'special-keys',
+] as const;
+
 const workloadSchema = z.strictObject({
   name: z.enum([...workloadNames, 'custom']),
   /** The module that exports a custom workload. There is none if a test passed the workload as an object. */
@@ -125,6 +139,10 @@ const workloadSchema = z.strictObject({
    * `idempotency` feature. Default true.
    */
   retries: z.boolean().optional(),
+  /** Whether the writes that a client would not retry carry no idempotency key. */
+  keylessWrites: z.boolean().optional(),
+  /** If set, `mixed` also writes these kinds of unusual data, and changes some old keys. */
+  data: z.array(z.enum(dataKinds)).readonly().optional(),
   /** Whether clients read a key instead of changing it. */
   readOnly: z.boolean().optional(),
   /** Random bytes that are written to an unchecked key before the faults begin, so that the log spans files. */

@@ -65,7 +65,7 @@ test('the last part searches with the plans of verify', async () => {
     { ...defaultRun, seed },
   );
   expect(clusterPlan(await searchOf('membership'), seed)).toEqual(
-    requestedPlan(options, { hasNemesisOption: false, hasTimeOption: false }).plan,
+    requestedPlan({ ...options, data: undefined }, { hasNemesisOption: false, hasTimeOption: false }).plan,
   );
 });
 

@@ -10,8 +10,8 @@ export interface RetryPolicy {
   /** Returns the node for the next attempt after a rejection or a lost response, or undefined to give up. */
   next(previous: NodeId, leader: string | null | undefined): NodeId | undefined;
   /**
-   * Sent with every attempt of a write, so that the write takes effect at most once. Undefined if the nodes
-   * do not support idempotency keys. The write is then attempted only once.
+   * Sent with every attempt of a write, so that the write takes effect at most once. Without a key, the
+   * write is attempted only once.
    */
   readonly idempotencyKey: string | undefined;
   /** The timeout of one attempt. */

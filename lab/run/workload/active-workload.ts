@@ -5,6 +5,7 @@ import {
   registers,
   toOperations,
   type ClientRole,
+  type DataKind,
   type RegisterEvent,
   type RegisterRequest,
   type Workload,
@@ -26,6 +27,8 @@ export class ActiveWorkload {
   /** The workload that the name `custom` stands for. */
   custom: Workload | undefined;
   valueBytesMax = contractValueBytesMax;
+  /** The unusual data that a store with an adapter has returned unchanged. */
+  acceptedData: readonly DataKind[] = [];
   readonly #context: RunContext;
   /** Kept only for a workload with a check of its own. */
   readonly #events: RegisterEvent[] = [];
@@ -36,13 +39,14 @@ export class ActiveWorkload {
     this.#context = context;
   }
 
-  start({ name, keys }: Plan['workload'], roles: readonly ClientRole[]): Pick<WorkloadRun, 'next'> {
+  start({ name, keys, data }: Plan['workload'], roles: readonly ClientRole[]): Pick<WorkloadRun, 'next'> {
     const { plan, cluster, recorder } = this.#context;
     const workload = { registers, mixed, custom: this.custom }[name];
     if (workload === undefined)
       throw usage(
         'A custom workload needs a real cluster and its module. Use test --plan with --workload FILE.',
       );
+    const hasAdapter = cluster.hasAdapter === true;
     const beganNs = recorder.timeNs();
     this.#name = workload.name;
     this.#run = workload.start({
@@ -51,7 +55,8 @@ export class ActiveWorkload {
       keys,
       voters: plan.voters.length,
       // Many stores do not distinguish an empty value from a missing key.
-      writesEmpty: cluster.hasAdapter !== true,
+      writesEmpty: !hasAdapter,
+      data: data && { kinds: hasAdapter ? this.acceptedData : [...new Set(data)], combines: !hasAdapter },
       valueBytesMax: this.valueBytesMax,
       elapsedMs: () => (recorder.timeNs() - beganNs) / 1e6,
     });

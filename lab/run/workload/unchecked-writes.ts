@@ -8,30 +8,10 @@ import { contractValueBytesMax } from './active-workload.ts';
 const retryEveryMs = 50;
 /** How often a node is asked for a value that has just been written. */
 const readsMax = 6;
-/** The lengths that are tried on a store with an adapter. The first is assumed to work. */
-const valueLengths = [8, 32, 200, 800, 3_000, 16_384] as const;
 const ballastClients = 4;
 /** The ballast is spread over at least this time, so that the workload's keys lie between its values. */
 const ballastMsMin = 4_000;
 const ballastMsMax = 60_000;
-
-/** Returns the longest value that a store returns unchanged. Its API or its adapter may have a limit, which is no bug. */
-export async function probeValueLength(context: RunContext, clients: Clients): Promise<number> {
-  const random = seededRandom(forkSeed(context.plan.seed, 'value-length'));
-  let accepted: number = valueLengths[0];
-  for (const length of valueLengths.slice(1)) {
-    const entry = { key: `raft-lab-${length}`, value: randomText(random, length) };
-    const hasTime = context.fairTime(context.plan.requestTimeoutMs, context.plan.recoverWithinMs);
-    const node = await writeUnchecked(context, clients, entry, () => hasTime() && !context.signal.aborted);
-    if (
-      node === undefined ||
-      !(await isVisible(context, clients, entry, node, () => !context.signal.aborted))
-    )
-      break;
-    accepted = length;
-  }
-  return accepted;
-}
 
 export async function writeBallast(context: RunContext, clients: Clients, bytes: number): Promise<void> {
   const random = seededRandom(forkSeed(context.plan.seed, 'ballast'));

@@ -1,4 +1,5 @@
 /** Finds the writes of clients in the traced log, by the value that each one wrote. */
+import { isUnusualValue } from '@raft-lab/workloads';
 import { valueToWrite, type Operation } from '../../../formats/history/operations.ts';
 import type { AppliedCommand, TracedCluster } from './traced-cluster.ts';
 
@@ -34,8 +35,8 @@ export function appliedWriteOf(operation: Operation, writes: AppliedWrites): App
 
 /**
  * Returns whether a value is a short single word, and so can be found in a traced command. Nodes do not print
- * empty or long values verbatim.
+ * empty or long values verbatim. A word such as `null` also occurs in other commands.
  */
 export function isPlain(value: string | null | undefined): value is string {
-  return typeof value === 'string' && /^[\w-]{3,40}$/.test(value);
+  return typeof value === 'string' && /^[\w-]{3,40}$/.test(value) && !isUnusualValue(value);
 }

@@ -20,6 +20,8 @@ export interface PlanOptions {
   readonly keys?: number;
   /** Default: `registers`. */
   readonly workload?: WorkloadName;
+  /** The unusual data of the workload. If set, some writes also carry no idempotency key. */
+  readonly data?: Plan['workload']['data'];
   /**
    * The nodes' heartbeat interval and election timeout. The default follows the Raft paper. The durations of
    * faults scale with the election timeout.
@@ -104,6 +106,7 @@ export function generatePlan(options: PlanOptions): Plan {
       rate: options.rate,
       concurrency: options.concurrency ?? clientsPerNode * nodes.length,
       keys: options.keys ?? keysByDefault,
+      ...(options.data && { keylessWrites: true, data: options.data }),
     },
     schedule,
     coverage: coverageNeeds(schedule, scheduled, options, requiredKinds),

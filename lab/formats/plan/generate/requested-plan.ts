@@ -2,6 +2,7 @@
  * Generates the plan for the options of `raft-lab test`, with warnings where it differs from what was
  * requested.
  */
+import { dataKinds } from '@raft-lab/workloads';
 import { usage } from '../../../support/lab-error.ts';
 import { durationMsMin } from './default-schedule.ts';
 import { votersMax } from './fault-template.ts';
@@ -33,6 +34,7 @@ export function requestedPlan(
   const hasRounds = !hasNemesisOption;
   const options = {
     workload: defaultWorkload,
+    data: dataKinds,
     hasRounds,
     ...wanted,
     durationMs: hasTimeOption ? wanted.durationMs : defaultDurationMs({ ...wanted, hasRounds }),

@@ -1,7 +1,9 @@
 import { randomText, type Random } from '../random.ts';
-import type { Completion, RegisterRequest } from '../workload.ts';
+import type { Completion, RegisterRequest, WorkloadOptions } from '../workload.ts';
+import { DataVariety } from './data-variety.ts';
+import { isUnusualValue } from './unusual-data.ts';
 
-type Write = Extract<RegisterRequest, { f: 'write' }>;
+type Write = Exclude<RegisterRequest, { f: 'read' }>;
 
 const shortBytes = [8, 32] as const;
 const longShare = 1 / 6;
@@ -14,21 +16,25 @@ const longestFrom = 100;
 /** The number of keys that count as recent. */
 const recentKeys = 30;
 
-/** The keys `w0`, `w1` and so on. Each gets one random value, and is then only read. */
-export class WriteOnceKeys {
+/** The keys `w0`, `w1` and so on. Each gets one random value, and is then only read, unless `DataVariety` varies that. */
+export class LastingKeys {
   readonly #random: Random;
   readonly #valueBytesMax: number;
   readonly #acknowledged: string[] = [];
   readonly #long: string[] = [];
+  readonly #variety: DataVariety | undefined;
+  /** The keys that a request has tried to change, with the latest last. */
+  readonly #changed: string[] = [];
   /** The latest writes without an acknowledgement. A refused one must never appear, and no other may come and go. */
   #unacknowledged: readonly string[] = [];
   #issued = 0;
   #longBytes = 0;
   #longestKey: string | undefined;
 
-  constructor(random: Random, valueBytesMax: number) {
+  constructor(random: Random, { valueBytesMax, data }: WorkloadOptions) {
     this.#random = random;
     this.#valueBytesMax = valueBytesMax;
+    this.#variety = data && new DataVariety(random, data);
   }
 
   /** The number of acknowledged writes. */
@@ -41,32 +47,53 @@ export class WriteOnceKeys {
   }
 
   has(key: string): boolean {
-    return /^w\d+$/.test(key);
+    return /^w\d+$/.test(key) || this.#variety?.hasNamed(key) === true;
   }
 
-  write(): Write {
+  write(): RegisterRequest {
     const key = `w${this.#issued}`;
     this.#issued += 1;
     const length = Math.min(this.#valueBytesMax, this.#lengthOf(key));
-    return { f: 'write', key, value: randomText(this.#random, length) };
+    const write = { f: 'write', key, value: randomText(this.#random, length) } as const;
+    return this.#variety === undefined || length > shortBytes[1] ? write : this.#variety.vary(write);
   }
 
-  written({ key, value }: Write, { type }: Completion): void {
-    const isLong = value.length > shortBytes[1];
+  change(): RegisterRequest | undefined {
+    const request = this.#variety?.change();
+    if (request !== undefined) this.#changed.push(request.key);
+    return request;
+  }
+
+  written(request: Write, completion: Completion): void {
+    const [{ key }, { type }] = [request, completion];
+    const value = request.f === 'cas' ? request.to : request.value;
+    if (this.#changed.includes(key)) {
+      if (completion.type === 'ok' && completion.value !== null)
+        this.#variety?.changed({ key, value: completion.value });
+      return;
+    }
+    const isLong = value.length > shortBytes[1] && !isUnusualValue(value);
     if (isLong && type !== 'fail') this.#longBytes += value.length;
     if (type === 'ok') {
       this.#acknowledged.push(key);
       if (isLong) this.#long.push(key);
+      else this.#variety?.created({ key, value });
     } else {
       this.#unacknowledged = [...this.#unacknowledged, key].slice(-recentKeys);
       if (key === this.#longestKey) this.#longestKey = undefined;
     }
   }
 
-  /** Prefers the keys that are most at risk: those with long values, and those at either end of the log. */
+  /** Prefers the keys that are most at risk: those with long or changed values, and those at either end of the log. */
   sample(): RegisterRequest {
     const all = this.#acknowledged;
-    const atRisk = [this.#long, all.slice(0, recentKeys), all.slice(-recentKeys), this.#unacknowledged];
+    const atRisk = [
+      this.#long,
+      all.slice(0, recentKeys),
+      all.slice(-recentKeys),
+      this.#unacknowledged,
+      this.#changed.slice(-recentKeys),
+    ];
     const pool = this.#random.chance(0.5)
       ? all
       : this.#random.pick(atRisk.filter(({ length }) => length > 0));

@@ -1,0 +1,85 @@
+/** Learns which data a healthy store returns unchanged. Its API or its adapter may have a limit, which is no bug. */
+import {
+  dataKinds,
+  forkSeed,
+  randomText,
+  seededRandom,
+  unusualKeys,
+  unusualValues,
+  type DataKind,
+} from '@raft-lab/workloads';
+import type { Plan } from '../../formats/plan/plan.ts';
+import type { Clients } from '../clients.ts';
+import type { RunContext } from '../run-context.ts';
+import { isVisible, writeUnchecked, type Entry } from './unchecked-writes.ts';
+
+/** The first length is assumed to work. */
+const valueLengths = [8, 32, 200, 800, 3_000, 16_384] as const;
+/** No further kind of data is tried after this time. */
+const kindsWithinMs = 1_500;
+const requestTimeoutMs = 500;
+
+/** Limits the workload to what the store accepts. */
+export async function probeData(
+  context: RunContext,
+  clients: Clients,
+  { name, data }: Plan['workload'],
+): Promise<void> {
+  const { clock, recorder, signal } = context;
+  const valueBytesMax = await probeValueLength(context, clients);
+  clients.workload.valueBytesMax = valueBytesMax;
+  if (name !== 'mixed' || data === undefined) return;
+  const untilNs = clock.nowNs() + kindsWithinMs * 1e6;
+  const accepted: DataKind[] = [];
+  const refused: DataKind[] = [];
+  for (const kind of dataKinds.filter((each) => data.includes(each))) {
+    const entries = samplesOf(kind);
+    if (entries.length === 0 || clock.nowNs() >= untilNs || signal.aborted) continue;
+    ((await returnsAll(context, clients, entries)) ? accepted : refused).push(kind);
+  }
+  clients.workload.acceptedData = accepted;
+  recorder.observe({ f: 'workload-data', value: { accepted, refused, valueBytesMax } });
+}
+
+function samplesOf(kind: DataKind): Entry[] {
+  const stem = `raft-lab-d${dataKinds.indexOf(kind)}`;
+  return [
+    ...unusualKeys(kind, stem).map((key, at) => ({ key, value: `sample0${at}` })),
+    ...unusualValues(kind).map((value, at) => ({ key: `${stem}v${at}`, value })),
+  ];
+}
+
+/** All writes precede all reads, so that two keys which the store takes for one are noticed. */
+async function returnsAll(
+  { observer }: RunContext,
+  clients: Clients,
+  entries: readonly Entry[],
+): Promise<boolean> {
+  const { leader } = observer;
+  if (leader === null) return false;
+  const writes = await Promise.all(
+    entries.map((entry) => clients.sendUnrecorded({ f: 'write', ...entry }, leader, requestTimeoutMs)),
+  );
+  if (writes.some(({ type }) => type !== 'ok')) return false;
+  const reads = await Promise.all(
+    entries.map(({ key }) => clients.sendUnrecorded({ f: 'read', key }, leader, requestTimeoutMs)),
+  );
+  return reads.every((read, at) => read.type === 'ok' && read.answer.value === entries[at]?.value);
+}
+
+async function probeValueLength(context: RunContext, clients: Clients): Promise<number> {
+  const random = seededRandom(forkSeed(context.plan.seed, 'value-length'));
+  let accepted: number = valueLengths[0];
+  for (const length of valueLengths.slice(1)) {
+    const entry = { key: `raft-lab-${length}`, value: randomText(random, length) };
+    const hasTime = context.fairTime(context.plan.requestTimeoutMs, context.plan.recoverWithinMs);
+    const node = await writeUnchecked(context, clients, entry, () => hasTime() && !context.signal.aborted);
+    if (
+      node === undefined ||
+      !(await isVisible(context, clients, entry, node, () => !context.signal.aborted))
+    )
+      break;
+    accepted = length;
+  }
+  return accepted;
+}
