@@ -1,4 +1,5 @@
 /** Turns a scenario file into a plan, and a plan's scenario into a file. */
+import { dataKinds } from '@raft-lab/workloads';
 import { defaultWorkload, nodesMax, numberedNodes, type Plan } from '../plan.ts';
 import type { PlannedScenario } from './actions.ts';
 import { compileScenario } from './compile.ts';
@@ -33,6 +34,8 @@ export function scenarioPlan(text: string, file: string, base: Plan): Plan {
     workload: {
       ...base.workload,
       name: defaultWorkload,
+      keylessWrites: true,
+      data: dataKinds,
       rate,
       concurrency: 2 * size + Math.min(8 * nodes, Math.ceil(rate / 10)),
     },
