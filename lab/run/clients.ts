@@ -29,6 +29,8 @@ const noNodeMs = 50;
  * would flood the history with writes of unknown outcome.
  */
 const afterLossMs = 200;
+/** The pause after a failure in a store's outage. At the full rate, the lab's own load would postpone the verdict. */
+const inOutageMs = 1_000;
 /**
  * The fraction of operations that are allowed to retry. The remaining operations model clients that give up
  * after one attempt.
@@ -77,6 +79,7 @@ export class Clients implements ClientControl {
   #settings: Plan['workload'];
   #processes = 0;
   #isWorking = false;
+  #servedNs = Infinity;
   #hasCompareAndSet = true;
 
   constructor(context: RunContext) {
@@ -237,10 +240,17 @@ export class Clients implements ClientControl {
       hasFailed = performed.outcome.type !== 'ok';
       if (route.kind === 'leader' && route.isLoyal)
         lastNode = staysWith(performed.outcome.type, random) ? performed.node : undefined;
+      if (!hasFailed) this.#servedNs = clock.nowNs();
+      else if (this.#isStoreDown) dueNs = Math.max(dueNs, clock.nowNs() + inOutageMs * 1e6);
       if (performed.outcome.type !== 'info') continue;
       process = this.#newProcess();
       dueNs = Math.max(dueNs, clock.nowNs() + afterLossMs * 1e6);
     }
+  }
+
+  get #isStoreDown(): boolean {
+    const { cluster, clock, plan } = this.#context;
+    return cluster.hasAdapter === true && clock.nowNs() - this.#servedNs > plan.recoverWithinMs * 1e6;
   }
 
   get #isStoreSlow(): boolean {

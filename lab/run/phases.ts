@@ -270,11 +270,12 @@ async function stopWhenStuck(
   let servedNs = clock.nowNs();
   // Calling `isStuck` blocks the lab's event loop, which distorts the recorded timings. The wait before the
   // next call therefore doubles each time.
-  let silentMs = silentMsMin;
+  const firstMs = context.cluster.hasAdapter === true ? silentMsMin + context.recoveryLimitMs : silentMsMin;
+  let silentMs = firstMs;
   recorder.onEvent((event) => {
     if (!isClientEvent(event) || event.type !== 'ok') return;
     servedNs = clock.nowNs();
-    silentMs = silentMsMin;
+    silentMs = firstMs;
   });
   const signal = AbortSignal.any([context.signal, workloadStop]);
   while (!signal.aborted) {

@@ -220,3 +220,9 @@ export async function confirm<Result>(
     if (confirmation.isInconclusive) confirmation = await run(limitFactor);
   return confirmation;
 }
+
+/**
+ * Few shared machines go for a minute without a stall. So a stall does not restart a limit of this length, but gives
+ * the nodes time to recover from it.
+ */
+export const longLimit = { msMin: 60_000, afterStallMs: 5_000 };

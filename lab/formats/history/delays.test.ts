@@ -38,3 +38,15 @@ test.each([
     expect(exceededLimit(saturated, span(0, ms), limitMs)).toBe(isLate);
   },
 );
+
+test.each([
+  [20_000, 70_000, false],
+  [20_000, 90_000, true],
+  [5_000, 300_000, false],
+])('with a stall every %d ms, %d ms exceed a minute: %s', (everyMs, ms, isLate) => {
+  const lags = Array.from({ length: 60 }, (_, at) => ({
+    index: 0,
+    ...span(at * everyMs, at * everyMs + 200),
+  }));
+  expect(exceededLimit({ lags, processorWaits: [] }, span(0, ms), 60_000)).toBe(isLate);
+});

@@ -8,6 +8,7 @@ import {
   isExtremeLoad,
   isFlood,
   isSpinning,
+  longLimit,
   spinningLimitMs,
   wasOverloaded,
   type Load,
@@ -134,11 +135,17 @@ export function exceededLimit(delays: Delays, span: Span, limitMs: number): bool
     .toSorted((a, b) => a.fromNs - b.fromNs);
   let endNs = span.fromNs;
   const starts = [endNs, ...stalls.map(({ toNs }) => (endNs = Math.max(endNs, toNs)))];
-  return starts.some((fromNs, i) => {
+  const stretches = starts.map((fromNs, i) => {
     const toNs = stalls[i]?.fromNs ?? span.toNs;
     const { cpuWaitMs } = loadDuring({ lags: [], processorWaits }, { fromNs, toNs });
-    return toNs - fromNs >= extendedLimitMs(limitMs, cpuWaitMs) * 1e6;
+    return { ns: toNs - fromNs, cpuWaitMs };
   });
+  if (stretches.some(({ ns, cpuWaitMs }) => ns >= extendedLimitMs(limitMs, cpuWaitMs) * 1e6)) return true;
+  const freeMs = stretches.reduce(
+    (sum, { ns, cpuWaitMs }) => sum + Math.max(0, ns / 1e6 - cpuWaitMs - longLimit.afterStallMs),
+    0,
+  );
+  return limitMs >= longLimit.msMin && freeMs >= limitMs;
 }
 
 /** Returns the number of stalls and CPU waits that were recorded during the span. */

@@ -10,6 +10,8 @@ import type { Configurations } from './configurations.ts';
 
 export class UnsentConfigurations {
   readonly #requests: { readonly from: VoterConfig; readonly to: VoterConfig }[] = [];
+  /** What is known to follow each configuration. Every acknowledgement needs that for all of them. */
+  #successors = new WeakMap<VoterConfig, readonly VoterConfig[]>();
   readonly #configurations: Configurations;
   readonly #commits: Commits;
 
@@ -24,17 +26,25 @@ export class UnsentConfigurations {
     const request = { from: { voters: from, outgoing: [] }, to: { voters: to, outgoing: [] } };
     if (!this.after([request.from]).some((known) => hasSameVoters(known, request.to)))
       this.#requests.push(request);
+    this.#successors = new WeakMap();
   }
 
   /** Returns what may follow one of `configs`: a requested change, or the end of a committed joint configuration. */
   after(configs: readonly VoterConfig[]): readonly VoterConfig[] {
-    return configs.flatMap((previous) => {
-      if (previous.outgoing.length === 0)
-        return this.#requests.filter(({ from }) => hasSameVoters(from, previous)).map(({ to }) => to);
-      const mayBeCommitted = this.#configurations.sent.some(
+    return configs.flatMap((previous) => this.#successors.get(previous) ?? this.#findSuccessors(previous));
+  }
+
+  #findSuccessors(previous: VoterConfig): readonly VoterConfig[] {
+    const isJoint = previous.outgoing.length > 0;
+    const mayBeCommitted = (): boolean =>
+      this.#configurations.sent.some(
         ({ config }) => config.index <= this.#commits.highestIndex && hasSameVoters(config, previous),
       );
-      return mayBeCommitted ? [{ voters: previous.voters, outgoing: [] }] : [];
-    });
+    if (isJoint && !mayBeCommitted()) return [];
+    const found = isJoint
+      ? [{ voters: previous.voters, outgoing: [] }]
+      : this.#requests.filter(({ from }) => hasSameVoters(from, previous)).map(({ to }) => to);
+    this.#successors.set(previous, found);
+    return found;
   }
 }
