@@ -51,13 +51,13 @@ test('nothing is left after the lab is killed while a node joins', async () => {
   });
 });
 
-test('etcd passes four membership changes and a snapshot install', () =>
+test('etcd passes membership changes and a snapshot install', () =>
   retryTest(3, async () => {
     const cwd = await folder();
     const output = await raftLab(command, cwd);
     retryIf(output.exitCode === inconclusiveExitCode, `inconclusive\n${output.stdout}`);
     expect(output.exitCode === 0 || output).toBe(true);
     const { survived } = JSON.parse(await latest(cwd, 'results.json')) as Results;
-    expect(survived.membershipChanges).toBe(4);
+    expect(survived.membershipChanges).toBeGreaterThanOrEqual(6);
     expect(survived.snapshotInstalls).toBeGreaterThan(0);
   }));

@@ -19,3 +19,4 @@ members:
     }
   remove: { request: PUT /v1/agent/leave, to: member }
 snapshotInstallLine: Installed remote snapshot
+files: { node-id: '00000000-0000-0000-0000-00000000{n+1000}' }

@@ -1,6 +1,11 @@
 disable_update_check = true
 retry_interval = "1s"
 
+# One datacenter needs no WAN gossip, which a leaving server would wait for.
+ports {
+  serf_wan = -1
+}
+
 # The Raft timeouts that Consul recommends for production.
 performance {
   raft_multiplier = 1

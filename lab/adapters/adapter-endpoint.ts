@@ -2,7 +2,7 @@
  * Implements the HTTP API of `docs/contract.md` for a node that has a different API. Each request is
  * translated into calls to the node's adapter.
  */
-import type { Feature } from '../formats/history/features.ts';
+import type { Feature } from '../formats/plan/features.ts';
 import type { Membership, PartialStatus, NodeId } from '../formats/history/history.ts';
 import { messageOf } from '../support/lab-error.ts';
 import { parseJson } from '../support/parse-json.ts';

@@ -1,6 +1,6 @@
 /** Tests that a check never passes without evidence. This applies to every property and every sub-check. */
 import { describe, expect, test } from '@jest/globals';
-import { features } from '../formats/history/features.ts';
+import { features } from '../formats/plan/features.ts';
 import { RunBuilder } from './testdata/run-builder.ts';
 import { judge, propertyNames, type Judgement } from './verdict.ts';
 

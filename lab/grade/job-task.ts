@@ -1,7 +1,7 @@
 /** Turns a job into a task, which has everything that a worker on another machine needs. */
 import { join } from 'node:path';
 import { nodesElectLeader, nodesStart } from '../conformance/api/checks/start.ts';
-import { features } from '../formats/history/features.ts';
+import { features } from '../formats/plan/features.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import type { Skeleton } from '../raftgo/go-test/skeleton.ts';
 import { runReproducer } from '../stages/cluster-stage.ts';

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { EndpointError } from '../adapters/endpoint.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import type { Feature } from '../formats/history/features.ts';
+import type { Feature } from '../formats/plan/features.ts';
 import {
   partialStatusSchema,
   statusSchema,

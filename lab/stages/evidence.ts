@@ -3,7 +3,7 @@ import type { CheckFinding } from '../conformance/api/finding.ts';
 import type { SuiteOutcome } from '../conformance/report/suite-failure.ts';
 import type { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
 import type { TestResult } from '../conformance/runner/test-result.ts';
-import type { Feature } from '../formats/history/features.ts';
+import type { Feature } from '../formats/plan/features.ts';
 import type { NodeOutput } from '../results/report/node-output.ts';
 import type { Skip } from '../support/check-outcome.ts';
 import type { LabError } from '../support/lab-error.ts';

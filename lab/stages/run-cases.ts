@@ -4,7 +4,7 @@ import type { TestCase } from '../conformance/harness/test-case.ts';
 import { NodeNotTestable, NoPeerProtocol } from '../conformance/runner/node-not-testable.ts';
 import { endsSuite } from '../conformance/runner/run-suite.ts';
 import { isUnmetCase, type TestResult } from '../conformance/runner/test-result.ts';
-import type { Feature } from '../formats/history/features.ts';
+import type { Feature } from '../formats/plan/features.ts';
 import { LabError } from '../support/lab-error.ts';
 import type { CaseRun } from './evidence.ts';
 import type { Purpose } from './selection/selection.ts';

@@ -58,11 +58,7 @@ test.each([
 
 test.each([
   ['', false, ['installed-snapshot']],
-  [
-    'members: { remove: PUT / }',
-    true,
-    ['installed-snapshot', 'joined', 'even-voters', 'leaving', 'missed-change'],
-  ],
+  ['members: { remove: PUT / }', true, ['installed-snapshot', 'joined', 'even-voters', 'leaving']],
   ['members: { remove: PUT / }\nnodes: 3', false, ['installed-snapshot', 'joined', 'even-voters', 'leaving']],
 ])('the default plan for %j has spares: %s, and the states %j', async (yaml, hasSpares, states) => {
   const spec = await findNode({ adapter: storeFile('command: kv', yaml) });
@@ -72,7 +68,7 @@ test.each([
   expect(contradictions(plan)).toEqual([]);
   expect(plan.nodes.length > 3).toBe(hasSpares);
   expect(plan.scenarios?.map(({ name }) => name.split('/')[0])).toEqual(expect.arrayContaining(states));
-  expect(plan.omittedScenarios?.some(({ name }) => name.startsWith('missed-change'))).toBe(!hasSpares);
+  expect(plan.omittedScenarios?.some(({ name }) => name.startsWith('joined'))).toBe(yaml === '');
 });
 
 test('a cluster of a fixed size rejects another', async () => {

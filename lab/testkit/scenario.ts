@@ -1,4 +1,4 @@
-import type { Feature } from '../formats/history/features.ts';
+import type { Feature } from '../formats/plan/features.ts';
 import type { TestCluster } from './test-cluster.ts';
 
 export { PreconditionError } from '../run/precondition-error.ts';

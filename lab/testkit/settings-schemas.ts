@@ -1,6 +1,6 @@
 /** The schemas of the settings that the testkit's functions take. */
 import * as z from 'zod';
-import { features } from '../formats/history/features.ts';
+import { features } from '../formats/plan/features.ts';
 import { durationMsMax, planSchema } from '../formats/plan/plan.ts';
 import { isScenarioFile } from '../formats/plan/scenario/scenario-file.ts';
 import { intendedName } from '../support/similar-names.ts';

@@ -260,7 +260,9 @@ export class TestCluster implements AsyncDisposable {
     const nodes = await this.#run.act((driver) => Promise.resolve(driver.nodesOf(fault.target)));
     if (nodes.length < 2) return this.#inject(fault);
     const each = await Promise.all(nodes.map((target) => this.#inject({ ...fault, target })));
-    const lift = async (): Promise<void> => void (await Promise.all(each.map((one) => one.lift())));
+    const lift = async (): Promise<void> => {
+      await Promise.all(each.map((one) => one.lift()));
+    };
     return { id: each[0]?.id ?? '', fault, nodes, lift: guard('lift', lift, noArguments) };
   }
 

@@ -3,7 +3,7 @@ import { join, parse } from 'node:path';
 import { propertyNames } from '../check/verdict.ts';
 import { catalogue } from '../conformance/api/catalogue.ts';
 import { allCases } from '../conformance/cases/all-cases.ts';
-import { features } from '../formats/history/features.ts';
+import { features } from '../formats/plan/features.ts';
 import { planShapeSchema } from '../formats/plan/generate/plan-shape.ts';
 import { documentMebibytesMax, FileError, LocatedDocument } from '../formats/plan/located-document.ts';
 import { judgedPlan, propertySchema, readSelectedPlan } from '../stages/selection/selected-plan.ts';

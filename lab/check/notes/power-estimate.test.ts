@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { features } from '../../formats/history/features.ts';
+import { features } from '../../formats/plan/features.ts';
 import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
 import { requestedPlan } from '../../formats/plan/generate/requested-plan.ts';
 import { faultKinds, generatedKinds, planSchema } from '../../formats/plan/plan.ts';

@@ -1,6 +1,6 @@
 /** Warns if a run with the default plan tested less than that plan intends. */
 import { isDeepStrictEqual } from 'node:util';
-import { features, type Feature } from '../../formats/history/features.ts';
+import { features, type Feature } from '../../formats/plan/features.ts';
 import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
 import { generatedKinds, type Plan } from '../../formats/plan/plan.ts';
 import type { Facts } from '../facts/facts.ts';

@@ -2,7 +2,7 @@
  * All checks, in the order in which they run. Later checks rely on the behaviour that earlier ones verify,
  * and the checks that kill nodes come near the end.
  */
-import type { Feature } from '../../formats/history/features.ts';
+import type { Feature } from '../../formats/plan/features.ts';
 import type { Check } from './check.ts';
 import { rpcCheck } from './checks/rpc.ts';
 import { adminChecks, newVotersCatchUp } from './checks/admin.ts';

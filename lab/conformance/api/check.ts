@@ -1,4 +1,4 @@
-import type { Feature } from '../../formats/history/features.ts';
+import type { Feature } from '../../formats/plan/features.ts';
 import type { ApiRequest } from './requests.ts';
 import type { ExaminedNodes } from './examined-nodes.ts';
 import type { Exchange } from './exchange.ts';

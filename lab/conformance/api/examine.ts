@@ -4,7 +4,7 @@
  * checks.
  */
 import type { Cluster, ClusterOptions } from '../../cluster/cluster.ts';
-import type { Feature } from '../../formats/history/features.ts';
+import type { Feature } from '../../formats/plan/features.ts';
 import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import type { NodeOutput } from '../../results/report/node-output.ts';

@@ -8,7 +8,7 @@ import {
   type EndpointRequest,
 } from '../../adapters/endpoint.ts';
 import { Transcript, type RawExchange } from '../../adapters/transcript.ts';
-import { features, type Feature } from '../../formats/history/features.ts';
+import { features, type Feature } from '../../formats/plan/features.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { excerpt } from '../../support/excerpt.ts';
 import { parseJson } from '../../support/parse-json.ts';

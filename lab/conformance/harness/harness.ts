@@ -8,7 +8,7 @@ import type { RaftRuleName } from '../../check/rules/rules.ts';
 import { NodeStartError, type Cluster, type NodeExit } from '../../cluster/cluster.ts';
 import { unsupportedDesignIn } from '../../cluster/unsupported-design.ts';
 import { parseExitOutput } from '../../formats/history/exit-output.ts';
-import type { Feature } from '../../formats/history/features.ts';
+import type { Feature } from '../../formats/plan/features.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Outcome } from '../../run/client/outcome.ts';
 import { attemptLog } from './attempt-log.ts';

@@ -1,5 +1,5 @@
 /** What the harness learns about a node by probing it (`learn.ts`). */
-import type { Feature } from '../../formats/history/features.ts';
+import type { Feature } from '../../formats/plan/features.ts';
 import type { Commands } from './commands.ts';
 
 /** Everything that the harness knows about an implementation before a test case starts. */

@@ -1,7 +1,7 @@
 /** A test case is a function of a `Harness`, plus the metadata that the runner and the reports need. */
 import type { Impact } from '../../check/rules/impacts.ts';
 import type { RaftRuleName } from '../../check/rules/rules.ts';
-import type { Feature } from '../../formats/history/features.ts';
+import type { Feature } from '../../formats/plan/features.ts';
 import type { CrashPlan } from './crash-plan.ts';
 import type { Harness } from './harness.ts';
 import type { CheckName } from './outcome.ts';

@@ -1,5 +1,5 @@
 import { NodeStartError } from '../../cluster/cluster.ts';
-import type { Feature } from '../../formats/history/features.ts';
+import type { Feature } from '../../formats/plan/features.ts';
 import { LabError } from '../../support/lab-error.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
 

@@ -7,7 +7,7 @@ import { ViolationError } from '../../check/invariants/violation.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { isUnmapped } from '../../adapters/protocols/peer-protocol.ts';
 import { UnsupportedDesign } from '../../cluster/unsupported-design.ts';
-import type { Feature } from '../../formats/history/features.ts';
+import type { Feature } from '../../formats/plan/features.ts';
 import { statusSchema } from '../../formats/history/history.ts';
 import { messageOf } from '../../support/lab-error.ts';
 import { confirm, loadCouldExplain, type Attempt } from '../../support/overload.ts';

@@ -4,7 +4,7 @@
  * steps.
  */
 import * as z from 'zod';
-import type { Feature } from '../../formats/history/features.ts';
+import type { Feature } from '../../formats/plan/features.ts';
 import type { CrashPoint } from '../harness/crash-plan.ts';
 
 /** The node under test is n1. All other nodes are fake peers. */

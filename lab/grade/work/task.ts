@@ -1,7 +1,7 @@
 /** Grading tasks and their responses. They are plain data, so they can be sent to another machine. */
 import { join } from 'node:path';
 import type { ClusterKind } from '../../cluster/cluster.ts';
-import type { Feature } from '../../formats/history/features.ts';
+import type { Feature } from '../../formats/plan/features.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { Skeleton } from '../../raftgo/go-test/skeleton.ts';
 import type { PartSearch } from '../rubric/rubric.ts';

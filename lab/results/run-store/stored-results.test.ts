@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { powerEstimate } from '../../check/notes/power-estimate.ts';
 import { judge } from '../../check/verdict.ts';
-import { features } from '../../formats/history/features.ts';
+import { features } from '../../formats/plan/features.ts';
 import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
 import { faultKinds } from '../../formats/plan/plan.ts';
 import { renderResults } from '../report/results.ts';

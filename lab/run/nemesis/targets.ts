@@ -1,5 +1,5 @@
 import type { Random } from '@raft-lab/workloads';
-import type { Feature } from '../../formats/history/features.ts';
+import type { Feature } from '../../formats/plan/features.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { stepNamed, type Fault, type Target } from '../../formats/plan/plan.ts';
 import { noLeader, noSpare, skipped, type Resolution, type Skip, type View } from './nemesis.ts';

@@ -52,7 +52,7 @@ export class RoundFaults {
     return this.all.some(({ step, state }) => state !== 'over' && impairsNodes(step.fault));
   }
 
-  /** Resolves when the fault is in force. A request is only sent, because it may need a later action to succeed. */
+  /** Resolves when the fault is active. A request is only sent, because it may need a later action to succeed. */
   async begin(planned: Step, { fault, trigger }: AimedFault): Promise<Miss | undefined> {
     const { ending, forMsMax = durationMsMax } = faultTraits[fault.kind];
     const step = { ...planned, fault, forMs: ending === 'instant' ? 1 : forMsMax };

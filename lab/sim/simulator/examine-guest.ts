@@ -3,7 +3,7 @@ import type { Check } from '../../conformance/api/check.ts';
 import { examine, examinedCluster, examinedFeatures } from '../../conformance/api/examine.ts';
 import type { CheckFinding } from '../../conformance/api/finding.ts';
 import { courseworkLeaderMs, defaultLimits } from '../../conformance/api/limits.ts';
-import type { Feature } from '../../formats/history/features.ts';
+import type { Feature } from '../../formats/plan/features.ts';
 import type { NodeLogs } from '../../formats/history/free-form-lines.ts';
 import type { GuestProgram } from '../guest/guest.ts';
 import { realConditions } from '../world/conditions.ts';

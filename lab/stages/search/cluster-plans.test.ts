@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { nodeSpec } from '../../cluster/node-spec.ts';
-import { features } from '../../formats/history/features.ts';
+import { features } from '../../formats/plan/features.ts';
 import { searchPlan } from '../../formats/plan/generate/plan-shape.ts';
 import { clusterPlans } from './cluster-plans.ts';
 

@@ -1,7 +1,7 @@
 /** Runs a selection: its API checks, test cases, search and plans, in this order, up to the first that do not pass. */
 import { nodesStart } from '../../conformance/api/checks/start.ts';
 import { withoutFeatures } from '../../conformance/harness/outcome.ts';
-import type { Feature } from '../../formats/history/features.ts';
+import type { Feature } from '../../formats/plan/features.ts';
 import { apiStage } from '../api-stage.ts';
 import { concludeCases, conformanceStage, type ConformanceOptions } from '../conformance-stage.ts';
 import type { ApiEvidence, CaseRun, ConformanceEvidence } from '../evidence.ts';

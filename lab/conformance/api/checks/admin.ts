@@ -3,7 +3,7 @@
  */
 import { write, type ApiRequest } from '../requests.ts';
 import { inSection, type Check } from '../check.ts';
-import type { Feature } from '../../../formats/history/features.ts';
+import type { Feature } from '../../../formats/plan/features.ts';
 import { responseOf, jsonObjectOf, type Exchange } from '../exchange.ts';
 import { hasStatus, expectObject, problemTypeOf, refused } from '../expectations.ts';
 import { Mismatch, SkipError } from '../mismatch.ts';

@@ -2,7 +2,7 @@
 import * as z from 'zod';
 import { inSection, type Check, type Evidence } from '../check.ts';
 import type { Comparisons } from '../records.ts';
-import { features } from '../../../formats/history/features.ts';
+import { features } from '../../../formats/plan/features.ts';
 import { statusSchema } from '../../../formats/history/history.ts';
 import { describeOutcome, isFromAdapter, jsonObjectOf, type Exchange } from '../exchange.ts';
 import { expectObject, worded } from '../expectations.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { features } from '../../history/features.ts';
+import { features } from '../features.ts';
 import { generatedKinds, planSchema } from '../plan.ts';
 import { contradictions } from '../read-plan.ts';
 import { generateTriggeredPlan, type TriggeredPlanOptions } from './triggered-plan.ts';

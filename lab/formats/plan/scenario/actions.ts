@@ -1,10 +1,10 @@
 /** A compiled scenario (docs/scenarios.md), as a plan stores it. Its faults are the steps of one round. */
 import * as z from 'zod';
-import { features } from '../../history/features.ts';
+import { features } from '../features.ts';
 import { eventNames } from '../event-names.ts';
 import { positiveMs } from '../fault.ts';
 
-/** The words for nodes that every scenario knows. They are resolved anew on each line. */
+/** The words for nodes that every scenario knows. They are resolved again on each line. */
 export const roleNames = ['leader', 'followers', 'all'] as const;
 
 /** What `let` can name. */

@@ -1,5 +1,5 @@
 /** Compiles the text of a scenario (docs/scenarios.md) into the steps of a round, and the actions around them. */
-import type { Feature } from '../../history/features.ts';
+import type { Feature } from '../features.ts';
 import { whyUnfit } from '../fits-cluster.ts';
 import { FileError, type Problem } from '../located-document.ts';
 import {

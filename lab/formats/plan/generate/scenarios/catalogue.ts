@@ -55,6 +55,13 @@ export function coreScenarios(nodes: number, abilities: Abilities): Alternatives
   ].map((each) => [each].flat());
 }
 
+/** These take a store long, or show little without its messages and sessions. It gets them if the core leaves time. */
+export const optionalForStores: readonly string[] = [
+  'missed-change/disconnect',
+  elections.concurrentCandidates.name,
+  clients.lateRequests.name,
+];
+
 /** Ends a run. The property `available` needs one majority to last for longer than the limit for recovery. */
 export function longOutage(recoverWithinMs: number): ScenarioSource {
   return scenarioSource(

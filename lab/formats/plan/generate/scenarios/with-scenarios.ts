@@ -1,16 +1,22 @@
 /** Puts the built-in scenarios into a plan. */
 import { forkSeed, seededRandom } from '@raft-lab/workloads';
 import { durationMsMax, faultTraits, numberedNodes, type FaultKind, type Plan } from '../../plan.ts';
-import { coreScenarios, furtherScenarios, longOutage, shuffledPairs } from './catalogue.ts';
+import {
+  coreScenarios,
+  furtherScenarios,
+  longOutage,
+  optionalForStores,
+  shuffledPairs,
+} from './catalogue.ts';
 import { Chooser, type ScenarioLimits } from './chooser.ts';
 
 /** A shorter plan has only random faults, and needs its time to have every kind. */
 export const durationMsMin = 45_000;
 
-/** Five consecutive seeds have all the further scenarios. */
+/** If there is time, five consecutive seeds have all the further scenarios. */
 const furtherPerRun = Math.ceil(furtherScenarios.length / 5);
 /** The seed chooses at least this many generated scenarios, even if the core has used up the time. */
-const pairsMin = 2;
+const pairsMin = 1;
 /** Keeps the plan of a whole day within the size limit of a file. */
 const scenariosMax = 5_000;
 
@@ -21,18 +27,23 @@ const scenarioKinds: readonly FaultKind[] = ['partition', 'latency', 'bandwidth'
 export function withDefaultScenarios(plan: Plan, limits: ScenarioLimits): Plan {
   const { nodes, abilities } = limits;
   const chooser = new Chooser(limits);
-  const omittedScenarios = coreScenarios(nodes, abilities).flatMap((alternatives) => {
+  const { core = [], optional = [] } = Object.groupBy(coreScenarios(nodes, abilities), ([first]) =>
+    !abilities.contract && optionalForStores.includes(first?.name ?? '') ? 'optional' : 'core',
+  );
+  const omittedScenarios = core.flatMap((alternatives) => {
     const reason = chooser.take(alternatives, true);
     return reason === undefined ? [] : { name: alternatives[0]?.name ?? '', reason };
   });
   const random = seededRandom(forkSeed(plan.seed, 'scenarios'));
   const hasTime = (): boolean =>
     chooser.lengthMs + plan.recoverWithinMs < plan.durationMs && chooser.chosen.length < scenariosMax;
+  for (const alternatives of optional) if (hasTime()) chooser.take(alternatives);
   const further = furtherScenarios.filter((source) => chooser.canRun(source));
   let pairs = 0;
   for (let turn = 0; turn === 0 || hasTime(); turn += 1) {
     const first = ((plan.seed + turn) * furtherPerRun) % further.length;
-    for (const source of [...further, ...further].slice(first, first + furtherPerRun)) chooser.take([source]);
+    for (const source of [...further, ...further].slice(first, first + furtherPerRun))
+      if (hasTime()) chooser.take([source]);
     for (const alternatives of shuffledPairs(nodes, abilities, random)) {
       const newFirst = alternatives.toSorted((a, b) => Number(chooser.has(a)) - Number(chooser.has(b)));
       if ((pairs < pairsMin || hasTime()) && chooser.take(newFirst) === undefined) pairs += 1;
