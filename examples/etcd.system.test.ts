@@ -58,6 +58,6 @@ test('etcd passes membership changes and a snapshot install', () =>
     retryIf(output.exitCode === inconclusiveExitCode, `inconclusive\n${output.stdout}`);
     expect(output.exitCode === 0 || output).toBe(true);
     const { survived } = JSON.parse(await latest(cwd, 'results.json')) as Results;
-    expect(survived.membershipChanges).toBeGreaterThanOrEqual(6);
+    expect(survived.membershipChanges).toBeGreaterThanOrEqual(4);
     expect(survived.snapshotInstalls).toBeGreaterThan(0);
   }));

@@ -106,7 +106,7 @@ export class NemesisRunner {
         const steps = rounds.get(step.round) ?? [];
         if (step !== steps[0]) continue;
         await this.awaitSteps(running.splice(0));
-        await this.rounds.run(steps);
+        await this.rounds.run(steps, this.#pins.has(step.id));
         beganNs = clock.nowNs() - Math.max(...steps.map(({ afterMs, forMs }) => afterMs + forMs)) * 1e6;
         this.#clock.startSchedule(beganNs);
         continue;

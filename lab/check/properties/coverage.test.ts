@@ -48,6 +48,7 @@ describe('coverage', () => {
       .step(210, 250, 't', { kind: 'partition', shape: 'isolate', target: 'n1', cut: 'hold' });
     expect(Object.fromEntries(seenCounts(run.build()))).toEqual({
       'operations-ok': 1,
+      scenarios: 0,
       'scripted-writes': 0,
       elections: 0,
       'deposed-leaders': 0,

@@ -20,7 +20,7 @@ async function beginWhere(pollsUntilMatch: number) {
     impose: () => Promise.resolve(),
     hasMet: () => Promise.resolve(++polls >= pollsUntilMatch),
   };
-  const context = { links, sleep: () => Promise.resolve() } as unknown as Context;
+  const context = { links, view: () => ({}), sleep: () => Promise.resolve() } as unknown as Context;
   return message.begin({ step: 's', fault, nodes: ['n1'], rules: [] }, context);
 }
 

@@ -59,7 +59,9 @@ export class RoundOperations {
     const unserved = (): NodeId[] => names.resolve(operation.at).filter((node) => !served.has(node));
     const isDone = (): boolean => {
       if (!isForLeader) return unserved().length === 0;
-      return served.size > 0 && (!observer.hasSeen.leader || served.has(observer.leader ?? ''));
+      // A leader may serve requests while its status does not respond.
+      const { leader, hasSeen } = observer;
+      return served.size > 0 && (!hasSeen.leader || leader === null || served.has(leader));
     };
     while (!isDone() && hasTime() && !signal.aborted) {
       const { leader } = observer;

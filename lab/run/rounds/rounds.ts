@@ -27,6 +27,8 @@ interface Injector {
 const stallsMax = 3;
 /** For how many election timeouts the voters may lag, before a quiet phase collects evidence of it. */
 const lagTimeouts = 3;
+/** After this multiple of a plan's duration, only the scenarios of the core begin. */
+const overtimeFactor = 2;
 
 export class Rounds {
   /** Called when the cluster has made no progress within the limit for recovery. It may stop the run. */
@@ -55,10 +57,26 @@ export class Rounds {
     context.recorder.onEvent(({ process }) => (this.#isRecovered &&= process !== 'nemesis'));
   }
 
-  /** Runs a round of the plan. Resolves when its faults are healed, and the cluster has recovered. */
-  async run(steps: readonly Step[]): Promise<void> {
-    const { plan } = this.#tools.context;
+  /**
+   * Runs a round of the plan. Resolves when its faults are healed, and the cluster has recovered.
+   * @param isReplayed whether this is a replay of a run that had the round
+   */
+  async run(steps: readonly Step[], isReplayed: boolean): Promise<void> {
+    const { plan, recorder } = this.#tools.context;
     const scenario = plan.scenarios?.find(({ name }) => name === steps[0]?.round);
+    const isChosenBySeed = scenario?.isCore !== true && plan.scenarios?.some(({ isCore }) => isCore) === true;
+    if (
+      scenario !== undefined &&
+      isChosenBySeed &&
+      !isReplayed &&
+      recorder.timeNs() > overtimeFactor * plan.durationMs * 1e6
+    ) {
+      recorder.observe({
+        f: 'scenario',
+        value: { name: scenario.name, stage: 'skipped', reason: 'the time was used up (see --time)' },
+      });
+      return;
+    }
     await this.#tools.triggers.listen();
     await this.#recover();
     if (!this.#mayGoOn) return;

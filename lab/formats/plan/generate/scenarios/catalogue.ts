@@ -16,7 +16,7 @@ export type Alternatives = readonly ScenarioSource[];
  * Whatever finds the most bugs per second comes first. Changes of several voters come late, because the checks of the
  * messages must then accept the smaller majority for the rest of the run.
  */
-export function coreScenarios(nodes: number, abilities: Abilities): Alternatives[] {
+export function coreScenarios(nodes: number, abilities: Abilities, timeoutMs: number): Alternatives[] {
   const pair = (state: StateName, ...faults: FaultName[]): Alternatives =>
     [...faults, 'disconnect' as const].map((fault) => combine(state, fault, nodes, abilities));
   return [
@@ -31,7 +31,7 @@ export function coreScenarios(nodes: number, abilities: Abilities): Alternatives
     elections.votesOfSeveralTerms,
     pair('joined', 'write-and-kill'),
     storage.followersLosePower,
-    clients.readBeforeCommit,
+    clients.readBeforeCommit(timeoutMs),
     clients.slowFollower,
     pair('even-voters'),
     readyMade.staggeredKills(nodes),

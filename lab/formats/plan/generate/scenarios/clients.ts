@@ -1,5 +1,5 @@
 /** Scenarios that test client requests under late messages and bad links. */
-import { scenarioSource } from './source.ts';
+import { scenarioSource, type ScenarioSource } from './source.ts';
 
 export const duplicates = scenarioSource(
   'clients/duplicates',
@@ -43,9 +43,11 @@ export const lateRequests = scenarioSource(
   sleep 100ms`,
 );
 
-export const readBeforeCommit = scenarioSource(
-  'clients/read-before-commit',
-  `# a new leader gets reads before it can commit
+/** The followers' round trip must outlast a status poll, but still let them elect a leader. */
+export const readBeforeCommit = (timeoutMs: number): ScenarioSource =>
+  scenarioSource(
+    'clients/read-before-commit',
+    `# a new leader gets reads before it can commit
   let old = leader
   let others = followers
   # These followers confirm the next leader before they can accept its entries.
@@ -53,7 +55,7 @@ export const readBeforeCommit = scenarioSource(
   isolate behind from old
   # The leader acknowledges a write, but its followers never learn that it is committed.
   delay all -> old by 0.3 timeouts
-  delay others -> others by 0.2 timeouts
+  delay others -> others by ${Math.min(120, Math.ceil(timeoutMs / 5))}ms
   try write x at old
   sleep 0.05 timeouts
   cut old -> all
@@ -62,7 +64,7 @@ export const readBeforeCommit = scenarioSource(
   send 5 reads to leader
   try read x at all
   try wait responses within 0.7 timeouts`,
-);
+  );
 
 export const slowFollower = scenarioSource(
   'clients/slow-follower',

@@ -27,9 +27,11 @@ const scenarioKinds: readonly FaultKind[] = ['partition', 'latency', 'bandwidth'
 export function withDefaultScenarios(plan: Plan, limits: ScenarioLimits): Plan {
   const { nodes, abilities } = limits;
   const chooser = new Chooser(limits);
-  const { core = [], optional = [] } = Object.groupBy(coreScenarios(nodes, abilities), ([first]) =>
-    !abilities.contract && optionalForStores.includes(first?.name ?? '') ? 'optional' : 'core',
+  const all = coreScenarios(nodes, abilities, limits.timeoutMs);
+  const optional = all.filter(
+    ([first]) => !abilities.contract && optionalForStores.includes(first?.name ?? ''),
   );
+  const core = all.filter((each) => !optional.includes(each));
   const omittedScenarios = core.flatMap((alternatives) => {
     const reason = chooser.take(alternatives, true);
     return reason === undefined ? [] : { name: alternatives[0]?.name ?? '', reason };
@@ -61,10 +63,12 @@ export function withDefaultScenarios(plan: Plan, limits: ScenarioLimits): Plan {
 /** Ends a store's plan with the core's generated scenarios for those of its faults that cannot come at random times. */
 export function withScenariosFor(wanted: readonly FaultKind[], plan: Plan, limits: ScenarioLimits): Plan {
   const chooser = new Chooser({ ...limits, kinds: [...limits.kinds, ...scenarioKinds] });
-  for (const alternatives of coreScenarios(limits.nodes, limits.abilities))
+  for (const alternatives of coreScenarios(limits.nodes, limits.abilities, limits.timeoutMs))
     chooser.take(
-      alternatives.filter((source) =>
-        chooser.compile(source).steps.some(({ fault }) => wanted.includes(fault.kind)),
+      alternatives.filter(
+        (source) =>
+          !optionalForStores.includes(source.name) &&
+          chooser.compile(source).steps.some(({ fault }) => wanted.includes(fault.kind)),
       ),
       true,
     );
