@@ -3,6 +3,24 @@ import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import { promisify } from 'node:util';
 import { expect, test } from '@jest/globals';
+import { streamJson } from './toxiproxy-client.ts';
+
+test('a stream of JSON keeps the values that contain Unicode line separators', async () => {
+  const sent = ['a\u2028b', 'a\u2029b', 'last'];
+  const body = sent.map((value) => `${JSON.stringify(value)}\n`).join('');
+  await using server = createServer((socket) => {
+    socket.once('data', () => socket.end(`HTTP/1.1 200 OK\r\nconnection: close\r\n\r\n${body}`));
+  }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const received: unknown[] = [];
+  await new Promise((resolve, reject) => {
+    streamJson(`http://127.0.0.1:${(server.address() as AddressInfo).port}`, (value) => {
+      received.push(value);
+      if (value === 'last') resolve(value);
+    }).catch(reject);
+  });
+  expect(received).toEqual(sent);
+});
 
 test("calls to the proxy bypass the machine's HTTP proxy", async () => {
   let connections = 0;

@@ -2,12 +2,11 @@
  * Wraps toxiproxy-node-client. Every call gets a timeout, so that a stuck proxy cannot hang a run. Errors
  * include the server's error text and the numeric HTTP status.
  */
-import { createInterface } from 'node:readline';
 import { Toxiproxy } from 'toxiproxy-node-client';
 import type { HttpClient, HttpResponse } from 'toxiproxy-node-client/dist/HttpClient.js';
 import { Agent, request } from 'undici';
+import { LineSplitter } from '../adapters/protocols/line-splitter.ts';
 import { LabError, messageOf } from '../support/lab-error.ts';
-import { parseJson } from '../support/parse-json.ts';
 
 /**
  * The timeout for one API call. A call normally takes milliseconds, but can take seconds on a busy machine.
@@ -63,12 +62,12 @@ export async function streamJson(url: string, listener: (value: unknown) => void
   );
   if (status !== 200)
     throw new ProxyCallError(`${label} was refused with ${status}: ${await body.text()}`, { status });
-  createInterface({ input: body })
+  // `node:readline` would also split at U+2028, which JSON does not escape.
+  const splitter = new LineSplitter();
+  body
     .on('error', () => undefined)
-    .on('line', (line) => {
-      // The last line may be cut off.
-      const value = parseJson(line);
-      if (value !== undefined) listener(value);
+    .on('data', (bytes: Buffer) => {
+      for (const line of splitter.push(bytes)) listener(JSON.parse(line.toString()));
     });
 }
 

@@ -58,7 +58,7 @@ export function printedSince(log: string, sinceNs: number): string[] {
   return log
     .slice(endOf(log, sinceNs - 5e5))
     .split('\n')
-    .flatMap((line) => /^ *\d+\.\d{3} s {2}(?!--- life )(.*)/.exec(line)?.[1] ?? []);
+    .flatMap((line) => /^ *\d+\.\d{3} s {2}(?!--- life )(.*)/s.exec(line)?.[1] ?? []);
 }
 
 /**
