@@ -18,6 +18,7 @@ import { fallbackFor, fallbackId } from './nemesis/disks.ts';
 import { nemesisFor } from './nemesis/nemeses.ts';
 import { skipped, type Context, type Resolution, type ResolvedFault, type View } from './nemesis/nemesis.ts';
 import { pinnedFault, pinnedRemark, resolvePinned, turnOf, type Pins } from './nemesis/pins.ts';
+import { revertWithinMs, type Operator } from './operator.ts';
 import { QuietRunner, type QuietStep } from './quiet-phase.ts';
 import { Rounds } from './rounds/rounds.ts';
 import { notCaptured } from './rounds/waits.ts';
@@ -69,7 +70,7 @@ export class NemesisRunner {
   /** @param pins for a replay, the nodes that each plan step targeted in the original run */
   constructor(
     context: RunContext,
-    actors: Pick<Context, 'operator'> & { readonly clients: Clients },
+    actors: { readonly operator: Operator; readonly clients: Clients },
     pins: Pins = new Map(),
   ) {
     this.context = context;
@@ -81,6 +82,7 @@ export class NemesisRunner {
     this.rounds = new Rounds(context, actors.clients, this.#triggers, {
       inject: (...args) => this.runTriggered(...args),
       quiet: (step) => this.quiet(step, context.signal),
+      settle: () => actors.operator.settle(revertWithinMs),
     });
   }
 

@@ -13,7 +13,7 @@ function addsForGood({ round, fault }: Step): boolean {
  * @param targets the target nodes of each plan step that has started, by step id
  */
 export function viewOf(
-  { plan, cluster: { memberLimits }, keeper, observer, configurations }: RunContext,
+  { plan, cluster: { memberLimits, takesSnapshots }, keeper, observer, configurations }: RunContext,
   targets: ReadonlyMap<string, readonly NodeId[]>,
 ): View {
   const { possible } = configurations;
@@ -42,6 +42,7 @@ export function viewOf(
     ],
     temporaryMembers: joiners.length > 0 && plan.schedule.some(addsForGood) ? [] : joiners,
     memberLimits,
+    takesSnapshots,
     targetsOfStep: (step) => (targets.get(step)?.some(isStopped) === true ? undefined : targets.get(step)),
     status: (node) => observer.status(node),
   };

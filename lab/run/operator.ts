@@ -31,6 +31,9 @@ const requestTimeoutMs = 5_000;
 /** The step id under which the history records the final membership change, which follows all plan steps. */
 export const settling = 'settle';
 
+/** How long a change that timed out is requested again, before further membership steps. */
+export const revertWithinMs = 10_000;
+
 /** An administrative request, and the node that it is sent to. */
 type OperatorRequest = Without<Extract<RecordedEvent, { process: 'operator' }>, 'process' | 'type' | 'error'>;
 

@@ -1,11 +1,10 @@
 /** Takes a run through its phases: workload and faults, healing, recovery, and the final reads. */
 import type { Workload } from '@raft-lab/workloads';
-import { waitFactorMax } from '../support/overload.ts';
 import { possibleVoters } from '../formats/history/configurations.ts';
 import type { HistoryEvent } from '../formats/history/history.ts';
 import { hasWritten, isClientEvent } from '../formats/history/operations.ts';
-import type { Pins } from './nemesis/pins.ts';
 import { isTriggered, type Plan } from '../formats/plan/plan.ts';
+import { waitFactorMax } from '../support/overload.ts';
 import { Clients } from './clients.ts';
 import { completeChecks, type CheckNeeds } from './complete-checks.ts';
 import { recordDigests } from './digests.ts';
@@ -14,7 +13,8 @@ import { finalReads } from './final-reads/final-reads.ts';
 import { forceInstall } from './force-install.ts';
 import { withLightLoad } from './light-load.ts';
 import { NemesisRunner } from './nemesis-runner.ts';
-import { Operator } from './operator.ts';
+import type { Pins } from './nemesis/pins.ts';
+import { Operator, revertWithinMs } from './operator.ts';
 import { retryForCoverage } from './retry-steps.ts';
 import type { RunContext } from './run-context.ts';
 import { stalledNodes } from './stalled-nodes.ts';
@@ -188,9 +188,6 @@ async function awaitStore(context: RunContext, clients: Clients): Promise<void> 
     await context.until(hasLeader, pollIntervalMs);
   }
 }
-
-/** How long a change that timed out is requested again, before membership steps are retried. */
-const revertWithinMs = 10_000;
 
 async function retrySteps(
   nemesis: NemesisRunner,

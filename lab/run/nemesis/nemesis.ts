@@ -32,6 +32,8 @@ export interface View {
   /** Spare nodes that a plan step has added to the cluster temporarily. */
   readonly temporaryMembers: readonly NodeId[];
   readonly memberLimits?: MemberLimits | undefined;
+  /** Whether an adapter can request a snapshot, even if the status does not report it. */
+  readonly takesSnapshots?: boolean | undefined;
   /** For a triggered step, the nodes that `event:node` and `event:peer` refer to. */
   readonly event?: Pick<ProtocolEvent, 'node' | 'peer'> | undefined;
   /** Returns the target nodes of a plan step, or undefined if the step has not started. */

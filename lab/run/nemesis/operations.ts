@@ -11,7 +11,8 @@ export const snapshot: Nemesis<Snapshot> = {
   ...nodeFault((node, { operator }, { step }) => operator.takeSnapshot(step, node)),
   resolve(fault, view, random) {
     const found = resolveNodes(fault, view, random);
-    return found.kind === 'skipped' ? found : (missingFeature(view, found.nodes, 'snapshot') ?? found);
+    if (found.kind === 'skipped' || view.takesSnapshots === true) return found;
+    return missingFeature(view, found.nodes, 'snapshot') ?? found;
   },
 };
 

@@ -1,7 +1,7 @@
 import { forkSeed, randomText, seededRandom, type Random, type RegisterRequest } from '@raft-lab/workloads';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { ActionOf } from '../../formats/plan/scenario/actions.ts';
-import { limitFactorMax } from '../../support/overload.ts';
+import { waitFactorMax } from '../../support/overload.ts';
 import type { Clients } from '../clients.ts';
 import type { RunContext } from '../run-context.ts';
 import { missed, stalled, type Miss } from './miss.ts';
@@ -53,7 +53,7 @@ export class RoundOperations {
     const isForLeader = operation.at === 'leader';
     // A follower may refuse every request, so a longer wait for it would prove nothing.
     const limitMs = isForLeader ? recoveryLimitMs : plan.recoverWithinMs;
-    const hasTime = this.#context.fairTime(limitMs + marginMs, limitFactorMax * limitMs);
+    const hasTime = this.#context.fairTime(limitMs + marginMs, waitFactorMax * limitMs);
     const overdueNs = clock.nowNs() + (plan.recoverWithinMs / 2) * 1e6;
     const served = new Set<NodeId>();
     const unserved = (): NodeId[] => names.resolve(operation.at).filter((node) => !served.has(node));

@@ -21,6 +21,8 @@ import { Watch } from './watch.ts';
 interface Injector {
   readonly inject: Inject;
   readonly quiet: (step: QuietStep) => Promise<boolean>;
+  /** Requests an unfinished membership change again. */
+  readonly settle: () => Promise<void>;
 }
 
 /** Each stall takes the whole limit for recovery. No round begins after this many, which bounds the time of a run. */
@@ -81,9 +83,12 @@ export class Rounds {
     await this.#recover();
     if (!this.#mayGoOn) return;
     if (scenario === undefined) await this.#attempt(steps, undefined);
-    else await this.play(steps, scenario);
-    if (scenario?.features.includes('membership') === true && steps.at(-1) !== plan.schedule.at(-1))
-      await this.#restoreVoters();
+    else {
+      const { stage } = await this.play(steps, scenario);
+      const isLast = steps.at(-1) === plan.schedule.at(-1);
+      if (stage !== 'skipped' && scenario.features.includes('membership') && !isLast)
+        await this.#restoreVoters();
+    }
     await this.#recover();
   }
 
@@ -198,6 +203,7 @@ export class Rounds {
   async #restoreVoters(): Promise<void> {
     const { context, faults } = this.#tools;
     const names = new Names(context, []);
+    if (context.configurations.certain === undefined && this.#mayGoOn) await this.#injector.settle();
     while (restoringChange(context, names) !== undefined && this.#mayGoOn) {
       await this.#recover();
       const fault = restoringChange(context, names);

@@ -138,13 +138,14 @@ export function statesFor(nodes: number, { contract, spares }: Abilities) {
       is: 'has a membership change that cannot commit',
       reach: `
         let a = leader
+        let others = followers
         let old = follower
         stop-clients
         isolate a
         try remove old
         wait changing
         wait a has-uncommitted within 1 timeout
-        write x`,
+        wait others leads`,
       after: 'wait done',
       isBrief: true,
       needs: ['list'],
