@@ -17,10 +17,12 @@ export interface NamedToxic extends ToxicBody {
  */
 export type DropListener = (isDropped: boolean) => Promise<unknown>;
 
-/** For each toxic type that can buffer bytes, the attributes that make it pass all bytes without delay. */
+/**
+ * For each toxic type that can buffer bytes, the attributes that make it pass all bytes without delay. `bandwidth`
+ * holds one chunk at most, and Toxiproxy 2.12 can crash if the rate rises while it is splitting that chunk.
+ */
 const relaxed: Partial<Record<ToxicBody['type'], ToxicBody['attributes']>> = {
   latency: { latency: 0, jitter: 0 },
-  bandwidth: { rate: 1_000_000 },
   slicer: { average_size: 65_536, size_variation: 0, delay: 0 },
 };
 /** How long a toxic needs to release its buffered bytes after it is given the `relaxed` attributes. */
