@@ -30,7 +30,7 @@ const stallsMax = 3;
 /** For how many election timeouts the voters may lag, before a quiet phase collects evidence of it. */
 const lagTimeouts = 3;
 /** After this multiple of a plan's duration, only the scenarios of the core begin. */
-const overtimeFactor = 2;
+const overtimeFactor = 1.7;
 
 export class Rounds {
   /** Called when the cluster has made no progress within the limit for recovery. It may stop the run. */

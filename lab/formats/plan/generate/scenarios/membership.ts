@@ -174,6 +174,7 @@ export const repeatedChange = scenarioSource(
   'membership/repeated-change',
   `# a change cannot commit, and is requested again
   stop-clients
+  converge
   let a = spare
   drop AppendEntries entries
   try add a

@@ -90,10 +90,13 @@ export function statesFor(nodes: number, { contract, spares }: Abilities) {
       // The next leader commits the writes that this one could not acknowledge, and then overwrites them.
       reach: `
         let a = leader
+        let others = followers
         cut all -> a
         try write y at a
         sleep 0.1 timeouts
         isolate a
+        wait others leads
+        read y
         write y
         heal
         elect a
