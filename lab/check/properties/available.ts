@@ -4,14 +4,16 @@
  * every voter of the majority received a request, because one node may reject a request that another would
  * serve.
  */
-import { conclude } from '../../support/check-outcome.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import { isScripted, type Operation } from '../../formats/history/operations.ts';
+import { hasWritten, isScripted, type Operation } from '../../formats/history/operations.ts';
+import { conclude } from '../../support/check-outcome.ts';
 import { describeResult, lastLineOf, requestTargets } from '../describe-operation.ts';
 import { lostElections } from '../diagnosis/lost-elections.ts';
-import type { Facts } from '../facts/facts.ts';
-import type { Span } from '../facts/periods.ts';
+import { configurationsBetween, type Facts } from '../facts/facts.ts';
 import { servingIntervals, type ServingInterval } from '../facts/majorities.ts';
+import type { Span } from '../facts/periods.ts';
+import { counted, listed, nsPerMs, seconds } from '../format.ts';
+import { isQuorum } from '../../formats/history/configurations.ts';
 import {
   allOf,
   late,
@@ -22,7 +24,6 @@ import {
   type Finding,
 } from '../property.ts';
 import { voterSetUnknown } from './skips.ts';
-import { counted, listed, nsPerMs, seconds } from '../format.ts';
 
 const graceMsMin = 5_000;
 const electionsInGrace = 10;
@@ -107,7 +108,9 @@ export function quietMsNeeded(facts: Facts): number {
 }
 
 function servicesIn(facts: Facts, graceNs: number): Service[] {
-  const intervals = servingIntervals(facts).filter(({ fromNs, toNs }) => toNs - fromNs > graceNs);
+  const intervals = servingIntervals(facts).filter(
+    (interval) => interval.toNs - interval.fromNs > graceNs && knowsItsVoters(facts, interval),
+  );
   return intervals.flatMap((interval) => {
     const overlapping = facts.operations.filter(
       ({ startNs, endNs }) => startNs <= interval.toNs && endNs >= interval.fromNs,
@@ -122,6 +125,16 @@ function servicesIn(facts: Facts, graceNs: number): Service[] {
       return { kind, interval, operations, isServed: gaps.length === 0, outages };
     });
   });
+}
+
+/**
+ * A node may stay in the previous configuration until it learns that the change is committed. A later write tells a
+ * majority. Without one, the nodes must be a majority of the previous voters too.
+ */
+function knowsItsVoters(facts: Facts, { nodes, fromNs, toNs }: ServingInterval): boolean {
+  const write = facts.operations.findLast(({ completion, endNs }) => hasWritten(completion) && endNs <= toNs);
+  const sinceNs = Math.min(write?.startNs ?? 0, fromNs);
+  return isQuorum(configurationsBetween(facts, sinceNs, fromNs), (node) => nodes.includes(node));
 }
 
 function findingsOn(facts: Facts, service: Service): Finding[] {
