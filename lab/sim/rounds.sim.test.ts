@@ -12,7 +12,7 @@ import { generateSimRun, simDefaults } from './sim-plan.ts';
 import { simulateReference } from './sim-run.ts';
 
 const setup = generateSimRun({ ...simDefaults, seed: 1, rate: 30, isDefaultRun: true });
-const builtIn = [...coreScenarios(5, allAbilities, 300).flat(), ...furtherScenarios];
+const builtIn = [...coreScenarios(5, { ...allAbilities, capture: false }, 300).flat(), ...furtherScenarios];
 const textOf = (name: string) => builtIn.find((each) => each.name === name)?.text ?? '';
 
 function play(text: string, mutant?: string, usesRpc = true) {
@@ -35,12 +35,23 @@ test.each([
   ['clients/late-heartbeat-responses', 'reads-by-earlier-round'],
   ['clients/slow-follower', 'shares-read-index'],
   ['reelected/disconnect', 'proposes-again'],
+  ['diverged/leader-loss', 'refuses-shorter-logs'],
+  ['missed-election/leader-loss', 'pre-votes-need-same-term'],
+  ['missed-promotion/leader-loss', 'votes-as-voter-only'],
   ['even-voters/disconnect', 'commits-with-half'],
   ['installed-snapshot/write-and-kill', 'forgets-last-entry'],
 ])('%s fails %s, and reaches its state on the reference node', async (name, mutant) => {
   // The clients write some data first.
   expect((await play(`rate 60\nsleep 500ms\n${textOf(name)}`, mutant)).verdict).toBe('fail');
   expect((await play(textOf(name))).finding).toBeUndefined();
+});
+
+test('voters that were cut off before they learned of a change need not serve without an old majority', async () => {
+  const text = textOf('missed-promotion/leader-loss').replace(/(wait done.*\n)[^]*?(let away)/, '$1$2');
+  expect(await play(text)).toMatchObject({
+    verdict: 'undecided',
+    finding: { message: expect.stringContaining('no write succeeded') },
+  });
 });
 
 test.each([

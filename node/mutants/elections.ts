@@ -51,5 +51,15 @@ export const elections: Mutations = {
         : message,
     ),
   },
+  'refuses-shorter-logs': {
+    rules: {
+      isUpToDate: (candidate, voter) => candidate.term >= voter.term && candidate.index >= voter.index,
+    },
+  },
+  'pre-votes-need-same-term': {
+    parts: rewriteIncoming((message, { status }) =>
+      message.kind === 'vote-request' && message.pre && message.term !== status.term + 1 ? null : message,
+    ),
+  },
   'leads-alone': { rules: { mayLeadOn: () => true } },
 };

@@ -19,12 +19,24 @@ export type Alternatives = readonly ScenarioSource[];
 export function coreScenarios(nodes: number, abilities: Abilities, timeoutMs: number): Alternatives[] {
   const pair = (state: StateName, ...faults: FaultName[]): Alternatives =>
     [...faults, 'disconnect' as const].map((fault) => combine(state, fault, nodes, abilities));
+  // A node whose messages the lab can read gets conformance tests for these rules.
+  const withoutCapture = abilities.capture
+    ? []
+    : [
+        ...(['diverged', 'missed-election', 'missed-promotion'] as const).map((state) =>
+          combine(state, 'leader-loss', nodes, abilities),
+        ),
+        // A restart would rebuild a state machine that has applied the wrong entries.
+        pair('overwritten'),
+        elections.slowStart,
+      ];
   return [
     readyMade.isolatedLeader,
     clients.duplicates,
     readyMade.minorityWrite,
     elections.singleVoter,
     elections.restartedVoter,
+    ...withoutCapture,
     storage.leaderLosesPower,
     pair('installed-snapshot', 'write-and-kill'),
     elections.oldAcknowledgements,
@@ -58,6 +70,7 @@ export function coreScenarios(nodes: number, abilities: Abilities, timeoutMs: nu
 /** These take a store long, or show little without its messages and sessions. It gets them if the core leaves time. */
 export const optionalForStores: readonly string[] = [
   'missed-change/disconnect',
+  elections.slowStart.name,
   elections.concurrentCandidates.name,
   clients.lateRequests.name,
 ];

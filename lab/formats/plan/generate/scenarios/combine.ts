@@ -54,6 +54,11 @@ const faults = {
   'one-way': { is: 'a one-way partition', inject: 'cut all -> a\nsleep 2 timeouts' },
   'fall-behind': { is: 'a snapshot install', inject: '', recover: 'fall-behind a\nwait a installs-snapshot' },
   transfer: { is: 'a leadership transfer', inject: '', recover: 'write x\ntransfer a' },
+  // Only for an isolated node. An election needs it while it is still in its state.
+  'leader-loss': {
+    is: 'an election that needs it',
+    inject: 'let away = minority except a\nisolate away\nheal a\nstart-clients\nwrite after\nread-back',
+  },
 } as const satisfies Record<string, StateFault>;
 
 export type FaultName = keyof typeof faults;
@@ -67,10 +72,10 @@ const withoutVoter: readonly FaultName[] = [
   'power-cut-all',
 ];
 
-export function faultsFor({ isBrief, isNoVoter }: State): readonly FaultName[] {
+export function faultsFor({ isBrief, isNoVoter, isIsolated }: State): readonly FaultName[] {
   if (isNoVoter === true) return withoutVoter;
-  return (Object.keys(faults) as FaultName[]).filter(
-    (name) => isBrief !== true || !('followsWrite' in faults[name]),
+  return (Object.keys(faults) as FaultName[]).filter((name) =>
+    name === 'leader-loss' ? isIsolated === true : isBrief !== true || !('followsWrite' in faults[name]),
   );
 }
 
@@ -84,21 +89,25 @@ export function combine(
   const { is, inject, recover = '', followsWrite = false }: StateFault = faults[faultName];
   const node = state.isNoVoter === true ? 'b' : 'a';
   const atOnce = [inject, 'heal', recover, 'start-clients', state.after ?? '', 'converge'];
-  const lines = [
-    `# a node ${state.is}; then ${is}`,
-    state.reach,
+  // These keys are not those of the state, or a write would cover up what the node has lost.
+  const decisive = [
     ...(followsWrite ? ['heal'] : atOnce),
     node === 'a' ? '' : 'let b = follower except a',
     `# Every majority needs ${node} for this write.`,
     `let behind = minority except leader ${node}`,
     'isolate behind',
-    'write x',
+    'write before',
     `# The next majority needs ${node} too, and includes the nodes that missed the write.`,
     `let ahead = minority except behind ${node}`,
     'isolate ahead',
     ...(followsWrite ? [inject, 'heal behind', recover, 'start-clients'] : ['heal behind']),
-    'write y',
+    'write after',
     'read-back',
+  ];
+  const lines = [
+    `# a node ${state.is}; then ${is}`,
+    state.reach,
+    ...(faultName === 'leader-loss' ? [inject] : decisive),
   ];
   return scenarioSource(`${stateName}/${faultName}`, lines.join('\n'), { needs: state.needs ?? [] });
 }

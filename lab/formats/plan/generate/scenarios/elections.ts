@@ -62,6 +62,16 @@ export const concurrentCandidates = scenarioSource(
   sleep 2.7 timeouts`,
 );
 
+export const slowStart = scenarioSource(
+  'elections/slow-start',
+  `# all nodes start together behind slow links, so that their campaigns overlap
+  stop-clients
+  let far = follower
+  delay all by 0.1 timeouts
+  delay far by 0.04 timeouts
+  ${'converge\nkill all\nrestart\nwait leader\nsend 1 write to all\n'.repeat(3)}`,
+);
+
 export const singleVoter = scenarioSource(
   'elections/single-voter',
   `# candidates reach only one voter

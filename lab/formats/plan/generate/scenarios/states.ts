@@ -10,6 +10,8 @@ export interface State extends Requirements {
   readonly after?: string;
   /** Set if the state ends by itself, so that the fault must come at once. */
   readonly isBrief?: true;
+  /** Set if `a` is still isolated from a working majority, so that no leader has brought it up to date. */
+  readonly isIsolated?: true;
   /** Set if `a` is no voter afterwards. Another node is then made decisive. */
   readonly isNoVoter?: true;
 }
@@ -70,7 +72,23 @@ export function statesFor(nodes: number, { contract, spares }: Abilities) {
         write x
         snapshot a`,
     },
-    diverged: { is: 'has entries that the new leader lacks', reach: deposeWithTail, isBrief: true },
+    diverged: {
+      is: 'has entries that the new leader lacks',
+      reach: deposeWithTail,
+      isBrief: true,
+      isIsolated: true,
+    },
+    'missed-election': {
+      is: 'has missed an election',
+      reach: `
+        let a = follower
+        isolate a by close
+        kill leader
+        restart
+        write x`,
+      isBrief: true,
+      isIsolated: true,
+    },
     overwritten: {
       is: 'had its log overwritten',
       reach: `${deposeWithTail}
@@ -124,6 +142,22 @@ export function statesFor(nodes: number, { contract, spares }: Abilities) {
         wait a catches-up
         promote a`,
     },
+    'missed-promotion': {
+      is: 'has missed its promotion',
+      // A node may adopt a change only when it applies the entry.
+      reach: `stop-clients
+        ${newNode}
+        add-learner a
+        write x
+        wait a catches-up
+        isolate a by close
+        try promote a
+        wait done within 3 timeouts
+        write x
+        sleep 0.5 timeouts`,
+      isBrief: true,
+      isIsolated: true,
+    },
     leaving: {
       is: 'is removing itself as the leader',
       // Over slow links, it appends further entries before the change commits. Some stores remove only followers.
@@ -141,8 +175,8 @@ export function statesFor(nodes: number, { contract, spares }: Abilities) {
       is: 'has a membership change that cannot commit',
       reach: `
         let a = leader
-        let others = followers
         let old = follower
+        let others = followers
         stop-clients
         isolate a
         try remove old
