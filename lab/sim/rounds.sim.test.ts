@@ -7,6 +7,7 @@ import { allAbilities } from '../formats/plan/generate/scenarios/source.ts';
 import { compileScenario } from '../formats/plan/scenario/compile.ts';
 import { scenarioFileOf, scenarioPlan } from '../formats/plan/scenario/scenario-file.ts';
 import { failedScenario } from '../results/report/failed-scenario.ts';
+import { buildStory } from '../results/story/build-story.ts';
 import { changedNode } from './reference/changed-node.ts';
 import { generateSimRun, simDefaults } from './sim-plan.ts';
 import { simulateReference } from './sim-run.ts';
@@ -92,6 +93,11 @@ test('the scenario at which a default run failed fails alone too', async () => {
   const { scenario } = failedScenario(judgement) ?? {};
   expect(scenario?.name).toBe('partitions/isolated-leader');
   expect(scenario && (await play(scenarioFileOf(scenario, plan), 'stale-reads', false)).verdict).toBe('fail');
+});
+
+test('the explanation of a stall ends with the partition that was active', async () => {
+  const { judgement } = await play(textOf('missed-election/leader-loss'), 'pre-votes-need-same-term');
+  expect(buildStory(judgement)?.steps.at(-2)?.sentence.en).toContain('partitioned');
 });
 
 test('a cluster that stalls again and again does not get the remaining scenarios, and cannot pass', async () => {

@@ -35,9 +35,11 @@ export function causingFaults(
       crash?.nodes.some((node) => affects(node, crash.atNs))
     );
   });
-  return [crash, diskFault, partitionDuring(violation, disruptions, facts)].filter(
-    (fault) => fault !== undefined,
-  );
+  const stall = events.find(({ isLast }) => isLast);
+  const partition = stall
+    ? partitionAt(stall.atNs, disruptions)
+    : partitionDuring(violation, disruptions, facts);
+  return [crash, diskFault, partition].filter((fault) => fault !== undefined);
 }
 
 function losesWrites({ change }: Disruption): boolean {
@@ -116,8 +118,13 @@ function partitionDuring(
 ): Disruption | undefined {
   const { operation } = violation ?? {};
   if (operation === undefined || !isServedWithoutQuorum(facts, operation)) return undefined;
-  const last = disruptions.findLast(
-    ({ change, atNs }) => (change === 'cut' || change === 'healed') && atNs <= operation.startNs,
-  );
+  const last = partitionAt(operation.startNs, disruptions);
   return last?.nodes.includes(nodeOf(operation)) === true ? last : undefined;
+}
+
+function partitionAt(timeNs: number, disruptions: readonly Disruption[]): Disruption | undefined {
+  const last = disruptions.findLast(
+    ({ change, atNs }) => (change === 'cut' || change === 'healed') && atNs <= timeNs,
+  );
+  return last?.change === 'cut' ? last : undefined;
 }
