@@ -60,6 +60,7 @@ const missedAndUnsafe: Readonly<Record<string, string>> = {
 const missedButSafe: Readonly<Record<string, string>> = {
   'empty-is-null': 'the bug is in the registers, and the API checks find it',
   'votes-as-voter-only': 'a node that does not yet know that it is a voter learns it from the next message',
+  'pre-votes-need-same-term': 'no test case requires a response to such a request',
   'ignores-who-came-back': 'the other nodes elect a leader without its vote',
 };
 

@@ -23,12 +23,11 @@ export function coreScenarios(nodes: number, abilities: Abilities, timeoutMs: nu
   const withoutCapture = abilities.capture
     ? []
     : [
-        ...(['diverged', 'missed-election', 'missed-promotion'] as const).map((state) =>
+        ...(['missed-election', 'diverged', 'missed-promotion'] as const).map((state) =>
           combine(state, 'leader-loss', nodes, abilities),
         ),
         // A restart would rebuild a state machine that has applied the wrong entries.
         pair('overwritten'),
-        elections.slowStart,
       ];
   return [
     readyMade.isolatedLeader,
@@ -36,11 +35,12 @@ export function coreScenarios(nodes: number, abilities: Abilities, timeoutMs: nu
     readyMade.minorityWrite,
     elections.singleVoter,
     elections.restartedVoter,
-    ...withoutCapture,
     storage.leaderLosesPower,
     pair('installed-snapshot', 'write-and-kill'),
     elections.oldAcknowledgements,
     elections.votesOfSeveralTerms,
+    ...withoutCapture,
+    // No restart comes just before this, because a store may change its members through gossip.
     pair('joined', 'write-and-kill'),
     storage.followersLosePower,
     clients.readBeforeCommit(timeoutMs),
@@ -51,6 +51,7 @@ export function coreScenarios(nodes: number, abilities: Abilities, timeoutMs: nu
     pair('leaving', 'partition'),
     elections.stalledDisks,
     elections.concurrentCandidates,
+    ...(abilities.capture ? [] : [elections.slowStart]),
     pair('receiving-snapshot'),
     clients.lateRequests,
     clients.lateHeartbeatResponses,
