@@ -30,9 +30,10 @@ const outcomes = { reached: 0, unconfirmed: 0, missed: 0, unfinished: 0, skipped
 for (let seed = firstSeed; seed < firstSeed + seeds; seed += 1) {
   const setup = generateSimRun({ ...simDefaults, seed, rate, isDefaultRun: true });
   const schedule = excerpt(setup.plan.schedule, seed);
-
+  // Only the core runs beyond the plan's duration.
+  const scenarios = setup.plan.scenarios?.map((scenario) => ({ ...scenario, isCore: true as const }));
   // At this rate, the default threshold would give no snapshots.
-  const plan = { ...setup.plan, schedule, durationMs: 1, snapshotEntries: 10, coverage: [] };
+  const plan = { ...setup.plan, schedule, scenarios, durationMs: 1, snapshotEntries: 10, coverage: [] };
   const variants = randomVariants(seed);
   const { verdict, finding, history } = await simulateReference(withVariants(variants), { ...setup, plan });
   verdicts[verdict] += 1;
