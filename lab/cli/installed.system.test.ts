@@ -18,7 +18,7 @@ beforeAll(() => {
 
 test('installing only the runtime removes no tools', () => {
   const commands = succeed('make --dry-run --always-make node_modules/.installed-runtime', { cwd: root });
-  const [install] = commands.split('\n');
+  const install = commands.split('\n').find((line) => line.startsWith('npm '));
   const output = succeed(`${install} --dry-run --json`, { cwd: root });
   // npm lists the planned changes as text before the JSON.
   expect(JSON.parse(output.slice(output.indexOf('{')))).toMatchObject({ remove: [] });
