@@ -13,7 +13,10 @@ import { generateSimRun, simDefaults } from './sim-plan.ts';
 import { simulateReference } from './sim-run.ts';
 
 const setup = generateSimRun({ ...simDefaults, seed: 1, rate: 30, isDefaultRun: true });
-const builtIn = [...coreScenarios(5, { ...allAbilities, capture: false }, 300).flat(), ...furtherScenarios];
+const builtIn = [
+  ...coreScenarios(5, { ...allAbilities, capture: false }, 300).flat(),
+  ...furtherScenarios(5, allAbilities),
+];
 const textOf = (name: string) => builtIn.find((each) => each.name === name)?.text ?? '';
 
 function play(text: string, mutant?: string, usesRpc = true) {

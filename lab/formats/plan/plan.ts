@@ -146,6 +146,7 @@ export type CoverageNeed = z.infer<typeof needSchema>;
 
 /** The most nodes of a plan, including its spares. */
 export const nodesMax = 16;
+export const votersMax = 15;
 
 export const planSchema = z.strictObject({
   version: z.literal(1),
@@ -156,7 +157,7 @@ export const planSchema = z.strictObject({
   /** Every node that may take part in the run, including spares. */
   nodes: z.array(nodeId).min(1).max(nodesMax),
   /** The initial configuration. All other nodes are spares, which are started when a step adds them. */
-  voters: z.array(nodeId).min(1).max(15),
+  voters: z.array(nodeId).min(1).max(votersMax),
   /**
    * Set if the simulator also changes the membership on its own. Those changes are not in the history, so the
    * checks cannot know which nodes form a majority.

@@ -1,6 +1,6 @@
 /** Fault templates, the building blocks of generated plans, and shorthands for writing them. */
 import type { Random } from '@raft-lab/workloads';
-import type { Fault, FaultKind, Step } from '../plan.ts';
+import { votersMax, type Fault, type FaultKind, type Step } from '../plan.ts';
 
 /** A step of a template. `afterMs` is relative to the start of the template. */
 export interface TemplateStep extends Omit<Step, 'id'> {
@@ -50,11 +50,7 @@ export const cuts: readonly Cut[] = ['black-hole', 'close', 'hold'];
 export const atOnce: Range = [100, 300];
 export type Change = Extract<Fault, { kind: 'membership' }>['change'];
 
-/**
- * The maximum number of voters. No cluster has this many followers, so a fault that targets this many
- * followers hits all of them.
- */
-export const votersMax = 15;
+/** No cluster has this many followers, so a fault with this target hits all of them. */
 export const everyFollower = `followers:${votersMax}`;
 
 export const isolate = (target: string, cut: Cut): Fault => ({

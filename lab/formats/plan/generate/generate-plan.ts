@@ -8,8 +8,9 @@ import {
   type Plan,
   type Step,
   type WorkloadName,
+  votersMax,
 } from '../plan.ts';
-import { votersMax, type FaultTemplate, type TemplateStep } from './fault-template.ts';
+import type { FaultTemplate, TemplateStep } from './fault-template.ts';
 import { faultTemplates, staggeredKills } from './fault-templates.ts';
 import type { ScenarioLimits } from './scenarios/chooser.ts';
 import { allAbilities, type Abilities } from './scenarios/source.ts';

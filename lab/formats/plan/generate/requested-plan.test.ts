@@ -72,7 +72,7 @@ test('the seed chooses the other scenarios, and five in a row have all the handw
   expect(new Set(chosen.flat()).size).toBeGreaterThan(3 * (chosen[0]?.length ?? 0));
   expect(chosen.flat()).toEqual(
     expect.arrayContaining(
-      furtherScenarios.flatMap(({ name, nodesMax }) => (nodesMax === undefined ? name : [])),
+      furtherScenarios(5, allAbilities).flatMap(({ name, nodesMax }) => (nodesMax === undefined ? name : [])),
     ),
   );
 });

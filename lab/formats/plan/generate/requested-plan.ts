@@ -4,8 +4,7 @@
  */
 import { dataKinds } from '@raft-lab/workloads';
 import { usage } from '../../../support/lab-error.ts';
-import { defaultWorkload, storageKinds, type Plan } from '../plan.ts';
-import { votersMax } from './fault-template.ts';
+import { defaultWorkload, storageKinds, votersMax, type Plan } from '../plan.ts';
 import {
   generatePlan,
   hasScenarios,

@@ -9,6 +9,7 @@ import {
   numberedNodes,
   pausesNodes,
   restartsNodes,
+  votersMax,
   type Fault,
   type Step,
 } from '../plan.ts';
@@ -16,6 +17,7 @@ import { actionVerbs, newName } from './action-verbs.ts';
 import { roleNames, type PlannedScenario, type ScenarioAction } from './actions.ts';
 import { faultVerbs, readFault } from './fault-verbs.ts';
 import { Line, LineError } from './line.ts';
+import { leaveLatestWriteWith } from './two-majorities.ts';
 
 export interface CompiledScenario {
   readonly scenario: PlannedScenario;
@@ -120,7 +122,7 @@ class Compiler {
     else if (verb === 'end') this.#end(this.#labelled(line), origin);
     else if (verb === 'elect') this.#elect(line.nodes(), number);
     else if (this.actions.length > 0) throw new LineError(`${verb} must come before the first action`);
-    else this[verb] = line.count(verb === 'nodes' ? 15 : 100_000);
+    else this[verb] = line.count(verb === 'nodes' ? votersMax : 100_000);
     line.requireEnd();
   }
 
@@ -198,11 +200,7 @@ class Compiler {
     this.#requireOne(node);
     const [behind, ahead] = [`behind-${line}`, `ahead-${line}`];
     const lines = [
-      `let ${behind} = minority except leader ${node}`,
-      `isolate ${behind}`,
-      'write elect',
-      `let ${ahead} = minority except ${behind} ${node}`,
-      `isolate ${ahead}`,
+      ...leaveLatestWriteWith(node, 'elect', behind, ahead),
       `heal ${behind}`,
       'write elect',
       `heal ${ahead}`,

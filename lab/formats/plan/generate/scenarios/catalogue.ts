@@ -23,9 +23,7 @@ export function coreScenarios(nodes: number, abilities: Abilities, timeoutMs: nu
   const withoutCapture = abilities.capture
     ? []
     : [
-        ...(['missed-election', 'diverged', 'missed-promotion'] as const).map((state) =>
-          combine(state, 'leader-loss', nodes, abilities),
-        ),
+        ...electionsBeforeRepair(nodes, abilities),
         // A restart would rebuild a state machine that has applied the wrong entries.
         pair('overwritten'),
       ];
@@ -68,6 +66,11 @@ export function coreScenarios(nodes: number, abilities: Abilities, timeoutMs: nu
   ].map((each) => [each].flat());
 }
 
+function electionsBeforeRepair(nodes: number, abilities: Abilities): ScenarioSource[] {
+  const states = ['missed-election', 'diverged', 'missed-promotion'] as const;
+  return states.map((state) => combine(state, 'leader-loss', nodes, abilities));
+}
+
 /** These take a store long, or show little without its messages and sessions. It gets them if the core leaves time. */
 export const optionalForStores: readonly string[] = [
   'missed-change/disconnect',
@@ -84,24 +87,26 @@ export function longOutage(recoverWithinMs: number): ScenarioSource {
   );
 }
 
-/** The handwritten scenarios outside the core. */
-export const furtherScenarios: readonly ScenarioSource[] = [
-  storage.powerCuts,
-  membership.unawareVoter,
-  readyMade.bridge,
-  storage.lateCopy,
-  membership.removedSuccessor,
-  readyMade.restartAll,
-  elections.longTail,
-  membership.restartAmongRemoved,
-  clients.retriesAfterSnapshot,
-  membership.unawareLearner,
-  readyMade.partitionDuringSnapshotInstall,
-  membership.splitEnteringJoint,
-  membership.repeatedChange,
-  storage.readOnlyDisks,
-  membership.soleVoter,
-];
+/** Returns the scenarios outside the core that consecutive seeds take in turn. */
+export function furtherScenarios(nodes: number, abilities: Abilities): ScenarioSource[] {
+  return [
+    storage.powerCuts,
+    membership.unawareVoter,
+    readyMade.bridge,
+    storage.lateCopy,
+    membership.removedSuccessor,
+    readyMade.restartAll,
+    elections.longTail,
+    membership.restartAmongRemoved,
+    clients.retriesAfterSnapshot,
+    ...(abilities.capture ? electionsBeforeRepair(nodes, abilities) : []),
+    readyMade.partitionDuringSnapshotInstall,
+    membership.splitEnteringJoint,
+    membership.repeatedChange,
+    storage.readOnlyDisks,
+    membership.soleVoter,
+  ];
+}
 
 /** Returns every state once, in random order, each with its faults in random order. */
 export function shuffledPairs(nodes: number, abilities: Abilities, random: Random): Alternatives[] {

@@ -1,4 +1,5 @@
 /** Generates a scenario: reach a state, inject a fault, make the affected node decisive, and read the data back. */
+import { leaveLatestWriteWith } from '../../scenario/two-majorities.ts';
 import { scenarioSource, type Abilities, type ScenarioSource } from './source.ts';
 import { statesFor, type State, type StateName } from './states.ts';
 
@@ -9,6 +10,8 @@ interface StateFault {
   readonly recover?: string;
   /** Set if the fault hits `a` just after it has acknowledged a write, of which it then has the only reachable copy. The nodes `behind` missed that write. */
   readonly followsWrite?: boolean;
+  /** Set if the fault itself makes an isolated `a` decisive, before any leader has repaired it. */
+  readonly precedesRepair?: boolean;
 }
 
 const kill = { is: 'a kill', inject: 'kill a', recover: 'restart' };
@@ -54,10 +57,10 @@ const faults = {
   'one-way': { is: 'a one-way partition', inject: 'cut all -> a\nsleep 2 timeouts' },
   'fall-behind': { is: 'a snapshot install', inject: '', recover: 'fall-behind a\nwait a installs-snapshot' },
   transfer: { is: 'a leadership transfer', inject: '', recover: 'write x\ntransfer a' },
-  // Only for an isolated node. An election needs it while it is still in its state.
   'leader-loss': {
     is: 'an election that needs it',
     inject: 'let away = minority except a\nisolate away\nheal a\nstart-clients\nwrite after\nread-back',
+    precedesRepair: true,
   },
 } as const satisfies Record<string, StateFault>;
 
@@ -75,7 +78,9 @@ const withoutVoter: readonly FaultName[] = [
 export function faultsFor({ isBrief, isNoVoter, isIsolated }: State): readonly FaultName[] {
   if (isNoVoter === true) return withoutVoter;
   return (Object.keys(faults) as FaultName[]).filter((name) =>
-    name === 'leader-loss' ? isIsolated === true : isBrief !== true || !('followsWrite' in faults[name]),
+    'precedesRepair' in faults[name]
+      ? isIsolated === true
+      : isBrief !== true || !('followsWrite' in faults[name]),
   );
 }
 
@@ -86,28 +91,24 @@ export function combine(
   abilities: Abilities,
 ): ScenarioSource {
   const state: State = statesFor(nodes, abilities)[stateName];
-  const { is, inject, recover = '', followsWrite = false }: StateFault = faults[faultName];
+  const {
+    is,
+    inject,
+    recover = '',
+    followsWrite = false,
+    precedesRepair = false,
+  }: StateFault = faults[faultName];
   const node = state.isNoVoter === true ? 'b' : 'a';
   const atOnce = [inject, 'heal', recover, 'start-clients', state.after ?? '', 'converge'];
   // These keys are not those of the state, or a write would cover up what the node has lost.
   const decisive = [
     ...(followsWrite ? ['heal'] : atOnce),
     node === 'a' ? '' : 'let b = follower except a',
-    `# Every majority needs ${node} for this write.`,
-    `let behind = minority except leader ${node}`,
-    'isolate behind',
-    'write before',
-    `# The next majority needs ${node} too, and includes the nodes that missed the write.`,
-    `let ahead = minority except behind ${node}`,
-    'isolate ahead',
+    ...leaveLatestWriteWith(node, 'before', 'behind', 'ahead'),
     ...(followsWrite ? [inject, 'heal behind', recover, 'start-clients'] : ['heal behind']),
     'write after',
     'read-back',
   ];
-  const lines = [
-    `# a node ${state.is}; then ${is}`,
-    state.reach,
-    ...(faultName === 'leader-loss' ? [inject] : decisive),
-  ];
+  const lines = [`# a node ${state.is}; then ${is}`, state.reach, ...(precedesRepair ? [inject] : decisive)];
   return scenarioSource(`${stateName}/${faultName}`, lines.join('\n'), { needs: state.needs ?? [] });
 }

@@ -115,25 +115,6 @@ export const unawareVoter = scenarioSource(
   { nodesMin: 5, needs: ['contract'] },
 );
 
-export const unawareLearner = scenarioSource(
-  'membership/unaware-learner',
-  `# an election needs the vote of a node that missed its promotion
-  let a = follower
-  demote a
-  converge
-  stop-clients
-  isolate a
-  try promote a
-  wait done within 2 timeouts
-  write x
-  let away = minority except a
-  isolate away
-  heal a
-  start-clients
-  write x`,
-  { nodesMin: 5, needs: ['contract'] },
-);
-
 export const restartAmongRemoved = scenarioSource(
   'membership/restart-among-removed',
   `# a node restarts among two that missed their removal

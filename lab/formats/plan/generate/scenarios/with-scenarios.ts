@@ -13,8 +13,8 @@ import { Chooser, type ScenarioLimits } from './chooser.ts';
 /** A shorter plan has only random faults, and needs its time to have every kind. */
 export const durationMsMin = 45_000;
 
-/** If there is time, five consecutive seeds have all the further scenarios. */
-const furtherPerRun = Math.ceil(furtherScenarios.length / 5);
+/** If there is time, this many consecutive seeds have all the further scenarios. */
+const seedsPerCycle = 5;
 /** The seed chooses at least this many generated scenarios, even if the core has used up the time. */
 const pairsMin = 1;
 /** Keeps the plan of a whole day within the size limit of a file. */
@@ -40,7 +40,8 @@ export function withDefaultScenarios(plan: Plan, limits: ScenarioLimits): Plan {
   const hasTime = (): boolean =>
     chooser.lengthMs + plan.recoverWithinMs < plan.durationMs && chooser.chosen.length < scenariosMax;
   for (const alternatives of optional) if (hasTime()) chooser.take(alternatives);
-  const further = furtherScenarios.filter((source) => chooser.canRun(source));
+  const further = furtherScenarios(nodes, abilities).filter((source) => chooser.canRun(source));
+  const furtherPerRun = Math.ceil(further.length / seedsPerCycle);
   let pairs = 0;
   for (let turn = 0; turn === 0 || hasTime(); turn += 1) {
     const first = ((plan.seed + turn) * furtherPerRun) % further.length;
