@@ -8,6 +8,7 @@ import {
   unusualValues,
   type DataKind,
 } from '@raft-lab/workloads';
+import type { NodeId } from '../../formats/history/history.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { Clients } from '../clients.ts';
 import type { RunContext } from '../run-context.ts';
@@ -34,8 +35,9 @@ export async function probeData(
   const refused: DataKind[] = [];
   for (const kind of dataKinds.filter((each) => data.includes(each))) {
     const entries = samplesOf(kind);
-    if (entries.length === 0 || clock.nowNs() >= untilNs || signal.aborted) continue;
-    ((await returnsAll(context, clients, entries)) ? accepted : refused).push(kind);
+    const { leader } = context.observer;
+    if (entries.length === 0 || leader === null || clock.nowNs() >= untilNs || signal.aborted) continue;
+    ((await returnsAll(leader, clients, entries)) ? accepted : refused).push(kind);
   }
   clients.workload.acceptedData = accepted;
   recorder.observe({ f: 'workload-data', value: { accepted, refused, valueBytesMax } });
@@ -50,13 +52,7 @@ function samplesOf(kind: DataKind): Entry[] {
 }
 
 /** All writes precede all reads, so that two keys which the store takes for one are noticed. */
-async function returnsAll(
-  { observer }: RunContext,
-  clients: Clients,
-  entries: readonly Entry[],
-): Promise<boolean> {
-  const { leader } = observer;
-  if (leader === null) return false;
+async function returnsAll(leader: NodeId, clients: Clients, entries: readonly Entry[]): Promise<boolean> {
   const writes = await Promise.all(
     entries.map((entry) => clients.sendUnrecorded({ f: 'write', ...entry }, leader, requestTimeoutMs)),
   );
