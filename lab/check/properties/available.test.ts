@@ -53,6 +53,23 @@ describe('available', () => {
     expect(summaryOf(result)).toMatch(mentioning('n2 and n3'));
   });
 
+  test.each([
+    ['undecided', 19_000],
+    ['fail', 5_000],
+  ])('is %s if the leader commits old entries until %d ms of an outage', (verdict, untilMs) => {
+    const run = load(isolated(), nodes, 150, 19_000, 'fail');
+    for (let ms = 1_000; ms < 19_000; ms += 500)
+      run.status(ms, 'n2', { role: 'leader', lastLogIndex: 20_000, commitIndex: Math.min(ms, untilMs) });
+    expect(available(run.build())).toMatchObject({ verdict });
+  });
+
+  test('cites no response that came after the outage', () => {
+    const run = load(isolated(), nodes, 150, 18_900, 'fail');
+    const facts = run.read('a', { process: 30, node: 'n2', from: 18_950, to: 19_500 }).build();
+    const invoke = facts.history.find(({ process }) => process === 30);
+    expect(available(facts)).toHaveProperty('evidence.0.events.2', invoke?.index);
+  });
+
   test('fails if the majority stops serving requests', () => {
     const run = load(isolated(), ['n2', 'n3'], 1_100, 8_000, 'ok');
     const result = available(load(run, ['n2', 'n3'], 8_000, 19_000, 'fail').build());

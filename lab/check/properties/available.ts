@@ -14,16 +14,9 @@ import { servingIntervals, type ServingInterval } from '../facts/majorities.ts';
 import type { Span } from '../facts/periods.ts';
 import { counted, listed, nsPerMs, seconds } from '../format.ts';
 import { isQuorum } from '../../formats/history/configurations.ts';
-import {
-  allOf,
-  late,
-  notApplicable,
-  property,
-  type Check,
-  type Evidence,
-  type Finding,
-} from '../property.ts';
+import { allOf, notApplicable, property, type Check, type Evidence, type Finding } from '../property.ts';
 import { voterSetUnknown } from './skips.ts';
+import { lateUnlessCatchingUp } from './slow-progress.ts';
 
 const graceMsMin = 5_000;
 const electionsInGrace = 10;
@@ -139,7 +132,13 @@ function knowsItsVoters(facts: Facts, { nodes, fromNs, toNs }: ServingInterval):
 
 function findingsOn(facts: Facts, service: Service): Finding[] {
   return service.outages.map((outage) =>
-    late(facts, outage, limitNs(facts), evidenceOf(facts, service, outage, limitNs(facts))),
+    lateUnlessCatchingUp(
+      facts,
+      service.interval.voters,
+      outage,
+      limitNs(facts),
+      evidenceOf(facts, service, outage, limitNs(facts)),
+    ),
   );
 }
 
@@ -203,13 +202,17 @@ function evidenceOf(
   { fromNs, toNs }: Span,
   graceNs: number,
 ): Evidence {
-  const attempts = operations.filter(({ startNs }) => startNs >= fromNs && startNs <= toNs);
+  const attempts = operations.filter(({ startNs }) => startNs >= fromNs && startNs < toNs);
   const nodes = listed(interval.nodes);
   return {
     summary:
       `Expected ${nodes}, a connected and healthy majority from ${seconds(interval.fromNs)} to ${seconds(interval.toNs)}, ` +
       `to serve requests within ${seconds(graceNs)}, but no ${kind} succeeded there from ${seconds(fromNs)} to ${seconds(toNs)}.`,
-    events: attempts.slice(-3).map(lastLineOf),
+    // A response after the outage is no evidence of it.
+    events: attempts
+      .slice(-3)
+      .map((operation) => (operation.endNs < toNs ? lastLineOf(operation) : operation.invoke.index))
+      .toSorted((a, b) => a - b),
     details: [
       ...counted(attempts.map((operation) => `${operation.invoke.node}: ${describeResult(operation)}`)),
       ...lostElections(facts, { fromNs, toNs }),

@@ -56,13 +56,17 @@ describe('budget', () => {
   });
 
   test.each([
-    ['during a partition is skipped', 0, { kind: 'not-applicable' }],
-    ['after a partition fails', 1_000_000, { verdict: 'fail' }],
-  ])('traffic above the budget %s', (_, afterwards, result) => {
+    ['during a partition is skipped', 0, 0, { kind: 'not-applicable' }],
+    ['while a follower catches up is skipped', 1_000_000, 50, { kind: 'not-applicable' }],
+    ['after a partition fails', 1_000_000, 0, { verdict: 'fail' }],
+  ])('traffic above the budget %s', (_, afterwards, stored, result) => {
     const isolate = { kind: 'partition', shape: 'isolate', target: 'n1', cut: 'hold' } as const;
     const run = base()
       .step(100, 400, 's', isolate, { nodes: ['n1'], rules: cutBetween(['n1'], ['n2', 'n3']) })
+      .status(200, 'n1', { role: 'leader', lastLogIndex: 100 })
       .observe(500, usage({ n1: 1_000_000 }))
+      .status(700, 'n2', { lastLogIndex: 0 })
+      .status(800, 'n2', { lastLogIndex: stored })
       .observe(900, usage({ n1: 1_000_000 + afterwards }));
     expect(budget(run.build())).toMatchObject(result);
   });

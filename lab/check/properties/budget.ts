@@ -1,12 +1,14 @@
 /**
  * Checks the number of bytes that each node sends to its peers. The limit is so generous that, without faults,
- * only a node which resends data endlessly exceeds it. During a fault, a correct leader may resend all
- * unacknowledged entries with every heartbeat, so those bytes never fail a node.
+ * only a node which resends data endlessly exceeds it. During a fault, and while it repairs the logs afterwards, a
+ * correct leader may resend all unacknowledged entries with every heartbeat, so those bytes never fail a node.
  */
 import { conclude } from '../../support/check-outcome.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { waitReportIntervalMs, wasOverloadedByOthers } from '../../formats/history/delays.ts';
+import { catchingUpIn } from '../facts/backlog.ts';
 import type { Facts } from '../facts/facts.ts';
+import type { Span } from '../facts/periods.ts';
 import { inconclusive, notApplicable, overloaded, property, violation } from '../property.ts';
 import { notBoundByContract } from './skips.ts';
 import { wasOverloaded } from '../../support/overload.ts';
@@ -39,7 +41,9 @@ export const budget = property('budget', 'safety', (facts) => {
   const bound = succeeded * bytesPerOperation + (facts.endNs / 1e9) * bytesPerSecond;
   const describeTraffic = ([node, bytes]: readonly [NodeId, number]): string =>
     `${node} sent ${kibibytes(bytes)} KiB to its peers, ${succeeded === 0 ? 'although no operation succeeded' : `${Math.round(bytes / succeeded)} bytes for each of ${succeeded} successful operations`}`;
-  const over = [...sent.bytes].filter(([node]) => (sent.withoutFaults.get(node) ?? 0) > bound);
+  const suspects = [...sent.bytes].filter(([, bytes]) => bytes > bound);
+  const withoutFaults = sumOf(suspects.length === 0 ? [] : faultFree(facts, sent.intervals));
+  const over = suspects.filter(([node]) => (withoutFaults.get(node) ?? 0) > bound);
   const waitedMs = facts.processorWaits.reduce((sum, { ms }) => sum + Math.min(ms, waitReportIntervalMs), 0);
   // On an overloaded machine responses arrive late, so even a correct node sends its entries again.
   const wasBusy = wasOverloaded({ ms: facts.endNs / 1e6, cpuWaitMs: waitedMs, stalledMs: 0 });
@@ -66,7 +70,7 @@ export const budget = property('budget', 'safety', (facts) => {
     });
   if (over.length === 0 && most[1] > bound)
     return notApplicable({
-      reason: `${describeTraffic(most)}, which exceeds the limit only because of traffic during faults`,
+      reason: `${describeTraffic(most)}, which exceeds the limit only because of traffic during faults and their repair`,
       remedy: 'Raft allows this. To check the limit, run without faults.',
     });
   const bytes = [...sent.bytes.values()].reduce((sum, count) => sum + count, 0);
@@ -82,10 +86,14 @@ export const budget = property('budget', 'safety', (facts) => {
   };
 });
 
+/** What each node sent between two `usage` events. */
+interface Interval extends Span {
+  readonly bytes: readonly (readonly [NodeId, number])[];
+}
+
 interface BytesSent {
   readonly bytes: ReadonlyMap<NodeId, number>;
-  /** The part of `bytes` that was counted between two `usage` events with no fault between them. */
-  readonly withoutFaults: ReadonlyMap<NodeId, number>;
+  readonly intervals: readonly Interval[];
   /** The history index of the last `usage` event. */
   readonly index: number;
 }
@@ -94,28 +102,40 @@ interface BytesSent {
  * Returns the bytes that each node sent. A restart resets a node's counter, so the counts from before and
  * after a restart are added up.
  */
-export function peerBytesSent({ history, periods }: Facts): BytesSent | undefined {
-  const faulty = periods.filter(
+export function peerBytesSent({ history }: Facts): BytesSent | undefined {
+  const events = history.filter((event) => event.f === 'usage');
+  const counters = new Map<NodeId, number>();
+  const intervals = events.map(({ time, value }, at): Interval => ({
+    fromNs: events[at - 1]?.time ?? 0,
+    toNs: time,
+    bytes: Object.entries(value.peerBytesSent).map(([node, counter]) => {
+      const before = counters.get(node) ?? 0;
+      counters.set(node, counter);
+      return [node, counter >= before ? counter - before : counter];
+    }),
+  }));
+  const last = events.at(-1);
+  return last && { bytes: sumOf(intervals), intervals, index: last.index };
+}
+
+function faultFree(facts: Facts, intervals: readonly Interval[]): Interval[] {
+  const faulty = facts.periods.filter(
     ({ faults, down, damaged, isCutOff }) => faults.size + down.size + damaged.size > 0 || isCutOff,
   );
-  const [bytes, withoutFaults] = [new Map<NodeId, number>(), new Map<NodeId, number>()];
-  let previousNs = 0;
-  const counters = new Map<NodeId, number>();
-  let index: number | undefined;
-  for (const event of history) {
-    if (event.f !== 'usage') continue;
-    index = event.index;
-    const hadFault = faulty.some(({ fromNs, toNs }) => fromNs < event.time && toNs > previousNs);
-    previousNs = event.time;
-    for (const [node, counter] of Object.entries(event.value.peerBytesSent)) {
-      const before = counters.get(node) ?? 0;
-      const added = counter >= before ? counter - before : counter;
-      for (const sums of hadFault ? [bytes] : [bytes, withoutFaults])
-        sums.set(node, (sums.get(node) ?? 0) + added);
-      counters.set(node, counter);
-    }
-  }
-  return index === undefined ? undefined : { bytes, withoutFaults, index };
+  let isAffected = false;
+  return intervals.filter((interval) => {
+    isAffected =
+      faulty.some(({ fromNs, toNs }) => fromNs < interval.toNs && toNs > interval.fromNs) ||
+      (isAffected && catchingUpIn(facts, facts.plan.nodes, interval) !== undefined);
+    return !isAffected;
+  });
+}
+
+function sumOf(intervals: readonly Interval[]): Map<NodeId, number> {
+  const sums = new Map<NodeId, number>();
+  for (const [node, added] of intervals.flatMap(({ bytes }) => bytes))
+    sums.set(node, (sums.get(node) ?? 0) + added);
+  return sums;
 }
 
 function kibibytes(bytes: number): number {

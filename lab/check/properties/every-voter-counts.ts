@@ -12,9 +12,10 @@ import { describeResult, lastLineOf, requestTargets } from '../describe-operatio
 import { lostElections } from '../diagnosis/lost-elections.ts';
 import { recoveryLimitMs, type Facts } from '../facts/facts.ts';
 import type { Span } from '../facts/periods.ts';
-import { inconclusive, late, notApplicable, property, type Finding } from '../property.ts';
+import { inconclusive, notApplicable, property, type Finding } from '../property.ts';
 import { runToTheEnd } from './skips.ts';
 import { listed, nsPerMs, seconds } from '../format.ts';
+import { lateUnlessCatchingUp } from './slow-progress.ts';
 
 /**
  * An interval at the end of the run in which the nodes in `cut` were isolated and the others had to serve
@@ -115,7 +116,7 @@ function checkRound(facts: Facts, round: Round, keys: readonly string[]): Findin
   if (untried.length > 0) return inconclusiveBecause(`the lab sent no such read to ${listed(untried)}`);
   const elections = lostElections(facts, round);
   return [
-    late(facts, round, limitNs, {
+    lateUnlessCatchingUp(facts, rest, round, limitNs, {
       summary: `Expected ${listed(rest)}, a connected majority, to serve every key, but ${seen}.`,
       events: [index, ...reads.slice(-3).map(lastLineOf)],
       details:

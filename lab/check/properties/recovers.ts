@@ -8,8 +8,9 @@ import { impairsNodes } from '../../formats/plan/plan.ts';
 import { describeResult, lastLineOf } from '../describe-operation.ts';
 import { lostElections } from '../diagnosis/lost-elections.ts';
 import { lacksTerms, recoveryLimitMs, votersAt, type Facts } from '../facts/facts.ts';
-import { inconclusive, late, requiredProperty, type PropertyOutcome } from '../property.ts';
+import { inconclusive, requiredProperty, type PropertyOutcome } from '../property.ts';
 import { counted, listed, nsPerMs, seconds } from '../format.ts';
+import { lateUnlessCatchingUp } from './slow-progress.ts';
 
 export const recovers = requiredProperty('recovers', 'liveness', (facts) => {
   const recover = facts.phases.get('recover');
@@ -36,6 +37,7 @@ export function recoversFrom(
 ): PropertyOutcome {
   const withinNs = withinMs * nsPerMs;
   const limitNs = healedNs + withinNs;
+  const voters = votersAt(facts, healedNs);
   const writes = facts.operations.filter(({ f, endNs }) => f !== 'read' && endNs >= healedNs);
   const [accepted] = writes
     .filter(({ completion }) => hasWritten(completion))
@@ -51,7 +53,9 @@ export function recoversFrom(
         ...lostElections(facts, { fromNs: healedNs, toNs: accepted.endNs }),
       ],
     };
-    return [late(facts, { fromNs: healedNs, toNs: accepted.endNs }, withinNs, evidence)];
+    return [
+      lateUnlessCatchingUp(facts, voters, { fromNs: healedNs, toNs: accepted.endNs }, withinNs, evidence),
+    ];
   }
   const attempts = writes.filter(({ startNs }) => startNs <= limitNs);
   if (attempts.length === 0 || facts.endNs < limitNs)
@@ -69,7 +73,7 @@ export function recoversFrom(
     limitNs,
   );
   return [
-    late(facts, { fromNs: healedNs, toNs: untilNs }, withinNs, {
+    lateUnlessCatchingUp(facts, voters, { fromNs: healedNs, toNs: untilNs }, withinNs, {
       summary: `Expected a leader and a successful write within ${seconds(withinNs)} of ${describeStart(facts)} at ${seconds(healedNs)}, but none of the ${writes.length} writes attempted until ${seconds(untilNs)} succeeded.`,
       events: [healed, ...writes.slice(-3).map(lastLineOf)],
       details: [

@@ -3,7 +3,7 @@ import type { NodeId } from '../../../formats/history/history.ts';
 import type { Call } from '../../../formats/history/rpc.ts';
 import { describeResult } from '../../describe-operation.ts';
 import { counted, listed, seconds } from '../../format.ts';
-import type { Exchange } from '../../invariants/messages/message-index.ts';
+import { rejectedAt, type Exchange } from '../../invariants/messages/message-index.ts';
 import type { Diagnosis, Explanation, PhaseView } from './phase-view.ts';
 
 export function explainStall(view: PhaseView): Explanation {
@@ -110,11 +110,6 @@ function acknowledged({ request, responses }: Exchange): number {
   const isAccepted =
     request.type === 'InstallSnapshot' ? request.done && response?.success !== false : response?.success;
   return isAccepted === true && response?.term === request.term ? (response.matchIndex ?? endOf(request)) : 0;
-}
-
-function rejectedAt({ request, responses }: Exchange): number | undefined {
-  const isRejected = responses.at(-1)?.response.success === false;
-  return request.type === 'AppendEntries' && isRejected ? request.prevLogIndex : undefined;
 }
 
 function highest(exchanges: readonly Exchange[], measure: (exchange: Exchange) => number): number {

@@ -4,9 +4,10 @@ import type { HistoryEvent, NodeId } from '../../../formats/history/history.ts';
 import { graceNs } from '../../facts/fault-free.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { injectedSteps } from '../../facts/steps.ts';
-import { late, violation, type Check } from '../../property.ts';
+import { violation, type Check } from '../../property.ts';
 import { withoutChange } from '../skips.ts';
 import { seconds } from '../../format.ts';
+import { lateUnlessCatchingUp } from '../slow-progress.ts';
 
 /**
  * Finds membership changes that succeeded although the new voter had been unreachable the whole time. That is
@@ -90,7 +91,7 @@ export function idleJoiners(facts: Facts): Check {
       `Expected ${node}, a voter since ${seconds(atNs)}, to apply the entries committed by then (up to index ${committed}), but at ${seconds(last.answeredNs)}, ` +
       `after ${seconds(interval.toNs - fromNs)} without faults, it had applied only up to index ${last.status.appliedIndex}.`;
     const measured = { fromNs, toNs: interval.toNs };
-    return [late(facts, measured, graceNs(facts), { summary, events: [last.index] })];
+    return [lateUnlessCatchingUp(facts, [node], measured, graceNs(facts), { summary, events: [last.index] })];
   });
   const caughtUp = joins.filter(({ node, atNs }) => {
     const committed = Math.max(1, committedAt(atNs));

@@ -5,9 +5,10 @@ import type { RequestedChange } from '../../facts/changes.ts';
 import type { Facts } from '../../facts/facts.ts';
 import type { Span } from '../../facts/periods.ts';
 import { hasWritten } from '../../../formats/history/operations.ts';
-import { inconclusive, late, type Check, type Evidence } from '../../property.ts';
+import { inconclusive, type Check, type Evidence } from '../../property.ts';
 import { withoutChange } from '../skips.ts';
 import { counted, listed, nsPerMs, seconds } from '../../format.ts';
+import { lateUnlessCatchingUp } from '../slow-progress.ts';
 
 /** The contract's time limit for a new voter to catch up. */
 export const catchUpMs = 30_000;
@@ -28,7 +29,8 @@ export function stuckChanges(facts: Facts): Check {
       .filter((interval) => interval.toNs - interval.fromNs >= neededNs)
       .map((interval) => {
         const evidence = evidenceOf(goal, interval, facts);
-        if (facts.hasAdapter !== true) return late(facts, interval, neededNs, evidence);
+        if (facts.hasAdapter !== true)
+          return lateUnlessCatchingUp(facts, facts.plan.nodes, interval, neededNs, evidence);
         return inconclusive('liveness', `${evidence.summary} ${storeMayRefuse}`, evidence.events);
       });
   });

@@ -1,0 +1,51 @@
+/** Tells a cluster that replicates slowly from one that is stuck. Raft sets no limit for slow progress. */
+import type { NodeId } from '../../formats/history/history.ts';
+import { nsPerMs } from '../format.ts';
+import { MessageIndex, rejectedAt } from '../invariants/messages/message-index.ts';
+import type { Facts } from './facts.ts';
+import type { Span } from './periods.ts';
+import type { Poll } from './polls.ts';
+
+/** Returns one of the nodes that worked through old entries during the span, if any did. */
+export function catchingUpIn(facts: Facts, nodes: readonly NodeId[], span: Span): NodeId | undefined {
+  return nodes.find((node) => takesOldEntries(facts, node, span)) ?? probedFollower(facts, nodes, span);
+}
+
+/** Whether the node committed or stored further entries, but not yet all that its leader had an election timeout earlier. */
+function takesOldEntries({ polls, pollsByNode, plan }: Facts, node: NodeId, { fromNs, toNs }: Span): boolean {
+  const own =
+    pollsByNode.get(node)?.filter(({ askedNs, answeredNs }) => askedNs >= fromNs && answeredNs <= toNs) ?? [];
+  const leading = polls.filter(({ status, answeredNs }) => status.role === 'leader' && answeredNs <= toNs);
+  const oldEnd = ({ askedNs, status: { term } }: Poll): number =>
+    leading.findLast(
+      ({ answeredNs, status }) =>
+        status.term === term && answeredNs <= askedNs - plan.electionMs[1] * nsPerMs,
+    )?.status.lastLogIndex ?? 0;
+  return own.some((poll, at) => {
+    const { role, term } = poll.status;
+    const before = own[at - 1]?.status;
+    if (before?.role !== role || before.term !== term) return false;
+    const field = role === 'leader' ? 'commitIndex' : 'lastLogIndex';
+    const index = poll.status[field] ?? 0;
+    return index > (before[field] ?? index) && index < oldEnd(poll);
+  });
+}
+
+/** Returns a follower whose leader was still looking for the last matching entry. No status shows that. */
+function probedFollower(
+  { messages = [] }: Facts,
+  nodes: readonly NodeId[],
+  { fromNs, toNs }: Span,
+): NodeId | undefined {
+  const lowestBefore = new Map<string, number>();
+  for (const exchange of MessageIndex.of(messages.filter(({ time }) => time <= toNs)).exchanges) {
+    const { to, request, timeNs } = exchange;
+    const index = rejectedAt(exchange);
+    if (index === undefined || !nodes.includes(to)) continue;
+    const key = `${to} ${request.term}`;
+    const lowest = lowestBefore.get(key) ?? index;
+    if (timeNs < fromNs) lowestBefore.set(key, Math.min(lowest, index));
+    else if (index < lowest) return to;
+  }
+  return undefined;
+}
