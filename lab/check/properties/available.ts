@@ -203,7 +203,7 @@ function evidenceOf(
   graceNs: number,
 ): Evidence {
   const attempts = operations.filter(({ startNs }) => startNs >= fromNs && startNs < toNs);
-  const nodes = listed(interval.nodes);
+  const nodes = listed(interval.voters);
   return {
     summary:
       `Expected ${nodes}, a connected and healthy majority from ${seconds(interval.fromNs)} to ${seconds(interval.toNs)}, ` +
@@ -214,7 +214,11 @@ function evidenceOf(
       .map((operation) => (operation.endNs < toNs ? lastLineOf(operation) : operation.invoke.index))
       .toSorted((a, b) => a - b),
     details: [
-      ...counted(attempts.map((operation) => `${operation.invoke.node}: ${describeResult(operation)}`)),
+      ...counted(
+        attempts
+          .filter(({ invoke }) => interval.voters.includes(invoke.node))
+          .map((operation) => `${operation.invoke.node}: ${describeResult(operation)}`),
+      ),
       ...lostElections(facts, { fromNs, toNs }),
     ],
   };

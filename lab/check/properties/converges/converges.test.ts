@@ -107,7 +107,21 @@ test.each([
   expect(check(run)).toMatchObject({ verdict: 'undecided', evidence: [{ overloaded: true }] });
 });
 
-test('a stall on an overloaded machine is inconclusive, however long it lasts', () => {
+test.each([
+  [100_000, 'undecided'],
+  [200_000, 'fail'],
+])("an overloaded machine only extends a store's limit: a stall of %d ms is %s", (endMs, verdict) => {
+  const run = new RunBuilder().allUp(0).phase(1, 'faults');
+  run.step(1_000, endMs, 'q', fault, { nodes: majority, rules: cutBetween(majority, ['n3']) });
+  for (let ms = 500; ms < endMs; ms += 1_000)
+    run
+      .status(ms, 'n1', { role: 'leader', leader: 'n1', appliedIndex: 5 })
+      .status(ms, 'n2', { leader: 'n1', appliedIndex: 3 })
+      .observe(ms, { f: 'processor-wait', value: { ms: 900 } });
+  expect(converges({ ...run.build(), progressWithinMs: 60_000 })).toMatchObject({ verdict });
+});
+
+test('with a short limit, a stall on an overloaded machine is inconclusive, however long it lasts', () => {
   const run = quietRun();
   const checkWithShortLimit = () =>
     converges({ ...run.build(), plan: { ...run.plan, recoverWithinMs: 2_000 } });

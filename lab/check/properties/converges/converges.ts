@@ -5,6 +5,7 @@
 import { QuietPhases, type Convergence } from '../../../formats/history/convergence.ts';
 import { wasOverloadedByOthers } from '../../../formats/history/delays.ts';
 import { conclude, type Skip } from '../../../support/check-outcome.ts';
+import { longLimit } from '../../../support/overload.ts';
 import { recoveryLimitMs, type Facts } from '../../facts/facts.ts';
 import { servingMajority } from '../../facts/majorities.ts';
 import { nsPerMs, seconds } from '../../format.ts';
@@ -81,7 +82,9 @@ function checkPhase(view: PhaseView): Finding | Skip | undefined {
   if (phase.isUnstable) return unstableLeader(view, limitNs);
   const explanation = phase.goal === 'leader' ? explainNoLeader(view) : explainStall(view);
   const evidence = evidenceOf(view, explanation);
-  if (!wasOverloadedByOthers(facts, waited)) return late(facts, waited, limitNs, evidence);
+  // Few CI machines are idle for a minute, so load only extends such a limit, as it does for `available`.
+  const isLong = recoveryLimitMs(facts) >= longLimit.msMin;
+  if (isLong || !wasOverloadedByOthers(facts, waited)) return late(facts, waited, limitNs, evidence);
   const why = 'However, the machine was overloaded. Run again with less load on it.';
   return overloaded('liveness', `${evidence.summary} ${why}`, evidence.events);
 }
