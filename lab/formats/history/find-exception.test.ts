@@ -17,6 +17,7 @@ test.each([
   ['node-logged', 'request failed: AssertionError', '/src/logged.mjs:4', 'vote'],
   ['go-panic', 'panic: strings: negative Repeat count', '/src/main.go:10', 'main.main'],
   ['go-handler', 'panic: assignment to entry in nil map', '/src/main.go:7', 'main.(*Raft).vote'],
+  ['go-attached-stack', 'panic: restore failed', '/src/main.go:21', 'main.(*Raft).restore'],
   ['rust', 'panicked: index out of bounds', 'main.rs:3', undefined],
   ['java', 'java.lang.IndexOutOfBoundsException: Index 3', 'Node.java:3', 'Node.vote'],
   ['c-assert', "Assertion `c > 1' failed", 'raft.c:6', 'main'],

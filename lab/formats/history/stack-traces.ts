@@ -127,7 +127,9 @@ const goPackages =
 const go: TraceFormat = {
   // net/http recovers from a panic in a handler, and logs it.
   anchor: /^(?:panic|fatal error): |http: panic serving |^WARNING: DATA RACE$|^goroutine \d+ \[running\]:$/,
-  parse(lines, before) {
+  parse(printed, before) {
+    // cockroachdb/errors puts a bar before the lines of the stack that it attaches.
+    const lines = printed.map((line) => line.replace(/^\s+\| /, ''));
     const [first = ''] = lines;
     const isPosition = (line = ''): boolean => /^\s+\S.*\.(?:go|s):\d+(?: |$)/.test(line);
     const start = lines.findIndex(isPosition);
