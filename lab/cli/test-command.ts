@@ -188,7 +188,7 @@ async function testOnce(
     file === undefined
       ? requestedPlan(wanted, { hasNemesisOption: !isDefaultPlan, hasTimeOption: options.hasTimeOption })
       : {
-          plan: await readPlanFile(file, generatePlan({ ...wanted, requiredKinds: [], data: undefined })),
+          plan: await readPlanFile(file, generatePlan({ ...wanted, requiredKinds: [] })),
           notes: [],
         };
   if (options.workload !== undefined) plan.workload = selectWorkload(plan.workload, options.workload);

@@ -4,11 +4,14 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Workload } from '@raft-lab/workloads';
+import { isYamlAdapter } from '../adapters/load-adapter.ts';
+import { unencodedData } from '../adapters/yaml/encoding.ts';
 import { needsWholeRun } from '../check/expected/compare-run.ts';
 import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { commandFor, describeNode, unrecordedArguments } from '../cluster/node-spec.ts';
 import { reproducerOfRun } from '../conformance/shrink/reproducer-of-run.ts';
 import { isScripted } from '../formats/history/operations.ts';
+import { withOnlyData } from '../formats/history/workload-data.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { nodeRecord, testedNode, type NodeRecord } from '../results/run-store/node-record.ts';
 import { createRunDirectory, fillRunDirectory, writePlanFile } from '../results/run-store/run-directory.ts';
@@ -71,11 +74,12 @@ export async function clusterStage(
 }
 
 export async function openRun(node: BuiltNode, context: StageContext, options: RunOptions): Promise<OpenRun> {
-  const { plan, firstPort, replayed, diskFaultsOptional = false } = options;
+  const { firstPort, replayed, diskFaultsOptional = false } = options;
+  const plan = isYamlAdapter(node.spec.adapter) ? withOnlyData(options.plan, unencodedData) : options.plan;
   const customWorkload = await loadWorkload(plan.workload, options.workload);
   const hasChanges = plan.schedule.some(({ fault }) => fault.kind === 'membership');
   const record = nodeRecord(node);
-  const runId = await createFolder(context.out, options, node.name, record);
+  const runId = await createFolder(context.out, { ...options, plan }, node.name, record);
   const directory = join(context.out, runId);
   return {
     runId,

@@ -64,16 +64,12 @@ export async function planRequest(spec: NodeSpec, wanted: WantedPlan): Promise<P
   const all = wanted.kinds ?? usual;
   const kinds = all.filter((kind) => !store.kinds.includes(kind));
   const storeRounds = { kinds: all.filter((kind) => store.kinds.includes(kind)) };
-  const data = isYamlAdapter(spec.adapter) && { data: yamlData };
-  const options = { ...wanted, nodes, kinds, ...data, ...(await planOptionsForAdapter(spec.adapter)) };
+  const options = { ...wanted, nodes, kinds, ...(await planOptionsForAdapter(spec.adapter)) };
   return {
     options: { ...options, abilities: store.abilities, ...(storeRounds.kinds.length > 0 && { storeRounds }) },
     leftOut,
   };
 }
-
-/** A YAML adapter encodes all other unusual data as letters and digits, so the store would never see it. */
-const yamlData = ['case-keys', 'prefix-keys', 'long-keys'] as const;
 
 interface StoreLimits {
   /** The kinds of fault for which random plans assume too much about the store. */

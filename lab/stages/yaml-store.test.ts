@@ -10,6 +10,10 @@ import { requestedPlan } from '../formats/plan/generate/requested-plan.ts';
 import { contradictions } from '../formats/plan/read-plan.ts';
 import { findNode } from '../prepare/find-node.ts';
 import { nodeRecord, nodeRecordSchema } from '../results/run-store/node-record.ts';
+import { readPlanFile } from '../formats/plan/read-plan-file.ts';
+import type { BuiltNode } from '../hosts/choose-cluster.ts';
+import { openRun } from './cluster-stage.ts';
+import type { StageContext } from './stage.ts';
 import { planRequest } from './random-runs.ts';
 import { recordedNode } from './recorded-node.ts';
 
@@ -69,6 +73,21 @@ test.each([
   expect(plan.nodes.length > 3).toBe(hasSpares);
   expect(plan.scenarios?.map(({ name }) => name.split('/')[0])).toEqual(expect.arrayContaining(states));
   expect(plan.omittedScenarios?.some(({ name }) => name.startsWith('joined'))).toBe(yaml === '');
+});
+
+test('a run omits the unusual data that the adapter would encode, whatever its plan says', async () => {
+  const spec = await findNode({ adapter: storeFile('command: kv') });
+  const node = { spec, program: spec.program, kind: 'process', name: 'kv' } as BuiltNode;
+  const plan = generatePlan({
+    seed: 1,
+    nodes: 3,
+    durationMs: 1_000,
+    kinds: [],
+    rate: 1,
+    data: ['empty-values', 'case-keys'],
+  });
+  const { directory } = await openRun(node, { out: folder } as StageContext, { plan });
+  expect((await readPlanFile(join(directory, 'plan.json'), plan)).workload.data).toEqual(['case-keys']);
 });
 
 test('a cluster of a fixed size rejects another', async () => {

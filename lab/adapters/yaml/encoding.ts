@@ -6,6 +6,9 @@ import type { Adapter, NodeHandle } from '../adapter.ts';
 
 export type Operations = Pick<Adapter, 'read' | 'write' | 'compareAndSet' | 'status' | 'members' | 'dispose'>;
 
+/** The store would never see any other unusual data. */
+export const unencodedData = ['case-keys', 'prefix-keys', 'long-keys'] as const;
+
 /** Any other byte, and Z itself, becomes Z and two hexadecimal digits. */
 function escape(text: string): string {
   return text.replaceAll(/[^a-zA-Y0-9]+/g, (run) =>

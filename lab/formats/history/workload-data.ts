@@ -4,7 +4,10 @@ import type { HistoryEvent } from './history.ts';
 /** Returns the plan with only the unusual data that its run used. */
 export function withAcceptedData(plan: Plan, history: readonly HistoryEvent[]): Plan {
   const tried = history.find((event) => event.f === 'workload-data');
-  if (tried === undefined) return plan;
-  const data = plan.workload.data?.filter((kind) => tried.value.accepted.includes(kind));
+  return tried === undefined ? plan : withOnlyData(plan, tried.value.accepted);
+}
+
+export function withOnlyData(plan: Plan, kinds: readonly string[]): Plan {
+  const data = plan.workload.data?.filter((kind) => kinds.includes(kind));
   return { ...plan, workload: { ...plan.workload, data } };
 }
