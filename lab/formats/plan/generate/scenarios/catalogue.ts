@@ -49,7 +49,13 @@ export function coreScenarios(nodes: number, abilities: Abilities, timeoutMs: nu
     pair('leaving', 'partition'),
     elections.stalledDisks,
     elections.concurrentCandidates,
-    ...(abilities.capture ? [] : [elections.slowStart]),
+    ...(abilities.capture
+      ? []
+      : [
+          elections.slowStart,
+          combine('took-snapshot', 'kill', nodes, abilities),
+          combine('lagging', 'leader-loss', nodes, abilities),
+        ]),
     pair('receiving-snapshot'),
     clients.lateRequests,
     clients.lateHeartbeatResponses,
@@ -74,6 +80,8 @@ function electionsBeforeRepair(nodes: number, abilities: Abilities): ScenarioSou
 /** These take a store long, or show little without its messages and sessions. It gets them if the core leaves time. */
 export const optionalForStores: readonly string[] = [
   'missed-change/disconnect',
+  'took-snapshot/kill',
+  'lagging/leader-loss',
   elections.slowStart.name,
   elections.concurrentCandidates.name,
   clients.lateRequests.name,

@@ -65,12 +65,26 @@ export function statesFor(nodes: number, { contract, spares }: Abilities) {
       isBrief: true,
     },
     'took-snapshot': {
-      is: 'has taken a snapshot',
+      is: 'has taken a snapshot of its whole log',
       reach: `
         let a = follower
         stop-clients
-        write x
+        converge
         snapshot a`,
+    },
+    lagging: {
+      is: 'lacks more entries than fit into one message',
+      // Many stores limit a message to 1 MiB. After a fresh snapshot, these few entries stay in the logs.
+      reach: `
+        let a = follower
+        stop-clients
+        converge
+        snapshot all
+        isolate a by close
+        ${'send 24 writes of 16kB to leader\nwait responses\n'.repeat(3)}
+        write x`,
+      isBrief: true,
+      isIsolated: true,
     },
     diverged: {
       is: 'has entries that the new leader lacks',
