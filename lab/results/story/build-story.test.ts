@@ -8,6 +8,8 @@ import { stacksMark } from '../../formats/history/stacks.ts';
 import type { Evidence } from '../../check/property.ts';
 import { cutBetween, RunBuilder } from '../../check/testdata/run-builder.ts';
 import { judge, type Judgement } from '../../check/verdict.ts';
+import { disruptionsIn } from './story-events.ts';
+import type { Moment } from '../diagram/moment.ts';
 import { storyText } from './story-lines.ts';
 import { buildStory } from './build-story.ts';
 
@@ -47,6 +49,18 @@ test('an isolated leader is still shown as leader, because it has not seen the n
     .filter(({ role }) => role === 'leader')
     .map(({ id, term }) => `${id} ${term}`);
   expect(leaders).toEqual(['n1 1', 'n2 2']);
+});
+
+test("a partition does not list a store's removed nodes", () => {
+  const facts = new RunBuilder()
+    .allUp(1)
+    .phase(2, 'faults')
+    .change(10, 20, { from: ['n1', 'n2', 'n3'], to: ['n1', 'n2'] })
+    .step(300, 900, 'cut-1', cut, { nodes: ['n1'], rules: cutBetween(['n1'], ['n2', 'n3']) })
+    .build();
+  const textOf = (each: typeof facts) => disruptionsIn(each, [])[0]?.describe({} as Moment).sentence.en;
+  expect(textOf(facts)).toContain('n3');
+  expect(textOf({ ...facts, hasAdapter: true })).not.toContain('n3');
 });
 
 test('evidence without history lines still produces a step', () => {

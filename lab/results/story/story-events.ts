@@ -91,7 +91,7 @@ const togetherNs = 3e8;
  * @param shown the other events of the explanation. Faults on both sides of one remain separate steps.
  */
 export function disruptionsIn(
-  { periods, history }: Facts,
+  { periods, history, hasAdapter }: Facts,
   shown: readonly StoryEvent[],
 ): readonly Disruption[] {
   const ended = new Set(
@@ -124,7 +124,9 @@ export function disruptionsIn(
     if (keyOf(cuts) !== keyOf(cutsBefore)) {
       const change = cuts.length > 0 ? 'cut' : 'healed';
       const nodes = [...new Set(cuts.flatMap(({ from, to }) => [from, to]))];
-      found.push({ change, nodes, atNs, describe: () => wording.linkChange(groupsIn(now, cuts), cuts) });
+      const describe = (): wording.StepText =>
+        wording.linkChange(groupsOf(hasAdapter === true ? membersIn(now) : [...now.up], cuts), cuts);
+      found.push({ change, nodes, atNs, describe });
     }
     for (const node of now.down.difference(before.down))
       nodesChange(ended.has(before.endIndex) ? 'ended' : crashOf(node, now), new Set([node]), atNs);
@@ -181,9 +183,14 @@ function keyOf(cuts: Cuts): string {
     .join();
 }
 
-/** Returns the groups of running nodes that can reach each other, smallest group first. */
-function groupsIn({ up }: Period, cuts: Cuts): readonly (readonly NodeId[])[] {
+/** An adapter stops a removed node, which the history still shows as running. */
+function membersIn({ possible }: Period): NodeId[] {
+  return [...new Set(possible.flatMap(({ voters, learners }) => [...voters, ...learners]))];
+}
+
+/** Returns the groups of nodes that can reach each other, smallest group first. */
+function groupsOf(nodes: readonly NodeId[], cuts: Cuts): readonly (readonly NodeId[])[] {
   const apart = (a: NodeId, b: NodeId): boolean =>
     cuts.some(({ from, to }) => (from === a && to === b) || (from === b && to === a));
-  return groups([...up].toSorted(), apart).toSorted((a, b) => a.length - b.length);
+  return groups(nodes.toSorted(), apart).toSorted((a, b) => a.length - b.length);
 }
