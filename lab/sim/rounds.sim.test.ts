@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { scenarioOutcomes } from '../check/facts/scenarios.ts';
+import { valueToWrite } from '../formats/history/operations.ts';
 import { coreScenarios, furtherScenarios } from '../formats/plan/generate/scenarios/catalogue.ts';
 import { allAbilities } from '../formats/plan/generate/scenarios/source.ts';
 import { compileScenario } from '../formats/plan/scenario/compile.ts';
@@ -42,6 +43,7 @@ test.each([
   ['diverged/leader-loss', 'refuses-shorter-logs'],
   ['missed-election/leader-loss', 'pre-votes-need-same-term'],
   ['missed-promotion/leader-loss', 'votes-as-voter-only'],
+  ['took-snapshot/kill', 'forgets-snapshot'],
   ['even-voters/disconnect', 'commits-with-half'],
   ['installed-snapshot/write-and-kill', 'forgets-last-entry'],
 ])('%s fails %s, and reaches its state on the reference node', async (name, mutant) => {
@@ -60,6 +62,7 @@ test('voters that were cut off before they learned of a change need not serve wi
 
 test.each([
   ['kill n1\nwait n1 leads within 1s', 'missed', /^line 2 /],
+  ['stop-clients\nconverge\nsleep 1s\nwait n1 has-snapshot within 1s', 'missed', /^line 4 /],
   ['kill n1\nlet a = 5 followers', 'missed', /^line 2 /],
   ['kill n1\nwait n2 prints "never" within 1s', 'missed', /^line 2 /],
   ['kill n1 n2 n3\n\nwrite x', 'missed', /^line 3 /],
@@ -73,6 +76,15 @@ test.each([
     outcome,
     expect.stringMatching(line),
   ]);
+});
+
+test('a lagging node gets more than 1 MiB of entries, and no snapshot', async () => {
+  const { finding, judgement } = await play(textOf('lagging/leader-loss'));
+  const { operations, polls } = judgement.facts;
+  const written = operations.flatMap((each) => (each.outcome === 'ok' ? (valueToWrite(each) ?? []) : []));
+  expect(finding).toBeUndefined();
+  expect(written.join('').length).toBeGreaterThan(2 ** 20);
+  expect(new Set(polls.map(({ status }) => status.snapshotsInstalled))).toEqual(new Set([0]));
 });
 
 test('elect makes each chosen node the leader', async () => {

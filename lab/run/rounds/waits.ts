@@ -19,6 +19,7 @@ export interface RoundTools {
 }
 
 type Wait = ActionOf<'wait'>;
+type IndexField = Extract<keyof Status, `${string}Index`>;
 
 /** A wait's limit is about this multiple of the time that its event usually takes. */
 export const limitPerUsualTime = 4;
@@ -69,6 +70,19 @@ async function observe(
   const { observer, configurations, signal } = context;
   const { nodes, sinceNs, withinMs } = scope;
   const until = (holds: () => boolean): Promise<boolean> => watch.until(holds, withinMs);
+  const untilIndexes = (
+    one: IndexField,
+    other: IndexField,
+    holds: (one: number, other: number) => boolean,
+  ): Miss | Promise<boolean> =>
+    unreported(context, one) ??
+    unreported(context, other) ??
+    until(() =>
+      nodes.every((node) => {
+        const status = observer.statusSince(node, sinceNs);
+        return status !== undefined && holds(status[one] ?? 0, status[other] ?? 0);
+      }),
+    );
   switch (wait.until) {
     case 'leader':
     case 'leads':
@@ -80,16 +94,9 @@ async function observe(
     case 'responses':
       return until(() => operations.hasResponses);
     case 'has-uncommitted':
-      return (
-        unreported(context, 'lastLogIndex') ??
-        unreported(context, 'commitIndex') ??
-        until(() =>
-          nodes.every((node) => {
-            const { lastLogIndex = 0, commitIndex = 0 } = observer.statusSince(node, sinceNs) ?? {};
-            return lastLogIndex > commitIndex;
-          }),
-        )
-      );
+      return untilIndexes('lastLogIndex', 'commitIndex', (last, commit) => last > commit);
+    case 'has-snapshot':
+      return untilIndexes('snapshotIndex', 'appliedIndex', (snapshot, applied) => snapshot >= applied);
     case 'catches-up':
       return unreported(context, 'appliedIndex') ?? until(caughtUp(context, nodes));
     case 'prints':

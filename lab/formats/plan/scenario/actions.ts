@@ -19,7 +19,7 @@ export const selectors = [
 ] as const;
 
 /** What a status shows about a node. */
-export const nodeStates = ['leads', 'has-uncommitted', 'catches-up'] as const;
+export const nodeStates = ['leads', 'has-uncommitted', 'has-snapshot', 'catches-up'] as const;
 
 export const clusterStates = ['leader', 'no-leader', 'changing', 'done', 'responses'] as const;
 

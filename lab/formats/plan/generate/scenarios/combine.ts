@@ -29,7 +29,7 @@ const faults = {
   },
   'snapshot-and-kill': {
     is: 'a snapshot and a kill',
-    inject: 'snapshot a\nkill a',
+    inject: 'snapshot a\ntry wait a has-snapshot within 1 timeout\nkill a',
     recover: 'restart',
     followsWrite: true,
   },

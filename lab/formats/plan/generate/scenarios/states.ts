@@ -66,11 +66,14 @@ export function statesFor(nodes: number, { contract, spares }: Abilities) {
     },
     'took-snapshot': {
       is: 'has taken a snapshot of its whole log',
+      // Only a later heartbeat may tell it that the last write is committed.
       reach: `
         let a = follower
         stop-clients
         converge
-        snapshot a`,
+        sleep 0.5 timeouts
+        snapshot a
+        wait a has-snapshot within 3 timeouts`,
     },
     lagging: {
       is: 'lacks more entries than fit into one message',
