@@ -16,7 +16,7 @@ import { counted, listed, nsPerMs, seconds } from '../format.ts';
 import { isQuorum } from '../../formats/history/configurations.ts';
 import { allOf, notApplicable, property, type Check, type Evidence, type Finding } from '../property.ts';
 import { voterSetUnknown } from './skips.ts';
-import { lateUnlessCatchingUp } from './slow-progress.ts';
+import { lateUnlessProgressing } from './slow-progress.ts';
 
 const graceMsMin = 5_000;
 const electionsInGrace = 10;
@@ -132,7 +132,7 @@ function knowsItsVoters(facts: Facts, { nodes, fromNs, toNs }: ServingInterval):
 
 function findingsOn(facts: Facts, service: Service): Finding[] {
   return service.outages.map((outage) =>
-    lateUnlessCatchingUp(
+    lateUnlessProgressing(
       facts,
       service.interval.voters,
       outage,

@@ -15,7 +15,7 @@ import type { Span } from '../facts/periods.ts';
 import { inconclusive, notApplicable, property, type Finding } from '../property.ts';
 import { runToTheEnd } from './skips.ts';
 import { listed, nsPerMs, seconds } from '../format.ts';
-import { lateUnlessCatchingUp } from './slow-progress.ts';
+import { lateUnlessProgressing } from './slow-progress.ts';
 
 /**
  * An interval at the end of the run in which the nodes in `cut` were isolated and the others had to serve
@@ -116,7 +116,7 @@ function checkRound(facts: Facts, round: Round, keys: readonly string[]): Findin
   if (untried.length > 0) return inconclusiveBecause(`the lab sent no such read to ${listed(untried)}`);
   const elections = lostElections(facts, round);
   return [
-    lateUnlessCatchingUp(facts, rest, round, limitNs, {
+    lateUnlessProgressing(facts, rest, round, limitNs, {
       summary: `Expected ${listed(rest)}, a connected majority, to serve every key, but ${seen}.`,
       events: [index, ...reads.slice(-3).map(lastLineOf)],
       details:

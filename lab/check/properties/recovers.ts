@@ -10,7 +10,7 @@ import { lostElections } from '../diagnosis/lost-elections.ts';
 import { lacksTerms, recoveryLimitMs, votersAt, type Facts } from '../facts/facts.ts';
 import { inconclusive, requiredProperty, type PropertyOutcome } from '../property.ts';
 import { counted, listed, nsPerMs, seconds } from '../format.ts';
-import { lateUnlessCatchingUp } from './slow-progress.ts';
+import { lateUnlessProgressing } from './slow-progress.ts';
 
 export const recovers = requiredProperty('recovers', 'liveness', (facts) => {
   const recover = facts.phases.get('recover');
@@ -54,7 +54,7 @@ export function recoversFrom(
       ],
     };
     return [
-      lateUnlessCatchingUp(facts, voters, { fromNs: healedNs, toNs: accepted.endNs }, withinNs, evidence),
+      lateUnlessProgressing(facts, voters, { fromNs: healedNs, toNs: accepted.endNs }, withinNs, evidence),
     ];
   }
   const attempts = writes.filter(({ startNs }) => startNs <= limitNs);
@@ -73,7 +73,7 @@ export function recoversFrom(
     limitNs,
   );
   return [
-    lateUnlessCatchingUp(facts, voters, { fromNs: healedNs, toNs: untilNs }, withinNs, {
+    lateUnlessProgressing(facts, voters, { fromNs: healedNs, toNs: untilNs }, withinNs, {
       summary: `Expected a leader and a successful write within ${seconds(withinNs)} of ${describeStart(facts)} at ${seconds(healedNs)}, but none of the ${writes.length} writes attempted until ${seconds(untilNs)} succeeded.`,
       events: [healed, ...writes.slice(-3).map(lastLineOf)],
       details: [

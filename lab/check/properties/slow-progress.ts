@@ -2,10 +2,11 @@ import type { NodeId } from '../../formats/history/history.ts';
 import { catchingUpIn } from '../facts/backlog.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Span } from '../facts/periods.ts';
+import { hadUnluckyElections } from '../facts/unlucky-elections.ts';
 import { inconclusive, late, type Evidence, type Finding } from '../property.ts';
 
-/** Like `late`, for a limit that the nodes can meet only once they have replicated all earlier entries. */
-export function lateUnlessCatchingUp(
+/** Like `late`, for a limit that the nodes can meet only with a leader that has replicated all earlier entries. */
+export function lateUnlessProgressing(
   facts: Facts,
   nodes: readonly NodeId[],
   measured: Span,
@@ -13,9 +14,17 @@ export function lateUnlessCatchingUp(
   evidence: Evidence,
 ): Finding {
   const finding = late(facts, measured, limitNs, evidence);
-  if (finding.verdict !== 'fail') return finding;
-  const node = catchingUpIn(facts, nodes, { ...measured, fromNs: (measured.fromNs + measured.toNs) / 2 });
-  if (node === undefined) return finding;
-  const why = `However, ${node} was still working through earlier entries, and Raft sets no limit for that. Replicate more entries per round trip, or lower the workload's rate.`;
-  return inconclusive('liveness', `${evidence.summary} ${why}`, evidence.events);
+  const why = finding.verdict === 'fail' ? progressIn(facts, nodes, measured) : undefined;
+  return why === undefined
+    ? finding
+    : inconclusive('liveness', `${evidence.summary} However, ${why}`, evidence.events);
+}
+
+function progressIn(facts: Facts, nodes: readonly NodeId[], span: Span): string | undefined {
+  if (hadUnluckyElections(facts, nodes, span))
+    return 'the nodes that could win may have timed out later than the others by chance. Run again, or do not reset the election timer after refusing a vote.';
+  const node = catchingUpIn(facts, nodes, { ...span, fromNs: (span.fromNs + span.toNs) / 2 });
+  return node === undefined
+    ? undefined
+    : `${node} was still working through earlier entries, and Raft sets no limit for that. Replicate more entries per round trip, or lower the workload's rate.`;
 }

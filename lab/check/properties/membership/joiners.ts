@@ -7,7 +7,7 @@ import { injectedSteps } from '../../facts/steps.ts';
 import { violation, type Check } from '../../property.ts';
 import { withoutChange } from '../skips.ts';
 import { seconds } from '../../format.ts';
-import { lateUnlessCatchingUp } from '../slow-progress.ts';
+import { lateUnlessProgressing } from '../slow-progress.ts';
 
 /**
  * Finds membership changes that succeeded although the new voter had been unreachable the whole time. That is
@@ -91,7 +91,9 @@ export function idleJoiners(facts: Facts): Check {
       `Expected ${node}, a voter since ${seconds(atNs)}, to apply the entries committed by then (up to index ${committed}), but at ${seconds(last.answeredNs)}, ` +
       `after ${seconds(interval.toNs - fromNs)} without faults, it had applied only up to index ${last.status.appliedIndex}.`;
     const measured = { fromNs, toNs: interval.toNs };
-    return [lateUnlessCatchingUp(facts, [node], measured, graceNs(facts), { summary, events: [last.index] })];
+    return [
+      lateUnlessProgressing(facts, [node], measured, graceNs(facts), { summary, events: [last.index] }),
+    ];
   });
   const caughtUp = joins.filter(({ node, atNs }) => {
     const committed = Math.max(1, committedAt(atNs));

@@ -8,7 +8,7 @@ import { hasWritten } from '../../../formats/history/operations.ts';
 import { inconclusive, type Check, type Evidence } from '../../property.ts';
 import { withoutChange } from '../skips.ts';
 import { counted, listed, nsPerMs, seconds } from '../../format.ts';
-import { lateUnlessCatchingUp } from '../slow-progress.ts';
+import { lateUnlessProgressing } from '../slow-progress.ts';
 
 /** The contract's time limit for a new voter to catch up. */
 export const catchUpMs = 30_000;
@@ -30,7 +30,7 @@ export function stuckChanges(facts: Facts): Check {
       .map((interval) => {
         const evidence = evidenceOf(goal, interval, facts);
         if (facts.hasAdapter !== true)
-          return lateUnlessCatchingUp(facts, facts.plan.nodes, interval, neededNs, evidence);
+          return lateUnlessProgressing(facts, facts.plan.nodes, interval, neededNs, evidence);
         return inconclusive('liveness', `${evidence.summary} ${storeMayRefuse}`, evidence.events);
       });
   });

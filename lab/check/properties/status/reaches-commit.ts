@@ -7,7 +7,7 @@ import { recoveryLimitMs, type Facts } from '../../facts/facts.ts';
 import { inconclusive, type Check } from '../../property.ts';
 import { runToTheEnd, withoutStatusFields } from '../skips.ts';
 import { nsPerMs, seconds } from '../../format.ts';
-import { lateUnlessCatchingUp } from '../slow-progress.ts';
+import { lateUnlessProgressing } from '../slow-progress.ts';
 
 export function behindCommit(facts: Facts): Check {
   const { polls, pollsByNode, phases, finalVoters, tries } = facts;
@@ -51,7 +51,7 @@ export function behindCommit(facts: Facts): Check {
       ];
     const summary = `Expected every voter to apply all committed entries within ${seconds(limitNs)} of the heal, but ${lag}.`;
     return [
-      lateUnlessCatchingUp(facts, [voter], { fromNs, toNs: last.answeredNs }, limitNs, { summary, events }),
+      lateUnlessProgressing(facts, [voter], { fromNs, toNs: last.answeredNs }, limitNs, { summary, events }),
     ];
   });
   const uncompared = polls.some(({ status }) => status.appliedIndex !== undefined)
