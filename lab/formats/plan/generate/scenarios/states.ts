@@ -76,7 +76,7 @@ export function statesFor(nodes: number, { contract, spares }: Abilities) {
         wait a has-snapshot within 3 timeouts`,
     },
     lagging: {
-      is: 'lacks more entries than fit into one message',
+      is: 'has missed many large writes',
       // Many stores limit a message to 1 MiB. After a fresh snapshot, these few entries stay in the logs.
       reach: `
         let a = follower
