@@ -6,6 +6,11 @@ ports {
   serf_wan = -1
 }
 
+# A server that gossip has declared dead reconnects only after 30 s. Until then, its request to leave is lost.
+gossip_lan {
+  suspicion_mult = 120
+}
+
 # The Raft timeouts that Consul recommends for production.
 performance {
   raft_multiplier = 1
