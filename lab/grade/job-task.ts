@@ -20,7 +20,7 @@ import {
 import { featuresOf } from './score/item-jobs.ts';
 import { gradedItems, implementedParts } from './score/required-jobs.ts';
 import { isCourse, isLabNode, isSimulatedStarter, type Submission } from './submission/submission.ts';
-import { jobKey, type Job, type SubmissionProgress } from './work/job.ts';
+import { jobKey, plumbingIn, type Job, type SubmissionProgress } from './work/job.ts';
 import {
   buildLogOf,
   type ChecksTask,
@@ -47,7 +47,8 @@ export function taskOf(
   job: Job,
   copy: string,
 ): Task {
-  const { id, digest, manifest } = submission;
+  const { id, digest } = submission;
+  const { manifest } = job.kind === 'prepare' ? submission : (plumbingIn(progress) ?? submission);
   const about = {
     submission: { id, digest, manifest },
     cluster,

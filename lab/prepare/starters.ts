@@ -1,46 +1,43 @@
 /** The starters that come with the lab. */
 import { readdir, readFile, realpath, stat } from 'node:fs/promises';
-import { join, relative, sep } from 'node:path';
+import { join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { isDeepStrictEqual } from 'node:util';
 import { manifestSchema, type Manifest } from '../formats/manifest.ts';
 import { manifestName } from './file-names.ts';
-import { sourceFile } from './own-folders.ts';
 
 /** `examples/starters` in a checkout, and a bundled copy in the package. */
 export const startersFolder = fileURLToPath(
   new URL(import.meta.url.endsWith('.ts') ? '../../examples/starters' : '../starters', import.meta.url),
 );
 
-/** Returns why a folder differs from each starter in more than the student's own files, or undefined if it does not. */
-export async function whyOtherPlumbing(folder: string, manifest: Manifest): Promise<string | undefined> {
-  const commandsOf = ({ build, command, simulation }: Manifest): unknown => [
-    build,
-    command,
-    simulation?.command,
-  ];
-  for (const entry of await readdir(startersFolder, { withFileTypes: true })) {
-    if (!entry.isDirectory()) continue;
-    const starter = join(startersFolder, entry.name);
-    const original = manifestSchema.parse(JSON.parse(await readFile(join(starter, manifestName), 'utf8')));
-    if (!isDeepStrictEqual(commandsOf(manifest), commandsOf(original))) continue;
-    for (const path of await plumbingOf(starter, original))
-      if ((await readSource(folder, path)) !== (await readSource(starter, path)))
-        return `its ${path} differs from that of this lab's starter`;
-    return undefined;
-  }
-  return `the commands in its ${manifestName} are not those of a starter`;
+export interface Starter {
+  readonly language: string;
+  readonly folder: string;
+  readonly manifest: Manifest & { readonly simulation: NonNullable<Manifest['simulation']> };
+  /** The file that the student writes, such as `raft.py` or `src/raft.rs`. */
+  readonly source: string;
 }
 
-async function plumbingOf(starter: string, { simulation }: Manifest): Promise<string[]> {
-  const entries = await readdir(starter, { recursive: true, withFileTypes: true });
-  return (
-    entries
-      .map(({ parentPath, name }) => relative(starter, join(parentPath, name)))
-      // A build in the lab's own folder leaves generated sources there.
-      .filter((path) => sourceFile.test(path) && !/^(?:target|node_modules|store)\b/.test(path))
-      .filter((path) => simulation?.sources.includes(path) !== true)
-  );
+export async function readStarters(): Promise<Starter[]> {
+  const entries = await readdir(startersFolder, { withFileTypes: true });
+  return Promise.all(entries.filter((entry) => entry.isDirectory()).map(({ name }) => readStarter(name)));
+}
+
+export async function readStarter(language: string): Promise<Starter> {
+  const folder = join(startersFolder, language);
+  const manifest = manifestSchema.parse(JSON.parse(await readFile(join(folder, manifestName), 'utf8')));
+  const { simulation } = manifest;
+  const source = simulation?.sources[0];
+  if (simulation === undefined || source === undefined) throw new TypeError(`${folder} names no source`);
+  return { language, folder, source, manifest: { ...manifest, simulation } };
+}
+
+/** Returns the starter whose student's file a project has. Among several, the project's command decides. */
+export async function starterOf(folder: string, { command }: Manifest): Promise<Starter | undefined> {
+  const found = [];
+  for (const starter of await readStarters())
+    if ((await readSource(folder, starter.source)) !== undefined) found.push(starter);
+  return found.length === 1 ? found[0] : found.find(({ manifest }) => manifest.command === command);
 }
 
 const sourceBytesMax = 2 ** 20;

@@ -4,6 +4,7 @@ import type { Grade, ItemGrade } from '../score/grade.ts';
 import { planJobs, testFor } from '../score/item-jobs.ts';
 import { isCourse, type SubmissionRecord } from '../submission/submission.ts';
 import { checksOf, finalOutcome, jobKey, type CheckResult, type SubmissionProgress } from '../work/job.ts';
+import { editedPlumbing } from './edited-plumbing.ts';
 import { isVeryLow } from './low-grade.ts';
 
 export interface Doubt {
@@ -12,6 +13,7 @@ export interface Doubt {
     | 'bridge-failed'
     | 'course-tests-pass'
     | 'course-tests-unsure'
+    | 'edited-plumbing'
     | 'outdated-override';
   readonly reason: string;
   /** The items whose points are in doubt, as `part/item`. */
@@ -27,14 +29,14 @@ interface ScoredItem extends ItemGrade {
 /** Fewer inconclusive test cases are common in correct code. */
 const inconclusiveCasesMin = 3;
 
-/** Only course code can be in doubt, because the lab runs all other nodes without translating for them. */
+/** Only course code and starters can be in doubt, because the lab runs all other nodes as they were submitted. */
 export function doubtsOf(
   rubric: Rubric,
   submission: SubmissionRecord,
   progress: SubmissionProgress,
   grade: Grade,
 ): Doubt[] {
-  if (!isCourse(submission)) return [];
+  if (!isCourse(submission)) return editedPlumbing(progress, grade);
   const items = rubric.parts.flatMap(({ name: part, items: own }, at) =>
     own.flatMap((item, i) => {
       const scored = grade.parts[at]?.items[rubric.caps ? 0 : i];

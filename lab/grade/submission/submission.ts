@@ -51,9 +51,10 @@ export function isLabNode({ manifest }: SubmissionRecord): boolean {
   return 'mutant' in manifest || 'reference' in manifest;
 }
 
-/** Whether the submission says that it is a starter which runs in virtual time. */
-export function isSimulatedStarter({ manifest }: SubmissionRecord): boolean {
-  return 'simulation' in manifest && manifest.steps === true;
+/** Whether the submission says that it is a starter. The lab's plumbing lets it run in virtual time. */
+export function isSimulatedStarter(submission: SubmissionRecord): boolean {
+  const { manifest } = submission;
+  return 'command' in manifest && manifest.steps === true && !isCourse(submission) && !isLabNode(submission);
 }
 
 /** Whether `--clock` changes the tests that grade a student's submission. */

@@ -1,56 +1,65 @@
 /** When grading lets a starter run in virtual time, and with which rights. */
 import { spawnSync } from 'node:child_process';
-import { appendFile, mkdtempDisposable, readFile, symlink, writeFile } from 'node:fs/promises';
+import { appendFile, chmod, mkdtempDisposable, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { manifestSchema } from '../../formats/manifest.ts';
-import { giveToSandboxUser, isRoot, sandboxUserOf } from '../../os/sandbox-user.ts';
+import { sandboxUserOf } from '../../os/sandbox-user.ts';
 import { writeSolution } from '../../tutorial/testing/solution.ts';
-import { whyStarterIsReal } from './graded-testbed.ts';
+import { prepare } from './prepare.ts';
 
 async function submission(change: (path: (name: string) => string) => Promise<unknown>) {
   const folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-graded-'));
-  await writeSolution('python', folder.path, '1.4');
-  const path = (name: string): string => join(folder.path, name);
+  await chmod(folder.path, 0o711);
+  const [source, copy] = [join(folder.path, 'ada'), join(folder.path, 'work/ada')];
+  await writeSolution('python', source, '1.4');
+  const path = (name: string): string => join(source, name);
   await change(path);
   const manifest = manifestSchema.parse(JSON.parse(await readFile(path('raft-lab.json'), 'utf8')));
-  if (isRoot()) await giveToSandboxUser(folder.path);
-  return Object.assign(folder, { whyReal: await whyStarterIsReal(manifest, 'process', folder.path) });
+  const task = { kind: 'prepare', log: 'build.log', cluster: 'process', buildSeconds: 60 } as const;
+  const outcome = await prepare(
+    { ...task, submission: { id: 'ada', digest: '', manifest }, simulation: { folder: copy } },
+    { source, copy, outputs: folder.path },
+    new AbortController().signal,
+  );
+  return Object.assign(folder, { copy, outcome });
 }
 
-const replace = async (file: string, from: string, to: string) =>
+const replace = async (file: string, from: string | RegExp, to: string) =>
   writeFile(file, (await readFile(file, 'utf8')).replaceAll(from, to));
 
-test.each<[string, Parameters<typeof submission>[0], string | undefined]>([
-  ['the line endings of Windows', (path) => replace(path('simulation/node.py'), '\n', '\r\n'), undefined],
+test.each<[string, Parameters<typeof submission>[0], string[]]>([
+  ['the line endings of Windows', (path) => replace(path('simulation/node.py'), '\n', '\r\n'), []],
   [
     'an edited simulation',
-    (path) => appendFile(path('simulation/node.py'), 'pass\n'),
-    'simulation/node.py differs',
+    (path) => appendFile(path('simulation/node.py'), 'exit(1)\n'),
+    ['simulation/node.py'],
   ],
+  ['another command', (path) => replace(path('raft-lab.json'), 'python3', 'py'), ['raft-lab.json']],
   [
-    'an edited journal',
-    (path) => appendFile(path('plumbing/journal.py'), 'pass\n'),
-    'plumbing/journal.py differs',
-  ],
-  [
-    'another command',
-    (path) => replace(path('raft-lab.json'), 'simulate.py', 'other.py'),
-    'not those of a starter',
-  ],
-  ['a sleep', (path) => appendFile(path('raft.py'), 'import time\ntime.sleep(0)\n'), 'raft.py:'],
-  [
-    'a source outside its folder',
+    'no simulation, as in earlier releases',
     async (path) => {
-      await symlink(import.meta.filename, path('linked.py'));
-      await replace(path('raft-lab.json'), '"raft.py"', '"linked.py"');
+      for (const name of ['simulation', 'simulate.py']) await rm(path(name), { recursive: true });
+      await replace(path('raft-lab.json'), /"simulation".*/g, '');
     },
-    'no source file of the submission',
+    [],
   ],
-])('a starter with %s', async (_, change, reason) => {
+])('a starter with %s is graded in virtual time', async (_, change, edited) => {
   await using graded = await submission(change);
-  expect(graded.whyReal).toEqual(reason && expect.stringContaining(reason));
+  expect(graded.outcome).toMatchObject({ verdict: 'pass', isSimulated: true, plumbing: { edited } });
+});
+
+test.each([
+  ['needs its edit of the plumbing', 'from plumbing.journal import MINE', "crashes with the lab's plumbing"],
+  ['sleeps', 'import time\ntime.sleep(0)', 'raft.py:'],
+])('a starter that %s is graded as submitted, in real time', async (_, code, reason) => {
+  await using graded = await submission(async (path) => {
+    await appendFile(path('plumbing/journal.py'), 'MINE = 1\n');
+    await appendFile(path('raft.py'), `${code}\n`);
+  });
+  expect(graded.outcome).toMatchObject({ verdict: 'pass', whyRealTime: expect.stringContaining(reason) });
+  expect(await readFile(join(graded.copy, 'plumbing/journal.py'), 'utf8')).toContain('MINE');
 });
 
 test('a graded guest has the rights of its submission, and leaves no process behind', async () => {
@@ -63,9 +72,9 @@ test('a graded guest has the rights of its submission, and leaves no process beh
     await writeFile(path('probe.py'), probe.join('\n'));
     await appendFile(path('raft.py'), 'import probe\n');
   });
-  expect(graded.whyReal).toBeUndefined();
-  const [uid, pid] = (await readFile(join(graded.path, 'seen'), 'utf8')).split(' ').map(Number);
-  expect(uid).toBe((await sandboxUserOf(graded.path))?.uid ?? process.getuid?.());
+  expect(graded.outcome.isSimulated).toBe(true);
+  const [uid, pid] = (await readFile(join(graded.copy, 'seen'), 'utf8')).split(' ').map(Number);
+  expect(uid).toBe((await sandboxUserOf(graded.copy))?.uid ?? process.getuid?.());
   expect(uid).not.toBe(0);
   expect(spawnSync('ps', ['-o', 'stat=', '-p', String(pid)], { encoding: 'utf8' }).stdout).not.toMatch(
     /^[RS]/,

@@ -1,16 +1,15 @@
 /**
  * Decides how far grading trusts virtual time. A raft.go runs as WebAssembly, which can reach nothing outside the
- * simulator. A starter runs in the sandbox, and only if its plumbing is the lab's own: other plumbing may make the
+ * simulator. A starter runs in the sandbox, and only inside the lab's plumbing: other plumbing may make the
  * simulated node differ from the real one.
  */
 import { join } from 'node:path';
-import type { Manifest } from '../../formats/manifest.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
-import { whyOtherPlumbing } from '../../prepare/starters.ts';
+import type { StarterProject } from '../../prepare/plumbing.ts';
 import { readCourseFolder } from '../../raftgo/course-folder.ts';
 import { loadSandboxedGuest } from '../../sim/guest/sandboxed-guest.ts';
 import { loadGoProgram } from '../../sim/go/go-program.ts';
-import { requireDeterministic } from '../../sim/simulator/examine-guest.ts';
+import { exitsEarly, requireDeterministic } from '../../sim/simulator/examine-guest.ts';
 import { requireNoForbiddenCall } from '../../sim/program/guest-errors.ts';
 import { goSimulator } from '../../sim/simulator/go-simulator.ts';
 import { guestSimulator } from '../../sim/simulator/guest-simulator.ts';
@@ -21,7 +20,7 @@ import type { LocalTestbed } from '../../stages/testbed/testbed.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { readModule } from './course-module.ts';
-import type { GradingCluster, Task } from './task.ts';
+import type { Task } from './task.ts';
 
 export const noModule: Skip = {
   reason: 'the submission was rebuilt on a machine that cannot build it for WebAssembly',
@@ -66,17 +65,13 @@ async function gradedSimulator(
 
 /** Returns why a built starter must be graded in real time, or undefined if it need not. */
 export async function whyStarterIsReal(
-  manifest: Manifest,
-  cluster: GradingCluster,
+  { manifest, isChanged }: StarterProject,
   copy: string,
 ): Promise<string | undefined> {
-  if (cluster === 'docker' || manifest.simulation === undefined)
-    return 'a starter in containers does not run in virtual time';
-  const difference = await whyOtherPlumbing(copy, manifest);
-  if (difference !== undefined) return difference;
   try {
     await using guest = await loadSandboxedGuest(copy, manifest.simulation);
     requireNoForbiddenCall(guest.program);
+    if (isChanged && (await exitsEarly(guest.program))) return "it crashes with the lab's plumbing";
     await requireDeterministic(guest.program);
     return undefined;
   } catch (error) {

@@ -5,6 +5,7 @@
 import * as z from 'zod';
 import { severities } from '../../check/rules/impacts.ts';
 import { failureSchema } from '../../conformance/api/doctor.ts';
+import { manifestSchema } from '../../formats/manifest.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { Row } from '../../results/report/failure-screen.ts';
 import { reproducerInfo } from '../../results/report/run-info.ts';
@@ -162,6 +163,8 @@ const evidence = {
   bridgeFailure: z.string().optional(),
   /** Set by the build of a raft.go that lacks even the skeleton's empty method `Snapshot`. */
   predatesSnapshots: z.literal(true).optional(),
+  /** Set by the build of a starter inside the lab's plumbing. The fields are those of `StarterProject`. */
+  plumbing: z.strictObject({ manifest: manifestSchema, edited: z.array(z.string()).readonly() }).optional(),
   /** The error that stopped the search for a reproducer. */
   reproducerError: z.string().optional(),
   /** For a passed run: counts of what the graded checks examined, such as operations. */
@@ -231,6 +234,12 @@ export type SubmissionProgress = ReadonlyMap<string, JobProgress>;
 export function finalOutcome(progress: SubmissionProgress, job: string): JobOutcome | undefined {
   const { settled, outcome } = progress.get(job) ?? {};
   return settled === true ? outcome : undefined;
+}
+
+/** Returns undefined unless the submission is a starter that was built inside the lab's plumbing. */
+export function plumbingIn(progress: SubmissionProgress): JobEvidence['plumbing'] {
+  const outcome = progress.get('prepare')?.outcome;
+  return outcome?.verdict === 'pass' ? outcome.plumbing : undefined;
 }
 
 export function checksOf(progress: SubmissionProgress, job: string): readonly CheckResult[] {

@@ -1,9 +1,12 @@
 import { writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import type { Manifest } from '../../formats/manifest.ts';
 import { buildLimits, type BuildEnd } from '../../hosts/build-watch.ts';
 import { limitedCommand, whyNotStarted } from '../../prepare/limited-command.ts';
+import { starterProject, type StarterProject } from '../../prepare/plumbing.ts';
 import { buildImage, imageOf, lastLines, runBuild } from '../../prepare/run-build.ts';
+import { starterOf } from '../../prepare/starters.ts';
 import { BridgeLimit } from '../../raftgo/bridge-limit.ts';
 import { sourcesIn } from '../../raftgo/course-folder.ts';
 import { whyGoFailed } from '../../raftgo/go-environment.ts';
@@ -13,7 +16,7 @@ import { describeOverload, despiteOverload, startLoadMeter } from '../../stages/
 import { LabError } from '../../support/lab-error.ts';
 import { makeFolder, makeFoldersWritable } from '../../support/make-folder.ts';
 import { copySubmission, removeLinks } from '../submission/copy-submission.ts';
-import { isLabNode } from '../submission/submission.ts';
+import { isSimulatedStarter } from '../submission/submission.ts';
 import { programOnPath } from '../submission/work-folder.ts';
 import { whyEngineFailed, whyNoSpace, whyNotInstalled, whyToolIsMissing } from './build-environment.ts';
 import { buildModule } from './course-module.ts';
@@ -50,14 +53,43 @@ export async function prepare(
     : outcome;
 }
 
+/** A starter that cannot be simulated inside the lab's plumbing may need its own, so it is built as it was submitted. */
 async function prepareOnce(
   task: PrepareTask,
-  { source, copy, outputs }: TaskFolders,
+  folders: TaskFolders,
   signal: AbortSignal,
 ): Promise<JobOutcome> {
-  const { submission, cluster: preferred, buildSeconds, log } = task;
-  const { manifest } = submission;
+  const { manifest } = task.submission;
   if ('problem' in manifest) return failedOutcome('raft-lab.json', manifest.problem);
+  const asSubmitted = (): Promise<JobOutcome> => buildCopy(task, manifest, folders, signal);
+  if (task.simulation === undefined || !isSimulatedStarter(task.submission)) return asSubmitted();
+  const inRealTime = async (why: string): Promise<JobOutcome> => {
+    const outcome = await asSubmitted();
+    return outcome.verdict === 'pass' ? withClock(outcome, why) : outcome;
+  };
+  if (clusterOf(manifest, task.cluster) !== 'process')
+    return inRealTime('a starter in containers does not run in virtual time');
+  const starter = await starterOf(folders.source, manifest);
+  if (starter === undefined) return inRealTime("it lacks the student's file of a starter, such as raft.py");
+  const project = await starterProject(folders.source, starter, manifest);
+  const outcome = await buildCopy(task, project.manifest, folders, signal, project);
+  if (outcome.verdict === 'fail' && project.isChanged)
+    return inRealTime("it does not build with the lab's plumbing");
+  if (outcome.verdict !== 'pass') return outcome;
+  const why = await whyStarterIsReal(project, folders.copy);
+  if (why !== undefined) return project.isChanged ? inRealTime(why) : withClock(outcome, why);
+  return { ...outcome, isSimulated: true, plumbing: { manifest: project.manifest, edited: project.edited } };
+}
+
+async function buildCopy(
+  submitted: PrepareTask,
+  manifest: Manifest,
+  { source, copy, outputs }: TaskFolders,
+  signal: AbortSignal,
+  project?: StarterProject,
+): Promise<JobOutcome> {
+  const task = { ...submitted, submission: { ...submitted.submission, manifest } };
+  const { cluster: preferred, buildSeconds, log } = task;
   const cluster = clusterOf(manifest, preferred);
   if (cluster === undefined)
     return inconclusiveOutcome(
@@ -92,6 +124,7 @@ async function prepareOnce(
   let end: BuildEnd | undefined;
   try {
     await copySubmission(source, copy, async (temporary) => {
+      await project?.writeInto(temporary);
       if (course === undefined) return;
       await removeLinks(temporary);
       build = await writeBridgeInto(temporary, course, { buildsHere: cluster === 'process' });
@@ -125,11 +158,7 @@ async function prepareOnce(
     ));
   if (failure !== undefined) return failure;
   const started = await tryCommand(task, copy);
-  if (started.verdict !== 'pass') return started;
-  if (course === undefined)
-    return task.simulation === undefined || isLabNode(submission)
-      ? started
-      : withClock(started, await whyStarterIsReal(manifest, cluster, copy));
+  if (started.verdict !== 'pass' || course === undefined) return started;
   const hasStub = (await sourcesIn(join(copy, course))).some(({ text }) => snapshotMethod.test(text));
   const outcome: JobOutcome = hasStub ? started : { ...started, predatesSnapshots: true };
   if (task.simulation === undefined) return outcome;

@@ -65,14 +65,26 @@ export async function examineGuest(
 const electionMs = 1_000;
 
 /** Starts a cluster, and sends a write to each node. */
-async function shortRun(program: GuestProgram, recordsStacks: boolean): Promise<ProgramCluster['observed']> {
+async function shortRun(
+  program: GuestProgram,
+  recordsStacks: boolean,
+  onExit = (): void => undefined,
+): Promise<ProgramCluster['observed']> {
   await using cluster = openCluster(program, recordsStacks);
-  await Promise.allSettled(cluster.nodes.map((node) => cluster.start(node)));
+  cluster.onExit(onExit);
+  await Promise.all(cluster.nodes.map((node) => cluster.start(node).catch(onExit)));
   await cluster.clock.sleep(electionMs);
   const request = { method: 'PUT', path: '/registers/x', body: '{"value":"one"}', timeoutMs: 200 } as const;
   await Promise.allSettled(cluster.nodes.map((node) => cluster.endpoint(node, 'clients').send(request)));
   requireWithinLimits(program, cluster.limit);
   return cluster.observed;
+}
+
+/** Whether a node exits at its start, in an election or at the first write. */
+export async function exitsEarly(program: GuestProgram): Promise<boolean> {
+  let exits = 0;
+  await shortRun(program, false, () => void (exits += 1));
+  return exits > 0;
 }
 
 /** @throws GuestError if two short runs with the same seed differ */

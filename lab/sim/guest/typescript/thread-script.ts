@@ -3,7 +3,8 @@ import { readFile } from 'node:fs/promises';
 import * as modules from 'node:module';
 import { join } from 'node:path';
 import type { Manifest } from '../../../formats/manifest.ts';
-import { whyOtherPlumbing } from '../../../prepare/starters.ts';
+import { starterProject } from '../../../prepare/plumbing.ts';
+import { readStarter } from '../../../prepare/starters.ts';
 import type { GuestCommand } from '../guest.ts';
 import { linkScript, parseScript } from './link-script.ts';
 import { plumbingNames } from './script-node.ts';
@@ -45,5 +46,5 @@ function stripTypes(source: string): string {
 async function isUnchangedStarter({ directory, env }: GuestCommand, manifest: Manifest): Promise<boolean> {
   const { type } = JSON.parse(await read(directory, 'package.json')) as { type?: unknown };
   if (type !== 'module' || Object.keys(env).length > 0) return false;
-  return (await whyOtherPlumbing(directory, manifest)) === undefined;
+  return !(await starterProject(directory, await readStarter('typescript'), manifest)).isChanged;
 }
