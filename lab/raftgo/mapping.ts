@@ -1,8 +1,7 @@
 /** Reports the RPC fields of a student's raft.go that cannot be mapped to Figure 2, and reads `--hint` files. */
-import { readFile } from 'node:fs/promises';
-import { parse } from 'yaml';
 import * as z from 'zod';
-import { messageOf, usage } from '../support/lab-error.ts';
+import { documentMebibytesMax, FileError, LocatedDocument } from '../formats/plan/located-document.ts';
+import { readText } from '../support/read-text.ts';
 import type { Hints } from './overlay.ts';
 import { runTrial, type TrialOptions } from './trial-start.ts';
 
@@ -65,20 +64,24 @@ export function describeMapping({ fatal, partial, choices }: Mapping, given: Hin
   ].join('\n');
 }
 
-const hintsSchema = z.record(z.string().regex(/^\w+(?:\.\w+)+$/), z.string().regex(/^\w+$/));
+const hintsSchema = z.record(
+  z.string().regex(/^\w+(?:\.\w+)+$/),
+  z.string().regex(/^\w+$/, 'must be one word, without punctuation'),
+);
 
 /**
  * Reads the `--hint` file, which maps a student's message fields to those of Figure 2 of the Raft paper.
  * Example: `AppendEntriesArgs.Foo: prevLogTerm`.
  */
 export async function readHints(file: string): Promise<Hints> {
-  try {
-    const hints = hintsSchema.parse(parse(await readFile(file, 'utf8')));
-    return Object.fromEntries(Object.entries(hints).filter(([, meaning]) => meaning !== 'TODO'));
-  } catch (error) {
-    const why = error instanceof z.ZodError ? '' : ` (${messageOf(error)})`;
-    throw usage(
-      `--hint ${file} is invalid${why}. Write one line per field, such as "AppendEntriesArgs.Foo: prevLogTerm".`,
+  const text = await readText(file, 'the --hint file', documentMebibytesMax);
+  const parsed =
+    text.trim() === '{}' ? { data: {} } : new LocatedDocument(text, 'hint file').parse(hintsSchema);
+  if ('problems' in parsed)
+    throw new FileError(
+      file,
+      parsed.problems,
+      'For --hint, write one line per field, such as "AppendEntriesArgs.Foo: prevLogTerm".',
     );
-  }
+  return Object.fromEntries(Object.entries<string>(parsed.data).filter(([, meaning]) => meaning !== 'TODO'));
 }
