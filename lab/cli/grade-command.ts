@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { Option, type Command } from 'commander';
 import { parseArgsStringToArgv } from 'string-argv';
+import { classSubmissions } from '../grade/class-submissions.ts';
 import { describeClocks } from '../grade/outputs/describe-clock.ts';
 import { isComplete, summaryLines } from '../grade/outputs/summary.ts';
 import { readOverrides, requireSafePlace } from '../grade/review/read-overrides.ts';
@@ -12,7 +13,6 @@ import { courseRubric } from '../grade/rubric/read-rubric.ts';
 import { rubricPoints } from '../grade/rubric/rubric.ts';
 import type { SlurmOptions } from '../grade/slurm/grade-with-slurm.ts';
 import { classListing } from '../grade/submission/class-listing.ts';
-import { readClass } from '../grade/submission/find-submissions.ts';
 import { parseShare, type Share } from '../grade/submission/share.ts';
 import { isCourse } from '../grade/submission/submission.ts';
 import { clocks, type GradingClock } from '../grade/work/task.ts';
@@ -159,18 +159,20 @@ function overridesOption(): Option {
   return new Option('--overrides <file>', 'override points and settle reviews (docs/instructors.md)');
 }
 
-/** Lists the submissions without writing to `--out`. Returns exit code 0 if all of them are readable. */
+/** Lists the submissions without writing to `--out`. Returns exit code 0 unless one is unreadable or in doubt. */
 async function listSubmissions(directory: string, options: GradeCommandOptions): Promise<number> {
   await using staging = await mkdtempDisposable(join(tmpdir(), 'raft-lab-list-'));
-  const found = await readClass(directory, { ...options, staging: staging.path });
+  const found = await classSubmissions(directory, { ...options, logLine, staging: staging.path });
   process.stdout.write(`${classListing(found).join('\n')}\n`);
-  const isReadable = found.submissions.every(({ manifest }) => !('cause' in manifest));
-  return isReadable ? 0 : inconclusiveExitCode;
+  const isClear = found.submissions.every(
+    ({ manifest, doubt }) => !('cause' in manifest) && doubt === undefined,
+  );
+  return isClear ? 0 : inconclusiveExitCode;
 }
 
 async function gradeClass(directory: string, options: GradeCommandOptions): Promise<number> {
   const { rubric, skeleton } = await chosenRubric(options);
-  const found = await readClass(directory, options);
+  const found = await classSubmissions(directory, { ...options, logLine });
   const { submissions } = found;
   if (options.skeleton !== undefined)
     await requireSafePlace('The skeleton', options.skeleton, { ...found, out: options.out });

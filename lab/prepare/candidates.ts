@@ -16,8 +16,9 @@ import {
 export interface Candidate {
   /**
    * What the file is. `mit` and `tinykv` mean a student's raft.go for that course, which needs no manifest.
+   * `starter` means a starter's own file without its project.
    */
-  readonly kind: 'manifest' | 'mit' | 'tinykv' | 'archive';
+  readonly kind: 'manifest' | 'mit' | 'tinykv' | 'archive' | 'starter';
   readonly entry: FolderEntry;
   /**
    * Ranks this file against the others that could define the node. Ranks are compared element by element, and
@@ -28,7 +29,7 @@ export interface Candidate {
   readonly flaw: 'a backup' | 'the unchanged skeleton' | undefined;
 }
 
-const kindOrder = ['manifest', 'raft', 'renamed manifest', 'renamed raft', 'archive'] as const;
+const kindOrder = ['manifest', 'raft', 'renamed manifest', 'renamed raft', 'archive', 'starter'] as const;
 /** Folders in order of preference. MIT's course uses `src/raft1` since 2025, and used `src/raft` before. */
 const courseFolders = [/(?:^|\/)src\/raft1$/, /(?:^|\/)src\/raft$/, /(?:^|\/)raft1$/, /(?:^|\/)raft$/, /^/];
 
@@ -49,17 +50,23 @@ export async function findCandidates(
     ...own
       .filter(({ path, kind }) => kind !== 'link' && isArchive(path))
       .map((entry) => ranked('archive', entry)),
-  ].toSorted((a, b) => a.rank.map((value, at) => value - (b.rank[at] ?? 0)).find((gap) => gap !== 0) ?? 0);
+  ].toSorted(byRank);
   return [...Map.groupBy(all, ({ rank }) => rank.join()).values()];
 }
 
-function ranked(kind: Candidate['kind'], entry: FolderEntry, isUnchanged = false): Candidate {
+export function byRank(a: Candidate, b: Candidate): number {
+  return a.rank.map((value, at) => value - (b.rank[at] ?? 0)).find((gap) => gap !== 0) ?? 0;
+}
+
+export function ranked(kind: Candidate['kind'], entry: FolderEntry, isUnchanged = false): Candidate {
   const names = entry.path.split('/');
   const backups = (kind === 'archive' ? names : names.slice(0, -1)).filter(isBackup).length;
   const isRaft = kind === 'mit' || kind === 'tinykv';
   const what = isRaft ? 'raft' : kind;
   const isExact = [manifestName, raftName].includes(basename(entry.path));
-  const order = kindOrder.indexOf(what === 'archive' || isExact ? what : `renamed ${what}`);
+  const order = kindOrder.indexOf(
+    what === 'archive' || what === 'starter' || isExact ? what : `renamed ${what}`,
+  );
   const place = isRaft ? courseFolders.findIndex((pattern) => pattern.test(dirname(entry.path))) : 0;
   const skeleton = isUnchanged ? 'the unchanged skeleton' : undefined;
   return {

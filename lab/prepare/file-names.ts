@@ -34,11 +34,21 @@ export function stemOf(name: string): string {
 
 /** Words that mark a backup, in several languages. */
 const backupWord =
-  /(?:^|[^a-z])(?:old|bak|backups?|copy|copie|copia|kopie|orig|prev|previous)(?:[^a-z]|$)|\(\d+\)$|~$|副本|备份|コピー/i;
+  /(?:^|[^a-z])(?:old|bak|backups?|copy|copie|copia|kopie|orig|prev|previous)(?:[^a-z]|$)|~$|副本|备份|コピー/i;
 
 /** Whether a folder or an archive is named like a backup: `old`, `raft copy`, `raft.bak`, `raft (1).zip`. */
 export function isBackup(name: string): boolean {
+  return isCalledOld(name) || /\(\d+\)$/.test(stemOf(name));
+}
+
+/** Whether a word in a name calls it a backup. A number does not: a browser gives it to the later download. */
+export function isCalledOld(name: string): boolean {
   return backupWord.test(stemOf(name));
+}
+
+/** Returns 2 for `raft (2).zip` and for a path inside `raft (2)`, and 0 for the first download. */
+export function downloadNumber(path: string): number {
+  return Number([...path.matchAll(/\((\d{1,3})\)/g)].at(-1)?.[1] ?? 0);
 }
 
 /** The suffixes that browsers and file managers append to the name of a duplicate file. */

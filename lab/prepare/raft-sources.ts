@@ -68,9 +68,11 @@ export function declaresRaft({ text }: GoFile): boolean {
   return /^type Raft struct\b/m.test(text);
 }
 
-/** Returns whether `RequestVote` is still the empty stub of MIT's skeleton. */
+/** Returns whether MIT's `RequestVote`, or TinyKV's `becomeFollower`, is still the skeleton's empty stub. */
 export function isSkeleton({ text }: GoFile): boolean {
-  return /\) RequestVote\([^)\n]{0,100}\) \{\s{0,20}\/\/ Your code here[^\n]{0,40}\s{0,20}\}/.test(text);
+  return /\) (?:RequestVote|becomeFollower)\([^)\n]{0,100}\) \{\s{0,20}\/\/ Your [Cc]ode [Hh]ere[^\n]{0,40}\s{0,20}\}/.test(
+    text,
+  );
 }
 
 /** Whether two files in a package are versions of the same file. Go would refuse to compile them together. */

@@ -1,4 +1,4 @@
-/** Renders `grades.csv`, with a row for each submission and a column for each part of the rubric. */
+/** Renders `grades.csv`, with a row for each student and a column for each part of the rubric. */
 import { stringify } from 'csv-stringify/sync';
 import { isSkipped, itemsOf, ungradedPoints } from '../score/grade.ts';
 import { needsReview, type ReviewedGrade, type ReviewedPart } from '../review/reviewed-grade.ts';
@@ -9,6 +9,7 @@ import { describeDecision, describeDoubts } from './describe-review.ts';
 const ownColumns = {
   first: ['submission', 'name', 'score', 'maximum', 'not graded', 'finished'],
   last: ['note', 'digest'],
+  student: ['student id', 'student email'],
   review: ['review status', 'review reason', 'provisional score', 'lab score', 'instructor comment'],
 };
 
@@ -19,9 +20,14 @@ function columnOf({ name }: ReviewedPart): string {
 
 export function renderGradebook(grades: readonly ReviewedGrade[]): string {
   const parts = grades[0]?.parts.map(columnOf) ?? [];
-  const rows = grades.map((grade) => ({
+  const credits = grades.flatMap((grade) =>
+    (grade.students ?? [undefined]).map((student) => ({ grade, student })),
+  );
+  const rows = credits.map(({ grade, student }) => ({
     submission: grade.id,
-    name: grade.name,
+    name: student?.name ?? grade.name,
+    'student id': student?.id,
+    'student email': student?.email,
     score: scoreOf(grade),
     maximum: grade.maximum,
     'not graded': ungradedPoints(grade),
@@ -41,7 +47,13 @@ export function renderGradebook(grades: readonly ReviewedGrade[]): string {
   const hasReview = grades.some(({ review, labEarned }) => (review ?? labEarned) !== undefined);
   return stringify(rows, {
     header: true,
-    columns: [...ownColumns.first, ...parts, ...ownColumns.last, ...(hasReview ? ownColumns.review : [])],
+    columns: [
+      ...ownColumns.first,
+      ...parts,
+      ...ownColumns.last,
+      ...(hasReview ? ownColumns.review : []),
+      ...(grades.some(({ students }) => students !== undefined) ? ownColumns.student : []),
+    ],
     // A name that starts with "=" must not be evaluated as a formula by a spreadsheet.
     escape_formulas: true,
   });

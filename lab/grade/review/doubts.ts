@@ -14,6 +14,7 @@ export interface Doubt {
     | 'course-tests-pass'
     | 'course-tests-unsure'
     | 'edited-plumbing'
+    | 'doubtful-choice'
     | 'outdated-override';
   readonly reason: string;
   /** The items whose points are in doubt, as `part/item`. */

@@ -4,6 +4,7 @@ import type { SubmissionRecord } from '../submission/submission.ts';
 import type { SubmissionProgress } from '../work/job.ts';
 import type { GradedClass } from '../work/journal-lines.ts';
 import type { Decision } from './decision.ts';
+import { doubtfulChoice } from './doubtful-choice.ts';
 import { doubtsOf, type Doubt } from './doubts.ts';
 import { replayCommands, withReplays } from './replay-commands.ts';
 
@@ -51,7 +52,11 @@ export function reviewedGrade(
   const recorded = decisions.find((record) => record.submission === submission.id)?.decision;
   const outdated = recorded === undefined ? [] : outdatedOverrides(recorded, grade);
   const decision = recorded?.digest === grade.digest && outdated.length === 0 ? recorded : undefined;
-  const doubts = [...doubtsOf(rubric, submission, progress, grade), ...outdated];
+  const doubts = [
+    ...doubtsOf(rubric, submission, progress, grade),
+    ...doubtfulChoice(submission, grade),
+    ...outdated,
+  ];
   const comment = decision?.review;
   const unsettled = comment === undefined ? doubts.flatMap(({ items }) => items) : [];
   const open = unsettled.filter((key) => decision?.items[key] === undefined);

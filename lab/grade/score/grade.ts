@@ -30,6 +30,7 @@ export function gradeOf(rubric: Rubric, submission: SubmissionRecord, progress: 
   return {
     id: submission.id,
     name: nameOf(submission),
+    students: submission.students,
     digest: submission.digest,
     /** Notes on what was graded: which of several Raft implementations, and `byClusterRuns`. */
     selection: [

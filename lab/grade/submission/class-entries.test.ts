@@ -206,14 +206,17 @@ describe('one submission or a class', () => {
     expect(idsOf(found)).toEqual(['a', 'b.zip', 'raft.go']);
   });
 
-  test('a stray manifest makes a class one submission, and this is reported', async () => {
-    const found = await folder.read({
+  test('a stray manifest beside a class is refused', async () => {
+    const found = folder.read({
       'a/raft.go': raftGo(),
       'b/raft.go': raftGo(),
       'raft-lab.json': manifest('X'),
     });
-    expect(found.layoutNote).toContain('raft-lab.json');
-    expect(found.submissions[0]?.selection?.join()).toMatch(/a\/raft\.go.*b\/raft\.go/);
+    await expect(found).rejects.toMatchObject({
+      code: 'usage',
+      message: expect.stringContaining('raft-lab.json'),
+    });
+    expect(idsOf(await folder.read({}, { single: true }))).toEqual(['class']);
   });
 
   test('Gradescope’s export is found below several folders', async () => {

@@ -11,6 +11,8 @@ import type { FolderEntry } from '../../support/read-folder.ts';
 import { isArchive, isClutter, isManifest, stemOf } from '../../prepare/file-names.ts';
 import { uploadsAmong, type Upload } from './lms-names.ts';
 import { isGoFile, isRaftFile, readGoFile } from '../../prepare/raft-sources.ts';
+import type { Reading } from './selection.ts';
+import { hasStarterExtension, starterLanguageOf } from './starter-files.ts';
 
 export interface ClassEntry {
   /** The entry's path, as raw bytes because it need not be valid UTF-8. */
@@ -30,12 +32,14 @@ export interface IgnoredEntry {
 }
 
 export interface ClassEntries {
+  /** The folder that has the entries. Undefined for a single submission. */
+  readonly folder?: string;
   /** Sorted by name. */
   readonly students: readonly StudentEntries[];
   readonly ignored: readonly IgnoredEntry[];
 }
 
-export interface ListOptions {
+export interface ListOptions extends Pick<Reading, 'byName'> {
   /** The absolute path of the output folder. */
   readonly out: string;
   /**
@@ -51,24 +55,27 @@ export const outputFolders: readonly string[] = ['submissions', 'work', 'shares'
 /** @throws LabError `usage` if the folder cannot be read */
 export async function listClass(
   directory: string,
-  { out, followsLinks }: ListOptions,
+  { out, followsLinks, byName }: ListOptions,
 ): Promise<ClassEntries> {
   const names = await readdir(directory, { encoding: 'buffer' }).catch((cause: unknown) => {
     throw new LabError('usage', `cannot read the submissions in ${directory}: ${messageOf(cause)}`, {
       cause,
     });
   });
-  const uploads = uploadsAmong(names.map(printableName).filter((name) => !isClutter(name)));
+  const uploads = uploadsAmong(
+    names.map(printableName).filter((name) => !isClutter(name)),
+    byName,
+  );
   const entries: ClassEntry[] = [];
   const ignored: IgnoredEntry[] = [];
   for (const name of names.toSorted((a, b) => Buffer.compare(a, b))) {
     const found = await entryAt(Buffer.concat([Buffer.from(join(directory, '/')), name]), followsLinks);
     const entry = { ...found, upload: uploads.get(found.name) };
-    const reason = await whyIgnored(entry, out);
+    const reason = await whyIgnored(entry, out, byName);
     if (reason === undefined) entries.push(entry);
     else ignored.push({ name: entry.name, reason });
   }
-  return { students: byStudent(entries), ignored };
+  return { folder: directory, students: byStudent(entries), ignored };
 }
 
 export async function entryAt(path: Buffer, followsLinks = true): Promise<ClassEntry> {
@@ -87,7 +94,7 @@ export async function fileOf({ path }: ClassEntry): Promise<{ directory: string;
   return { directory: dirname(file), entry: { path: basename(file), kind, bytes: size } };
 }
 
-async function whyIgnored(entry: ClassEntry, out: string): Promise<string | undefined> {
+async function whyIgnored(entry: ClassEntry, out: string, byName: boolean): Promise<string | undefined> {
   const { path, name, kind, upload } = entry;
   if (isClutter(name)) return 'hidden, or created by a tool or an operating system';
   const has = (file: string): boolean => existsSync(join(path.toString(), file));
@@ -96,20 +103,22 @@ async function whyIgnored(entry: ClassEntry, out: string): Promise<string | unde
   const isOutput = [...outputFolders, 'unpacked'].some((folder) => path.toString() === join(out, folder));
   if (isOutput && existsSync(join(out, 'journal.jsonl'))) return 'written by raft-lab grade';
   if (kind === 'special') return 'a pipe, a socket, a device, or a link in an archive';
-  if (kind !== 'file' || upload !== undefined || isManifest(name) || (await mayBeRaft(entry)))
+  if (kind !== 'file' || upload !== undefined || isManifest(name) || (await mayBeRaft(entry, byName)))
     return undefined;
-  return 'neither a folder, an archive nor a Raft for a course';
+  return 'neither a folder, an archive nor a file with a Raft';
 }
 
 /**
- * Returns whether a file outside the students' folders could be a student's raft.go. Also returns true for an
- * unreadable Go file, so that the student is listed with the read error instead of being ignored.
+ * Returns whether a file outside the students' folders could be a student's Raft. Also returns true for an
+ * unreadable source file, so that the student is listed with the read error instead of being ignored.
  */
-async function mayBeRaft(loose: ClassEntry): Promise<boolean> {
-  if (!isGoFile(loose.name)) return false;
+async function mayBeRaft(loose: ClassEntry, byName: boolean): Promise<boolean> {
+  if (!(byName ? isGoFile : hasStarterExtension)(loose.name)) return false;
   try {
     const { directory, entry } = await fileOf(loose);
-    return isRaftFile({ ...(await readGoFile(directory, entry)), path: loose.name });
+    const { text } = await readGoFile(directory, entry);
+    if (!byName && starterLanguageOf(loose.name, text) !== undefined) return true;
+    return isGoFile(loose.name) && isRaftFile({ text, path: loose.name });
   } catch {
     return true;
   }

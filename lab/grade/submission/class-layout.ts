@@ -23,9 +23,13 @@ import {
   isClutter,
   isManifest,
   manifestName,
+  someNames,
 } from '../../prepare/file-names.ts';
 import { studentsAmong } from './lms-names.ts';
 import { raftName } from '../../prepare/raft-sources.ts';
+import { readRoster } from './roster.ts';
+import type { Reading } from './selection.ts';
+import { isNamedRaft } from './starter-files.ts';
 import { unpack } from './unpack.ts';
 
 interface ClassLayout extends ClassEntries {
@@ -35,9 +39,8 @@ interface ClassLayout extends ClassEntries {
   readonly layoutNote: string | undefined;
 }
 
-interface LayoutOptions {
+interface LayoutOptions extends Reading {
   readonly out: string;
-  readonly staging: string;
   readonly single: boolean;
 }
 
@@ -49,15 +52,15 @@ const repositoryPaths = ['src/raft1', 'src/raft', 'raft1', 'raft'].map((folder) 
 /** @throws LabError `usage` if there is nothing to grade */
 export async function layoutOf(
   directory: string,
-  { out, staging, single }: LayoutOptions,
+  { out, staging, single, byName }: LayoutOptions,
 ): Promise<ClassLayout> {
   const root = await entryAt(Buffer.from(resolve(directory)));
   const asOne = (layoutNote?: string): ClassLayout => ({ students: [[root]], ignored: [], layoutNote });
   if (single && root.kind !== 'broken link' && root.kind !== 'special') return asOne();
-  const options = { out, followsLinks: root.kind !== 'archive' };
+  const options = { out, byName, followsLinks: root.kind !== 'archive' };
   const folder = root.kind === 'archive' ? await unpackClass(root, staging) : resolve(directory);
   const listed = await listClass(folder, options);
-  const marker = await singleSubmissionMarker(folder, listed.students);
+  const marker = await singleSubmissionMarker(folder, listed.students, byName);
   if (marker !== undefined)
     return asOne(
       `${directory} is read as one submission, because it has ${marker}. If the folder holds the submissions of several students, move that file elsewhere.`,
@@ -95,18 +98,20 @@ async function unpackClass(archive: ClassEntry, staging: string): Promise<string
 async function singleSubmissionMarker(
   folder: string,
   students: readonly StudentEntries[],
+  byName: boolean,
 ): Promise<string | undefined> {
   const names = students.flat().map(({ name }) => name);
   if (studentsAmong(names) > 1) return undefined;
-  if (names.includes(manifestName)) return manifestName;
+  if (names.includes(manifestName)) {
+    if (!byName) await refuseTemplate(folder, students);
+    return manifestName;
+  }
   // A path such as `src/raft/raft.go` suggests that the folder is one student's repository. Ignore this sign
   // if `src` or `raft` is the folder's only entry, so that this subfolder becomes the submission.
   const inRepository =
     students.length > 1 ? repositoryPaths.find((path) => existsSync(join(folder, path))) : undefined;
   const marker = existsSync(join(folder, raftName)) ? raftName : (names.find(isNodeFile) ?? inRepository);
   if (marker === undefined) return undefined;
-  const isOwn = (name: string): boolean =>
-    isNodeFile(name) || /^(?:src|raft1?|lab\w+-handin\..*)$/.test(name);
   const otherStudents = (await studentsWithNodes(students)).filter(
     ([{ name, kind }]) => !isOwn(name) && !isBackup(name) && (kind !== 'file' || marker !== raftName),
   );
@@ -117,9 +122,24 @@ async function singleSubmissionMarker(
     : undefined;
 }
 
+function isOwn(name: string): boolean {
+  return isNodeFile(name) || /^(?:src|raft1?|lab\w+-handin\..*)$/.test(name);
+}
+
+/** @throws LabError `usage` if a manifest may be the instructor's template, which lies beside a class */
+async function refuseTemplate(folder: string, students: readonly StudentEntries[]): Promise<void> {
+  const others = (await studentsWithNodes(students))
+    .filter(([{ name, kind }]) => kind !== 'file' && !isOwn(name) && !isBackup(name))
+    .map(([{ name }]) => name);
+  if (others.length > 1)
+    throw usage(
+      `${folder} has a ${manifestName} beside what may be the work of ${others.length} students: ${someNames(others)}. For a class, move that file and the rest of its project elsewhere. For one student's project, pass --single.`,
+    );
+}
+
 /**
- * If the folder contains just one subfolder or archive, looks for the students' submissions inside it. GitHub
- * Classroom and Gradescope wrap their exports in this way.
+ * If the folder contains just one subfolder or archive, looks for the students' submissions inside it.
+ * Classroom 50 and Gradescope wrap their exports in this way.
  */
 async function classInside(
   outer: ClassEntries,
@@ -142,14 +162,14 @@ async function classInside(
   if (
     folder === undefined ||
     listed === undefined ||
-    (await singleSubmissionMarker(folder, listed.students)) !== undefined
+    (await singleSubmissionMarker(folder, listed.students, options.byName)) !== undefined
   )
     return undefined;
   const nodes = (await studentsWithNodes(listed.students)).filter(([{ name }]) => !isBackup(name));
-  // The folder holds a class in two cases. Either the file names identify several students, as in the export
-  // of a learning management system, or the outermost wrapper folder directly contains several Raft
-  // implementations.
+  // The folder holds a class if it has an export's list of students, if the file names identify several
+  // students, or if the outermost wrapper folder directly contains several Raft implementations.
   const isClass =
+    (!options.byName && (await readRoster(folder, listed.students)).file !== undefined) ||
     studentsAmong(listed.students.flat().map(({ name }) => name)) > 1 ||
     (depth === 0 && wrapper.kind === 'folder' && nodes.length > 1);
   const found = isClass
@@ -167,7 +187,7 @@ async function classInside(
 }
 
 function isNodeFile(name: string): boolean {
-  return isManifest(name) || intendedName(name) === raftName;
+  return isManifest(name) || isNamedRaft(name);
 }
 
 /** Returns the students whose file names suggest that they submitted a Raft implementation or an archive. */
@@ -186,11 +206,11 @@ async function containsNode(folder: string, depth: number): Promise<boolean> {
   if (depth === 0) return false;
   const all = await readdir(folder, { withFileTypes: true }).catch(() => []);
   const entries = all.filter(({ name }) => !isClutter(name));
-  const isNamedRaft = (name: string): boolean => /[-_ ]raft\.go$/.test(intendedName(name));
+  const endsInRaft = (name: string): boolean => isNamedRaft(intendedName(name).replace(/^.*[-_ ]/s, ''));
   if (
     entries.some(
       (entry) =>
-        isNodeFile(entry.name) || isNamedRaft(entry.name) || (entry.isFile() && isArchive(entry.name)),
+        isNodeFile(entry.name) || endsInRaft(entry.name) || (entry.isFile() && isArchive(entry.name)),
     )
   )
     return true;

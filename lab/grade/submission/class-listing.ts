@@ -2,6 +2,7 @@
 
 import type { FoundClass } from './find-submissions.ts';
 import type { ReadSubmission } from './read-submission.ts';
+import type { Student } from './submission.ts';
 
 /**
  * Returns the lines of the listing. Ordinary submissions come first, one per line. Those that need attention
@@ -22,6 +23,10 @@ export function classListing(
     ...section(
       'Submissions with several candidates',
       readable.filter(({ selection }) => selection !== undefined).map(selectedLines),
+    ),
+    ...section(
+      'Submissions whose grades will await a review, unless you remove the files that should not count',
+      submissions.flatMap(({ doubt }) => (doubt === undefined ? [] : [[doubt]])),
     ),
     ...section(
       'Submissions without a usable node, which earn no points',
@@ -57,11 +62,22 @@ function section(title: string, items: readonly (readonly string[])[], count = i
  * Returns the lines for one submission. Normally this is just the path of the selected file, which already
  * starts with the submission's id.
  */
-function selectedLines({ id, selectedFile = id, selection }: ReadSubmission): string[] {
-  return selection === undefined ? [selectedFile] : [id, ...selection.map((line) => `  ${line}`)];
+function selectedLines({ id, selectedFile = id, selection, students }: ReadSubmission): string[] {
+  return selection === undefined
+    ? [withStudents(selectedFile, students)]
+    : [withStudents(id, students), ...selection.map((line) => `  ${line}`)];
 }
 
-function problemLines({ id, manifest, selection = [] }: ReadSubmission): string[] {
+function problemLines({ id, manifest, selection = [], students }: ReadSubmission): string[] {
   const [problem = ''] = 'problem' in manifest ? manifest.problem.split('\n') : [];
-  return [`${id}: ${problem.replaceAll(/\p{Cc}/gu, '?')}`, ...selection.map((line) => `  ${line}`)];
+  return [
+    `${withStudents(id, students)}: ${problem.replaceAll(/\p{Cc}/gu, '?')}`,
+    ...selection.map((line) => `  ${line}`),
+  ];
+}
+
+/** Adds the students that the path does not name already. */
+function withStudents(path: string, students: readonly Student[] = []): string {
+  const names = students.map(({ name, id, email }) => name || email || id);
+  return names.every((name) => path.normalize().includes(name)) ? path : `${path} (${names.join(', ')})`;
 }

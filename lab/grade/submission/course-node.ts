@@ -3,10 +3,18 @@ import { hash } from 'node:crypto';
 import { basename, dirname, join } from 'node:path';
 import { readFolder, type FolderEntry } from '../../support/read-folder.ts';
 import { contentDigest } from './content-digest.ts';
-import { intendedName } from '../../prepare/file-names.ts';
+import { intendedName, isCalledOld } from '../../prepare/file-names.ts';
 import { hasTinyKvModule, type Candidate } from '../../prepare/candidates.ts';
-import { areVersions, isGoFile, raftName, readPackage, type GoFile } from '../../prepare/raft-sources.ts';
+import {
+  areVersions,
+  isGoFile,
+  isSkeleton,
+  raftName,
+  readPackage,
+  type GoFile,
+} from '../../prepare/raft-sources.ts';
 import { stageFiles } from './staging.ts';
+import { codeDigest } from './student-work.ts';
 import { submissionLimits, type ManifestProblem } from './submission.ts';
 
 interface CourseChoice {
@@ -22,6 +30,7 @@ interface ProgramNode {
   readonly digest: string;
   readonly node: { readonly course: string } | ManifestProblem;
   readonly others: readonly string[];
+  readonly rivals?: readonly string[];
 }
 
 const withoutModule: ManifestProblem = {
@@ -45,7 +54,8 @@ export async function courseNode({
   const course = dirname(main);
   const node = chosen.kind === 'tinykv' && !hasTinyKvModule(entries) ? withoutModule : { course };
   const sources = entries.filter(({ path }) => dirname(path) === course && isGoFile(basename(path)));
-  const copies = copiesAmong(await readPackage(directory, sources), main);
+  const goFiles = await readPackage(directory, sources);
+  const copies = copiesAmong(goFiles, main);
   const others = copies.map((path) => `${path} (another version of a file that is graded)`);
   if (copies.length === 0 && basename(main) === raftName)
     return {
@@ -59,7 +69,22 @@ export async function courseNode({
     .map((entry) => ({ directory, entry, as: entry.path === main ? join(course, raftName) : entry.path }));
   const staged = await stageFiles(files, staging);
   const digest = await contentDigest(staged, await readFolder(staged, submissionLimits));
-  return { directory: staged, digest: digestOf(digest, chosen, candidates), node, others };
+  return {
+    directory: staged,
+    digest: digestOf(digest, chosen, candidates),
+    node,
+    others,
+    rivals: rivalsAmong(goFiles, copies),
+  };
+}
+
+/** Returns the copies that have other code than the graded files, and that the student does not call backups. */
+function rivalsAmong(files: readonly GoFile[], copies: readonly string[]): string[] {
+  const graded = files.filter(({ path }) => !copies.includes(path)).map(({ text }) => codeDigest(text));
+  return files
+    .filter((file) => !graded.includes(codeDigest(file.text)) && !isSkeleton(file))
+    .map(({ path }) => path)
+    .filter((path) => !isCalledOld(basename(path)) && !intendedName(basename(path)).endsWith('_test.go'));
 }
 
 /**
@@ -87,13 +112,16 @@ function copiesAmong(files: readonly GoFile[], main: string): string[] {
  * Returns the digest by which the journal identifies the submission. This is normally the digest of the
  * content.
  *
- * Earlier releases always graded the least deeply nested raft.go. If this release selects another file, the
- * selected path is added to the digest. Old results for the wrong file are then not reused.
+ * Earlier releases graded the least deeply nested raft.go, or the one with the best name. If this release selects
+ * another file, its path is added to the digest. Old results for the wrong file are then not reused.
  */
 function digestOf(content: string, chosen: Candidate, candidates: readonly Candidate[]): string {
   const depthOf = ({ entry }: Candidate): number => entry.path.split('/').length;
   const isLeastDeep = candidates.every(
     (candidate) => basename(candidate.entry.path) !== raftName || depthOf(candidate) >= depthOf(chosen),
   );
-  return isLeastDeep ? content : hash('sha256', content + chosen.entry.path).slice(0, content.length);
+  const isFirstByName = candidates.find(({ kind }) => kind !== 'archive')?.entry === chosen.entry;
+  return isLeastDeep && isFirstByName
+    ? content
+    : hash('sha256', content + chosen.entry.path).slice(0, content.length);
 }

@@ -114,7 +114,7 @@ describe('a class exported by a learning management system', () => {
     expect(await found()).toEqual([
       ['101', 'Ada'],
       ['102', 'Ada'],
-      ['103', expect.stringContaining('my-raft/raft-lab.json, older/raft-lab.json')],
+      ['103', 'Ada'],
     ]);
   });
 

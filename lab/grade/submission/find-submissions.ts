@@ -5,6 +5,7 @@ import { outputFolders, type StudentEntries, type IgnoredEntry } from './class-e
 import { layoutOf } from './class-layout.ts';
 import { looseKey } from '../../prepare/file-names.ts';
 import { idOf, readSubmission, type ReadSubmission } from './read-submission.ts';
+import { readRoster, studentsOf } from './roster.ts';
 import { shareOf, type Share } from './share.ts';
 import type { Submission } from './submission.ts';
 
@@ -17,6 +18,8 @@ export interface ClassOptions {
   readonly share?: Share | undefined;
   /** Treat the folder as one submission, regardless of its layout. */
   readonly single?: boolean | undefined;
+  /** See `Reading`. */
+  readonly byName?: boolean;
 }
 
 export interface FoundClass {
@@ -50,11 +53,21 @@ const readAtOnceMax = 32;
  */
 export async function readClass(directory: string, options: ClassOptions): Promise<FoundClass> {
   const out = resolve(options.out);
-  const { staging = join(out, 'unpacked'), share = whole, single = false } = options;
-  const { students, ignored, layoutNote } = await layoutOf(directory, { out, staging, single });
+  const { staging = join(out, 'unpacked'), share = whole, single = false, byName = false } = options;
+  const { folder, students, ignored, layoutNote } = await layoutOf(directory, {
+    out,
+    staging,
+    single,
+    byName,
+  });
+  const roster = await readRoster(byName ? undefined : folder, students);
   const submissions = await inParallel(
     readAtOnceMax,
-    shareOf(students, share).map((studentEntries) => () => readSubmission(studentEntries, staging)),
+    shareOf(students, share).map((studentEntries) => async (): Promise<ReadSubmission> => {
+      const submission = await readSubmission(studentEntries, { staging, byName });
+      const owners = byName ? [] : await studentsOf(studentEntries, roster);
+      return owners.length === 0 ? submission : { ...submission, students: owners };
+    }),
   );
   const enclosing = submissions.find((submission) => !relative(submission.directory, out).startsWith('..'));
   if (enclosing !== undefined)
@@ -76,8 +89,11 @@ export async function readClass(directory: string, options: ClassOptions): Promi
       .flat()
       .map((entry) => ({ id: idOf(entry), path: entry.path.toString(), isInShare: own.has(entry) })),
     layoutNote,
-    lookalikes: lookalikesAmong(students),
-    ignored: [...ignored, ...submissions.flatMap((submission) => submission.ignored)],
+    lookalikes: [...lookalikesAmong(students), ...withSameStudent(submissions)],
+    ignored: [
+      ...ignored.filter(({ name }) => name !== roster.file),
+      ...submissions.flatMap((submission) => submission.ignored),
+    ],
   };
 }
 
@@ -93,4 +109,13 @@ export async function findSubmissions(
 function lookalikesAmong(students: readonly StudentEntries[]): readonly (readonly string[])[] {
   const names = students.map(([{ name }]) => name);
   return [...Map.groupBy(names, looseKey).values()].filter((alike) => alike.length > 1);
+}
+
+function withSameStudent(submissions: readonly Submission[]): readonly (readonly string[])[] {
+  const credits = submissions.flatMap(({ id, students = [] }) =>
+    students.map((student) => ({ id, student })),
+  );
+  return [...Map.groupBy(credits, ({ student }) => JSON.stringify(student)).values()]
+    .filter((same) => same.length > 1)
+    .map((same) => same.map(({ id }) => id));
 }

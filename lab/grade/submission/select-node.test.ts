@@ -4,10 +4,9 @@ import { expect, test } from '@jest/globals';
 import { readFolder } from '../../support/read-folder.ts';
 import { contentDigest } from './content-digest.ts';
 import { submissionLimits } from './submission.ts';
-import { classFolder, manifest, raftGo, zipOf, type Files } from './testdata/class-folder.ts';
+import { classFolder, manifest, raftGo, skeletonGo, zipOf, type Files } from './testdata/class-folder.ts';
 
 const folder = classFolder();
-const skeleton = `${raftGo()}func (rf *Raft) RequestVote(args *RequestVoteArgs, reply *RequestVoteReply) {\n\t// Your code here (3A, 3B).\n}\n`;
 const tinyKv = 'package raft\n\nimport pb "example.org/tinykv/proto/pkg/eraftpb"\n';
 
 async function submissionOf(files: Files) {
@@ -37,7 +36,7 @@ test.each([
 });
 
 test('a solution wins over the unchanged skeleton', async () => {
-  const found = await submissionOf({ 'src/raft1/raft.go': skeleton, 'src/raft/raft.go': raftGo() });
+  const found = await submissionOf({ 'src/raft1/raft.go': skeletonGo, 'src/raft/raft.go': raftGo() });
   expect(found.manifest).toHaveProperty('course', 'src/raft');
 });
 
@@ -49,9 +48,10 @@ test('a manifest wins over its backup', async () => {
   expect(found.manifest).toHaveProperty('name', 'new');
 });
 
-test('equally ranked nodes are not graded', async () => {
+test('equally ranked nodes are in doubt only if their code differs', async () => {
   const found = await submissionOf({ 'x/raft.go': raftGo(), 'y/raft.go': raftGo() });
-  expect(found.manifest).toEqual({ problem: expect.stringContaining('x/raft.go, y/raft.go'), cause: 'lab' });
+  expect(found.doubt).toBeUndefined();
+  expect((await submissionOf({ 'y/raft.go': raftGo('other') })).doubt).toMatch(/x\/raft\.go.*y\/raft\.go/);
 });
 
 test('the digest is that of the folder, unless earlier releases graded another Raft in it', async () => {

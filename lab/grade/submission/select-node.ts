@@ -7,32 +7,17 @@ import { LabError, messageOf } from '../../support/lab-error.ts';
 import { FolderError, readFolder, type FolderEntry } from '../../support/read-folder.ts';
 import { courseNode } from './course-node.ts';
 import { contentDigest } from './content-digest.ts';
-import { isLeftOut, manifestName, someNames } from '../../prepare/file-names.ts';
-import { findCandidates, ownEntries, type Candidate } from '../../prepare/candidates.ts';
+import { isLeftOut, manifestName } from '../../prepare/file-names.ts';
+import { findCandidates, ownEntries, ranked, type Candidate } from '../../prepare/candidates.ts';
 import { studentsAmong } from './lms-names.ts';
 import { readManifest } from '../../prepare/read-manifest.ts';
-import type { Manifest } from '../../formats/manifest.ts';
+import { chooseByContent } from './choose-by-content.ts';
+import { chooseByName } from './choose-by-name.ts';
+import type { Reading, Selection } from './selection.ts';
+import { findStarterFiles, starterNode, type StarterFile } from './starter-node.ts';
+import { workIn } from './student-work.ts';
 import { submissionLimits, type ManifestProblem } from './submission.ts';
 import { unpack } from './unpack.ts';
-
-export interface Selection {
-  /** The folder that is copied and built. */
-  readonly directory: string;
-  readonly digest: string;
-  /**
-   * The parsed manifest, or the reason why there is no usable one. A student's raft.go needs no manifest, and
-   * `course` is then its folder.
-   */
-  readonly node: Manifest | { readonly course: string } | ManifestProblem;
-  /**
-   * The selected manifest or Raft file. The path includes any enclosing archives. Undefined if there is none.
-   */
-  readonly selectedFile: string | undefined;
-  /** The candidates that were not selected, each with the reason if known. */
-  readonly others: readonly string[];
-  /** True if the folder was read successfully and contains no implementation to grade. */
-  readonly isEmpty: boolean;
-}
 
 export const missingManifest: ManifestProblem = { problem: `there is no ${manifestName} in the folder` };
 
@@ -41,8 +26,7 @@ const nestingMax = 3;
 /** Maximum number of archives unpacked per submission, because each may expand to a gigabyte. */
 const archivesMax = 6;
 
-interface Search {
-  readonly staging: string;
+interface Search extends Reading {
   readonly nesting: number;
   readonly budget: { archives: number };
 }
@@ -51,8 +35,8 @@ interface Search {
  * Selects the implementation to grade. Never rejects: a read error is returned in the result's `node` field.
  * @param archive the submitted archive in `directory`, if the submission is an archive and not a folder
  */
-export function selectNode(directory: string, staging: string, archive?: FolderEntry): Promise<Selection> {
-  const search = { staging, nesting: 0, budget: { archives: archivesMax } };
+export function selectNode(directory: string, reading: Reading, archive?: FolderEntry): Promise<Selection> {
+  const search = { ...reading, nesting: 0, budget: { archives: archivesMax } };
   if (archive !== undefined) return inArchive(directory, archive, search);
   return inFolder(directory, search).catch((error: unknown) => unreadable(directory, error));
 }
@@ -94,40 +78,27 @@ async function inFolder(directory: string, search: Search): Promise<Selection> {
       cause: 'lab',
     });
   const groups = await findCandidates(directory, entries);
-  const candidates = groups.flat();
-  const failed = new Map<Candidate, Selection>();
-  for (const group of groups) {
-    const found = new Map<Candidate, Selection | undefined>();
-    for (const candidate of group) {
-      const inner =
-        candidate.kind === 'archive' ? await inArchive(directory, candidate.entry, search) : undefined;
-      if (inner === undefined || inner.selectedFile !== undefined) found.set(candidate, inner);
-      else failed.set(candidate, inner);
+  const starterFiles = search.byName ? [] : await findStarterFiles(directory, entries);
+  const lone = starterFiles
+    .filter(({ isInProject }) => !isInProject)
+    .map(({ entry }) => ranked('starter', entry));
+  const folder = { directory, entries, candidates: groups.flat(), starterFiles, staging: search.staging };
+  const archives: Selection[] = [];
+  const open = async (candidate: Candidate): Promise<Selection> => {
+    if (candidate.kind !== 'archive') {
+      const node = await nodeAt(candidate, folder);
+      return search.byName ? node : { ...node, work: await workIn(node) };
     }
-    const paths = [...found.keys()].map(({ entry }) => entry.path);
-    // Several candidates rank equally, and any could be the one that the student intended. The submission is
-    // therefore left ungraded instead of getting zero points.
-    if (found.size > 1)
-      return without({
-        problem: `there are several nodes, ${someNames(paths)}. Submit only one`,
-        cause: 'lab',
-      });
-    // If an archive could not be read, stop here. Otherwise a less likely file, such as a backup, would be
-    // graded in its place.
-    if (found.size === 0 && group.some((other) => failed.get(other)?.isEmpty === false)) break;
-    for (const [chosen, inner] of found) {
-      const rest = candidates.filter((other) => other !== chosen && failed.get(other)?.isEmpty !== true);
-      const selection =
-        inner === undefined
-          ? await nodeAt(directory, entries, chosen, candidates, search)
-          : within(chosen.entry.path, inner);
-      return { ...selection, others: [...selection.others, ...rest.map(described)] };
-    }
-  }
-  const unread = [...failed.values()].find(({ isEmpty }) => !isEmpty);
-  if (unread !== undefined) return unread;
-  const [only, ...more] = failed;
-  if (only !== undefined && more.length === 0) return within(only[0].entry.path, only[1]);
+    const inner = within(candidate.entry.path, await inArchive(directory, candidate.entry, search));
+    archives.push(inner);
+    return inner;
+  };
+  const chosen = await (search.byName
+    ? chooseByName(groups, open)
+    : chooseByContent([...groups.flat(), ...lone], open));
+  if (chosen !== undefined) return 'problem' in chosen ? without(chosen) : chosen;
+  const [only, ...more] = archives;
+  if (only !== undefined && more.length === 0) return only;
   const empty = await without(missingManifest, true);
   return {
     ...empty,
@@ -135,33 +106,34 @@ async function inFolder(directory: string, search: Search): Promise<Selection> {
   };
 }
 
-async function nodeAt(
-  directory: string,
-  entries: readonly FolderEntry[],
-  chosen: Candidate,
-  candidates: readonly Candidate[],
-  { staging }: Search,
-): Promise<Selection> {
+interface Folder {
+  readonly directory: string;
+  readonly entries: readonly FolderEntry[];
+  readonly candidates: readonly Candidate[];
+  readonly starterFiles: readonly StarterFile[];
+  readonly staging: string;
+}
+
+async function nodeAt(chosen: Candidate, folder: Folder): Promise<Selection> {
+  const { directory, entries, starterFiles } = folder;
   const { path } = chosen.entry;
-  const found = { selectedFile: path, isEmpty: false };
-  if (chosen.kind !== 'manifest')
-    return { ...found, ...(await courseNode({ directory, entries, chosen, candidates, staging })) };
+  const found = { selectedFile: path, isEmpty: false, others: [] };
+  const file = chosen.kind === 'starter' ? starterFiles.find(({ entry }) => entry.path === path) : undefined;
+  if (file !== undefined) return { ...found, ...(await starterNode(file, folder)), isCompleted: true };
+  if (chosen.kind !== 'manifest') return { ...found, ...(await courseNode({ ...folder, chosen })) };
   const root = join(directory, dirname(path));
   const inside = dirname(path) === '.' ? entries : await readFolder(root, submissionLimits, isLeftOut);
   const node = await readManifest(root, { ...chosen.entry, path: basename(path) });
-  return { ...found, directory: root, digest: await contentDigest(root, inside), node, others: [] };
+  return { ...found, directory: root, digest: await contentDigest(root, inside), node };
 }
 
 /** Prefixes the paths of a selection with the name of the enclosing folder or archive. */
 export function within(name: string, selection: Selection): Selection {
-  const { selectedFile, others } = selection;
+  const { selectedFile, others, rivals = [] } = selection;
   return {
     ...selection,
     selectedFile: selectedFile && `${name}/${selectedFile}`,
     others: others.map((path) => `${name}/${path}`),
+    rivals: rivals.map((path) => `${name}/${path}`),
   };
-}
-
-function described({ entry, flaw }: Candidate): string {
-  return flaw === undefined ? entry.path : `${entry.path} (${flaw})`;
 }

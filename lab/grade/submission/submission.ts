@@ -15,6 +15,10 @@ const problemSchema = z.strictObject({
 });
 export type ManifestProblem = z.infer<typeof problemSchema>;
 
+/** A student as an export names them. A field that the export lacks is empty. */
+const studentSchema = z.strictObject({ name: z.string(), id: z.string(), email: z.string() });
+export type Student = z.infer<typeof studentSchema>;
+
 /** A submission as the journal stores it. */
 export const submissionRecordSchema = z.strictObject({
   /** The folder's printable name, unique in the class. It also names the submission's output folder. */
@@ -28,6 +32,12 @@ export const submissionRecordSchema = z.strictObject({
    * choice.
    */
   selection: z.array(z.string()).readonly().exactOptional(),
+  /** Absent in a class that was started when the lab chose files by their names alone. */
+  byContent: z.literal(true).exactOptional(),
+  /** Why the student may have meant other files than the graded ones. */
+  doubt: z.string().exactOptional(),
+  /** Who gets the grade, if the export says so. A group has several students. */
+  students: z.array(studentSchema).readonly().exactOptional(),
   /** Its folder on the machine that graded it, for replay commands. Earlier releases stored none. */
   directory: z.string().optional(),
 });
@@ -37,7 +47,9 @@ export interface Submission extends SubmissionRecord {
   readonly directory: string;
 }
 
-export function nameOf({ id, manifest }: SubmissionRecord): string {
+export function nameOf({ id, manifest, students = [] }: SubmissionRecord): string {
+  const names = students.map(({ name }) => name).filter((name) => name !== '');
+  if (names.length > 0) return names.join(', ');
   return 'problem' in manifest ? id : manifest.name;
 }
 

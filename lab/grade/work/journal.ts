@@ -161,13 +161,18 @@ export class Journal implements AsyncDisposable {
 
   /** Records the cluster kind, clock, rubric, submissions and decisions in the journal, unless they are unchanged. */
   async begin({ cluster, clock, rubric, submissions, decisions = [] }: GradedClass): Promise<void> {
-    const records = submissions.map(({ id, digest, manifest, selection, directory }) => ({
-      id,
-      digest,
-      manifest,
-      ...(selection === undefined ? {} : { selection }),
-      ...(directory === undefined ? {} : { directory }),
-    }));
+    const records = submissions.map(
+      ({ id, digest, manifest, selection, byContent, doubt, students, directory }) => ({
+        id,
+        digest,
+        manifest,
+        ...(selection === undefined ? {} : { selection }),
+        ...(byContent === undefined ? {} : { byContent }),
+        ...(doubt === undefined ? {} : { doubt }),
+        ...(students === undefined ? {} : { students }),
+        ...(directory === undefined ? {} : { directory }),
+      }),
+    );
     const gradedClass = {
       cluster,
       ...(clock === undefined ? {} : { clock }),

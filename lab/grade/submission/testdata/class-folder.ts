@@ -14,6 +14,8 @@ export const manifest = (name: string): string => JSON.stringify({ name, command
 export const raftGo = (version = ''): string =>
   `package raft\n\nimport "6.5840/labrpc"\n\n// ${version}\ntype Raft struct{ peers []*labrpc.ClientEnd }\n`;
 
+export const skeletonGo = `${raftGo()}func (rf *Raft) RequestVote(args *RequestVoteArgs, reply *RequestVoteReply) {\n\t// Your code here (3A, 3B).\n}\n`;
+
 /** Gives each test of the calling file a new, empty folder for submissions. */
 export function classFolder() {
   let root = '';

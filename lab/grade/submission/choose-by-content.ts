@@ -1,0 +1,82 @@
+/** Chooses among the candidates in one folder. Content decides; names only give the order in which work is tried. */
+import { basename, dirname, relative } from 'node:path';
+import { byRank, type Candidate } from '../../prepare/candidates.ts';
+import { downloadNumber, isCalledOld } from '../../prepare/file-names.ts';
+import type { Selection } from './selection.ts';
+import { hasWork, haveSameCode } from './student-work.ts';
+
+export const withoutWork = "none of the student's code";
+
+/** Opening a candidate may read the whole submission. */
+const openedMax = 20;
+
+/** Resolves with undefined if no candidate has a node, and none is unreadable. */
+export async function chooseByContent(
+  candidates: readonly Candidate[],
+  open: (candidate: Candidate) => Promise<Selection>,
+): Promise<Selection | undefined> {
+  const ordered = candidates.map(withOrder).toSorted(byRank);
+  const opened = new Map<Candidate, Selection>();
+  let best: readonly [Candidate, Selection] | undefined;
+  for (const candidate of ordered) {
+    if (opened.size === openedMax || (best !== undefined && isSetAside(candidate, best[0]))) continue;
+    const selection = await open(candidate);
+    opened.set(candidate, selection);
+    if (hasWork(selection)) best ??= [candidate, selection];
+  }
+  // An archive that cannot be read may have the work, so neither a backup nor a starter is graded in its place.
+  const unread = [...opened].find(([, selection]) => isUnread(selection));
+  if (unread !== undefined && (best === undefined || ageOf(best[0]) > ageOf(unread[0]))) return unread[1];
+  best ??= [...opened].find(([, { selectedFile }]) => selectedFile !== undefined);
+  if (best === undefined) return undefined;
+
+  const [chosen, selection] = best;
+  const isRival = (other: Candidate): boolean => {
+    const found = opened.get(other);
+    if (found === undefined) return !isSetAside(other, chosen);
+    return isUnread(found) ? byRank(other, chosen) <= 0 : hasWork(found) && !haveSameCode(found, selection);
+  };
+  const describe = (other: Candidate): string => {
+    const reason = ageOf(other) > ageOf(chosen) ? 'a backup' : describeContent(opened.get(other), selection);
+    return reason === undefined ? other.entry.path : `${other.entry.path} (${reason})`;
+  };
+  const rest = ordered.filter((other) => other !== chosen && opened.get(other)?.isEmpty !== true);
+  return {
+    ...selection,
+    others: [...selection.others, ...rest.map(describe)],
+    rivals: [...(selection.rivals ?? []), ...rest.filter(isRival).map(({ entry }) => entry.path)],
+  };
+}
+
+function describeContent(other: Selection | undefined, chosen: Selection): string | undefined {
+  if (other === undefined) return undefined;
+  if (isUnread(other)) return 'it cannot be read';
+  if (!hasWork(other)) return withoutWork;
+  return haveSameCode(other, chosen) ? 'the same code' : 'other code';
+}
+
+function isUnread({ selectedFile, isEmpty }: Selection): boolean {
+  return selectedFile === undefined && !isEmpty;
+}
+
+function ageOf({ entry }: Candidate): number {
+  return entry.path.split('/').filter(isCalledOld).length;
+}
+
+function withOrder(candidate: Candidate): Candidate {
+  const [, , ...place] = candidate.rank;
+  return { ...candidate, rank: [ageOf(candidate), ...place, -downloadNumber(candidate.entry.path)] };
+}
+
+/** Whether the student has shown that `other` is not the one to grade, so that its content does not matter. */
+function isSetAside(other: Candidate, chosen: Candidate): boolean {
+  if (ageOf(other) > ageOf(chosen)) return true;
+  const { path } = other.entry;
+  // The Makefile of MIT's course leaves such an archive after each lab.
+  if (chosen.kind === 'mit') return /^lab\w+-handin\./.test(basename(path));
+  // A manifest says which of the code in its folder runs, unless a further download was saved there.
+  const isInside = !relative(dirname(chosen.entry.path), path).startsWith('../');
+  const isDownload = other.kind === 'archive' || downloadNumber(path) > downloadNumber(chosen.entry.path);
+  const isSibling = dirname(path) === dirname(chosen.entry.path) && other.kind !== 'mit';
+  return chosen.kind === 'manifest' && isInside && !isDownload && !isSibling;
+}
