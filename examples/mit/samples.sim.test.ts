@@ -15,6 +15,7 @@ import { testProgram } from '../../lab/sim/simulator/program-cases.ts';
 import { loadGoProgram, type GoProgram } from '../../lab/sim/go/go-program.ts';
 import { simulateProgram } from '../../lab/sim/program/simulate-program.ts';
 import { coursePlanLimits } from '../../lab/sim/simulator/go-simulator.ts';
+import { SuiteWork } from '../../lab/sim/simulator/suite-work.ts';
 import { samples } from './samples.ts';
 import { writeSolution } from './write-solution.ts';
 
@@ -42,6 +43,7 @@ if (!hasGo) process.stderr.write('\nSKIPPED: the course samples did not run. The
   }
 
   test.each([
+    ['polls-busily', 'one-vote'],
     ['slow-to-n2', 'followers-learned-anew'],
     ['slow-to-n2', 'hopeless-candidate-keeps-nobody-quiet'],
     ['short-timeouts', 'own-vote-remembered-under-a-leader'],
@@ -107,6 +109,59 @@ if (!hasGo) process.stderr.write('\nSKIPPED: the course samples did not run. The
   });
 
   const plan = searchPlan(coursePlanLimits, 1, { durationMs: 3_000 });
+
+  /** Returns the place of a sample's statement. */
+  function lineOf(sample: string): { file: string; line: number } {
+    const { path = '', text = '' } = built.sources?.find((file) => file.text.includes(`"${sample}"`)) ?? {};
+    return { file: path, line: 1 + text.split('\n').findIndex((line) => line.includes(`"${sample}"`)) };
+  }
+
+  test.each(['spins-in-start', 'computes-in-start', 'recurses-in-start', 'locks-twice'])(
+    'that hangs with %s fails a test case and a run, with its line',
+    async (sample) => {
+      const { file, line } = lineOf(sample);
+      expect(await resultOf(sample, 'log-survives-restart', locateCaseFailure)).toMatchObject({
+        outcome: 'failed',
+        seen: expect.stringContaining(`${file}:${line} `),
+        location: { function: 'Start' },
+      });
+      expect((await simulateProgram(programWith(sample), { plan })).judgement.verdict).toBe('fail');
+    },
+  );
+
+  test('whose Make does not return is shown its line', async () => {
+    await expect(resultOf('spins-in-make', 'one-vote')).rejects.toThrow(
+      `raft.go:${lineOf('spins-in-make').line}`,
+    );
+  });
+
+  async function withinBudget(
+    sample: string,
+    max: { testCase: number; suite: number },
+  ): Promise<TestResult[]> {
+    const [program, results] = [programWith(sample), [] as TestResult[]];
+    const cases = allCases.filter(({ name }) => name === 'one-vote');
+    const [{ signal }, work] = [new AbortController(), new SuiteWork(program, max)];
+    for await (const result of testProgram(program, cases, signal, locateCaseFailure, undefined, work))
+      results.push(result);
+    return results;
+  }
+
+  test.each([
+    ['polls-in-crowd', { testCase: 1e7, suite: Infinity }],
+    ['copies-memory', { testCase: 1e7, suite: Infinity }],
+    ['polls-in-crowd', { testCase: Infinity, suite: 1e7 }],
+  ])('with %s is stopped by the budget %j at its line, and not failed', async (sample, max) => {
+    expect(await withinBudget(sample, max)).toMatchObject([
+      { outcome: 'inconclusive', wasOverloaded: false, location: lineOf(sample) },
+    ]);
+  });
+
+  test('does the same work each time', async () => {
+    const { work } = await simulateProgram(built, { plan });
+    expect(work).toBeGreaterThan(0);
+    expect((await simulateProgram(built, { plan })).work).toBe(work);
+  });
 
   test('is not blamed for a panic in the bridge', async () => {
     const names = 'panics-in-bridge';

@@ -13,6 +13,8 @@ import (
 
 func has(sample string) bool { return strings.Contains(os.Getenv("SAMPLES"), sample) }
 
+func (rf *Raft) recurse() int { return rf.recurse() + 1 }
+
 // The tester of this year never calls this method.
 func (rf *Raft) CondInstallSnapshot(int, int, []byte) bool { return false }
 
@@ -68,6 +70,22 @@ export const samples: readonly Patch[] = [
       ['[]*labrpc.ClientEnd', '[]Peer'],
       before('rf.readPersist(', 'panics-in-bridge', 'return nil'),
       before('rf.persister.Save(', 'erases-snapshot', 'defer rf.persister.Save(state.Bytes(), nil)'),
+      before('go rf.ticker()', 'spins-in-make', 'for rf.currentTerm == 0 {}'),
+      before('go rf.ticker()', 'polls-busily', 'go func() { for { rf.GetState() } }()'),
+      before(
+        'go rf.ticker()',
+        'polls-in-crowd',
+        'for range 200 { go func() { for { time.Sleep(time.Millisecond) } }() }',
+      ),
+      before(
+        'go rf.ticker()',
+        'copies-memory',
+        'go func() { for big := make([]byte, 8<<20); ; { copy(big, big[64:]) } }()',
+      ),
+      before('rf.replicateToAll()', 'spins-in-start', 'for rf.commitIndex < rf.lastIndex() {}'),
+      before('rf.replicateToAll()', 'computes-in-start', 'for { for range 1 << 20 {} }'),
+      before('rf.replicateToAll()', 'recurses-in-start', 'rf.mu.Unlock(); rf.mu.Lock(); rf.recurse()'),
+      before('rf.replicateToAll()', 'locks-twice', 'rf.mu.Unlock(); rf.mu.Lock(); rf.GetState()'),
       before('rf.replicateToAll()', 'panics-in-start', 'rf.log[len(rf.log)].Term++'),
       before(
         'return rf.lastIndex(), ',
@@ -100,6 +118,11 @@ export const samples: readonly Patch[] = [
         'time.Sleep(heartbeatEvery)',
         'sends-when-deposed',
         'time.AfterFunc(heartbeatEvery/2, func() { rf.replicate((rf.me+1)%len(rf.peers), term) })',
+      ),
+      before(
+        'go rf.sendHeartbeats',
+        'floods',
+        'for range 20 { go func(term int) { for { rf.replicate((rf.me+1)%len(rf.peers), term) } }(rf.currentTerm) }',
       ),
       before('rf.currentTerm, rf.votedFor, rf.role =', 'resets-timer', 'rf.resetElectionTimer()'),
       before('if rf.role != candidate', 'counts-old-votes', 'args.Term = rf.currentTerm'),

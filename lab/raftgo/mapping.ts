@@ -2,6 +2,7 @@
 import * as z from 'zod';
 import { documentMebibytesMax, FileError, LocatedDocument } from '../formats/plan/located-document.ts';
 import { readText } from '../support/read-text.ts';
+import { parseJson } from '../support/parse-json.ts';
 import type { Hints } from './overlay.ts';
 import { runTrial, type TrialOptions } from './trial-start.ts';
 
@@ -31,9 +32,12 @@ const fullMapping: Mapping = { fatal: [], partial: [], choices: new Map() };
  */
 export async function readMapping(program: string, options: TrialOptions = {}): Promise<Mapping> {
   // A program that fails here is left to the test run, which reports that in more detail.
-  const traits = await runTrial(program, options)
-    .then((trial) => traitsSchema.parse(JSON.parse(trial.traits)))
-    .catch(() => undefined);
+  return mappingIn((await runTrial(program, options).catch(() => undefined))?.traits ?? '');
+}
+
+/** @param text the traits as `labrpc.Learn` saved them, or empty if it did not */
+export function mappingIn(text: string): Mapping {
+  const traits = traitsSchema.safeParse(parseJson(text)).data;
   if (traits === undefined) return fullMapping;
   const choices = new Map<string, readonly string[]>();
   for (const { Hints } of [...traits.Fatal, ...traits.Partial])

@@ -10,7 +10,7 @@ import type { CaseRun } from './evidence.ts';
 import type { Purpose } from './selection/selection.ts';
 import type { StageContext } from './stage.ts';
 import type { Host } from './testbed/host.ts';
-import { isHost, requireHost, type Testbed } from './testbed/testbed.ts';
+import { isHost, requireHost, simulatorIn, type Testbed } from './testbed/testbed.ts';
 
 export interface CaseRunOptions extends Purpose {
   /** The features that the node lists. A checkpoint needs them, because an unfinished starter cannot be probed. */
@@ -65,7 +65,7 @@ async function* decidedResults(
     );
     if (own.length === 0 || hasEnded || context.signal.aborted) continue;
     const results = host.testCases(context, own, starter);
-    for await (const result of host === hosts.at(-1) ? results : onlyDecided(results)) {
+    for await (const result of host === hosts.at(-1) ? results : onlyDecided(results, testbed)) {
       left.delete(result.testCase.name);
       hasEnded ||= endsSuite(result, context);
       yield [host, result];
@@ -73,15 +73,18 @@ async function* decidedResults(
   }
 }
 
-/** Leaves out the test cases that need a real disk or exceed a limit of the simulator, and all if the node does not start. */
-async function* onlyDecided(results: AsyncIterable<TestResult>): AsyncGenerator<TestResult> {
+/** Leaves out the test cases that need a real disk, and all if a node with a server of its own does not start. */
+async function* onlyDecided(
+  results: AsyncIterable<TestResult>,
+  testbed: Testbed,
+): AsyncGenerator<TestResult> {
   try {
     for await (const result of results) if (isDecided(result)) yield result;
   } catch (error) {
     const needsRealNode =
       error instanceof NoPeerProtocol ||
       (error instanceof NodeNotTestable && (error.wasOverloaded || error.cause instanceof NodeStartError));
-    if (!needsRealNode) throw error;
+    if (!needsRealNode || simulatorIn(testbed)?.replacesCluster === true) throw error;
   }
 }
 

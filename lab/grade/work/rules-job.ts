@@ -21,7 +21,7 @@ interface RulesJob {
 type RulesRequest = Pick<RulesTask, 'questions' | 'steps' | 'features' | 'simulation'> &
   Pick<SelectionOptions, 'replayFlags'>;
 
-/** A node that stops the simulator, for example with an endless loop, is judged by what it does in real time. */
+/** A starter that stops the simulator, for example with an endless loop, is judged by what it does in real time. */
 export async function runRulesJob(
   testbed: Testbed,
   context: StageContext,
@@ -45,12 +45,17 @@ async function runOn(testbed: Testbed, context: StageContext, request: RulesRequ
   const { cases: stage } = (await selectionStage(testbed)(context, selection, options)).evidence;
   if (stage === undefined) throw new TypeError(`there is no test case ${questions.join(', ')}`);
   const { results, simulated, obstacle } = stage.evidence.run;
-  if (testbed.noFakePeers === undefined) requireFakePeers(stage.evidence.run);
+  // Only simulated course code is not asked beforehand whether it can have fake peers.
+  const isCourseCode = simulatorIn(testbed)?.replacesCluster === true;
+  if (testbed.noFakePeers === undefined && !isCourseCode) requireFakePeers(stage.evidence.run);
   // The checks are in the order of the test suite, which tests basic behaviour first. The first failure shown is
   // then the likely cause of the others.
   const checks = cases.map((testCase) => {
     const check = stage.checks.find(({ name }) => name === testCase.name);
-    const result = results.find(({ testCase: { name } }) => name === testCase.name);
+    // The stage's own results also have the failure of a node that does not start.
+    const result = (isCourseCode && check?.outcome === 'failed' ? stage.evidence.results : results).find(
+      ({ testCase: { name } }) => name === testCase.name,
+    );
     const stored =
       check && result ? storedCheck(check, result, testbed.node) : notRun(testCase, testbed.node, obstacle);
     const isUnmet = check?.outcome === 'failed' || check?.outcome === 'inconclusive';

@@ -17,6 +17,9 @@ import { clockFields, inconclusiveOutcome, noEvidence, type JobOutcome } from '.
 import { located } from './plan-job.ts';
 import type { SearchTask } from './task.ts';
 
+/** About twice what a typical solution needs. A wasteful one gets fewer seeds. */
+const workPerSeed = 1e8;
+
 export async function runSearchJob(
   testbed: Testbed,
   context: StageContext,
@@ -31,6 +34,7 @@ export async function runSearchJob(
   await rm(folder, { recursive: true, force: true });
   const search: Search = {
     seeds,
+    workMax: seeds * workPerSeed,
     shape,
     folder,
     replay,

@@ -4,6 +4,7 @@ import { reportProgress } from '../../support/report-progress.ts';
 import { readCourseFolder, type CourseFolder } from '../../raftgo/course-folder.ts';
 import { readHints } from '../../raftgo/mapping.ts';
 import { CannotSimulate, type NotSimulated } from '../../raftgo/not-simulated.ts';
+import type { Hints } from '../../raftgo/overlay.ts';
 import { startsNatively } from '../../raftgo/starts-natively.ts';
 import { loadGoProgram, type GoProgram } from './go-program.ts';
 
@@ -17,6 +18,7 @@ export interface CourseChoice {
 
 export interface BuiltCourse {
   readonly folder: CourseFolder;
+  readonly hints: Hints;
   readonly program: GoProgram;
 }
 
@@ -48,5 +50,5 @@ export async function buildForSimulator(
   const program = loadGoProgram(bytes, env);
   if (program.failedStart !== undefined && (await startsNatively(course, { hints, env, signal })))
     return program.failedStart;
-  return { folder, program };
+  return { folder, hints, program };
 }

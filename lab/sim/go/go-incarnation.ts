@@ -2,7 +2,7 @@
 import type { EndpointRequest } from '../../adapters/endpoint.ts';
 import type { HttpReply } from '../world/sim-endpoint.ts';
 import { traitsPath, type GoProgram } from './go-program.ts';
-import type { SourceLine } from '../incarnation/program-run.ts';
+import type { ExceededLimit, SourceLine } from '../incarnation/program-run.ts';
 import { Frame } from './frames.ts';
 import { GoInstance } from './go-instance.ts';
 import {
@@ -12,8 +12,10 @@ import {
   type NodeInput,
 } from '../incarnation/incarnation.ts';
 import { ProgramExit } from '../incarnation/program-exit.ts';
-import { LimitExceeded, outOfMemory } from '../incarnation/limits.ts';
+import { LimitExceeded, outOfMemory, workOf } from '../incarnation/limits.ts';
+import { nameOf } from '../incarnation/source-lines.ts';
 import { GoObserver } from './go-observer.ts';
+import { Hang, HangWatch } from './hang-watch.ts';
 
 /**
  * The garbage is estimated from the steps and the bytes that the node sends and saves. The real amount is not
@@ -27,6 +29,8 @@ export class GoIncarnation implements Incarnation {
   readonly #host: IncarnationHost;
   readonly #instance: GoInstance;
   readonly #observer: GoObserver;
+  readonly #hangs = new HangWatch();
+  #hang: { readonly message: string; readonly at: SourceLine | undefined } | undefined;
   #garbage = 0;
   #isReady = false;
 
@@ -55,6 +59,7 @@ export class GoIncarnation implements Incarnation {
         output.write(text.toString());
       },
       stall: (site) => this.#observer.stall(site, !this.#isReady),
+      worked: (work) => this.#hangs.addWork(work, this.#observer.locks(this.#instance), context.time.nowNs()),
       flushed: (data) => {
         this.#garbage += garbage.perByte * data.length;
         host.flushed(data);
@@ -88,12 +93,14 @@ export class GoIncarnation implements Incarnation {
     this.#run(() => this.#observer.findDeadlocks(this.#instance, sinceNs));
   }
 
-  lastLine(): SourceLine | undefined {
-    return this.#observer.lastLine(this.#instance);
+  lastLine(kind: ExceededLimit['kind']): SourceLine | undefined {
+    const busiest = kind === 'run-work' ? this.#observer.busiestLine(this.#instance) : undefined;
+    return busiest ?? this.#observer.lastLine(this.#instance);
   }
 
   crashed(): void {
-    this.#observer.crashed(this.#host.output.fatal, this.#host.output.tail);
+    if (this.#hang !== undefined) this.#observer.hung(this.#hang.message, this.#hang.at);
+    else this.#observer.crashed(this.#host.output.fatal, this.#host.output.tail);
   }
 
   end(): void {
@@ -105,6 +112,7 @@ export class GoIncarnation implements Incarnation {
     const host = this.#host;
     if (kind === Frame.peerRequest || kind === Frame.peerNotice) {
       this.#garbage += garbage.perByte * data.length;
+      host.context.usage.addWork(workOf.request);
       host.send(host.context.voters.toSorted()[id], data, this.#observer.sent(data));
     } else if (kind === Frame.peerResponse) {
       this.#garbage += garbage.perByte * data.length;
@@ -117,6 +125,13 @@ export class GoIncarnation implements Incarnation {
     } else this.#observer.receive(kind, id, data);
   }
 
+  #exitFor(hang: string): ProgramExit {
+    const at = this.#observer.lastLine(this.#instance);
+    this.#hang = { message: hang, at };
+    this.#host.output.write(`fatal error: ${hang}${at === undefined ? '' : `, at ${nameOf(at)}`}\n`);
+    return new ProgramExit(crashCode);
+  }
+
   /** Turns the engine's errors into an exit or a limit. */
   #run<T>(work: () => T): T {
     const { output } = this.#host;
@@ -124,7 +139,11 @@ export class GoIncarnation implements Incarnation {
       return work();
     } catch (error) {
       if (error instanceof LimitExceeded) throw error;
-      if (isNamed(error, 'RangeError') && error.message.includes('call stack'))
+      if (error instanceof Hang) throw this.#exitFor(error.message);
+      const isOverflow = isNamed(error, 'RangeError') && error.message.includes('call stack');
+      if (isOverflow && this.#observer.locks(this.#instance).isHeld)
+        throw this.#exitFor('endless recursion: the stack overflowed while a lock was held');
+      if (isOverflow)
         throw new LimitExceeded(
           'memory',
           'nested more calls than the simulator has room for, as in an endless recursion',

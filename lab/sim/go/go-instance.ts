@@ -7,7 +7,7 @@ import { Frame } from './frames.ts';
 import { ModuleMemory } from './module-memory.ts';
 import { ProgramExit } from '../incarnation/program-exit.ts';
 import { fuelPerCall } from './limit-module.ts';
-import { memoryMebibytesMax, type Usage } from '../incarnation/limits.ts';
+import { memoryMebibytesMax, workOf, type Usage } from '../incarnation/limits.ts';
 import { dataFolder } from '../incarnation/memory-disk.ts';
 import { errno, homeFolder, NodeFiles, workingFolder, type FileHost } from './node-files.ts';
 import { fileFunctions } from './wasi-files.ts';
@@ -28,6 +28,8 @@ interface InstanceHost extends FileHost {
   receive(kind: number, id: number, data: Buffer): void;
   /** Returns the nanoseconds for which the goroutine at a site must wait. */
   stall(site: number): number;
+  /** Called at regular intervals of the program's own work. */
+  worked?(work: number): void;
 }
 
 interface Exports {
@@ -54,8 +56,6 @@ const epochNs = BigInt(Date.UTC(2025, 0, 1)) * 1_000_000n;
 const subscription = { bytes: 48, tag: 8, timeout: 24 };
 const event = { bytes: 32, type: 10 };
 const [clockTag, readTag] = [0, 1];
-/** The simulator's own work for a frame, in jumps. Each byte adds one. */
-const workPerFrame = 200;
 /**
  * Timers fire a little late, as real ones do, because some code sleeps until a deadline and then tests whether it
  * has passed. The lateness varies with the deadline, so that no periodic timer keeps waking another one on time.
@@ -96,13 +96,14 @@ export class GoInstance {
         memory: memory.memory,
         emit: (kind: number, id: number, at: number, length: number) => {
           const data = memory.slice(at, length);
-          host.usage.addWork(workPerFrame + data.length);
+          host.usage.addWork(workOf.frame + data.length);
           host.receive(kind, id, data);
         },
         take: (at: number) => memory.bytes.set(this.#frameData, at),
         stall: (site: number) => host.stall(site),
         isDiskStalled: () => Number(this.#nowNs < host.disk.stalledUntilNs),
         refuel: () => {
+          host.worked?.(fuelPerCall);
           host.usage.addWork(fuelPerCall);
           return fuelPerCall;
         },
@@ -117,7 +118,10 @@ export class GoInstance {
     this.#frameData = data;
     this.#isIdle = false;
     this.#host.usage.beginStep();
-    if (!this.#isInitialized) this.#exports._initialize();
+    if (!this.#isInitialized) {
+      this.#host.usage.addWork(workOf.start);
+      this.#exports._initialize();
+    }
     this.#isInitialized = true;
     this.#exports.step(nowNs, kind, id, data.length);
   }

@@ -10,11 +10,15 @@ import { Frame } from './frames.ts';
 import type { GoInstance } from './go-instance.ts';
 import { readStacks } from './go-stacks.ts';
 import type { IncarnationHost } from '../incarnation/incarnation.ts';
+import type { LockCounts } from './hang-watch.ts';
+import { busiestBlock } from '../incarnation/source-lines.ts';
 import { StallSchedule } from './stall-schedule.ts';
 
 /** Stalls are shortened to this while a node starts, so that they cannot make it miss its time limit. */
 const startingStallNsMax = 20 * nsPerMs;
 const counterBytes = 4;
+/** The positions of the fields of `schedule.Counters`. */
+const counter = { lastSite: 0, locks: 1, unlocks: 2, firstBlock: 3 };
 
 function requestIn(line: Uint8Array): NodeStep['request'] {
   const call = rpcRequestSchema.safeParse(parseJson(Buffer.from(line).toString())).data;
@@ -106,7 +110,9 @@ export class GoObserver {
     const program = this.#program;
     if (recordsStacks !== true || this.#counters === undefined) return;
     const [before, counts] = [this.#blockCounts, new Uint32Array(program.blocks.length)];
-    memory.slice(this.#counters + counterBytes, counts.byteLength).copy(new Uint8Array(counts.buffer));
+    memory
+      .slice(this.#counters + counterBytes * counter.firstBlock, counts.byteLength)
+      .copy(new Uint8Array(counts.buffer));
     const [changes, sent, response] = [this.#changes.splice(0), this.#sent.splice(0), this.#response];
     [this.#blockCounts, this.#response] = [counts, undefined];
     if (changes.length + sent.length === 0 && (requestLine ?? response) === undefined) return;
@@ -119,11 +125,29 @@ export class GoObserver {
   countBlocks(instance: GoInstance): void {
     const { blockCounts } = this.#context.observed;
     for (const [block, count] of blockCounts.entries())
-      blockCounts[block] = count + this.#counter(instance, block + 1);
+      blockCounts[block] = count + this.#counter(instance, counter.firstBlock + block);
   }
 
   lastLine(instance: GoInstance): SourceLine | undefined {
-    return this.#lineOf(this.#counter(instance, 0));
+    return this.#lineOf(this.#counter(instance, counter.lastSite));
+  }
+
+  busiestLine(instance: GoInstance): SourceLine | undefined {
+    const { blocks } = this.#program;
+    return busiestBlock(
+      blocks,
+      blocks.map((_, block) => this.#counter(instance, counter.firstBlock + block)),
+    );
+  }
+
+  locks(instance: GoInstance): LockCounts {
+    const unlocks = this.#counter(instance, counter.unlocks);
+    return { isHeld: this.#counter(instance, counter.locks) > unlocks, unlocks };
+  }
+
+  hung(message: string, at: SourceLine | undefined): void {
+    const stack = at && { goroutine: 0, state: 'running', frames: [at] };
+    this.#context.observed.crashes.push({ ...this.#now(), message, stack, isHang: true });
   }
 
   /** @param fatal Go's report, if there is one */
@@ -165,8 +189,8 @@ export class GoObserver {
 
   #counter({ memory }: GoInstance, index: number): number {
     if (this.#counters === undefined) return 0;
-    const counter = memory.slice(this.#counters + counterBytes * index, counterBytes);
-    return counter.length < counterBytes ? 0 : counter.readUInt32LE();
+    const at = this.#counters + counterBytes * index;
+    return at < 0 || at + counterBytes > memory.bytes.length ? 0 : memory.bytes.readUInt32LE(at);
   }
 
   #lineOf(site: number): SourceLine | undefined {

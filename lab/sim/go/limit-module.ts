@@ -2,7 +2,7 @@
  * Rewrites a WebAssembly module that Go has built, so that it cannot run or grow without bounds. It imports its
  * memory as `lab.memory`, which lets the simulator set the maximum. Each loop counts its iterations down, and
  * calls the import `lab.refuel` at zero. Each call and each backward jump of a Go function passes the
- * start of a loop (see `shorten-jumps.ts`).
+ * start of a loop (see `shorten-jumps.ts`). An instruction that copies or fills memory counts by its length.
  */
 import { memoryMebibytesMax } from '../incarnation/limits.ts';
 import { shortenJumps } from './shorten-jumps.ts';
@@ -16,6 +16,8 @@ const [noResult, int32, isMutable] = [0x40, 0x7f, 1];
 /** Two names with their lengths, the kind "memory", no maximum, and a minimum of 0 pages. */
 const memoryImport = Buffer.from('\x03lab\x06memory\x02\x00\x00');
 const headerBytes = 8;
+/** 128 bytes count as one iteration. */
+const bytesPerFuelLog2 = 7;
 
 /**
  * @returns the new module, and the pages of memory that its data needs
@@ -40,7 +42,8 @@ export function limitModule(bytes: Uint8Array): { readonly bytes: Uint8Array; re
     } else if (id === section.globals) {
       fuel = reader.number();
       const added = Uint8Array.of(int32, isMutable, op.constant, ...encode(fuelPerCall), op.end);
-      content = Buffer.concat([encode(fuel + 1), reader.rest(), added]);
+      // The second new variable holds the length of a copy.
+      content = Buffer.concat([encode(fuel + 2), reader.rest(), added, added]);
     } else if (id === section.code) {
       if (refuel < 0 || fuel < 0) throw new Error('it does not import lab.refuel');
       content = withFuelChecks(reader, fuel, refuel);
@@ -75,23 +78,36 @@ function asOneSegment(data: Reader): Uint8Array {
   return Buffer.concat([Uint8Array.of(1, 0, op.constant, 0, op.end), encode(length), image]);
 }
 
+function fuelChecks(fuel: number, refuel: number): Record<'loop' | 'bulk', Uint8Array> {
+  const get = (global = fuel): number[] => [op.getGlobal, ...encode(global)];
+  const set = (global = fuel): number[] => [op.setGlobal, ...encode(global)];
+  const [length, call] = [fuel + 1, [op.call, ...encode(refuel)]];
+  return {
+    loop: Uint8Array.of(
+      ...[...get(), op.constant, 1, op.subtract, ...set()],
+      ...[...get(), op.isZero, op.if, noResult, ...call, ...set(), op.end],
+    ),
+    // Takes the length from the stack, refuels until it is paid for, and puts it back.
+    bulk: Uint8Array.of(
+      ...set(length),
+      ...[...get(), ...get(length), op.constant, bytesPerFuelLog2, op.shiftRight, op.subtract, ...set()],
+      ...[op.loop, noResult, ...get(), op.constant, 0, op.isAtMost, op.if, noResult],
+      ...[...get(), ...call, op.add, ...set(), op.branch, 1, op.end, op.end],
+      ...get(length),
+    ),
+  };
+}
+
 function withFuelChecks(code: Reader, fuel: number, refuel: number): Uint8Array {
-  const [get, set] = [op.getGlobal, op.setGlobal].map((opcode) => [opcode, ...encode(fuel)]) as [
-    number[],
-    number[],
-  ];
-  const check = Uint8Array.of(
-    ...[...get, op.constant, 1, op.subtract, ...set],
-    ...[...get, op.isZero, op.if, noResult, op.call, ...encode(refuel), ...set, op.end],
-  );
+  const checks = fuelChecks(fuel, refuel);
   const parts = [encode(code.number())];
   while (!code.isDone) {
     const body = code.bytes(code.number());
-    const starts = shortenJumps(body);
-    parts.push(encode(body.length + starts.length * check.length));
-    for (const [index, start] of starts.entries())
-      parts.push(body.subarray(starts[index - 1] ?? 0, start), check);
-    parts.push(body.subarray(starts.at(-1) ?? 0));
+    const places = shortenJumps(body);
+    parts.push(encode(places.reduce((length, { kind }) => length + checks[kind].length, body.length)));
+    for (const [index, { kind, offset }] of places.entries())
+      parts.push(body.subarray(places[index - 1]?.offset ?? 0, offset), checks[kind]);
+    parts.push(body.subarray(places.at(-1)?.offset ?? 0));
   }
   return Buffer.concat(parts);
 }

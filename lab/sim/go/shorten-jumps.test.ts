@@ -27,6 +27,6 @@ const withDepths = (forward: number, backward: number): Uint8Array =>
 
 test('a forward jump leaves its block, and a backward jump still returns to the loop', () => {
   const body = withDepths(3, 1);
-  expect(shortenJumps(body)).toEqual([3]);
+  expect(shortenJumps(body)).toEqual([{ kind: 'loop', offset: 3 }]);
   expect(body).toEqual(withDepths(2, 1));
 });

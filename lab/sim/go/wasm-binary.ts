@@ -16,9 +16,15 @@ export const op = {
   float32: 0x43,
   float64: 0x44,
   isZero: 0x45,
+  isAtMost: 0x4c,
+  add: 0x6a,
   subtract: 0x6b,
+  shiftRight: 0x76,
   extended: 0xfc,
 } as const;
+
+/** The numbers that follow `op.extended`. */
+export const extendedOp = { copy: 10, fill: 11 } as const;
 
 /** Moves the reader past the operands of the opcode that it has just read. */
 export function skipOperands(reader: Reader, opcode: number): void {
@@ -39,7 +45,8 @@ function operandsOf(opcode: number): number {
 
 function operandsOfExtended(opcode: number): number {
   if (opcode <= 7) return 0; // saturating conversions
-  if (opcode === 10 || opcode === 11) return opcode === 10 ? 2 : 1; // memory.copy and memory.fill
+  if (opcode === extendedOp.copy) return 2;
+  if (opcode === extendedOp.fill) return 1;
   throw new Error(`it has the unknown extended opcode ${opcode}`);
 }
 

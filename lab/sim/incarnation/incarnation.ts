@@ -3,7 +3,7 @@ import type { EndpointRequest } from '../../adapters/endpoint.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { HttpReply } from '../world/sim-endpoint.ts';
 import type { ProgramContext } from './program-context.ts';
-import type { SourceStack, SourceLine } from './program-run.ts';
+import type { ExceededLimit, SourceStack, SourceLine } from './program-run.ts';
 import type { MemoryDisk } from './memory-disk.ts';
 import type { NodeOutput } from './node-output.ts';
 
@@ -43,8 +43,8 @@ export interface Incarnation {
   dumpStacks(): string;
   /** Records the locks that have been held since `sinceNs` at least, and for which goroutines wait. */
   findDeadlocks(sinceNs: number): void;
-  /** The line at which the node was when it exceeded a limit. */
-  lastLine(): SourceLine | undefined;
+  /** The line that best explains why the node has exceeded a limit. */
+  lastLine(kind: ExceededLimit['kind']): SourceLine | undefined;
   /** Records the crash, after `end`. */
   crashed(): void;
   end(): void;

@@ -1,20 +1,20 @@
 /**
- * The limits that end a run of course code. Work is counted in the calls and backward jumps of the WebAssembly
- * code, both called jumps here, so that a limit is reached at the same moment on every machine. A typical
- * cluster needs a million jumps per virtual second.
+ * The limits that end a run of course code. Work is counted, never timed, so that a limit is reached at the same
+ * moment on every machine. Its unit is one call or backward jump of the WebAssembly code. A typical cluster needs
+ * three million per virtual second.
  */
 import type { ExceededLimit } from './program-run.ts';
 
 export const memoryMebibytesMax = 256;
+/** The simulator's own effort, in units of work. Each byte of a frame adds one. */
+export const workOf = { start: 500_000, step: 3_000, request: 15_000, frame: 200 };
 /** The most work that a node may do while no virtual time passes. */
-const stepWorkMax = 2e8;
+const stepWorkMax = 3e8;
 
-/** These budgets are for a whole cluster, and grow with each virtual second. */
-const budgets = {
-  work: { initial: 5e8, perSecond: 5e7 },
+/** These limits are for a whole cluster, and grow with each virtual second. */
+const limits = {
+  work: { initial: 4e8, perSecond: 3e7 },
   requests: { initial: 10_000, perSecond: 500 },
-  /** A last resort against code that does much in few jumps. It is several times the CPU time that the work takes. */
-  cpuMs: { initial: 120_000, perSecond: 10_000 },
 };
 
 /** A longer request counts as several, because the capture keeps its entries. */
@@ -35,40 +35,45 @@ export class LimitExceeded extends Error {
 export const outOfMemory = (): LimitExceeded =>
   new LimitExceeded('memory', `needed more than ${memoryMebibytesMax} MiB of memory`);
 
+/** The work that several clusters may do together. A node that exceeds it is stopped. */
+export interface WorkBudget {
+  readonly max: number;
+  spent: number;
+}
+
 /** What the nodes of one cluster have used. The methods throw `LimitExceeded`. */
 export class Usage {
   readonly #nowNs: () => number;
-  readonly #used = { work: 0, requests: 0, cpuMs: 0 };
+  readonly #budget: WorkBudget;
+  readonly #used = { work: 0, requests: 0 };
   #stepWork = 0;
-  #measuredMs = 0;
 
-  constructor(nowNs: () => number) {
+  constructor(nowNs: () => number, budget: WorkBudget = { max: Infinity, spent: 0 }) {
     this.#nowNs = nowNs;
+    this.#budget = budget;
+  }
+
+  get work(): number {
+    return this.#used.work;
   }
 
   beginStep(): void {
     this.#stepWork = 0;
+    this.addWork(workOf.step);
   }
 
-  addWork(jumps: number): void {
-    // Only the time between two calls within one step is measured, because other clusters run between steps.
-    const { user, system } = process.threadCpuUsage();
-    const nowMs = (user + system) / 1_000;
-    const elapsedMs = this.#stepWork === 0 ? 0 : nowMs - this.#measuredMs;
-    this.#measuredMs = nowMs;
-    this.#stepWork += jumps;
+  addWork(work: number): void {
+    this.#stepWork += work;
+    this.#budget.spent += work;
+    if (this.#exceeds('work', work))
+      throw new LimitExceeded(
+        'run-work',
+        `exceeded the cluster's budget of ${describe('work', 'units of work')}`,
+      );
     if (this.#stepWork > stepWorkMax)
-      throw new LimitExceeded(
-        'step-work',
-        `executed more than ${count(stepWorkMax)} jumps without blocking, as in an endless loop`,
-      );
-    if (this.#exceeds('work', jumps))
-      throw new LimitExceeded('run-work', `exceeded the cluster's budget of ${describe('work', 'jumps')}`);
-    if (this.#exceeds('cpuMs', elapsedMs))
-      throw new LimitExceeded(
-        'wall-clock',
-        `exceeded the cluster's budget of ${describe('cpuMs', 'ms of CPU time')}`,
-      );
+      throw new LimitExceeded('step-work', `did more than ${describeWork(stepWorkMax)} without blocking`);
+    if (this.#budget.spent > this.#budget.max)
+      throw new LimitExceeded('run-work', `exceeded the test's budget of ${describeWork(this.#budget.max)}`);
   }
 
   addRequest(bytes: number): void {
@@ -79,8 +84,8 @@ export class Usage {
       );
   }
 
-  #exceeds(name: keyof typeof budgets, amount: number): boolean {
-    const { initial, perSecond } = budgets[name];
+  #exceeds(name: keyof typeof limits, amount: number): boolean {
+    const { initial, perSecond } = limits[name];
     this.#used[name] += amount;
     return this.#used[name] > initial + (perSecond * this.#nowNs()) / 1e9;
   }
@@ -88,6 +93,8 @@ export class Usage {
 
 const count = (number: number): string => number.toLocaleString('en-US');
 
-function describe(name: keyof typeof budgets, unit: string): string {
-  return `${count(budgets[name].initial)} ${unit} plus ${count(budgets[name].perSecond)} per virtual second`;
+export const describeWork = (work: number): string => `${count(work)} units of work`;
+
+function describe(name: keyof typeof limits, unit: string): string {
+  return `${count(limits[name].initial)} ${unit} plus ${count(limits[name].perSecond)} per virtual second`;
 }

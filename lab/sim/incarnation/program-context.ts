@@ -16,7 +16,7 @@ import type {
   SentRequest,
   Stall,
 } from './program-run.ts';
-import type { Usage } from './limits.ts';
+import type { Usage, WorkBudget } from './limits.ts';
 
 /** What the playground needs to draw a cluster. */
 export type ProgramEvent =
@@ -41,6 +41,7 @@ export interface ProgramClusterOptions
     Pick<ProgramRunOptions, 'stalls' | 'recordsStacks'> {
   readonly seed: number;
   readonly conditions: Conditions;
+  readonly budget?: WorkBudget | undefined;
   readonly watch?: (event: ProgramEvent) => void;
 }
 

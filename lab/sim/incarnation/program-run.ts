@@ -108,6 +108,8 @@ export interface Crash extends NodeEvent {
   /** The line that begins with `panic:` or `fatal error:`, or else the last line that the node printed. */
   readonly message: string;
   readonly stack: SourceStack | undefined;
+  /** Set if the simulator ended the node, in an endless loop or recursion with a lock held. */
+  readonly isHang?: true;
 }
 
 /** A lock for which goroutines were still waiting when the run ended. `atNs` is when it was taken. */
@@ -123,11 +125,11 @@ export interface Deadlock extends NodeEvent {
 
 /** A limit that ended the run, which is then inconclusive unless it had already violated a safety property. */
 export interface ExceededLimit extends NodeEvent {
-  /** Only `wall-clock` and `stuck`, which are limits of measured time, depend on the machine. */
-  readonly kind: 'step-work' | 'run-work' | 'messages' | 'memory' | 'wall-clock' | 'stuck' | 'protocol';
+  /** Only `stuck`, a guest's limit of measured time, depends on the machine. */
+  readonly kind: 'step-work' | 'run-work' | 'messages' | 'memory' | 'stuck' | 'protocol';
   /** A complete sentence that states the limit. */
   readonly message: string;
-  /** The last instrumented line that the node passed. */
+  /** The node's busiest line for `run-work`, and otherwise the last instrumented line that it passed. */
   readonly at: SourceLine | undefined;
 }
 
@@ -169,6 +171,8 @@ export interface ProgramRun {
   readonly reached?: readonly ReachedLine[] | undefined;
   readonly crashes: readonly Crash[];
   readonly deadlocks: readonly Deadlock[];
+  /** The work that the run took, in the units of `limits.ts`. It is 0 for a guest. */
+  readonly work: number;
   readonly limit: ExceededLimit | undefined;
   /** How often each of the program's blocks ran, summed over all nodes. */
   readonly blockCounts: Uint32Array;

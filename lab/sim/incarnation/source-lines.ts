@@ -146,3 +146,12 @@ export function applyCaseLine(sources: Sources): SourceLine | undefined {
 }
 
 const applyCase = /^\s*case\s+[\w.]*applyCh\w*\s*<-/i;
+
+/** Returns the first line of the block that ran most often. */
+export function busiestBlock(
+  blocks: readonly SourceLine[],
+  counts: readonly number[],
+): SourceLine | undefined {
+  const block = blocks[counts.indexOf(counts.reduce((most, count) => Math.max(most, count), 1))];
+  return block && { file: block.file, line: block.line };
+}

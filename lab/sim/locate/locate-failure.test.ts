@@ -36,6 +36,7 @@ function runWith(parts: Partial<JudgedRun>): JudgedRun {
     crashes: [],
     deadlocks: [],
     logs: new Map(),
+    work: 0,
     blockCounts: new Uint32Array(),
     ...parts,
   };

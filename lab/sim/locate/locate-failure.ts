@@ -104,10 +104,11 @@ export function describeResponse(peer: string, { type, term }: Call, response: R
 const outOfOrderTag = 'fatal error: apply out of order:';
 
 export function crashActions(
-  { node, atNs, message, stack }: Crash,
+  { node, atNs, message, stack, isHang }: Crash,
   { applied }: SourceTrace,
   sources: Sources,
 ): Action[] {
+  if (isHang) return actionAt(stack, atNs, `hung in an ${message}`);
   // The lab's service exits if applyCh skips or repeats an entry. The line to show is that of the send.
   if (message.startsWith(outOfOrderTag)) {
     const sent = applied.findLast((each) => each.node === node && each.atNs <= atNs);

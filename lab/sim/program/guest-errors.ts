@@ -33,7 +33,7 @@ const remedies: Readonly<Partial<Record<ExceededLimit['kind'], string>>> = {
 };
 
 /**
- * Course code that exceeds a limit is tested in real time instead. A guest would only hang there.
+ * For course code, a limit only makes one test inconclusive.
  * @throws GuestError
  */
 export function requireWithinLimits(program: SimulatedProgram, limit: ExceededLimit | undefined): void {

@@ -19,6 +19,7 @@ import { ProgramPeers } from './program-peers.ts';
 import type { ExceededLimit } from '../incarnation/program-run.ts';
 import { clusterToken } from '../incarnation/incarnation.ts';
 import { Usage } from '../incarnation/limits.ts';
+import { nameOf } from '../incarnation/source-lines.ts';
 import type { SimulatedProgram } from './simulated-program.ts';
 
 const readyTimeoutMs = 10_000;
@@ -41,7 +42,11 @@ interface SingleNodeSettings extends Pick<
 }
 
 /** Returns a factory for clusters in which only the node under test runs, for the conformance tests. */
-export function programSingleNode(program: SimulatedProgram, seed: number, recordsStacks = false) {
+export function programSingleNode(
+  program: SimulatedProgram,
+  seed: number,
+  options: Pick<ProgramClusterOptions, 'recordsStacks' | 'budget'>,
+) {
   return ({
     nodes,
     voters,
@@ -60,7 +65,7 @@ export function programSingleNode(program: SimulatedProgram, seed: number, recor
         snapshotEntries,
         conditions: realConditions,
         stalls: 'none',
-        recordsStacks,
+        ...options,
       }),
     );
 }
@@ -109,7 +114,7 @@ export class ProgramCluster extends VirtualCluster<ProgramNode> implements Clust
     this.#context = {
       ...options,
       time,
-      usage: new Usage(() => time.nowNs()),
+      usage: new Usage(() => time.nowNs(), options.budget),
       observed: this.observed,
       isFaulty: false,
       allowsStall: (id) => stalls === 'all' || allowed.has(id),
@@ -125,6 +130,10 @@ export class ProgramCluster extends VirtualCluster<ProgramNode> implements Clust
   /** The first limit that a node exceeded. */
   get limit(): ExceededLimit | undefined {
     return this.#limit;
+  }
+
+  get work(): number {
+    return this.#context.usage.work;
   }
 
   /** Starts the stalls and the loss of messages. They end with `links.reset()`. */
@@ -145,10 +154,13 @@ export class ProgramCluster extends VirtualCluster<ProgramNode> implements Clust
   protected async boot(node: ProgramNode): Promise<void> {
     const { id } = node;
     const [min, max] = this.#context.conditions.startMs;
+    let where = '';
     const problem = await new Promise<NodeStartError['reason'] | undefined>((resolve) => {
       this.clock.after((min + randomFraction(this.random) * (max - min)) * nsPerMs, () => {
         const timeout = this.clock.after(readyTimeoutMs * nsPerMs, () => {
           resolve('not-ready');
+          const at = node.waitingLine();
+          if (at !== undefined) where = `, and is still at ${nameOf(at)}`;
           node.findDeadlocks(this.clock.nowNs() - deadlockNs);
           node.end();
         });
@@ -164,7 +176,7 @@ export class ProgramCluster extends VirtualCluster<ProgramNode> implements Clust
     const what =
       problem === 'exited'
         ? 'exited while it was starting'
-        : `did not return from Make within ${readyTimeoutMs / 1_000} s`;
+        : `did not return from Make within ${readyTimeoutMs / 1_000} s${where}`;
     throw new NodeStartError(id, problem, `${id} ${what}.`, node.output.tail);
   }
 

@@ -8,7 +8,7 @@ import type { ScheduledEvent } from '../world/event-queue.ts';
 import type { HttpReply } from '../world/sim-endpoint.ts';
 import type { ProcessState } from '../world/world-event.ts';
 import type { ProgramContext } from '../incarnation/program-context.ts';
-import type { ExceededLimit, SourceStack } from '../incarnation/program-run.ts';
+import type { ExceededLimit, SourceLine, SourceStack } from '../incarnation/program-run.ts';
 import { GoIncarnation } from '../go/go-incarnation.ts';
 import { GuestIncarnation } from '../guest/guest-incarnation.ts';
 import type { Incarnation, IncarnationHost, NodeInput } from '../incarnation/incarnation.ts';
@@ -16,6 +16,8 @@ import { LimitExceeded } from '../incarnation/limits.ts';
 import { MemoryDisk } from '../incarnation/memory-disk.ts';
 import { NodeOutput } from '../incarnation/node-output.ts';
 import { ProgramExit } from '../incarnation/program-exit.ts';
+import { nameOf } from '../incarnation/source-lines.ts';
+import { readStacks } from '../go/go-stacks.ts';
 import type { SimulatedProgram } from './simulated-program.ts';
 
 export interface NodeEvents {
@@ -141,6 +143,14 @@ export class ProgramNode {
     return dump;
   }
 
+  /** Returns the line of course code at which a call from the lab, such as `Make`, is waiting. */
+  waitingLine(): SourceLine | undefined {
+    if (isGuest(this.#program)) return undefined;
+    return readStacks(this.dumpStacks(), this.#program).find(
+      ({ createdAt, frames }) => createdAt === undefined && frames.length > 0,
+    )?.frames[0];
+  }
+
   /** Records the locks that have been held since `sinceNs` at least, and for which goroutines wait. */
   findDeadlocks(sinceNs: number): void {
     if (this.#state !== 'paused') this.#run((incarnation) => incarnation.findDeadlocks(sinceNs));
@@ -219,8 +229,11 @@ export class ProgramNode {
     } catch (error) {
       if (error instanceof ProgramExit) this.#exit(incarnation, error.code);
       else if (error instanceof LimitExceeded) {
-        const [atNs, message] = [this.#context.time.nowNs(), `${this.id} ${error.message}.`];
-        this.#events.exceeded({ node: this.id, atNs, kind: error.kind, message, at: incarnation.lastLine() });
+        const at = incarnation.lastLine(error.kind);
+        // The error for a guest shows the line separately.
+        const where = at === undefined || isGuest(this.#program) ? '' : `; it was busy at ${nameOf(at)}`;
+        const [atNs, message] = [this.#context.time.nowNs(), `${this.id} ${error.message}${where}.`];
+        this.#events.exceeded({ node: this.id, atNs, kind: error.kind, message, at });
       } else if (!(error instanceof Killed)) throw error;
     }
   }

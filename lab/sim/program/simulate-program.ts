@@ -57,6 +57,7 @@ export async function simulateProgram(
     history,
     logs,
     digest: observed.digest.hash,
+    work: cluster.work,
     limit: cluster.limit,
     virtualSeconds: clock.nowNs() / 1e9,
     prints: plan.nodes.flatMap((node) => cluster.outputOf(node).prints).toSorted((a, b) => a.atNs - b.atNs),

@@ -4,6 +4,8 @@ import { kindsWhere } from '../../formats/plan/fault-traits.ts';
 import type { PlanLimits } from '../../formats/plan/generate/plan-shape.ts';
 import type { CourseFolder } from '../../raftgo/course-folder.ts';
 import { withoutComments } from '../../raftgo/go-source.ts';
+import { describeMapping, mappingIn } from '../../raftgo/mapping.ts';
+import type { Hints } from '../../raftgo/overlay.ts';
 import type { JudgedRun } from '../locate/identify-failure.ts';
 import { locateCaseFailure } from '../locate/locate-case.ts';
 import { testProgram } from './program-cases.ts';
@@ -28,6 +30,7 @@ export const coursePlanLimits = {
 interface Origin {
   readonly spec: NodeSpec;
   readonly folder: CourseFolder;
+  readonly hints?: Hints;
 }
 
 /** @param origin where the code comes from, for the advice in a report */
@@ -39,8 +42,10 @@ export function goSimulator(program: GoProgram, origin?: Origin): Simulator {
       ? []
       : ['With this version of Go, adding a print statement can change the run of a seed.']),
   ];
+  const mapping = mappingIn(program.traits);
   return {
     program,
+    unmapped: mapping.fatal.length > 0 ? describeMapping(mapping, origin?.hints ?? {}) : undefined,
     blocks,
     replacesCluster: true,
     // The edits of Go's runtime change the runs, as another version of Go does.

@@ -3,19 +3,16 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import type { TestCase } from '../../conformance/harness/test-case.ts';
 import { starterProfile, type ProbedProfile, type Starter } from '../../conformance/runner/node-profiles.ts';
 import { runSuite } from '../../conformance/runner/run-suite.ts';
-import {
-  isUnmetCase,
-  resultWithoutRun,
-  type TestResult,
-  type UnmetResult,
-} from '../../conformance/runner/test-result.ts';
-import { needsSnapshot, TestRunner } from '../../conformance/runner/test-runner.ts';
+import { isUnmetCase, type TestResult, type UnmetResult } from '../../conformance/runner/test-result.ts';
+import { needsSnapshot, resultIfNotRunnable, TestRunner } from '../../conformance/runner/test-runner.ts';
 import { isGuest } from '../guest/guest.ts';
 import { nextTurn, nsPerMs } from '../world/virtual-time.ts';
 import { ProgramCluster, programSingleNode } from '../program/program-cluster.ts';
 import type { ExceededLimit, SourceTrace } from '../incarnation/program-run.ts';
 import { nondeterminism, requireNoForbiddenCall, requireWithinLimits } from '../program/guest-errors.ts';
 import type { SimulatedProgram } from '../program/simulated-program.ts';
+import { beyondLimit, failIfHung } from './stuck-cases.ts';
+import { SuiteWork } from './suite-work.ts';
 
 const seed = 1;
 const emptyTrace: SourceTrace = { steps: [], applied: [], crashes: [], deadlocks: [] };
@@ -32,7 +29,8 @@ const guestProfiles = new WeakMap<SimulatedProgram, Map<boolean, Ended<ProbedPro
 
 /**
  * Yields the result of each test case. A result depends only on the program and the test case, so a test case
- * that is run alone gives the same transcript as in a suite.
+ * that is run alone gives the same transcript as in a suite. But once course code has spent the suite's budget of
+ * work, the remaining test cases are inconclusive.
  * @param locate finds the source line of a failure
  * @param starter set in a checkpoint of the tutorial
  * @throws NodeNotTestable if the node does not start or respond
@@ -44,7 +42,10 @@ export async function* testProgram(
   signal: AbortSignal,
   locate?: Locate,
   starter?: Starter,
+  work = new SuiteWork(program),
 ): AsyncGenerator<TestResult> {
+  const options = { program, starter, work };
+  let probeTrace: SourceTrace | undefined;
   const profiles = guestProfiles.get(program) ?? new Map<boolean, Ended<ProbedProfile>>();
   if (isGuest(program)) requireNoForbiddenCall(program);
   if (starter !== undefined) guestProfiles.set(program, profiles);
@@ -53,7 +54,7 @@ export async function* testProgram(
     const withSnapshot = starter === undefined || needsSnapshot(testCase);
     const profile =
       profiles.get(withSnapshot) ??
-      (await withNewRunner({ program, starter }, (runner) => runner.profiles.standard(withSnapshot)));
+      (await withNewRunner(options, (runner) => runner.profiles.standard(withSnapshot)));
     profiles.set(withSnapshot, profile);
     return profile;
   };
@@ -62,22 +63,39 @@ export async function* testProgram(
     await nextTurn();
     if (signal.aborted) return;
     const probe = await profileFor(testCase);
-    if ('limit' in probe) {
-      yield beyondLimit(testCase, probe.limit);
-      continue;
-    }
-    const run: RunCase = (chosen, recordsStacks) =>
-      runAlone({ program, starter, recordsStacks }, probe.result, chosen, signal);
-    const result = await run(testCase, false);
+    const result =
+      'limit' in probe ? beyondLimit(program, testCase, probe.limit) : await resultOf(testCase, probe.result);
     if (result === undefined) return;
-    const { failure } = probe.result;
-    if (locate === undefined || !isShown(result, starter)) yield result;
-    else if (result.outcome === 'inconclusive' && failure !== undefined) {
+    yield result;
+  }
+
+  async function resultOf(testCase: TestCase, profile: ProbedProfile): ReturnType<RunCase> {
+    const { failure } = profile;
+    const isRunnable = resultIfNotRunnable(testCase, profile) === undefined;
+    const { excess } = work;
+    if (excess !== undefined && isRunnable) return beyondLimit(program, testCase, excess);
+    const run: RunCase = (chosen, recordsStacks) =>
+      runAlone({ ...options, recordsStacks }, profile, chosen, signal);
+    const result = await run(testCase, false);
+    if (result === undefined || locate === undefined) return result;
+    if (result.outcome === 'inconclusive' && failure !== undefined && !isRunnable) {
+      if (isGuest(program) && !isShown(result, starter)) return result;
       // The test case has not run, so the evidence is that of the probe.
       const { transcript, output } = failure;
-      const location = locate(program, result, await traceOfProbe({ program, starter }));
-      yield { ...result, transcript, output, ms: transcript.at(-1)?.atMs ?? 0, location };
-    } else yield await located(program, result, testCase, run, locate);
+      const probed = { ...result, transcript, output, ms: transcript.at(-1)?.atMs ?? 0 };
+      probeTrace ??= await traceOfProbe(options);
+      if (isGuest(program)) return { ...probed, location: locate(program, result, probeTrace) };
+      return failIfHung(program, probed, probeTrace) ?? result;
+    }
+    // A correct node may hold its lock while its disk is stalled.
+    if (
+      result.outcome === 'inconclusive' &&
+      result.ms > 0 &&
+      !isGuest(program) &&
+      testCase.failsDisk !== true
+    )
+      return failIfHung(program, result, (await traceOf(testCase, run)).trace ?? emptyTrace) ?? result;
+    return isShown(result, starter) ? located(program, result, testCase, run, locate) : result;
   }
 }
 
@@ -100,6 +118,7 @@ type RunCase = (testCase: TestCase, recordsStacks: boolean) => Promise<TestResul
 interface RunnerOptions {
   readonly program: SimulatedProgram;
   readonly starter: Starter | undefined;
+  readonly work: SuiteWork;
   readonly recordsStacks?: boolean;
 }
 
@@ -114,7 +133,7 @@ async function runAlone(
     for await (const result of runSuite(runner, [testCase], { signal })) return result;
     return undefined;
   });
-  return 'limit' in end ? beyondLimit(testCase, end.limit) : end.result;
+  return 'limit' in end ? beyondLimit(options.program, testCase, end.limit) : end.result;
 }
 
 /** Repeats a failed test case with stacks. Course code may then end otherwise, because recording counts as work. */
@@ -171,11 +190,11 @@ async function traceOf(
  * @returns the result of `use`, or the limit of the simulator that the node exceeded
  */
 async function withNewRunner<Result>(
-  { program, starter, recordsStacks = false }: RunnerOptions,
+  { program, starter, work, recordsStacks = false }: RunnerOptions,
   use: (runner: TestRunner, clusters: readonly ProgramCluster[]) => Promise<Result>,
 ): Promise<Ended<Result>> {
   const clusters: ProgramCluster[] = [];
-  const open = programSingleNode(program, seed, recordsStacks);
+  const open = programSingleNode(program, seed, { recordsStacks, budget: work.caseBudget() });
   await using runner = new TestRunner(
     {
       labSyncsWrites: !isGuest(program),
@@ -188,18 +207,10 @@ async function withNewRunner<Result>(
     { isUnfinished: starter !== undefined },
   );
   const [end] = await Promise.allSettled([use(runner, clusters)]);
+  for (const cluster of clusters) work.add(cluster);
   const limit = clusters.find((cluster) => cluster.limit !== undefined)?.limit;
   requireWithinLimits(program, limit);
   if (limit !== undefined) return { limit };
   if (end.status === 'rejected') throw end.reason;
   return { result: end.value };
-}
-
-/**
- * At a limit, the simulator ends the node, which the harness cannot tell from a crash. As with an overloaded
- * machine, the node is not to blame.
- */
-function beyondLimit(testCase: TestCase, { message }: ExceededLimit): TestResult {
-  const reason = { precondition: "n1 stays within the simulator's limits", seen: message };
-  return resultWithoutRun(testCase, { outcome: 'inconclusive', ...reason, wasOverloaded: true });
 }

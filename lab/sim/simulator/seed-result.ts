@@ -21,10 +21,10 @@ export interface SeedVerdict {
   readonly expected: Comparison['expected'];
 }
 
-export type SeedResult = SeedVerdict & Pick<SimulatedRun, 'digest' | 'blockCounts'>;
+export type SeedResult = SeedVerdict & Pick<SimulatedRun, 'digest' | 'blockCounts' | 'work'>;
 
-export function seedResult({ judgement, digest, blockCounts }: SimulatedRun): SeedResult {
-  return { ...seedVerdict(reportedJudgement(judgement)), digest, ...(blockCounts && { blockCounts }) };
+export function seedResult({ judgement, digest, blockCounts, work = 0 }: SimulatedRun): SeedResult {
+  return { ...seedVerdict(reportedJudgement(judgement)), digest, work, ...(blockCounts && { blockCounts }) };
 }
 
 export function seedVerdict({ facts, verdict, properties, comparison }: Judgement): SeedVerdict {

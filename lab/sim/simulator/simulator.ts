@@ -37,7 +37,7 @@ export interface SourceOptions {
 export interface SimulatedRun
   extends
     Pick<JudgedRun, 'plan' | 'history' | 'messages' | 'logs' | 'digest' | 'virtualSeconds' | 'judgement'>,
-    Partial<Pick<JudgedRun, 'limit' | 'blockCounts'>> {
+    Partial<Pick<JudgedRun, 'limit' | 'blockCounts' | 'work'>> {
   /** Returns what the report says besides the verdict, such as the source lines of a failure. */
   explain(
     options: SourceOptions,
@@ -55,6 +55,8 @@ export interface Simulator {
   readonly program: SimulatedProgram | Reference;
   /** Set if the node has no server or files of its own, so that a real cluster would test no more of its code. */
   readonly replacesCluster?: true;
+  /** Only for course code: why its messages cannot be mapped. Unlike a real start, this never varies. */
+  readonly unmapped?: string | undefined;
   /** What compiled the code, if another version would give other runs. */
   readonly toolchain?: string;
   /** The blocks of statements that `blockCounts` refers to. */

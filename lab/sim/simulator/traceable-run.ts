@@ -9,6 +9,9 @@ import { simulateProgram } from '../program/simulate-program.ts';
 import type { SimulatedProgram } from '../program/simulated-program.ts';
 import type { SimulatedRun, SimulationRequest, SourceOptions } from './simulator.ts';
 
+/** A run with more work takes too long to repeat with each choice of stalls. */
+const shrunkWorkMax = 2e8;
+
 export function runOptionsOf({
   plan,
   mode: { stalls, reliable, ignoredRules },
@@ -46,7 +49,7 @@ async function sourceOf(
   { shrink, signal, onProgress }: SourceOptions,
 ): Promise<SourceStory | undefined> {
   const failure = identifyFailure(run);
-  const shrinks = shrink && run.stalls.length > 0;
+  const shrinks = shrink && run.stalls.length > 0 && run.work <= shrunkWorkMax;
   // Stacks are slow to record, and show nothing unless the failure points to a node or to stalls.
   if (failure === undefined || (failure.node === undefined && !shrinks)) return undefined;
   const traced = await simulateProgram(program, { ...options, recordsStacks: true });

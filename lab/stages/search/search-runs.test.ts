@@ -29,6 +29,7 @@ async function search(script: readonly string[], host: Partial<Searcher> = {}, o
         failed: [{ name } as PropertyResult],
         expected: [],
         examined: {},
+        work: 10,
         report,
       };
     },
@@ -49,6 +50,13 @@ test.each([1, 2, 5])('with %i lanes, the lowest failed seed is reported', async 
   expect(await search(['pass', 'undecided', 'alive', 'quorum', 'pass'], { lanes })).toMatchObject({
     reported: [2],
     passed: 1,
+  });
+});
+
+test.each([1, 3])('with %i lanes, the seed that spends the budget of work is the last', async (lanes) => {
+  expect(await search(['pass', 'pass', 'alive'], { lanes }, { workMax: 15 })).toMatchObject({
+    reported: [],
+    passed: 2,
   });
 });
 

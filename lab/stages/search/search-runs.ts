@@ -8,14 +8,14 @@ import { addRun, concludeSearch, emptyTally, type SearchEvidence, type SearchRes
 
 export async function searchRuns(
   searcher: Searcher,
-  { seeds, kindOf, reportsPass }: Search,
+  { seeds, workMax, kindOf, reportsPass }: Search,
   signal: AbortSignal,
 ): Promise<SearchResult> {
   let tally: SearchEvidence = { ...emptyTally, skippedFaults: searcher.skippedFaults ?? [] };
   const failed = new Map<string | undefined, SeedRun>();
   /** The first run with each other verdict. */
   const first: Partial<Record<OverallVerdict, SeedRun>> = {};
-  for await (const run of seedRuns(searcher, signal, seeds)) {
+  for await (const run of seedRuns(searcher, signal, seeds, workMax)) {
     if (run.verdict === 'fail') {
       const kind = kindOf?.(run.failed);
       if (!failed.has(kind)) failed.set(kind, run);
@@ -39,8 +39,16 @@ export async function searchRuns(
   return searcher.annotate?.(result) ?? result;
 }
 
+/** After this much work, a search no longer overruns its time to reach `runsMin`. */
+const overtimeWorkMax = 2e9;
+
 /** Yields the runs in the order of their seeds, so that the number of lanes never changes a result. */
-async function* seedRuns(searcher: Searcher, signal: AbortSignal, seeds = Infinity): AsyncGenerator<SeedRun> {
+async function* seedRuns(
+  searcher: Searcher,
+  signal: AbortSignal,
+  seeds = Infinity,
+  workMax = Infinity,
+): AsyncGenerator<SeedRun> {
   const { firstSeed, runsMin, lanes } = searcher;
   const endMs = performance.now() + searcher.ms;
   const idle = Array.from({ length: lanes }, (_, lane) => lane);
@@ -49,9 +57,11 @@ async function* seedRuns(searcher: Searcher, signal: AbortSignal, seeds = Infini
     readonly ended: Promise<void>;
     hasEnded?: true;
   }[] = [];
-  let started = 0;
+  let [started, work] = [0, 0];
   const hasNext = (): boolean =>
-    !signal.aborted && started < seeds && (started < runsMin || performance.now() < endMs);
+    !signal.aborted &&
+    started < seeds &&
+    ((started < runsMin && work < overtimeWorkMax) || performance.now() < endMs);
   const start = (lane: number): void => {
     const run = searcher.run((firstSeed + started) % (seedMax + 1), {
       lane,
@@ -71,6 +81,8 @@ async function* seedRuns(searcher: Searcher, signal: AbortSignal, seeds = Infini
         const run = await queue.shift()?.run;
         if (run === undefined) return;
         yield run;
+        work += run.work ?? 0;
+        if (work > workMax) return;
       }
       for (const lane of idle.splice(0)) if (hasNext()) start(lane);
       if (queue.length === 0) return;

@@ -34,6 +34,8 @@ export interface Search {
   readonly stalls?: boolean;
   /** The rules that the search goes on past. By default, those that an earlier stage has shown to be harmless. */
   readonly ignoredRules?: readonly RaftRuleName[];
+  /** The search ends with the seed at which course code has done this much work (`lab/sim/incarnation/limits.ts`). */
+  readonly workMax?: number;
   readonly workers?: number;
   /** The command that replays `folder`. If it is set, each reported run is stored there as `seed-N`. */
   readonly replay?: string;
@@ -42,6 +44,7 @@ export interface Search {
 }
 
 export interface SeedRun extends SeedVerdict, Pick<SearchEvidence, 'examined' | 'skippedDiskFaults'> {
+  readonly work?: number;
   /** Stores and explains the run. */
   report(tally: SearchEvidence): Promise<StageResult<CheckedRun>>;
   /** Removes the files of a run that is not worth keeping. */
@@ -52,7 +55,7 @@ export interface SeedRun extends SeedVerdict, Pick<SearchEvidence, 'examined' | 
 export interface Searcher extends Pick<SearchEvidence, 'skippedFaults'> {
   readonly firstSeed: number;
   readonly ms: number;
-  /** This many runs start even if the time is up. */
+  /** This many runs start even if the time is up, unless they take too much work. */
   readonly runsMin: number;
   /** How many runs can go on at once. */
   readonly lanes: number;

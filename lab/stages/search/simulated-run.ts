@@ -16,6 +16,9 @@ import { interrupted, type StageContext } from '../stage.ts';
 import type { SimulatedInfo, Store } from '../testbed/store.ts';
 import type { Search } from './search.ts';
 
+/** About this much work goes into shrinking a plan. */
+const shrinkWorkMax = 3e9;
+
 export interface Simulation {
   readonly simulator: Simulator;
   readonly store: Store;
@@ -48,7 +51,7 @@ export async function simulatedRunStage(
     onProgress?.(`Seed ${plan.seed} failed. Searching for the faults that it needs; Ctrl-C skips this.`);
     run = await shrinkPlan(whole, (smaller) => simulator.run({ ...request, plan: smaller }), {
       signal,
-      runsMax: simulator.shrinkRunsMax,
+      runsMax: Math.min(simulator.shrinkRunsMax, Math.floor(shrinkWorkMax / (whole.work ?? 0))),
     });
   }
   const explained = await run.explain({ shrink, signal, onProgress });

@@ -41,7 +41,8 @@ export async function testbedOf(
   { hasThreads = true } = {},
 ): Promise<LocalTestbed> {
   const testbed = await withoutRealHost(node, simulator, hasThreads);
-  return { ...testbed, node, real: realHost(node), noFakePeers: await whyNoFakePeers(node) };
+  const { unmapped } = 'unmapped' in simulator ? simulator : node;
+  return { ...testbed, node, real: realHost(node), noFakePeers: await whyNoFakePeers({ ...node, unmapped }) };
 }
 
 /**
@@ -102,7 +103,9 @@ async function buildSimulator(
       { course: program.folder, hint: program.hint, env },
       { signal, onProgress },
     );
-    return 'reason' in course ? course : goSimulator(course.program, { spec, folder: course.folder });
+    return 'reason' in course
+      ? course
+      : goSimulator(course.program, { spec, folder: course.folder, hints: course.hints });
   }
   if (program.kind !== 'project' || program.manifest.simulation === undefined) return noSimulation;
   const [{ loadGuest }, { guestSimulator }] = await loadGuestModules();

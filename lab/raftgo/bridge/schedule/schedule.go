@@ -20,6 +20,8 @@ var (
 // Counters is read by the simulator, directly from the module's memory.
 var Counters struct {
 	LastSite uint32
+	Locks    uint32         // how often a lock was taken
+	Unlocks  uint32         // and released
 	Blocks   [blocks]uint32 // how often each block ran
 }
 

@@ -64,6 +64,7 @@ func (h *Hold) acquire(try func() bool, lock func()) {
 }
 
 func (h *Hold) record(site int) bool {
+	schedule.Counters.Locks++
 	h.Site, h.Since = site, schedule.Now()
 	if CurrentGoroutine != nil {
 		h.Goroutine = CurrentGoroutine()
@@ -78,7 +79,7 @@ type Mutex struct {
 
 func (m *Mutex) Lock()         { m.hold.acquire(m.inner.TryLock, m.inner.Lock) }
 func (m *Mutex) TryLock() bool { return m.inner.TryLock() && m.hold.record(0) }
-func (m *Mutex) Unlock()       { m.inner.Unlock() }
+func (m *Mutex) Unlock()       { schedule.Counters.Unlocks++; m.inner.Unlock() }
 
 type RWMutex struct {
 	inner standard.RWMutex
@@ -87,8 +88,8 @@ type RWMutex struct {
 
 func (m *RWMutex) Lock()           { m.hold.acquire(m.inner.TryLock, m.inner.Lock) }
 func (m *RWMutex) TryLock() bool   { return m.inner.TryLock() && m.hold.record(0) }
-func (m *RWMutex) Unlock()         { m.inner.Unlock() }
+func (m *RWMutex) Unlock()         { schedule.Counters.Unlocks++; m.inner.Unlock() }
 func (m *RWMutex) RLock()          { m.hold.acquire(m.inner.TryRLock, m.inner.RLock) }
 func (m *RWMutex) TryRLock() bool  { return m.inner.TryRLock() && m.hold.record(0) }
-func (m *RWMutex) RUnlock()        { m.inner.RUnlock() }
+func (m *RWMutex) RUnlock()        { schedule.Counters.Unlocks++; m.inner.RUnlock() }
 func (m *RWMutex) RLocker() Locker { return m.inner.RLocker() }
