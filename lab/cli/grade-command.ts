@@ -94,7 +94,7 @@ export function defineGrade(command: Command, finish: (exitCode: number) => void
     .option('--rubric <file>', 'the rubric file (default: a built-in rubric)')
     .option('--out <directory>', 'output folder; reuse it to resume grading', 'grades')
     .addOption(overridesOption())
-    .option('--regrade', 'also run the test cases that were added since this class was first graded', false)
+    .option('--regrade', 'adopt the test cases and the choice of files that are newer than this class', false)
     .addOption(
       numberOption(
         '-j, --jobs <count>',

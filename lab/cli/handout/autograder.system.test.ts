@@ -1,4 +1,4 @@
-/** Tests the archive of `new gradescope`, and `run_autograder` on uploads that start no node. */
+/** Tests the archive of `new gradescope`, `run_autograder` on uploads that start no node, and `autograder.py`. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import {
   cpSync,
@@ -15,10 +15,12 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { unzipSync, zipSync } from 'fflate';
 import { defaultRubric, readRubric } from '../../grade/rubric/read-rubric.ts';
 import { isRoot } from '../../os/sandbox-user.ts';
 import { labRoot } from '../../support/lab-root.ts';
 import { digestOfSources, labDigest } from '../../support/lab-version.ts';
+import { writePythonSolution } from '../../tutorial/testing/solution.ts';
 import { packAutograder, type AutograderOptions } from './autograder.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'raft-lab-gradescope-'));
@@ -55,7 +57,7 @@ test('has executable scripts, and the code of this lab without the solutions', (
   }
   expect(read('source/setup.sh')).toContain('languages=(python)');
   expect(digestOfSources(at('source/raft-lab'))).toBe(labDigest());
-  expect(readdirSync(at('source/raft-lab'))).not.toContain('examples');
+  expect(readdirSync(at('source/raft-lab/examples'))).toEqual(['starters']);
 });
 
 test('has the rubric, with its plans from other folders', async () => {
@@ -116,4 +118,47 @@ if (!isRoot()) process.stderr.write('SKIPPED: run_autograder needs root.\n');
     rmSync(at('source/plans'), { recursive: true });
     expect(grade({ 'notes.txt': '' })).toEqual({ status: 1, score: undefined });
   }, 60_000);
+});
+
+(isRoot() ? describe : describe.skip)("Classroom 50's autograder.py", () => {
+  const names = 'CLASSROOM ASSIGNMENT ASSIGNMENT_TYPE OWNER SUBMISSION_TAG COMMIT_URL RELEASE_URL REVIEW_URL';
+  const env = {
+    ...process.env,
+    RUNNER_TEMP: directory,
+    ...Object.fromEntries(names.split(' ').map((name) => [name, name])),
+  };
+
+  beforeAll(async () => {
+    const files = unzipSync(await packAutograder({ step: '1.2' }));
+    // The soak test runs the real set-up, which needs a network.
+    files['setup.sh'] = Buffer.from(`ln -s '${labRoot}/node_modules' "$1/raft-lab"`);
+    write('bundle', { 'autograder.py': read('source/autograder.py') });
+    writeFileSync(at('bundle/lab.zip'), zipSync(files, { level: 0 }));
+  }, 120_000);
+
+  function grade(checkout: string, files: Readonly<Record<string, string>>): unknown {
+    write(checkout, { ...files, 'result.json': '{"score": 100}' });
+    const { status, stderr } = spawnSync('python3', [at('bundle/autograder.py')], {
+      cwd: at(checkout),
+      env,
+      encoding: 'utf8',
+    });
+    expect(existsSync(at(checkout, 'result.json'))).toBe(status === 0);
+    return status === 0 ? JSON.parse(read(`${checkout}/result.json`)) : stderr;
+  }
+
+  test('grades a raft.py without its project', async () => {
+    await writePythonSolution(at('solution'), '1.2');
+    const points = { score: 5, 'max-score': 5 };
+    expect(grade('solved', { 'raft.py': read('solution/raft.py') })).toMatchObject({
+      schema: 'classroom50/result/v1',
+      owner: 'OWNER',
+      ...points,
+      tests: [{ passed: true, ...points }],
+    });
+  }, 300_000);
+
+  test('reports no score for a grade that awaits a review', () => {
+    expect(grade('two', { 'a/raft-lab.json': '{', 'b/raft-lab.json': '[' })).toContain('b/raft-lab.json');
+  }, 120_000);
 });

@@ -1,4 +1,4 @@
-/** Packs an autograder for Gradescope: its scripts, this copy of the lab, and the assignment's files. */
+/** Packs an autograder for Gradescope and Classroom 50: its scripts, this copy of the lab, and the assignment's files. */
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { parse, stringify } from 'yaml';
@@ -9,6 +9,7 @@ import { readSelectedPlan } from '../../stages/selection/selected-plan.ts';
 import { flag } from '../../support/lab-command.ts';
 import { usage } from '../../support/lab-error.ts';
 import { labRoot } from '../../support/lab-root.ts';
+import { pagePython } from '../../support/page-python.ts';
 import { readText } from '../../support/read-text.ts';
 import { siblingModule } from '../../support/sibling-module.ts';
 import { languages, requireLanguage } from './starter.ts';
@@ -27,11 +28,12 @@ interface Packed {
 }
 
 const isCheckout = import.meta.url.endsWith('.ts');
-/** What grading needs of the lab. The examples and the tutorial's solutions are not included. */
+/** What grading needs of the lab. Of the examples, that is only the starters, without their solutions. */
 const labFiles = isCheckout
   ? {
       paths: [
         'checker',
+        'examples/starters',
         'lab',
         'node',
         'workloads',
@@ -40,7 +42,8 @@ const labFiles = isCheckout
         'tools/browser/package.json',
         'tools/runtime/package.json',
       ],
-      ignored: /^(?:\..*|dist|node_modules|store|testdata|testing|.*\.test\.ts)$/,
+      ignored:
+        /^(?:\..*|__pycache__|classes|dist|node_modules|raft-node|store|target|testdata|testing|.*\.test\.ts)$/,
     }
   : { paths: ['dist'], ignored: /^site$|\.(?:d\.ts|map|tsbuildinfo)$/ };
 
@@ -55,6 +58,10 @@ export async function packAutograder(options: AutograderOptions): Promise<Buffer
   ];
   const flags = [...inputs.flatMap((input) => input.flags), ...flag('--step', step), ...flag('--part', part)];
   const entries = [...(await scripts(toolchains, flags)), ...inputs.flatMap((input) => input.entries)];
+  entries.push({
+    path: 'autograder.py',
+    content: await readFile(new URL('templates/autograder.py', import.meta.url)),
+  });
   for (const path of ['LICENSE', 'package.json', ...labFiles.paths])
     entries.push(...(await entriesOf(join(labRoot, path), join('raft-lab', path), labFiles.ignored)));
   return zipArchive(entries);
@@ -72,6 +79,7 @@ async function scripts(toolchains: readonly string[], flags: readonly string[]):
   const main = join('raft-lab', relative(labRoot, siblingModule(import.meta.url, 'main')));
   const values = {
     languages: toolchains.join(' '),
+    python: pagePython,
     nodeX64: nodes['linux-x64'].release,
     nodeArm64: nodes['linux-arm64'].release,
     program: isCheckout ? `--conditions=raft-lab:source ${main}` : main,

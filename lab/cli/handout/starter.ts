@@ -7,6 +7,7 @@ import { partsNamed } from '../../grade/rubric/rubric.ts';
 import { startersFolder } from '../../prepare/starters.ts';
 import { flag } from '../../support/lab-command.ts';
 import { messageOf, usage } from '../../support/lab-error.ts';
+import { pagePython } from '../../support/page-python.ts';
 import { readSteps, stepsNamed } from '../../tutorial/steps.ts';
 import { fillTemplate } from './template.ts';
 
@@ -56,6 +57,7 @@ export async function writeStarter(
   const workflow = await fillTemplate('workflow.yml', {
     repository: source?.repository ?? '',
     ref: source?.ref ?? '',
+    python: pagePython,
     command: ['verify', ...flag('--step', step), ...flag('--part', part)].join(' '),
   });
   await createEmptyFolder(folder);

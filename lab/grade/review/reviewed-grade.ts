@@ -6,6 +6,7 @@ import type { GradedClass } from '../work/journal-lines.ts';
 import type { Decision } from './decision.ts';
 import { doubtfulChoice } from './doubtful-choice.ts';
 import { doubtsOf, type Doubt } from './doubts.ts';
+import { olderPython } from './older-python.ts';
 import { replayCommands, withReplays } from './replay-commands.ts';
 
 export interface ReviewedItem extends ItemGrade {
@@ -55,6 +56,7 @@ export function reviewedGrade(
   const doubts = [
     ...doubtsOf(rubric, submission, progress, grade),
     ...doubtfulChoice(submission, grade),
+    ...olderPython(progress, grade),
     ...outdated,
   ];
   const comment = decision?.review;

@@ -81,7 +81,7 @@ export async function readSubmission(
       attempt?.selectedFile !== undefined &&
       (await haveSameFiles(attempt.directory, chosen.directory))
     )
-      ignored.push({ name: entry.name, reason: 'the same files as the entry that is graded' });
+      ignored.push({ name: entry.name, reason: 'a copy of the graded entry of the same student' });
     else others.push(`${entry.name} (${whyNotSelected(entry, attempts, chosen)})`);
   }
   const { directory, digest, node, selectedFile } = chosen;

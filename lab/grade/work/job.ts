@@ -165,6 +165,8 @@ const evidence = {
   predatesSnapshots: z.literal(true).optional(),
   /** Set by the build of a starter inside the lab's plumbing. The fields are those of `StarterProject`. */
   plumbing: z.strictObject({ manifest: manifestSchema, edited: z.array(z.string()).readonly() }).optional(),
+  /** Set by the build of a Python starter: the version that runs it, such as 3.10. */
+  python: z.string().optional(),
   /** The error that stopped the search for a reproducer. */
   reproducerError: z.string().optional(),
   /** For a passed run: counts of what the graded checks examined, such as operations. */

@@ -23,6 +23,7 @@ import { buildModule } from './course-module.ts';
 import { whyStarterIsReal } from './graded-testbed.ts';
 import { failedOutcome, inconclusiveOutcome, noEvidence, type JobOutcome } from './job.ts';
 import { clusterOf, goImage, nodeUnderTest } from './node-under-test.ts';
+import { withPythonVersion } from './python-version.ts';
 import type { Task, TaskFolders } from './task.ts';
 
 /** `spawn` errors that indicate a shortage of resources, not a problem with the command. */
@@ -50,7 +51,7 @@ export async function prepare(
   });
   return outcome === 'overloaded'
     ? inconclusiveOutcome('build', describeOverload('the build ran out of time'))
-    : outcome;
+    : withPythonVersion(outcome, task, folders.copy, signal);
 }
 
 /** A starter that cannot be simulated inside the lab's plumbing may need its own, so it is built as it was submitted. */

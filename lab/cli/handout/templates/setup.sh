@@ -3,10 +3,12 @@
 # Submissions run as other users, so toolchains go outside /root.
 set -euo pipefail
 umask 022
-cd /autograder/source
+cd "${1:-/autograder/source}"
 
 languages=(__languages__)
 go_release=go1.26.8
+python_release=__python__
+uv_release=uv==0.14.0
 npm_release=npm@11.19.1
 architecture="$(dpkg --print-architecture)"
 case $architecture in
@@ -30,6 +32,15 @@ install_go() {
   if [[ -f skeleton/src/go.mod ]]; then (cd skeleton/src && go mod download); fi
 }
 
+# Installs the Python of the tutorial's page beside the system's, which Gradescope's own scripts need.
+install_python() {
+  install_packages python3 python3-pip
+  if ! { /usr/bin/python3 -m pip install --quiet --target /opt/uv "$uv_release" &&
+    UV_PYTHON_INSTALL_DIR=/opt/uv/python /opt/uv/bin/uv venv --allow-existing --python "$python_release" /opt/python; }; then
+    echo "setup.sh: WARNING: cannot install Python $python_release. Code that needs it will be marked for review." >&2
+  fi
+}
+
 install_rust() {
   curl --fail --location --silent --show-error https://sh.rustup.rs |
     CARGO_HOME=/opt/cargo sh -s -- -y --profile minimal --no-modify-path
@@ -42,7 +53,7 @@ for language in "${languages[@]}"; do
   case $language in
     go) install_go ;;
     java) install_packages openjdk-17-jdk-headless ;;
-    python) install_packages python3 ;;
+    python) install_python ;;
     rust) install_rust ;;
     typescript) ;; # It runs on the lab's Node.
   esac

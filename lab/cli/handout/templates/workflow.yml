@@ -1,5 +1,10 @@
 name: Raft Lab
-on: [push, workflow_dispatch]
+on:
+  push:
+    # Classroom 50 adds a tag for each submission, a branch for feedback, and these files.
+    branches-ignore: [feedback]
+    paths-ignore: [.classroom50.yaml, .github/workflows/autograde.yaml]
+  workflow_dispatch:
 permissions:
   contents: read
 concurrency:
@@ -11,8 +16,6 @@ env:
   LAB_REF: '__ref__'
 jobs:
   verify:
-    # GitHub Classroom pushes while it creates a student's repository.
-    if: github.actor != 'github-classroom[bot]'
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
@@ -32,7 +35,11 @@ jobs:
           token: ${{ secrets.LAB_TOKEN || github.token }}
           path: raft-lab
           persist-credentials: false
-      # The runner has suitable versions of Java, Node, Python and Rust.
+      # The runner has suitable versions of Java, Node and Rust. Python is that of the tutorial's page.
+      - if: hashFiles('submission/raft.py') != ''
+        uses: actions/setup-python@v6
+        with:
+          python-version: '__python__'
       - if: hashFiles('submission/go.mod') != ''
         uses: actions/setup-go@v6
         with:

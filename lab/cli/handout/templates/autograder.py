@@ -1,0 +1,77 @@
+"""The entry point for Classroom 50, which runs it in a student's checkout.
+
+It runs the Gradescope autograder in the archive beside it, and converts that result into result.json.
+"""
+
+import json
+import math
+import os
+import shutil
+import subprocess
+import sys
+import tempfile
+import textwrap
+import time
+from pathlib import Path
+from typing import Any
+
+# GitHub limits the text of a release to 125,000 characters.
+FEEDBACK_CHARACTERS_MAX = 100_000
+VARIABLES = {
+    "classroom": "CLASSROOM",
+    "assignment": "ASSIGNMENT",
+    "assignment_type": "ASSIGNMENT_TYPE",
+    "owner": "OWNER",
+    "submission": "SUBMISSION_TAG",
+    "commit": "COMMIT_URL",
+    "release": "RELEASE_URL",
+    "review": "REVIEW_URL",
+}
+
+
+def grade(archive: Path) -> Any:
+    """Returns Gradescope's results.json. The scripts need root, to run the submission as another user."""
+    root = Path(tempfile.mkdtemp(prefix="raft-lab-", dir=os.environ.get("RUNNER_TEMP")))
+    source = root / "source"
+    shutil.unpack_archive(archive, source)
+    shutil.copytree(".", root / "submission", symlinks=True, ignore=shutil.ignore_patterns(".git"))
+    shutil.copy(source / "run_autograder", root)
+    (root / "results").mkdir()
+    bash = ["bash"] if os.geteuid() == 0 else ["sudo", "--non-interactive", "bash"]
+    subprocess.run([*bash, str(source / "setup.sh"), str(source)], check=True)
+    subprocess.run([*bash, str(root / "run_autograder")], check=True)
+    return json.loads((root / "results/results.json").read_bytes())
+
+
+def main() -> None:
+    result, release = Path("result.json"), Path("release-body.md")
+    for committed in (result, release):
+        committed.unlink(missing_ok=True)
+    identity = {field: os.environ[variable] for field, variable in VARIABLES.items()}
+    archives = list(Path(__file__).parent.glob("*.zip"))
+    if len(archives) != 1:
+        sys.exit(f"Expected one archive of 'raft-lab new gradescope' beside this script, but found {len(archives)}.")
+    graded = grade(archives[0])
+    # A rejected upload has no tests, which Classroom 50 would show as a pass.
+    parts = graded.get("tests", [{"name": "submission", "status": "failed", "score": 0, "max_score": 0, "output": ""}])
+    feedback = "\n\n".join([graded["output"], *(f"{part['name']}: {part['output']}" for part in parts)])
+    if "score" not in graded or any("status" not in part for part in parts):
+        sys.exit(f"{feedback}\n\nNo score is reported, because some points were not graded or await a review.")
+    # Classroom 50 accepts only whole points.
+    tests = [
+        {
+            "test-name": part["name"],
+            "passed": part["status"] == "passed",
+            "score": math.ceil(part["score"]),
+            "max-score": math.ceil(part["max_score"]),
+        }
+        for part in parts
+    ]
+    totals = {field: sum(test[field] for test in tests) for field in ("score", "max-score")}
+    header = {"schema": "classroom50/result/v1", "datetime": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())}
+    result.write_text(json.dumps({**header, **identity, **totals, "tests": tests}))
+    release.write_text(textwrap.indent(feedback, "    ")[:FEEDBACK_CHARACTERS_MAX], encoding="utf-8")
+
+
+if __name__ == "__main__":
+    main()
