@@ -1,7 +1,7 @@
 /** Tells a cluster that replicates slowly from one that is stuck. Raft sets no limit for slow progress. */
 import type { NodeId } from '../../formats/history/history.ts';
 import { nsPerMs } from '../format.ts';
-import { MessageIndex, rejectedAt } from '../invariants/messages/message-index.ts';
+import { MessageIndex, rejectedAt, type Exchange } from '../invariants/messages/message-index.ts';
 import type { Facts } from './facts.ts';
 import type { Span } from './periods.ts';
 import type { Poll } from './polls.ts';
@@ -32,20 +32,32 @@ function takesOldEntries({ polls, pollsByNode, plan }: Facts, node: NodeId, { fr
 }
 
 /** Returns a follower whose leader was still looking for the last matching entry. No status shows that. */
-function probedFollower(
-  { messages = [] }: Facts,
-  nodes: readonly NodeId[],
-  { fromNs, toNs }: Span,
-): NodeId | undefined {
-  const lowestBefore = new Map<string, number>();
-  for (const exchange of MessageIndex.of(messages.filter(({ time }) => time <= toNs)).exchanges) {
-    const { to, request, timeNs } = exchange;
-    const index = rejectedAt(exchange);
-    if (index === undefined || !nodes.includes(to)) continue;
-    const key = `${to} ${request.term}`;
-    const lowest = lowestBefore.get(key) ?? index;
-    if (timeNs < fromNs) lowestBefore.set(key, Math.min(lowest, index));
-    else if (index < lowest) return to;
-  }
-  return undefined;
+function probedFollower(facts: Facts, nodes: readonly NodeId[], { fromNs, toNs }: Span): NodeId | undefined {
+  const rejected = rejectedAppends(facts)
+    .map((exchange) => ({
+      ...exchange,
+      responses: exchange.responses.filter(({ timeNs }) => timeNs <= toNs),
+    }))
+    .filter((exchange) => nodes.includes(exchange.to) && rejectedAt(exchange) !== undefined);
+  const probes = [...Map.groupBy(rejected, ({ to, request }) => `${to} ${request.term}`).values()];
+  return probes.find((own) => own.some(({ timeNs }) => timeNs < fromNs) && hasBackedUp(own, fromNs))?.[0]?.to;
+}
+
+/** Whether one leader's requests to one follower were rejected at a lower index from `sinceNs` on than before. */
+export function hasBackedUp(exchanges: readonly Exchange[], sinceNs: number): boolean {
+  const lowest = (some: readonly Exchange[]): number =>
+    some.reduce((index, exchange) => Math.min(index, rejectedAt(exchange) ?? Infinity), Infinity);
+  return lowest(exchanges) < lowest(exchanges.filter(({ timeNs }) => timeNs < sinceNs));
+}
+
+const rejectedByRun = new WeakMap<Facts, readonly Exchange[]>();
+
+function rejectedAppends(facts: Facts): readonly Exchange[] {
+  const rejected =
+    rejectedByRun.get(facts) ??
+    MessageIndex.of(facts.messages ?? []).exchanges.filter(({ responses }) =>
+      responses.some(({ response }) => response.success === false),
+    );
+  rejectedByRun.set(facts, rejected);
+  return rejected;
 }

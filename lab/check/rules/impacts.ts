@@ -49,6 +49,9 @@ export const outdatedCandidate = harmless(
 export const outdatedSender = harmless(
   'A deposed leader sends its new log in its old term. Here the entries themselves were right.',
 );
+export const strayEntries = harmless(
+  'A deposed leader sends wrong entries. Here no follower accepted them; if one does, logs can diverge.',
+);
 export const evenQuorum = harmless(
   'The quorum is too small only with an even number of nodes, which the course does not use.',
 );

@@ -3,7 +3,7 @@ import type { NodeId, Status } from '../../../formats/history/history.ts';
 import type { MessageLine } from '../../../formats/history/messages.ts';
 import { raftRules } from '../../rules/rules.ts';
 import type { VoterConfig } from '../quorums.ts';
-import { needsLaterMessages, withObservedImpact } from './harmless-message.ts';
+import { needsLaterMessages, withFinalImpact, withObservedImpact } from './harmless-message.ts';
 import type { Violation } from '../violation.ts';
 import { checkMessage } from './check-message.ts';
 import { checkReportedCommit, checkReportedLog, checkReportedTerm } from './check-status.ts';
@@ -85,12 +85,14 @@ export class CaptureReplay {
           this.#keep(this.#inStatuses, applyEvent(index, this.#usable, event), event.timeNs);
       const message = index.addLine(line);
       if (message === undefined) continue;
-      for (const violation of checkMessage(index, message))
+      for (const found of checkMessage(index, message)) {
+        const violation = withObservedImpact(index, message, found);
         if (needsLaterMessages(message, violation)) postponed.push([message, violation]);
-        else this.#keep(this.#inMessages, withObservedImpact(index, message, violation), line.time);
+        else this.#keep(this.#inMessages, violation, line.time);
+      }
     }
     for (const [message, violation] of postponed)
-      this.#keep(this.#inMessages, withObservedImpact(index, message, violation, true), message.timeNs);
+      this.#keep(this.#inMessages, withFinalImpact(index, message, violation), message.timeNs);
   }
 
   #keep(found: Map<string, Violation>, violation: Violation | undefined, atNs: number): void {
@@ -109,7 +111,10 @@ function applyEvent(
   const { kind } = event;
   const state = index.node(event.node);
   if ('status' in event) state.assertConsistent(event.status.term);
-  if (kind === 'status-requested') return checkReportedTerm(state, event.status.term);
+  if (kind === 'status-requested') {
+    state.recovered.reportedIndex = Math.max(state.recovered.reportedIndex, event.status.lastLogIndex ?? 0);
+    return checkReportedTerm(state, event.status.term);
+  }
   if (kind === 'status-received')
     return checkReportedLog(state, event.status) ?? checkReportedCommit(index, state, event.status);
   if (kind === 'change-requested') index.addChangeRequest(event.from, event.to);

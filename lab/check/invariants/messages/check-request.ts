@@ -198,6 +198,7 @@ export function checkCandidateLog(candidate: NodeState, request: RequestVote): M
   const {
     name,
     incarnation,
+    recovered,
     snapshot: { lastEntry },
   } = candidate;
   // Skip the check if the entry came from a leader whose term is at least the vote request's term. The
@@ -209,11 +210,12 @@ export function checkCandidateLog(candidate: NodeState, request: RequestVote): M
     storedEntry: lastEntry,
     leaderTerm: lastEntry.leaderTerm,
     wasLeader: lastEntry.wasLeader,
-    hasRestarted: lastEntry.incarnation !== incarnation,
+    hasRestarted: lastEntry.incarnation !== incarnation && !recovered.hasShown(lastEntry),
+    mayBeCut: recovered.mayBeCutAt(request.lastLogIndex),
   };
   return (
     asSymptom('lost-entry', checkLogSurvivesRestart(name, facts) ?? checkLogMatching(name, facts)) ??
-    checkLeaderAppendOnly(name, facts) ??
+    (lastEntry.incarnation === incarnation ? checkLeaderAppendOnly(name, facts) : undefined) ??
     asSymptom('lost-entry', checkOnlyConflictsTruncated(name, facts))
   );
 }

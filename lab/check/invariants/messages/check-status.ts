@@ -6,6 +6,7 @@ import type { Status } from '../../../formats/history/history.ts';
 import { checkFollowerCommit } from '../rules/commits.ts';
 import { checkLogSurvivesRestart } from '../rules/durability.ts';
 import { checkTermNeverDecreases } from '../rules/elections.ts';
+import { checkOnlyConflictsTruncated } from '../rules/replication.ts';
 import type { Violation } from '../violation.ts';
 import { checkNewCommit } from './check-request.ts';
 import { votersKey } from './entries.ts';
@@ -22,7 +23,9 @@ export function checkReportedLog(node: NodeState, { lastLogIndex }: Status): Vio
   const { lastEntry: entry } = node.snapshot;
   if (lastLogIndex === undefined || entry === undefined || entry.incarnation === node.incarnation)
     return undefined;
-  return checkLogSurvivesRestart(node.name, { kind: 'status', entry, lastLogIndex });
+  const check =
+    node.recovered.reportedIndex < entry.index ? checkLogSurvivesRestart : checkOnlyConflictsTruncated;
+  return check(node.name, { kind: 'status', entry, lastLogIndex });
 }
 
 /** Call this with the messages up to the arrival of the status. */

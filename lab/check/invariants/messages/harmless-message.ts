@@ -2,27 +2,50 @@
 import type { NodeId } from '../../../formats/history/history.ts';
 import type { AppendEntries } from '../../../formats/history/rpc.ts';
 import type { IndexedMessage, MessageIndex } from './message-index.ts';
+import { actsOn } from './rpc-facts.ts';
 import type { Violation } from '../violation.ts';
-import { forgottenOwnVote, outdatedCandidate, outdatedSender, type Impact } from '../../rules/impacts.ts';
+import {
+  forgottenOwnVote,
+  outdatedCandidate,
+  outdatedSender,
+  strayEntries,
+  type Impact,
+} from '../../rules/impacts.ts';
 
-/**
- * Adds an impact to a violation if the message shows less harm than is usual for its rule.
- * @param hasLaterMessages whether the index also has the messages that followed
- */
+/** The rules that a request can violate if its entries were overwritten after it was built. */
+const entryRules: readonly Violation['rule'][] = ['entries-keep-term', 'log-matching'];
+
+/** Adds an impact to a violation if the messages so far show less harm than is usual for its rule. */
 export function withObservedImpact<V extends Violation>(
   index: MessageIndex,
   message: IndexedMessage,
   found: V,
-  hasLaterMessages = false,
 ): V {
-  if (needsLaterMessages(message, found) && (!hasLaterMessages || index.hasGap)) return found;
-  const impact = harmlessImpact(index, message, found);
+  const impact = needsLaterMessages(message, found) ? undefined : harmlessImpact(index, message, found);
   return impact === undefined ? found : { ...found, impact };
 }
 
-/** A vote request does not prove that its sender counts its own vote, which matters only if it goes on to win. */
-export function needsLaterMessages({ response }: IndexedMessage, { rule }: Violation): boolean {
-  return rule === 'one-vote-a-term' && response === undefined;
+/**
+ * A vote request does not prove that its sender counts its own vote, which matters only if it goes on to win. Wrong
+ * entries matter only if their receiver accepts them.
+ */
+export function needsLaterMessages({ response }: IndexedMessage, { rule, impact }: Violation): boolean {
+  return impact === strayEntries || (rule === 'one-vote-a-term' && response === undefined);
+}
+
+/** Decides the impact of such a violation, once the index has the messages that followed. */
+export function withFinalImpact(
+  index: MessageIndex,
+  message: IndexedMessage,
+  { impact: observed, ...found }: Violation,
+): Violation {
+  const { request, responses } = message.exchange;
+  if (observed === strayEntries)
+    return responses.some(({ response }) => actsOn(request, response))
+      ? found
+      : { ...found, impact: observed };
+  const impact = index.hasGap ? undefined : harmlessImpact(index, message, found);
+  return impact === undefined ? found : { ...found, impact };
 }
 
 function harmlessImpact(
@@ -30,8 +53,10 @@ function harmlessImpact(
   { exchange: { request }, response }: IndexedMessage,
   { rule, node }: Violation,
 ): Impact | undefined {
-  if (rule === 'entries-keep-term' && request.type === 'AppendEntries')
-    return sendsLaterLog(index, node, request) ? outdatedSender : undefined;
+  if (request.type === 'AppendEntries' && response === undefined && entryRules.includes(rule)) {
+    if (rule === 'entries-keep-term' && sendsLaterLog(index, node, request)) return outdatedSender;
+    return index.node(node).snapshot.reachedTerm > request.term ? strayEntries : undefined;
+  }
   // The vote of a candidate that has lost was never part of a majority. A second leader is a violation of its own.
   const winner = index.commits.firstLeaderOf(request.term);
   if (rule !== 'one-vote-a-term' || winner === node) return undefined;

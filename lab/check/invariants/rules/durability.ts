@@ -6,12 +6,12 @@ import type { NodeId } from '../../../formats/history/history.ts';
 import { listed } from '../../format.ts';
 import type { Position } from '../term-log.ts';
 import type { Violation } from '../violation.ts';
-import { describeLoss, hasLostEntry, type CandidateLog } from './log-loss.ts';
+import { describeLoss, hasLostEntry, type CandidateLog, type ReportedLog } from './log-loss.ts';
 import { describeEntry, describeLog, violated, type PartialPosition } from './violated.ts';
 
 type LogAfterRestart =
   | CandidateLog
-  | { readonly kind: 'status'; readonly entry: Position; readonly lastLogIndex: number }
+  | ReportedLog
   | { readonly kind: 'recovered-length'; readonly lastOnDisk: Position; readonly recoveredLastIndex: number }
   | {
       readonly kind: 'recovered-entry';

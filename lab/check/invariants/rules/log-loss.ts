@@ -18,7 +18,17 @@ export interface CandidateLog {
   readonly leaderTerm: number;
   /** Whether the candidate was that leader. */
   readonly wasLeader: boolean;
+  /** Whether the candidate has restarted since it last showed that it had the entry. */
   readonly hasRestarted: boolean;
+  /** Whether it has since accepted a request that ended where its log now ends. */
+  readonly mayBeCut?: boolean;
+}
+
+/** A status of a node that has acknowledged `entry`. */
+export interface ReportedLog {
+  readonly kind: 'status';
+  readonly entry: Position;
+  readonly lastLogIndex: number;
 }
 
 export function hasLostEntry({ claimedLast, storedEntry }: CandidateLog): boolean {
@@ -31,5 +41,9 @@ export function describeLoss(facts: CandidateLog): string {
   const action = facts.wasLeader
     ? `${facts.hasRestarted ? 'committed' : 'sent'} ${entry} as`
     : `acknowledged ${entry} to`;
-  return `${action} the leader of term ${facts.leaderTerm}, but ${when} requested votes with ${describeLog(facts.claimedLast)}`;
+  const doubt =
+    facts.hasRestarted && facts.mayBeCut === true
+      ? '; either the restart lost the entry, or a shorter request truncated it afterwards'
+      : '';
+  return `${action} the leader of term ${facts.leaderTerm}, but ${when} requested votes with ${describeLog(facts.claimedLast)}${doubt}`;
 }

@@ -2,7 +2,7 @@
 import type { NodeId } from '../../../formats/history/history.ts';
 import type { Position } from '../term-log.ts';
 import type { Violation } from '../violation.ts';
-import { describeLoss, hasLostEntry, type CandidateLog } from './log-loss.ts';
+import { describeLoss, hasLostEntry, type CandidateLog, type ReportedLog } from './log-loss.ts';
 import { describeEntry, describeLog, describeUnknown, violated, type UnknownEntry } from './violated.ts';
 
 /**
@@ -136,11 +136,17 @@ export function checkLeaderAppendOnly(node: NodeId, facts: Truncation | Candidat
 
 export function checkOnlyConflictsTruncated(
   node: NodeId,
-  facts: Truncation | CandidateLog,
+  facts: Truncation | CandidateLog | ReportedLog,
 ): Violation | undefined {
   const fail = (action: string): Violation => violated('truncates-conflicts-only', node, action);
   if (facts.kind === 'candidate-log')
     return !facts.hasRestarted && hasLostEntry(facts) ? fail(describeLoss(facts)) : undefined;
+  if (facts.kind === 'status')
+    return facts.lastLogIndex < facts.entry.index
+      ? fail(
+          `acknowledged ${describeEntry(facts.entry)}, but later reported lastLogIndex ${facts.lastLogIndex}`,
+        )
+      : undefined;
   const { term, fromIndex, entry, deletedTerm } = facts;
   if (entry.index < fromIndex || deletedTerm !== entry.term) return undefined;
   return fail(`deleted ${describeEntry(entry)} and then appended the same entry again in term ${term}`);

@@ -2,6 +2,7 @@
 import type { NodeId } from '../../../formats/history/history.ts';
 import type { Call } from '../../../formats/history/rpc.ts';
 import { describeResult } from '../../describe-operation.ts';
+import { hasBackedUp } from '../../facts/backlog.ts';
 import { counted, listed, seconds } from '../../format.ts';
 import { rejectedAt, type Exchange } from '../../invariants/messages/message-index.ts';
 import type { Diagnosis, Explanation, PhaseView } from './phase-view.ts';
@@ -35,13 +36,15 @@ export function isRepairing(view: PhaseView): boolean {
   );
   const measures: readonly ((exchange: Exchange) => number)[] = [
     (exchange) => Math.min(acknowledged(exchange), backlogEnd),
-    (exchange) => -(rejectedAt(exchange) ?? Infinity),
     ({ request }) => (request.type === 'InstallSnapshot' ? request.offset : -Infinity),
   ];
   return phase.voters.some((node) => {
     const all = sent.filter(({ to, timeNs }) => to === node && timeNs >= span.fromNs);
     const earlier = all.filter(({ timeNs }) => timeNs < middleNs);
-    return measures.some((measure) => highest(all, measure) > highest(earlier, measure));
+    return (
+      hasBackedUp(all, middleNs) ||
+      measures.some((measure) => highest(all, measure) > highest(earlier, measure))
+    );
   });
 }
 

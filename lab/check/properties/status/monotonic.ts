@@ -22,7 +22,8 @@ interface Peak {
 type Peaks = Map<Field, Peak>;
 
 /** Reports the first forbidden decrease of each status field on each node. */
-export function decreasedFields({ history, polls, pollsByNode }: Facts): Check {
+export function decreasedFields(facts: Facts): Check {
+  const { history, polls, pollsByNode } = facts;
   // A node forgets everything when the lab wipes its disk, so compare only the statuses between two wipes.
   const wipes = history.filter((event) => event.f === 'emptied');
   const perDisk = [...pollsByNode].flatMap(([node, nodePolls]) => {
@@ -32,7 +33,7 @@ export function decreasedFields({ history, polls, pollsByNode }: Facts): Check {
     return [...Map.groupBy(certain, ({ askedNs }) => diskAt(askedNs)).values()];
   });
   return {
-    findings: perDisk.flatMap((diskPolls) => decreasesIn(diskPolls).map(violation)),
+    findings: perDisk.flatMap((diskPolls) => decreasesIn(facts, diskPolls).map(violation)),
     ...conclude(
       { 'status pairs': polls.length - pollsByNode.size },
       { reason: 'no node responded to GET /status twice', remedy: runToTheEnd },
@@ -40,7 +41,7 @@ export function decreasedFields({ history, polls, pollsByNode }: Facts): Check {
   };
 }
 
-function decreasesIn(nodePolls: readonly Poll[]): Evidence[] {
+function decreasesIn(facts: Facts, nodePolls: readonly Poll[]): Evidence[] {
   const evidence = new Map<string, Evidence>();
   const report = (invariant: string, found: Evidence): void => {
     if (!evidence.has(invariant)) evidence.set(invariant, found);
@@ -62,7 +63,7 @@ function decreasesIn(nodePolls: readonly Poll[]): Evidence[] {
     for (const field of monotonicAcrossRestarts) {
       const peak = lower(ever, field, poll);
       if (peak === undefined) continue;
-      const decrease = describeDecrease(field, peak, poll);
+      const decrease = describeDecrease(facts, field, peak, poll);
       report(`${field} ever`, decrease);
       // A decrease in a running node and a loss in a restart are different bugs, so report one of each.
       if (decrease.rule !== evidence.get(`${field} ever`)?.rule) report(`${field} again`, decrease);
@@ -74,7 +75,7 @@ function decreasesIn(nodePolls: readonly Poll[]): Evidence[] {
     for (const field of monotonicPerIncarnation) {
       const peak = lower(peaks, field, poll);
       if (peak !== undefined && !evidence.has(`${field} ever`))
-        report(field, describeDecrease(field, peak, poll));
+        report(field, describeDecrease(facts, field, peak, poll));
     }
     const short = logBelowCommit(peaks, poll);
     if (short !== undefined) report('lastLogIndex', short);
@@ -96,7 +97,11 @@ function peaksOf(peaksByIncarnation: Map<number, Peaks>, life: number): Peaks {
 function raise(peaks: Peaks, fields: readonly Field[], poll: Poll): void {
   for (const field of fields) {
     const value = poll.status[field];
-    if (value !== undefined && value > (peaks.get(field)?.value ?? -1)) peaks.set(field, { value, poll });
+    const peak = peaks.get(field);
+    // A value that has survived a restart was not lost in it.
+    const hasSurvived = value === peak?.value && poll.life !== undefined && poll.life !== peak?.poll.life;
+    if (value !== undefined && (value > (peak?.value ?? -1) || hasSurvived))
+      peaks.set(field, { value, poll });
   }
 }
 
@@ -106,15 +111,45 @@ function lower(peaks: Peaks, field: Field, poll: Poll): Peak | undefined {
   return peak !== undefined && value !== undefined && value < peak.value ? peak : undefined;
 }
 
-function describeDecrease(field: Field, peak: Peak, poll: Poll): Evidence {
-  const when = peak.poll.life === poll.life ? 'while the process is running' : 'even across a restart';
+function describeDecrease(facts: Facts, field: Field, peak: Peak, poll: Poll): Evidence {
+  const isSameIncarnation = peak.poll.life === poll.life;
+  const when = isSameIncarnation ? 'while the process is running' : 'even across a restart';
+  const isInstalled = field === 'snapshotIndex' && receivedOlderSnapshot(facts, peak.poll, poll);
   return {
     summary:
       `Expected ${field} of ${poll.node} never to decrease, ${when}, but it was ${peak.value} at ${seconds(peak.poll.answeredNs)} ` +
-      `and ${poll.status[field]} at ${seconds(poll.answeredNs)}.`,
+      `and ${poll.status[field]} at ${seconds(poll.answeredNs)}${isInstalled ? ', after a leader had sent it that older snapshot' : ''}.`,
     events: [peak.poll.index, poll.index],
-    ...ruleOf(field, peak.poll.life === poll.life),
+    ...(isInstalled ? { rule: 'installs-news' } : ruleOf(field, isSameIncarnation)),
   };
+}
+
+/** Whether the snapshot of the later status reached the node after the earlier status, and before any restart. */
+function receivedOlderSnapshot(
+  { history, messages = [] }: Facts,
+  earlier: Poll,
+  { node, status, answeredNs }: Poll,
+): boolean {
+  const end = history.find(
+    (event) =>
+      event.time > earlier.answeredNs &&
+      ((event.f === 'life' && event.value.state === 'down') || event.f === 'exit') &&
+      event.node === node,
+  );
+  const untilNs = Math.min(end?.time ?? Infinity, answeredNs);
+  const requests = new Set<number>();
+  return messages.some((line) => {
+    if (
+      'call' in line &&
+      line.to === node &&
+      line.call.type === 'InstallSnapshot' &&
+      line.call.lastIncludedIndex === status.snapshotIndex
+    )
+      requests.add(line.id);
+    const hasArrived =
+      'delivered' in line ? requests.has(line.delivered) : 'answer' in line && requests.has(line.re);
+    return hasArrived && line.time >= earlier.askedNs && line.time <= untilNs;
+  });
 }
 
 function ruleOf(field: Field, isSameIncarnation: boolean): Pick<Evidence, 'rule'> {

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Status } from '../../../formats/history/history.ts';
 import type { Facts } from '../../facts/facts.ts';
+import { linesOf, Transcript } from '../../invariants/messages/testing/transcript.ts';
 import { RunBuilder } from '../../testdata/run-builder.ts';
 import { statusInvariants } from './status-invariants.ts';
 import { mentioning, summaryOf } from '../../testdata/evidence.ts';
@@ -100,6 +101,32 @@ describe('monotonic fields', () => {
       .status(20, 'n1', { [field]: 8 }, { life: 2 })
       .build();
     expect(reasons(run)).toEqual([expect.stringMatching(mentioning(field, 'n1', 9, 8, 'restart'))]);
+  });
+
+  const restarted = (before: Partial<Status>) =>
+    base().status(10, 'n1', before).life(20, 'n1', 'down', 1).life(30, 'n1', 'up', 2);
+
+  test.each([
+    ['term', 'terms-grow'],
+    ['snapshotIndex', undefined],
+  ])('a restart that %s has survived is not blamed for a later decrease', (field, rule) => {
+    const run = restarted({ [field]: 9 })
+      .status(40, 'n1', { [field]: 9 }, { life: 2 })
+      .status(50, 'n1', { [field]: 8 }, { life: 2 });
+    const result = statusInvariants(run.build());
+    expect('evidence' in result && result.evidence.map((each) => each.rule)).toEqual([rule]);
+  });
+
+  test.each([
+    [15, 'installs-news'],
+    [3, 'snapshot-remembered'],
+    [35, 'snapshot-remembered'],
+  ])('a return to the snapshot that a leader sent at %i ms violates %s', (ms, rule) => {
+    const { messages } = new Transcript(
+      linesOf(`n2 > n1 snapshot term=1 last=8@1 at=${ms}ms\nn1 > n2 accepted term=1`),
+    );
+    const run = restarted({ snapshotIndex: 9 }).status(50, 'n1', { snapshotIndex: 8 }, { life: 2 });
+    expect(statusInvariants({ ...run.build(), messages })).toMatchObject({ evidence: [{ rule }] });
   });
 
   test.each([
