@@ -98,12 +98,7 @@ func (l *learner) learnAppends() bool {
 		return false
 	}
 	l.update(func() {
-		traits.Append, _ = appends[0].origin()
-		traits.CommitOffset = appends[0].commitOffset(traits.Append)
-		l.learnOutcome(appends[0].method)
-		if heartbeat := l.methods.handlerFor("heartbeat"); heartbeat != appends[0].method {
-			l.learnOutcome(heartbeat)
-		}
+		l.learnOrigin(appends)
 	})
 	return appends[0].isMapped()
 }

@@ -69,12 +69,12 @@ func (d model) send(m *method, args reflect.Value, termOffset int64) exchange {
 	go func() {
 		e := exchange{method: m, from: d.sender, to: d.id}
 		defer func() { recover(); done <- e }()
-		e.request, e.term = copyOf(args), number(d.raft.MethodByName("GetState").Call(nil)[0])
+		e.request, e.term = copyOf(args), number(MethodOf(d.raft, "GetState").Call(nil)[0])
 		setNumber(m.inArgs.fields["term"].in(e.request), e.term+termOffset)
 		if termOffset > 0 {
 			e.term += termOffset
 		}
-		e.response = call(d.raft.MethodByName(m.name), m.pass(copyOf(e.request).Addr()))
+		e.response = call(MethodOf(d.raft, m.name), m.pass(copyOf(e.request).Addr()))
 	}()
 	select {
 	case e := <-done:

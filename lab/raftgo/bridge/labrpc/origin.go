@@ -36,13 +36,68 @@ func (r request) origin() (before position, hasOwnEntry bool) {
 			before = position{before.Index + 1, entryTerm} // a dummy entry, sent like any other
 			continue
 		}
-		// A leader that begins its term with a no-op entry may assume that its followers have that entry.
-		if before == (position{traits.Vote.Index + 1, term}) {
+		// A leader may assume that its followers have its earlier entries, such as a no-op.
+		if before.Index > traits.Vote.Index && before.Term == term {
 			return traits.Vote, true
 		}
 		return before, true
 	}
 	return before, false
+}
+
+// learnOrigin sets Traits.Append, and the traits that depend on it. A leader may guess prevLogTerm, so its appends
+// only suggest terms, and a model with an empty log decides. The order of the appends does not matter.
+func (l *learner) learnOrigin(appends []request) {
+	first, doubts := appends[0], traits.Doubts
+	try := func(origin position) bool {
+		traits.Append, traits.CommitOffset, traits.Doubts = origin, first.commitOffset(origin), doubts
+		delete(traits.Outcomes, first.name)
+		l.learnOutcome(first.method)
+		return l.acceptsFirstEntry()
+	}
+	origins, isAccepted := possibleOrigins(appends), false
+	for i := 0; i < len(origins) && !isAccepted; i++ {
+		isAccepted = try(origins[i])
+	}
+	if !isAccepted {
+		try(origins[0])
+	}
+	if heartbeat := l.methods.handlerFor("heartbeat"); heartbeat != first.method {
+		l.learnOutcome(heartbeat)
+	}
+}
+
+// possibleOrigins returns the lowest origin of the appends, followed by its index with the other usual terms.
+func possibleOrigins(appends []request) []position {
+	lowest, _ := appends[0].origin()
+	for _, r := range appends {
+		if at, isFound := r.origin(); isFound && (at.Index < lowest.Index || at.Index == lowest.Index && at.Term < lowest.Term) {
+			lowest = at
+		}
+	}
+	origins, isListed := []position{}, map[int64]bool{}
+	terms := []int64{lowest.Term, traits.Vote.Term, 0, -1, 1}
+	// The leader's own term is the usual guess, and depends on how many elections it has needed.
+	if lowest.Term == appends[0].inArgs.get(appends[0].args, "term") {
+		terms = terms[1:]
+	}
+	for _, term := range terms {
+		if !isListed[term] {
+			origins, isListed[term] = append(origins, position{lowest.Index, term}), true
+		}
+	}
+	return origins
+}
+
+func (l *learner) acceptsFirstEntry() bool {
+	d := l.newModel()
+	defer d.stop()
+	e := d.append(0, 0, 1, laterTerm)
+	if !e.response.IsValid() {
+		return false
+	}
+	isAccepted, _ := e.outcomeOf(e.response)
+	return isAccepted
 }
 
 // commitOffset returns Traits.CommitOffset, given an append that was sent before anything was committed. Where

@@ -28,6 +28,7 @@ func TestTheStartOfTheLogIsFoundDespiteDummyAndNoOpEntries(t *testing.T) {
 		"usual":       {Term: 1, Entries: []Entry{{learnerCommand, 1}}},
 		"dummy sent":  {Term: 1, PrevLogIndex: -1, PrevLogTerm: -1, Entries: []Entry{{nil, 0}, {learnerCommand, 1}}},
 		"no-op sent":  {Term: 1, Entries: []Entry{{nil, 1}}},
+		"third entry": {Term: 1, PrevLogIndex: 2, PrevLogTerm: 1, Entries: []Entry{{learnerCommand, 1}}},
 		"after no-op": {Term: 1, PrevLogIndex: 1, PrevLogTerm: 1, Entries: []Entry{{learnerCommand, 1}}},
 	} {
 		if got, isFound := (request{m, reflect.ValueOf(args), 1}).origin(); !isFound || got != (position{}) {

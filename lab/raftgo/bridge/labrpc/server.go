@@ -1,6 +1,7 @@
 package labrpc
 
 import (
+	"encoding/base64"
 	"encoding/json"
 	"log"
 	"reflect"
@@ -75,7 +76,7 @@ func (s *Server) method(name string) *method {
 // An envelope holds the fields of a request line that the server needs, whatever the RPC.
 type envelope struct {
 	Type, From, Method, GobFrom string
-	ID                          json.Number
+	ID                          int64
 	Term, PrevLogIndex          int64
 	Entries                     []struct{}
 	Gob                         []byte
@@ -83,13 +84,21 @@ type envelope struct {
 	LedTerm                     int64 // set in place of Term if the request could not be mapped
 }
 
+func envelopeOf(fields map[string]json.RawMessage) envelope {
+	gob, _ := base64.StdEncoding.DecodeString(textIn(fields["gob"]))
+	return envelope{
+		Type: textIn(fields["type"]), From: textIn(fields["from"]), ID: numberIn(fields["id"]),
+		Method: textIn(fields["method"]), Gob: gob, GobFrom: textIn(fields["gobFrom"]),
+		Term: numberIn(fields["term"]), LedTerm: numberIn(fields["ledTerm"]), PreVote: string(fields["preVote"]) == "true",
+		PrevLogIndex: numberIn(fields["prevLogIndex"]), Entries: make([]struct{}, len(itemsIn(fields["entries"]))),
+	}
+}
+
 // respond handles one request line. It returns nil if the student's Raft has no handler for it.
 func (s *Server) respond(text []byte) line {
 	<-s.ready
-	var request envelope
-	if json.Unmarshal(text, &request) != nil {
-		return nil
-	}
+	fields := fieldsOfLine(text)
+	request := envelopeOf(fields)
 	var response line
 	// Use the gob payload only if it names the same sender as the JSON fields. The two differ if the lab has
 	// resent a captured message under another sender's name, because the lab edits only the JSON.
@@ -105,7 +114,7 @@ func (s *Server) respond(text []byte) line {
 		onResponse()
 		response = s.method(request.Method).encodeResponse(reply, request, int64(s.Term()))
 		response["gob"] = packed(reply.Interface())
-	} else if response = s.respondToLab(request, fieldsOfLine(text)); response == nil {
+	} else if response = s.respondToLab(request, fields); response == nil {
 		return nil
 	}
 	if request.Type == "AppendEntries" || request.Type == "InstallSnapshot" {
@@ -207,7 +216,7 @@ func (s *Server) dispatch(request envelope, fields map[string]json.RawMessage) l
 		s.chunks.noteHeartbeat(request.Term)
 	}
 	args := m.read(fields, s.numberOf(request.From), s.numberOf(s.Me))
-	reply := call(s.raft.MethodByName(m.name), m.pass(args.Addr()))
+	reply := call(MethodOf(s.raft, m.name), m.pass(args.Addr()))
 	return m.encodeResponse(reply, request, int64(s.Term()))
 }
 

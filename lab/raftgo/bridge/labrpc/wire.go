@@ -169,25 +169,21 @@ func (m *method) read(request map[string]json.RawMessage, from, to int) reflect.
 }
 
 func (m *method) readEntries(request map[string]json.RawMessage, to reflect.Value) {
-	var entries []struct {
-		Term    int64
-		Command json.RawMessage
-	}
-	json.Unmarshal(request["entries"], &entries)
+	entries := itemsIn(request["entries"])
 	if len(entries) == 0 {
 		clearEntries(to)
 		return
 	}
 	to.Set(reflect.MakeSlice(to.Type(), len(entries), len(entries)))
-	for i, entry := range entries {
-		own, fields := to.Index(i), m.inEntry.fields
-		setNumber(fields["term"].in(own), entry.Term)
-		setCommand(fields["command"].in(own), entry.Command)
+	for i, text := range entries {
+		entry, own, fields := fieldsOfLine(text), to.Index(i), m.inEntry.fields
+		setNumber(fields["term"].in(own), numberIn(entry["term"]))
+		setCommand(fields["command"].in(own), entry["command"])
 		if m.inEntry.has("commandValid") {
 			fields["commandValid"].in(own).SetBool(true)
 		}
 		index := numberIn(request["prevLogIndex"]) + int64(i) + 1 + traits.Append.Index
-		m.fillExtras(part{m.inEntry, "entry"}, own, situation{count: int(oneIf(commandOf(entry.Command) != nil)), index: index})
+		m.fillExtras(part{m.inEntry, "entry"}, own, situation{count: int(oneIf(commandOf(entry["command"]) != nil)), index: index})
 	}
 }
 
@@ -195,11 +191,6 @@ func setCommand(field reflect.Value, raw json.RawMessage) {
 	if command := commandOf(raw); command != nil {
 		field.Set(reflect.ValueOf(command))
 	}
-}
-
-func fieldsOfLine(text []byte) (fields map[string]json.RawMessage) {
-	json.Unmarshal(text, &fields)
-	return fields
 }
 
 // commandOf converts a command back to the string that was passed to Start. A no-op is nil.
@@ -219,16 +210,6 @@ func atLeastZero(number int64) int64 {
 		return 0
 	}
 	return number
-}
-
-func numberIn(raw json.RawMessage) (number int64) {
-	json.Unmarshal(raw, &number)
-	return number
-}
-
-func textIn(raw json.RawMessage) (text string) {
-	json.Unmarshal(raw, &text)
-	return text
 }
 
 // textOf encodes each byte as one character, as docs/rpc.md specifies.
