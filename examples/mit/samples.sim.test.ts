@@ -8,14 +8,17 @@ import { findingsOf } from '../../lab/conformance/runner/findings.ts';
 import type { TestResult } from '../../lab/conformance/runner/test-result.ts';
 import { unsupportedDesign } from '../../lab/formats/history/limits.ts';
 import { searchPlan } from '../../lab/formats/plan/generate/plan-shape.ts';
+import { runRulesJob } from '../../lab/grade/work/rules-job.ts';
+import type { BuiltNode } from '../../lab/hosts/choose-cluster.ts';
 import { buildCourseWasm, canSimulate } from '../../lab/raftgo/build-wasm.ts';
 import { temporaryFolder } from '../../lab/raftgo/temporary-folder.ts';
 import { locateCaseFailure } from '../../lab/sim/locate/locate-case.ts';
 import { testProgram } from '../../lab/sim/simulator/program-cases.ts';
 import { loadGoProgram, type GoProgram } from '../../lab/sim/go/go-program.ts';
 import { simulateProgram } from '../../lab/sim/program/simulate-program.ts';
-import { coursePlanLimits } from '../../lab/sim/simulator/go-simulator.ts';
+import { coursePlanLimits, goSimulator } from '../../lab/sim/simulator/go-simulator.ts';
 import { SuiteWork } from '../../lab/sim/simulator/suite-work.ts';
+import { testbedOf } from '../../lab/stages/testbed/build-testbed.ts';
 import { samples } from './samples.ts';
 import { writeSolution } from './write-solution.ts';
 
@@ -24,10 +27,12 @@ const hasGo = canSimulate(Number(goMinor));
 if (!hasGo) process.stderr.write('\nSKIPPED: the course samples did not run. They need Go 1.24.\n\n');
 
 (hasGo ? describe : describe.skip)('a solution', () => {
+  let bytes: Uint8Array;
   let built: GoProgram;
   beforeAll(async () => {
     await using folder = await temporaryFolder(join(tmpdir(), 'raft-lab-samples-'));
-    built = loadGoProgram(await buildCourseWasm(await writeSolution(folder.path, { patches: samples })));
+    bytes = await buildCourseWasm(await writeSolution(folder.path, { patches: samples }));
+    built = loadGoProgram(bytes);
   });
   const programWith = (names: string): GoProgram => ({ ...built, env: { SAMPLES: names } });
 
@@ -92,6 +97,14 @@ if (!hasGo) process.stderr.write('\nSKIPPED: the course samples did not run. The
     expect(findingsOf([result], 'course')).toMatchObject([{ severity, location: { function: name } }]);
   });
 
+  test.each(['guesses-own-term', 'guesses-no-term'])(
+    'with %s is mapped like one that does not guess',
+    async (sample) => {
+      expect(JSON.parse(loadGoProgram(bytes, { SAMPLES: sample }).traits)).toEqual(JSON.parse(built.traits));
+      expect(await resultOf(sample, 'log-survives-restart')).toMatchObject({ outcome: 'passed' });
+    },
+  );
+
   test('whose Start returns wrong indexes exits, which explains why no snapshot was recorded', async () => {
     expect(await resultOf('relative-start-index', 'snapshot-brings-state')).toMatchObject({
       outcome: 'inconclusive',
@@ -129,10 +142,46 @@ if (!hasGo) process.stderr.write('\nSKIPPED: the course samples did not run. The
     },
   );
 
-  test('whose Make does not return is shown its line', async () => {
-    await expect(resultOf('spins-in-make', 'one-vote')).rejects.toThrow(
-      `raft.go:${lineOf('spins-in-make').line}`,
-    );
+  /** Runs the grading job on a node that cannot start in real time, where its messages would not be mapped. */
+  async function gradedCheck(simulated: GoProgram) {
+    await using out = await temporaryFolder(join(tmpdir(), 'raft-lab-samples-'));
+    const program = { kind: 'command', argv: ['node'], directory: '.' } as const;
+    const node: BuiltNode = {
+      ...{
+        program,
+        source: program,
+        name: 'node',
+        kind: 'process',
+        labSyncsWrites: true,
+        unmapped: 'unclear',
+      },
+      spec: { program, cluster: 'auto', env: {} },
+      create: () => Promise.reject(new Error('a real cluster was started')),
+    };
+    const [testbed, { signal }] = [await testbedOf(node, goSimulator(simulated)), new AbortController()];
+    return (await runRulesJob(testbed, { out: out.path, signal }, { questions: ['one-vote'] })).outcome
+      .checks[0];
+  }
+
+  test.each([
+    ['spins-in-make', 'fail'],
+    ['hoards-memory', 'not-tried'],
+  ])('with %s is graded as %s in virtual time alone, with its line', async (sample, outcome) => {
+    const check = await gradedCheck(programWith(sample));
+    expect(check?.outcome).toBe(outcome);
+    expect(check?.seen ?? check?.text).toContain(`raft.go:${lineOf(sample).line}`);
+  });
+
+  test('has test cases exactly if the simulator can map its messages', async () => {
+    expect(await gradedCheck(built)).toMatchObject({ outcome: 'pass' });
+    for (const traits of [
+      { Fatal: [{ Text: 'unclear', Hints: null }], Partial: null },
+      { OtherRPCs: ['Ping'] },
+    ])
+      expect(await gradedCheck({ ...built, traits: JSON.stringify(traits) })).toMatchObject({
+        outcome: 'not-tried',
+        cause: 'unmapped',
+      });
   });
 
   async function withinBudget(

@@ -15,6 +15,18 @@ func has(sample string) bool { return strings.Contains(os.Getenv("SAMPLES"), sam
 
 func (rf *Raft) recurse() int { return rf.recurse() + 1 }
 
+// sendAhead sends the last entry without looking up the term before it. After a wrong guess, heartbeats deliver it.
+func (rf *Raft) sendAhead(guess int) (int, int, bool) {
+	args := &AppendEntriesArgs{Term: rf.currentTerm, LeaderId: rf.me, PrevLogIndex: rf.lastIndex() - 1, PrevLogTerm: guess}
+	args.Entries = append(args.Entries, rf.log[len(rf.log)-1])
+	for number, peer := range rf.peers {
+		if number != rf.me {
+			go peer.Call("Raft.AppendEntries", args, new(AppendEntriesReply))
+		}
+	}
+	return rf.lastIndex(), rf.currentTerm, true
+}
+
 // The tester of this year never calls this method.
 func (rf *Raft) CondInstallSnapshot(int, int, []byte) bool { return false }
 
@@ -71,6 +83,7 @@ export const samples: readonly Patch[] = [
       before('rf.readPersist(', 'panics-in-bridge', 'return nil'),
       before('rf.persister.Save(', 'erases-snapshot', 'defer rf.persister.Save(state.Bytes(), nil)'),
       before('go rf.ticker()', 'spins-in-make', 'for rf.currentTerm == 0 {}'),
+      before('go rf.ticker()', 'hoards-memory', 'go func() { rf.snapshot = make([]byte, 1<<30) }()'),
       before('go rf.ticker()', 'polls-busily', 'go func() { for { rf.GetState() } }()'),
       before(
         'go rf.ticker()',
@@ -82,6 +95,8 @@ export const samples: readonly Patch[] = [
         'copies-memory',
         'go func() { for big := make([]byte, 8<<20); ; { copy(big, big[64:]) } }()',
       ),
+      before('rf.replicateToAll()', 'guesses-own-term', 'return rf.sendAhead(rf.currentTerm)'),
+      before('rf.replicateToAll()', 'guesses-no-term', 'if rf.lastIndex() == 1 { return rf.sendAhead(-1) }'),
       before('rf.replicateToAll()', 'spins-in-start', 'for rf.commitIndex < rf.lastIndex() {}'),
       before('rf.replicateToAll()', 'computes-in-start', 'for { for range 1 << 20 {} }'),
       before('rf.replicateToAll()', 'recurses-in-start', 'rf.mu.Unlock(); rf.mu.Lock(); rf.recurse()'),
@@ -171,6 +186,11 @@ export const samples: readonly Patch[] = [
         'if args.PrevLogIndex > rf.lastIndex()',
         'rejects-below-snapshot',
         'if args.PrevLogIndex < rf.snapshotIndex { return }',
+      ),
+      before(
+        'reply.Success = true',
+        'guesses-',
+        'if args.PrevLogIndex == 0 && args.PrevLogTerm != 0 { return }',
       ),
       before('rf.followNewerTerm(reply.Term)', 'counts-old-replies', 'term = rf.currentTerm'),
       before('rf.matched(peer, args', 'matches-whole-log', 'rf.matched(peer, rf.lastIndex())'),

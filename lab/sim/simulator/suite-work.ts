@@ -6,8 +6,8 @@ import { busiestBlock, nameOf } from '../incarnation/source-lines.ts';
 import type { ProgramCluster } from '../program/program-cluster.ts';
 import type { SimulatedProgram } from '../program/simulated-program.ts';
 
-/** A test case has room for the two attempts that confirm an endless loop. The sample needs a fifth of the suite's. */
-const defaultWorkMax = { testCase: 5e8, suite: 2e9 };
+/** A test case has room for the two attempts that confirm an endless loop. The sample needs a third of the suite's. */
+const defaultWorkMax = { testCase: 5e8, suite: 1.5e9 };
 
 export class SuiteWork {
   readonly #blocks: readonly SourceLine[];

@@ -17,7 +17,7 @@ import type { SimulatedInfo, Store } from '../testbed/store.ts';
 import type { Search } from './search.ts';
 
 /** About this much work goes into shrinking a plan. */
-const shrinkWorkMax = 3e9;
+const shrinkWorkMax = 5e9;
 
 export interface Simulation {
   readonly simulator: Simulator;
