@@ -46,7 +46,7 @@ export function openGuestProcess(command: GuestCommand): Guest {
   return {
     exchange: (event, print) => child.exchange(event, print, events++ === 0 ? limitMs.start : limitMs.event),
     close() {
-      if (child.stop()) idle.push(child);
+      if (command.isSingleUse !== true && child.stop()) idle.push(child);
       else child.kill();
     },
   };

@@ -22,6 +22,8 @@ export interface GuestCommand {
   readonly env: Readonly<Record<string, string>>;
   /** Differs for each build, so that no process of an earlier one is reused. */
   readonly build: string;
+  /** Whether each node needs a new process, because `stop` does not make it forget everything. */
+  readonly isSingleUse?: boolean;
   /** The linked raft.ts of a TypeScript starter that can run in the lab's own thread. */
   readonly script?: string | undefined;
 }

@@ -8,6 +8,7 @@ import { sandboxUserOf } from '../../os/sandbox-user.ts';
 import { messageOf, usage } from '../../support/lab-error.ts';
 import { prepareGuestProcesses } from './guest-process.ts';
 import type { GuestProgram } from './guest.ts';
+import { keepsHelpers } from './former-loaders.ts';
 import { loadSandboxedGuest } from './sandboxed-guest.ts';
 
 export interface BuiltGuest {
@@ -55,7 +56,7 @@ export async function loadGuest(node: BuiltGuest['node']): Promise<BuiltGuest | 
   const script = usesOwnNode
     ? await (await import('./typescript/thread-script.ts')).threadScript(command, manifest)
     : undefined;
-  const launch = { ...command, script };
+  const launch = { ...command, script, isSingleUse: await keepsHelpers(directory, manifest) };
   if (script === undefined) prepareGuestProcesses(launch, processesAhead);
   return { node: { spec, program, kind }, program: { launch, sources } };
 }

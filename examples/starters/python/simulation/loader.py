@@ -9,6 +9,7 @@ from types import CodeType
 from typing import Any
 
 PROJECT = os.path.dirname(os.path.dirname(os.path.realpath(__file__)))
+STANDARD_LIBRARY = os.path.dirname(os.__file__) + os.sep
 
 
 @cache
@@ -23,8 +24,18 @@ class Loader(SourceFileLoader):
 
 @cache
 def is_own(path: str) -> bool:
-    """Whether you wrote this file."""
-    return os.path.dirname(path) == PROJECT and os.path.basename(path) != "simulate.py"
+    """Whether you wrote this file or folder."""
+    if not path.startswith(PROJECT + os.sep):
+        return False
+    names = os.path.relpath(path, PROJECT).split(os.sep)
+    is_library = "site-packages" in names or path.startswith(STANDARD_LIBRARY)
+    return names[0] not in ("plumbing", "simulation", "simulate.py") and not is_library
+
+
+def path_of(module: Any) -> str:
+    """A package without an __init__.py has only a folder."""
+    fields = getattr(module, "__dict__", {})
+    return str(fields.get("__file__") or next(iter(fields.get("__path__") or []), ""))
 
 
 def load_raft(replacements: dict[str, Any]) -> Any:
@@ -32,8 +43,8 @@ def load_raft(replacements: dict[str, Any]) -> Any:
     for name, module in list(sys.modules.items()):
         if name.partition(".")[0] == "plumbing":
             vars(module).update({key: value for key, value in replacements.items() if key in vars(module)})
-        elif is_own(getattr(module, "__file__", None) or ""):
-            del sys.modules[name]
+    for name in [name for name, module in sys.modules.items() if is_own(path_of(module))]:
+        del sys.modules[name]
     sys.path[0] = PROJECT
     sys.path_importer_cache[PROJECT] = FileFinder(PROJECT, (Loader, [".py"]))
     return importlib.import_module("raft").Raft

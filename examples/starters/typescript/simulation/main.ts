@@ -1,7 +1,7 @@
 /** Runs your Raft in the lab's virtual time: reads events from standard input, and writes their effects. */
 import { Console } from 'node:console';
 import { readFileSync, readSync, writeFileSync } from 'node:fs';
-import { registerHooks, stripTypeScriptTypes } from 'node:module';
+import { createRequire, registerHooks, stripTypeScriptTypes } from 'node:module';
 import { Writable } from 'node:stream';
 import { type NodeEvent, SimulatedNode, type StartEvent } from './node.ts';
 
@@ -9,6 +9,7 @@ import { type NodeEvent, SimulatedNode, type StartEvent } from './node.ts';
 const RESPONSE_MARK = '\x1e';
 const project = new URL('..', import.meta.url).href;
 const scripts = new Map<string, string>();
+const { cache } = createRequire(import.meta.url);
 let node: SimulatedNode | undefined;
 let starts = 0;
 
@@ -30,9 +31,7 @@ registerHooks({
   resolve(specifier, context, next) {
     const resolved = next(specifier, context);
     const isOwn = resolved.url.startsWith(project) && !resolved.url.includes('/node_modules/');
-    return isOwn && resolved.url.endsWith('.ts')
-      ? { ...resolved, url: `${resolved.url}?${starts}` }
-      : resolved;
+    return isOwn ? { ...resolved, url: `${resolved.url}?${starts}` } : resolved;
   },
   load(url, context, next) {
     const [, file] = /^(.*\.ts)\?\d+$/.exec(url) ?? [];
@@ -53,6 +52,7 @@ function scriptOf(sourceUrl: string): string {
 
 async function start(event: StartEvent): Promise<string> {
   starts += 1;
+  for (const path of Object.keys(cache)) Reflect.deleteProperty(cache, path);
   node = new SimulatedNode(event);
   Math.random = node.random;
   Object.assign(globalThis, { simulatedPlumbing: node.plumbing });
