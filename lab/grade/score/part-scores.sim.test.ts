@@ -118,6 +118,10 @@ test("the course's tests replace the plans, also for code whose messages the lab
   expect(gradeWith(withTests, results)).toMatchObject({ earned: 100, review: { state: 'needed' } });
 });
 
+test('an API check of an optional field that the node omits does not apply', () => {
+  expect(gradeWith(general, { contract: [untried('errors', 'unreported')] })).toMatchObject({ earned: 100 });
+});
+
 test('an API check of a response that the node never gives does not apply', () => {
   expect(gradeWith(general, { contract: [untried('errors', 'no-evidence')] })).toMatchObject({ earned: 100 });
 });

@@ -139,8 +139,9 @@ function withoutResult(name: string, progress: SubmissionProgress, job: string):
 function resultOfCheck(check: CheckResult, usualFlags = `--only ${check.check}`): TestResult[] {
   const { check: name, outcome, cause, text: why, skipped, diagnosis, replayFlags = usualFlags } = check;
   if (outcome === 'not-tried') {
+    if (cause === 'feature' || cause === 'unreported') return [];
     // Some API checks are about responses that a correct node need never give. They have no remedy.
-    if (cause === 'feature' || (cause === 'no-evidence' && skipped === undefined)) return [];
+    if (cause === 'no-evidence' && skipped === undefined) return [];
     if (cause === 'earlier-failure') return [{ name, outcome: 'blocked', why, replayFlags }];
     return [{ name, outcome: cause === 'lab' ? 'spoiled' : 'skipped', why, skipped }];
   }
