@@ -62,6 +62,13 @@ test.each([
   expect(await readFile(join(graded.copy, 'plumbing/journal.py'), 'utf8')).toContain('MINE');
 });
 
+test('a starter whose helper reads the real clock is graded in real time', async () => {
+  await using graded = await submission((path) =>
+    writeFile(path('timer.py'), 'import time\nnow = time.monotonic\n'),
+  );
+  expect(graded.outcome.whyRealTime).toContain('timer.py:2');
+});
+
 test('a graded guest has the rights of its submission, and leaves no process behind', async () => {
   const probe = [
     'import os, subprocess',

@@ -6,7 +6,7 @@
 import { join } from 'node:path';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import type { StarterProject } from '../../prepare/plumbing.ts';
-import { readCourseFolder } from '../../raftgo/course-folder.ts';
+import { readCourseFolder, type SourceFile } from '../../raftgo/course-folder.ts';
 import { loadSandboxedGuest } from '../../sim/guest/sandboxed-guest.ts';
 import { loadGoProgram } from '../../sim/go/go-program.ts';
 import { exitsEarly, requireDeterministic } from '../../sim/simulator/examine-guest.ts';
@@ -53,7 +53,9 @@ async function gradedSimulator(
   if (manifest.course === undefined)
     return (
       manifest.simulation &&
-      guestSimulator(cleanup.use(await loadSandboxedGuest(copy, manifest.simulation)).program)
+      guestSimulator(cleanup.use(await loadSandboxedGuest(copy, manifest.simulation)).program, {
+        isStarter: true,
+      })
     );
   const bytes = await readModule(copy);
   if (bytes === undefined) return noModule;
@@ -66,11 +68,12 @@ async function gradedSimulator(
 /** Returns why a built starter must be graded in real time, or undefined if it need not. */
 export async function whyStarterIsReal(
   { manifest, isChanged }: StarterProject,
+  helpers: readonly SourceFile[],
   copy: string,
 ): Promise<string | undefined> {
   try {
     await using guest = await loadSandboxedGuest(copy, manifest.simulation);
-    requireNoForbiddenCall(guest.program);
+    requireNoForbiddenCall({ ...guest.program, sources: [...guest.program.sources, ...helpers] });
     if (isChanged && (await exitsEarly(guest.program))) return "it crashes with the lab's plumbing";
     await requireDeterministic(guest.program);
     return undefined;

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { Manifest } from '../../formats/manifest.ts';
 import { buildLimits, type BuildEnd } from '../../hosts/build-watch.ts';
+import { readHelpers } from '../../prepare/helper-files.ts';
 import { limitedCommand, whyNotStarted } from '../../prepare/limited-command.ts';
 import { starterProject, type StarterProject } from '../../prepare/plumbing.ts';
 import { buildImage, imageOf, lastLines, runBuild } from '../../prepare/run-build.ts';
@@ -77,7 +78,7 @@ async function prepareOnce(
   if (outcome.verdict === 'fail' && project.isChanged)
     return inRealTime("it does not build with the lab's plumbing");
   if (outcome.verdict !== 'pass') return outcome;
-  const why = await whyStarterIsReal(project, folders.copy);
+  const why = await whyStarterIsReal(project, await readHelpers(folders.source, starter), folders.copy);
   if (why !== undefined) return project.isChanged ? inRealTime(why) : withClock(outcome, why);
   return { ...outcome, isSimulated: true, plumbing: { manifest: project.manifest, edited: project.edited } };
 }

@@ -7,7 +7,7 @@ import type { Starter } from '../../conformance/runner/node-profiles.ts';
 import type { SuiteOptions } from '../../conformance/runner/run-suite.ts';
 import type { TestResult } from '../../conformance/runner/test-result.ts';
 import type { PlanLimits } from '../../formats/plan/generate/plan-shape.ts';
-import type { Plan } from '../../formats/plan/plan.ts';
+import type { FaultKind, Plan } from '../../formats/plan/plan.ts';
 import type { RunInfo } from '../../results/report/run-info.ts';
 import type { NodeRecord } from '../../results/run-store/node-record.ts';
 import type { JudgedRun } from '../locate/identify-failure.ts';
@@ -57,6 +57,8 @@ export interface Simulator {
   readonly replacesCluster?: true;
   /** Only for course code: why its messages cannot be mapped. Unlike a real start, this never varies. */
   readonly unmapped?: string | undefined;
+  /** Set for a starter, whose server and files are the lab's: a given plan is simulated if it has only these faults. */
+  readonly planFaults?: readonly FaultKind[];
   /** What compiled the code, if another version would give other runs. */
   readonly toolchain?: string;
   /** The blocks of statements that `blockCounts` refers to. */

@@ -112,7 +112,7 @@ async function buildSimulator(
   const guest = await loadGuest(await built());
   return guest === undefined
     ? notSimulated('a node in containers, or with an adapter, does not run in virtual time')
-    : guestSimulator(guest.program);
+    : guestSimulator(guest.program, { isStarter: isStarter(spec) });
 }
 
 /** `verify --watch` calls this ahead of time. */

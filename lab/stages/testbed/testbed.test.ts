@@ -9,19 +9,24 @@ import { testbedOf } from './build-testbed.ts';
 import type { Test } from './host.ts';
 import { clockFor } from './testbed.ts';
 
-const guest = (text: string) =>
-  guestSimulator({
-    sources: [{ path: 'raft.py', text }],
-    launch: { argv: [], directory: '', env: {}, build: '' },
-  });
+const guest = (text: string, isStarter = true) =>
+  guestSimulator(
+    {
+      sources: [{ path: 'raft.py', text }],
+      launch: { argv: [], directory: '', env: {}, build: '' },
+    },
+    { isStarter },
+  );
 const simulators = {
   reference: referenceSimulator({ kind: 'reference' }),
   starter: guest(''),
   'sleeping starter': guest('import time\ntime.sleep(1)\n'),
+  'other guest': guest('', false),
   'other node': undefined,
 };
 const crashPoint = caseNamed('crash-in-first-start');
 const plan = searchPlan(guestPlanLimits, 1);
+const exact = { ...plan, schedule: plan.schedule.filter(({ fault }) => fault.kind !== 'message') };
 
 test.each<[keyof typeof simulators, NodeSpec['cluster'], string | undefined, Test]>([
   ['reference', 'auto', 'virtual', { kind: 'case' }],
@@ -34,6 +39,9 @@ test.each<[keyof typeof simulators, NodeSpec['cluster'], string | undefined, Tes
   ['starter', 'auto', 'virtual', { kind: 'api', isCheckpoint: true }],
   ['starter', 'auto', 'real', { kind: 'api', isCheckpoint: true, isEndToEnd: true }],
   ['starter', 'auto', 'real', { kind: 'plan', plan }],
+  ['starter', 'auto', 'virtual', { kind: 'plan', plan: exact }],
+  ['starter', 'auto', 'real', { kind: 'plan', plan: exact, isEndToEnd: true }],
+  ['other guest', 'auto', 'real', { kind: 'plan', plan: exact }],
   ['sleeping starter', 'auto', 'real', { kind: 'case' }],
   ['sleeping starter', 'auto', 'virtual', { kind: 'case', isCheckpoint: true }],
   ['other node', 'auto', 'real', { kind: 'search' }],

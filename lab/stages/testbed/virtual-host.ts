@@ -1,7 +1,7 @@
 /** The host that runs a node in the simulator. */
 import { reportedJudgement } from '../../check/expected/compare-run.ts';
 import type { Judgement } from '../../check/verdict.ts';
-import { faultTraits } from '../../formats/plan/fault-traits.ts';
+import { kindsWhere } from '../../formats/plan/fault-traits.ts';
 import type { Simulator } from '../../sim/simulator/simulator.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import type { Simulation } from '../search/simulated-run.ts';
@@ -30,6 +30,7 @@ export function virtualHost(simulation: Simulation, openPool?: OpenPool): Virtua
   };
 }
 
+const exactFaults = kindsWhere(({ simulation }) => simulation === 'exact');
 const needsReal = (reason: string): Skip => ({ reason, remedy: 'Run it on real nodes.' });
 const endToEnd = needsReal("it also tests the node's sockets and files");
 
@@ -45,8 +46,9 @@ function whyNot(simulator: Simulator, test: Test): Skip | undefined {
     case 'case':
       return test.testCase?.crashPlan === undefined ? undefined : endToEnd;
     case 'plan': {
-      if (simulator.replacesCluster !== true) return endToEnd;
-      const inexact = test.plan.schedule.find(({ fault }) => faultTraits[fault.kind].simulation !== 'exact');
+      const faults = simulator.replacesCluster === true ? exactFaults : simulator.planFaults;
+      if (faults === undefined) return endToEnd;
+      const inexact = test.plan.schedule.find(({ fault }) => !faults.includes(fault.kind));
       return inexact && needsReal(`the fault ${inexact.fault.kind} is not simulated`);
     }
     case 'search':
@@ -81,5 +83,5 @@ function isDecided(judgement: Judgement): boolean {
   const ended = planOutcome(judgement);
   if (ended.outcome !== 'passed') return ended.outcome === 'failed';
   // A simulation stops when a node exits, even if the plan is not judged by that.
-  return ended.unchecked.length === 0 && judgement.ignored.length === 0;
+  return ended.unchecked.length === 0 && !judgement.facts.history.some(({ f }) => f === 'exit');
 }
