@@ -4,6 +4,7 @@ import { readdir, readFile, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { usage } from '../support/lab-error.ts';
 import { shellWord } from '../support/shell-word.ts';
+import { isWithin, readModule, readWorkspace, type GoModule } from './go-mod.ts';
 import { importsOf, hasEmptyBody, packageOf } from './go-source.ts';
 
 export interface CourseFolder {
@@ -15,6 +16,10 @@ export interface CourseFolder {
   readonly module: string;
   /** True if the student has no matching `go.mod`, so that the lab has to generate one. */
   readonly isGenerated: boolean;
+  /** The modules of the student's `go.work`, if the Raft needs several. The generated module replaces them all. */
+  readonly workspace: readonly GoModule[];
+  /** The highest folder in which the code may have data files. */
+  readonly checkout: string;
   /**
    * The folder in which `labrpc` and the other course packages are expected, even if the student did not
    * submit them. For TinyKV, this folder holds only the lab's packages.
@@ -55,7 +60,7 @@ export async function readCourseFolder(named: string, top?: string): Promise<Cou
       `${join(folder, 'raft.go')} imports neither labrpc nor eraftpb, so it is not based on the skeleton of MIT's course or TinyKV's. Implement the node contract (docs/contract.md), and pass the command with --cmd.`,
     );
   const raft = files.find(({ path }) => basename(path) === 'raft.go')?.text ?? '';
-  return {
+  const course: CourseFolder = {
     skeleton: 'mit',
     folder,
     files,
@@ -63,7 +68,43 @@ export async function readCourseFolder(named: string, top?: string): Promise<Cou
     ...(await moduleOf(folder, dirname(labrpc), limit)),
     hasSnapshots: !files.some(({ text }) => hasEmptyBody(text, 'Snapshot')),
   };
+  return (await inWorkspace(course, labrpc, limit)) ?? course;
 }
+
+/**
+ * The lab's packages import each other and the student's, so it builds a workspace as one module. Resolves with
+ * undefined if the Raft needs only its own module.
+ */
+async function inWorkspace(
+  alone: CourseFolder,
+  labrpc: string,
+  top: string,
+): Promise<CourseFolder | undefined> {
+  const workspace = await readWorkspace(alone.folder, top);
+  const innermostFirst = workspace.map(({ root }) => root).toSorted((a, b) => b.length - a.length);
+  const ownerOf = (path: string): string | undefined => innermostFirst.find((root) => isWithin(root, path));
+  const own = ownerOf(alone.folder);
+  if (own === undefined) return undefined;
+  const network = workspaceFolder(workspace, labrpc);
+  const source = network === undefined ? alone.source : dirname(network);
+  let root = source;
+  for (const member of innermostFirst) while (!isWithin(root, member)) root = dirname(root);
+  const course = { ...alone, root, source, workspace, isGenerated: true, checkout: checkoutOf(root, top) };
+  if (!isWithin(top, root)) return undefined;
+  const imported = await importedFiles(course, await sourcesIn(course.folder, { withTests: true }));
+  return imported.some(({ path }) => ownerOf(path) !== own) ? course : undefined;
+}
+
+/** Returns the folder of an imported package, if a module of the workspace has that path. */
+export function workspaceFolder(workspace: readonly GoModule[], path: string): string | undefined {
+  const [owner] = workspace
+    .filter(({ module }) => `${path}/`.startsWith(`${module}/`))
+    .toSorted((a, b) => b.module.length - a.module.length);
+  return owner && join(owner.root, path.slice(owner.module.length));
+}
+
+const checkoutOf = (root: string, top: string): string =>
+  root !== top && basename(root) === 'src' ? dirname(root) : root;
 
 function isInModule(folder: string): boolean {
   return existsSync(join(folder, 'go.mod')) || (folder !== dirname(folder) && isInModule(dirname(folder)));
@@ -139,19 +180,19 @@ async function moduleOf(
   folder: string,
   prefix: string,
   top: string,
-): Promise<Pick<CourseFolder, 'root' | 'module' | 'isGenerated' | 'source'>> {
+): Promise<Pick<CourseFolder, 'root' | 'module' | 'isGenerated' | 'source' | 'workspace' | 'checkout'>> {
+  const at = (root: string) => ({ root, workspace: [], checkout: checkoutOf(root, top) });
   for (let root = folder; ; root = dirname(root)) {
-    const text = await readFile(join(root, 'go.mod'), 'utf8').catch(() => '');
-    const module = /^\s*module\s+"?([^"\s]+)/m.exec(text)?.[1];
+    const { module } = (await readModule(root)) ?? {};
     if (module !== undefined && `${prefix}/`.startsWith(`${module}/`))
-      return { root, module, isGenerated: false, source: join(root, prefix.slice(module.length)) };
+      return { ...at(root), module, isGenerated: false, source: join(root, prefix.slice(module.length)) };
     if (root === top || root === dirname(root)) break;
   }
   // There is no go.mod, so a module is generated. Its root is the parent folder if that contains the course's
   // `labrpc` or `tester1`, and otherwise the student's folder itself.
   const above = folder === top ? folder : dirname(folder);
   const source = ['labrpc', 'tester1'].some((name) => existsSync(join(above, name))) ? above : folder;
-  return { root: source, module: prefix.startsWith('.') ? 'course' : prefix, isGenerated: true, source };
+  return { ...at(source), module: prefix.startsWith('.') ? 'course' : prefix, isGenerated: true, source };
 }
 
 /** The import path of a folder of the module. */
@@ -160,8 +201,43 @@ export function importPath({ root, module }: Pick<CourseFolder, 'root' | 'module
 }
 
 /** Returns the folder that an import in the folder `from` names. For a package of another module, it does not exist. */
-export function importedFolder({ root, module, source }: CourseFolder, from: string, path: string): string {
-  return path.startsWith(`${module}/`)
+export function importedFolder(course: CourseFolder, from: string, path: string): string {
+  const { root, module, source, workspace } = course;
+  const folder = path.startsWith(`${module}/`)
     ? join(root, path.slice(module.length))
     : resolve(path.startsWith('.') ? from : source, path);
+  return workspaceFolder(workspace, path) ?? folder;
+}
+
+/** Returns the files of the module's other packages that `roots` import, directly or not. */
+export async function importedFiles(
+  course: CourseFolder,
+  roots: readonly SourceFile[],
+  isWanted: (folder: string) => boolean = () => true,
+): Promise<SourceFile[]> {
+  const files = [...roots];
+  const seen = new Set([course.folder, ...roots.map(({ path }) => dirname(path))]);
+  for (const file of files)
+    for (const { path } of importsOf(file.text)) {
+      const folder = importedFolder(course, dirname(file.path), path);
+      if (seen.has(folder) || !isWithin(course.root, folder) || !isWanted(folder)) continue;
+      seen.add(folder);
+      files.push(...(await sourcesIn(folder)));
+    }
+  return files.slice(roots.length);
+}
+
+const coursePackages = {
+  mit: /^(?:labrpc|labgob|raftapi|tester\d*|kvtest\d*|models\d*|porcupine|linearizability)(?:\/|$)/,
+  tinykv: /^\.\.\/(?:kv|log|proto|scheduler)(?:\/|$)/,
+};
+
+/** Returns `files`, and those of the packages that the student has added for them. */
+export async function withOwnPackages(
+  course: CourseFolder,
+  files: readonly SourceFile[],
+): Promise<SourceFile[]> {
+  const isOwn = (folder: string): boolean =>
+    !coursePackages[course.skeleton].test(relative(course.source, folder));
+  return [...files, ...(await importedFiles(course, files, isOwn))];
 }

@@ -16,15 +16,19 @@ type SiteKind = SourceMap['sites'][number]['kind'];
 
 const alias = 'raftLabSchedule';
 
-/** @param paths the import paths of `bridge/schedule`, and of `bridge/sync` if that is to replace `sync` */
+/**
+ * @param paths the import paths of `bridge/schedule`, and of `bridge/sync` if that is to replace `sync`
+ * @param countsIterations for a native program. The simulator counts them in the compiled module.
+ */
 export function instrument(
   files: readonly SourceFile[],
   paths: { readonly schedule: string; readonly sync: string | undefined },
+  countsIterations = false,
 ): Instrumented {
   const map: Pick<SourceMap, 'sites' | 'blocks'> = { sites: [], blocks: [] };
   const started = new Set(files.flatMap(({ text }) => startedFunctions(text)));
   const changed = files.map(({ path, text }) => {
-    const insertions = new Insertions(basename(path), map);
+    const insertions = new Insertions(basename(path), map, countsIterations);
     const { packageEnd, functions, lists } = parseGo(text);
     for (const { name = '', followsGo, body } of functions)
       if (followsGo || started.has(name)) insertions.atStartOfGoroutine(body);
@@ -46,11 +50,13 @@ const endOf = ({ at, text }: Token): number => at + text.length;
 
 class Insertions {
   readonly #file: string;
+  readonly #countsIterations: boolean;
   readonly #map: Pick<SourceMap, 'sites' | 'blocks'>;
   /** Code for one offset is inserted in the order in which it was added. */
   readonly #list: { readonly at: number; readonly code: string }[] = [];
 
-  constructor(file: string, map: Pick<SourceMap, 'sites' | 'blocks'>) {
+  constructor(file: string, map: Pick<SourceMap, 'sites' | 'blocks'>, countsIterations: boolean) {
+    this.#countsIterations = countsIterations;
     this.#file = file;
     this.#map = map;
   }
@@ -87,7 +93,9 @@ class Insertions {
 
   #guardLoop({ start, tokens, body }: Statement, first: Token): void {
     if (first.text === 'goto') this.#insert(start, `${alias}.Iterate(${this.#site('loop', first)});`);
-    if (first.text !== 'for' || body === undefined || tokens.some(({ text }) => text === 'range')) return;
+    if (first.text !== 'for' || body === undefined) return;
+    if (this.#countsIterations) this.#insert(endOf(body), `${alias}.OnIteration();`);
+    if (tokens.some(({ text }) => text === 'range') || (this.#countsIterations && onlyCounts(tokens))) return;
     const site = this.#site('loop', first);
     this.#insert(start, `${alias}.EnterLoop(${site});`);
     this.#insert(endOf(body), `${alias}.Iterate(${site});`);
@@ -122,6 +130,11 @@ class Insertions {
   #insert(at: number, code: string): void {
     this.#list.push({ at, code });
   }
+}
+
+/** Whether a loop is like `for i := 0; i < n; i++`. It waits for nothing, so sleeping would only slow it down. */
+function onlyCounts(tokens: readonly Token[]): boolean {
+  return /;(\w+)[<>][^;&|]+;\1(?:\+\+|--)$/.test(tokens.map(({ text }) => text).join(''));
 }
 
 /** Whether the statement is only a call such as `rf.locks[i].Lock()`, and not an assignment or a return. */

@@ -6,7 +6,17 @@ import { existsSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { BridgeLimit } from './bridge-limit.ts';
-import { importPath, sourcesIn, type CourseFolder, type SourceFile } from './course-folder.ts';
+import {
+  importedFiles,
+  importPath,
+  sourcesIn,
+  withOwnPackages,
+  workspaceFolder,
+  type CourseFolder,
+  type SourceFile,
+} from './course-folder.ts';
+import { findDataFiles, goContents, withDataFiles, type DataFiles } from './data-files.ts';
+import { mergeModules, type ModuleFiles } from './go-mod.ts';
 import {
   identifiersIn,
   importsOf,
@@ -32,12 +42,14 @@ export type Hints = Readonly<Record<string, string>>;
 const ownMethodsFile = '-raft-lab-persister.go';
 const bridge = join(import.meta.dirname, 'bridge');
 /**
- * Returns the `go.mod` for a folder that has none. `isNew` means that the code is for the course of 2025 or
+ * Returns the module for a folder that has none. `isNew` means that the code is for the course of 2025 or
  * later. The Go version matters: 1.21 added `min` and `max`, and 1.22 changed the scope of loop variables.
  */
-export function generatedGoMod({ module, files }: CourseFolder): string {
+export function generatedModule({ module, files, workspace }: CourseFolder): ModuleFiles {
+  if (workspace.length > 0)
+    return mergeModules({ 'go.mod': `module ${module}\n`, 'go.sum': '' }, workspace, workspace);
   const isNew = files.some(({ text }) => importsOf(text).some(({ path }) => basename(path) === 'raftapi'));
-  return `module ${module}\n\ngo ${isNew ? '1.22' : '1.21'}\n`;
+  return { 'go.mod': `module ${module}\n\ngo ${isNew ? '1.22' : '1.21'}\n`, 'go.sum': '' };
 }
 
 /** The course's tester files, which are in the same folder as `raft.go`. */
@@ -65,12 +77,13 @@ export async function overlayFor(
 
   await replacePackage(overlay, join(source, 'labrpc'), 'labrpc');
   await keepAdditions(overlay, join(source, 'labrpc'), 'labrpc', files);
-  overlay.set(join(source, 'labrpc', 'hints.go'), goHints(hints, onlyPrintedNames(textsOf(files))));
+  overlay.set(join(source, 'labrpc', 'hints.go'), goHints(hints));
   await replacePersister(overlay, course);
   for (const name of ['labgob', 'raftapi'])
     if (!existsSync(join(source, name))) await replacePackage(overlay, join(source, name), name);
 
   const program = await addNode(overlay, course, { labrpc: join(source, 'labrpc'), raft: folder });
+  overlay.set(join(programFolder(course), 'only_printed.go'), goOnlyPrinted(course));
   await makeBuildable(overlay, course);
   return { overlay, program };
 }
@@ -93,8 +106,40 @@ export async function makeBuildable(
       `package ${packageName}\n\nimport detector "${deadlockDetector}"\n\nfunc init() { detector.Opts.Disable = true }\n`,
     );
   if (!course.isGenerated) return;
-  overlay.set(join(course.root, 'go.mod'), generatedGoMod(course));
-  await rewriteGopathImports(overlay, course, tested);
+  for (const { root } of course.workspace) overlay.set(join(root, 'go.mod'), null);
+  const generated = generatedModule(course);
+  for (const name of ['go.mod', 'go.sum'] as const) overlay.set(join(course.root, name), generated[name]);
+  await (course.workspace.length > 0 ? rewriteWorkspaceImports : rewriteGopathImports)(
+    overlay,
+    course,
+    tested,
+  );
+}
+
+/** Returns the data files of the student's Raft, and of the files in `others`. */
+export async function dataFilesOf(
+  course: CourseFolder,
+  others: readonly SourceFile[] = [],
+  tested = course.folder,
+): Promise<DataFiles | undefined> {
+  const code = course.files.filter(({ text }) => !testerCode.test(text));
+  return findDataFiles(course, await withOwnPackages(course, [...code, ...others]), tested);
+}
+
+/** @param after as for `goContents` */
+export async function addDataFiles(
+  overlay: Overlay,
+  course: CourseFolder,
+  data: DataFiles | undefined,
+  after?: string,
+): Promise<void> {
+  if (data === undefined) return;
+  const place = join(programFolder(course), 'datafiles');
+  await replacePackage(overlay, place, 'datafiles');
+  overlay.set(join(place, 'contents.go'), goContents(data, after));
+  for (const { path, text, folder } of data.sources)
+    if (overlay.get(path) !== null)
+      overlay.set(path, withDataFiles(overlay.get(path) ?? text, folder, importPath(course, place)));
 }
 
 /**
@@ -121,7 +166,7 @@ async function overlayForTinyKv(course: CourseFolder, hints: Hints): ReturnType<
   const types = ['RequestVoteArgs', 'RequestVoteReply', 'AppendEntriesArgs', 'InstallSnapshotArgs', 'Reply'];
   const ignored = Object.fromEntries(types.map((type) => [`${type}.Message`, 'ignored']));
   const own = { ...ignored, 'Reply.MatchIndex': 'matchIndex' };
-  overlay.set(join(source, 'labrpc', 'hints.go'), goHints({ ...hints, ...own }, []));
+  overlay.set(join(source, 'labrpc', 'hints.go'), goHints({ ...hints, ...own }));
   const program = await addNode(overlay, course, {
     ...Object.fromEntries(Object.keys(packages).map((name) => [name, join(source, name)])),
     student: folder,
@@ -158,6 +203,8 @@ async function addNode(
   };
   const constants = Object.entries(built).map(([name, value]) => `const ${name} = ${value}\n`);
   overlay.set(join(program, 'built.go'), ['package main\n', ...constants].join('\n'));
+  // The lab's `labrpc` gives the node an empty working folder.
+  await addDataFiles(overlay, course, await dataFilesOf(course), 'bridge/labrpc');
   resolveBridgeImports(overlay, course, packages);
   return importPath(course, program);
 }
@@ -260,9 +307,36 @@ async function replacePersister(overlay: Overlay, course: CourseFolder): Promise
 }
 
 /** Generates bridge/labrpc/hints.go. */
-function goHints(hints: Hints, onlyPrinted: readonly string[]): string {
-  const names = Object.fromEntries(onlyPrinted.map((name) => [name, true]));
-  return `package labrpc\n\nvar hints = map[string]string${JSON.stringify(hints)}\n\nvar onlyPrinted = map[string]bool${JSON.stringify(names)}\n`;
+function goHints(hints: Hints): string {
+  return `package labrpc\n\nvar hints = map[string]string${JSON.stringify(hints)}\n\nvar onlyPrinted map[string]bool\n\nvar OnlyPrinted = &onlyPrinted\n`;
+}
+
+/** The main package sets these names, so that Go's cache serves `labrpc` for every solution. */
+function goOnlyPrinted(course: CourseFolder): string {
+  const names = Object.fromEntries(onlyPrintedNames(textsOf(course.files)).map((name) => [name, true]));
+  const labrpc = importPath(course, join(course.source, 'labrpc'));
+  return `package main\n\nimport "${labrpc}"\n\nfunc init() { *labrpc.OnlyPrinted = map[string]bool${JSON.stringify(names)} }\n`;
+}
+
+/** Rewrites the imports of a workspace's packages to their paths in the generated module. */
+async function rewriteWorkspaceImports(
+  overlay: Overlay,
+  course: CourseFolder,
+  tested: string,
+): Promise<void> {
+  const roots = [
+    ...course.files,
+    ...(await sourcesIn(tested, { withTests: true })),
+    ...(await sourcesIn(join(course.source, 'main'))),
+  ];
+  for (const { path, text } of [...roots, ...(await importedFiles(course, roots))])
+    if (!overlay.has(path)) overlay.set(path, text);
+  const places = new Set([...overlay.keys()].map((path) => dirname(path)));
+  const renamed = (name: string): string | undefined => {
+    const folder = workspaceFolder(course.workspace, name);
+    return folder !== undefined && places.has(folder) ? importPath(course, folder) : undefined;
+  };
+  for (const [path, text] of overlay) if (text !== null) overlay.set(path, withImports(text, renamed));
 }
 
 /** Rewrites GOPATH-style imports, such as "../labrpc" or "labrpc", to module paths. */

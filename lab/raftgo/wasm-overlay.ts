@@ -43,6 +43,8 @@ export interface Instrumentation {
   readonly tracksLocks: boolean;
   /** The files to instrument. The default is the whole package. */
   readonly files?: CourseFolder['files'];
+  /** As for `instrument`. */
+  readonly countsIterations?: boolean;
 }
 
 export async function wasmOverlayFor(
@@ -75,17 +77,21 @@ export async function addInstrumentation(
   overlay: Overlay,
   course: CourseFolder,
   folder: string,
-  { tracksLocks, files: chosen = course.files }: Instrumentation,
+  { tracksLocks, files: chosen = course.files, countsIterations }: Instrumentation,
 ): Promise<SourceMap> {
   const [schedule, sync] = [join(folder, 'schedule'), join(folder, 'sync')];
   const sources = chosen.flatMap(({ path, text }) => {
     const current = overlay.get(path);
     return current === null ? [] : [{ path, text: current ?? text }];
   });
-  const { files, sites, blocks } = instrument(sources, {
-    schedule: importPath(course, schedule),
-    sync: tracksLocks ? importPath(course, sync) : undefined,
-  });
+  const { files, sites, blocks } = instrument(
+    sources,
+    {
+      schedule: importPath(course, schedule),
+      sync: tracksLocks ? importPath(course, sync) : undefined,
+    },
+    countsIterations,
+  );
   for (const { path, text } of files) overlay.set(path, text);
   await replacePackage(overlay, schedule, 'schedule');
   await replacePackage(overlay, sync, 'sync');

@@ -68,7 +68,7 @@ export async function writeBridgeInto(
     const plain = go(wasmSettings, wasmBuildFlags(course, false));
     return `${enter} && if ${command}; then output=$(${edited} 2>&1) || { ${failedOnEdits} && ${plain}; }; else ${plain}; fi`;
   }
-  const withoutC = go({ CGO_ENABLED: '0' }, []);
+  const withoutC = go({ CGO_ENABLED: '0' }, ['-ldflags=-s -w']);
   const withC = `output=$(${withoutC} 2>&1) || case $output in *'${needsC}'*) ${go({ CGO_ENABLED: '1' }, staticWithC)} ;; *) printf '%s\\n' "$output"; false ;; esac`;
   return `${enter} && ${course.skeleton === 'tinykv' ? `{ ${withC}; }` : withoutC}`;
 }

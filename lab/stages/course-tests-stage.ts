@@ -122,7 +122,7 @@ async function runTests(
   const range = { firstSeed, seeds: Math.min(seeds, seedMax + 1 - firstSeed) };
   const endMs = performance.now() + (timeMs ?? budget.searchMs);
   const hasFailed = ({ problems }: Tally): boolean =>
-    stopsAtFailure && problems.some((problem) => isCertain(problem, program));
+    stopsAtFailure && problems.some((problem) => isCertain(problem, program, stalls));
   const onRun = ({ runs }: Tally): void =>
     onProgress?.(`runs in ${program.clock} time: ${describeRuns(runs)}`);
   onProgress?.(`running in ${program.clock} time`);
@@ -142,15 +142,16 @@ async function runTests(
 
   using controlTime = timeLimit(signal, timeMs ?? budget.controlMs);
   const rank = (problem: Problem): number =>
-    Number(problem.kind === 'safety' && problem.panic === undefined) + Number(isCertain(problem, program));
+    Number(problem.kind === 'safety' && problem.panic === undefined) +
+    Number(isCertain(problem, program, stalls));
   const judged: JudgedProblem[] = [];
   for (const problem of tally.problems.toSorted((a, b) => rank(b) - rank(a))) {
     onProgress?.(`confirming the failure of ${problem.test}`);
-    if (output !== undefined && problem.outcome === 'failed' && !isCertain(problem, program))
+    if (output !== undefined && problem.outcome === 'failed' && !isCertain(problem, program, stalls))
       logLine?.(`Repeating ${problem.test}, to see whether only the lab's timing made it fail …`);
     const runs = (tally.passes.get(problem.test) ?? 0) + problem.seeds.length;
     judged.push(
-      await confirmFailure(problem, { programs, program, runs, workers, signal: controlTime.signal }),
+      await confirmFailure(problem, { programs, program, stalls, runs, workers, signal: controlTime.signal }),
     );
     if (stopsAtFailure && judged.at(-1)?.outcome === 'failed') controlTime[Symbol.dispose]();
   }

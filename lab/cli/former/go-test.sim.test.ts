@@ -11,6 +11,7 @@ import { buildTests } from '../../raftgo/go-test/build-tests.ts';
 import { runTest } from '../../raftgo/go-test/run-test.ts';
 import { testLimits } from '../../raftgo/go-test/test-limits.ts';
 import { readTestSuite } from '../../raftgo/go-test/test-suite.ts';
+import { writeSolutionWithTester } from '../../raftgo/go-test/testdata/with-tester.ts';
 import type { CourseTestsEvidence } from '../../stages/course-tests/conclude-tests.ts';
 import { courseTestsStage } from '../../stages/course-tests-stage.ts';
 import { folder, raftLab } from '../testdata/command-line.ts';
@@ -22,14 +23,6 @@ jest.setTimeout(600_000);
 
 const course = join(import.meta.dirname, '../../raftgo');
 
-/** Writes the sample solution in the layout of 2018, which has no go.mod, and adds the tester. */
-async function writeSolutionWithTester(): Promise<string> {
-  const raft = await writeSolution(await folder(), { year: 2018 });
-  await cp(join(course, 'go-test/testdata/one-process'), dirname(raft), { recursive: true });
-  await cp(join(course, 'bridge/labgob'), join(raft, '../labgob'), { recursive: true });
-  return raft;
-}
-
 const goTest = (raft: string, pattern: string, ...more: string[]) =>
   raftLab(['sim', '--course', raft, '--go-test', pattern, ...more]);
 const resultOf = ({ stdout }: { readonly stdout: string }) => JSON.parse(stdout) as CourseTestsEvidence;
@@ -39,7 +32,7 @@ const context = { signal: new AbortController().signal };
 (hasGo ? describe : describe.skip)('with Go', () => {
   let raft: string;
   beforeAll(async () => {
-    raft = await writeSolutionWithTester();
+    raft = await writeSolutionWithTester(await folder());
   });
 
   test('finds the failing seeds, replays one, and leaves the folder unchanged', async () => {
@@ -60,7 +53,7 @@ const context = { signal: new AbortController().signal };
   });
 
   test('a seed gives the same output after prints were added, and another seed does not', async () => {
-    const noisy = await writeSolutionWithTester();
+    const noisy = await writeSolutionWithTester(await folder());
     for (const name of ['election.go', 'replication.go']) {
       const text = await readFile(join(noisy, name), 'utf8');
       const print = 'log.Printf("ADDED %v %0999d", map[int]int{1: rf.me, 2: rf.currentTerm}, 0)';
@@ -111,6 +104,26 @@ const context = { signal: new AbortController().signal };
     expect(await run('Pretends')).not.toMatchObject({ outcome: 'passed' });
   });
 
+  test('code that busy-waits passes, and code that hangs or exceeds a limit of work fails at its line', async () => {
+    const working = await writeSolutionWithTester(await folder());
+    await cp(join(course, 'go-test/testdata/work'), working, { recursive: true });
+    await using program = await buildTests(await readTestSuite(working), 'virtual');
+    const work = { ...testLimits.work, burst: 1e6, rpcs: 1e3, goroutines: 1e3, encoded: 1e5, printed: 1e4 };
+    const run = (name: string) =>
+      runTest(program, `Test${name}`, 1, { stalls: false, limits: { ...testLimits, work } });
+    for (const name of ['BusyWaits', 'Computes', 'EncodesInts'])
+      expect([name, await run(name)]).toMatchObject([name, { outcome: 'passed' }]);
+    const lines = (await readFile(join(working, 'work.go'), 'utf8')).split('\n');
+    for (const name of ['LocksTwice', 'Loops', 'Counts', 'Floods', 'Leaks', 'Encodes', 'Prints']) {
+      const line = lines.findIndex((text) => text.endsWith(`// ${name}`)) + 1;
+      expect(await run(name)).toMatchObject({
+        outcome: 'failed',
+        kind: ['LocksTwice', 'Loops'].includes(name) ? 'hang' : 'speed',
+        reason: expect.stringContaining(`work.go:${line}`),
+      });
+    }
+  });
+
   test('tests that are all skipped are inconclusive, and a pattern without tests is an error', async () => {
     expect(await goTest(raft, 'Skips', '--seeds', '2')).toMatchObject({ exitCode: 3 });
     for (const pattern of ['3D', '('])
@@ -129,14 +142,13 @@ const context = { signal: new AbortController().signal };
     ]);
   });
 
-  test('a failure does not count if only stalls or virtual time cause it', async () => {
+  test('a failure does not count if only stalls cause it', async () => {
     const { checks, findings } = await courseTestsStage({ course: raft }, context, {
       pattern: '5A|Panics',
       seeds: 1,
     });
     expect(checks).toMatchObject([
       { name: 'TestImpatient5A', outcome: 'skipped', reason: expect.stringContaining('stalls') },
-      { name: 'TestRealClock5A', outcome: 'skipped', reason: expect.stringContaining('real time') },
       { name: 'TestSlow5A', outcome: 'failed', concern: 'liveness' },
       { name: 'TestPanics9Z', outcome: 'failed', concern: 'safety' },
     ]);
@@ -147,7 +159,7 @@ const context = { signal: new AbortController().signal };
   });
 
   test('verify passes a correct service, finds a race in its duplicate detection, and replays that exactly', async () => {
-    const source = dirname(await writeSolutionWithTester());
+    const source = dirname(await writeSolutionWithTester(await folder()));
     const verify = async () =>
       JSON.parse((await raftLab(['verify', 'kvraft', '--json'], source)).stdout) as {
         failure: { links: string[][] };

@@ -190,7 +190,7 @@ export const outcomeSchema = z.discriminatedUnion('verdict', [
     checks: z.array(checkSchema),
     /** The features that all nodes list in their status. */
     features: z.array(z.string()),
-    /** The files that the student had changed, and whose originals the course's tests used. */
+    /** The files that the student had changed, if a test of the course fails only with their originals. */
     replacedFiles: z.array(z.string()).optional(),
     /** The rules that the node violates without harm, so that a search must go on past them. */
     harmlessRules: z.array(z.string()).optional(),

@@ -1,11 +1,13 @@
 /** Runs the tests of the instructor's skeleton on a submission's Raft. */
 import { mkdir, rm, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { readCourseFolder } from '../../raftgo/course-folder.ts';
-import { combine, type Files } from '../../raftgo/go-test/skeleton.ts';
+import { embeddedFiles } from '../../raftgo/data-files.ts';
+import { combine, type Combination } from '../../raftgo/go-test/skeleton.ts';
 import { readTestSuite } from '../../raftgo/go-test/test-suite.ts';
 import { impactOfProblem, replayFlags } from '../../stages/course-tests/conclude-tests.ts';
-import { decideTests, type DecidedTest } from '../../stages/course-tests/decide-tests.ts';
+import type { JudgedProblem } from '../../stages/course-tests/confirm-failure.ts';
+import { decideTests, gradedRuns } from '../../stages/course-tests/decide-tests.ts';
 import { isObstacle, TestPrograms } from '../../stages/course-tests/test-programs.ts';
 import type { StageContext } from '../../stages/stage.ts';
 import { makeFoldersWritable } from '../../support/make-folder.ts';
@@ -15,6 +17,7 @@ import { goImage } from './node-under-test.ts';
 import type { Task, TaskFolders } from './task.ts';
 
 type TestsTask = Extract<Task, { kind: 'skeleton-tests' }>;
+type Examined = JobOutcome & { readonly verdict: 'examined' };
 type Control = Pick<StageContext, 'signal' | 'onProgress'>;
 
 export async function runSkeletonTests(
@@ -28,15 +31,7 @@ export async function runSkeletonTests(
   try {
     await copySubmission(source, top, removeLinks);
     const student = await readCourseFolder(join(top, manifest.course), top);
-    const { files, changedSupport } = await combine(task.skeleton, student);
-    const changed = Object.keys(changedSupport);
-    return await runTests(task, top, files, control).then(
-      (outcome) => (changed.length === 0 ? outcome : { ...outcome, replacedFiles: changed }),
-      (error: unknown) => {
-        if (!isObstacle(error) || changed.length === 0) throw error;
-        return runTests(task, top, { ...files, ...changedSupport }, control);
-      },
-    );
+    return await runWithSupport(task, top, await combine(task.skeleton, student), control);
   } catch (error) {
     if (!isObstacle(error) || error.code !== 'usage') throw error;
     const reason = error.message
@@ -57,49 +52,84 @@ export async function runSkeletonTests(
 
 const reasonLengthMax = 400;
 
+/**
+ * The skeleton's persister, `labgob` and `raftapi` decide, as in the course, unless the code builds only with its
+ * own. The outcome names the replaced files if a failed test passes with the student's.
+ */
+async function runWithSupport(
+  task: TestsTask,
+  top: string,
+  { files, changedSupport, data }: Combination,
+  control: Control,
+): Promise<Examined> {
+  const replacedFiles = Object.keys(changedSupport);
+  const withGiven = runTests(task, top, { files, data }, control);
+  if (replacedFiles.length === 0) return withGiven;
+  const withOwn = (tests: readonly string[]): Promise<Examined> =>
+    runTests({ ...task, tests }, top, { files: { ...files, ...changedSupport }, data }, control);
+  const given = await withGiven.catch(ignoreObstacle);
+  if (given === undefined) return withOwn(task.tests);
+  const failed = given.checks.filter(({ outcome }) => outcome === 'fail').map(({ check }) => check);
+  const own = failed.length === 0 ? undefined : await withOwn(failed).catch(ignoreObstacle);
+  const passed = own?.checks.filter(({ outcome }) => outcome === 'pass').map(({ check }) => check) ?? [];
+  if (passed.length === 0) return given;
+  const note = `It passes with your own ${replacedFiles.join(' and ')}, but grading uses the course's.`;
+  const checks = given.checks.map((each) =>
+    passed.includes(each.check) ? { ...each, text: `${each.text}\n${note}` } : each,
+  );
+  return { ...given, checks, replacedFiles };
+}
+
+function ignoreObstacle(error: unknown): undefined {
+  if (!isObstacle(error) || error.code !== 'usage') throw error;
+}
+
 async function runTests(
   { skeleton, tests, cluster, clock }: TestsTask,
   top: string,
-  files: Files,
+  { files, data }: Pick<Combination, 'files' | 'data'>,
   { signal, onProgress }: Control,
-): Promise<JobOutcome & { readonly verdict: 'examined' }> {
+): Promise<Examined> {
   await replaceCopy(top, async (temporary) => {
-    for (const [path, text] of Object.entries(files)) {
+    for (const [path, content] of Object.entries({ ...(data && embeddedFiles(data)), ...files })) {
       await mkdir(dirname(join(temporary, path)), { recursive: true });
-      await writeFile(join(temporary, path), text);
+      await writeFile(join(temporary, path), content);
     }
   });
   onProgress?.('building the tests');
-  const suite = await readTestSuite(join(top, skeleton.raft), top);
+  const suite = {
+    ...(await readTestSuite(join(top, skeleton.raft), top)),
+    data: data && {
+      ...data,
+      sources: data.sources.map((file) => ({ ...file, path: resolve(top, file.path) })),
+    },
+  };
   await using programs = new TestPrograms(suite, { signal }, { top, cluster, image: goImage });
   const program = await (clock === 'virtual' ? programs.preferred() : programs.real());
-  const decided = await decideTests(programs, program, tests, onProgress);
-  const checks = decided.map(checkOf);
-  const real = decided
-    .filter(({ usedRealTime }) => usedRealTime && program.clock === 'virtual')
-    .map(({ test }) => test);
-  const why = real.length > 0 ? `virtual time alone cannot decide ${real.join(', ')}` : program.whyRealTime;
-  const clause = why?.replace(/^./, (first) => first.toLowerCase()).replace(/\.$/, '');
+  const problems = await decideTests(programs, program, tests, onProgress);
+  const checks = tests.map((test) => checkOf(test, problems));
+  const clause = program.whyRealTime?.replace(/^./, (first) => first.toLowerCase()).replace(/\.$/, '');
   return { verdict: 'examined', checks, features: [], ...(clause !== undefined && { whyRealTime: clause }) };
 }
 
-function checkOf({ test: check, outcome, problem }: DecidedTest): CheckResult {
+function checkOf(check: string, problems: readonly JudgedProblem[]): CheckResult {
   const about = { check, section: 'course-tests', says: `The course's ${check} passes.` };
+  const problem = problems.find(({ test }) => test === check);
   if (problem === undefined) return { ...about, outcome: 'pass', text: '' };
-  const { reason, details = [], control, inRealTime } = problem;
+  const { outcome, reason, details = [], control, inRealTime, isTransient } = problem;
+  const replayed = { ...about, replayFlags: replayFlags(problem, gradedRuns.stalls) };
   if (outcome === 'inconclusive')
     return {
-      ...about,
+      ...replayed,
       outcome: 'not-tried',
-      cause: inRealTime === 'overloaded' ? 'lab' : 'unexplained',
-      text: `${reason}; ${control}`,
+      cause: inRealTime === 'overloaded' || isTransient ? 'lab' : 'unexplained',
+      text: control === undefined ? reason : `${reason}; ${control}`,
     };
   return {
-    ...about,
-    outcome: outcome === 'passed' ? 'pass' : 'fail',
-    seen: outcome === 'passed' ? `When the lab delays some goroutines: ${reason}` : reason,
+    ...replayed,
+    outcome: 'fail',
+    seen: reason,
     diagnosis: impactOfProblem(problem),
     text: [reason, ...details].join('\n'),
-    replayFlags: replayFlags(problem, true),
   };
 }

@@ -8,16 +8,10 @@ import { importPath, sourcesIn } from '../course-folder.ts';
 import { goWithOverlay } from '../go-build.ts';
 import { goCaches } from '../go-environment.ts';
 import { goVersion } from '../go-tool.ts';
-import {
-  makeBuildable,
-  programFolder,
-  replacePackage,
-  resolveBridgeImports,
-  type Overlay,
-} from '../overlay.ts';
+import { addDataFiles, makeBuildable, type Overlay } from '../overlay.ts';
 import { runtimeOverlay } from '../runtime-edits.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { addInstrumentation } from '../wasm-overlay.ts';
+import { addSeeding } from './add-seeding.ts';
 import { nativeEdits } from './native-runtime.ts';
 import { programFile, programVariable, type TestProgram } from './run-test.ts';
 import type { TestSuite } from './test-suite.ts';
@@ -51,6 +45,7 @@ export async function buildTests(
     throw new LabError('environment', `The lab needs Go 1.${markedOutputSince} or newer to run these tests.`);
   const overlay: Overlay = new Map();
   await makeBuildable(overlay, course, suite.folder);
+  await addDataFiles(overlay, course, suite.data);
   let isPrintSafe = false;
   if (clock === 'real') await moveSockets(overlay, suite);
   else {
@@ -70,7 +65,14 @@ export async function buildTests(
   const { path: folder } = cleanup.use(await temporaryFolder(join(tmpdir(), 'raft-lab-tests-')));
   watchdog.guard({ kind: 'environment', variable: `${programVariable}=${folder}` });
   watchdog.guard({ kind: 'directory', path: folder });
-  const flags = ['-buildvcs=false', '-ldflags=-w', ...(clock === 'virtual' ? ['-tags=faketime'] : []), '-o'];
+  // With `-trimpath`, Go's cache serves the course's packages for every folder that has them.
+  const flags = [
+    '-buildvcs=false',
+    '-trimpath',
+    '-ldflags=-s -w',
+    ...(clock === 'virtual' ? ['-tags=faketime'] : []),
+    '-o',
+  ];
   const tests = [join(folder, programFile), importPath(course, suite.folder)];
   await goWithOverlay(course, overlay, ['test', '-c', '-vet=off', ...flags, ...tests], go);
   for (const name of servers) {
@@ -84,29 +86,5 @@ export async function buildTests(
 /** Moves the tester's sockets from `/tmp` to the run's folder, so that a test that is killed leaves none behind. */
 async function moveSockets(overlay: Overlay, { course }: TestSuite): Promise<void> {
   for (const { path, text } of await sourcesIn(join(course.source, 'tester1/sockrpc')))
-    overlay.set(path, text.replaceAll('"/tmp/', '"./'));
-}
-
-const killMethod = /^func\s*\(\w+ \*Raft\)\s*Kill\(\)\s*\{/m;
-const callMethod = /^func\s*\(\w+ \*ClientEnd\)\s*Call\([^)]*\)[^{]*\{/m;
-
-async function addSeeding(overlay: Overlay, { course, ownFiles, isLaterLab }: TestSuite): Promise<void> {
-  const own = programFolder(course);
-  // The tester's own locks and loops stay as they are.
-  await addInstrumentation(overlay, course, own, { files: ownFiles, tracksLocks: false });
-  await replacePackage(overlay, join(own, 'seeded'), 'seeded');
-  /** Makes a method of the package `name` begin with a call of the function `hook` in the package `seeded`. */
-  const addHook = async (folder: string, name: string, method: RegExp, hook: string, prefix = '') => {
-    for (const { path, text } of await sourcesIn(folder))
-      if (method.test(text))
-        overlay.set(path, (overlay.get(path) ?? text).replace(method, `$&${prefix}raftLab${hook}();`));
-    // A package is initialized after its imports, so even the student's global variables get seeded numbers.
-    overlay.set(
-      join(folder, 'raft-lab-seeded.go'),
-      `package ${name}\n\nimport raftLabSeeded "bridge/seeded"\n\nfunc raftLab${hook}() { raftLabSeeded.${hook}() }\n`,
-    );
-  };
-  await addHook(course.folder, course.packageName, killMethod, 'BeforeKill');
-  if (isLaterLab) await addHook(join(course.source, 'labrpc'), 'labrpc', callMethod, 'AfterCall', 'defer ');
-  resolveBridgeImports(overlay, course, { seeded: join(own, 'seeded'), schedule: join(own, 'schedule') });
+    overlay.set(path, (overlay.get(path) ?? text).replaceAll('"/tmp/', '"./'));
 }

@@ -3,7 +3,7 @@
 /**
  * - `safety`: wrong data, or a panic in the student's code. No schedule excuses it.
  * - `hang`: the test never ended.
- * - `speed`: too much time or traffic, which only a real clock can measure.
+ * - `speed`: too much time, traffic or work.
  * - `other`: anything else, mostly something that did not happen in time.
  */
 export type FailureKind = 'safety' | 'hang' | 'speed' | 'other';

@@ -12,6 +12,13 @@ const after = (file: string, anchor: string, code: string): RuntimeEdit => ({
   to: `${anchor} ${code}`,
 });
 
+/** Makes a function report a number to the new variable `LabHook` of its package. */
+const hook = (file: string, head: string, amount: string): RuntimeEdit => ({
+  file,
+  from: head,
+  to: `var LabHook = func(int) {}; ${head} LabHook(${amount})`,
+});
+
 const idle = 'gp, otherReady := beforeIdle(now, pollUntil)';
 
 export const nativeEdits: readonly RuntimeEdit[] = [
@@ -44,6 +51,20 @@ export const nativeEdits: readonly RuntimeEdit[] = [
     '../os/file.go',
     'func OpenFile(name string, flag int, perm FileMode) (*File, error) {',
     'if name == "/dev/stdout" || name == "/dev/stderr" { if fd, err := syscall.Dup(1); err == nil { return NewFile(uintptr(fd), name), nil } }',
+  ),
+  // The tests spend much of their time on encoding commands of type int. This shortcut writes the same bytes: the
+  // type's name and id, the length of the rest, a zero, and the value.
+  after(
+    '../encoding/gob/encode.go',
+    'func (enc *Encoder) encodeInterface(b *encBuffer, iv reflect.Value) {',
+    String.raw`if v := iv.Elem(); v.Kind() == reflect.Int && v.Type() == reflect.TypeOf(0) { b.WriteString("\x03int\x04\x00\x00"); at, s := b.Len(), enc.newEncoderState(b); s.encodeInt(v.Int()); enc.freeEncoderState(s); b.Bytes()[at-2] = byte(b.Len()-at+1); return }`,
+  ),
+  // The package `seeded` counts these bytes.
+  hook('../os/file.go', 'func (f *File) Write(b []byte) (n int, err error) {', 'len(b)'),
+  hook(
+    '../encoding/gob/encoder.go',
+    'func (enc *Encoder) writeMessage(w io.Writer, b *encBuffer) {',
+    'b.Len()',
   ),
   {
     file: 'time_fake.go',

@@ -7,7 +7,7 @@ import type { BuildEnd } from '../../hosts/build-watch.ts';
 import { signalTo } from '../../os/proc.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { shellWord } from '../../support/shell-word.ts';
-import { testLimits, type TestLimits } from './test-limits.ts';
+import { laterLabLimits, testLimits, type TestLimits } from './test-limits.ts';
 import { crash, stackLinesMax, TestOutput, type Exit, type TestEnd } from './test-output.ts';
 import type { TestSuite } from './test-suite.ts';
 
@@ -46,10 +46,12 @@ export async function runTest(
   seed: number,
   options: RunOptions = {},
 ): Promise<TestEnd | undefined> {
-  const { limits = testLimits, output } = options;
+  const { limits = program.suite.isLaterLab ? laterLabLimits : testLimits, output } = options;
   const reader = new TestOutput(test, program.suite);
-  const args = ['-test.v=test2json', `-test.timeout=${limits.testMinutes}m`, `-test.run=^${test}$`];
-  const exit = await runProgram(program, args, seed, options, (text) => {
+  // In virtual time, the package `seeded` ends the test first, and says where it hangs.
+  const minutes = limits.testMinutes + Number(program.clock === 'virtual');
+  const args = ['-test.v=test2json', `-test.timeout=${minutes}m`, `-test.run=^${test}$`];
+  const exit = await runProgram(program, args, seed, { ...options, limits }, (text) => {
     const printed = reader.add(text);
     return output?.write(printed) === false ? output : undefined;
   });
@@ -79,9 +81,9 @@ const listMs = 60_000;
 /** Returns a stream if the program must wait until that stream has drained. */
 type OnOutput = (text: string) => NodeJS.WritableStream | undefined;
 
-/** Runs the program in an empty folder of its own, because some solutions write log files. */
+/** Runs the program in a folder of its own, because some solutions write log files. */
 async function runProgram(
-  { folder, clock }: TestProgram,
+  { folder, clock, suite }: TestProgram,
   args: readonly string[],
   seed: number,
   options: RunOptions,
@@ -93,13 +95,16 @@ async function runProgram(
     'GOMAXPROCS=1 GOGC=off GOMEMLIMIT=off GODEBUG=randseednop=0,asyncpreemptoff=1',
     `RAFT_LAB_SEED=${seed} RAFT_LAB_STALLS=${Number(stalls)}`,
     `RAFT_LAB_TICK_CPU_SECONDS=${limits.tickCpuSeconds} RAFT_LAB_CPU_SECONDS=${limits.cpuSeconds}`,
+    `RAFT_LAB_MINUTES=${limits.testMinutes}`,
+    ...Object.entries(limits.work).map(([name, count]) => `RAFT_LAB_${name.toUpperCase()}=${count}`),
   ];
+  const working = shellWord(join(run, suite.data?.workingFolder ?? 'src/lab'));
   const line = [
     // If the user's own limit is lower, that one stays.
     `ulimit -c 0; ulimit -d ${limits.memoryBytes / 2 ** 10} 2>/dev/null; top=$PWD`,
-    `command -p mkdir -p ${run}/src/lab && cd ${run}/src/lab`,
+    `command -p mkdir -p ${working} && cd ${working}`,
     // The tester of 2026 looks for its servers in src/main.
-    clock === 'real' ? 'command -p ln -s ../../main ../main' : `export ${seeding.join(' ')}`,
+    clock === 'real' ? 'command -p ln -s "$top/main" ../main' : `export ${seeding.join(' ')}`,
     // A tester prints the names of its temporary files, so these must be the same in a replay.
     'export TMPDIR=../.. GOTRACEBACK=single',
     `exec "$top/${programFile}" ${args.map(shellWord).join(' ')} 2>&1`,

@@ -9,6 +9,8 @@ export interface Problem extends Partial<GoTestFailure> {
   readonly outcome: 'failed' | 'inconclusive';
   /** The reason that the lowest seed gave. The reasons of the other seeds differ only in their numbers. */
   readonly reason: string;
+  /** Set if the machine left the test without a result. */
+  readonly isTransient?: true;
   /** In ascending order. */
   readonly seeds: number[];
 }

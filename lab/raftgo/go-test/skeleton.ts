@@ -4,14 +4,18 @@ import { readFile } from 'node:fs/promises';
 import { basename, dirname, join, relative } from 'node:path';
 import { LabError, usage } from '../../support/lab-error.ts';
 import {
+  importedFiles,
   importedFolder,
   importPath,
   sourcesIn,
+  workspaceFolder,
   type CourseFolder,
   type SourceFile,
 } from '../course-folder.ts';
-import { importsOf, namesDeclaredIn, testerCode, withImports, withoutComments } from '../go-source.ts';
-import { generatedGoMod, isTester } from '../overlay.ts';
+import type { DataFiles } from '../data-files.ts';
+import { isWithin, mergeModules, readModule } from '../go-mod.ts';
+import { namesDeclaredIn, testerCode, withImports, withoutComments } from '../go-source.ts';
+import { dataFilesOf, generatedModule, isTester } from '../overlay.ts';
 import { readTestSuite } from './test-suite.ts';
 
 /** The texts of files, by their paths in the module. */
@@ -66,7 +70,10 @@ export async function readSkeleton(named: string): Promise<Skeleton> {
     (file) => isTest(file) || isTester(file) || /\/(?:persister|util)\.go$/.test(file.path),
   );
   const labgob = await sourcesIn(join(course.source, 'labgob'));
-  const sources = [...given, ...programs, ...labgob, ...(await importedFiles(course, [...all, ...programs]))];
+  const imported = await importedFiles(course, [...all, ...programs], (folder) =>
+    isWithin(packagesOf(course), folder),
+  );
+  const sources = [...given, ...programs, ...labgob, ...imported];
   const files = Object.fromEntries(sources.map(({ path, text }) => [relative(course.root, path), text]));
   if (!course.isGenerated)
     for (const name of ['go.mod', 'go.sum'])
@@ -81,41 +88,34 @@ export async function readSkeleton(named: string): Promise<Skeleton> {
   };
 }
 
-/** Returns the files of the module's other packages that `roots` import, directly or not. */
-async function importedFiles(course: CourseFolder, roots: readonly SourceFile[]): Promise<SourceFile[]> {
-  const files = [...roots];
-  const seen = new Set([course.folder]);
-  for (const file of files)
-    for (const { path } of importsOf(file.text)) {
-      const folder = importedFolder(course, dirname(file.path), path);
-      if (seen.has(folder) || relative(packagesOf(course), folder).startsWith('..')) continue;
-      seen.add(folder);
-      files.push(...(await sourcesIn(folder)));
-    }
-  return files.slice(roots.length);
-}
-
 export interface Combination {
   /** The skeleton with the student's Raft, and with the packages that the student added. */
   readonly files: Files;
   /** The student's versions of the persister, `labgob` and `raftapi`, where their code differs from the skeleton's. */
   readonly changedSupport: Files;
+  /** The paths of its sources are relative to the combined module. */
+  readonly data: DataFiles | undefined;
 }
 
 export async function combine(skeleton: Skeleton, student: CourseFolder): Promise<Combination> {
   const { raft, packages, prefix } = skeleton;
-  const ownPrefix = `${importPath(student, packagesOf(student))}/`;
+  // The packages of a workspace may lie outside the course's folder.
+  const nameOf = (path: string): string =>
+    isWithin(student.folder, path) && student.folder !== student.source
+      ? join(relative(packages, raft), relative(student.folder, path))
+      : relative(packagesOf(student), path).replaceAll(/(?<=^|\/)\.\.(?=\/|$)/g, 'outer');
+  const placeOf = (path: string): string =>
+    dirname(path) === student.folder ? join(raft, basename(path)) : join(packages, nameOf(path));
+  const renamed = (name: string): string | undefined =>
+    name.startsWith(`${student.module}/`) || workspaceFolder(student.workspace, name) !== undefined
+      ? `${prefix}/${nameOf(importedFolder(student, student.folder, name))}`
+      : undefined;
   const code = student.files.filter(({ text }) => !testerCode.test(text));
   const { [join(raft, 'util.go')]: util, ...given } = skeleton.files;
   const [own, changedSupport] = [new Map<string, string>(), new Map<string, string>()];
   for (const file of [...code, ...(await importedFiles(student, code))]) {
     const isInRaft = dirname(file.path) === student.folder;
-    const path = isInRaft
-      ? join(raft, basename(file.path))
-      : join(packages, relative(packagesOf(student), file.path));
-    const text = withImports(file.text, (name) =>
-      name.startsWith(ownPrefix) ? `${prefix}/${name.slice(ownPrefix.length)}` : undefined,
-    );
+    const [path, text] = [placeOf(file.path), withImports(file.text, renamed)];
     if (isSupport(path) && codeOf(text) !== codeOf(given[path])) changedSupport.set(path, text);
     if (isInRaft || Object.keys(given).every((other) => dirname(other) !== dirname(path)))
       own.set(path, text);
@@ -124,31 +124,26 @@ export async function combine(skeleton: Skeleton, student: CourseFolder): Promis
   const declared = code.flatMap(({ text }) => namesDeclaredIn(text));
   if (util !== undefined && !namesDeclaredIn(util).some((name) => declared.includes(name)))
     own.set(join(raft, 'skeleton-util.go'), util);
+  const data = await dataFilesOf(student);
+  const sources = (data?.sources ?? []).flatMap(({ path, folder }) => {
+    const text = own.get(placeOf(path));
+    return text === undefined || placeOf(path) in given ? [] : { path: placeOf(path), text, folder };
+  });
   return {
+    data: data && { ...data, sources },
     files: { ...Object.fromEntries(own), ...given, ...(await moduleFiles(given, student)) },
     changedSupport: Object.fromEntries(changedSupport),
   };
 }
 
-/** Adds the student's dependencies and later version of Go. Nothing else is taken, so no module can be replaced. */
+/** Adds the student's dependencies and later version of Go. */
 async function moduleFiles(
   { 'go.mod': goMod, 'go.sum': goSum = '' }: Files,
   student: CourseFolder,
 ): Promise<Files> {
-  if (goMod === undefined) return {};
-  const read = (name: string): Promise<string> => readFile(join(student.root, name), 'utf8').catch(() => '');
-  const own = student.isGenerated ? generatedGoMod(student) : await read('go.mod');
-  const directive = /^go\s+1\.(\d+)\S*/m;
-  const [latest] = [goMod, own]
-    .map((text) => directive.exec(text))
-    .toSorted((a, b) => Number(b?.[1] ?? 0) - Number(a?.[1] ?? 0));
-  const added = [...withoutComments(own).matchAll(/^(?:require)?[ \t]+(\S+) (v\S+)\s*$/gm)]
-    .filter(([, module]) => !goMod.includes(`${module} v`))
-    .map(([, module, version]) => `\nrequire ${module} ${version}\n`);
-  return {
-    'go.mod': goMod.replace(directive, latest?.[0] ?? '') + added.join(''),
-    'go.sum': `${goSum}\n${await read('go.sum')}`,
-  };
+  const own = student.isGenerated ? generatedModule(student) : await readModule(student.root);
+  if (goMod === undefined || own === undefined) return {};
+  return { ...mergeModules({ 'go.mod': goMod, 'go.sum': goSum }, [own], []) };
 }
 
 function codeOf(text = ''): string {

@@ -1,5 +1,5 @@
 /** Reads the output of one Go test, and decides how the test ended. */
-import { basename, dirname, join, relative, sep } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { programFolder } from '../overlay.ts';
 import { kindOfMessage, type FailureKind } from './failure-kind.ts';
 import type { TestLimits } from './test-limits.ts';
@@ -22,7 +22,11 @@ export type TestEnd =
   | { readonly outcome: 'skipped' }
   | ({ readonly outcome: 'failed'; readonly reason: string } & GoTestFailure)
   /** The test reached a limit of the lab, so it has no result. */
-  | { readonly outcome: 'inconclusive'; readonly reason: string };
+  | {
+      readonly outcome: 'inconclusive';
+      readonly reason: string; /** Set if another attempt may have one. */
+      readonly isTransient?: true;
+    };
 
 /** With `-test.v=test2json`, Go starts its own lines with this character, and prints cannot imitate them. */
 const marker = '\u0016';
@@ -34,13 +38,13 @@ const lineMax = 300;
 const detailLinesMax = 6;
 export const stackLinesMax = 60;
 /** awk must be able to read this pattern too. */
-export const crash = /^(panic: |fatal error: |SIGXCPU: )/;
+export const crash = /^(panic: |fatal error: |SIGXCPU: |limit of the test: )/;
 /** Matches a message of `t.Fatalf`, and one of the `Fatalf` that the tester has had since 2025. */
 const testerMessage = /(?<= {4})[\w.-]+\.go:\d+: .*|^Fatal: .*/;
 const outOfMemory = /^fatal error: .*(?:out of memory|cannot allocate memory)/;
-/** The test runs in an empty folder, and not in the student's. */
-const machineError =
-  /no such file or directory|permission denied|no space left|too many open files|temporarily unavailable/;
+/** The test runs in a folder that has only some of the student's files. */
+const missingFile = /no such file or directory|permission denied/;
+const machineError = /no space left|too many open files|temporarily unavailable/;
 
 export class TestOutput {
   readonly #test: string;
@@ -104,14 +108,20 @@ export class TestOutput {
     const { place, panic } = this.#crashedAt();
     if (first.startsWith('SIGXCPU'))
       return inconclusive(
-        `out of CPU time${place}: a busy loop, or RPCs without a pause? The limits are ${limits.tickCpuSeconds} s for 0.1 s of virtual time, and ${limits.cpuSeconds} s in all`,
+        `out of CPU time${place}. The limits are ${limits.tickCpuSeconds} s for 0.1 s of virtual time, and ${limits.cpuSeconds} s in all`,
       );
     if (outOfMemory.test(first))
       return inconclusive(`out of memory${place}: the limit is ${limits.memoryBytes / 2 ** 20} MiB`);
-    if (typeof exit !== 'number') return inconclusive(`the test was stopped: ${exit.stopped}`);
+    if (typeof exit !== 'number') return transient(`the test was stopped: ${exit.stopped}`);
     if (exit === 0) return inconclusive('the test exited without a result');
     // After one of the tester's clients has failed, the test may wait for it forever.
     if (this.#showsWrongData()) return failed(this.#message ?? '', { details: this.#details });
+    const [, limit] = /^limit of the test: (.*)/.exec(first) ?? [];
+    if (limit !== undefined)
+      return failed(limit, {
+        kind: limit.startsWith('the test did not end') ? 'hang' : 'speed',
+        details: this.#crash.slice(1, 1 + detailLinesMax),
+      });
     if (first.startsWith('panic: test timed out'))
       return failed(`the test did not end in ${limits.testMinutes} minutes: a deadlock?`, { kind: 'hang' });
     if (first !== '')
@@ -126,10 +136,12 @@ export class TestOutput {
   #crashedAt(): { readonly place: string } & Pick<GoTestFailure, 'panic'> {
     const { course, folder, ownFiles } = this.#suite;
     for (const frame of this.#crash) {
-      const [, file = '', line] = /^\t(.*\.go):(\d+)/.exec(frame) ?? [];
-      if (!file.startsWith(join(course.root, sep)) || file.startsWith(programFolder(course))) continue;
+      const [, path = '', line] = /^\t(.*\.go):(\d+)/.exec(frame) ?? [];
+      if (!path.startsWith(`${course.module}/`)) continue;
+      const file = join(course.root, path.slice(course.module.length));
+      if (file.startsWith(programFolder(course))) continue;
       const name = dirname(file) === folder ? basename(file) : relative(course.root, file);
-      const isOwn = ownFiles.some(({ path }) => path === file);
+      const isOwn = ownFiles.some((own) => own.path === file);
       return { place: ` at ${name}:${line}`, ...(isOwn && { panic: { path: file, line: Number(line) } }) };
     }
     return { place: '' };
@@ -137,7 +149,10 @@ export class TestOutput {
 }
 
 const inconclusive = (reason: string): TestEnd => ({ outcome: 'inconclusive', reason });
-const failed = (reason: string, known: Partial<GoTestFailure> = {}): TestEnd =>
-  machineError.test(reason)
-    ? inconclusive(reason)
-    : { outcome: 'failed', reason, kind: kindOfMessage(reason), ...known };
+const transient = (reason: string): TestEnd => ({ outcome: 'inconclusive', reason, isTransient: true });
+
+function failed(reason: string, known: Partial<GoTestFailure> = {}): TestEnd {
+  if (machineError.test(reason)) return transient(reason);
+  if (missingFile.test(reason)) return inconclusive(reason);
+  return { outcome: 'failed', reason, kind: kindOfMessage(reason), ...known };
+}

@@ -6,12 +6,14 @@ import {
   importedFolder,
   readCourseFolder,
   sourcesIn,
+  withOwnPackages,
   type CourseFolder,
   type SourceFile,
 } from '../course-folder.ts';
+import type { DataFiles } from '../data-files.ts';
 import { importsOf } from '../go-source.ts';
 import { laterLabAt } from '../later-labs.ts';
-import { isTester } from '../overlay.ts';
+import { dataFilesOf, isTester } from '../overlay.ts';
 
 export interface TestSuite {
   /** The student's Raft. */
@@ -19,8 +21,9 @@ export interface TestSuite {
   /** The folder with the tests: that of the Raft, or of a later lab. */
   readonly folder: string;
   readonly isLaterLab: boolean;
-  /** The files that the student wrote, in the Raft and in the services that the tests use. */
+  /** The files that the student wrote, in the Raft, in the services that the tests use, and in added packages. */
   readonly ownFiles: readonly SourceFile[];
+  readonly data: DataFiles | undefined;
   /** The programs in `main` that the tester starts as processes, as it has done since 2026. */
   readonly servers: readonly string[];
 }
@@ -43,11 +46,13 @@ export async function readTestSuite(named: string, top?: string): Promise<TestSu
   const servers = startsProcesses ? [...new Set(quoted)].filter(isServer) : [];
   if (startsProcesses && servers.length === 0)
     throw usage(`The tester starts its servers from ${join(course.source, 'main')}, which lacks them.`);
-  const ownFiles = [
+  const ownServices = services.filter((file) => !isTester(file) || isServiceServer(file));
+  const ownFiles = await withOwnPackages(course, [
     ...course.files.filter((file) => !isTester(file) && basename(file.path) !== 'persister.go'),
-    ...services.filter((file) => !isTester(file) || isServiceServer(file)),
-  ];
-  return { course, folder, isLaterLab: lab !== undefined, ownFiles, servers };
+    ...ownServices,
+  ]);
+  const data = await dataFilesOf(course, ownServices, folder);
+  return { course, folder, isLaterLab: lab !== undefined, ownFiles, data, servers };
 }
 
 /** The `server.go` of `rsm` belongs to the tester, like that of Raft. */

@@ -27,6 +27,8 @@ export const errno = {
 
 export const homeFolder = 'home/raft';
 export const workingFolder = `${homeFolder}/work`;
+/** The bridge's package `datafiles` writes each of the student's data files here first, which prints nothing. */
+const unpacking = 'tmp/raft-lab-unpacking';
 
 export interface FileHost {
   readonly disk: MemoryDisk;
@@ -189,7 +191,7 @@ export class NodeFiles {
       size = length;
       return 0;
     };
-    return {
+    const file: NodeFile = {
       ...nullDevice,
       kind: 'regular',
       size: () => size,
@@ -197,10 +199,11 @@ export class NodeFiles {
       write: (data, offset) => {
         resize(Math.max(size, offset + data.length));
         if (offset + data.length <= size) bytes.set(data, offset);
-        return this.#print(data);
+        return this.#entries.get(unpacking) === file ? 0 : this.#print(data);
       },
       resize,
     };
+    return file;
   }
 }
 

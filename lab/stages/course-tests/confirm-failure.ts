@@ -1,4 +1,4 @@
-/** Decides whether a failed test is the code's failure, or could be due to stalls, virtual time or a busy machine. */
+/** Decides whether a failed test is the code's failure, or could be due to the lab's delays or a busy machine. */
 import { runTest, type TestProgram } from '../../raftgo/go-test/run-test.ts';
 import { searchSeeds, type Problem, type Tally } from '../../raftgo/go-test/search-seeds.ts';
 import type { TestEnd } from '../../raftgo/go-test/test-output.ts';
@@ -21,6 +21,8 @@ interface Control {
   readonly programs: TestPrograms;
   /** The program in which the test failed. */
   readonly program: TestProgram;
+  /** Whether it failed with stalls. */
+  readonly stalls: boolean;
   /** The number of runs of this test in the search. A rare failure needs as many to recur. */
   readonly runs: number;
   readonly workers: number;
@@ -29,44 +31,40 @@ interface Control {
 }
 
 const controlSeedsMin = 20;
-/** A test that fails with this many seeds and passes with none may fail because of virtual time itself. */
-const failuresInRowMax = 5;
 const notRepeated = 'the stage ended before it could confirm that';
 
+/** The RPCs of a later lab are slower than real ones even without stalls. */
+const needsRealTime = ({ clock, suite }: TestProgram): boolean => clock === 'real' || suite.isLaterLab;
+
 /** Whether the problem is a failure without any control run. */
-export function isCertain({ kind }: Problem, { clock }: TestProgram): boolean {
-  return kind === 'safety' || (kind === 'hang' && clock === 'virtual');
+export function isCertain({ outcome, kind }: Problem, program: TestProgram, stalls: boolean): boolean {
+  if (kind === 'safety' || (kind === 'hang' && program.clock === 'virtual')) return true;
+  return outcome === 'failed' && !stalls && !needsRealTime(program);
 }
 
 export async function confirmFailure(problem: Problem, control: Control): Promise<JudgedProblem> {
-  return (await confirmInVirtualTime(problem, control)) ?? confirmInRealTime(problem, control);
-}
-
-/** Resolves with undefined if only real time can decide. */
-export async function confirmInVirtualTime(
-  problem: Problem,
-  { programs, program, runs, workers, signal }: Control,
-): Promise<JudgedProblem | undefined> {
-  if (problem.outcome !== 'failed' || isCertain(problem, program)) return problem;
-  // The RPCs of a later lab are slower than real ones even without stalls.
-  if (program.clock === 'real' || program.suite.isLaterLab || problem.kind === 'speed') return undefined;
+  const { programs, program, stalls, runs, workers, signal } = control;
+  if (problem.outcome !== 'failed' || isCertain(problem, program, stalls)) return problem;
+  if (needsRealTime(program)) return confirmInRealTime(problem, control);
   const [firstSeed = 1] = problem.seeds;
-  const isDone = ({ runs: { passed, failed } }: Tally): boolean =>
-    failed >= (passed > 0 ? 1 : failuresInRowMax);
+  const isDone = (soFar: Tally): boolean => soFar.runs.failed > 0;
   const seeds = Math.min(Math.max(runs, controlSeedsMin), seedMax + 1 - firstSeed);
   const search = { tests: [problem.test], firstSeed, seeds, workers, isDone, signal, stalls: false };
   const tally = await searchSeeds(program, { ...programs.runOptions, ...search });
   const { passed } = tally.runs;
-  if (passed === 0) return undefined;
-  const again = tally.problems.find(({ outcome, kind }) => outcome === 'failed' && kind !== 'speed');
-  if (again === undefined) return unconfirmed(problem, `without the lab's stalls, ${passed} seeds pass`);
+  const again = tally.problems.find(({ outcome }) => outcome === 'failed');
+  if (again === undefined)
+    return unconfirmed(
+      problem,
+      passed === 0 ? notRepeated : `without the lab's stalls, ${passed} seeds pass`,
+    );
   const [seed] = again.seeds;
   return { ...problem, control: `it fails without stalls, with seed ${seed}`, seedWithoutStalls: seed };
 }
 
 export async function confirmInRealTime(
   problem: Problem,
-  { programs, signal }: Control,
+  { programs, signal }: Pick<Control, 'programs' | 'signal'>,
 ): Promise<JudgedProblem> {
   if (signal.aborted) return unconfirmed(problem, notRepeated);
   const real = await programs.real().catch((error: unknown) => {

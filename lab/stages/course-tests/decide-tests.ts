@@ -3,64 +3,39 @@ import { runTest, type RunOptions, type TestProgram } from '../../raftgo/go-test
 import type { Problem } from '../../raftgo/go-test/search-seeds.ts';
 import { inParallel } from '../../support/in-parallel.ts';
 import { interrupted, type StageContext } from '../stage.ts';
-import { confirmInRealTime, confirmInVirtualTime, isCertain, type JudgedProblem } from './confirm-failure.ts';
+import { confirmInRealTime, isCertain, type JudgedProblem } from './confirm-failure.ts';
 import type { TestPrograms } from './test-programs.ts';
 
-export interface DecidedTest {
-  readonly test: string;
-  /** The result without the lab's stalls, which the course's grading does not have. */
-  readonly outcome: 'passed' | 'failed' | 'inconclusive';
-  /** For a test that passed, this is a certain failure that needs the stalls. */
-  readonly problem?: JudgedProblem | undefined;
-  readonly usedRealTime: boolean;
-}
-
-const seed = 1;
+/** With these options, `courseTestsStage` repeats the runs that decide a grade. */
+export const gradedRuns = { firstSeed: 1, seeds: 1, stalls: false, timeMs: Infinity } as const;
 
 /** In real time the tests mostly sleep, so this many run at once. */
 const sleepersMax = 6;
 
+/** Returns the problem of each test that did not pass. In virtual time, one run decides. */
 export async function decideTests(
   programs: TestPrograms,
   program: TestProgram,
   tests: readonly string[],
   onProgress: StageContext['onProgress'],
-): Promise<DecidedTest[]> {
-  const isReal = program.clock === 'real';
-  const sleepers = programs.allowsParallelRuns ? sleepersMax : 1;
-  const control = { programs, program, runs: 1, workers: 1, signal: programs.runOptions.signal };
-  const decided: DecidedTest[] = [];
-  const open: { readonly plain: Problem; readonly certain: Problem | undefined }[] = [];
-  const decide = (test: string, plain: JudgedProblem | undefined, certain: Problem | undefined): void => {
-    const usedRealTime = isReal || plain?.inRealTime !== undefined;
-    if (plain === undefined || plain.inRealTime === 'passed')
-      decided.push({ test, outcome: 'passed', problem: certain, usedRealTime });
-    else
-      decided.push({
-        test,
-        outcome: plain.outcome,
-        problem: { ...plain, seedWithoutStalls: seed },
-        usedRealTime,
-      });
-  };
-  await inParallel(tests, isReal ? sleepers : 1, async (test) => {
+): Promise<JudgedProblem[]> {
+  const { runOptions } = programs;
+  const width = program.clock === 'real' && programs.allowsParallelRuns ? sleepersMax : 1;
+  const problems: Problem[] = [];
+  await inParallel(tests, width, async (test) => {
     onProgress?.(`${test}, ${tests.indexOf(test) + 1} of ${tests.length}`);
-    const stalled = await problemOf(program, test, programs.runOptions);
-    const certain = stalled && isCertain(stalled, program) ? stalled : undefined;
-    const plain =
-      stalled?.outcome === 'failed' && !isReal
-        ? await problemOf(program, test, { ...programs.runOptions, stalls: false })
-        : stalled;
-    const confirmed = plain?.outcome === 'failed' ? await confirmInVirtualTime(plain, control) : undefined;
-    if (plain !== undefined && confirmed === undefined) open.push({ plain, certain });
-    else decide(test, confirmed, certain);
+    const problem = await problemOf(program, test, runOptions);
+    if (problem !== undefined) problems.push(problem);
   });
-  const repeated = await togetherOrAlone(open, sleepers, ({ plain }) => {
-    onProgress?.(`repeating ${plain.test} in real time`);
-    return confirmInRealTime(plain, control);
+  if (program.clock === 'virtual') return problems;
+  const open = problems.filter((problem) => !isCertain(problem, program, gradedRuns.stalls));
+  const repeated = await togetherOrAlone(open, width, (problem) => {
+    onProgress?.(`repeating ${problem.test} in real time`);
+    return confirmInRealTime(problem, { programs, signal: runOptions.signal });
   });
-  for (const [{ plain, certain }, judged] of repeated) decide(plain.test, judged, certain);
-  return decided.toSorted((a, b) => tests.indexOf(a.test) - tests.indexOf(b.test));
+  return problems
+    .map((problem): JudgedProblem => repeated.get(problem) ?? problem)
+    .filter(({ inRealTime }) => inRealTime !== 'passed');
 }
 
 /** The tests of a Raft that spins overload the machine when they run together, so those are repeated alone. */
@@ -88,7 +63,8 @@ async function problemOf(
   test: string,
   options: RunOptions,
 ): Promise<Problem | undefined> {
-  const end = await runTest(program, test, seed, options);
+  const { firstSeed: seed, stalls } = gradedRuns;
+  const end = await runTest(program, test, seed, { ...options, stalls });
   if (end === undefined) throw interrupted(`during ${test}`);
   if (end.outcome === 'skipped')
     return { test, outcome: 'inconclusive', reason: 'the test called t.Skip', seeds: [seed] };

@@ -5,6 +5,7 @@ import { giveToSandboxUser, isRoot } from '../../os/sandbox-user.ts';
 import { CompileError } from '../../raftgo/go-build.ts';
 import { buildTests } from '../../raftgo/go-test/build-tests.ts';
 import { listTests, type RunOptions, type TestProgram } from '../../raftgo/go-test/run-test.ts';
+import { testLimits } from '../../raftgo/go-test/test-limits.ts';
 import type { TestSuite } from '../../raftgo/go-test/test-suite.ts';
 import { runBuild } from '../../prepare/run-build.ts';
 import { LabError, usage } from '../../support/lab-error.ts';
@@ -24,7 +25,7 @@ export interface ListedProgram extends TestProgram {
 }
 
 /** Solutions often leave their prints on. */
-const sandboxLimits = { ...buildLimits, outputBytes: 2 ** 30 };
+const sandboxLimits = { ...buildLimits, outputBytes: 2 ** 30, timeMs: testLimits.realMs };
 
 export function isObstacle(error: unknown): error is LabError {
   return error instanceof LabError && (error.code === 'usage' || error.code === 'environment');

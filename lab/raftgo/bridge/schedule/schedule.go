@@ -11,6 +11,8 @@ var (
 	Draw func(site int) time.Duration
 	// OnSend is called just before the student's code sends on a channel, unless it is nil.
 	OnSend func(channel interface{})
+	// OnIteration is called in each iteration of every loop, but only in the course's tests.
+	OnIteration = func() {}
 	// Now returns the time in nanoseconds.
 	Now = func() int64 { return time.Now().UnixNano() }
 	// LockSite is the site of the call of Lock that is about to begin. The lock resets it to 0.

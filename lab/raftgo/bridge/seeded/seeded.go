@@ -2,7 +2,7 @@
 // +build linux darwin
 
 // Package seeded is added to the course's own tests when the lab runs them in virtual time. It seeds their
-// random numbers, stalls their goroutines, collects their garbage, and limits their CPU time.
+// random numbers, stalls their goroutines, collects their garbage, and limits their work.
 package seeded
 
 import (
@@ -29,19 +29,24 @@ const (
 	roundTrip = 5 * time.Millisecond
 )
 
+var hasStalls = number("RAFT_LAB_STALLS") == 1
+
 func init() {
 	seed := number("RAFT_LAB_SEED")
 	rand.Seed(int64(seed))
 	crand.Reader = rand.New(rand.NewSource(^int64(seed)))
-	if number("RAFT_LAB_STALLS") == 1 {
+	schedule.Draw = func(int) time.Duration { return step() }
+	if hasStalls {
 		stalls := rand.New(rand.NewSource(rand.Int63()))
 		schedule.Draw = func(int) time.Duration {
-			if kills > 0 || stalls.Intn(stallOdds) > 0 {
-				return 0
+			if wait := step(); wait > 0 || kills > 0 || stalls.Intn(stallOdds) > 0 {
+				return wait
 			}
 			return time.Duration(stalls.Int63n(int64(stallMax)))
 		}
 	}
+	schedule.OnIteration, *onEncode, *onWrite = iterate, encode, printed.add
+	minutes, began := number("RAFT_LAB_MINUTES"), time.Now()
 	// The first collection starts the collector's goroutines. Starting a goroutine advances the clock, so
 	// this must not happen at a moment that depends on the amount of garbage.
 	runtime.GC()
@@ -50,9 +55,14 @@ func init() {
 	go func() {
 		var stats runtime.MemStats
 		for live := uint64(0); ; {
-			// No other goroutine wakes at the same nanosecond, so a collection cannot change the order
-			// of goroutines. Added prints therefore change nothing, although they create garbage.
 			time.Sleep(tick)
+			// After this, no other goroutine can run, so a collection cannot change the order of
+			// goroutines. Added prints therefore change nothing, although they create garbage.
+			runtime.Gosched()
+			if time.Since(began) > time.Duration(minutes)*time.Minute {
+				fail(describeHang(minutes))
+			}
+			burst.used = 0
 			allowCPU(perTick, total)
 			if runtime.ReadMemStats(&stats); stats.HeapAlloc > 2*live+garbageBytes {
 				runtime.GC()
@@ -70,7 +80,7 @@ var kills int
 // of 2025 reports "apply out of order" if a killed Raft still sends on applyCh after its successor has
 // started. No Raft can rule that out, so a stall must not cause it.
 func BeforeKill() {
-	if schedule.Draw != nil {
+	if hasStalls {
 		kills++
 		time.Sleep(2 * stallMax)
 		kills--

@@ -117,13 +117,6 @@ func TestImpatient5A(t *testing.T) {
 	}
 }
 
-// The virtual clock starts in 2009.
-func TestRealClock5A(t *testing.T) {
-	if time.Now().Year() < 2020 {
-		t.Fatal("the clock is behind")
-	}
-}
-
 func TestSlow5A(t *testing.T) { t.Fatal("completed too slowly") }
 
 func TestPanics9Z(t *testing.T) {
