@@ -22,6 +22,7 @@ test('a class whose files were chosen by name keeps that choice until it is regr
   const files = {
     [`${first}/raft.go`]: raftGo(),
     [`${second}/raft.go`]: raftGo(),
+    'a/raft.py': 'import plumbing\nclass Raft: pass\n',
     'b/lab/raft.go': skeletonGo,
     'b/lab (1)/raft.go': raftGo(),
   };
@@ -30,11 +31,15 @@ test('a class whose files were chosen by name keeps that choice until it is regr
   const lines: string[] = [];
   const options = { out: await record(before), logLine: (line: string) => void lines.push(line) };
   expect(await classSubmissions(folder.path(), options)).toEqual(before);
-  expect(lines).toEqual([expect.stringContaining(`${first}, b.`)]);
+  expect(lines).toEqual([expect.stringContaining(`${first}, a, b.`)]);
 
   await record(await classSubmissions(folder.path(), { ...options, regrade: true }));
   const after = await classSubmissions(folder.path(), options);
-  expect(selectedIn(after)).toEqual({ [second]: `${second}/raft.go`, b: 'b/lab (1)/raft.go' });
+  expect(selectedIn(after)).toEqual({
+    [second]: `${second}/raft.go`,
+    a: 'a/raft.py',
+    b: 'b/lab (1)/raft.go',
+  });
   // The journal must not give the skeleton's results to the work in the same folder.
   expect(after.submissions.at(-1)?.digest).not.toBe(before.submissions.at(-1)?.digest);
 });

@@ -110,16 +110,18 @@ describe.each(starters.filter(({ language }) => language === 'python'))(
       expect(submissions.map(({ id }) => id)).toEqual(['a.py', 'b.py']);
     });
 
-    test('a missing helper and a damaged later upload are marked', async () => {
+    test('a missing helper, a damaged later upload and a later helper are marked', async () => {
       const zip = zipOf({ ...project, 'raft.py': other, 'log.py': '' });
       const { submissions } = await folder.read({
         'a_1_1_a.zip': zip,
         'a_1_2_raft.py': work,
         'b_2_3_b.zip': zip,
         'b_2_4_b-1.zip': 'PK',
+        'c_3_5_c.zip': zip,
+        'c_3_6_log.py': 'LIMIT = 1',
       });
       expect(submissions.map(({ doubt }) => doubt)).toEqual(
-        ['a_1_1_a.zip', 'b_2_4_b-1.zip'].map((name) => expect.stringContaining(name)),
+        ['a_1_1_a.zip', 'b_2_4_b-1.zip', 'c_3_6_log.py'].map((name) => expect.stringContaining(name)),
       );
     });
   },

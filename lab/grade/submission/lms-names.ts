@@ -64,7 +64,7 @@ function uploadOf(name: string): Upload | undefined {
       system,
       student: key.normalize(),
       file,
-      uploaded: uploaded && uploaded.padStart(digitsMax, '0'),
+      uploaded: uploaded === '' ? '' : uploaded.padStart(digitsMax, '0'),
       batch: system === 'Blackboard' ? uploaded : time,
       owner: ownerOf(system, key.normalize(), person.normalize()),
     };

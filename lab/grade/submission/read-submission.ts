@@ -4,8 +4,9 @@
  */
 import { isUtf8 } from 'node:buffer';
 import { hash } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { realpath } from 'node:fs/promises';
-import { basename } from 'node:path';
+import { basename, join } from 'node:path';
 import { LabError } from '../../support/lab-error.ts';
 import { printableName } from '../../support/printable-name.ts';
 import { fileOf, type ClassEntry, type StudentEntries, type IgnoredEntry } from './class-entries.ts';
@@ -23,7 +24,7 @@ import { haveSameFiles } from './same-files.ts';
 import { selectNode, unreadable, within } from './select-node.ts';
 import type { Reading, Selection } from './selection.ts';
 import { withoutWork } from './choose-by-content.ts';
-import { areOrdered } from './lms-names.ts';
+import { areOrdered, nameBeforeResubmission } from './lms-names.ts';
 import { hasWork, haveSameCode } from './student-work.ts';
 import { sourceFile } from '../../prepare/own-folders.ts';
 import { nameMax } from '../../formats/manifest.ts';
@@ -123,7 +124,7 @@ function ageOf({ entry }: Attempt): number {
 function doubtAbout(chosen: Attempt, attempts: readonly Attempt[]): string | undefined {
   const { entry, selectedFile, work } = chosen;
   if (work === undefined) return undefined;
-  const others = attempts.filter((other) => other !== chosen && !other.isEmpty);
+  const others = attempts.filter((other) => other !== chosen && (!other.isEmpty || hasFileOf(other, chosen)));
   const isRival = (other: Attempt): boolean => {
     if (other.work === undefined) return work.isUnchanged || byRecency(other, chosen) < 0;
     // A folder that differs from its archive has the instructor's repairs.
@@ -141,6 +142,16 @@ function doubtAbout(chosen: Attempt, attempts: readonly Attempt[]): string | und
   return chosen.isCompleted === true && fuller !== undefined
     ? `The lab selected ${selectedFile}, which may need the further source files in ${fuller.entry.name}.`
     : undefined;
+}
+
+/** Whether an upload has a source file that the chosen one has too, such as a corrected helper without its project. */
+function hasFileOf({ used }: Attempt, { directory, node }: Attempt): boolean {
+  const folders = ['.', 'src', ('course' in node ? node.course : undefined) ?? '.'];
+  return used
+    .map(({ upload }) => (upload === undefined ? '' : nameBeforeResubmission(upload)))
+    .some(
+      (name) => sourceFile.test(name) && folders.some((folder) => existsSync(join(directory, folder, name))),
+    );
 }
 
 /** Returns whether this upload is the one to grade, so that older uploads are not considered. */

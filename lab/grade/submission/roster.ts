@@ -106,12 +106,12 @@ function classroom50Owners(text: string, folders: readonly string[]): Owners {
     folders.filter((folder) => folder.endsWith(`-${user}`)).map((folder) => folder.slice(0, -user.length)),
   );
   // Usernames have hyphens too, so `lee` also ends the folder of `ann-lee`.
-  const [[prefix = ''] = []] = [...Map.groupBy(prefixes, String)].toSorted(
+  const [commonest] = [...Map.groupBy(prefixes, String)].toSorted(
     ([a, ofA], [b, ofB]) => ofB.length - ofA.length || a.length - b.length,
   );
   const owners = new Map<string, Student[]>();
   for (const [user, row] of latest) {
-    const folder = URL.parse(row.review_url)?.pathname.split('/')[2] ?? `${prefix}${user}`;
+    const folder = URL.parse(row.review_url)?.pathname.split('/')[2] ?? `${commonest?.[0] ?? ''}${user}`;
     const student = { name: `${row.first_name} ${row.last_name}`, id: row.username, email: row.email };
     owners.set(folder, [student, ...(owners.get(folder) ?? [])]);
   }

@@ -69,7 +69,9 @@ export async function starterNode(
     .map((entry) => ({ directory, entry, as: join(dirname(starter.source), relative(folder, entry.path)) }))
     .filter(({ as }) => !as.startsWith('../') && as !== starter.source);
   const own = await stageFiles([...helpers, { directory, entry: main, as: starter.source }], staging);
-  const digest = await contentDigest(own, await readFolder(own, submissionLimits));
+  const content = await contentDigest(own, await readFolder(own, submissionLimits));
+  // Earlier releases stored `content` for the same files, as a submission without a node.
+  const digest = hash('sha256', starter.language + content).slice(0, content.length);
   const project = await starterProject(own, starter);
   const version = hash('sha256', JSON.stringify([project.manifest, ...(await readPlumbing(starter))]));
   const staged = await stageOnce(staging, `starter-${digest}-${version.slice(0, 8)}`, async (scratch) => {
