@@ -142,6 +142,17 @@ if (!hasGo) process.stderr.write('\nSKIPPED: the course samples did not run. The
     },
   );
 
+  test.each([
+    ['spins-in-handler', 'log-survives-restart'],
+    ['locks-in-snapshot', 'snapshot-brings-state'],
+  ])('that hangs with %s fails %s, with its line', async (sample, caseName) => {
+    const { file, line } = lineOf(sample);
+    expect(await resultOf(sample, caseName, locateCaseFailure)).toMatchObject({
+      outcome: 'failed',
+      seen: expect.stringContaining(`${file}:${line} `),
+    });
+  });
+
   /** Runs the grading job on a node that cannot start in real time, where its messages would not be mapped. */
   async function gradedCheck(simulated: GoProgram) {
     await using out = await temporaryFolder(join(tmpdir(), 'raft-lab-samples-'));

@@ -134,11 +134,6 @@ export const samples: readonly Patch[] = [
         'sends-when-deposed',
         'time.AfterFunc(heartbeatEvery/2, func() { rf.replicate((rf.me+1)%len(rf.peers), term) })',
       ),
-      before(
-        'go rf.sendHeartbeats',
-        'floods',
-        'for range 20 { go func(term int) { for { rf.replicate((rf.me+1)%len(rf.peers), term) } }(rf.currentTerm) }',
-      ),
       before('rf.currentTerm, rf.votedFor, rf.role =', 'resets-timer', 'rf.resetElectionTimer()'),
       before('if rf.role != candidate', 'counts-old-votes', 'args.Term = rf.currentTerm'),
       before('go rf.sendHeartbeats', 'silent-when-reelected', 'if rf.lastIndex() > 0 { return }'),
@@ -192,6 +187,7 @@ export const samples: readonly Patch[] = [
         'guesses-',
         'if args.PrevLogIndex == 0 && args.PrevLogTerm != 0 { return }',
       ),
+      before('reply.Success = true', 'spins-in-handler', 'for len(args.Entries) > 0 {}'),
       before('rf.followNewerTerm(reply.Term)', 'counts-old-replies', 'term = rf.currentTerm'),
       before('rf.matched(peer, args', 'matches-whole-log', 'rf.matched(peer, rf.lastIndex())'),
     ],
@@ -200,6 +196,7 @@ export const samples: readonly Patch[] = [
     file: 'snapshot.go',
     changes: [
       before('if index > rf.snapshotIndex', 'leader-keeps-log', 'if rf.role == leader { return }'),
+      before('if index > rf.snapshotIndex', 'locks-in-snapshot', 'rf.mu.Lock()'),
       before('rf.compact(args.', 'loses-snapshot-term', 'args.LastIncludedTerm = 0'),
       ['rf.termAt(index) == term', '(has("keeps-conflicts") || rf.termAt(index) == term)'],
       before(

@@ -18,7 +18,7 @@ import { located } from './plan-job.ts';
 import type { SearchTask } from './task.ts';
 
 /** About twice what a typical solution needs. A wasteful one gets fewer seeds. */
-const workPerSeed = 1.5e8;
+const workPerSeed = 1e8;
 
 export async function runSearchJob(
   testbed: Testbed,

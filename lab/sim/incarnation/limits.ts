@@ -1,13 +1,13 @@
 /**
  * The limits that end a run of course code. Work is counted, never timed, so that a limit is reached at the same
  * moment on every machine. Its unit is one call or backward jump of the WebAssembly code. A typical cluster needs
- * three million per virtual second.
+ * two million per virtual second.
  */
 import type { ExceededLimit } from './program-run.ts';
 
 export const memoryMebibytesMax = 256;
 /** The simulator's own effort, in units of work. Each byte of a frame adds one. */
-export const workOf = { start: 500_000, step: 3_000, request: 15_000, frame: 200 };
+export const workOf = { start: 500_000, step: 1_000, request: 15_000, frame: 200 };
 /** The most work that a node may do while no virtual time passes. */
 const stepWorkMax = 3e8;
 

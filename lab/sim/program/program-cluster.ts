@@ -26,7 +26,7 @@ const readyTimeoutMs = 10_000;
 /** A kill that is meant to interrupt the node comes after one of its next few flushes or messages. */
 const effectsBeforeKillMax = 4;
 /** A lock counts as deadlocked if it has been held this long without faults. A lost RPC takes less than half. */
-const deadlockNs = 5e9;
+export const deadlockNs = 5e9;
 
 const withStalls: Skip = {
   reason: 'the simulator stalled goroutines or lost messages, so a correct node can be slow or resend data',

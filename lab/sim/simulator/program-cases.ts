@@ -11,7 +11,7 @@ import { ProgramCluster, programSingleNode } from '../program/program-cluster.ts
 import type { ExceededLimit, SourceTrace } from '../incarnation/program-run.ts';
 import { nondeterminism, requireNoForbiddenCall, requireWithinLimits } from '../program/guest-errors.ts';
 import type { SimulatedProgram } from '../program/simulated-program.ts';
-import { beyondLimit, failIfHung } from './stuck-cases.ts';
+import { beyondLimit, failIfHung, prolonged } from './stuck-cases.ts';
 import { SuiteWork } from './suite-work.ts';
 
 const seed = 1;
@@ -45,7 +45,8 @@ export async function* testProgram(
   work = new SuiteWork(program),
 ): AsyncGenerator<TestResult> {
   const options = { program, starter, work };
-  let probeTrace: SourceTrace | undefined;
+  /** By whether the probe has a snapshot. */
+  const probeTraces = new Map<boolean, SourceTrace>();
   const profiles = guestProfiles.get(program) ?? new Map<boolean, Ended<ProbedProfile>>();
   if (isGuest(program)) requireNoForbiddenCall(program);
   if (starter !== undefined) guestProfiles.set(program, profiles);
@@ -70,7 +71,6 @@ export async function* testProgram(
   }
 
   async function resultOf(testCase: TestCase, profile: ProbedProfile): ReturnType<RunCase> {
-    const { failure } = profile;
     const isRunnable = resultIfNotRunnable(testCase, profile) === undefined;
     const { excess } = work;
     if (excess !== undefined && isRunnable) return beyondLimit(program, testCase, excess);
@@ -78,25 +78,44 @@ export async function* testProgram(
       runAlone({ ...options, recordsStacks }, profile, chosen, signal);
     const result = await run(testCase, false);
     if (result === undefined || locate === undefined) return result;
-    if (result.outcome === 'inconclusive' && failure !== undefined && !isRunnable) {
-      if (isGuest(program) && !isShown(result, starter)) return result;
-      // The test case has not run, so the evidence is that of the probe.
-      const { transcript, output } = failure;
-      const probed = { ...result, transcript, output, ms: transcript.at(-1)?.atMs ?? 0 };
-      probeTrace ??= await traceOfProbe(options);
-      if (isGuest(program)) return { ...probed, location: locate(program, result, probeTrace) };
-      return failIfHung(program, probed, probeTrace) ?? result;
+    if (result.outcome !== 'inconclusive' || isGuest(program)) {
+      if (!isShown(result, starter)) return result;
+      if (isRunnable) return located(program, result, testCase, run, locate);
+      return {
+        ...withProbeEvidence(result, profile),
+        location: locate(program, result, await probeTrace(false)),
+      };
     }
-    // A correct node may hold its lock while its disk is stalled.
-    if (
-      result.outcome === 'inconclusive' &&
-      result.ms > 0 &&
-      !isGuest(program) &&
-      testCase.failsDisk !== true
-    )
-      return failIfHung(program, result, (await traceOf(testCase, run)).trace ?? emptyTrace) ?? result;
-    return isShown(result, starter) ? located(program, result, testCase, run, locate) : result;
+    if (!isRunnable)
+      return failIfHung(program, withProbeEvidence(result, profile), await probeTrace(false)) ?? result;
+    return (await hangBehind(result, profile, run)) ?? result;
   }
+
+  /** Course code may have hung in the test case, or in the probe that was to record a snapshot for it. */
+  async function hangBehind(
+    result: TestResult,
+    { commands }: ProbedProfile,
+    run: RunCase,
+  ): Promise<TestResult | undefined> {
+    const { testCase, transcript } = result;
+    // A limit leaves no transcript. A correct node may hold its lock while its disk is stalled.
+    if (transcript.length === 0 || testCase.failsDisk === true) return undefined;
+    const lacksSnapshot = needsSnapshot(testCase) && commands.whyNoSnapshot !== undefined;
+    const trace = lacksSnapshot ? await probeTrace(true) : (await traceOf(prolonged(testCase), run)).trace;
+    return trace && failIfHung(program, result, trace);
+  }
+
+  async function probeTrace(withSnapshot: boolean): Promise<SourceTrace> {
+    const trace = probeTraces.get(withSnapshot) ?? (await traceOfProbe(options, withSnapshot));
+    probeTraces.set(withSnapshot, trace);
+    return trace;
+  }
+}
+
+/** For a test case that has not run, because the probe failed. */
+function withProbeEvidence(result: UnmetResult, { failure }: ProbedProfile): UnmetResult {
+  const { transcript, output } = failure ?? result;
+  return { ...result, transcript, output, ms: transcript.at(-1)?.atMs ?? 0 };
 }
 
 /** A checkpoint requires what is otherwise only advice, and also stops at a test case that gets stuck. */
@@ -104,10 +123,11 @@ function isShown(result: TestResult, starter: Starter | undefined): result is Un
   return starter === undefined ? result.outcome === 'failed' : isUnmetCase(result);
 }
 
-async function traceOfProbe(options: RunnerOptions): Promise<SourceTrace> {
+async function traceOfProbe(options: RunnerOptions, withSnapshot: boolean): Promise<SourceTrace> {
   const end = await withNewRunner({ ...options, recordsStacks: true }, async (runner, clusters) => {
-    await runner.profiles.standard(false);
-    return clusters.at(-1)?.observed ?? emptyTrace;
+    await runner.profiles.standard(withSnapshot);
+    // A probe that fails with a snapshot is followed by one without.
+    return clusters.at(withSnapshot ? 0 : -1)?.observed ?? emptyTrace;
   });
   return 'limit' in end ? emptyTrace : end.result;
 }

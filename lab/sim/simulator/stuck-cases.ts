@@ -2,10 +2,13 @@
 import { realNode } from '../../conformance/harness/settings.ts';
 import type { TestCase } from '../../conformance/harness/test-case.ts';
 import { resultWithoutRun, type TestResult } from '../../conformance/runner/test-result.ts';
-import type { ExceededLimit, SourceTrace } from '../incarnation/program-run.ts';
+import { isGuest } from '../guest/guest.ts';
+import type { Deadlock, ExceededLimit, SourceTrace } from '../incarnation/program-run.ts';
 import { nameOf, sourcesOf } from '../incarnation/source-lines.ts';
 import { locationOf, type Action } from '../locate/action.ts';
 import { crashActions, deadlockActions } from '../locate/locate-failure.ts';
+import { deadlockNs } from '../program/program-cluster.ts';
+import { nsPerMs } from '../world/virtual-time.ts';
 import type { SimulatedProgram } from '../program/simulated-program.ts';
 
 /** A wasteful Raft may be correct, so a limit fails nothing. */
@@ -32,7 +35,7 @@ export function failIfHung(
   const sources = sourcesOf(program.sources ?? []);
   const [action] = [
     ...trace.crashes.flatMap((crash) => (crash.isHang ? crashActions(crash, trace, sources) : [])),
-    ...lastingDeadlocks(trace),
+    ...lastingDeadlocks(program, trace),
   ];
   if (action === undefined) return undefined;
   return {
@@ -51,13 +54,27 @@ export function failIfHung(
 /** Requests that were built before a lock was taken have been sent after this time. */
 const lastSendNs = 1e9;
 
-/**
- * A lock counts only if a call from outside waits for it. A node that goes on sending may merely hold it during
- * its calls to silent peers.
- */
-function lastingDeadlocks({ deadlocks, steps }: SourceTrace): Action[] {
-  return deadlocks
-    .filter(({ waiters }) => waiters.some(({ createdAt }) => createdAt === undefined))
-    .filter(({ atNs }) => !steps.some((step) => step.sent.length > 0 && step.atNs > atNs + lastSendNs))
-    .flatMap(deadlockActions);
+/** Leaves out the locks that the node may merely hold during its calls to silent peers. */
+function lastingDeadlocks(program: SimulatedProgram, { deadlocks, steps }: SourceTrace): Action[] {
+  const loops = isGuest(program) ? [] : program.sites.filter(({ kind }) => kind === 'loop').map(nameOf);
+  // The goroutines of handlers, and of calls such as `Start`, are not created in the student's code.
+  const spinsInHandler = ({ holder }: Deadlock): boolean => {
+    const [at] =
+      typeof holder === 'object' && holder.createdAt === undefined && holder.state === 'sleep'
+        ? holder.frames
+        : [];
+    return at !== undefined && loops.includes(nameOf(at));
+  };
+  const silencesNode = ({ atNs, waiters }: Deadlock): boolean =>
+    waiters.some(({ createdAt }) => createdAt === undefined) &&
+    !steps.some((step) => step.sent.length > 0 && step.atNs > atNs + lastSendNs);
+  return deadlocks.filter((each) => spinsInHandler(each) || silencesNode(each)).flatMap(deadlockActions);
+}
+
+/** Lets the node run on after the test case has got stuck, for long enough that a deadlock is recorded. */
+export function prolonged(testCase: TestCase): TestCase {
+  return {
+    ...testCase,
+    run: (harness) => testCase.run(harness).finally(() => harness.cluster.clock.sleep(deadlockNs / nsPerMs)),
+  };
 }

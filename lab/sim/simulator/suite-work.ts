@@ -6,7 +6,7 @@ import { busiestBlock, nameOf } from '../incarnation/source-lines.ts';
 import type { ProgramCluster } from '../program/program-cluster.ts';
 import type { SimulatedProgram } from '../program/simulated-program.ts';
 
-/** A test case has room for the two attempts that confirm an endless loop. The sample needs a third of the suite's. */
+/** A test case has room for the two attempts that confirm an endless loop. The sample needs a quarter of the suite's. */
 const defaultWorkMax = { testCase: 5e8, suite: 1.5e9 };
 
 export class SuiteWork {

@@ -28,6 +28,10 @@ export class AcknowledgedLog {
   /** The known terms of the entries, by index. */
   readonly #terms = new Map<number, number>();
 
+  get leaderTerm(): number {
+    return this.#leaderTerm;
+  }
+
   get last(): StoredEntry | undefined {
     return this.#last;
   }

@@ -55,7 +55,7 @@ function harmlessImpact(
 ): Impact | undefined {
   if (request.type === 'AppendEntries' && response === undefined && entryRules.includes(rule)) {
     if (rule === 'entries-keep-term' && sendsLaterLog(index, node, request)) return outdatedSender;
-    return index.node(node).snapshot.reachedTerm > request.term ? strayEntries : undefined;
+    return index.node(node).hasLeaderAfter(request.term) ? strayEntries : undefined;
   }
   // The vote of a candidate that has lost was never part of a majority. A second leader is a violation of its own.
   const winner = index.commits.firstLeaderOf(request.term);

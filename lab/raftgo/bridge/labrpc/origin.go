@@ -49,17 +49,17 @@ func (r request) origin() (before position, hasOwnEntry bool) {
 // only suggest terms, and a model with an empty log decides. The order of the appends does not matter.
 func (l *learner) learnOrigin(appends []request) {
 	first, doubts := appends[0], traits.Doubts
-	try := func(origin position) bool {
+	try := func(origin position) (isRejected bool) {
 		traits.Append, traits.CommitOffset, traits.Doubts = origin, first.commitOffset(origin), doubts
 		delete(traits.Outcomes, first.name)
 		l.learnOutcome(first.method)
-		return l.acceptsFirstEntry()
+		return l.rejectsFirstEntry()
 	}
-	origins, isAccepted := possibleOrigins(appends), false
-	for i := 0; i < len(origins) && !isAccepted; i++ {
-		isAccepted = try(origins[i])
+	origins, isRejected := possibleOrigins(appends), true
+	for i := 0; i < len(origins) && isRejected; i++ {
+		isRejected = try(origins[i])
 	}
-	if !isAccepted {
+	if isRejected {
 		try(origins[0])
 	}
 	if heartbeat := l.methods.handlerFor("heartbeat"); heartbeat != first.method {
@@ -89,7 +89,8 @@ func possibleOrigins(appends []request) []position {
 	return origins
 }
 
-func (l *learner) acceptsFirstEntry() bool {
+// rejectsFirstEntry returns false for a model that hangs or panics, which other terms would not change.
+func (l *learner) rejectsFirstEntry() bool {
 	d := l.newModel()
 	defer d.stop()
 	e := d.append(0, 0, 1, laterTerm)
@@ -97,7 +98,7 @@ func (l *learner) acceptsFirstEntry() bool {
 		return false
 	}
 	isAccepted, _ := e.outcomeOf(e.response)
-	return isAccepted
+	return !isAccepted
 }
 
 // commitOffset returns Traits.CommitOffset, given an append that was sent before anything was committed. Where
