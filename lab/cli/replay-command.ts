@@ -27,6 +27,9 @@ import { optionsNamed, rejectFlags } from './reject-flags.ts';
 import { addReproducerOptions, replayReproducers } from './replay-reproducers.ts';
 import { addRunOptions, type RunOptions } from './run-options.ts';
 import { shrink, shrinkDefaults } from './shrink.ts';
+import { documentMebibytesMax } from '../formats/plan/located-document.ts';
+import { hasSeparateClocks } from '../formats/plan/scenario/read-lines.ts';
+import { readText } from '../support/read-text.ts';
 
 interface ReplayOptions extends RunOptions, ExpectedFailuresOptions {
   readonly times: number;
@@ -91,6 +94,8 @@ async function replay(command: Command, paths: Paths, options: ReplayOptions): P
 
 /** A scenario in the folder of a run is about that run's node. */
 async function replayScenario(file: string, options: ReplayOptions): Promise<number> {
+  const text = await readText(file, 'the scenario', documentMebibytesMax);
+  if (hasSeparateClocks(text)) return (await import('./replay-clocked.ts')).replayClocked(file, text, options);
   const spec = await recordedNode(
     file,
     existsSync(join(dirname(file), 'plan.json')) ? await recordOfRun(dirname(file)) : undefined,

@@ -37,7 +37,7 @@ export function addVerifyOptions(command: Command): Command {
     )
     .option(
       '--only <names>',
-      'only these test cases, rules, sections of the paper (5.4) or API checks; with --stage course-tests, a pattern of Go tests',
+      'only these test cases, scenarios, rules, sections of the paper (5.4) or API checks; with --stage course-tests, a pattern of Go tests',
     )
     .option(
       '--part <names>',

@@ -24,6 +24,7 @@ import { readsSource, type TaskFolders } from './work/task.ts';
 import type { TaskResult, WorkerPool } from './work/worker-pool.ts';
 import { findBlocker } from './score/blocker.ts';
 import { courseTestsJob } from './review/low-grade.ts';
+import { firstJob } from './score/required-jobs.ts';
 
 export interface Grading extends TaskSettings {
   /** The folder for the built copies of the submissions. */
@@ -122,7 +123,7 @@ export function nextJob(
   progress: SubmissionProgress,
 ): Job | undefined {
   if (findBlocker(submission, progress) !== undefined) return undefined;
-  for (const kind of ['prepare', 'contract'] as const)
+  for (const kind of ['prepare', firstJob(rubric, { submission, progress }).kind] as const)
     if (progress.get(kind)?.settled !== true) return { kind };
   for (const { status } of itemsOf(gradeOf(rubric, submission, progress)))
     if (status.state === 'pending' && status.next !== undefined) return status.next;

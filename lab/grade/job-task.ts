@@ -19,7 +19,7 @@ import {
 } from './rubric/rubric.ts';
 import { featuresOf } from './score/item-jobs.ts';
 import { gradedItems, implementedParts } from './score/required-jobs.ts';
-import { isCourse, isLabNode, isSimulatedStarter, type Submission } from './submission/submission.ts';
+import { isAttempted, isCourse, isLabNode, isSimulatedStarter, type Submission } from './submission/submission.ts';
 import { jobKey, plumbingIn, type Job, type SubmissionProgress } from './work/job.ts';
 import {
   buildLogOf,
@@ -29,6 +29,7 @@ import {
   type PlanTask,
   type Task,
 } from './work/task.ts';
+import { counterexampleNames } from './rubric/counterexample-names.ts';
 
 export interface TaskSettings {
   readonly skeleton?: Skeleton | undefined;
@@ -81,6 +82,10 @@ export function taskOf(
       if (skeleton === undefined) throw new TypeError('the skeleton of the rubric is missing');
       const tests = job.only ?? parts.flatMap(({ courseTests = [] }) => courseTests);
       return { kind: job.kind, skeleton, tests, clock, ...about };
+    }
+    case 'counterexamples': {
+      const attempted = rubric.parts.filter((part) => isAttempted(submission, part));
+      return { ...job, tests: attempted.flatMap((part) => counterexampleNames(rubric, part)), ...about };
     }
     case 'rules': {
       const names = job.only ?? caseNamesOf(rubric.caps ? { parts } : rubric);

@@ -4,7 +4,7 @@ import { selectsCheck } from './rubric/item-selection.ts';
 import type { Item, Rubric } from './rubric/rubric.ts';
 import { gradeOf } from './score/grade.ts';
 import { planJobs, testFor } from './score/item-jobs.ts';
-import { searchJobsOf } from './score/required-jobs.ts';
+import { isGradedByHarm, searchJobsOf } from './score/required-jobs.ts';
 import type { SubmissionRecord } from './submission/submission.ts';
 import { isOpen } from './work/attempts.ts';
 import { jobKey, type Job, type JobSkip, type SubmissionProgress } from './work/job.ts';
@@ -46,7 +46,7 @@ export function nextRetry(
     return checks.filter((check) => isOpen(check) && shouldRetry(key, check.skipped));
   };
 
-  const basic = ([{ kind: 'prepare' }, { kind: 'contract' }] as const).find(isRepeated);
+  const basic = ([{ kind: 'prepare' }, { kind: 'contract' }, { kind: 'counterexamples' }] as const).find(isRepeated);
   if (basic !== undefined) return basic;
 
   const tests = ungradedTests(rubric, submission, progress);
@@ -88,6 +88,7 @@ function ungradedTests(
   progress: SubmissionProgress,
 ): { readonly part: string; readonly test: Item }[] {
   if (progress.get('contract')?.outcome.verdict !== 'examined') return [];
+  if (isGradedByHarm(rubric, { submission, progress })) return [];
   const { parts } = gradeOf(rubric, submission, progress);
   return rubric.parts.flatMap(({ name, items }, at) => {
     const ungraded =

@@ -1,10 +1,10 @@
 /** Renders `findings.html`: what all stages have found, worst first. */
 import { relative } from 'node:path';
 import { severityLabels } from '../check/rules/impacts.ts';
-import type { Row } from '../results/report/failure-screen.ts';
+import { eventsOn, type Row } from '../results/report/failure-screen.ts';
 import { htmlPage } from '../results/report/html-page.ts';
 import { definitions, findingCss, locationHtml } from '../results/report/finding-html.ts';
-import { markup, nothing, stacked, type Markup } from '../support/escape.ts';
+import { joined, markup, nothing, stacked, type Markup } from '../support/escape.ts';
 import { describeRelated } from './findings.ts';
 import { countOf, type Finding } from './result.ts';
 
@@ -32,6 +32,7 @@ function section(finding: Finding, number: number, folder: string): Markup {
   return stacked([
     markup`<section class="${severity}"><span class="soft">Finding ${number} · ${severityLabels[severity]} · ${stage}, ${name}</span>`,
     markup`<h2>${screen.headline}</h2>`,
+    finding.isCounterexample === true ? markup`<p>${joined(eventsOn(screen), markup`<br>`)}</p>` : nothing,
     locationHtml(location),
     definitions(rows),
     markup`<p>Replay: <code>${finding.screen.replay ?? ''}</code></p>`,

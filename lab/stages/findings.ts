@@ -4,7 +4,7 @@ import type { RaftRuleName } from '../check/rules/rules.ts';
 import { listedFinding, type FailureScreen, type ListedFinding } from '../results/report/failure-screen.ts';
 import { countOf, type Finding, type StageResult } from './result.ts';
 
-/** Returns the findings worst first. */
+/** Returns the counterexamples and then the other findings, each worst first. */
 export function distinctFindings(
   stages: readonly (Pick<StageResult, 'findings'> & { readonly name: string })[],
 ): Finding[] {
@@ -15,7 +15,13 @@ export function distinctFindings(
   const unrepeated = all.filter(
     ({ name }, at) => !all.slice(at + 1).some(({ cases }) => cases?.includes(name)),
   );
-  return groupFailures(unrepeated).map(([first, ...related]) => ({ ...first, related }));
+  const rank = ({ isCounterexample }: Finding): number => (isCounterexample === true ? 0 : 1);
+  return groupFailures(unrepeated)
+    .map((group) => {
+      const first = group.find((each) => rank(each) === 0) ?? group[0];
+      return { ...first, related: group.filter((each) => each !== first) };
+    })
+    .toSorted((a, b) => rank(a) - rank(b));
 }
 
 export function describeRelated({ stage = '', name, screen }: Finding): string {

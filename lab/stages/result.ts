@@ -48,6 +48,8 @@ export type Outcome = CheckResult['outcome'];
 export interface Finding extends RatedFailure {
   /** The test case or the seed that shows it best. */
   readonly name: string;
+  /** Set if a run of only the node's own code shows the harm. Such findings come first. */
+  readonly isCounterexample?: true;
   /** All test cases that show it. */
   readonly cases?: readonly string[];
   /** A rule that simulated runs will violate because of this finding, without harm. The search goes on past it. */

@@ -19,8 +19,10 @@ import { selectionStage } from './selection/selection-stage.ts';
 import { selectionNamed, selectionOf, type Selection } from './selection/selection.ts';
 import type { Stage, StageContext } from './stage.ts';
 import { clockFor, type Testbed } from './testbed/testbed.ts';
+import { ownProgramIn, testsNamed, usualTests } from './counterexamples/select-tests.ts';
 
 export const stageNames = [
+  'scenarios',
   'api',
   'conformance',
   'crash-points',
@@ -57,12 +59,20 @@ export interface StageRequest {
 
 type FixedStage = 'api' | 'conformance' | 'crash-points';
 
+/** Of the names in `--only`, those of the stage `scenarios` have a slash. */
+function splitNames(only: string | undefined): [scenarios: string[], others: string[]] {
+  const names = only?.split(',').map((name) => name.trim()) ?? [];
+  return [names.filter((name) => name.includes('/')), names.filter((name) => !name.includes('/'))];
+}
+
 /** @throws LabError `usage` if `--only` selects nothing in the stages that were named */
 export function resolveStages(
   spec: NodeSpec,
   { stages, only }: StageRequest,
 ): { readonly names: readonly StageName[]; readonly selections: Record<FixedStage, Selection> } {
-  const named = only === undefined || stages?.join() === 'course-tests' ? undefined : selectionNamed(only);
+  const [scenarios, others] = splitNames(stages?.join() === 'course-tests' ? undefined : only);
+  const ofOthers = others.length === 0 ? selectionOf({}) : selectionNamed(others.join());
+  const named = scenarios.length + others.length === 0 ? undefined : ofOthers;
   const { api, cases } = named ?? { api: applicableChecks(spec), cases: allCases };
   const selections = {
     api: selectionOf({ api: api.filter((check) => applicableChecks(spec).includes(check)) }),
@@ -72,6 +82,7 @@ export function resolveStages(
   const wanted =
     stages ?? stageNames.filter((name) => name !== 'course-tests' || spec.program.kind === 'course');
   const hasTests = (name: StageName): boolean =>
+    (name === 'scenarios' && testsNamed(scenarios).length > 0) ||
     Object.entries(selections).some(
       ([stage, each]) => stage === name && each.api.length + each.cases.length > 0,
     );
@@ -99,7 +110,8 @@ export async function standardStages(
     : [['api', 'conformance', 'crash-points'], ['search'], ['course-tests'], ['cluster']];
   const { names, selections } = resolveStages(testbed.node.spec, request);
   const isNamed = (request.stages ?? request.only) !== undefined;
-  const groups = order
+  const leadsWithHarm = isNamed || (isVirtual && !('reason' in ownProgramIn(testbed)));
+  const groups = [leadsWithHarm ? (['scenarios'] as const) : [], ...order]
     .map((group) => group.filter((name) => names.includes(name)))
     .filter(({ length }) => length > 0)
     .map((group) => {
@@ -121,7 +133,7 @@ export function isExact({ only, seed }: StageRequest): boolean {
   return (only ?? seed) !== undefined;
 }
 
-const virtualStages: readonly StageName[] = ['conformance', 'search', 'course-tests'];
+const virtualStages: readonly StageName[] = ['scenarios', 'conformance', 'search', 'course-tests'];
 
 /** The test cases of the stages in `group` share one pool of nodes. */
 function fixedRuns(
@@ -179,8 +191,16 @@ function seededRuns(
   testbed: Testbed,
   request: StageRequest,
 ): Record<Exclude<StageName, FixedStage>, Stage['run']> {
-  const { stages, searchMs: ms, stalls = true } = request;
+  const { stages, only, searchMs: ms, stalls = true } = request;
   return {
+    async scenarios(context) {
+      const { isThorough = false, expected } = context;
+      if (expected !== undefined && (stages ?? only) === undefined)
+        return skippedStage('scenarios', 'feature', notListable);
+      const tests = only === undefined ? usualTests({ isThorough, stalls }) : testsNamed(splitNames(only)[0]);
+      const { counterexampleStage } = await import('./counterexamples/counterexample-stage.ts');
+      return counterexampleStage(testbed, context, tests);
+    },
     search(context, firstSeed) {
       const isOptional = (stages ?? ms) === undefined && context.isThorough !== true;
       return selectionStage(testbed)(
@@ -194,6 +214,11 @@ function seededRuns(
     cluster: (context, seed) => randomRunsStage(testbed, context, seed),
   };
 }
+
+const notListable: Skip = {
+  reason: 'harm names no rule, so it cannot be compared with the expected failures',
+  remedy: 'Run it with --stage scenarios.',
+};
 
 const noCourse: Skip = {
   reason: "only a solution for MIT's course or TinyKV has such tests",

@@ -10,7 +10,9 @@ interface Judged {
   readonly judgement: Judgement;
 }
 
-interface ShrinkLimits {
+interface ShrinkOptions<Run> {
+  /** Whether a run still has the failure. By default, it must have the same violation as the first. */
+  readonly shows?: (run: Run) => boolean;
   readonly signal?: AbortSignal | undefined;
   /** A limit on runs gives the same result on every machine. */
   readonly runsMax?: number | undefined;
@@ -32,11 +34,12 @@ export function violationOf(judgement: Judgement): string | undefined {
 export async function shrinkPlan<Run extends Judged>(
   first: Run,
   runPlan: (plan: Plan) => Promise<Run | undefined>,
-  { signal, runsMax = 100 }: ShrinkLimits = {},
+  options: ShrinkOptions<Run> = {},
 ): Promise<Run> {
   const { plan } = first.judgement.facts;
   const violation = violationOf(first.judgement);
   if (violation === undefined) return first;
+  const { signal, runsMax = 100, shows = (run) => violationOf(run.judgement) === violation } = options;
   const isAborted = (): boolean => signal?.aborted === true;
   const tried = new Set<string>();
   let smallest = first;
@@ -46,7 +49,7 @@ export async function shrinkPlan<Run extends Judged>(
     tried.add(key);
     const run = await runPlan({ ...plan, schedule: [...steps] });
     // A run that was cut short would not replay in the same way.
-    if (run === undefined || isAborted() || violationOf(run.judgement) !== violation) return false;
+    if (run === undefined || isAborted() || !shows(run)) return false;
     smallest = run;
     return true;
   };

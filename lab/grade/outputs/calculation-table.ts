@@ -12,10 +12,13 @@ export function calculationSection(grade: ReviewedGrade): Markup[] {
       markup`<tr><th scope="row"><a href="#${name}">${name}</a></th>${items.map(cells)}</tr>`,
   );
   const headings = ['part', 'functional tests', 'worst failure', 'points × min(share, cap)'];
+  const rule = grade.isByHarm
+    ? 'Only a counterexample sets a cap: a run of your own nodes that shows harm. It caps the first part that has all that the run needs.'
+    : 'A failure caps the part of the Raft rule that it violates, or else the part of its test.';
   return [
     markup`<section class="calculation"><table><thead><tr>${headings.map((text) => markup`<th scope="col">${text}</th>`)}</tr></thead>`,
     markup`<tbody>${rows}</tbody></table>`,
-    markup`<p class="soft">A failure caps the part of the Raft rule that it violates, or else the part of its test.</p></section>`,
+    markup`<p class="soft">${rule}</p></section>`,
   ];
 }
 

@@ -10,7 +10,7 @@ export function describeClock(grade: Grade): string[] {
   const repeats =
     clock.simulatedWith.length === 0
       ? ''
-      : ' With that version of Go, a replay on your own folder gives the same run. The node contract was checked in real time.';
+      : ' With that version of Go, a replay on your own folder gives the same run.';
   return [`Graded ${modeOf(clock)}.${repeats}`, ...describeFallbacks(grade)];
 }
 

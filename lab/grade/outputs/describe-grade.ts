@@ -8,7 +8,7 @@ import { ungradedPoints, type GradedStatus } from '../score/grade.ts';
 import { needsReview, type ReviewedGrade, type ReviewedItem } from '../review/reviewed-grade.ts';
 import type { ReproducerInfo } from '../../results/report/run-info.ts';
 import { describeOverride, describeReview } from './describe-review.ts';
-import { describeCost, factLines, factsOf, lossesOf, type Loss } from './feedback.ts';
+import { describeCost, factLines, factsOf, feedbackHeading, feedbackOf, lossesOf, type Loss } from './feedback.ts';
 
 /** For each state of a rubric item: its label, its symbol on the HTML page, and its JUnit outcome. */
 export const states = {
@@ -140,6 +140,8 @@ export function formatItem(item: ReviewedItem): string {
     for (const { property, summary } of remarks)
       lines.push('', `Also found, but not graded in this part: ${property}. ${summary}`);
   }
+  const feedback = feedbackOf(item).flatMap((finding) => findingLines(finding, item));
+  if (feedback.length > 0) lines.push('', feedbackHeading, ...feedback);
   return lines.filter((line, at) => line !== '' || (at > 0 && lines[at - 1] !== '')).join('\n');
 }
 

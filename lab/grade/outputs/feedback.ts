@@ -19,7 +19,7 @@ export interface Loss {
   readonly details?: readonly string[];
 }
 
-/** Returns the losses, worst first. Items that were lost for the very same reason share one. */
+/** Returns the losses with a counterexample and then the others, each worst first. Items that were lost for the very same reason share one. */
 export function lossesOf(grade: ReviewedGrade): Loss[] {
   const lost = grade.parts.flatMap(({ name: part, items }) =>
     items
@@ -27,7 +27,8 @@ export function lossesOf(grade: ReviewedGrade): Loss[] {
       .map((item) => ({ part, item, bugs: bugsOf(item, grade), severity: severityOf(item) }))
       .filter(({ bugs }) => bugs.length > 0),
   );
-  const groups = Map.groupBy(lost.toSorted(worstFirst), ({ bugs }) => JSON.stringify(bugs));
+  const rank = ({ item }: (typeof lost)[number]): number => (findingsOf(item)[0]?.harm === undefined ? 1 : 0);
+  const groups = Map.groupBy(lost.toSorted((a, b) => rank(a) - rank(b) || worstFirst(a, b)), ({ bugs }) => JSON.stringify(bugs));
   const losses = [...groups.values()].flatMap((group) =>
     group.slice(0, 1).map(({ part, bugs }) => ({
       title: group.map((each) => titleOf(each.part, each.item)).join(', '),
@@ -70,7 +71,24 @@ function bugsOf(item: ReviewedItem, grade: ReviewedGrade): Fact[][] {
   const charged = findings.filter(
     ({ charge, isDecisive }) => isDecisive ?? (charge !== undefined && charge.points > 0),
   );
-  return (charged.length > 0 ? charged : findings.slice(0, 1)).map((finding) => factsOf(finding, item));
+  const bugs = (charged.length > 0 ? charged : findings.slice(0, 1)).map((finding) => factsOf(finding, item));
+  const leads = feedbackOf(item)
+    .slice(0, leadsMax)
+    .map(({ rule, property, source }) => `${isRaftRule(rule) ? describeRule(rule) : property}${source === undefined ? '' : ` (${source})`}`);
+  return leads.length === 0 ? bugs : [...bugs, known({ 'also check': leads.join('\n') })];
+}
+
+const leadsMax = 3;
+
+export const feedbackHeading = 'Feedback from test cases with fake peers. It costs no points.';
+
+/** Returns the first failed test case with each rule and line, worst first. */
+export function feedbackOf(item: ReviewedItem): ItemFinding[] {
+  const { status } = item.override?.lab ?? item;
+  const all = 'shown' in status ? status.shown.flatMap(({ feedback = [] }) => feedback) : [];
+  return [...Map.groupBy(all, ({ rule, source }) => `${rule} ${source}`).values()]
+    .flatMap((same) => same.slice(0, 1))
+    .toSorted(({ severity: a = 'progress' }, { severity: b = 'progress' }) => worstFirst({ severity: a }, { severity: b }));
 }
 
 /** Within a severity the rubric's order stays, because an early failure often causes later ones. */
@@ -85,12 +103,14 @@ function findingsOf({ status }: ReviewedItem): ItemFinding[] {
 }
 
 export function factsOf(finding: ItemFinding, { says }: ReviewedItem): Fact[] {
-  const { property, summary, expected, seen, replay, severity, consequence, source } = finding;
+  const { property, summary, expected, seen, replay, severity, consequence, source, events, harm } = finding;
   const meaning = isRaftRule(finding.violated) ? describeRule(finding.violated) : describeProperty(property);
   return known({
+    counterexample: harm && events?.join('\n'),
     // The summary of a check is its requirement, and that of a run's property is its violation.
     expected: expected ?? (seen === undefined ? meaning || says : summary),
     seen: seen ?? summary,
+    events: harm === undefined ? events?.join('\n') : undefined,
     replay,
     severity: severity && severityLabels[severity],
     consequence,

@@ -27,7 +27,7 @@ import {
 } from './describe-grade.ts';
 import type { ReproducerInfo } from '../../results/report/run-info.ts';
 import { describeOverride, describeReview } from './describe-review.ts';
-import { describeCost, factsOf, lossesOf, type Fact, type Loss } from './feedback.ts';
+import { describeCost, factsOf, feedbackHeading, feedbackOf, lossesOf, type Fact, type Loss } from './feedback.ts';
 
 const css = readFileSync(new URL('./page.css', import.meta.url), 'utf8');
 
@@ -39,8 +39,8 @@ export function renderSubmissionPage(grade: ReviewedGrade, info: ClassInfo): str
       pageHeader(grade, info),
       markup`<main>`,
       ...reviewSection(grade),
-      ...calculationSection(grade),
       ...lossesOf(grade).map(lossSection),
+      ...calculationSection(grade),
       ...notGradedSection(grade),
       ...skippedSection(grade),
       ...selectionSection(grade),
@@ -155,8 +155,14 @@ function itemBlock(item: ReviewedItem, { blocker }: ReviewedGrade): Markup {
       ? []
       : [markup`<details class="why"><summary>What was examined</summary>${lines(examined)}</details>`]),
     ...evidenceOf(status).flatMap((evidence) => evidenceBlock(evidence, item)),
+    ...feedbackBlock(item),
     markup`</article>`,
   ]);
+}
+
+function feedbackBlock(item: ReviewedItem): Markup[] {
+  const blocks = feedbackOf(item).map((finding) => findingBlock(finding, item));
+  return blocks.length === 0 ? [] : [markup`<div class="shown"><p class="remark">${feedbackHeading}</p>${blocks}</div>`];
 }
 
 function evidenceBlock(evidence: ItemEvidence, item: ReviewedItem): Markup[] {
@@ -177,12 +183,13 @@ function findingBlocks(findings: readonly ItemFinding[], item: ReviewedItem): Ma
   return [
     ...Map.groupBy(
       findings,
-      ({ charge, violated, property }) => charge?.bug ?? violated ?? property,
+      ({ charge, harm, violated, property }) => charge?.bug ?? harm ?? violated ?? property,
     ).values(),
   ].map((ofBug) => {
     const [first = nothing, ...others] = ofBug.map((finding) => findingBlock(finding, item));
     if (others.length === 0) return first;
-    return markup`${first}<details><summary>${others.length} more with the same ${item.isWholePart === true ? 'rule' : 'cause'}</summary>${others}</details>`;
+    const shared = ofBug[0]?.harm === undefined ? 'rule' : 'harm';
+    return markup`${first}<details><summary>${others.length} more with the same ${item.isWholePart === true ? shared : 'cause'}</summary>${others}</details>`;
   });
 }
 

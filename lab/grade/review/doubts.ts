@@ -6,11 +6,13 @@ import { isCourse, type SubmissionRecord } from '../submission/submission.ts';
 import { checksOf, finalOutcome, jobKey, type CheckResult, type SubmissionProgress } from '../work/job.ts';
 import { editedPlumbing } from './edited-plumbing.ts';
 import { isVeryLow } from './low-grade.ts';
+import { simulationDoubts } from './simulation-doubts.ts';
 
 export interface Doubt {
   readonly kind:
     | 'conformance-skipped'
     | 'bridge-failed'
+    | 'not-simulated'
     | 'course-tests-pass'
     | 'course-tests-unsure'
     | 'edited-plumbing'
@@ -48,7 +50,8 @@ export function doubtsOf(
   );
   return [
     ...bridgeFailures(items, progress),
-    ...(grade.blocker === undefined ? skippedConformance(items, progress) : []),
+    ...(grade.blocker === undefined && !grade.isByHarm ? skippedConformance(items, progress) : []),
+    ...(grade.blocker === undefined ? simulationDoubts(rubric, progress, grade) : []),
     ...(rubric.skeleton === undefined ? [] : skeletonDoubts(rubric, items, progress)),
     ...(isVeryLow(grade) ? passedCourseTests(items, progress) : []),
   ].filter((doubt) => doubt.items.length > 0);

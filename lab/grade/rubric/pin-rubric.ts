@@ -8,6 +8,7 @@ import { judgesByAll } from '../../check/judged-by.ts';
 import { propertyNames } from '../../check/verdict.ts';
 import { allCases, selectCases } from '../../conformance/cases/all-cases.ts';
 import { hasCheckpoints, withDigest, type Item, type Part, type Rubric, type RulesItem } from './rubric.ts';
+import { topicIn } from '../../sim/counterexamples/tests.ts';
 
 /**
  * Returns `rubric`, limited to the test cases and properties that were used when the class was graded before.
@@ -21,7 +22,7 @@ export function pinRubric(rubric: Rubric, earlier: readonly Rubric[]): Rubric {
     const { search: _, ...unsearched } = part;
     const hadNoSearch = hasCheckpoints(rubric) && isSameWithoutSearch(part, before.at(-1));
     return {
-      ...(hadNoSearch ? unsearched : part),
+      ...(hadNoSearch ? unsearched : pinScenarios(part, before.at(-1))),
       judgedBy: pinProperties(part.judgedBy, before.at(-1)?.judgedBy ?? []),
       items: part.items.map((item) => pinItem(item, itemsBefore)),
     };
@@ -43,8 +44,9 @@ export function leftOutBy(pinned: Rubric, rubric: Rubric): ReadonlyMap<string, r
 
 function checksOf({ parts }: Rubric): ReadonlyMap<string, readonly string[]> {
   const checks = new Map<string, readonly string[]>();
-  for (const { name, judgedBy, items, search } of parts) {
-    if (search !== undefined) checks.set(`${name}/search`, [`${search.seeds} seeds`]);
+  for (const { name, judgedBy, items, search, scenarios } of parts) {
+    if (scenarios !== undefined) checks.set(`${name}/scenarios`, [`${scenarios.length} scenarios`]);
+    else if (search !== undefined) checks.set(`${name}/search`, [`${search.seeds} seeds`]);
     if (items.some((item) => item.kind === 'plan' || 'otherwise' in item)) checks.set(name, judgedBy);
     for (const item of items) if (item.kind === 'rules') checks.set(`${name}/${item.name}`, item.questions);
   }
@@ -53,6 +55,15 @@ function checksOf({ parts }: Rubric): ReadonlyMap<string, readonly string[]> {
 
 function isSameWithoutSearch({ items }: Part, before: Part | undefined): boolean {
   return before?.search === undefined && before?.items.at(-1)?.name === items.at(-1)?.name;
+}
+
+/** A part that was graded without scenarios also keeps its search, which was longer. */
+function pinScenarios(part: Part, before: Part | undefined): Part {
+  const { scenarios, ...rest } = part;
+  if (scenarios === undefined || before?.points === undefined) return part;
+  if (before.scenarios === undefined) return { ...rest, ...(before.search && { search: before.search }) };
+  const hasSameTopics = isDeepStrictEqual(new Set(scenarios.map(topicIn)), new Set(before.scenarios.map(topicIn)));
+  return hasSameTopics ? { ...part, scenarios: before.scenarios } : part;
 }
 
 function pinProperties(now: readonly string[], before: readonly string[]): readonly string[] {

@@ -9,6 +9,8 @@ import { withDigest, type Item, type Part, type PlanItem, type Rubric } from './
 import { rubricFileSchema, type RubricFile } from './rubric-file.ts';
 import { withRules } from './rules-of-parts.ts';
 import { usage } from '../../support/lab-error.ts';
+import { topics } from '../../formats/plan/scenario/clocked.ts';
+import { scenarioNames } from '../../sim/counterexamples/tests.ts';
 
 /** The rubric that comes with the lab. */
 export const defaultRubric = join(import.meta.dirname, 'default/rubric.yaml');
@@ -37,6 +39,7 @@ export async function readRubric(file: string): Promise<Rubric> {
     const items: Item[] = [];
     for (const item of part.items) items.push(await readItem(item, part, parsed.data, rest, dirname(file)));
     const { name, description = '', says = description, needs, judgedBy, points, search } = part;
+    const scenarios = topics.flatMap((topic) => (part.scenarios?.includes(topic) === true ? scenarioNames(topic) : []));
     read.push({
       name,
       says,
@@ -45,6 +48,7 @@ export async function readRubric(file: string): Promise<Rubric> {
       items,
       ...(points !== undefined && { points }),
       ...(search && { search }),
+      ...(scenarios.length > 0 && { scenarios }),
     });
   }
   if (caps !== undefined) {

@@ -8,6 +8,7 @@ import { courseParts } from '../../conformance/harness/test-case.ts';
 import { severities } from '../../check/rules/impacts.ts';
 import { propertyNames } from '../../check/verdict.ts';
 import { propertySchema } from '../../stages/selection/selected-plan.ts';
+import { topics } from '../../formats/plan/scenario/clocked.ts';
 
 const name = z
   .string()
@@ -145,8 +146,9 @@ const filePartSchema = z
   .strictObject({
     name,
     points,
-    /** Only the search of the last part that a submission implements runs. */
     search: searchSchema.optional(),
+    /** The topics whose scenarios look for counterexamples. */
+    scenarios: z.array(z.enum(topics)).min(1).optional(),
     ...descriptionFields,
     /** Features that a node must list in its status to be graded on this part of the rubric. */
     needs,
@@ -197,7 +199,7 @@ export const rubricFileSchema = z
     if (caps && deductions) reject('cannot be combined with caps; remove it', 'deductions');
     for (const [at, part] of parts.entries()) {
       if (caps && part.points === undefined) reject('is missing', 'parts', at, 'points');
-      for (const field of ['points', 'search'] as const)
+      for (const field of ['points', 'search', 'scenarios'] as const)
         if (!caps && part[field] !== undefined) reject('needs a rubric with caps', 'parts', at, field);
       for (const [i, item] of part.items.entries())
         if ((caps === undefined) === (item.points === undefined))

@@ -73,6 +73,8 @@ const partSchema = z.strictObject({
   /** The Raft rules whose violations set this part's cap. No other part lists them. */
   rules: texts.exactOptional(),
   search: partSearchSchema.exactOptional(),
+  /** The names of the part's scenarios with separate clocks, in the order of their topics. */
+  scenarios: texts.exactOptional(),
   /** The names of the part's tests in the instructor's skeleton. */
   courseTests: texts.exactOptional(),
 });

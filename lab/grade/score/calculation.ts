@@ -5,7 +5,7 @@ export interface Calculation {
   readonly points: number;
   readonly passed: number;
   readonly tests: number;
-  readonly source: 'course tests' | 'checkpoints' | 'tests';
+  readonly source: 'course tests' | 'checkpoints' | 'scenarios' | 'tests';
   /** A percentage. */
   readonly cap: number;
   /** The failure that sets the cap. Its name is that of its rule, or else of its test. */
@@ -24,7 +24,7 @@ export function describeCalculation(calculation: Calculation): Record<'works' | 
   const { points, passed, tests, source, cap, worst } = calculation;
   return {
     works: `${passed} of ${tests} ${source} passed`,
-    cap: worst === undefined ? 'no failure' : `${worst.name} (${severityLabels[worst.severity]})`,
+    cap: worst === undefined ? (passed < tests ? 'none' : 'no failure') : `${worst.name} (${severityLabels[worst.severity]})`,
     score: `${points} × min(${passed}/${tests}, ${cap} %) = ${scoreOf(calculation)}`,
   };
 }

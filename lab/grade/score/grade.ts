@@ -10,6 +10,7 @@ import { missingFeatures, testFor } from './item-jobs.ts';
 import { type GradedStatus, isUngraded, type ItemGrade, rounded, unmapped } from './item-score.ts';
 import { itemGrades } from './legacy/item-grades.ts';
 import { partScores } from './part-scores.ts';
+import { isGradedByHarm } from './required-jobs.ts';
 
 export { isUngraded, rounded, type GradedStatus, type ItemGrade };
 
@@ -24,7 +25,8 @@ export function gradeOf(rubric: Rubric, submission: SubmissionRecord, progress: 
       ? itemGrades(rubric, submission, progress, blocker)
       : partScores({ ...rubric, caps }, { submission, progress, blocker }).map((score) => [score]);
   const parts = rubric.parts.map((part, at) => partGrade(part, items[at] ?? []));
-  const byClusterRuns = blocker === undefined ? describeFallback(rubric, submission, progress) : [];
+  const isByHarm = isGradedByHarm(rubric, { submission, progress });
+  const byClusterRuns = blocker === undefined && !isByHarm ? describeFallback(rubric, submission, progress) : [];
   const sum = (of: (part: PartGrade) => number): number =>
     rounded(parts.reduce((all, part) => all + of(part), 0));
   return {
@@ -40,6 +42,8 @@ export function gradeOf(rubric: Rubric, submission: SubmissionRecord, progress: 
     ],
     /** A note if cluster runs replaced the test cases of some items for a student's raft.go. */
     byClusterRuns,
+    /** Whether only the course's tests and counterexamples count. */
+    isByHarm,
     /** Whether a student's raft.go ran in virtual or real time. Undefined for other nodes, and before any run. */
     clock: isCourse(submission) ? clockOf(progress) : undefined,
     earned: sum(({ earned }) => earned),

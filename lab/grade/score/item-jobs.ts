@@ -29,8 +29,8 @@ export function planJobs(part: string, { name, plan, seeds }: PlanItem): Extract
 }
 
 export function featuresOf(progress: SubmissionProgress): readonly string[] {
-  const contract = progress.get('contract')?.outcome;
-  return contract?.verdict === 'examined' ? contract.features : [];
+  const first = (progress.get('contract') ?? progress.get('counterexamples'))?.outcome;
+  return first?.verdict === 'examined' ? first.features : [];
 }
 
 export function missingFeatures(

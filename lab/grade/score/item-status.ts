@@ -15,6 +15,8 @@ export interface Replayable {
 /** A failed test case, contract check or property. */
 export interface ItemFinding extends JobFinding, Replayable {
   readonly seen?: string | undefined;
+  /** Set for a counterexample: the kind of its harm. */
+  readonly harm?: string;
   /** Whether it sets its part's cap, or is the first functional test that failed. Set only if the rubric has `caps`. */
   readonly isDecisive?: boolean;
   /** What its bug cost. Set only if the rubric has `deductions`. */
@@ -31,6 +33,8 @@ export interface ItemFinding extends JobFinding, Replayable {
 /** The evidence for a rubric item's result, from one run or one set of checks. */
 export interface ItemEvidence extends Omit<JobEvidence, 'smallTest' | 'findings'> {
   readonly findings: readonly ItemFinding[];
+  /** The failed test cases that cost no points. */
+  readonly feedback?: readonly ItemFinding[];
   readonly reproducer?: ReproducerInfo;
   readonly seed?: number;
   /** What the node did wrong in the first test case that it failed. */

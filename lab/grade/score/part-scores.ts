@@ -9,8 +9,10 @@ import { missingFeatures } from './item-jobs.ts';
 import { isUngraded, notAttempted, type GradedStatus, type ItemGrade } from './item-score.ts';
 import { flagsNeeding, skippedStatus, unsupported, type ItemEvidence } from './item-status.ts';
 import { testsOfParts, type PartTests } from './part-tests.ts';
-import { requiredJobs, type Graded } from './required-jobs.ts';
+import { firstJob, requiredJobs, type Graded } from './required-jobs.ts';
 import { failuresIn, isDecided, type ScoredFailure, type TestResult } from './test-results.ts';
+import { isAfter } from '../../formats/plan/scenario/clocked.ts';
+import { lastTopicOf } from '../rubric/counterexample-names.ts';
 
 type Scored = Pick<ItemGrade, 'status' | 'calculation'>;
 
@@ -20,7 +22,7 @@ export function partScores(
 ): ItemGrade[] {
   const { submission, progress, blocker } = graded;
   // Any test can set the cap of any part, so no part has a score before the last job.
-  const jobs: Job[] = [{ kind: 'contract' }, ...requiredJobs(rubric, graded)];
+  const jobs: Job[] = [firstJob(rubric, graded), ...requiredJobs(rubric, graded)];
   const next = jobs.find((job) => finalOutcome(progress, jobKey(job)) === undefined);
   const tested = (blocker ?? next) === undefined ? testsOfParts(rubric, graded) : [];
   const failures = failuresByPart(tested);
@@ -50,16 +52,21 @@ export function partScores(
   });
 }
 
-/** A failure belongs to the part of its rule. If it has none, or that part gets no score, it stays with its test. */
+/**
+ * A counterexample belongs to the first part that has all it needs, and another failure to the part of its rule. If
+ * no such part gets a score, the failure stays with its test.
+ */
 function failuresByPart(tested: readonly PartTests[]): ReadonlyMap<Part, readonly ScoredFailure[]> {
   const scored = tested.filter(({ gap }) => gap === undefined).map(({ part }) => part);
-  const failures = tested.flatMap(({ part, all }) =>
-    failuresIn(all).map((failure) => ({ ...failure, part })),
-  );
-  return Map.groupBy(
-    failures,
-    ({ rule = '', part }) => scored.find(({ rules }) => rules?.includes(rule)) ?? part,
-  );
+  const owns = (part: Part, { rule = '', counterexample }: ScoredFailure): boolean => {
+    if (counterexample === undefined) return part.rules?.includes(rule) === true;
+    const topic = lastTopicOf(part);
+    return topic !== undefined && !isAfter(counterexample.needs, topic);
+  };
+  const failures = tested
+    .flatMap(({ part, capping }) => capping.map((failure) => ({ ...failure, part })))
+    .filter(({ counterexample }) => counterexample?.isRepeat !== true);
+  return Map.groupBy(failures, (failure) => scored.find((part) => owns(part, failure)) ?? failure.part);
 }
 
 function notImplemented(part: Part, { submission, progress }: Graded): GradedStatus {
@@ -84,7 +91,7 @@ const nothingApplies = {
 };
 
 function calculate(tests: PartTests, failures: readonly ScoredFailure[], caps: Caps): Scored {
-  const { part, all, functional, source, gap } = tests;
+  const { part, all, functional, source, gap, feedback } = tests;
   if (gap !== undefined)
     return {
       status: gap.skipped
@@ -93,7 +100,7 @@ function calculate(tests: PartTests, failures: readonly ScoredFailure[], caps: C
     };
   if (functional.length === 0) return { status: skippedStatus(nothingApplies) };
   const failed = functional.filter(({ outcome }) => outcome === 'failed');
-  const capping = failures.toSorted(worstFirst);
+  const capping = failures.toSorted((a, b) => worstFirst(a, b) || Number(!a.counterexample) - Number(!b.counterexample));
   const [worst] = capping;
   const calculation: Calculation = {
     points: part.points ?? 0,
@@ -101,12 +108,12 @@ function calculate(tests: PartTests, failures: readonly ScoredFailure[], caps: C
     tests: functional.length,
     source,
     cap: worst === undefined ? 100 : caps[worst.severity],
-    worst: worst && { name: worst.rule ?? worst.test, severity: worst.severity },
+    worst: worst && { name: worst.counterexample?.harm ?? worst.rule ?? worst.test, severity: worst.severity },
   };
   const shown = [
     ...evidenceOf(capping, failuresIn(failed)),
     ...all.flatMap(({ runs = [] }) => runs),
-    coverageOf(all),
+    { ...coverageOf(all), ...(feedback && { feedback }) },
   ];
   if (failed.length === 0 && calculation.cap === 100)
     return { calculation, status: { state: 'earned', shown } };

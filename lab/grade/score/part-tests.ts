@@ -4,15 +4,20 @@ import { isCourse } from '../submission/submission.ts';
 import type { Calculation } from './calculation.ts';
 import { testFor } from './item-jobs.ts';
 import { unmapped } from './item-score.ts';
-import { gradedItems, implementedParts, searchJobsOf, type Graded } from './required-jobs.ts';
+import { gradedItems, implementedParts, isGradedByHarm, searchJobsOf, type Graded } from './required-jobs.ts';
 import {
   combined,
+  failuresIn,
+  type ScoredFailure,
   isDecided,
   resultOfRun,
   resultsOfCourseTests,
   resultsOfItem,
   type TestResult,
 } from './test-results.ts';
+import { checksOfItem } from './case-tally.ts';
+import { counterexampleResults, isHandwritten } from './counterexample-results.ts';
+import { findingOf, type ItemFinding } from './item-status.ts';
 
 export interface PartTests extends Pick<Calculation, 'source'> {
   readonly part: Part;
@@ -20,11 +25,34 @@ export interface PartTests extends Pick<Calculation, 'source'> {
   readonly all: readonly TestResult[];
   /** The functional tests that passed or failed. */
   readonly functional: readonly TestResult[];
+  /** The failures that can set a cap, in this part or another. */
+  readonly capping: readonly ScoredFailure[];
+  readonly feedback?: readonly ItemFinding[];
   /** A test without whose result the part cannot be graded. */
   readonly gap: TestResult | undefined;
 }
 
 export function testsOfParts(rubric: Rubric, graded: Graded): PartTests[] {
+  return isGradedByHarm(rubric, graded)
+    ? implementedParts(rubric, graded).map((part) => testsByHarm(rubric, part, graded))
+    : testsByItems(rubric, graded);
+}
+
+function testsByHarm(rubric: Rubric, part: Part, { progress }: Graded): PartTests {
+  const own = counterexampleResults(rubric, part, progress);
+  const course = resultsOfCourseTests(part, progress);
+  const feedback = part.items
+    .flatMap((item) => (item.kind === 'rules' ? checksOfItem(item, progress) : []))
+    .filter(({ outcome }) => outcome === 'fail')
+    .map(findingOf);
+  const common = { part, feedback, all: [...own, ...(course ?? [])], capping: failuresIn(own) };
+  if (course !== undefined)
+    return { ...common, source: 'course tests', functional: course, gap: course.find(({ outcome }) => outcome === 'spoiled') };
+  const scenarios = own.filter(isHandwritten);
+  return { ...common, source: 'scenarios', functional: scenarios.filter(isDecided), gap: gapIn(scenarios) };
+}
+
+function testsByItems(rubric: Rubric, graded: Graded): PartTests[] {
   const { submission, progress } = graded;
   const searches = searchJobsOf(rubric, graded);
   let hasFailed = false;
@@ -44,9 +72,10 @@ export function testsOfParts(rubric: Rubric, graded: Graded): PartTests[] {
     const searched = searches
       .filter((job) => job.part === part.name)
       .map((job) => resultOfRun(job.kind, job, progress));
-    const all = [...own, ...(course ?? []), ...searched];
+    const all = [...own, ...(course ?? []), ...searched, ...counterexampleResults(rubric, part, progress)];
+    const capping = failuresIn(all);
     const spoiled = all.find(({ outcome }) => outcome === 'spoiled');
-    if (course !== undefined) return { part, all, functional: course, source: 'course tests', gap: spoiled };
+    if (course !== undefined) return { part, all, capping, functional: course, source: 'course tests', gap: spoiled };
     const gap = spoiled ?? items.map(({ results }) => gapIn(results)).find((result) => result !== undefined);
     const functional = [...Map.groupBy(items, ({ checkpoint }) => checkpoint)].flatMap(
       ([checkpoint, group]) => {
@@ -57,6 +86,7 @@ export function testsOfParts(rubric: Rubric, graded: Graded): PartTests[] {
     return {
       part,
       all,
+      capping,
       functional,
       source: items[0]?.checkpoint === undefined ? 'tests' : 'checkpoints',
       gap,

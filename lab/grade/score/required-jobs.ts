@@ -11,6 +11,7 @@ import {
 } from '../work/job.ts';
 import { featuresOf, missingFeatures, planJobs, testFor } from './item-jobs.ts';
 import { runsPlans } from './test-results.ts';
+import { hasScenariosThroughout } from '../rubric/counterexample-names.ts';
 
 export interface Graded {
   readonly submission: SubmissionRecord;
@@ -29,6 +30,18 @@ export function implementedParts({ parts }: Rubric, { submission, progress }: Gr
   );
 }
 
+const isSimulated = ({ progress }: Graded): boolean => progress.get('prepare')?.outcome.isSimulated === true;
+
+/** Whether only the course's tests and counterexamples count. Call this once the submission is built. */
+export function isGradedByHarm(rubric: Rubric, graded: Graded): boolean {
+  return isCourse(graded.submission) && isSimulated(graded) && hasScenariosThroughout(rubric);
+}
+
+/** Returns the job after the build, which finds the features of the node. */
+export function firstJob(rubric: Rubric, graded: Graded): Extract<Job, { kind: 'contract' | 'counterexamples' }> {
+  return { kind: isGradedByHarm(rubric, graded) ? 'counterexamples' : 'contract' };
+}
+
 /** Call this once the features of the node are known. */
 export function requiredJobs(rubric: Rubric, graded: Graded): Job[] {
   const { submission, progress } = graded;
@@ -39,6 +52,8 @@ export function requiredJobs(rubric: Rubric, graded: Graded): Job[] {
   const jobs: Job[] = hasCases && featuresOf(progress).includes('rpc') ? [{ kind: 'rules' }] : [];
   if (isCourse(submission) && parts.some(({ courseTests }) => courseTests))
     jobs.push({ kind: 'skeleton-tests' });
+  if (isGradedByHarm(rubric, graded)) return jobs;
+  if (isSimulated(graded) && parts.some(({ scenarios }) => scenarios)) jobs.push({ kind: 'counterexamples' });
   for (const part of parts.filter((each) => runsPlans(each, progress)))
     for (const test of part.items.map((item) => testFor(item, progress)))
       if (test?.kind === 'plan' && missingFeatures(test, progress).length === 0)
@@ -51,12 +66,13 @@ export function requiredJobs(rubric: Rubric, graded: Graded): Job[] {
  * Each lab of the tutorial has its own.
  */
 export function searchJobsOf(rubric: Rubric, graded: Graded): ReturnType<typeof searchJobs> {
-  const { submission, progress } = graded;
+  const { submission } = graded;
+  if (isGradedByHarm(rubric, graded)) return [];
   const gap = rubric.parts.findIndex((part) => !isAttempted(submission, part));
   const parts = implementedParts(rubric, graded).filter(
     (each) => each.search && (gap < 0 || rubric.parts.indexOf(each) < gap),
   );
-  const isVirtual = progress.get('prepare')?.outcome.isSimulated === true;
+  const isVirtual = isSimulated(graded);
   // A raft.go has no server and no files of its own, which a real cluster would test.
   return parts
     .slice(hasCheckpoints(rubric) ? 0 : -1)

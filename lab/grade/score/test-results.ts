@@ -17,7 +17,7 @@ import { checksOfItem } from './case-tally.ts';
 import { featuresOf, missingFeatures, planJobs, testFor } from './item-jobs.ts';
 import { findingOf, flagsNeeding, type ItemEvidence, type Replayable } from './item-status.ts';
 
-export interface ScoredFailure {
+export interface ScoredFailure extends Pick<CheckResult, 'counterexample'> {
   readonly test: string;
   /** The rule that the failure proves to be violated. A crash or a timeout proves none. */
   readonly rule: string | undefined;
@@ -125,7 +125,7 @@ export function runsPlans(part: Part, progress: SubmissionProgress): boolean {
   return resultsOfCourseTests(part, progress) === undefined;
 }
 
-function withoutResult(name: string, progress: SubmissionProgress, job: string): TestResult {
+export function withoutResult(name: string, progress: SubmissionProgress, job: string): TestResult {
   const outcome = finalOutcome(progress, job);
   const why = outcome?.verdict === 'undecided' ? outcome.findings[0]?.summary : undefined;
   return {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { BuildEnd, BuildLimits } from '../../hosts/build-watch.ts';
 import { notCompiled } from '../../raftgo/not-simulated.ts';
 import { courseProgram, writeBridgeInto } from '../../raftgo/write-bridge.ts';
-import { loadGoProgram } from '../../sim/go/go-program.ts';
+import { loadGoProgram, type GoProgram } from '../../sim/go/go-program.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { copySubmission, removeLinks } from '../submission/copy-submission.ts';
 import { makeFoldersWritable } from '../../support/make-folder.ts';
@@ -60,7 +60,7 @@ export async function buildModule(build: CourseBuild): Promise<string | undefine
 /** The simulator offers less than Linux does, so the tests in real time decide whether the code is at fault. */
 function whyNoStart(bytes: Uint8Array): string | undefined {
   try {
-    return loadGoProgram(bytes).failedStart?.reason;
+    return programOf(bytes).failedStart?.reason;
   } catch (error) {
     if (error instanceof LabError) return error.message;
     throw error;
@@ -68,8 +68,17 @@ function whyNoStart(bytes: Uint8Array): string | undefined {
 }
 
 /** Resolves with undefined if the built copy of the submission has no module. */
-export function readModule(copy: string): Promise<Uint8Array | undefined> {
-  return readModuleFile(join(copy, moduleFile));
+export async function loadModule(copy: string): Promise<GoProgram | undefined> {
+  const bytes = await readModuleFile(join(copy, moduleFile));
+  return bytes && programOf(bytes);
+}
+
+/** A worker usually gets the jobs of one submission in a row, and compiling a module takes seconds. */
+let latest: { readonly bytes: Uint8Array; readonly program: GoProgram } | undefined;
+
+function programOf(bytes: Uint8Array): GoProgram {
+  if (latest === undefined || Buffer.compare(latest.bytes, bytes) !== 0) latest = { bytes, program: loadGoProgram(bytes) };
+  return latest.program;
 }
 
 /** Reads only a regular file of bounded size, because the submission's own code can write to its copy. */

@@ -8,7 +8,6 @@ import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import type { StarterProject } from '../../prepare/plumbing.ts';
 import { readCourseFolder, type SourceFile } from '../../raftgo/course-folder.ts';
 import { loadSandboxedGuest } from '../../sim/guest/sandboxed-guest.ts';
-import { loadGoProgram } from '../../sim/go/go-program.ts';
 import { exitsEarly, requireDeterministic } from '../../sim/simulator/examine-guest.ts';
 import { requireNoForbiddenCall } from '../../sim/program/guest-errors.ts';
 import { goSimulator } from '../../sim/simulator/go-simulator.ts';
@@ -19,7 +18,7 @@ import { testbedOf } from '../../stages/testbed/build-testbed.ts';
 import type { LocalTestbed } from '../../stages/testbed/testbed.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { LabError } from '../../support/lab-error.ts';
-import { readModule } from './course-module.ts';
+import { loadModule } from './course-module.ts';
 import type { Task } from './task.ts';
 
 export const noModule: Skip = {
@@ -57,9 +56,9 @@ async function gradedSimulator(
         isStarter: true,
       })
     );
-  const bytes = await readModule(copy);
-  if (bytes === undefined) return noModule;
-  return goSimulator(loadGoProgram(bytes), {
+  const program = await loadModule(copy);
+  if (program === undefined) return noModule;
+  return goSimulator(program, {
     spec,
     folder: await readCourseFolder(join(copy, manifest.course), copy),
   });

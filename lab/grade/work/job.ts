@@ -11,6 +11,7 @@ import type { Row } from '../../results/report/failure-screen.ts';
 import { reproducerInfo } from '../../results/report/run-info.ts';
 import type { Simulator } from '../../sim/simulator/simulator.ts';
 import type { Part, PartSearch } from '../rubric/rubric.ts';
+import { topics } from '../../formats/plan/scenario/clocked.ts';
 
 export type Job =
   /** Copies the submission and builds it. */
@@ -23,6 +24,8 @@ export type Job =
   | { readonly kind: 'course-tests'; readonly pattern: string | undefined }
   /** Runs the tests of the instructor's skeleton. On a retry, `only` lists the ones that were inconclusive. */
   | { readonly kind: 'skeleton-tests'; readonly only?: readonly string[] }
+  /** Runs the stage `scenarios` for all attempted parts. */
+  | { readonly kind: 'counterexamples' }
   /** Runs the stage `search` in virtual time. */
   | { readonly kind: 'search'; readonly part: string; readonly search: PartSearch }
   /** Runs the stage `cluster` with one seed. */
@@ -57,6 +60,8 @@ const diagnosisSchema = z.strictObject({
   symptom: z.enum(['crash', 'timeout']).optional(),
   /** Where the bug shows in the student's code, such as `raft.go:120, in RequestVote`. */
   source: z.string().optional(),
+  /** What led to the failure, as sentences. */
+  events: z.array(z.string()).optional(),
 });
 
 /** A failure, described so that a student can act on it. */
@@ -107,6 +112,8 @@ const checkSchema = z.strictObject({
   /** What the node did wrong, if the check is a failed conformance test case. */
   seen: z.string().optional(),
   diagnosis: diagnosisSchema.optional(),
+  /** Set if a test of the stage `scenarios` showed harm. */
+  counterexample: z.strictObject({ harm: z.string(), needs: z.enum(topics), isRepeat: z.boolean() }).optional(),
   /** The human-readable report. */
   text: z.string(),
   /** Why the check does not apply to the node, if it lacks a feature. */

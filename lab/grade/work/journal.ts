@@ -22,6 +22,7 @@ import { importUnsigned } from './unsigned-journal.ts';
 import type { TaskResult } from './worker-pool.ts';
 import { formerDigest } from '../rubric/former-digest.ts';
 import { caseNamesOf, type Rubric } from '../rubric/rubric.ts';
+import { counterexampleNames } from '../rubric/counterexample-names.ts';
 
 /** The journal's file name in the output folder. */
 export const journalName = 'journal.jsonl';
@@ -65,6 +66,8 @@ export function jobContents({
     add({ kind: 'skeleton-tests' }, [skeleton, parts.map(({ courseTests }) => courseTests)]);
   for (const job of parts.flatMap(searchJobs))
     add(job, job.kind === 'search' ? job.search : job.search.without);
+  const counterexamples = parts.flatMap((part) => counterexampleNames({ parts }, part));
+  if (counterexamples.length > 0) add({ kind: 'counterexamples' }, counterexamples);
   contents.set('course-tests', parts.map(({ name }) => name).join());
   const caseNames = caseNamesOf({ parts });
   // Deductions need the diagnosis of each failure, which earlier releases did not store.

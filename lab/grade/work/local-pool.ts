@@ -12,6 +12,7 @@ import type { GradingCluster, TaskFolders, Task } from './task.ts';
 import { requireGradingSystem } from './require-grading-system.ts';
 import { WorkerProcess } from './worker-process.ts';
 import type { TaskResult, TaskScheduling, WorkerPool, WorkerStatus } from './worker-pool.ts';
+import { isCourse } from '../submission/submission.ts';
 
 /** How long a calibration stays valid. It expires because the machine's other load changes over time. */
 const calibratedForMs = 3_600_000;
@@ -26,6 +27,11 @@ export interface LocalPoolOptions {
   /** Aborts all running tasks. They then finish soon with the response `stopped`. */
   readonly shutdown: AbortSignal;
   readonly logLine: (line: string) => void;
+}
+
+/** Simulated course code may never need real time. If it does, the job `contract` comes first. */
+function needsCalibration({ kind, submission, simulation }: Task): boolean {
+  return kind === 'contract' || kind === 'plan' || simulation === undefined || !isCourse(submission);
 }
 
 export function startLocalPool({ name, processes: count, folder, shutdown, logLine }: LocalPoolOptions) {
@@ -104,7 +110,7 @@ export function startLocalPool({ name, processes: count, folder, shutdown, logLi
         onProgress,
       }: Partial<TaskScheduling> & { readonly signal?: AbortSignal | undefined },
     ): Promise<TaskResult> {
-      const widening = await wideningIn(task.cluster);
+      const widening = needsCalibration(task) ? await wideningIn(task.cluster) : (measurements.get(task.cluster)?.widening ?? wideningFor([]));
       const by = { worker: name, widening: widening?.factor ?? 1 };
       const worker = await acquire();
       const stop = AbortSignal.any([shutdown, signal]);

@@ -1,5 +1,6 @@
 /** Runs one plan of a rubric item as a stage, and grades the run by the properties that judge the item's part. */
-import type { RunInfo } from '../../results/report/run-info.ts';
+import { eventsOn } from '../../results/report/failure-screen.ts';
+import { runScreen, type CheckedRun } from '../../stages/run-result.ts';
 import { describeLocation } from '../../results/story/source-story.ts';
 import type { StageResult } from '../../stages/result.ts';
 import type { PlanEvidence } from '../../stages/selection/plan-stage.ts';
@@ -30,13 +31,14 @@ export async function runPlanJob(
     ...clock,
   };
   if (outcome.verdict !== 'fail') return { stage, outcome };
-  return { stage, outcome: { ...outcome, findings: located(outcome.findings, info) } };
+  return { stage, outcome: { ...outcome, findings: explained(outcome.findings, stage.evidence) } };
 }
 
-/** Adds the run's source line to its first finding. */
-export function located(findings: JobFinding[], { source }: Pick<RunInfo, 'source'>): JobFinding[] {
-  const line = source?.location;
+/** Adds the run's source line, and the events that its report tells, to its first finding. */
+export function explained(findings: JobFinding[], { judgement, info }: Pick<CheckedRun, 'judgement' | 'info'>): JobFinding[] {
+  const line = info.source?.location;
+  const events = eventsOn(runScreen(judgement, info, 'en'));
   return findings.map((finding, at) =>
-    at === 0 && line !== undefined ? { ...finding, source: describeLocation(line) } : finding,
+    at === 0 ? { ...finding, ...(line && { source: describeLocation(line) }), ...(events.length > 0 && { events }) } : finding,
   );
 }

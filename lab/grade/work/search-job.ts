@@ -14,7 +14,7 @@ import { violationsOf, worstFindings } from '../score/judge-item.ts';
 import { asOneFailure } from '../score/test-results.ts';
 import { notSimulable } from './graded-testbed.ts';
 import { clockFields, inconclusiveOutcome, noEvidence, type JobOutcome } from './job.ts';
-import { located } from './plan-job.ts';
+import { explained } from './plan-job.ts';
 import type { SearchTask } from './task.ts';
 
 /** About twice what a typical solution needs. A wasteful one gets fewer seeds. */
@@ -64,7 +64,7 @@ export async function runSearchJob(
       return { verdict: 'pass', ...about, examined: { seeds: passed }, unchecked: [] };
     case 'failed': {
       const findings = runs.flatMap(({ judgement, info }) =>
-        located(violationsOf(judgement), info).map((finding) => ({
+        explained(violationsOf(judgement), { judgement, info }).map((finding) => ({
           ...finding,
           seed: judgement.facts.plan.seed,
         })),

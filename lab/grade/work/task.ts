@@ -70,6 +70,7 @@ export type Task =
   | ({ readonly kind: 'prepare'; readonly log: string } & TaskBase)
   | ({ readonly kind: 'contract'; readonly checks: readonly string[] } & ChecksTask)
   | RulesTask
+  | ({ readonly kind: 'counterexamples'; readonly tests: readonly string[] } & TaskBase)
   | ({ readonly kind: 'course-tests'; readonly pattern: string | undefined } & TaskBase)
   | ({
       readonly kind: 'skeleton-tests';

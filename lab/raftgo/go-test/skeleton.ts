@@ -38,6 +38,13 @@ const partsOfTests = {
   tinykv: { A: /2AA$/, B: /2AB$/, C: /2AC$/, D: /2C$/ },
 };
 
+/** Returns the pattern of the tests of these parts, for `go test -run`. */
+export function patternOfParts(skeleton: CourseFolder['skeleton'], letters: readonly (string | undefined)[]): string {
+  return Object.entries(partsOfTests[skeleton])
+    .flatMap(([letter, { source }]) => (letters.includes(letter) ? source : []))
+    .join('|');
+}
+
 const isTest = ({ path }: SourceFile): boolean => path.endsWith('_test.go');
 /** The course replaces these files when it grades, but some solutions extend them. */
 const isSupport = (path: string): boolean => /(?:^|\/)(?:persister\.go$|raftapi\/|labgob\/)/.test(path);

@@ -95,6 +95,11 @@ export function numberedSteps(sentences: readonly string[]): ScreenStep[] {
   return sentences.map((text, at) => ({ label: `${at + 1}.`, text }));
 }
 
+/** Returns the events that a screen tells, as sentences. */
+export function eventsOn({ steps = [] }: Pick<FailureScreen, 'steps'>): string[] {
+  return steps.map(({ label, text }) => `${label} ${text}`.trim());
+}
+
 const reasonsShown = 2;
 
 /** Counts the checks that proved nothing, and gives the first reasons: "3: no rpc (messages); no root (2)". */

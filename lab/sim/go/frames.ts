@@ -30,4 +30,6 @@ export const Frame = {
   stallStack: 12,
   /** From the node: a line with a variable's name and new value, and then the stack of the assignment. */
   change: 13,
+  /** From the node: its service's applied index, with the hash of its state and the last command's key. */
+  state: 14,
 } as const;

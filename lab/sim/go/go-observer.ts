@@ -69,7 +69,7 @@ export class GoObserver {
   }
 
   receive(kind: number, id: number, data: Buffer): void {
-    const { stalls, applied } = this.#context.observed;
+    const { stalls, applied, states } = this.#context.observed;
     const text = data.toString();
     if (kind === Frame.counters) this.#counters = id;
     else if (kind === Frame.stack) this.#lastStack = { id, text };
@@ -79,6 +79,9 @@ export class GoObserver {
     } else if (kind === Frame.delivery) {
       const delivered = text.startsWith('snapshot') ? 'snapshot' : 'entry';
       applied.push({ ...this.#now(), kind: delivered, index: id, stack: this.#stacksIn(text)[0] });
+    } else if (kind === Frame.state) {
+      const [hash = '', key = ''] = text.split(' ');
+      states.push({ ...this.#now(), index: id, hash, key });
     } else if (kind === Frame.change) {
       const [, variable = '', to = ''] = /^(\w+) (.*)/.exec(text) ?? [];
       this.#changes.push({ variable, from: this.#values.get(variable), to, stack: this.#stacksIn(text)[0] });

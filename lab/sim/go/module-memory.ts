@@ -10,6 +10,14 @@ const heapPages = 256;
 const released: WasmMemory[] = [];
 const releasedMax = 8;
 
+const zeros = Buffer.alloc(pageBytes);
+
+/** A short life uses few pages. Reading the others is much faster than writing them, as long as they are unmapped. */
+function clear(bytes: Buffer): void {
+  for (let at = 0; at < bytes.length; at += pageBytes)
+    if (zeros.compare(bytes, at, at + pageBytes) !== 0) bytes.fill(0, at, at + pageBytes);
+}
+
 /** The memory of one WebAssembly instance. */
 export class ModuleMemory {
   readonly memory: WasmMemory;
@@ -22,7 +30,7 @@ export class ModuleMemory {
     const used = released.pop();
     const fits = used?.buffer.byteLength === this.#initialBytes;
     this.memory = fits ? used : new wasm.Memory({ initial, maximum: pagesMax });
-    if (fits) this.bytes.fill(0);
+    if (fits) clear(this.bytes);
   }
 
   /** Lets a later instance use the memory. This instance must never run again. */

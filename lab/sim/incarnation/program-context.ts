@@ -2,12 +2,13 @@ import type { ClusterOptions } from '../../cluster/cluster.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { MessageLine } from '../../formats/history/messages.ts';
 import type { Call } from '../../formats/history/rpc.ts';
-import type { RunDigest } from '../world/run-digest.ts';
+import { RunDigest } from '../world/run-digest.ts';
 import type { Conditions } from '../world/conditions.ts';
 import type { VirtualTime } from '../world/virtual-time.ts';
 import type { WorldEvent } from '../world/world-event.ts';
 import type {
   AppliedMessage,
+  AppliedState,
   ProgramRunOptions,
   Crash,
   Deadlock,
@@ -52,6 +53,7 @@ export interface Observations {
   readonly stalls: Stall[];
   readonly sent: SentRequest[];
   readonly applied: AppliedMessage[];
+  readonly states: AppliedState[];
   readonly steps: NodeStep[];
   readonly reached: ReachedLine[];
   readonly crashes: Crash[];
@@ -59,9 +61,26 @@ export interface Observations {
   readonly blockCounts: Uint32Array;
 }
 
+/** @param blocks the number of the program's blocks that are counted */
+export function noObservations(blocks: number): Observations {
+  return {
+    digest: new RunDigest(),
+    blockCounts: new Uint32Array(blocks),
+    messages: [],
+    stalls: [],
+    sent: [],
+    applied: [],
+    states: [],
+    steps: [],
+    reached: [],
+    crashes: [],
+    deadlocks: [],
+  };
+}
+
 /** The context that the nodes and the network of a cluster share. */
 export interface ProgramContext extends Omit<ProgramClusterOptions, 'stalls'> {
-  readonly time: VirtualTime;
+  readonly time: Pick<VirtualTime, 'nowNs' | 'after'>;
   readonly usage: Usage;
   readonly observed: Observations;
   /** Whether goroutines stall, and messages are lost and reordered. */

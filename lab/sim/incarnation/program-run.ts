@@ -65,6 +65,15 @@ export interface AppliedMessage extends NodeEvent {
   readonly stack: SourceStack | undefined;
 }
 
+/** The state machine of a node after it has applied an entry or loaded a snapshot. */
+export interface AppliedState extends NodeEvent {
+  readonly index: number;
+  /** A running hash of all commands up to the index. */
+  readonly hash: string;
+  /** The key of the command at the index. Empty if it has none, or is unknown. */
+  readonly key: string;
+}
+
 /** An assignment that changed a variable of Figure 2. `bridge/schedule/watch.go` names and formats them. */
 export interface StateChange {
   readonly variable: string;
@@ -165,6 +174,8 @@ export interface ProgramRun {
   readonly sent: readonly SentRequest[];
   /** Empty unless the run records stacks. */
   readonly applied: readonly AppliedMessage[];
+  /** Empty for a guest, whose state machine is its own. */
+  readonly states: readonly AppliedState[];
   /** The steps with a message or a change. Empty unless the run records stacks. */
   readonly steps: readonly NodeStep[];
   /** Empty unless the run records the stacks of a guest. */

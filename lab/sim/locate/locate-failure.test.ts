@@ -32,6 +32,7 @@ function runWith(parts: Partial<JudgedRun>): JudgedRun {
     prints: [],
     sent: [],
     applied: [],
+    states: [],
     steps: [],
     crashes: [],
     deadlocks: [],

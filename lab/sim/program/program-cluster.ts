@@ -6,13 +6,12 @@ import { stacksMark } from '../../formats/history/stacks.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { zeroCounts } from '../world/counters.ts';
 import { isGuest } from '../guest/guest.ts';
-import { RunDigest } from '../world/run-digest.ts';
 import { randomFraction, realConditions } from '../world/conditions.ts';
 import { SimLinks } from '../world/sim-links.ts';
 import { VirtualCluster } from '../world/virtual-cluster.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
 import type { WorldEvent } from '../world/world-event.ts';
-import type { ProgramClusterOptions, ProgramContext, Observations } from '../incarnation/program-context.ts';
+import { noObservations, type ProgramClusterOptions, type ProgramContext, type Observations } from '../incarnation/program-context.ts';
 import { ProgramNetwork } from './program-network.ts';
 import { ProgramNode, type NodeEvents } from './program-node.ts';
 import { ProgramPeers } from './program-peers.ts';
@@ -98,18 +97,7 @@ export class ProgramCluster extends VirtualCluster<ProgramNode> implements Clust
       (stalls !== 'none' && !isGuest(program)) || conditions.network.lost + conditions.network.reordered > 0
         ? withStalls
         : undefined;
-    this.observed = {
-      digest: new RunDigest(),
-      blockCounts: new Uint32Array(isGuest(program) ? 0 : program.blocks.length),
-      messages: [],
-      stalls: [],
-      sent: [],
-      applied: [],
-      steps: [],
-      reached: [],
-      crashes: [],
-      deadlocks: [],
-    };
+    this.observed = noObservations(isGuest(program) ? 0 : program.blocks.length);
     const allowed = new Set(typeof stalls === 'string' ? [] : stalls);
     this.#context = {
       ...options,

@@ -24,12 +24,14 @@ export function runOptionsOf({
   };
 }
 
+export type TraceableRun = SimulatedRun & JudgedRun;
+
 /** @param notesOn returns remarks for the report */
 export async function traceableRun(
   program: SimulatedProgram,
   request: SimulationRequest,
   notesOn?: (run: JudgedRun) => string[],
-): Promise<SimulatedRun> {
+): Promise<TraceableRun> {
   const options = runOptionsOf(request);
   const run = await simulateProgram(program, { ...options, signal: request.signal });
   return {

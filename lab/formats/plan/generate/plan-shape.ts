@@ -30,7 +30,7 @@ export interface PlanLimits extends Omit<TriggeredPlanOptions, 'seed'> {
 }
 
 /** More entries than any run writes. A student may have written the compaction, but not yet the transfer. */
-const neverCompacts = 1_000_000;
+export const neverCompacts = 1_000_000;
 
 /** The fields are in the order of a plan that was read from a file, so that a replay has the same digest. */
 export function searchPlan(limits: PlanLimits, seed: number, shape: PlanShape = {}): Plan {

@@ -1,7 +1,6 @@
 /** Compiles the text of a scenario (docs/scenarios.md) into the steps of a round, and the actions around them. */
 import type { Feature } from '../features.ts';
 import { whyUnfit } from '../fits-cluster.ts';
-import { FileError, type Problem } from '../located-document.ts';
 import {
   affectsLinks,
   faultTraits,
@@ -17,6 +16,7 @@ import { actionVerbs, newName } from './action-verbs.ts';
 import { roleNames, type PlannedScenario, type ScenarioAction } from './actions.ts';
 import { faultVerbs, readFault } from './fault-verbs.ts';
 import { Line, LineError } from './line.ts';
+import { hasSeparateClocks, readLines, scenarioError } from './read-lines.ts';
 import { leaveLatestWriteWith } from './two-majorities.ts';
 
 export interface CompiledScenario {
@@ -63,22 +63,12 @@ export function compileScenario(
   options: CompileOptions,
   file = options.name,
 ): CompiledScenario {
-  const lines = written.split(/\r\n?|\n/);
+  if (hasSeparateClocks(written))
+    throw scenarioError(file, 'a scenario with separate clocks is not a plan; run it with "raft-lab replay"');
   const compiler = new Compiler(options);
-  const problems: Problem[] = lines.flatMap((text, at) => {
-    try {
-      compiler.add(text, at + 1);
-      return [];
-    } catch (error) {
-      if (!(error instanceof LineError)) throw error;
-      return [{ line: at + 1, message: error.message }];
-    }
-  });
+  const lines = readLines(written, file, (text, number) => compiler.add(text, number));
   const { steps, actions, features, nodes, rate } = compiler;
-  if (problems.length + steps.length === 0)
-    problems.push({ line: undefined, message: 'the scenario injects no fault' });
-  if (problems.length > 0)
-    throw new FileError(file, problems, 'The lines of a scenario are described in docs/scenarios.md.');
+  if (steps.length === 0) throw scenarioError(file, 'the scenario injects no fault');
   return {
     scenario: { name: options.name, text: lines.join('\n'), features: [...features], actions },
     steps,

@@ -1,7 +1,7 @@
 # The rubric for the four parts of the Raft lab of MIT's 6.5840 (formerly 6.824). It grades students'
 # unmodified raft.go files (see docs/grading.md).
-# The test cases send the student's own RPC types. If the lab cannot decode those types, it runs the item's
-# plan instead.
+# Every part has scenarios, so only the course's tests and counterexamples decide a score, and the items' test
+# cases are feedback. The items grade only code that runs in real time.
 # No part may test behaviour that students implement in a later part. The lab's own code serves reads, detects
 # retries and writes the disk, so the test cases of those are left out.
 version: 1
@@ -14,6 +14,7 @@ parts:
   - name: 3a
     points: 25
     description: Each term has one leader, and a failed leader is replaced.
+    scenarios: [election]
     covers: [election]
     without: [writes]
     items:
@@ -34,8 +35,9 @@ parts:
   - name: 3b
     points: 30
     description: All logs converge, and entries that a majority has are committed and never lost.
+    scenarios: [replication]
     covers: [election, replication]
-    search: { seeds: 20, clusterRuns: 1, without: [restarts, snapshot] }
+    search: { seeds: 1, clusterRuns: 1, without: [restarts, snapshot] }
     items:
       - name: voters
         description: Elections work with a log, and a node votes only for a candidate whose log is at least as up to date as its own.
@@ -70,9 +72,10 @@ parts:
   - name: 3c
     points: 20
     description: The term, the vote and the log are persisted before the node responds.
+    scenarios: [persistence]
     covers: [persistence]
     without: [disk-faults]
-    search: { seeds: 20, clusterRuns: 1, without: [snapshot] }
+    search: { seeds: 1, clusterRuns: 1, without: [snapshot] }
     items:
       - name: saved
         description: A restarted node still has its term, its vote and its log.
@@ -87,10 +90,11 @@ parts:
   - name: 3d
     points: 25
     description: The log is compacted, and a snapshot contains all the state of the entries that it replaces.
+    scenarios: [snapshots]
     covers: [snapshots]
     without: [disk-faults]
     needs: [snapshot]
-    search: { seeds: 20, clusterRuns: 1 }
+    search: { seeds: 2, clusterRuns: 1 }
     items:
       - name: restarts
         description: A node recovers from its snapshot and the log entries after it.

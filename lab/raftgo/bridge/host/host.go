@@ -29,6 +29,7 @@ const (
 	SourceMap
 	StallStack
 	Change
+	State
 )
 
 // RecordsStacks tells whether the simulator wants the stack of each request, stall and message on applyCh.

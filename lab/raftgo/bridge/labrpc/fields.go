@@ -88,14 +88,19 @@ func (f field) hint() (name, meaning string) {
 	return "", ""
 }
 
-// matched caches the results of matches, which runs for every message.
-var matched sync.Map
+// These cache the results and the patterns of matches, which runs for every message.
+var matched, compiled sync.Map
 
 func (f field) matches(pattern string) bool {
 	key := [2]string{pattern, f.words}
 	result, isCached := matched.Load(key)
 	if !isCached {
-		result = regexp.MustCompile(pattern).MatchString(f.words)
+		expression, isCompiled := compiled.Load(pattern)
+		if !isCompiled {
+			expression = regexp.MustCompile(pattern)
+			compiled.Store(pattern, expression)
+		}
+		result = expression.(*regexp.Regexp).MatchString(f.words)
 		matched.Store(key, result)
 	}
 	return result.(bool)

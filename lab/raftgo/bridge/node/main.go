@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"time"
 
+	"bridge/contract"
 	"bridge/labrpc"
 )
 
@@ -55,3 +56,6 @@ func seedRandom() { rand.Seed(time.Now().UnixNano() ^ int64(os.Getpid())<<32) }
 
 // noteDelivery is called for each message from applyCh. Only the simulator records them.
 func noteDelivery(message) {}
+
+// noteState is called whenever the registers have changed.
+func noteState(*contract.Registers, string) {}

@@ -216,7 +216,8 @@ func (s *service) applyCommand(index int, text string) bool {
 	if !s.order.admits(index, s.registers.Applied, isStrict) {
 		return false
 	}
-	_, response := s.registers.Apply(index, text)
+	command, response := s.registers.Apply(index, text)
+	noteState(s.registers, command.Key)
 	if waiter, isWaiting := s.waiters[text]; isWaiting {
 		if waiter.term != 0 {
 			s.checkStartIndex(waiter.index, index)

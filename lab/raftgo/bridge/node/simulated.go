@@ -164,6 +164,11 @@ func noteDelivery(m message) {
 	}
 }
 
+// noteState is called after a command for this key was applied, and without a key after a no-op or a snapshot.
+func noteState(registers *contract.Registers, key string) {
+	host.Emit(host.State, registers.Applied, []byte(registers.Hash+" "+key))
+}
+
 // serveClient handles a request whose lines are the method, the path, the headers, an empty line and the body.
 func serveClient(id int, text string) {
 	end := strings.Index(text, "\n\n")

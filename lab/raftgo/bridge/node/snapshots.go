@@ -52,6 +52,7 @@ func (s *service) restore(data []byte) {
 func (s *service) load(registers *contract.Registers) {
 	s.registers, s.snapshotAt = registers, registers.Applied
 	s.order.snapshot(registers.Applied)
+	noteState(registers, "")
 }
 
 // resume loads the snapshot that the student's Raft has persisted. The course's tests did not read that

@@ -1,0 +1,33 @@
+/** Splits a scenario into its lines, and reports all invalid ones together. */
+import { FileError, type Problem } from '../located-document.ts';
+import { LineError } from './line.ts';
+
+const advice = 'The lines of a scenario are described in docs/scenarios.md.';
+
+export function hasSeparateClocks(text: string): boolean {
+  return /^[^\S\r\n]*clocks\s/m.test(text);
+}
+
+/**
+ * Passes each line to `read`, and returns the lines.
+ * @throws FileError with each line for which `read` threw a `LineError`
+ */
+export function readLines(written: string, file: string, read: (text: string, number: number) => void): string[] {
+  const lines = written.split(/\r\n?|\n/);
+  const problems: Problem[] = lines.flatMap((text, at) => {
+    try {
+      read(text, at + 1);
+      return [];
+    } catch (error) {
+      if (!(error instanceof LineError)) throw error;
+      return [{ line: at + 1, message: error.message }];
+    }
+  });
+  if (problems.length > 0) throw new FileError(file, problems, advice);
+  return lines;
+}
+
+/** Returns an error about the scenario as a whole. */
+export function scenarioError(file: string, message: string): FileError {
+  return new FileError(file, [{ line: undefined, message }], advice);
+}

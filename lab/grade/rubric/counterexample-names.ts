@@ -1,0 +1,19 @@
+import type { Topic } from '../../formats/plan/scenario/clocked.ts';
+import { generatedNames, topicIn } from '../../sim/counterexamples/tests.ts';
+import type { Part, Rubric } from './rubric.ts';
+
+/** Whether the rubric grades simulated course code only by the course's tests and by counterexamples. */
+export function hasScenariosThroughout({ parts }: Pick<Rubric, 'parts'>): boolean {
+  return parts.every(({ scenarios }) => scenarios !== undefined);
+}
+
+export function lastTopicOf({ scenarios = [] }: Part): Topic | undefined {
+  return topicIn(scenarios.at(-1) ?? '');
+}
+
+/** Returns the tests of the stage `scenarios` for a part. In other rubrics, the search is a job of its own. */
+export function counterexampleNames(rubric: Pick<Rubric, 'parts'>, part: Part): string[] {
+  const [topic = 'election', { scenarios = [], search }] = [lastTopicOf(part), part];
+  const seeds = hasScenariosThroughout(rubric) && topic !== 'election' ? search?.seeds : undefined;
+  return [...scenarios, ...generatedNames(topic, 'search', seeds ?? 0)];
+}

@@ -1,0 +1,41 @@
+/** Runs the stage `scenarios` on a submission, and stores each of its tests as a check. */
+import { describeLocation } from '../../results/story/source-story.ts';
+import { GuestError } from '../../sim/guest/guest.ts';
+import { counterexampleStage, type TestResult } from '../../stages/counterexamples/counterexample-stage.ts';
+import { stageName, testsNamed } from '../../stages/counterexamples/select-tests.ts';
+import type { StageContext } from '../../stages/stage.ts';
+import { simulatorIn, type Testbed } from '../../stages/testbed/testbed.ts';
+import { notSimulable } from './graded-testbed.ts';
+import { clockFields, inconclusiveOutcome, type CheckResult, type JobOutcome } from './job.ts';
+
+export async function runCounterexampleJob(testbed: Testbed, context: StageContext, names: readonly string[]): Promise<JobOutcome> {
+  try {
+    const { evidence, summary } = await counterexampleStage(testbed, context, testsNamed(names));
+    if (evidence === undefined) return inconclusiveOutcome(stageName, summary);
+    const { results, features } = evidence;
+    return { verdict: 'examined', checks: results.map(storedCheck), features: [...features], ...clockFields(simulatorIn(testbed), true) };
+  } catch (error) {
+    if (!(error instanceof GuestError)) throw error;
+    const checks = names.map((name) => withoutResult(name, notSimulable(error)));
+    return { verdict: 'examined', checks, features: [] };
+  }
+}
+
+function withoutResult(check: string, reason: string): CheckResult {
+  return { check, section: stageName, says: '', outcome: 'not-tried', text: reason };
+}
+
+function storedCheck({ check, finding }: TestResult): CheckResult {
+  if (check.outcome === 'skipped') return withoutResult(check.name, check.reason);
+  const about = { check: check.name, section: stageName, says: finding?.expected ?? '', text: '' };
+  if (finding === undefined) return { ...about, outcome: 'pass' };
+  const { severity, consequence, location, harm, needs, isRepeat, events, screen } = finding;
+  return {
+    ...about,
+    outcome: 'fail',
+    seen: screen.headline,
+    diagnosis: { severity, consequence, source: location && describeLocation(location), events: [...events] },
+    counterexample: { harm, needs, isRepeat },
+    replayFlags: `--only ${check.name}`,
+  };
+}

@@ -1,0 +1,152 @@
+/** The nodes of one program, each with its own clock. It watches their public interface, and ends at the first harm. */
+import { forkSeed, seededRandom } from '@raft-lab/workloads';
+import { unsupportedDesignIn } from '../../cluster/unsupported-design.ts';
+import type { NodeId, Status } from '../../formats/history/history.ts';
+import { neverCompacts } from '../../formats/plan/generate/plan-shape.ts';
+import { numberedNodes } from '../../formats/plan/plan.ts';
+import { clockedTimes, type ClockedScenario } from '../../formats/plan/scenario/clocked.ts';
+import type { Skip } from '../../support/check-outcome.ts';
+import { Usage } from '../incarnation/limits.ts';
+import { noObservations } from '../incarnation/program-context.ts';
+import type { ExceededLimit } from '../incarnation/program-run.ts';
+import { ProgramNode, type NodeEvents } from '../program/program-node.ts';
+import type { SimulatedProgram } from '../program/simulated-program.ts';
+import { reliableConditions } from '../world/reliable-conditions.ts';
+import { ClockedNetwork } from './clocked-network.ts';
+import { ClockedNode, type Write } from './clocked-node.ts';
+import { crashHarm, SafetyMonitor, type Harm } from './harm.ts';
+import { NodeClock } from './node-clock.ts';
+
+/** The clocks advance in steps of this length, and a round trip takes one step. */
+export const tickMs = 10;
+const startMsMax = 10_000;
+/** The clocks start up to this far apart, because many solutions seed their random numbers with the time. */
+const offsetNsMax = 5e6;
+
+/** Why a run ended early. At most one field is set. */
+export interface Ending {
+  readonly harm?: Harm;
+  readonly limit?: ExceededLimit;
+  /** The lab's own service cannot run this design. */
+  readonly unsupported?: Skip;
+}
+
+export interface ClockedOptions {
+  readonly recordsStacks?: boolean;
+  /** Multiplies the limits for progress. Below 1, a lack of progress proves nothing. */
+  readonly patience?: number;
+}
+
+export class ClockedCluster {
+  readonly patience: number;
+  readonly nodes: readonly ClockedNode[];
+  readonly network = new ClockedNetwork();
+  readonly observed = noObservations(0);
+  readonly usage = new Usage(() => Math.max(...this.nodes.map(({ clock }) => clock.nowNs())));
+  readonly writes: Write[] = [];
+  /** Whether any node has reported a snapshot. */
+  hasCompacted = false;
+  features: readonly string[] = [];
+  readonly #monitor = new SafetyMonitor();
+  #ending: Ending | undefined;
+
+  constructor(program: SimulatedProgram, { nodes, seed, compactEvery }: ClockedScenario, { recordsStacks = false, patience = 1 }: ClockedOptions) {
+    this.patience = patience;
+    const ids = numberedNodes(nodes);
+    const random = seededRandom(forkSeed(seed, 'clocks'));
+    const shared = {
+      ...clockedTimes,
+      seed,
+      recordsStacks,
+      nodes: ids,
+      voters: ids,
+      snapshotEntries: compactEvery ?? neverCompacts,
+      conditions: reliableConditions,
+      usage: this.usage,
+      observed: this.observed,
+      isFaulty: false,
+      allowsStall: () => false,
+    };
+    const events: NodeEvents = {
+      send: (from, peer, line) => {
+        const to = this.nodes.find(({ id }) => id === peer && id !== from.id);
+        if (to !== undefined) this.network.call(this.node(from.id), to, line);
+      },
+      // `ending` takes the crashes from the observations, which also have those during a start.
+      exited: () => undefined,
+      exceeded: (limit) => {
+        this.end({ limit });
+        this[Symbol.dispose]();
+      },
+    };
+    this.nodes = ids.map((id) => {
+      const time = new NodeClock(random.int(0, offsetNsMax));
+      const process = new ProgramNode(id, program, { ...shared, time }, events);
+      return new ClockedNode(process, time, (status) => this.#seeStatus(id, status));
+    });
+  }
+
+  get running(): ClockedNode[] {
+    return this.nodes.filter(({ process }) => process.isUp);
+  }
+
+  /** Returns why the run must end, after all that the nodes have done so far. */
+  ending(): Ending | undefined {
+    const { states, crashes } = this.observed;
+    for (const state of states.splice(0)) {
+      const harm = this.#monitor.seeState(state);
+      this.#ending ??= harm && { harm };
+    }
+    const [crash] = crashes;
+    if (crash !== undefined && this.#ending === undefined) {
+      const design = unsupportedDesignIn(this.node(crash.node).process.output.tail);
+      this.#ending = design ? { unsupported: { reason: design.message, remedy: design.remedy } } : { harm: crashHarm(crash) };
+    }
+    return this.#ending;
+  }
+
+  end(ending: Ending): void {
+    this.#ending = this.ending() ?? ending;
+  }
+
+  /** Yields the time that has passed before each tick, until the limit or the end of the run. */
+  *ticks(limitMs: number): Generator<number> {
+    for (let ms = 0; ms < limitMs && this.ending() === undefined; ms += tickMs) yield ms;
+  }
+
+  node(id: NodeId): ClockedNode {
+    const node = this.nodes.find((each) => each.id === id);
+    if (node === undefined) throw new RangeError(`there is no node ${id}`);
+    return node;
+  }
+
+  start({ id, process, clock }: ClockedNode): void {
+    if (this.ending() !== undefined) return;
+    process.start(() => undefined);
+    for (const _ of this.ticks(startMsMax)) {
+      if (process.state !== 'starting') return;
+      clock.advance(tickMs);
+    }
+    this.end({ harm: { kind: 'no-progress', seen: `${id} does not finish starting within ${startMsMax / 1_000} s.` } });
+  }
+
+  write(node: ClockedNode): Write {
+    const write = node.write(`k${this.writes.length + 1}`);
+    this.writes.push(write);
+    return write;
+  }
+
+  [Symbol.dispose](): void {
+    for (const { process } of this.nodes) process.end();
+  }
+
+  #seeStatus(node: NodeId, status: Status): void {
+ const { role, term, appliedIndex: index = 0, appliedHash: hash, snapshotIndex = 0 } = status;
+ this.features = status.features;
+    this.hasCompacted ||= snapshotIndex > 0;
+    if (index > 0 && hash !== undefined)
+      this.observed.states.push({ node, atNs: this.node(node).clock.nowNs(), index, hash, key: '' });
+    const harm = role === 'leader' ? this.#monitor.seeLeader(node, term) : undefined;
+    if (harm !== undefined) this.end({ harm });
+  }
+}

@@ -1,0 +1,104 @@
+/**
+ * A network in which each message waits until a scenario decides its fate. It reads only a request's ID. As in MIT's
+ * network, nothing is duplicated, and a call never fails while its request can still arrive.
+ */
+import { parseJson } from '../../support/parse-json.ts';
+import { responseTimeoutMs } from '../program/program-network.ts';
+import { nsPerMs } from '../world/virtual-time.ts';
+import type { ClockedNode } from './clocked-node.ts';
+
+/** A call whose request or response is lost fails after this time on the caller's clock. */
+const failsAfterMs = 30;
+
+export interface Message {
+  readonly what: 'requests' | 'responses';
+  readonly caller: ClockedNode;
+  readonly callee: ClockedNode;
+  readonly line: Buffer;
+  /** Ends the call, with a response or without. Only the first time counts. */
+  readonly complete: (response?: Buffer) => void;
+}
+
+/** A message that waits stays open. */
+export type Fate = 'deliver' | 'hold' | 'drop' | 'wait';
+
+export class ClockedNetwork {
+  /** The number of responses that have arrived. */
+  responses = 0;
+  #sent: Message[] = [];
+  readonly #held: Message[] = [];
+  /** The requests whose handlers have not returned. */
+  readonly #handled = new Set<Message>();
+
+  /** The messages whose fate is open. */
+  get sent(): readonly Message[] {
+    return this.#sent;
+  }
+
+  isHandling(callee: ClockedNode, caller: ClockedNode): boolean {
+    return this.#handled.values().some((request) => request.callee === callee && request.caller === caller);
+  }
+
+  call(caller: ClockedNode, callee: ClockedNode, line: Buffer): void {
+    const { starts } = caller.process;
+    const { id }: { id?: unknown } = parseJson(line.toString()) ?? {};
+    let isComplete = false;
+    const complete = (response?: Buffer): void => {
+      if (isComplete) return;
+      isComplete = true;
+      caller.process.complete(starts, Number(id), response);
+    };
+    this.#sent.push({ what: 'requests', caller, callee, line: Buffer.from(line), complete });
+  }
+
+  /** Decides the fate of all requests, and then of all responses. What the nodes send in turn stays open. */
+  roundTrip(fateOf: (message: Message) => Fate): void {
+    for (const what of ['requests', 'responses'])
+      for (const message of this.#take((each) => each.what === what)) this.#settle(message, fateOf(message));
+  }
+
+  drop(isLost: (message: Message) => boolean): void {
+    for (const message of this.#take(isLost)) this.#settle(message, 'drop');
+  }
+
+  /** Delivers the held messages, and returns them. */
+  release(): Message[] {
+    const held = this.#held.splice(0);
+    for (const message of held) this.#settle(message, 'deliver');
+    return held;
+  }
+
+  #take(matches: (message: Message) => boolean): Message[] {
+    const taken = this.#sent.filter(matches);
+    this.#sent = this.#sent.filter((message) => !matches(message));
+    return taken;
+  }
+
+  #settle(message: Message, fate: Fate): void {
+    const { what, caller, callee, line, complete } = message;
+    if (fate === 'wait') this.#sent.push(message);
+    else if (fate === 'hold') this.#held.push(message);
+    else if (fate === 'drop' || (what === 'requests' && !callee.process.isUp))
+      caller.clock.after(failsAfterMs * nsPerMs, complete);
+    else if (what === 'requests') this.#handle(message);
+    else {
+      this.responses += 1;
+      complete(line);
+    }
+  }
+
+  #handle(request: Message): void {
+    const { caller, callee, line, complete } = request;
+    this.#handled.add(request);
+    const timeout = caller.clock.after(responseTimeoutMs * nsPerMs, () => {
+      this.#handled.delete(request);
+      complete();
+    });
+    callee.process.handle(line, (response) => {
+      this.#handled.delete(request);
+      timeout.run = null;
+      if (response === undefined) this.#settle(request, 'drop');
+      else this.#sent.push({ ...request, what: 'responses', line: Buffer.from(response) });
+    });
+  }
+}

@@ -1,0 +1,107 @@
+/** A node with its own clock, as its clients see it. */
+import type { EndpointRequest, EndpointResponse } from '../../adapters/endpoint.ts';
+import { statusSchema, type NodeId, type Status } from '../../formats/history/history.ts';
+import { parseJson } from '../../support/parse-json.ts';
+import { clusterToken } from '../incarnation/incarnation.ts';
+import type { ProgramNode } from '../program/program-node.ts';
+import type { NodeClock } from './node-clock.ts';
+import { nsPerMs } from '../world/virtual-time.ts';
+
+const refreshMsMax = 30;
+const headers = { 'content-type': 'application/json', authorization: `Bearer ${clusterToken}` };
+
+/** Each write has a key of its own, which is also its value. */
+export interface Write {
+  readonly key: string;
+  readonly node: ClockedNode;
+  outcome: 'open' | 'acknowledged' | 'rejected' | 'unknown';
+  /** An applied index that includes the write. The first poll after its acknowledgement sets it. */
+  appliedBy?: number;
+}
+
+export class ClockedNode {
+  readonly id: NodeId;
+  readonly process: ProgramNode;
+  readonly clock: NodeClock;
+  readonly #onStatus: (status: Status) => void;
+  /** The latest response to `poll`. */
+  #status: Status | undefined;
+  #polledNs: number | undefined;
+  readonly #acknowledged: Write[] = [];
+
+  constructor(process: ProgramNode, clock: NodeClock, onStatus: (status: Status) => void) {
+    this.id = process.id;
+    this.process = process;
+    this.clock = clock;
+    this.#onStatus = onStatus;
+  }
+
+  get term(): number {
+    return this.#status?.term ?? 0;
+  }
+
+  get leads(): boolean {
+    return this.#status?.role === 'leader';
+  }
+
+  get applied(): number {
+    return this.#status?.appliedIndex ?? 0;
+  }
+
+  /** For how long a poll has been waiting, for example for the node's lock. */
+  get blockedMs(): number {
+    return this.#polledNs === undefined ? 0 : (this.clock.nowNs() - this.#polledNs) / nsPerMs;
+  }
+
+  poll(): void {
+    if (this.#polledNs !== undefined) return;
+    this.#polledNs = this.clock.nowNs();
+    const acknowledged = this.#acknowledged.splice(0);
+    this.#request({ method: 'GET', path: '/status' }, (response) => {
+      this.#polledNs = undefined;
+      this.#status = statusSchema.safeParse(parseJson(response?.body ?? '')).data;
+      if (this.#status === undefined) return;
+      for (const write of acknowledged) write.appliedBy = this.applied;
+      this.#onStatus(this.#status);
+    });
+  }
+
+  /** Polls a node whose clock stands still. Some designs respond only on their next timer. */
+  refresh(): void {
+    this.poll();
+    while (this.#polledNs !== undefined && this.blockedMs < refreshMsMax) this.clock.advance(1);
+  }
+
+  write(key: string): Write {
+    const write: Write = { key, node: this, outcome: 'open' };
+    const body = JSON.stringify({ value: key });
+    this.#request({ method: 'PUT', path: `/registers/${key}`, headers, body }, (response) => {
+      if (response?.status === 200) write.outcome = 'acknowledged';
+      else write.outcome = response?.status === 503 ? 'rejected' : 'unknown';
+      if (write.outcome === 'acknowledged') this.#acknowledged.push(write);
+    });
+    return write;
+  }
+
+  /** Calls `onRead` only if the read succeeds. */
+  read(key: string, onRead: (isWritten: boolean) => void): void {
+    this.#request({ method: 'GET', path: `/registers/${key}` }, (response) => {
+      const { value }: { value?: unknown } = parseJson(response?.body ?? '') ?? {};
+      if (response?.status === 200) onRead(value === key);
+    });
+  }
+
+  requestSnapshot(): void {
+    this.#request({ method: 'POST', path: '/snapshot', headers }, () => undefined);
+  }
+
+  kill(): void {
+    this.process.end();
+    this.#status = undefined;
+  }
+
+  #request(request: Omit<EndpointRequest, 'timeoutMs'>, onResponse: (response?: EndpointResponse) => void): void {
+    if (!this.process.isUp) onResponse();
+    else this.process.serve({ ...request, timeoutMs: Infinity }, (reply) => onResponse(reply === 'closed' ? undefined : reply));
+  }
+}

@@ -1,0 +1,54 @@
+/** Harm is what a user of the nodes can see go wrong. Judging it needs no knowledge of their messages or fields. */
+import { crashed, divergence, lostWrite, stuckClients, twoLeaders, type Impact } from '../../check/rules/impacts.ts';
+import type { NodeId } from '../../formats/history/history.ts';
+import type { AppliedState, Crash, SourceLine } from '../incarnation/program-run.ts';
+
+export const impactOfHarm = {
+  'two-leaders': twoLeaders,
+  'different-commands': divergence,
+  'lost-write': lostWrite,
+  crash: crashed,
+  'no-progress': stuckClients,
+} satisfies Record<string, Impact>;
+
+export interface Harm {
+  readonly kind: keyof typeof impactOfHarm;
+  /** What was seen, as a sentence. */
+  readonly seen: string;
+  /** The line of a panic. */
+  readonly at?: SourceLine | undefined;
+}
+
+export function isSameHarm(one: Harm, other: Harm | undefined): boolean {
+  return one.kind === other?.kind && one.at?.file === other.at?.file && one.at?.line === other.at?.line;
+}
+
+export function crashHarm({ node, message, stack }: Crash): Harm {
+  const reason = message.replace(/^fatal error: /, '').replace(/\.$/, '');
+  return { kind: 'crash', seen: `${node} crashes${reason && `: ${reason}`}.`, at: stack?.frames[0] };
+}
+
+/** Compares what the nodes report with all that any of them has reported before. */
+export class SafetyMonitor {
+  readonly #leaders = new Map<number, NodeId>();
+  readonly #states = new Map<number, AppliedState>();
+
+  seeLeader(node: NodeId, term: number): Harm | undefined {
+    const first = this.#leaders.get(term) ?? node;
+    this.#leaders.set(term, first);
+    return first === node ? undefined : { kind: 'two-leaders', seen: `${first} and ${node} both lead term ${term}.` };
+  }
+
+  seeState(state: AppliedState): Harm | undefined {
+    const first = this.#states.get(state.index) ?? state;
+    this.#states.set(state.index, first);
+    return first.hash === state.hash ? undefined : { kind: 'different-commands', seen: describeDifference(first, state) };
+  }
+}
+
+function describeDifference(first: AppliedState, { node, index, key }: AppliedState): string {
+  const earlier = first.node === node ? 'it' : first.node;
+  return key === '' || first.key === '' || key === first.key
+    ? `Up to index ${index}, ${node} applies other commands than ${earlier} did before.`
+    : `At index ${index}, ${node} applies the command for ${key}, although ${earlier} has applied the one for ${first.key}.`;
+}

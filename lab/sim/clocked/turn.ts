@@ -1,0 +1,149 @@
+/** The lines that run one node's clock. Each method returns whether its line succeeded. */
+import type { Interference } from '../../formats/plan/scenario/clocked.ts';
+import { tickMs, type ClockedCluster } from './clocked-cluster.ts';
+import type { Fate, Message } from './clocked-network.ts';
+import type { ClockedNode } from './clocked-node.ts';
+
+/** MIT's course allows this long for an election, so every timeout is shorter. */
+const timeoutMsMax = 5_000;
+const replicationMsMax = 3_000;
+const pollEveryMs = 50;
+/** How long a peer's clock runs for a handler that waits for a timer. It is less than any election timeout. */
+const handlerMsMax = 100;
+/** How often a node may lose an election that its term has allowed it to win. */
+const lostElectionsMax = 2;
+
+export class Turn {
+  readonly #cluster: ClockedCluster;
+  readonly #node: ClockedNode;
+  readonly #peers: readonly ClockedNode[];
+  /** For how long each peer's clock has run since that peer last responded. */
+  readonly #waitedMs = new Map<ClockedNode, number>();
+
+  /** Of the messages that were sent before the turn, only the node's requests to its peers are still on their way. */
+  constructor(cluster: ClockedCluster, node: ClockedNode, peers: readonly ClockedNode[]) {
+    this.#cluster = cluster;
+    this.#node = node;
+    this.#peers = peers;
+    this.#dropOthers();
+  }
+
+  elect(): boolean {
+    return this.#withVoters(() => {
+      const [node, highest] = [this.#node, Math.max(0, ...this.#peers.map(({ term }) => term))];
+      const lastTerm = Math.max(highest, node.term) + lostElectionsMax;
+      const hasWon = (): boolean => node.leads && node.term >= highest;
+      for (let term = -1; !hasWon() && term < node.term && node.term <= lastTerm; ) {
+        const before = (term = node.term);
+        this.#until(() => hasWon() || node.term > before, timeoutMsMax);
+      }
+      return hasWon();
+    });
+  }
+
+  /** Ends before the requests of the new term arrive. The peers can grant pre-votes until then. */
+  campaign(): boolean {
+    const { term } = this.#node;
+    this.#cluster.network.drop(() => true);
+    return this.#withVoters(() => this.#until(() => this.#node.term > term && this.#isSending(), timeoutMsMax));
+  }
+
+  /** Ends when the node acknowledges its last write. The peers may not know yet that it is committed. */
+  commit(): boolean {
+    const write = this.#cluster.writes.findLast(({ node }) => node === this.#node);
+    this.#until(() => write?.outcome !== 'open', replicationMsMax);
+    return write === undefined || write.outcome === 'acknowledged';
+  }
+
+  catchUp(): boolean {
+    const [node, peers] = [this.#node, this.#peers];
+    const hasCommitted = this.commit();
+    node.refresh();
+    const hasCaughtUp = (): boolean => peers.every(({ applied }) => applied >= node.applied);
+    for (const ms of this.#cluster.ticks(replicationMsMax)) {
+      if (hasCaughtUp() || !node.leads) break;
+      this.#tick();
+      // Many solutions apply entries on a timer.
+      for (const peer of peers) if (peer.applied < node.applied && this.#waitedMs.has(peer) && this.#runPeer(peer) && ms % pollEveryMs === 0) peer.poll();
+    }
+    return hasCommitted && hasCaughtUp();
+  }
+
+  /** Each peer gets only the requests of this many ticks. */
+  exchange(roundTrips: number, interference?: Interference): boolean {
+    const [node, peers, { network }] = [this.#node, this.#peers, this.#cluster];
+    const counts = new Map(peers.map((peer) => [peer, 0]));
+    const isDue = (peer: ClockedNode): boolean => (counts.get(peer) ?? 0) < roundTrips;
+    const { leads, term } = node;
+    for (const _ of this.#cluster.ticks(replicationMsMax)) {
+      if (this.#isSending()) node.refresh();
+      // A node that has stepped down would go on to a new election.
+      if (!peers.some(isDue) || (node.term > term && !node.leads)) break;
+      const called = peers.filter((peer) => network.sent.some(({ callee }) => callee === peer));
+      this.#tick(({ what, caller, callee }) => {
+        if (caller === node && what === 'requests' && !isDue(callee)) return 'drop';
+        return caller === node && what === interference?.what ? interference.how : 'deliver';
+      });
+      for (const peer of called) counts.set(peer, (counts.get(peer) ?? 0) + 1);
+      if (leads && called.length > 0) node.refresh();
+    }
+    return counts.values().every((count) => count > 0);
+  }
+
+  passTime(ms: number): boolean {
+    this.#until(() => false, ms);
+    return true;
+  }
+
+  /** Some designs refuse to vote soon after they have heard from a leader, so the voters time out before a second attempt. */
+  #withVoters(attempt: () => boolean): boolean {
+    if (attempt()) return true;
+    for (const peer of this.#peers) {
+      this.#cluster.network.drop(() => true);
+      const alone = new Turn(this.#cluster, peer, []);
+      alone.#until(() => !peer.leads && alone.#isSending(), timeoutMsMax);
+    }
+    this.#dropOthers();
+    return attempt();
+  }
+
+  #until(isDone: () => boolean, limitMs: number): boolean {
+    let hasSent = false;
+    for (const _ of this.#cluster.ticks(limitMs)) {
+      if (hasSent || this.#isSending()) this.#node.refresh();
+      if (isDone()) return true;
+      hasSent = this.#isSending() && this.#peers.length > 0;
+      this.#tick();
+    }
+    return isDone();
+  }
+
+  #tick(fateOf: (message: Message) => Fate = () => 'deliver'): void {
+    const [node, peers, { network }] = [this.#node, this.#peers, this.#cluster];
+    network.roundTrip((message) => {
+      const { what, caller, callee } = message;
+      if (!peers.includes(caller === node ? callee : caller) || (caller !== node && callee !== node)) return 'drop';
+      if (what === 'responses') this.#waitedMs.set(callee, 0);
+      return fateOf(message);
+    });
+    node.clock.advance(tickMs);
+    for (const peer of peers) if (network.isHandling(peer, node)) this.#runPeer(peer);
+  }
+
+  /** Advances a peer's clock, unless the peer could time out. */
+  #runPeer(peer: ClockedNode): boolean {
+    const waitedMs = this.#waitedMs.get(peer) ?? 0;
+    if (waitedMs >= handlerMsMax) return false;
+    this.#waitedMs.set(peer, waitedMs + tickMs);
+    peer.clock.advance(tickMs);
+    return true;
+  }
+
+  #isSending(): boolean {
+    return this.#cluster.network.sent.some(({ caller }) => caller === this.#node);
+  }
+
+  #dropOthers(): void {
+    this.#cluster.network.drop(({ caller, callee }) => caller !== this.#node || !this.#peers.includes(callee));
+  }
+}

@@ -1,0 +1,38 @@
+import type { NodeLogs } from '../../formats/history/free-form-lines.ts';
+import type { ClockedScenario, Topic } from '../../formats/plan/scenario/clocked.ts';
+import type { SourceLocation } from '../../formats/source-location.ts';
+import type { Ending } from '../clocked/clocked-cluster.ts';
+import type { Harm } from '../clocked/harm.ts';
+import type { SimulatedRun } from '../simulator/simulator.ts';
+
+export interface HarmOfTopic {
+  readonly harm: Harm;
+  /** The last topic that the run needs. */
+  readonly needs: Topic;
+}
+
+/** A run of only the program's own nodes that shows harm, and repeats exactly. */
+export type Counterexample = HarmOfTopic & {
+  /** Set if an earlier test has shown the same harm in the same topic. Only that one is shrunk. */
+  readonly isRepeat: boolean;
+} & (
+    | {
+        readonly scenario: ClockedScenario;
+        readonly events: readonly string[];
+        readonly location: SourceLocation | undefined;
+        readonly logs: NodeLogs;
+      }
+    | { readonly run: SimulatedRun }
+  );
+
+/** The first run of a test. */
+export interface Trial extends Ending {
+  readonly work: number;
+  /** Why the run did not reach the state that its test is about. */
+  readonly miss?: string | undefined;
+  /** Call it only for a run with harm. */
+  shrink(harm: Harm, isKnown: (found: HarmOfTopic) => boolean): Promise<Counterexample>;
+}
+
+/** No further run of one test's shrinking begins after this much work. */
+export const shrinkWorkMax = 4e8;

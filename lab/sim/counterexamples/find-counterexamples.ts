@@ -1,0 +1,83 @@
+/** Runs tests on a program, and shrinks the first run with each kind of harm in each topic. Nothing here is timed. */
+import { isAfter, type Topic } from '../../formats/plan/scenario/clocked.ts';
+import type { Skip } from '../../support/check-outcome.ts';
+import { isSameHarm } from '../clocked/harm.ts';
+import { runClocked } from '../clocked/run-clocked.ts';
+import { requireWithinLimits } from '../program/guest-errors.ts';
+import type { SimulatedProgram } from '../program/simulated-program.ts';
+import { nextTurn } from '../world/virtual-time.ts';
+import type { Counterexample, HarmOfTopic, Trial } from './counterexample.ts';
+import { randomScenario } from './random-scenario.ts';
+import { scenarioTrial } from './scenario-trial.ts';
+import { compileHandwritten } from './scenarios/catalogue.ts';
+import { searchTrial } from './search-trial.ts';
+import type { CounterexampleTest } from './tests.ts';
+
+/** `known`: a generated test has only shown harm that an earlier test has shown. */
+export type TestOutcome =
+  | { readonly outcome: 'passed' | 'known' }
+  | { readonly outcome: 'failed'; readonly counterexample: Counterexample }
+  | ({ readonly outcome: 'skipped'; readonly cause: 'machine' | 'no-evidence' } & Skip);
+
+/**
+ * The tests of one kind in one topic share a budget, to which each adds this much work. An ordinary solution needs
+ * 5 million for a handwritten scenario.
+ */
+const workPerTest = { handwritten: 1.5e8, random: 5e7, search: 1.5e8 };
+
+const lessWork = 'Look for a loop that polls or retries without a pause.';
+
+export function featuresOfProgram(program: SimulatedProgram): readonly string[] {
+  return runClocked(program, { nodes: 3, seed: 1, actions: [{ kind: 'wait-leader' }] }).features;
+}
+
+/**
+ * @param tests in the order of their topics
+ * @throws GuestError if a guest exceeds a limit
+ */
+export async function* findCounterexamples(
+  program: SimulatedProgram,
+  tests: readonly CounterexampleTest[],
+  signal: AbortSignal,
+): AsyncGenerator<readonly [CounterexampleTest, TestOutcome]> {
+  const found: HarmOfTopic[] = [];
+  const isKnown = ({ harm, needs }: HarmOfTopic): boolean => found.some((each) => each.needs === needs && isSameHarm(each.harm, harm));
+  // A generated run can need a restart or a snapshot by chance, so a known bug could otherwise cap every later part.
+  const isKnownUpTo = (topic: Topic, { harm }: Trial): boolean =>
+    found.some((each) => !isAfter(each.needs, topic) && isSameHarm(each.harm, harm));
+
+  for (const group of Map.groupBy(tests, ({ topic, kind }) => `${topic} ${kind}`).values()) {
+    let workLeft = group.reduce((sum, { kind }) => sum + workPerTest[kind], 0);
+    for (const test of group) {
+      await nextTurn();
+      if (workLeft <= 0) {
+        yield [test, { outcome: 'skipped', cause: 'no-evidence', reason: 'earlier tests have used up the budget of work', remedy: lessWork }];
+        continue;
+      }
+      const trial = await trialOf(program, test, signal);
+      if (signal.aborted) return;
+      requireWithinLimits(program, trial.limit);
+      workLeft -= trial.work;
+      if (trial.harm === undefined) yield [test, outcomeWithoutHarm(trial)];
+      else if (test.kind !== 'handwritten' && isKnownUpTo(test.topic, trial)) yield [test, { outcome: 'known' }];
+      else {
+        const counterexample = await trial.shrink(trial.harm, isKnown);
+        found.push(counterexample);
+        yield [test, { outcome: 'failed', counterexample }];
+      }
+    }
+  }
+}
+
+async function trialOf(program: SimulatedProgram, test: CounterexampleTest, signal: AbortSignal): Promise<Trial> {
+  if (test.kind === 'handwritten') return scenarioTrial(program, compileHandwritten(test), signal);
+  if (test.kind === 'search') return searchTrial(program, test.topic, test.seed, signal);
+  return scenarioTrial(program, randomScenario(test.topic, test.seed), signal);
+}
+
+export function outcomeWithoutHarm({ limit, unsupported, miss }: Omit<Trial, 'shrink'>): TestOutcome {
+  if (unsupported !== undefined) return { outcome: 'skipped', cause: 'machine', ...unsupported };
+  if (limit !== undefined) return { outcome: 'skipped', cause: 'no-evidence', reason: limit.message.replace(/\.$/, ''), remedy: lessWork };
+  if (miss === undefined) return { outcome: 'passed' };
+  return { outcome: 'skipped', cause: 'no-evidence', reason: `its state was not reached: ${miss}`, remedy: 'Some correct designs cannot get into every state.' };
+}

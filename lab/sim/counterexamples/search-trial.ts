@@ -1,0 +1,75 @@
+/**
+ * Runs a seed of the stage `search` on course code, and judges it by harm alone. It has one clock, but it stalls
+ * goroutines, and so finds the races that a scenario cannot.
+ */
+import { shrinkPlan } from '../../conformance/shrink/shrink-plan.ts';
+import { searchPlan, type PlanShape } from '../../formats/plan/generate/plan-shape.ts';
+import { faultTraits, restartsNodes, type Plan } from '../../formats/plan/plan.ts';
+import type { Topic } from '../../formats/plan/scenario/clocked.ts';
+import type { Ending } from '../clocked/clocked-cluster.ts';
+import { crashHarm, isSameHarm, SafetyMonitor, type Harm } from '../clocked/harm.ts';
+import type { SimulatedProgram } from '../program/simulated-program.ts';
+import { coursePlanLimits } from '../simulator/go-simulator.ts';
+import { traceableRun, type TraceableRun } from '../simulator/traceable-run.ts';
+import { shrinkWorkMax, type Trial } from './counterexample.ts';
+
+export const searchMode = { stalls: true };
+
+const leftOut: Readonly<Partial<Record<Topic, PlanShape['without']>>> = {
+  replication: ['restarts', 'snapshot'],
+  persistence: ['snapshot'],
+};
+
+/**
+ * Any change of a plan changes all later stalls, so one run cannot show that a race needs restarts or snapshots.
+ * This many seeds look for the same harm without them.
+ */
+const controlSeeds = 4;
+
+export async function searchTrial(program: SimulatedProgram, topic: Topic, seed: number, signal: AbortSignal): Promise<Trial> {
+  const runPlan = (plan: Plan): Promise<TraceableRun> => traceableRun(program, { plan, mode: searchMode, signal });
+  const runSeed = (of: Topic, number: number): Promise<TraceableRun> =>
+    runPlan(searchPlan(coursePlanLimits, number, { without: leftOut[of] }));
+  const first = await runSeed(topic, seed);
+  return {
+    ...endingOf(first),
+    work: first.work,
+    async shrink(harm, isKnown) {
+      const shows = (run: TraceableRun): boolean => !signal.aborted && isSameHarm(harm, endingOf(run).harm);
+      let [smallest, work] = [first, 0];
+      for (let at = 0; at < controlSeeds && topicOf(smallest) !== 'replication' && work < shrinkWorkMax; at += 1) {
+        const control = await runSeed(topicOf(smallest) === 'snapshots' ? 'persistence' : 'replication', seed + at);
+        work += control.work;
+        if (shows(control)) smallest = control;
+      }
+      const run = await shrinkPlan(smallest, runPlan, { signal, shows, runsMax: shrinkWorkMax / Math.max(first.work, usualWork) });
+      const found = { harm: endingOf(run).harm ?? harm, needs: topicOf(run) };
+      return { ...found, run, isRepeat: isKnown(found) };
+    },
+  };
+}
+
+/** A run that ends without a crash takes about this much. */
+const usualWork = 5e7;
+
+function topicOf({ plan: { snapshotEntries, schedule }, states }: TraceableRun): Topic {
+  const compacts = states.some(({ index }) => index >= snapshotEntries);
+  if (compacts || schedule.some(({ fault }) => faultTraits[fault.kind].feature === 'snapshot')) return 'snapshots';
+  return schedule.some(({ fault }) => restartsNodes(fault)) ? 'persistence' : 'replication';
+}
+
+/** Whether a slow cluster is still making progress shows only in its messages, so here only a deadlock counts as none. */
+function endingOf({ states, crashes: [crash], deadlocks: [deadlock], limit, judgement }: TraceableRun): Ending {
+  const monitor = new SafetyMonitor();
+  const failed = judgement.properties.filter(({ verdict }) => verdict === 'fail');
+  const leaders = failed
+    .flatMap(({ name, evidence }) => (name === 'status-promises' ? evidence : []))
+    .flatMap(({ rule, summary }): Harm[] => (rule === 'one-leader-a-term' ? [{ kind: 'two-leaders', seen: summary }] : []));
+  const [harm] = [...leaders, ...states.flatMap((state) => monitor.seeState(state) ?? [])];
+  if (harm !== undefined) return { harm };
+  if (crash !== undefined && failed.some(({ name }) => name === 'alive')) return { harm: crashHarm(crash) };
+  if (deadlock !== undefined && failed.some(({ concern }) => concern === 'liveness'))
+    return { harm: { kind: 'no-progress', seen: `On a healed network, ${deadlock.node} stays in a deadlock.` } };
+  if (limit !== undefined) return { limit };
+  return crash === undefined ? {} : { unsupported: { reason: crash.message, remedy: 'The stage search has the details.' } };
+}

@@ -1,0 +1,96 @@
+/** The stage `scenarios`: looks for runs of only the node's own code in which its users would see harm. */
+import { rm } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { worstFirst } from '../../check/rules/impacts.ts';
+import { withoutFeatures } from '../../conformance/harness/outcome.ts';
+import type { ClockedScenario } from '../../formats/plan/scenario/clocked.ts';
+import { runClocked } from '../../sim/clocked/run-clocked.ts';
+import { featuresOfProgram, findCounterexamples, outcomeWithoutHarm, type TestOutcome } from '../../sim/counterexamples/find-counterexamples.ts';
+import { counterexampleOf } from '../../sim/counterexamples/scenario-trial.ts';
+import type { CounterexampleTest } from '../../sim/counterexamples/tests.ts';
+import { isGuest } from '../../sim/guest/guest.ts';
+import { screenOfAll } from '../findings.ts';
+import { countOf, inconclusiveStage, skippedStage, type CheckResult, type StageResult } from '../result.ts';
+import { featureSkip, interrupted, type StageContext } from '../stage.ts';
+import type { Testbed } from '../testbed/testbed.ts';
+import { reportCounterexample, type CounterexampleFinding, type Reported } from './report-counterexample.ts';
+import { ownProgramIn, stageName } from './select-tests.ts';
+
+export interface TestResult {
+  readonly check: CheckResult;
+  readonly finding?: CounterexampleFinding;
+}
+
+export interface CounterexampleEvidence {
+  readonly features: readonly string[];
+  readonly results: readonly TestResult[];
+}
+
+export async function counterexampleStage(
+  testbed: Testbed,
+  outer: StageContext,
+  selected: readonly CounterexampleTest[],
+): Promise<StageResult<CounterexampleEvidence | undefined>> {
+  const program = ownProgramIn(testbed);
+  if ('reason' in program) return skippedStage(stageName, 'feature', program);
+  const context = { ...outer, out: join(outer.out, stageName) };
+  await rm(context.out, { recursive: true, force: true });
+  const features = featuresOfProgram(program);
+  const lacksFeature = ({ topic }: CounterexampleTest): boolean => topic === 'snapshots' && !features.includes('snapshot');
+  // A guest has no goroutines to stall.
+  const tests = selected.filter((test) => !lacksFeature(test) && !(test.kind === 'search' && isGuest(program)));
+  const results: TestResult[] = [];
+  for await (const [test, outcome] of findCounterexamples(program, tests, context.signal)) {
+    context.onProgress?.(`${tests.indexOf(test) + 1} of ${countOf(tests.length, 'test')}`);
+    const replay = testbed.store.verifyCommand(`--only ${test.name}`);
+    results.push(...(await resultsOf(testbed, context, { ...test, replay }, outcome)));
+  }
+  const stage = conclude(results);
+  if (context.signal.aborted && stage.findings === undefined) throw interrupted('while looking for counterexamples');
+  const skipped = selected.some(lacksFeature)
+    ? skippedStage('snapshots', 'feature', featureSkip(testbed.node, withoutFeatures(['snapshot']))).checks
+    : [];
+  return { ...stage, checks: [...stage.checks, ...skipped], evidence: { features, results } };
+}
+
+/** Runs a scenario file as it is. */
+export async function scenarioFileStage(
+  testbed: Testbed,
+  context: StageContext,
+  { file, scenario, replay }: { readonly file: string; readonly scenario: ClockedScenario; readonly replay: string },
+): Promise<StageResult> {
+  const program = ownProgramIn(testbed);
+  if ('reason' in program) return skippedStage(file, 'feature', program);
+  const run = runClocked(program, scenario);
+  const outcome: TestOutcome =
+    run.harm === undefined
+      ? outcomeWithoutHarm(run)
+      : { outcome: 'failed', counterexample: counterexampleOf(program, { ...run, harm: run.harm }) };
+  return conclude(await resultsOf(testbed, context, { name: `replay-${basename(file, '.scenario')}`, replay }, outcome));
+}
+
+async function resultsOf(testbed: Testbed, context: StageContext, test: Reported, ended: TestOutcome): Promise<TestResult[]> {
+  const { name } = test;
+  if (ended.outcome === 'skipped') return [{ check: { name, ...ended } }];
+  if (ended.outcome !== 'failed') return ended.outcome === 'known' ? [] : [{ check: { name, outcome: 'passed' } }];
+  const finding = await reportCounterexample(testbed, context, test, ended.counterexample);
+  const { kind, seen } = ended.counterexample.harm;
+  const concern = kind === 'no-progress' ? 'liveness' : 'safety';
+  return [{ finding, check: { name, outcome: 'failed', concern, seen, details: finding.events } }];
+}
+
+function conclude(results: readonly TestResult[]): StageResult<undefined> {
+  const checks = results.map(({ check }) => check);
+  const findings = results.flatMap(({ finding }) => (finding?.isRepeat === false ? finding : [])).toSorted(worstFirst);
+  const count = (outcome: CheckResult['outcome']): number => checks.filter((check) => check.outcome === outcome).length;
+  if (findings.length > 0) {
+    const summary = `${count('failed')} of ${countOf(checks.length, 'run')} showed harm`;
+    return { checks, summary, findings, screen: screenOfAll(findings), evidence: undefined };
+  }
+  const open = checks.filter((check) => check.outcome === 'skipped').filter(({ cause }) => cause === 'no-evidence');
+  if (open[0] === undefined || open.length < count('passed'))
+    return { checks, summary: `no harm in ${countOf(count('passed'), 'run')}`, evidence: undefined };
+  const reason = `${open.length} of ${countOf(checks.length, 'run')} proved nothing. In ${open[0].name}, ${open[0].reason}.`;
+  const stage = inconclusiveStage(stageName, 'node', reason);
+  return { ...stage, checks: [...checks, ...stage.checks] };
+}

@@ -1,0 +1,95 @@
+/** Stores a counterexample, and describes it as a finding. */
+import { join } from 'node:path';
+import { writeLogs } from '../../conformance/api/node-logs.ts';
+import { severityRow } from '../../conformance/report/describe-failure.ts';
+import { clockedText } from '../../formats/plan/scenario/clocked-text.ts';
+import type { Topic } from '../../formats/plan/scenario/clocked.ts';
+import { eventsOn, numberedSteps, type FailureScreen } from '../../results/report/failure-screen.ts';
+import { nodeFile, nodeRecord } from '../../results/run-store/node-record.ts';
+import { impactOfHarm, type Harm } from '../../sim/clocked/harm.ts';
+import type { Counterexample } from '../../sim/counterexamples/counterexample.ts';
+import { searchMode } from '../../sim/counterexamples/search-trial.ts';
+import { replaceFile } from '../../support/replace-file.ts';
+import type { Finding } from '../result.ts';
+import { withNode, type StageContext } from '../stage.ts';
+import type { Testbed } from '../testbed/testbed.ts';
+
+export interface Reported {
+  readonly name: string;
+  readonly replay: string;
+}
+
+export interface CounterexampleFinding extends Finding, Pick<Counterexample, 'needs' | 'isRepeat'> {
+  readonly harm: Harm['kind'];
+  readonly expected: string;
+  readonly events: readonly string[];
+}
+
+const guarantees: Readonly<Record<Harm['kind'], string>> = {
+  'two-leaders': 'A term has at most one leader.',
+  'different-commands': 'All nodes apply the same commands in the same order.',
+  'lost-write': 'An acknowledged write is never lost.',
+  crash: 'A node keeps running.',
+  'no-progress': 'Once the faults end, a majority elects a leader, and all its nodes apply new commands.',
+};
+
+const needed: Readonly<Record<Topic, string>> = {
+  election: 'only elections',
+  replication: 'commands, but no restart or snapshot',
+  persistence: 'a restart, but no snapshot',
+  snapshots: 'a snapshot',
+};
+
+export async function reportCounterexample(
+  testbed: Testbed,
+  context: StageContext,
+  test: Reported,
+  counterexample: Counterexample,
+): Promise<CounterexampleFinding> {
+  const { name, replay } = test;
+  const { harm, needs, isRepeat } = counterexample;
+  const [impact, expected] = [impactOfHarm[harm.kind], guarantees[harm.kind]];
+  const stored = await store(testbed, context, test, counterexample);
+  const screen = withNode(
+    {
+      links: [],
+      ...stored,
+      verdict: 'fail',
+      headline: harm.seen,
+      facts: [['expected', expected], ['needs', needed[needs]], severityRow(impact)],
+      replay,
+    },
+    testbed.node,
+  );
+  return {
+    ...impact,
+    ...{ name, needs, isRepeat, expected, screen },
+    harm: harm.kind,
+    events: eventsOn(screen),
+    location: screen.location,
+    symptom: harm.kind === 'crash' ? 'crash' : undefined,
+    isCounterexample: true,
+  };
+}
+
+async function store(
+  { store: files, node }: Testbed,
+  context: StageContext,
+  { name, replay }: Reported,
+  counterexample: Counterexample,
+): Promise<Partial<FailureScreen> | undefined> {
+  const runId = name.replace('/', '-');
+  if ('run' in counterexample) {
+    const { run } = counterexample;
+    const details = await run.explain({ shrink: false, signal: context.signal });
+    return (await files.saveRun(context, run, { mode: searchMode, fixed: { runId, replay }, details })).screen;
+  }
+  const { scenario, harm, events, location, logs } = counterexample;
+  const folder = join(context.out, runId);
+  const [file, outputPath] = [join(folder, 'failed.scenario'), join(folder, 'nodes')];
+  await writeLogs(outputPath, logs);
+  await replaceFile(join(folder, nodeFile), `${JSON.stringify(nodeRecord(node), undefined, 2)}\n`);
+  await replaceFile(file, `# ${harm.seen}\n${clockedText(scenario)}`);
+  const steps = numberedSteps(events).map((step) => ({ ...step, isKey: true }));
+  return { steps, location, outputPath, links: [['scenario', file]] };
+}
