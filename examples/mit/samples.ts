@@ -65,7 +65,7 @@ func ignoresNil() bool { return strings.Contains(os.Getenv("SAMPLES"), "persiste
 `;
 
 /** Inserts a statement before `place`. */
-const before = (place: string, sample: string, statement: string): Patch['changes'][number] => [
+export const before = (place: string, sample: string, statement: string): Patch['changes'][number] => [
   place,
   `if has("${sample}") { ${statement} }\n${place}`,
 ];

@@ -21,7 +21,10 @@ export async function replayClocked(file: string, text: string, options: RunOpti
   const context = { out: await openStore(options.out), signal: interrupt.signal, logLine };
   const testbed = await buildVirtualTestbed(spec, context);
   const replay = commandFor(`replay ${shellWord(file)}`, spec);
-  const stage: Stage = { name: 'scenario', run: (inner) => scenarioFileStage(testbed, inner, { file, scenario, replay }) };
+  const stage: Stage = {
+    name: 'scenario',
+    run: (inner) => scenarioFileStage(testbed, inner, { file, scenario, replay }),
+  };
   const { exitCode } = await showStages({ node: testbed.node }, [[stage]], context, {
     title: `Replaying ${file} on ${describeNode(spec)}`,
     rerun: replay,

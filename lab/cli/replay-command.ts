@@ -95,7 +95,8 @@ async function replay(command: Command, paths: Paths, options: ReplayOptions): P
 /** A scenario in the folder of a run is about that run's node. */
 async function replayScenario(file: string, options: ReplayOptions): Promise<number> {
   const text = await readText(file, 'the scenario', documentMebibytesMax);
-  if (hasSeparateClocks(text)) return (await import('./replay-clocked.ts')).replayClocked(file, text, options);
+  if (hasSeparateClocks(text))
+    return (await import('./replay-clocked.ts')).replayClocked(file, text, options);
   const spec = await recordedNode(
     file,
     existsSync(join(dirname(file), 'plan.json')) ? await recordOfRun(dirname(file)) : undefined,

@@ -19,7 +19,13 @@ import {
 } from './rubric/rubric.ts';
 import { featuresOf } from './score/item-jobs.ts';
 import { gradedItems, implementedParts } from './score/required-jobs.ts';
-import { isAttempted, isCourse, isLabNode, isSimulatedStarter, type Submission } from './submission/submission.ts';
+import {
+  isAttempted,
+  isCourse,
+  isLabNode,
+  isSimulatedStarter,
+  type Submission,
+} from './submission/submission.ts';
 import { jobKey, plumbingIn, type Job, type SubmissionProgress } from './work/job.ts';
 import {
   buildLogOf,

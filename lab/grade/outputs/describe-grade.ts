@@ -8,7 +8,15 @@ import { ungradedPoints, type GradedStatus } from '../score/grade.ts';
 import { needsReview, type ReviewedGrade, type ReviewedItem } from '../review/reviewed-grade.ts';
 import type { ReproducerInfo } from '../../results/report/run-info.ts';
 import { describeOverride, describeReview } from './describe-review.ts';
-import { describeCost, factLines, factsOf, feedbackHeading, feedbackOf, lossesOf, type Loss } from './feedback.ts';
+import {
+  describeCost,
+  factLines,
+  factsOf,
+  feedbackHeading,
+  feedbackOf,
+  lossesOf,
+  type Loss,
+} from './feedback.ts';
 
 /** For each state of a rubric item: its label, its symbol on the HTML page, and its JUnit outcome. */
 export const states = {

@@ -28,7 +28,10 @@ export function lossesOf(grade: ReviewedGrade): Loss[] {
       .filter(({ bugs }) => bugs.length > 0),
   );
   const rank = ({ item }: (typeof lost)[number]): number => (findingsOf(item)[0]?.harm === undefined ? 1 : 0);
-  const groups = Map.groupBy(lost.toSorted((a, b) => rank(a) - rank(b) || worstFirst(a, b)), ({ bugs }) => JSON.stringify(bugs));
+  const groups = Map.groupBy(
+    lost.toSorted((a, b) => rank(a) - rank(b) || worstFirst(a, b)),
+    ({ bugs }) => JSON.stringify(bugs),
+  );
   const losses = [...groups.values()].flatMap((group) =>
     group.slice(0, 1).map(({ part, bugs }) => ({
       title: group.map((each) => titleOf(each.part, each.item)).join(', '),
@@ -74,7 +77,10 @@ function bugsOf(item: ReviewedItem, grade: ReviewedGrade): Fact[][] {
   const bugs = (charged.length > 0 ? charged : findings.slice(0, 1)).map((finding) => factsOf(finding, item));
   const leads = feedbackOf(item)
     .slice(0, leadsMax)
-    .map(({ rule, property, source }) => `${isRaftRule(rule) ? describeRule(rule) : property}${source === undefined ? '' : ` (${source})`}`);
+    .map(
+      ({ rule, property, source }) =>
+        `${isRaftRule(rule) ? describeRule(rule) : property}${source === undefined ? '' : ` (${source})`}`,
+    );
   return leads.length === 0 ? bugs : [...bugs, known({ 'also check': leads.join('\n') })];
 }
 
@@ -88,7 +94,9 @@ export function feedbackOf(item: ReviewedItem): ItemFinding[] {
   const all = 'shown' in status ? status.shown.flatMap(({ feedback = [] }) => feedback) : [];
   return [...Map.groupBy(all, ({ rule, source }) => `${rule} ${source}`).values()]
     .flatMap((same) => same.slice(0, 1))
-    .toSorted(({ severity: a = 'progress' }, { severity: b = 'progress' }) => worstFirst({ severity: a }, { severity: b }));
+    .toSorted(({ severity: a = 'progress' }, { severity: b = 'progress' }) =>
+      worstFirst({ severity: a }, { severity: b }),
+    );
 }
 
 /** Within a severity the rubric's order stays, because an early failure often causes later ones. */

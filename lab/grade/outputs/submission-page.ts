@@ -27,7 +27,15 @@ import {
 } from './describe-grade.ts';
 import type { ReproducerInfo } from '../../results/report/run-info.ts';
 import { describeOverride, describeReview } from './describe-review.ts';
-import { describeCost, factsOf, feedbackHeading, feedbackOf, lossesOf, type Fact, type Loss } from './feedback.ts';
+import {
+  describeCost,
+  factsOf,
+  feedbackHeading,
+  feedbackOf,
+  lossesOf,
+  type Fact,
+  type Loss,
+} from './feedback.ts';
 
 const css = readFileSync(new URL('./page.css', import.meta.url), 'utf8');
 
@@ -162,7 +170,9 @@ function itemBlock(item: ReviewedItem, { blocker }: ReviewedGrade): Markup {
 
 function feedbackBlock(item: ReviewedItem): Markup[] {
   const blocks = feedbackOf(item).map((finding) => findingBlock(finding, item));
-  return blocks.length === 0 ? [] : [markup`<div class="shown"><p class="remark">${feedbackHeading}</p>${blocks}</div>`];
+  return blocks.length === 0
+    ? []
+    : [markup`<div class="shown"><p class="remark">${feedbackHeading}</p>${blocks}</div>`];
 }
 
 function evidenceBlock(evidence: ItemEvidence, item: ReviewedItem): Markup[] {

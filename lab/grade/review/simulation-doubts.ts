@@ -12,25 +12,35 @@ interface SimulationDoubt {
   readonly items: readonly string[];
 }
 
-export function simulationDoubts(rubric: Rubric, progress: SubmissionProgress, grade: Grade): SimulationDoubt[] {
+export function simulationDoubts(
+  rubric: Rubric,
+  progress: SubmissionProgress,
+  grade: Grade,
+): SimulationDoubt[] {
   if (!hasScenariosThroughout(rubric)) return [];
   const untried = ['not-attempted', 'unsupported', 'pending'];
-  const parts = rubric.parts.filter((_, at) => grade.parts[at]?.items.some(({ status }) => !untried.includes(status.state)));
+  const parts = rubric.parts.filter((_, at) =>
+    grade.parts[at]?.items.some(({ status }) => !untried.includes(status.state)),
+  );
   return [...Map.groupBy(parts, (part) => reasonOf(rubric, part, progress))].flatMap(([reason, affected]) =>
-    reason === undefined ? [] : { kind: 'not-simulated', reason, items: affected.map(({ name }) => `${name}/${wholePart}`) },
+    reason === undefined
+      ? []
+      : { kind: 'not-simulated', reason, items: affected.map(({ name }) => `${name}/${wholePart}`) },
   );
 }
 
 function reasonOf(rubric: Rubric, part: Part, progress: SubmissionProgress): string | undefined {
   const whyRealTime = finalOutcome(progress, 'prepare')?.whyRealTime;
-  if (whyRealTime !== undefined) return `No scenario ran, because ${whyRealTime}. The provisional score comes from tests in real time.`;
+  if (whyRealTime !== undefined)
+    return `No scenario ran, because ${whyRealTime}. The provisional score comes from tests in real time.`;
   const scenarios = counterexampleResults(rubric, part, progress).filter(isHandwritten);
   const { skipped = [], passed = [] } = Object.groupBy(scenarios, ({ outcome }) => outcome);
   if (scenarios.length === 0) return undefined;
   if (2 * skipped.length >= scenarios.length)
     return `${skipped.length} of ${scenarios.length} scenarios had no result: ${skipped[0]?.skipped?.reason}.`;
   // Harm is false if the simulator lacks something that the code finds under `go test`.
-  return passed.length === 0 && resultsOfCourseTests(part, progress)?.every(({ outcome }) => outcome === 'passed') === true
+  return passed.length === 0 &&
+    resultsOfCourseTests(part, progress)?.every(({ outcome }) => outcome === 'passed') === true
     ? "The code passes the course's tests, but no scenario. It may depend on something that the simulator lacks."
     : undefined;
 }

@@ -21,17 +21,31 @@ export async function withCounterexamples(
 ): Promise<StageGroups> {
   const parts = rubric.parts.filter(({ name }) => only?.includes(name) ?? true);
   const tests = testsNamed(parts.flatMap((part) => counterexampleNames({ parts }, part)));
-  if (tests.length === 0 || clockFor(testbed, { kind: 'case' }) !== 'virtual' || 'reason' in ownProgramIn(testbed)) return ofItems;
-  const stages: Stage[] = [{ name: stageName, run: (context) => counterexampleStage(testbed, context, tests) }];
+  if (
+    tests.length === 0 ||
+    clockFor(testbed, { kind: 'case' }) !== 'virtual' ||
+    'reason' in ownProgramIn(testbed)
+  )
+    return ofItems;
+  const stages: Stage[] = [
+    { name: stageName, run: (context) => counterexampleStage(testbed, context, tests) },
+  ];
   const { program, env } = testbed.node.spec;
   const letters = parts.flatMap(({ name }) => letterOf(name) ?? []);
   if (program.kind === 'course' && letters.length > 0) {
     const pattern = patternOfParts((await readCourseFolder(program.folder)).skeleton, letters);
     stages.push({
       name: 'course-tests',
-      run: (context) => courseTestsStage({ course: program.folder, env }, { ...context, stopsAtFailure: false }, { ...gradedRuns, pattern }),
+      run: (context) =>
+        courseTestsStage(
+          { course: program.folder, env },
+          { ...context, stopsAtFailure: false },
+          { ...gradedRuns, pattern },
+        ),
     });
   }
   // The items' test cases name the rule and the line, so they run after a failure too.
-  return [...stages.map((stage) => [stage]), ...ofItems].map((group) => group.map((stage) => ({ ...stage, isVirtual: true })));
+  return [...stages.map((stage) => [stage]), ...ofItems].map((group) =>
+    group.map((stage) => ({ ...stage, isVirtual: true })),
+  );
 }

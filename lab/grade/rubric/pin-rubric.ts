@@ -62,7 +62,10 @@ function pinScenarios(part: Part, before: Part | undefined): Part {
   const { scenarios, ...rest } = part;
   if (scenarios === undefined || before?.points === undefined) return part;
   if (before.scenarios === undefined) return { ...rest, ...(before.search && { search: before.search }) };
-  const hasSameTopics = isDeepStrictEqual(new Set(scenarios.map(topicIn)), new Set(before.scenarios.map(topicIn)));
+  const hasSameTopics = isDeepStrictEqual(
+    new Set(scenarios.map(topicIn)),
+    new Set(before.scenarios.map(topicIn)),
+  );
   return hasSameTopics ? { ...part, scenarios: before.scenarios } : part;
 }
 

@@ -39,7 +39,9 @@ export async function readRubric(file: string): Promise<Rubric> {
     const items: Item[] = [];
     for (const item of part.items) items.push(await readItem(item, part, parsed.data, rest, dirname(file)));
     const { name, description = '', says = description, needs, judgedBy, points, search } = part;
-    const scenarios = topics.flatMap((topic) => (part.scenarios?.includes(topic) === true ? scenarioNames(topic) : []));
+    const scenarios = topics.flatMap((topic) =>
+      part.scenarios?.includes(topic) === true ? scenarioNames(topic) : [],
+    );
     read.push({
       name,
       says,

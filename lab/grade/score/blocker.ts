@@ -23,7 +23,8 @@ export function findBlocker(
 ): Blocker | undefined {
   if ('problem' in manifest) return { cause: manifest.cause ?? 'node', why: manifest.problem, details: [] };
   return (
-    buildBlocker(finalOutcome(progress, 'prepare')) ?? contractBlocker(finalOutcome(progress, 'contract') ?? finalOutcome(progress, 'counterexamples'))
+    buildBlocker(finalOutcome(progress, 'prepare')) ??
+    contractBlocker(finalOutcome(progress, 'contract') ?? finalOutcome(progress, 'counterexamples'))
   );
 }
 

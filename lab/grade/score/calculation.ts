@@ -24,7 +24,12 @@ export function describeCalculation(calculation: Calculation): Record<'works' | 
   const { points, passed, tests, source, cap, worst } = calculation;
   return {
     works: `${passed} of ${tests} ${source} passed`,
-    cap: worst === undefined ? (passed < tests ? 'none' : 'no failure') : `${worst.name} (${severityLabels[worst.severity]})`,
+    cap:
+      worst === undefined
+        ? passed < tests
+          ? 'none'
+          : 'no failure'
+        : `${worst.name} (${severityLabels[worst.severity]})`,
     score: `${points} × min(${passed}/${tests}, ${cap} %) = ${scoreOf(calculation)}`,
   };
 }

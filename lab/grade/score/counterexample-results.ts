@@ -6,7 +6,11 @@ import { checksOf, finalOutcome, type CheckResult, type SubmissionProgress } fro
 import { findingOf } from './item-status.ts';
 import { withoutResult, type TestResult } from './test-results.ts';
 
-export function counterexampleResults(rubric: Rubric, part: Part, progress: SubmissionProgress): TestResult[] {
+export function counterexampleResults(
+  rubric: Rubric,
+  part: Part,
+  progress: SubmissionProgress,
+): TestResult[] {
   const names = counterexampleNames(rubric, part);
   if (names.length > 0 && finalOutcome(progress, 'counterexamples')?.verdict === 'undecided')
     return [withoutResult('counterexamples', progress, 'counterexamples')];
@@ -24,7 +28,10 @@ function resultOf(check: CheckResult): TestResult {
   const { check: name, outcome, text: why, counterexample } = check;
   if (outcome === 'pass') return { name, outcome: 'passed' };
   if (counterexample === undefined) {
-    const skipped = { reason: `in ${name}, ${why}`, remedy: "With --skeleton, the course's tests grade this part." };
+    const skipped = {
+      reason: `in ${name}, ${why}`,
+      remedy: "With --skeleton, the course's tests grade this part.",
+    };
     return { name, outcome: 'skipped', why, skipped };
   }
   const finding = { ...findingOf(check), details: [], harm: counterexample.harm };

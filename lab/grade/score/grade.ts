@@ -26,7 +26,8 @@ export function gradeOf(rubric: Rubric, submission: SubmissionRecord, progress: 
       : partScores({ ...rubric, caps }, { submission, progress, blocker }).map((score) => [score]);
   const parts = rubric.parts.map((part, at) => partGrade(part, items[at] ?? []));
   const isByHarm = isGradedByHarm(rubric, { submission, progress });
-  const byClusterRuns = blocker === undefined && !isByHarm ? describeFallback(rubric, submission, progress) : [];
+  const byClusterRuns =
+    blocker === undefined && !isByHarm ? describeFallback(rubric, submission, progress) : [];
   const sum = (of: (part: PartGrade) => number): number =>
     rounded(parts.reduce((all, part) => all + of(part), 0));
   return {

@@ -100,7 +100,9 @@ function calculate(tests: PartTests, failures: readonly ScoredFailure[], caps: C
     };
   if (functional.length === 0) return { status: skippedStatus(nothingApplies) };
   const failed = functional.filter(({ outcome }) => outcome === 'failed');
-  const capping = failures.toSorted((a, b) => worstFirst(a, b) || Number(!a.counterexample) - Number(!b.counterexample));
+  const capping = failures.toSorted(
+    (a, b) => worstFirst(a, b) || Number(!a.counterexample) - Number(!b.counterexample),
+  );
   const [worst] = capping;
   const calculation: Calculation = {
     points: part.points ?? 0,
@@ -108,7 +110,10 @@ function calculate(tests: PartTests, failures: readonly ScoredFailure[], caps: C
     tests: functional.length,
     source,
     cap: worst === undefined ? 100 : caps[worst.severity],
-    worst: worst && { name: worst.counterexample?.harm ?? worst.rule ?? worst.test, severity: worst.severity },
+    worst: worst && {
+      name: worst.counterexample?.harm ?? worst.rule ?? worst.test,
+      severity: worst.severity,
+    },
   };
   const shown = [
     ...evidenceOf(capping, failuresIn(failed)),

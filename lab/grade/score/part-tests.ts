@@ -47,7 +47,12 @@ function testsByHarm(rubric: Rubric, part: Part, { progress }: Graded): PartTest
     .map(findingOf);
   const common = { part, feedback, all: [...own, ...(course ?? [])], capping: failuresIn(own) };
   if (course !== undefined)
-    return { ...common, source: 'course tests', functional: course, gap: course.find(({ outcome }) => outcome === 'spoiled') };
+    return {
+      ...common,
+      source: 'course tests',
+      functional: course,
+      gap: course.find(({ outcome }) => outcome === 'spoiled'),
+    };
   const scenarios = own.filter(isHandwritten);
   return { ...common, source: 'scenarios', functional: scenarios.filter(isDecided), gap: gapIn(scenarios) };
 }
@@ -75,7 +80,8 @@ function testsByItems(rubric: Rubric, graded: Graded): PartTests[] {
     const all = [...own, ...(course ?? []), ...searched, ...counterexampleResults(rubric, part, progress)];
     const capping = failuresIn(all);
     const spoiled = all.find(({ outcome }) => outcome === 'spoiled');
-    if (course !== undefined) return { part, all, capping, functional: course, source: 'course tests', gap: spoiled };
+    if (course !== undefined)
+      return { part, all, capping, functional: course, source: 'course tests', gap: spoiled };
     const gap = spoiled ?? items.map(({ results }) => gapIn(results)).find((result) => result !== undefined);
     const functional = [...Map.groupBy(items, ({ checkpoint }) => checkpoint)].flatMap(
       ([checkpoint, group]) => {

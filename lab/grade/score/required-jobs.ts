@@ -38,7 +38,10 @@ export function isGradedByHarm(rubric: Rubric, graded: Graded): boolean {
 }
 
 /** Returns the job after the build, which finds the features of the node. */
-export function firstJob(rubric: Rubric, graded: Graded): Extract<Job, { kind: 'contract' | 'counterexamples' }> {
+export function firstJob(
+  rubric: Rubric,
+  graded: Graded,
+): Extract<Job, { kind: 'contract' | 'counterexamples' }> {
   return { kind: isGradedByHarm(rubric, graded) ? 'counterexamples' : 'contract' };
 }
 
@@ -66,7 +69,7 @@ export function requiredJobs(rubric: Rubric, graded: Graded): Job[] {
  * Each lab of the tutorial has its own.
  */
 export function searchJobsOf(rubric: Rubric, graded: Graded): ReturnType<typeof searchJobs> {
-  const { submission } = graded;
+  const { submission, progress } = graded;
   if (isGradedByHarm(rubric, graded)) return [];
   const gap = rubric.parts.findIndex((part) => !isAttempted(submission, part));
   const parts = implementedParts(rubric, graded).filter(

@@ -8,12 +8,21 @@ import { simulatorIn, type Testbed } from '../../stages/testbed/testbed.ts';
 import { notSimulable } from './graded-testbed.ts';
 import { clockFields, inconclusiveOutcome, type CheckResult, type JobOutcome } from './job.ts';
 
-export async function runCounterexampleJob(testbed: Testbed, context: StageContext, names: readonly string[]): Promise<JobOutcome> {
+export async function runCounterexampleJob(
+  testbed: Testbed,
+  context: StageContext,
+  names: readonly string[],
+): Promise<JobOutcome> {
   try {
     const { evidence, summary } = await counterexampleStage(testbed, context, testsNamed(names));
     if (evidence === undefined) return inconclusiveOutcome(stageName, summary);
     const { results, features } = evidence;
-    return { verdict: 'examined', checks: results.map(storedCheck), features: [...features], ...clockFields(simulatorIn(testbed), true) };
+    return {
+      verdict: 'examined',
+      checks: results.map(storedCheck),
+      features: [...features],
+      ...clockFields(simulatorIn(testbed), true),
+    };
   } catch (error) {
     if (!(error instanceof GuestError)) throw error;
     const checks = names.map((name) => withoutResult(name, notSimulable(error)));

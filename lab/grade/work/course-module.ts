@@ -77,7 +77,8 @@ export async function loadModule(copy: string): Promise<GoProgram | undefined> {
 let latest: { readonly bytes: Uint8Array; readonly program: GoProgram } | undefined;
 
 function programOf(bytes: Uint8Array): GoProgram {
-  if (latest === undefined || Buffer.compare(latest.bytes, bytes) !== 0) latest = { bytes, program: loadGoProgram(bytes) };
+  if (latest === undefined || Buffer.compare(latest.bytes, bytes) !== 0)
+    latest = { bytes, program: loadGoProgram(bytes) };
   return latest.program;
 }
 

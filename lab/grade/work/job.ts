@@ -113,7 +113,9 @@ const checkSchema = z.strictObject({
   seen: z.string().optional(),
   diagnosis: diagnosisSchema.optional(),
   /** Set if a test of the stage `scenarios` showed harm. */
-  counterexample: z.strictObject({ harm: z.string(), needs: z.enum(topics), isRepeat: z.boolean() }).optional(),
+  counterexample: z
+    .strictObject({ harm: z.string(), needs: z.enum(topics), isRepeat: z.boolean() })
+    .optional(),
   /** The human-readable report. */
   text: z.string(),
   /** Why the check does not apply to the node, if it lacks a feature. */

@@ -110,7 +110,9 @@ export function startLocalPool({ name, processes: count, folder, shutdown, logLi
         onProgress,
       }: Partial<TaskScheduling> & { readonly signal?: AbortSignal | undefined },
     ): Promise<TaskResult> {
-      const widening = needsCalibration(task) ? await wideningIn(task.cluster) : (measurements.get(task.cluster)?.widening ?? wideningFor([]));
+      const widening = needsCalibration(task)
+        ? await wideningIn(task.cluster)
+        : (measurements.get(task.cluster)?.widening ?? wideningFor([]));
       const by = { worker: name, widening: widening?.factor ?? 1 };
       const worker = await acquire();
       const stop = AbortSignal.any([shutdown, signal]);

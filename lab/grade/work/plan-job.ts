@@ -35,10 +35,15 @@ export async function runPlanJob(
 }
 
 /** Adds the run's source line, and the events that its report tells, to its first finding. */
-export function explained(findings: JobFinding[], { judgement, info }: Pick<CheckedRun, 'judgement' | 'info'>): JobFinding[] {
+export function explained(
+  findings: JobFinding[],
+  { judgement, info }: Pick<CheckedRun, 'judgement' | 'info'>,
+): JobFinding[] {
   const line = info.source?.location;
   const events = eventsOn(runScreen(judgement, info, 'en'));
   return findings.map((finding, at) =>
-    at === 0 ? { ...finding, ...(line && { source: describeLocation(line) }), ...(events.length > 0 && { events }) } : finding,
+    at === 0
+      ? { ...finding, ...(line && { source: describeLocation(line) }), ...(events.length > 0 && { events }) }
+      : finding,
   );
 }

@@ -39,7 +39,10 @@ const partsOfTests = {
 };
 
 /** Returns the pattern of the tests of these parts, for `go test -run`. */
-export function patternOfParts(skeleton: CourseFolder['skeleton'], letters: readonly (string | undefined)[]): string {
+export function patternOfParts(
+  skeleton: CourseFolder['skeleton'],
+  letters: readonly (string | undefined)[],
+): string {
   return Object.entries(partsOfTests[skeleton])
     .flatMap(([letter, { source }]) => (letters.includes(letter) ? source : []))
     .join('|');

@@ -50,7 +50,11 @@ export class ClockedCluster {
   readonly #monitor = new SafetyMonitor();
   #ending: Ending | undefined;
 
-  constructor(program: SimulatedProgram, { nodes, seed, compactEvery }: ClockedScenario, { recordsStacks = false, patience = 1 }: ClockedOptions) {
+  constructor(
+    program: SimulatedProgram,
+    { nodes, seed, compactEvery }: ClockedScenario,
+    { recordsStacks = false, patience = 1 }: ClockedOptions,
+  ) {
     this.patience = patience;
     const ids = numberedNodes(nodes);
     const random = seededRandom(forkSeed(seed, 'clocks'));
@@ -100,7 +104,9 @@ export class ClockedCluster {
     const [crash] = crashes;
     if (crash !== undefined && this.#ending === undefined) {
       const design = unsupportedDesignIn(this.node(crash.node).process.output.tail);
-      this.#ending = design ? { unsupported: { reason: design.message, remedy: design.remedy } } : { harm: crashHarm(crash) };
+      this.#ending = design
+        ? { unsupported: { reason: design.message, remedy: design.remedy } }
+        : { harm: crashHarm(crash) };
     }
     return this.#ending;
   }
@@ -127,7 +133,9 @@ export class ClockedCluster {
       if (process.state !== 'starting') return;
       clock.advance(tickMs);
     }
-    this.end({ harm: { kind: 'no-progress', seen: `${id} does not finish starting within ${startMsMax / 1_000} s.` } });
+    this.end({
+      harm: { kind: 'no-progress', seen: `${id} does not finish starting within ${startMsMax / 1_000} s.` },
+    });
   }
 
   write(node: ClockedNode): Write {
@@ -141,8 +149,8 @@ export class ClockedCluster {
   }
 
   #seeStatus(node: NodeId, status: Status): void {
- const { role, term, appliedIndex: index = 0, appliedHash: hash, snapshotIndex = 0 } = status;
- this.features = status.features;
+    const { role, term, appliedIndex: index = 0, appliedHash: hash, snapshotIndex = 0 } = status;
+    this.features = status.features;
     this.hasCompacted ||= snapshotIndex > 0;
     if (index > 0 && hash !== undefined)
       this.observed.states.push({ node, atNs: this.node(node).clock.nowNs(), index, hash, key: '' });

@@ -100,8 +100,14 @@ export class ClockedNode {
     this.#status = undefined;
   }
 
-  #request(request: Omit<EndpointRequest, 'timeoutMs'>, onResponse: (response?: EndpointResponse) => void): void {
+  #request(
+    request: Omit<EndpointRequest, 'timeoutMs'>,
+    onResponse: (response?: EndpointResponse) => void,
+  ): void {
     if (!this.process.isUp) onResponse();
-    else this.process.serve({ ...request, timeoutMs: Infinity }, (reply) => onResponse(reply === 'closed' ? undefined : reply));
+    else
+      this.process.serve({ ...request, timeoutMs: Infinity }, (reply) =>
+        onResponse(reply === 'closed' ? undefined : reply),
+      );
   }
 }

@@ -4,7 +4,10 @@ import type { ClockedActionOf } from '../../formats/plan/scenario/clocked.ts';
 import type { ClockedRun, PerformedAction } from './run-clocked.ts';
 
 export function describeRun({ scenario: { nodes, compactEvery }, performed }: ClockedRun): string[] {
-  const compaction = compactEvery === undefined ? '' : ` Each takes a snapshot after every ${compactEvery === 1 ? 'entry' : `${compactEvery} entries`}.`;
+  const compaction =
+    compactEvery === undefined
+      ? ''
+      : ` Each takes a snapshot after every ${compactEvery === 1 ? 'entry' : `${compactEvery} entries`}.`;
   return [
     `${nodes} nodes start. Messages are lost unless a sentence mentions them.${compaction}`,
     ...performed.map((each) => `${clauseOf(each)}${acknowledgements(each)}.`),
@@ -52,7 +55,10 @@ function clauseOf({ action, hasSucceeded, term, keys }: PerformedAction): string
   }
 }
 
-function describeExchange({ node, roundTrips, interference }: ClockedActionOf<'exchange'>, peers: string): string {
+function describeExchange(
+  { node, roundTrips, interference }: ClockedActionOf<'exchange'>,
+  peers: string,
+): string {
   const requests = `its next ${roundTrips === 1 ? 'requests' : `${roundTrips} rounds of requests`}`;
   if (interference === undefined) return `${node} reaches ${peers} with ${requests}`;
   const fate = interference.how === 'hold' ? 'delayed' : 'lost';

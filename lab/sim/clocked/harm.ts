@@ -1,5 +1,12 @@
 /** Harm is what a user of the nodes can see go wrong. Judging it needs no knowledge of their messages or fields. */
-import { crashed, divergence, lostWrite, stuckClients, twoLeaders, type Impact } from '../../check/rules/impacts.ts';
+import {
+  crashed,
+  divergence,
+  lostWrite,
+  stuckClients,
+  twoLeaders,
+  type Impact,
+} from '../../check/rules/impacts.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { AppliedState, Crash, SourceLine } from '../incarnation/program-run.ts';
 
@@ -36,13 +43,17 @@ export class SafetyMonitor {
   seeLeader(node: NodeId, term: number): Harm | undefined {
     const first = this.#leaders.get(term) ?? node;
     this.#leaders.set(term, first);
-    return first === node ? undefined : { kind: 'two-leaders', seen: `${first} and ${node} both lead term ${term}.` };
+    return first === node
+      ? undefined
+      : { kind: 'two-leaders', seen: `${first} and ${node} both lead term ${term}.` };
   }
 
   seeState(state: AppliedState): Harm | undefined {
     const first = this.#states.get(state.index) ?? state;
     this.#states.set(state.index, first);
-    return first.hash === state.hash ? undefined : { kind: 'different-commands', seen: describeDifference(first, state) };
+    return first.hash === state.hash
+      ? undefined
+      : { kind: 'different-commands', seen: describeDifference(first, state) };
   }
 }
 

@@ -23,9 +23,13 @@ export function waitForLeader(cluster: ClockedCluster): boolean {
   let stable = { term: -1, sinceMs: 0 };
   return runUntil(cluster, (ms) => {
     const leader = leaderOf(cluster);
-    const isFollowed = cluster.running.every(({ term, blockedMs }) => term === leader?.term && blockedMs < stableMs / 2);
+    const isFollowed = cluster.running.every(
+      ({ term, blockedMs }) => term === leader?.term && blockedMs < stableMs / 2,
+    );
     if (leader?.term !== stable.term) stable = { term: leader?.term ?? -1, sinceMs: ms };
-    return isFollowed && ms - stable.sinceMs >= stableMs ? undefined : 'the nodes do not agree on a lasting leader';
+    return isFollowed && ms - stable.sinceMs >= stableMs
+      ? undefined
+      : 'the nodes do not agree on a lasting leader';
   });
 }
 
@@ -52,7 +56,9 @@ export function converge(cluster: ClockedCluster): boolean {
 /** Reads the keys of all writes whose outcome is known. Call it after `converge`, when no lease can be stale. */
 export function readBack(cluster: ClockedCluster): void {
   const leader = leaderOf(cluster);
-  const unread = new Set(cluster.writes.filter(({ outcome }) => outcome === 'acknowledged' || outcome === 'rejected'));
+  const unread = new Set(
+    cluster.writes.filter(({ outcome }) => outcome === 'acknowledged' || outcome === 'rejected'),
+  );
   for (const write of unread)
     leader?.read(write.key, (isWritten) => {
       unread.delete(write);

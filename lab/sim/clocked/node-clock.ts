@@ -20,7 +20,7 @@ export class NodeClock {
 
   advance(ms: number): void {
     const endNs = this.#nowNs + ms * nsPerMs;
-    for (let event; (event = this.#queue.take(endNs)) !== undefined; ) {
+    for (let event; (event = this.#queue.take(endNs)) !== undefined;) {
       const { run, atNs } = event;
       [event.run, this.#nowNs] = [null, atNs];
       run?.();

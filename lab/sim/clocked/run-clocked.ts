@@ -37,7 +37,11 @@ export interface ClockedRun extends Ending {
 }
 
 /** A line that does not succeed ends nothing, because harm counts in whichever state it shows. */
-export function runClocked(program: SimulatedProgram, scenario: ClockedScenario, options: ClockedOptions = {}): ClockedRun {
+export function runClocked(
+  program: SimulatedProgram,
+  scenario: ClockedScenario,
+  options: ClockedOptions = {},
+): ClockedRun {
   using cluster = new ClockedCluster(program, scenario, options);
   const { nodes, writes } = cluster;
   for (const node of nodes) cluster.start(node);
@@ -54,7 +58,9 @@ export function runClocked(program: SimulatedProgram, scenario: ClockedScenario,
       hasSucceeded,
       term: 'node' in action ? cluster.node(action.node).term : 0,
       keys: writes.slice(written).map(({ key }) => key),
-      acknowledged: writes.flatMap((write) => (write.outcome === 'acknowledged' && !done.includes(write) ? write.key : [])),
+      acknowledged: writes.flatMap((write) =>
+        write.outcome === 'acknowledged' && !done.includes(write) ? write.key : [],
+      ),
     });
   }
   return {
@@ -83,18 +89,27 @@ function perform(cluster: ClockedCluster, action: ClockedAction): boolean {
   if (!('node' in action)) return { release, converge, 'wait-leader': waitForLeader }[action.kind](cluster);
   const node = cluster.node(action.node);
   if (!node.process.isUp && action.kind !== 'restart') return false;
-  const turn = (peers: readonly string[]): Turn => new Turn(cluster, node, peers.map((id) => cluster.node(id)));
+  const turn = (peers: readonly string[]): Turn =>
+    new Turn(
+      cluster,
+      node,
+      peers.map((id) => cluster.node(id)),
+    );
   switch (action.kind) {
     case 'elect':
       return turn(action.peers).elect();
     case 'until':
-      return turn(action.peers)[({ campaigns: 'campaign', commits: 'commit', 'catches-up': 'catchUp' } as const)[action.goal]]();
+      return turn(action.peers)[
+        ({ campaigns: 'campaign', commits: 'commit', 'catches-up': 'catchUp' } as const)[action.goal]
+      ]();
     case 'exchange':
       return turn(action.peers).exchange(action.roundTrips, action.interference);
     case 'pass-time':
       return turn(action.peers).passTime(action.ms);
     case 'send':
-      return Array.from({ length: action.count }, () => cluster.write(node)).every(({ outcome }) => outcome !== 'rejected');
+      return Array.from({ length: action.count }, () => cluster.write(node)).every(
+        ({ outcome }) => outcome !== 'rejected',
+      );
     case 'snapshot':
       node.requestSnapshot();
       node.clock.advance(reactionMs);

@@ -33,7 +33,7 @@ export class Turn {
       const [node, highest] = [this.#node, Math.max(0, ...this.#peers.map(({ term }) => term))];
       const lastTerm = Math.max(highest, node.term) + lostElectionsMax;
       const hasWon = (): boolean => node.leads && node.term >= highest;
-      for (let term = -1; !hasWon() && term < node.term && node.term <= lastTerm; ) {
+      for (let term = -1; !hasWon() && term < node.term && node.term <= lastTerm;) {
         const before = (term = node.term);
         this.#until(() => hasWon() || node.term > before, timeoutMsMax);
       }
@@ -45,7 +45,9 @@ export class Turn {
   campaign(): boolean {
     const { term } = this.#node;
     this.#cluster.network.drop(() => true);
-    return this.#withVoters(() => this.#until(() => this.#node.term > term && this.#isSending(), timeoutMsMax));
+    return this.#withVoters(() =>
+      this.#until(() => this.#node.term > term && this.#isSending(), timeoutMsMax),
+    );
   }
 
   /** Ends when the node acknowledges its last write. The peers may not know yet that it is committed. */
@@ -64,7 +66,14 @@ export class Turn {
       if (hasCaughtUp() || !node.leads) break;
       this.#tick();
       // Many solutions apply entries on a timer.
-      for (const peer of peers) if (peer.applied < node.applied && this.#waitedMs.has(peer) && this.#runPeer(peer) && ms % pollEveryMs === 0) peer.poll();
+      for (const peer of peers)
+        if (
+          peer.applied < node.applied &&
+          this.#waitedMs.has(peer) &&
+          this.#runPeer(peer) &&
+          ms % pollEveryMs === 0
+        )
+          peer.poll();
     }
     return hasCommitted && hasCaughtUp();
   }
@@ -122,7 +131,8 @@ export class Turn {
     const [node, peers, { network }] = [this.#node, this.#peers, this.#cluster];
     network.roundTrip((message) => {
       const { what, caller, callee } = message;
-      if (!peers.includes(caller === node ? callee : caller) || (caller !== node && callee !== node)) return 'drop';
+      if (!peers.includes(caller === node ? callee : caller) || (caller !== node && callee !== node))
+        return 'drop';
       if (what === 'responses') this.#waitedMs.set(callee, 0);
       return fateOf(message);
     });
@@ -144,6 +154,8 @@ export class Turn {
   }
 
   #dropOthers(): void {
-    this.#cluster.network.drop(({ caller, callee }) => caller !== this.#node || !this.#peers.includes(callee));
+    this.#cluster.network.drop(
+      ({ caller, callee }) => caller !== this.#node || !this.#peers.includes(callee),
+    );
   }
 }

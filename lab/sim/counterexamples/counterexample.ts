@@ -35,4 +35,4 @@ export interface Trial extends Ending {
 }
 
 /** No further run of one test's shrinking begins after this much work. */
-export const shrinkWorkMax = 4e8;
+export const shrinkWorkMax = 3e8;

@@ -41,7 +41,8 @@ export async function* findCounterexamples(
   signal: AbortSignal,
 ): AsyncGenerator<readonly [CounterexampleTest, TestOutcome]> {
   const found: HarmOfTopic[] = [];
-  const isKnown = ({ harm, needs }: HarmOfTopic): boolean => found.some((each) => each.needs === needs && isSameHarm(each.harm, harm));
+  const isKnown = ({ harm, needs }: HarmOfTopic): boolean =>
+    found.some((each) => each.needs === needs && isSameHarm(each.harm, harm));
   // A generated run can need a restart or a snapshot by chance, so a known bug could otherwise cap every later part.
   const isKnownUpTo = (topic: Topic, { harm }: Trial): boolean =>
     found.some((each) => !isAfter(each.needs, topic) && isSameHarm(each.harm, harm));
@@ -51,7 +52,15 @@ export async function* findCounterexamples(
     for (const test of group) {
       await nextTurn();
       if (workLeft <= 0) {
-        yield [test, { outcome: 'skipped', cause: 'no-evidence', reason: 'earlier tests have used up the budget of work', remedy: lessWork }];
+        yield [
+          test,
+          {
+            outcome: 'skipped',
+            cause: 'no-evidence',
+            reason: 'earlier tests have used up the budget of work',
+            remedy: lessWork,
+          },
+        ];
         continue;
       }
       const trial = await trialOf(program, test, signal);
@@ -59,7 +68,8 @@ export async function* findCounterexamples(
       requireWithinLimits(program, trial.limit);
       workLeft -= trial.work;
       if (trial.harm === undefined) yield [test, outcomeWithoutHarm(trial)];
-      else if (test.kind !== 'handwritten' && isKnownUpTo(test.topic, trial)) yield [test, { outcome: 'known' }];
+      else if (test.kind !== 'handwritten' && isKnownUpTo(test.topic, trial))
+        yield [test, { outcome: 'known' }];
       else {
         const counterexample = await trial.shrink(trial.harm, isKnown);
         found.push(counterexample);
@@ -69,7 +79,11 @@ export async function* findCounterexamples(
   }
 }
 
-async function trialOf(program: SimulatedProgram, test: CounterexampleTest, signal: AbortSignal): Promise<Trial> {
+async function trialOf(
+  program: SimulatedProgram,
+  test: CounterexampleTest,
+  signal: AbortSignal,
+): Promise<Trial> {
   if (test.kind === 'handwritten') return scenarioTrial(program, compileHandwritten(test), signal);
   if (test.kind === 'search') return searchTrial(program, test.topic, test.seed, signal);
   return scenarioTrial(program, randomScenario(test.topic, test.seed), signal);
@@ -77,7 +91,18 @@ async function trialOf(program: SimulatedProgram, test: CounterexampleTest, sign
 
 export function outcomeWithoutHarm({ limit, unsupported, miss }: Omit<Trial, 'shrink'>): TestOutcome {
   if (unsupported !== undefined) return { outcome: 'skipped', cause: 'machine', ...unsupported };
-  if (limit !== undefined) return { outcome: 'skipped', cause: 'no-evidence', reason: limit.message.replace(/\.$/, ''), remedy: lessWork };
+  if (limit !== undefined)
+    return {
+      outcome: 'skipped',
+      cause: 'no-evidence',
+      reason: limit.message.replace(/\.$/, ''),
+      remedy: lessWork,
+    };
   if (miss === undefined) return { outcome: 'passed' };
-  return { outcome: 'skipped', cause: 'no-evidence', reason: `its state was not reached: ${miss}`, remedy: 'Some correct designs cannot get into every state.' };
+  return {
+    outcome: 'skipped',
+    cause: 'no-evidence',
+    reason: `its state was not reached: ${miss}`,
+    remedy: 'Some correct designs cannot get into every state.',
+  };
 }

@@ -1,7 +1,13 @@
 /** Generates a scenario in which one node after another leads with a bare majority. Every line is optional. */
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 import { numberedNodes } from '../../formats/plan/plan.ts';
-import { upToTopic, type ClockedAction, type ClockedScenario, type Interference, type Topic } from '../../formats/plan/scenario/clocked.ts';
+import {
+  upToTopic,
+  type ClockedAction,
+  type ClockedScenario,
+  type Interference,
+  type Topic,
+} from '../../formats/plan/scenario/clocked.ts';
 
 const terms = 6;
 const interferences: readonly Interference[] = [
@@ -64,7 +70,8 @@ class Generator {
       yield* this.#replication(node);
       if (deposed !== undefined && random.chance(0.15))
         yield { kind: 'exchange', roundTrips: 1, node: deposed, peers: this.#peersOf(deposed, 1) };
-      if (random.chance(this.#chances.snapshot)) yield { kind: 'snapshot', node: random.pick([node, ...this.#nodes]) };
+      if (random.chance(this.#chances.snapshot))
+        yield { kind: 'snapshot', node: random.pick([node, ...this.#nodes]) };
       if (random.chance(this.#chances.interference / 2)) yield { kind: 'release' };
       if (random.chance(this.#chances.restart))
         yield { kind: 'restart', node: random.pick(left === 1 ? this.#nodes : this.#peersOf(node, 1)) };
@@ -80,7 +87,13 @@ class Generator {
       this.#freshness.set(node, (this.#writes += 1));
     }
     if (random.chance(this.#chances.interference))
-      yield { kind: 'exchange', node, peers, roundTrips: random.int(1, 2), interference: random.pick(interferences) };
+      yield {
+        kind: 'exchange',
+        node,
+        peers,
+        roundTrips: random.int(1, 2),
+        interference: random.pick(interferences),
+      };
     if (random.chance(0.25)) return;
     yield writes && peers.length >= this.#enough && random.chance(0.7)
       ? { kind: 'until', node, peers, goal: random.pick(['commits', 'catches-up'] as const) }
@@ -93,11 +106,17 @@ class Generator {
     for (;;) {
       const node = this.#random.pick(this.#nodes.filter((each) => each !== this.#leader));
       const peers = this.#peersOf(node, this.#enough);
-      if (peers.every((peer) => freshness(peer) <= freshness(node)) || this.#random.chance(0.1)) return { node, peers };
+      if (peers.every((peer) => freshness(peer) <= freshness(node)) || this.#random.chance(0.1))
+        return { node, peers };
     }
   }
 
   #peersOf(node: string, count: number): string[] {
-    return this.#random.sample(this.#nodes.filter((other) => other !== node), count).toSorted();
+    return this.#random
+      .sample(
+        this.#nodes.filter((other) => other !== node),
+        count,
+      )
+      .toSorted();
   }
 }

@@ -1,6 +1,13 @@
 /** Runs a scenario with separate clocks, and shrinks it to the lines that its harm needs. */
 import { worstFirst } from '../../check/rules/impacts.ts';
-import { isAfter, topicOf, topics, upToTopic, type ClockedAction, type ClockedScenario } from '../../formats/plan/scenario/clocked.ts';
+import {
+  isAfter,
+  topicOf,
+  topics,
+  upToTopic,
+  type ClockedAction,
+  type ClockedScenario,
+} from '../../formats/plan/scenario/clocked.ts';
 import type { SourceLocation } from '../../formats/source-location.ts';
 import { removeChunks } from '../../support/remove-chunks.ts';
 import { describeRun } from '../clocked/describe-run.ts';
@@ -17,13 +24,18 @@ type HarmfulRun = ClockedRun & { readonly harm: Harm };
 
 const hastyPatience = 0.12;
 
-export function scenarioTrial(program: SimulatedProgram, scenario: ClockedScenario, signal: AbortSignal): Trial {
+export function scenarioTrial(
+  program: SimulatedProgram,
+  scenario: ClockedScenario,
+  signal: AbortSignal,
+): Trial {
   const run = runClocked(program, scenario);
   return {
     ...run,
     async shrink(harm, isKnown) {
       const shrinker = new Shrinker(program, { ...run, harm }, signal);
-      const isRepeat = (): boolean => isKnown({ harm: shrinker.smallest.harm, needs: topicOf(shrinker.scenario) });
+      const isRepeat = (): boolean =>
+        isKnown({ harm: shrinker.smallest.harm, needs: topicOf(shrinker.scenario) });
       if (!isRepeat()) await shrinker.removeTopics();
       if (!isRepeat()) await shrinker.removeLines();
       return counterexampleOf(program, shrinker.smallest, isRepeat());
@@ -31,7 +43,11 @@ export function scenarioTrial(program: SimulatedProgram, scenario: ClockedScenar
   };
 }
 
-export function counterexampleOf(program: SimulatedProgram, run: HarmfulRun, isRepeat = false): Counterexample {
+export function counterexampleOf(
+  program: SimulatedProgram,
+  run: HarmfulRun,
+  isRepeat = false,
+): Counterexample {
   const scenario = upToHarm(run);
   return {
     isRepeat,
@@ -46,7 +62,8 @@ export function counterexampleOf(program: SimulatedProgram, run: HarmfulRun, isR
 
 /** A line may succeed only because of the bug, so none is required of a node that is fixed. */
 function upToHarm({ scenario, performed }: ClockedRun): ClockedScenario {
-  const canFail = (action: ClockedAction): boolean => 'peers' in action || ['send', 'release'].includes(action.kind);
+  const canFail = (action: ClockedAction): boolean =>
+    'peers' in action || ['send', 'release'].includes(action.kind);
   const actions = scenario.actions.slice(0, Math.max(1, performed.length));
   return { ...scenario, actions: actions.map((action) => ({ ...action, isOptional: canFail(action) })) };
 }
@@ -58,8 +75,12 @@ function locate(program: SimulatedProgram, run: HarmfulRun): SourceLocation | un
   const { trace } = harm.at === undefined ? runClocked(program, scenario, { recordsStacks: true }) : run;
   const sources = sourcesOf(program.sources ?? []);
   return [
-    ...trace.crashes.flatMap((crash) => crashActions(crash, trace, sources).map((action) => locationOf(action, crash.node, sources))),
-    ...trace.deadlocks.flatMap((lock) => deadlockActions(lock).map((action) => locationOf(action, lock.node, sources))),
+    ...trace.crashes.flatMap((crash) =>
+      crashActions(crash, trace, sources).map((action) => locationOf(action, crash.node, sources)),
+    ),
+    ...trace.deadlocks.flatMap((lock) =>
+      deadlockActions(lock).map((action) => locationOf(action, lock.node, sources)),
+    ),
   ][0];
 }
 
@@ -82,7 +103,8 @@ class Shrinker {
 
   /** A run needs a topic only if nothing as bad happens without it. The bug may show in another way then, or later. */
   async removeTopics(): Promise<void> {
-    const isAsBad = ({ kind }: Harm): boolean => worstFirst(impactOfHarm[kind], impactOfHarm[this.smallest.harm.kind]) <= 0;
+    const isAsBad = ({ kind }: Harm): boolean =>
+      worstFirst(impactOfHarm[kind], impactOfHarm[this.smallest.harm.kind]) <= 0;
     for (const topic of topics.toReversed()) {
       if (!isAfter(topicOf(this.scenario), topic)) continue;
       const actions: ClockedAction[] = [...this.scenario.actions, { kind: 'converge' }];

@@ -25,9 +25,18 @@ const leftOut: Readonly<Partial<Record<Topic, PlanShape['without']>>> = {
  * This many seeds look for the same harm without them.
  */
 const controlSeeds = 4;
+const firstControlSeed = 1_000;
+/** Enough to remove the faults after the harm, and to try without the most frequent kinds. */
+const shrinkRunsMax = 5;
 
-export async function searchTrial(program: SimulatedProgram, topic: Topic, seed: number, signal: AbortSignal): Promise<Trial> {
-  const runPlan = (plan: Plan): Promise<TraceableRun> => traceableRun(program, { plan, mode: searchMode, signal });
+export async function searchTrial(
+  program: SimulatedProgram,
+  topic: Topic,
+  seed: number,
+  signal: AbortSignal,
+): Promise<Trial> {
+  const runPlan = (plan: Plan): Promise<TraceableRun> =>
+    traceableRun(program, { plan, mode: searchMode, signal });
   const runSeed = (of: Topic, number: number): Promise<TraceableRun> =>
     runPlan(searchPlan(coursePlanLimits, number, { without: leftOut[of] }));
   const first = await runSeed(topic, seed);
@@ -37,39 +46,60 @@ export async function searchTrial(program: SimulatedProgram, topic: Topic, seed:
     async shrink(harm, isKnown) {
       const shows = (run: TraceableRun): boolean => !signal.aborted && isSameHarm(harm, endingOf(run).harm);
       let [smallest, work] = [first, 0];
-      for (let at = 0; at < controlSeeds && topicOf(smallest) !== 'replication' && work < shrinkWorkMax; at += 1) {
-        const control = await runSeed(topicOf(smallest) === 'snapshots' ? 'persistence' : 'replication', seed + at);
+      for (
+        let at = 0;
+        at < controlSeeds && topicOf(smallest) !== 'replication' && work < shrinkWorkMax;
+        at += 1
+      ) {
+        const control = await runSeed(
+          topicOf(smallest) === 'snapshots' ? 'persistence' : 'replication',
+          seed + firstControlSeed + at,
+        );
         work += control.work;
         if (shows(control)) smallest = control;
       }
-      const run = await shrinkPlan(smallest, runPlan, { signal, shows, runsMax: shrinkWorkMax / Math.max(first.work, usualWork) });
+      const run = await shrinkPlan(smallest, runPlan, {
+        signal,
+        shows,
+        runsMax: Math.min(shrinkRunsMax, shrinkWorkMax / first.work),
+      });
       const found = { harm: endingOf(run).harm ?? harm, needs: topicOf(run) };
       return { ...found, run, isRepeat: isKnown(found) };
     },
   };
 }
 
-/** A run that ends without a crash takes about this much. */
-const usualWork = 5e7;
-
 function topicOf({ plan: { snapshotEntries, schedule }, states }: TraceableRun): Topic {
   const compacts = states.some(({ index }) => index >= snapshotEntries);
-  if (compacts || schedule.some(({ fault }) => faultTraits[fault.kind].feature === 'snapshot')) return 'snapshots';
+  if (compacts || schedule.some(({ fault }) => faultTraits[fault.kind].feature === 'snapshot'))
+    return 'snapshots';
   return schedule.some(({ fault }) => restartsNodes(fault)) ? 'persistence' : 'replication';
 }
 
 /** Whether a slow cluster is still making progress shows only in its messages, so here only a deadlock counts as none. */
-function endingOf({ states, crashes: [crash], deadlocks: [deadlock], limit, judgement }: TraceableRun): Ending {
+function endingOf({
+  states,
+  crashes: [crash],
+  deadlocks: [deadlock],
+  limit,
+  judgement,
+}: TraceableRun): Ending {
   const monitor = new SafetyMonitor();
   const failed = judgement.properties.filter(({ verdict }) => verdict === 'fail');
   const leaders = failed
     .flatMap(({ name, evidence }) => (name === 'status-promises' ? evidence : []))
-    .flatMap(({ rule, summary }): Harm[] => (rule === 'one-leader-a-term' ? [{ kind: 'two-leaders', seen: summary }] : []));
+    .flatMap(({ rule, summary }): Harm[] =>
+      rule === 'one-leader-a-term' ? [{ kind: 'two-leaders', seen: summary }] : [],
+    );
   const [harm] = [...leaders, ...states.flatMap((state) => monitor.seeState(state) ?? [])];
   if (harm !== undefined) return { harm };
   if (crash !== undefined && failed.some(({ name }) => name === 'alive')) return { harm: crashHarm(crash) };
   if (deadlock !== undefined && failed.some(({ concern }) => concern === 'liveness'))
-    return { harm: { kind: 'no-progress', seen: `On a healed network, ${deadlock.node} stays in a deadlock.` } };
+    return {
+      harm: { kind: 'no-progress', seen: `On a healed network, ${deadlock.node} stays in a deadlock.` },
+    };
   if (limit !== undefined) return { limit };
-  return crash === undefined ? {} : { unsupported: { reason: crash.message, remedy: 'The stage search has the details.' } };
+  return crash === undefined
+    ? {}
+    : { unsupported: { reason: crash.message, remedy: 'The stage search has the details.' } };
 }

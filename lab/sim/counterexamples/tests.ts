@@ -4,12 +4,27 @@ import { handwrittenScenarios, type HandwrittenScenario } from './scenarios/cata
 
 export type CounterexampleTest =
   | ({ readonly kind: 'handwritten' } & HandwrittenScenario)
-  | { readonly kind: 'random' | 'search'; readonly name: string; readonly topic: Topic; readonly seed: number };
+  | {
+      readonly kind: 'random' | 'search';
+      readonly name: string;
+      readonly topic: Topic;
+      readonly seed: number;
+    };
 
-const randomScenarios: Readonly<Record<Topic, number>> = { election: 2, replication: 6, persistence: 4, snapshots: 8 };
+const randomScenarios: Readonly<Record<Topic, number>> = {
+  election: 2,
+  replication: 6,
+  persistence: 4,
+  snapshots: 8,
+};
 
 /** The seeds of the search in `verify`. The built-in rubric for courses has the same. */
-export const usualSearchSeeds: Readonly<Record<Topic, number>> = { election: 0, replication: 1, persistence: 1, snapshots: 2 };
+export const usualSearchSeeds: Readonly<Record<Topic, number>> = {
+  election: 0,
+  replication: 1,
+  persistence: 1,
+  snapshots: 2,
+};
 
 export function generatedNames(topic: Topic, kind: 'random' | 'search', count: number): string[] {
   return Array.from({ length: count }, (_, at) => `${topic}/${kind}-${at + 1}`);
@@ -30,7 +45,10 @@ export function topicIn(name: string): Topic | undefined {
 export function testNamed(name: string): CounterexampleTest | undefined {
   const handwritten = handwrittenScenarios.find((each) => each.name === name);
   if (handwritten !== undefined) return { kind: 'handwritten', ...handwritten };
-  const [topic, [, kind, seed] = []] = [topicIn(name), /^\w+\/(random|search)-([1-9]\d{0,8})$/.exec(name) ?? []];
+  const [topic, [, kind, seed] = []] = [
+    topicIn(name),
+    /^\w+\/(random|search)-([1-9]\d{0,8})$/.exec(name) ?? [],
+  ];
   // Every plan of the search has writes.
   const exists = kind === 'random' || (kind === 'search' && topic !== 'election');
   return topic !== undefined && exists ? { kind, name, topic, seed: Number(seed) } : undefined;

@@ -11,7 +11,12 @@ import { SimLinks } from '../world/sim-links.ts';
 import { VirtualCluster } from '../world/virtual-cluster.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
 import type { WorldEvent } from '../world/world-event.ts';
-import { noObservations, type ProgramClusterOptions, type ProgramContext, type Observations } from '../incarnation/program-context.ts';
+import {
+  noObservations,
+  type ProgramClusterOptions,
+  type ProgramContext,
+  type Observations,
+} from '../incarnation/program-context.ts';
 import { ProgramNetwork } from './program-network.ts';
 import { ProgramNode, type NodeEvents } from './program-node.ts';
 import { ProgramPeers } from './program-peers.ts';

@@ -5,7 +5,12 @@ import { worstFirst } from '../../check/rules/impacts.ts';
 import { withoutFeatures } from '../../conformance/harness/outcome.ts';
 import type { ClockedScenario } from '../../formats/plan/scenario/clocked.ts';
 import { runClocked } from '../../sim/clocked/run-clocked.ts';
-import { featuresOfProgram, findCounterexamples, outcomeWithoutHarm, type TestOutcome } from '../../sim/counterexamples/find-counterexamples.ts';
+import {
+  featuresOfProgram,
+  findCounterexamples,
+  outcomeWithoutHarm,
+  type TestOutcome,
+} from '../../sim/counterexamples/find-counterexamples.ts';
 import { counterexampleOf } from '../../sim/counterexamples/scenario-trial.ts';
 import type { CounterexampleTest } from '../../sim/counterexamples/tests.ts';
 import { isGuest } from '../../sim/guest/guest.ts';
@@ -36,9 +41,12 @@ export async function counterexampleStage(
   const context = { ...outer, out: join(outer.out, stageName) };
   await rm(context.out, { recursive: true, force: true });
   const features = featuresOfProgram(program);
-  const lacksFeature = ({ topic }: CounterexampleTest): boolean => topic === 'snapshots' && !features.includes('snapshot');
+  const lacksFeature = ({ topic }: CounterexampleTest): boolean =>
+    topic === 'snapshots' && !features.includes('snapshot');
   // A guest has no goroutines to stall.
-  const tests = selected.filter((test) => !lacksFeature(test) && !(test.kind === 'search' && isGuest(program)));
+  const tests = selected.filter(
+    (test) => !lacksFeature(test) && !(test.kind === 'search' && isGuest(program)),
+  );
   const results: TestResult[] = [];
   for await (const [test, outcome] of findCounterexamples(program, tests, context.signal)) {
     context.onProgress?.(`${tests.indexOf(test) + 1} of ${countOf(tests.length, 'test')}`);
@@ -46,7 +54,8 @@ export async function counterexampleStage(
     results.push(...(await resultsOf(testbed, context, { ...test, replay }, outcome)));
   }
   const stage = conclude(results);
-  if (context.signal.aborted && stage.findings === undefined) throw interrupted('while looking for counterexamples');
+  if (context.signal.aborted && stage.findings === undefined)
+    throw interrupted('while looking for counterexamples');
   const skipped = selected.some(lacksFeature)
     ? skippedStage('snapshots', 'feature', featureSkip(testbed.node, withoutFeatures(['snapshot']))).checks
     : [];
@@ -57,7 +66,11 @@ export async function counterexampleStage(
 export async function scenarioFileStage(
   testbed: Testbed,
   context: StageContext,
-  { file, scenario, replay }: { readonly file: string; readonly scenario: ClockedScenario; readonly replay: string },
+  {
+    file,
+    scenario,
+    replay,
+  }: { readonly file: string; readonly scenario: ClockedScenario; readonly replay: string },
 ): Promise<StageResult> {
   const program = ownProgramIn(testbed);
   if ('reason' in program) return skippedStage(file, 'feature', program);
@@ -66,13 +79,21 @@ export async function scenarioFileStage(
     run.harm === undefined
       ? outcomeWithoutHarm(run)
       : { outcome: 'failed', counterexample: counterexampleOf(program, { ...run, harm: run.harm }) };
-  return conclude(await resultsOf(testbed, context, { name: `replay-${basename(file, '.scenario')}`, replay }, outcome));
+  return conclude(
+    await resultsOf(testbed, context, { name: `replay-${basename(file, '.scenario')}`, replay }, outcome),
+  );
 }
 
-async function resultsOf(testbed: Testbed, context: StageContext, test: Reported, ended: TestOutcome): Promise<TestResult[]> {
+async function resultsOf(
+  testbed: Testbed,
+  context: StageContext,
+  test: Reported,
+  ended: TestOutcome,
+): Promise<TestResult[]> {
   const { name } = test;
   if (ended.outcome === 'skipped') return [{ check: { name, ...ended } }];
-  if (ended.outcome !== 'failed') return ended.outcome === 'known' ? [] : [{ check: { name, outcome: 'passed' } }];
+  if (ended.outcome !== 'failed')
+    return ended.outcome === 'known' ? [] : [{ check: { name, outcome: 'passed' } }];
   const finding = await reportCounterexample(testbed, context, test, ended.counterexample);
   const { kind, seen } = ended.counterexample.harm;
   const concern = kind === 'no-progress' ? 'liveness' : 'safety';
@@ -81,13 +102,18 @@ async function resultsOf(testbed: Testbed, context: StageContext, test: Reported
 
 function conclude(results: readonly TestResult[]): StageResult<undefined> {
   const checks = results.map(({ check }) => check);
-  const findings = results.flatMap(({ finding }) => (finding?.isRepeat === false ? finding : [])).toSorted(worstFirst);
-  const count = (outcome: CheckResult['outcome']): number => checks.filter((check) => check.outcome === outcome).length;
+  const findings = results
+    .flatMap(({ finding }) => (finding?.isRepeat === false ? finding : []))
+    .toSorted(worstFirst);
+  const count = (outcome: CheckResult['outcome']): number =>
+    checks.filter((check) => check.outcome === outcome).length;
   if (findings.length > 0) {
     const summary = `${count('failed')} of ${countOf(checks.length, 'run')} showed harm`;
     return { checks, summary, findings, screen: screenOfAll(findings), evidence: undefined };
   }
-  const open = checks.filter((check) => check.outcome === 'skipped').filter(({ cause }) => cause === 'no-evidence');
+  const open = checks
+    .filter((check) => check.outcome === 'skipped')
+    .filter(({ cause }) => cause === 'no-evidence');
   if (open[0] === undefined || open.length < count('passed'))
     return { checks, summary: `no harm in ${countOf(count('passed'), 'run')}`, evidence: undefined };
   const reason = `${open.length} of ${countOf(checks.length, 'run')} proved nothing. In ${open[0].name}, ${open[0].reason}.`;

@@ -82,7 +82,8 @@ async function store(
   if ('run' in counterexample) {
     const { run } = counterexample;
     const details = await run.explain({ shrink: false, signal: context.signal });
-    return (await files.saveRun(context, run, { mode: searchMode, fixed: { runId, replay }, details })).screen;
+    return (await files.saveRun(context, run, { mode: searchMode, fixed: { runId, replay }, details }))
+      .screen;
   }
   const { scenario, harm, events, location, logs } = counterexample;
   const folder = join(context.out, runId);

@@ -1,6 +1,12 @@
 /** Says whether the stage `scenarios` applies to a node, and what it runs. This file loads no simulator. */
 import { topics } from '../../formats/plan/scenario/clocked.ts';
-import { generatedNames, scenarioNames, testNamed, usualSearchSeeds, type CounterexampleTest } from '../../sim/counterexamples/tests.ts';
+import {
+  generatedNames,
+  scenarioNames,
+  testNamed,
+  usualSearchSeeds,
+  type CounterexampleTest,
+} from '../../sim/counterexamples/tests.ts';
 import type { SimulatedProgram } from '../../sim/program/simulated-program.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { usage } from '../../support/lab-error.ts';
@@ -14,7 +20,8 @@ const thoroughEffort = 10;
 export function ownProgramIn({ virtual }: Pick<Testbed, 'virtual'>): SimulatedProgram | Skip {
   if ('reason' in virtual) return { reason: virtual.reason, remedy: 'Separate clocks need virtual time.' };
   const { program } = virtual.simulator;
-  if ('kind' in program) return { reason: 'the reference node runs on one clock only', remedy: 'Name a raft.go or a starter.' };
+  if ('kind' in program)
+    return { reason: 'the reference node runs on one clock only', remedy: 'Name a raft.go or a starter.' };
   return virtual.whyNot({ kind: 'search' }) ?? program;
 }
 
@@ -35,8 +42,13 @@ export function testsNamed(names: readonly string[]): CounterexampleTest[] {
   const tests = [...new Set(names)].map((name) => {
     const test = testNamed(name);
     if (test !== undefined) return test;
-    const intended = intendedName(name, topics.flatMap((topic) => scenarioNames(topic)));
-    throw usage(`There is no scenario "${name}". ${intended === undefined ? '"verify --stage scenarios --list" lists them.' : `Did you mean ${intended}?`}`);
+    const intended = intendedName(
+      name,
+      topics.flatMap((topic) => scenarioNames(topic)),
+    );
+    throw usage(
+      `There is no scenario "${name}". ${intended === undefined ? '"verify --stage scenarios --list" lists them.' : `Did you mean ${intended}?`}`,
+    );
   });
   return tests.toSorted((a, b) => topics.indexOf(a.topic) - topics.indexOf(b.topic));
 }

@@ -5,7 +5,18 @@ import { Line, LineError } from './line.ts';
 import { readLines, scenarioError } from './read-lines.ts';
 
 const settings = ['clocks', 'nodes', 'seed', 'compact'] as const;
-const verbs = ['elect', 'run', 'send', 'kill', 'power-cut', 'restart', 'snapshot', 'release', 'wait', 'converge'] as const;
+const verbs = [
+  'elect',
+  'run',
+  'send',
+  'kill',
+  'power-cut',
+  'restart',
+  'snapshot',
+  'release',
+  'wait',
+  'converge',
+] as const;
 const countMax = 100;
 const runMsMax = 60_000;
 
@@ -75,16 +86,24 @@ function readActions(line: Line, all: readonly string[]): ClockedAction[] {
 }
 
 function readRun(line: Line, node: string, peers: readonly string[]): ClockedAction {
-  if (line.oneOf(['until', 'for']) === 'until') return { kind: 'until', node, peers, goal: line.oneOf(goals) };
+  if (line.oneOf(['until', 'for']) === 'until')
+    return { kind: 'until', node, peers, goal: line.oneOf(goals) };
   if (line.peek(1)?.startsWith('round') !== true) {
     const ms = line.durationMs();
     if (ms > runMsMax) throw new LineError('a clock runs for at most a minute per line');
     return { kind: 'pass-time', node, peers, ms };
   }
+  if (peers.length === 0) throw new LineError('a round trip needs peers; name them after "with"');
   const roundTrips = line.count(countMax);
   line.oneOf(['round-trips', 'round-trip'], 'round-trips');
   const how = line.accept('hold', 'drop');
-  return { kind: 'exchange', node, peers, roundTrips, interference: how && { how, what: line.oneOf(['requests', 'responses']) } };
+  return {
+    kind: 'exchange',
+    node,
+    peers,
+    roundTrips,
+    interference: how && { how, what: line.oneOf(['requests', 'responses']) },
+  };
 }
 
 export function clockedText({ nodes, seed, compactEvery, actions }: ClockedScenario): string {

@@ -25,7 +25,11 @@ interface OnClock {
 export type ClockedAction = { readonly isOptional?: boolean } & (
   | ({ readonly kind: 'elect' } & OnClock)
   | ({ readonly kind: 'until'; readonly goal: (typeof goals)[number] } & OnClock)
-  | ({ readonly kind: 'exchange'; readonly roundTrips: number; readonly interference?: Interference | undefined } & OnClock)
+  | ({
+      readonly kind: 'exchange';
+      readonly roundTrips: number;
+      readonly interference?: Interference | undefined;
+    } & OnClock)
   | ({ readonly kind: 'pass-time'; readonly ms: number } & OnClock)
   | { readonly kind: 'send'; readonly node: string; readonly count: number }
   | { readonly kind: 'kill' | 'power-cut' | 'restart' | 'snapshot'; readonly node: string }

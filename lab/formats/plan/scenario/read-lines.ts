@@ -12,7 +12,11 @@ export function hasSeparateClocks(text: string): boolean {
  * Passes each line to `read`, and returns the lines.
  * @throws FileError with each line for which `read` threw a `LineError`
  */
-export function readLines(written: string, file: string, read: (text: string, number: number) => void): string[] {
+export function readLines(
+  written: string,
+  file: string,
+  read: (text: string, number: number) => void,
+): string[] {
   const lines = written.split(/\r\n?|\n/);
   const problems: Problem[] = lines.flatMap((text, at) => {
     try {

@@ -164,7 +164,8 @@ export const snapshots: ScenarioSources = {
       kill n2`,
   },
   'append-below-snapshot': {
-    expected: 'A follower stores the new entries of a request that begins inside its snapshot, or rejects them.',
+    expected:
+      'A follower stores the new entries of a request that begins inside its snapshot, or rejects them.',
     rules: ['acknowledges-the-leaders'],
     text: `${compactedFirst}
       send 1 write to n1

@@ -1,0 +1,138 @@
+/** Looks for counterexamples in the sample solution, with one change at a time. */
+import { spawnSync } from 'node:child_process';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, test } from '@jest/globals';
+import { clockedText, readClockedScenario } from '../../lab/formats/plan/scenario/clocked-text.ts';
+import { buildCourseWasm, canSimulate } from '../../lab/raftgo/build-wasm.ts';
+import { temporaryFolder } from '../../lab/raftgo/temporary-folder.ts';
+import { runClocked } from '../../lab/sim/clocked/run-clocked.ts';
+import { findCounterexamples } from '../../lab/sim/counterexamples/find-counterexamples.ts';
+import {
+  compileHandwritten,
+  handwrittenScenarios,
+} from '../../lab/sim/counterexamples/scenarios/catalogue.ts';
+import { loadGoProgram, type GoProgram } from '../../lab/sim/go/go-program.ts';
+import { testsNamed, usualTests } from '../../lab/stages/counterexamples/select-tests.ts';
+import { harmfulSamples } from './harmful-samples.ts';
+import { writeSolution } from './write-solution.ts';
+
+const [, goMinor] = /go1\.(\d+)/.exec(String(spawnSync('go', ['version']).stdout)) ?? [];
+const hasGo = canSimulate(Number(goMinor));
+if (!hasGo) process.stderr.write('\nSKIPPED: the counterexamples did not run. They need Go 1.24.\n\n');
+
+(hasGo ? describe : describe.skip)('a solution', () => {
+  let built: GoProgram;
+  beforeAll(async () => {
+    await using folder = await temporaryFolder(join(tmpdir(), 'raft-lab-samples-'));
+    built = loadGoProgram(
+      await buildCourseWasm(await writeSolution(folder.path, { patches: harmfulSamples })),
+    );
+  });
+  const programWith = (names: string): GoProgram => ({ ...built, env: { SAMPLES: names } });
+  const outcomesOf = async (samples: string, tests = usualTests()) =>
+    (
+      await Array.fromAsync(findCounterexamples(programWith(samples), tests, new AbortController().signal))
+    ).map(([{ name }, outcome]) => ({ name, ...outcome }));
+  async function counterexampleOf(samples: string, name: string) {
+    const [result] = await outcomesOf(samples, testsNamed([name]));
+    if (result?.outcome !== 'failed' || 'run' in result.counterexample)
+      throw new Error(JSON.stringify(result));
+    return result.counterexample;
+  }
+
+  test('that is correct reaches the state of every scenario, and shows no harm', async () => {
+    expect((await outcomesOf('')).filter(({ outcome }) => outcome !== 'passed')).toEqual([]);
+  });
+
+  test('with an unusual design shows no harm, and reaches most states', async () => {
+    const design =
+      'slow-get-state slow-handler polls-commits defends-leader one-entry-at-a-time backs-up-slowly resets-timer';
+    const outcomes = await outcomesOf(design, testsNamed(handwrittenScenarios.map(({ name }) => name)));
+    const { failed, passed = [] } = Object.groupBy(outcomes, ({ outcome }) => outcome);
+    expect(failed).toBeUndefined();
+    expect(passed.length).toBeGreaterThan(0.8 * outcomes.length);
+  });
+
+  test.each([
+    ['heartbeat-clears-vote', 'election/second-vote', 'two-leaders'],
+    ['leader-clears-vote', 'election/own-vote', 'two-leaders'],
+    ['small-election', 'election/two-minorities', 'two-leaders'],
+    ['counts-old-votes', 'election/late-vote', 'two-leaders'],
+    ['never-repairs', 'replication/lagging-follower', 'no-progress'],
+    ['compares-terms', 'replication/shorter-log', 'different-commands'],
+    ['claims-current-term', 'replication/shorter-log', 'different-commands'],
+    ['compares-lengths', 'replication/older-log', 'different-commands'],
+    ['small-commit', 'replication/minority-commit', 'different-commands'],
+    ['commits-old-terms', 'replication/figure-8', 'different-commands'],
+    ['keeps-match-index', 'replication/old-match-index', 'different-commands'],
+    ['counts-old-replies', 'replication/old-acknowledgement', 'different-commands'],
+    ['matches-whole-log', 'replication/slow-acknowledgement', 'different-commands'],
+    ['always-truncates', 'replication/late-append', 'different-commands'],
+    ['always-truncates', 'replication/late-heartbeat', 'different-commands'],
+    ['follows-old-leader', 'replication/stale-leader', 'different-commands'],
+    ['ignores-prev-term', 'replication/conflicting-entry', 'different-commands'],
+    ['unsaved-vote', 'persistence/granted-vote', 'two-leaders'],
+    ['unsaved-vote saves-with-term', 'persistence/vote-in-known-term', 'two-leaders'],
+    ['forgets-own-vote', 'persistence/own-vote', 'two-leaders'],
+    ['forgets-term', 'persistence/current-term', 'different-commands'],
+    ['unsaved-entries', 'persistence/follower-entry', 'different-commands'],
+    ['unsaved-entries', 'persistence/overwritten-entry', 'different-commands'],
+    ['unsaved-command', 'persistence/leader-entry', 'different-commands'],
+    ['commits-at-start', 'persistence/uncommitted-entry', 'different-commands'],
+    ['erases-snapshot', 'snapshots/restart-all', 'crash'],
+    ['loses-snapshot-term', 'snapshots/voter-after-install', 'different-commands'],
+    ['snapshot-drops-suffix', 'snapshots/entries-after-snapshot', 'different-commands'],
+    ['keeps-conflicts', 'snapshots/conflicting-log', 'different-commands'],
+    ['install-drops-suffix', 'snapshots/late-snapshot', 'different-commands'],
+    ['rejects-below-snapshot', 'snapshots/follower-compacts-first', 'no-progress'],
+    ['skips-below-snapshot', 'snapshots/append-below-snapshot', 'different-commands'],
+  ])('with the bug %s shows harm in %s: %s', (sample, name, kind) => {
+    const scenarios = handwrittenScenarios.filter((each) => each.name === name).map(compileHandwritten);
+    expect(scenarios.map((scenario) => runClocked(programWith(sample), scenario).harm?.kind)).toEqual([kind]);
+  });
+
+  test('gets a shrunk scenario, whose text repeats the harm, and passes after the fix', async () => {
+    const { scenario, harm, needs } = await counterexampleOf(
+      'unsaved-entries',
+      'persistence/overwritten-entry',
+    );
+    expect(needs).toBe('persistence');
+    expect(scenario.actions.length).toBeLessThan(10);
+    const read = readClockedScenario(clockedText(scenario), 'failed.scenario');
+    expect(runClocked(programWith('unsaved-entries'), read).harm).toEqual(harm);
+    const fixed = runClocked(programWith(''), read);
+    expect([fixed.harm, fixed.miss]).toEqual([undefined, undefined]);
+  });
+
+  test('is charged in the first topic that its harm needs', async () => {
+    expect(await counterexampleOf('compares-terms', 'snapshots/voter-without-entries')).toMatchObject({
+      needs: 'replication',
+    });
+  });
+
+  test.each([
+    ['panics-in-start', 'replication/agreement', 'crash', 'Start'],
+    ['applies-locked', 'snapshots/while-applying', 'no-progress', 'applier'],
+  ])('with the bug %s gets its line', async (sample, name, kind, inFunction) => {
+    expect(await counterexampleOf(sample, name)).toMatchObject({
+      harm: { kind },
+      location: { function: inFunction },
+    });
+  });
+
+  test('is not charged again when a generated test shows the same harm', async () => {
+    const tests = testsNamed(['replication/search-1', 'persistence/random-1', 'snapshots/search-1']);
+    expect(await outcomesOf('panics-in-start', tests)).toMatchObject([
+      { outcome: 'failed', counterexample: { needs: 'replication', harm: { kind: 'crash' } } },
+      { outcome: 'known' },
+      { outcome: 'known' },
+    ]);
+  });
+
+  test('that never reaches a state gets no pass for it', async () => {
+    expect(await outcomesOf('leader-keeps-log', testsNamed(['snapshots/late-snapshot']))).toMatchObject([
+      { outcome: 'skipped' },
+    ]);
+  });
+});

@@ -1,0 +1,125 @@
+import { beforeAll, expect, test } from '@jest/globals';
+import type { Topic } from '../../formats/plan/scenario/clocked.ts';
+import { usualTests } from '../../stages/counterexamples/select-tests.ts';
+import { nextJob } from '../grade-submission.ts';
+import { feedbackOf, lossesOf } from '../outputs/feedback.ts';
+import { reviewedGrade } from '../review/reviewed-grade.ts';
+import { counterexampleNames } from '../rubric/counterexample-names.ts';
+import { pinRubric } from '../rubric/pin-rubric.ts';
+import { courseRubric, readRubric } from '../rubric/read-rubric.ts';
+import { caseNamesOf, withDigest, type Rubric } from '../rubric/rubric.ts';
+import { passed, progressWith } from '../testdata/built-in-grade.ts';
+import { student } from '../testdata/course-class.ts';
+import { pass, progress } from '../testdata/small-class.ts';
+import { inconclusiveOutcome, type CheckResult, type JobOutcome } from '../work/job.ts';
+
+let plain: Rubric;
+let withSkeleton: Rubric;
+beforeAll(async () => {
+  plain = await readRubric(courseRubric);
+  const parts = plain.parts.map((part) => ({
+    ...part,
+    courseTests: Array.from({ length: 20 }, (_, at) => `Test${at}${part.name}`),
+  }));
+  withSkeleton = { ...plain, skeleton: 'digest', parts };
+});
+
+const names = usualTests().map(({ name }) => name);
+const failed = (check: string): CheckResult => ({
+  ...passed(check),
+  outcome: 'fail',
+  diagnosis: { rule: 'one-vote-a-term', severity: 'data', source: 'raft.go:7' },
+});
+const harm = (check: string, needs: Topic, severity: 'data' | 'progress' = 'data'): CheckResult => ({
+  ...failed(check),
+  diagnosis: { severity, events: ['n1 restarts.'] },
+  counterexample: { harm: 'crash', needs, isRepeat: false },
+});
+const open = (check: string): CheckResult => ({ ...passed(check), outcome: 'not-tried' });
+
+function gradeWith(rubric: Rubric, changes: readonly CheckResult[], jobs: Record<string, JobOutcome> = {}) {
+  const examined = (all: readonly string[]): JobOutcome => ({
+    verdict: 'examined',
+    features: ['rpc', 'snapshot'],
+    checks: all.map((name) => changes.find(({ check }) => check === name) ?? passed(name)),
+  });
+  const done = progress({
+    prepare: { ...pass, isSimulated: true },
+    counterexamples: examined(names),
+    rules: examined(caseNamesOf(rubric)),
+    'skeleton-tests': examined(rubric.parts.flatMap(({ courseTests = [] }) => courseTests)),
+    ...jobs,
+  });
+  expect(nextJob(rubric, student, done)).toBeUndefined();
+  const grade = reviewedGrade({ rubric, cluster: 'process', decisions: [] }, student, done);
+  return { ...grade, scores: grade.parts.map(({ earned }) => earned) };
+}
+
+test('verify runs the tests of the built-in rubric', () => {
+  expect(plain.parts.flatMap((part) => counterexampleNames(plain, part))).toEqual(names);
+});
+
+test('test cases are feedback, whether they fail or cannot run', () => {
+  const grade = gradeWith(plain, caseNamesOf(plain).map(failed));
+  expect(grade).toMatchObject({ earned: 100, review: undefined });
+  expect(grade.parts[0]?.items.flatMap(feedbackOf)).toMatchObject([
+    { rule: 'one-vote-a-term', source: 'raft.go:7' },
+  ]);
+  expect(gradeWith(plain, [], { rules: inconclusiveOutcome('lab', 'broken') })).toMatchObject({
+    earned: 100,
+    review: undefined,
+  });
+});
+
+test('a counterexample caps only the part that it needs, by the harm that was seen, and leads the page', () => {
+  const grade = gradeWith(withSkeleton, [
+    failed('Test03a'),
+    harm('snapshots/restart-all', 'persistence'),
+    harm('snapshots/random-1', 'replication', 'progress'),
+  ]);
+  expect(grade.scores).toEqual([23.75, 27, 16, 25]);
+  expect(lossesOf(grade)[0]?.bugs[0]?.[0]).toEqual(['counterexample', 'n1 restarts.']);
+});
+
+test('without a skeleton, the handwritten scenarios that have a result are the functional tests', () => {
+  const own = names.filter((name) => name.startsWith('election/') && !name.includes('random'));
+  const { parts } = gradeWith(plain, [
+    ...own.slice(0, 3).map((name) => harm(name, 'election')),
+    ...own.slice(-2).map(open),
+  ]);
+  expect(parts[0]?.items[0]?.calculation).toMatchObject({
+    source: 'scenarios',
+    tests: own.length - 2,
+    passed: own.length - 5,
+  });
+});
+
+test.each([
+  ['have no result', open],
+  ["all fail, although the course's tests pass", (name: string) => harm(name, 'snapshots')],
+])('a part is marked if its scenarios %s', (_, change) => {
+  const { parts } = gradeWith(
+    withSkeleton,
+    names.filter((name) => name.startsWith('snapshots/')).map(change),
+  );
+  expect(parts.filter(({ items }) => items[0]?.isProvisional).map(({ name }) => name)).toEqual(['3d']);
+});
+
+test('code that does not run in the simulator is marked, not failed', () => {
+  const done = progressWith(plain, { runs: { prepare: { ...pass, whyRealTime: 'it opens a socket' } } });
+  const { earned, parts } = reviewedGrade(
+    { rubric: plain, cluster: 'process', decisions: [] },
+    student,
+    done,
+  );
+  expect([earned, parts.every(({ items }) => items[0]?.isProvisional)]).toEqual([100, true]);
+});
+
+test('a class that was graded without scenarios keeps its rubric', () => {
+  const parts = plain.parts.map(({ scenarios: _, ...part }) => ({
+    ...part,
+    ...(part.search && { search: { ...part.search, seeds: 20 } }),
+  }));
+  const earlier = withDigest({ ...plain, parts });
+  expect(pinRubric(plain, [earlier]).digest).toBe(earlier.digest);
+});
