@@ -30,6 +30,7 @@ const changes: readonly Patch[] = [
       ),
       before('rf.mu.Unlock()\n\t\tapplyCh', 'applies-locked', 'applyCh<-message; continue'),
       before('go rf.ticker()', 'forgets-own-vote', 'if rf.votedFor == me { rf.votedFor = nobody }'),
+      before('go rf.ticker()', 'unsaved-snapshot-term', 'rf.log[0].Term = 0'),
       before('go rf.ticker()', 'forgets-term', 'rf.currentTerm = rf.termAt(rf.lastIndex())'),
       before('go rf.ticker()', 'commits-at-start', 'rf.commitIndex = rf.lastIndex()'),
     ],
@@ -85,7 +86,11 @@ const changes: readonly Patch[] = [
         'install-drops-suffix',
         'if args.LastIncludedIndex == rf.commitIndex { rf.log = rf.log[:1] }',
       ),
-      before('rf.compact(index, ', 'snapshot-drops-suffix', 'rf.log = rf.log[:index+1-rf.snapshotIndex]'),
+      before(
+        'rf.compact(index, ',
+        'snapshot-drops-suffix',
+        'if rf.role != leader { rf.log = rf.log[:index+1-rf.snapshotIndex] }',
+      ),
     ],
   },
 ];

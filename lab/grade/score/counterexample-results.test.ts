@@ -11,7 +11,7 @@ import { caseNamesOf, withDigest, type Rubric } from '../rubric/rubric.ts';
 import { passed, progressWith } from '../testdata/built-in-grade.ts';
 import { student } from '../testdata/course-class.ts';
 import { pass, progress } from '../testdata/small-class.ts';
-import { inconclusiveOutcome, type CheckResult, type JobOutcome } from '../work/job.ts';
+import { type CheckResult, type JobOutcome } from '../work/job.ts';
 
 let plain: Rubric;
 let withSkeleton: Rubric;
@@ -37,7 +37,7 @@ const harm = (check: string, needs: Topic, severity: 'data' | 'progress' = 'data
 });
 const open = (check: string): CheckResult => ({ ...passed(check), outcome: 'not-tried' });
 
-function gradeWith(rubric: Rubric, changes: readonly CheckResult[], jobs: Record<string, JobOutcome> = {}) {
+function gradeWith(rubric: Rubric, changes: readonly CheckResult[]) {
   const examined = (all: readonly string[]): JobOutcome => ({
     verdict: 'examined',
     features: ['rpc', 'snapshot'],
@@ -48,7 +48,6 @@ function gradeWith(rubric: Rubric, changes: readonly CheckResult[], jobs: Record
     counterexamples: examined(names),
     rules: examined(caseNamesOf(rubric)),
     'skeleton-tests': examined(rubric.parts.flatMap(({ courseTests = [] }) => courseTests)),
-    ...jobs,
   });
   expect(nextJob(rubric, student, done)).toBeUndefined();
   const grade = reviewedGrade({ rubric, cluster: 'process', decisions: [] }, student, done);
@@ -65,7 +64,12 @@ test('test cases are feedback, whether they fail or cannot run', () => {
   expect(grade.parts[0]?.items.flatMap(feedbackOf)).toMatchObject([
     { rule: 'one-vote-a-term', source: 'raft.go:7' },
   ]);
-  expect(gradeWith(plain, [], { rules: inconclusiveOutcome('lab', 'broken') })).toMatchObject({
+  expect(
+    gradeWith(
+      plain,
+      caseNamesOf(plain).map((name) => ({ ...open(name), cause: 'unmapped' })),
+    ),
+  ).toMatchObject({
     earned: 100,
     review: undefined,
   });

@@ -65,7 +65,7 @@ export const persistence: ScenarioSources = {
       run n1 with n2 for 1 round-trip
       restart n2
       run n1 for 200ms
-      ${tryTakeover('n2', 'n3')}`,
+      ${tryTakeover('n3', 'n2')}`,
   },
   'leader-entry': {
     expected: 'A restarted leader has the entries that it has committed.',
@@ -73,7 +73,7 @@ export const persistence: ScenarioSources = {
     text: `${established}
       ${commit('n1', 'n2')}
       restart n1
-      ${tryTakeover('n1', 'n3')}`,
+      ${tryTakeover('n3', 'n1')}`,
   },
   'overwritten-entry': {
     expected: 'A restart does not bring back an entry that a leader has replaced.',

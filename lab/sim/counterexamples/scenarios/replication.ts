@@ -15,7 +15,7 @@ const reelected = `elect n3 with n4 n5
 const afterLateRequest = `run n1 with n2 for 1 round-trip, hold requests
   ${commit('n1', 'n2')}
   release
-  ${tryTakeover('n2', 'n3')}`;
+  ${tryTakeover('n3', 'n2')}`;
 
 export const replication: ScenarioSources = {
   agreement: {

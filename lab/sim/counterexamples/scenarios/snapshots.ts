@@ -64,13 +64,6 @@ export const snapshots: ScenarioSources = {
       ${agree('n1', 'n3')}
       restart n3`,
   },
-  'restarted-sender': {
-    expected: 'A restarted node can send its snapshot to a follower.',
-    rules: ['snapshot-remembered', 'snapshot-sent'],
-    text: `${leftBehind}
-      restart n1
-      kill n2`,
-  },
   'voter-without-entries': {
     expected: "With an empty log, a node compares logs by its snapshot's index and term.",
     rules: ['votes-for-newer-logs', 'tells-its-log'],
@@ -79,18 +72,13 @@ export const snapshots: ScenarioSources = {
       ${tryTakeover('n3', 'n2')}
       kill n1`,
   },
-  'voter-after-install': {
-    expected: 'A node knows the index and the term of the snapshot that it has installed.',
-    rules: ['votes-for-newer-logs', 'installs-news'],
-    text: `nodes 5
-      ${established}
-      ${agree('n1', 'n2 n4', 3)}
-      snapshot n1
-      run n1 with all for 1 round-trip, drop requests
-      run n1 with n2 n3 until catches-up
-      snapshot n4
-      restart n3 n4
-      ${tryTakeover('n5', 'n3 n4')}`,
+  'restarted-sender': {
+    expected: 'A restarted node knows the index and the term of its snapshot, and can send it.',
+    rules: ['snapshot-sent', 'snapshot-remembered', 'votes-for-newer-logs'],
+    text: `${leftBehind}
+      restart n1
+      ${tryTakeover('n3', 'n1')}
+      kill n2`,
   },
   'entries-after-snapshot': {
     expected: 'Taking a snapshot keeps the entries that are not applied yet.',
