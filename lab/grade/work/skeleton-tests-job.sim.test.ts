@@ -1,6 +1,6 @@
-/** Builds and tests a solution that is a Go workspace, reads data files, and has changed its persister. */
+/** Builds and tests a solution that is a Go workspace, reads data files, and has changed its persister and network. */
 import { spawnSync } from 'node:child_process';
-import { appendFile, mkdir, writeFile } from 'node:fs/promises';
+import { appendFile, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { folder } from '../../cli/testdata/command-line.ts';
@@ -61,7 +61,15 @@ func init() {
     source = await folder();
     raft = await writeSolutionWithTester(source);
     for (const { path, text } of await sourcesIn(raft, { withTests: true }))
-      await writeFile(path, text.replaceAll('"../lab', '"lab'));
+      await writeFile(
+        path,
+        text.replaceAll('"../lab', '"lab').replaceAll('&args, &reply)', '&args, &reply, "why")'),
+      );
+    const network = join(raft, '../labrpc/labrpc.go');
+    await writeFile(
+      network,
+      (await readFile(network, 'utf8')).replace('reply interface{}', '$&, why string'),
+    );
     await appendFile(join(raft, 'persister.go'), 'func (p *Persister) Added() {}\n');
     for (const [path, text] of Object.entries(workspace)) {
       await mkdir(dirname(join(source, path)), { recursive: true });
@@ -85,7 +93,8 @@ func init() {
 
   test('virtual time decides, verify repeats the run, and a persister is named only if it matters', async () => {
     const given = await writeSolutionWithTester(await folder());
-    await writeFile(join(given, 'more_test.go'), tests);
+    await appendFile(join(given, 'persister.go'), 'func (p *Persister) Removed() {}\n');
+    await writeFile(join(given, 'more_test.go'), `${tests}\nvar _ = (*Persister).Removed`);
     const submission = { manifest: { course } } as SubmissionRecord;
     const task = { kind: 'skeleton-tests', cluster: 'process', clock: 'virtual', buildSeconds: 300 } as const;
     const [skeleton, outputs] = [await readSkeleton(given), await folder()];

@@ -14,7 +14,7 @@ import {
 } from '../course-folder.ts';
 import type { DataFiles } from '../data-files.ts';
 import { isWithin, mergeModules, readModule } from '../go-mod.ts';
-import { namesDeclaredIn, testerCode, withImports, withoutComments } from '../go-source.ts';
+import { declarationsOf, namesDeclaredIn, testerCode, withImports, withoutComments } from '../go-source.ts';
 import { dataFilesOf, generatedModule, isTester } from '../overlay.ts';
 import { readTestSuite } from './test-suite.ts';
 
@@ -126,7 +126,14 @@ export async function combine(skeleton: Skeleton, student: CourseFolder): Promis
   for (const file of [...code, ...(await importedFiles(student, code))]) {
     const isInRaft = dirname(file.path) === student.folder;
     const [path, text] = [placeOf(file.path), withImports(file.text, renamed)];
-    if (isSupport(path) && codeOf(text) !== codeOf(given[path])) changedSupport.set(path, text);
+    if (isSupport(path) && codeOf(text) !== codeOf(given[path]))
+      changedSupport.set(
+        path,
+        basename(path) === 'persister.go' ? withMissingFunctions(text, given[path]) : text,
+      );
+    // Some students add parameters for logging. The skeleton's network ignores them, as the lab's does.
+    if (path in given && (callParameters.exec(text)?.[0].split(',').length ?? 0) > 3)
+      given[path] = given[path]?.replace(callParameters, '$&, _ ...interface{}') ?? '';
     if (isInRaft || Object.keys(given).every((other) => dirname(other) !== dirname(path)))
       own.set(path, text);
   }
@@ -144,6 +151,16 @@ export async function combine(skeleton: Skeleton, student: CourseFolder): Promis
     files: { ...Object.fromEntries(own), ...given, ...(await moduleFiles(given, student)) },
     changedSupport: Object.fromEntries(changedSupport),
   };
+}
+
+const callParameters = /^func \(\w+ \*ClientEnd\) Call\([^)]*/m;
+
+/** The skeleton's tester may call a method of the persister that the student has renamed or removed. */
+function withMissingFunctions(own: string, given = ''): string {
+  const nameOf = (code: string): string | undefined => /^func\s*(?:\([^)]*\))?\s*(\w+)/.exec(code)?.[1];
+  const names = [undefined, ...declarationsOf(own).map(({ code }) => nameOf(code))];
+  const missing = declarationsOf(given).filter(({ code }) => !names.includes(nameOf(code)));
+  return [own, ...missing.map(({ code }) => code)].join('\n');
 }
 
 /** Adds the student's dependencies and later version of Go. */
