@@ -100,8 +100,9 @@ export async function* testProgram(
     const { testCase, transcript } = result;
     // A limit leaves no transcript. A correct node may hold its lock while its disk is stalled.
     if (transcript.length === 0 || testCase.failsDisk === true) return undefined;
-    const lacksSnapshot = needsSnapshot(testCase) && commands.whyNoSnapshot !== undefined;
-    const trace = lacksSnapshot ? await probeTrace(true) : (await traceOf(prolonged(testCase), run)).trace;
+    if (needsSnapshot(testCase) && commands.whyNoSnapshot !== undefined)
+      return failIfHung(program, { ...result, transcript: [] }, await probeTrace(true));
+    const { trace } = await traceOf(prolonged(testCase), run);
     return trace && failIfHung(program, result, trace);
   }
 
