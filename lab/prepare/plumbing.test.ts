@@ -37,10 +37,14 @@ test.each(starters)('a lone $source becomes a whole project', async (starter) =>
   await cp(join(starter.folder, starter.source), source);
   await writeFile(source, 'my work');
   const project = await starterProject(folder.path, starter);
-  expect(project).toMatchObject({ manifest: starter.manifest, isChanged: true, edited: [] });
+  expect(project).toMatchObject({
+    manifest: starter.manifest,
+    replaced: expect.arrayContaining(['Dockerfile']),
+    edited: [],
+  });
   await project.writeInto(folder.path);
   expect(await readFile(source, 'utf8')).toBe('my work');
-  expect(await starterProject(folder.path, starter)).toMatchObject({ isChanged: false });
+  expect(await starterProject(folder.path, starter)).toMatchObject({ replaced: [] });
 });
 
 test("a student's libraries and modules stay, and other edits are replaced and named", async () => {

@@ -13,8 +13,8 @@ import { readSource, type Starter } from './starters.ts';
 export interface StarterProject {
   /** The starter's manifest, with the student's name, parts and further sources. */
   readonly manifest: Starter['manifest'];
-  /** Whether the project has other code or commands than the student's folder. */
-  readonly isChanged: boolean;
+  /** The files whose code or commands differ from those in the student's folder, or are missing there. */
+  readonly replaced: readonly string[];
   /** The replaced files that no version of the lab has handed out, so that the student must have changed them. */
   readonly edited: readonly string[];
   /** Turns a copy of the student's folder into the project. */
@@ -36,7 +36,7 @@ export async function starterProject(
   const manifest = await projectManifest(folder, starter, submitted);
   const files = new Map([[manifestName, `${JSON.stringify(manifest, undefined, 2)}\n`]]);
   const edited = submitted.command === manifest.command ? [] : [manifestName];
-  let isChanged = !isDeepStrictEqual(commandsOf(submitted), commandsOf(manifest));
+  const replaced = isDeepStrictEqual(commandsOf(submitted), commandsOf(manifest)) ? [] : [manifestName];
   for (const [path, current] of await readPlumbing(starter)) {
     const found = await readSource(folder, path);
     const modules = path === 'src/main.rs' ? ownModules(found ?? '') : [];
@@ -44,10 +44,10 @@ export async function starterProject(
     const isEdited = rest !== undefined && rest !== current && !knownDigests.includes(plumbingDigest(rest));
     if (isEdited && dependencyFiles.includes(path)) continue;
     if (isEdited) edited.push(path);
-    isChanged ||= rest !== current;
+    if (rest !== current) replaced.push(path);
     files.set(path, current + modules.join(''));
   }
-  return { manifest, isChanged, edited, writeInto: (copy) => replaceFiles(copy, files) };
+  return { manifest, replaced, edited, writeInto: (copy) => replaceFiles(copy, files) };
 }
 
 /** Returns the text of each file that builds or runs the student's code, by its path. */

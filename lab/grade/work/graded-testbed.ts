@@ -66,14 +66,14 @@ async function gradedSimulator(
 
 /** Returns why a built starter must be graded in real time, or undefined if it need not. */
 export async function whyStarterIsReal(
-  { manifest, isChanged }: StarterProject,
+  { manifest, replaced }: StarterProject,
   helpers: readonly SourceFile[],
   copy: string,
 ): Promise<string | undefined> {
   try {
     await using guest = await loadSandboxedGuest(copy, manifest.simulation);
     requireNoForbiddenCall({ ...guest.program, sources: [...guest.program.sources, ...helpers] });
-    if (isChanged && (await exitsEarly(guest.program))) return "it crashes with the lab's plumbing";
+    if (replaced.length > 0 && (await exitsEarly(guest.program))) return "it crashes with the lab's plumbing";
     await requireDeterministic(guest.program);
     return undefined;
   } catch (error) {

@@ -75,11 +75,11 @@ async function prepareOnce(
   if (starter === undefined) return inRealTime("it lacks the student's file of a starter, such as raft.py");
   const project = await starterProject(folders.source, starter, manifest);
   const outcome = await buildCopy(task, project.manifest, folders, signal, project);
-  if (outcome.verdict === 'fail' && project.isChanged)
-    return inRealTime("it does not build with the lab's plumbing");
+  const isChanged = project.replaced.length > 0;
+  if (outcome.verdict === 'fail' && isChanged) return inRealTime("it does not build with the lab's plumbing");
   if (outcome.verdict !== 'pass') return outcome;
   const why = await whyStarterIsReal(project, await readHelpers(folders.source, starter), folders.copy);
-  if (why !== undefined) return project.isChanged ? inRealTime(why) : withClock(outcome, why);
+  if (why !== undefined) return isChanged ? inRealTime(why) : withClock(outcome, why);
   return { ...outcome, isSimulated: true, plumbing: { manifest: project.manifest, edited: project.edited } };
 }
 

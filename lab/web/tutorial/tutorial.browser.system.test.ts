@@ -357,6 +357,41 @@ describeInBrowser("the tutorial's page", () => {
     expect(await tab.source()).toBe(source);
   });
 
+  test(
+    'the downloads of a class are graded in virtual time, as the page has judged them',
+    async () => {
+      const cwd = await folder();
+      for (const [student, language, solved, next] of [
+        ['ada', 'python', '1.3', '1.4'],
+        ['ben', 'typescript', '1.1', '1.2'],
+      ] as const) {
+        const tab = await open();
+        await tab.choose(language);
+        expect(await tab.check(await solutionOf(language, solved))).toMatchObject({ step: next });
+        const [download] = await Promise.all([
+          tab.page.waitForEvent('download'),
+          tab.page.click('#download'),
+        ]);
+        await download.saveAs(join(cwd, 'class', `${student}.zip`));
+        await tab.page.close();
+      }
+      expect(await raftLab(['grade', 'class', '--step', '1.1,1.2', '--out', 'grades'], cwd)).toMatchObject({
+        exitCode: 0,
+      });
+      const read = (name: string): Promise<string> => readFile(join(cwd, 'grades', name), 'utf8');
+      const [head = [], ...rows] = (await read('grades.csv'))
+        .trim()
+        .split(/\r?\n/)
+        .map((row) => row.split(','));
+      expect(rows.map((row) => [row[0], row[head.indexOf('score')]])).toEqual([
+        ['ada.zip', '10'],
+        ['ben.zip', '5'],
+      ]);
+      expect((await read('journal.jsonl')).match(/"isSimulated":true/g)).toHaveLength(2);
+    },
+    limitMs,
+  );
+
   test("the playground runs the editor's code", async () => {
     const tab = await open();
     await tab.check(

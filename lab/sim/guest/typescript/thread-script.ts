@@ -46,5 +46,7 @@ function stripTypes(source: string): string {
 async function isUnchangedStarter({ directory, env }: GuestCommand, manifest: Manifest): Promise<boolean> {
   const { type } = JSON.parse(await read(directory, 'package.json')) as { type?: unknown };
   if (type !== 'module' || Object.keys(env).length > 0) return false;
-  return !(await starterProject(directory, await readStarter('typescript'), manifest)).isChanged;
+  const { replaced, edited } = await starterProject(directory, await readStarter('typescript'), manifest);
+  // The thread uses neither file, so those of an earlier release will do.
+  return edited.length === 0 && replaced.every((path) => ['simulation/main.ts', 'Dockerfile'].includes(path));
 }
