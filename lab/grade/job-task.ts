@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { nodesElectLeader, nodesStart } from '../conformance/api/checks/start.ts';
 import { features } from '../formats/plan/features.ts';
+import { loadPlan } from '../formats/plan/generate/load-plan.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import type { Skeleton } from '../raftgo/go-test/skeleton.ts';
 import { runReproducer } from '../stages/cluster-stage.ts';
@@ -111,7 +112,7 @@ export function taskOf(
     }
     case 'cluster':
       return planTask(
-        clusterPlan(fitted(job.search, progress), job.seed),
+        (hasSearchedStarter(job, progress) ? loadPlan : clusterPlan)(fitted(job.search, progress), job.seed),
         undefined,
         `${job.part}_cluster-${job.seed}`,
       );
@@ -125,6 +126,15 @@ export function taskOf(
       );
     }
   }
+}
+
+/** The server and the files of a starter are the lab's. So after a search, only a heavy load is left to try. */
+function hasSearchedStarter(
+  { part, search }: Extract<Job, { kind: 'cluster' }>,
+  progress: SubmissionProgress,
+): boolean {
+  const verdict = progress.get(jobKey({ kind: 'search', part, search }))?.outcome.verdict;
+  return plumbingIn(progress) !== undefined && (verdict === 'pass' || verdict === 'fail');
 }
 
 function apiChecksFor({ parts, caps }: Rubric, submission: Submission): string[] {

@@ -1,14 +1,7 @@
 /** Lists the jobs that grade a submission by a rubric with caps. None is left out because another has failed. */
 import { hasCheckpoints, type Item, type Part, type Rubric } from '../rubric/rubric.ts';
 import { isAttempted, isCourse, isLabNode, type SubmissionRecord } from '../submission/submission.ts';
-import {
-  finalOutcome,
-  jobKey,
-  plumbingIn,
-  searchJobs,
-  type Job,
-  type SubmissionProgress,
-} from '../work/job.ts';
+import { searchJobs, type Job, type SubmissionProgress } from '../work/job.ts';
 import { featuresOf, missingFeatures, planJobs, testFor } from './item-jobs.ts';
 import { runsPlans } from './test-results.ts';
 import { hasScenariosThroughout } from '../rubric/counterexample-names.ts';
@@ -82,15 +75,5 @@ export function searchJobsOf(rubric: Rubric, graded: Graded): ReturnType<typeof 
     .flatMap(searchJobs)
     .filter(({ kind }) =>
       kind === 'search' ? isVirtual || isLabNode(submission) : !(isVirtual && isCourse(submission)),
-    )
-    .filter((job) => job.kind === 'search' || !isReplacedBySearch(job, progress));
-}
-
-/** The server and the files of a starter are the lab's, so it needs a real cluster only if its search has no result. */
-function isReplacedBySearch(
-  { part, search }: Extract<Job, { kind: 'cluster' }>,
-  progress: SubmissionProgress,
-): boolean {
-  const searched = finalOutcome(progress, jobKey({ kind: 'search', part, search }));
-  return plumbingIn(progress) !== undefined && search.seeds > 0 && searched?.verdict !== 'skipped';
+    );
 }
