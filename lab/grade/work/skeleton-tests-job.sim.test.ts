@@ -10,13 +10,12 @@ import { sourcesIn } from '../../raftgo/course-folder.ts';
 import { readSkeleton } from '../../raftgo/go-test/skeleton.ts';
 import { writeSolutionWithTester } from '../../raftgo/go-test/testdata/with-tester.ts';
 import { startsNatively } from '../../raftgo/starts-natively.ts';
-import { loadGoProgram } from '../../sim/go/go-program.ts';
 import { simulateProgram } from '../../sim/program/simulate-program.ts';
 import { coursePlanLimits } from '../../sim/simulator/go-simulator.ts';
 import { courseTestsStage } from '../../stages/course-tests-stage.ts';
 import { gradedRuns } from '../../stages/course-tests/decide-tests.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
-import { buildModule, readModule } from './course-module.ts';
+import { buildModule, loadModule } from './course-module.ts';
 import { runSkeletonTests } from './skeleton-tests-job.ts';
 
 const hasGo = spawnSync('go', ['version']).status === 0;
@@ -83,7 +82,8 @@ func init() {
     await mkdir(copy);
     const build = { source, copy, course, image: '', limits: buildLimits, signal };
     expect(await buildModule({ ...build, cluster: 'process' })).toBeUndefined();
-    const program = loadGoProgram((await readModule(copy)) ?? new Uint8Array());
+    const program = await loadModule(copy);
+    if (program === undefined) throw new Error('the build left no module');
     const plan = searchPlan(coursePlanLimits, 1, { durationMs: 2_000 });
     expect(await simulateProgram(program, { plan })).toMatchObject({
       judgement: { verdict: 'pass' },
@@ -117,7 +117,9 @@ func init() {
       ],
     });
     expect(await grade('TestPersister3D')).toMatchObject({
-      checks: [{ outcome: 'fail' }],
+      checks: [
+        { outcome: 'fail', text: expect.stringMatching(/persister\.go.*\n.*course's more_test\.go\.$/) },
+      ],
       replacedFiles: ['raft/persister.go'],
     });
   });

@@ -31,7 +31,11 @@ export async function runSkeletonTests(
   try {
     await copySubmission(source, top, removeLinks);
     const student = await readCourseFolder(join(top, manifest.course), top);
-    return await runWithSupport(task, top, await combine(task.skeleton, student), control);
+    const combined = await combine(task.skeleton, student);
+    const outcome = await runWithSupport(task, top, combined, control);
+    if (combined.changedTester.length === 0) return outcome;
+    const note = `To repeat this run, restore the course's ${combined.changedTester.join(' and ')}.`;
+    return withNote(outcome, testsWith('fail', outcome), note);
   } catch (error) {
     if (!isObstacle(error) || error.code !== 'usage') throw error;
     const reason = error.message
@@ -69,15 +73,23 @@ async function runWithSupport(
     runTests({ ...task, tests }, top, { files: { ...files, ...changedSupport }, data }, control);
   const given = await withGiven.catch(ignoreObstacle);
   if (given === undefined) return withOwn(task.tests);
-  const failed = given.checks.filter(({ outcome }) => outcome === 'fail').map(({ check }) => check);
+  const failed = testsWith('fail', given);
   const own = failed.length === 0 ? undefined : await withOwn(failed).catch(ignoreObstacle);
-  const passed = own?.checks.filter(({ outcome }) => outcome === 'pass').map(({ check }) => check) ?? [];
+  const passed = testsWith('pass', own);
   if (passed.length === 0) return given;
   const note = `It passes with your own ${replacedFiles.join(' and ')}, but grading uses the course's.`;
-  const checks = given.checks.map((each) =>
-    passed.includes(each.check) ? { ...each, text: `${each.text}\n${note}` } : each,
+  return { ...withNote(given, passed, note), replacedFiles };
+}
+
+function testsWith(wanted: CheckResult['outcome'], examined: Examined | undefined): string[] {
+  return examined?.checks.filter(({ outcome }) => outcome === wanted).map(({ check }) => check) ?? [];
+}
+
+function withNote(examined: Examined, tests: readonly string[], note: string): Examined {
+  const checks = examined.checks.map((each) =>
+    tests.includes(each.check) ? { ...each, text: `${each.text}\n${note}` } : each,
   );
-  return { ...given, checks, replacedFiles };
+  return { ...examined, checks };
 }
 
 function ignoreObstacle(error: unknown): undefined {

@@ -103,6 +103,8 @@ export interface Combination {
   readonly files: Files;
   /** The student's versions of the persister, `labgob` and `raftapi`, where their code differs from the skeleton's. */
   readonly changedSupport: Files;
+  /** The names of the tester's files whose code differs in the student's folder. */
+  readonly changedTester: readonly string[];
   /** The paths of its sources are relative to the combined module. */
   readonly data: DataFiles | undefined;
 }
@@ -121,7 +123,7 @@ export async function combine(skeleton: Skeleton, student: CourseFolder): Promis
       ? `${prefix}/${nameOf(importedFolder(student, student.folder, name))}`
       : undefined;
   const code = student.files.filter(({ text }) => !testerCode.test(text));
-  const { [join(raft, 'util.go')]: util, ...given } = skeleton.files;
+  const { [join(raft, 'util.go')]: util, ...given }: Record<string, string> = skeleton.files;
   const [own, changedSupport] = [new Map<string, string>(), new Map<string, string>()];
   for (const file of [...code, ...(await importedFiles(student, code))]) {
     const isInRaft = dirname(file.path) === student.folder;
@@ -146,7 +148,11 @@ export async function combine(skeleton: Skeleton, student: CourseFolder): Promis
     const text = own.get(placeOf(path));
     return text === undefined || placeOf(path) in given ? [] : { path: placeOf(path), text, folder };
   });
+  const changedTester = (await sourcesIn(student.folder, { withTests: true }))
+    .filter((file) => isTester(file) && codeOf(file.text) !== codeOf(given[placeOf(file.path)] ?? file.text))
+    .map(({ path }) => basename(path));
   return {
+    changedTester,
     data: data && { ...data, sources },
     files: { ...Object.fromEntries(own), ...given, ...(await moduleFiles(given, student)) },
     changedSupport: Object.fromEntries(changedSupport),
