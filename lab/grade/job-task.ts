@@ -19,7 +19,7 @@ import {
   type Rubric,
 } from './rubric/rubric.ts';
 import { featuresOf } from './score/item-jobs.ts';
-import { gradedItems, implementedParts } from './score/required-jobs.ts';
+import { gradedItems, implementedParts, isGradedByHarm } from './score/required-jobs.ts';
 import {
   isAttempted,
   isCourse,
@@ -97,7 +97,8 @@ export function taskOf(
     case 'rules': {
       const names = job.only ?? caseNamesOf(rubric.caps ? { parts } : rubric);
       const listed = features.filter((feature) => featuresOf(progress).includes(feature));
-      return { kind: 'rules', questions: names, features: listed, ...stepsOf(rubric), ...about };
+      const purpose = isGradedByHarm(rubric, { submission, progress }) && { isFeedback: true as const };
+      return { kind: 'rules', questions: names, features: listed, ...purpose, ...stepsOf(rubric), ...about };
     }
     case 'search': {
       const cases = progress.get('rules')?.outcome;

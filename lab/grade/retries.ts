@@ -62,7 +62,7 @@ export function nextRetry(
   const cases = tests.flatMap(({ test }) => (test.kind === 'rules' ? test.questions : []));
   if (cases.length > 0 && isRepeated({ kind: 'rules' })) return { kind: 'rules' };
   // With caps or deductions, an item may have been graded without the test cases that need disk faults.
-  const only = openChecks('rules')
+  const only = (isGradedByHarm(rubric, { submission, progress }) ? [] : openChecks('rules'))
     .filter(
       ({ check, skipped }) =>
         cases.includes(check) || ((rubric.caps ?? rubric.deductions) && skipped?.lacks) !== undefined,

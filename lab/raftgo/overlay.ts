@@ -70,8 +70,9 @@ export async function overlayFor(
   if (course.skeleton === 'tinykv') return overlayForTinyKv(course, hints);
   const { folder, source, files } = course;
   const overlay: Overlay = new Map();
-  const testers = files.filter(isTester);
-  const used = files.flatMap((file) => (isTester(file) ? [] : identifiersIn(file.text)));
+  // A debugging function that takes the tester's `config` compiles only with the tester.
+  const testers = files.filter((file) => isTester(file) || /^func \w+\(.*\*config\b/m.test(file.text));
+  const used = files.flatMap((file) => (testers.includes(file) ? [] : identifiersIn(file.text)));
   const pruned = withoutUnusedCode(textsOf(testers), ['Make', 'Raft', 'init', ...used]);
   for (const [at, { path, text }] of testers.entries()) overlay.set(path, pruned[at] ?? text);
 

@@ -61,6 +61,8 @@ export interface ChecksTask extends TaskBase {
 export interface RulesTask extends ChecksTask {
   readonly kind: 'rules';
   readonly questions: readonly string[];
+  /** Set if no score depends on the results. What the simulator leaves open then stays open. */
+  readonly isFeedback?: true;
   /** The features that the node lists. */
   readonly features?: readonly Feature[];
 }
