@@ -33,7 +33,19 @@ const sublayers = {
   hosts: ['supervisor', 'process', 'compose', 'docker'],
   conformance: ['api', 'harness', 'crash', 'cases', 'steps', 'runner', 'reproducer', 'report', 'shrink'],
   results: ['diagram', 'story', 'report', 'run-store', 'serve'],
-  sim: ['world', 'reference', 'incarnation', 'go', 'guest', 'program', 'locate', 'simulator', 'campaign'],
+  sim: [
+    'world',
+    'reference',
+    'incarnation',
+    'go',
+    'guest',
+    'program',
+    'locate',
+    'simulator',
+    'clocked',
+    'counterexamples',
+    'campaign',
+  ],
   web: ['runtime', 'playground', 'tutorial'],
 };
 
