@@ -223,6 +223,23 @@ const minutes = 60_000;
   });
 
   test(
+    "builds code with a debugging function that takes the tester's config",
+    async () => {
+      const files = {
+        'config.go': 'import "testing"\n\ntype config struct{ t *testing.T }',
+        'util.go': 'func dump(cfg *config) { cfg.t.Log() }',
+      };
+      const debugged = join(home, 'debugged');
+      await cp(sample, debugged, { recursive: true });
+      for (const [name, code] of Object.entries(files))
+        await writeFile(join(debugged, name), `package raft\n\n${code}\n`);
+      await buildCourse(debugged, program);
+      expect(await readMapping(program)).toMatchObject(fullyMapped);
+    },
+    5 * minutes,
+  );
+
+  test(
     'runConformanceTests accepts a course folder',
     async () => {
       expect(await runConformanceTests({ course: sample, only: 'one-vote' })).toPassConformanceTests();
