@@ -30,10 +30,16 @@ if (!hasGo) process.stderr.write('\nSKIPPED: the counterexamples did not run. Th
     );
   });
   const programWith = (names: string): GoProgram => ({ ...built, env: { SAMPLES: names } });
-  const outcomesOf = async (samples: string, tests = usualTests()) =>
-    (
-      await Array.fromAsync(findCounterexamples(programWith(samples), tests, new AbortController().signal))
-    ).map(([{ name }, outcome]) => ({ name, ...outcome }));
+  async function outcomesOf(samples: string, tests = usualTests()) {
+    const outcomes = [];
+    for await (const [{ name }, outcome] of findCounterexamples(
+      programWith(samples),
+      tests,
+      new AbortController().signal,
+    ))
+      outcomes.push({ name, ...outcome });
+    return outcomes;
+  }
   async function counterexampleOf(samples: string, name: string) {
     const [result] = await outcomesOf(samples, testsNamed([name]));
     if (result?.outcome !== 'failed' || 'run' in result.counterexample)

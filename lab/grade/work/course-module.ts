@@ -60,7 +60,9 @@ export async function buildModule(build: CourseBuild): Promise<string | undefine
 /** The simulator offers less than Linux does, so the tests in real time decide whether the code is at fault. */
 function whyNoStart(bytes: Uint8Array): string | undefined {
   try {
-    return programOf(bytes).failedStart?.reason;
+    const { startsAlone, failedStart } = programOf(bytes);
+    // What happens among fake peers must not decide how the code is graded.
+    return startsAlone ? undefined : failedStart?.reason;
   } catch (error) {
     if (error instanceof LabError) return error.message;
     throw error;

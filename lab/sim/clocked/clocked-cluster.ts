@@ -16,6 +16,7 @@ import { ClockedNetwork } from './clocked-network.ts';
 import { ClockedNode, type Write } from './clocked-node.ts';
 import { crashHarm, SafetyMonitor, type Harm } from './harm.ts';
 import { NodeClock } from './node-clock.ts';
+import { nameOf } from '../incarnation/source-lines.ts';
 
 /** The clocks advance in steps of this length, and a round trip takes one step. */
 export const tickMs = 10;
@@ -133,9 +134,9 @@ export class ClockedCluster {
       if (process.state !== 'starting') return;
       clock.advance(tickMs);
     }
-    this.end({
-      harm: { kind: 'no-progress', seen: `${id} does not finish starting within ${startMsMax / 1_000} s.` },
-    });
+    const at = process.waitingLine();
+    const seen = `${id} is still starting after ${startMsMax / 1_000} s${at === undefined ? '' : `, at ${nameOf(at)}`}.`;
+    this.end({ harm: { kind: 'no-progress', seen } });
   }
 
   write(node: ClockedNode): Write {

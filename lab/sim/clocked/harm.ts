@@ -30,9 +30,13 @@ export function isSameHarm(one: Harm, other: Harm | undefined): boolean {
   return one.kind === other?.kind && one.at?.file === other.at?.file && one.at?.line === other.at?.line;
 }
 
-export function crashHarm({ node, message, stack }: Crash): Harm {
+export function crashHarm({ node, message, stack, isHang }: Crash): Harm {
   const reason = message.replace(/^fatal error: /, '').replace(/\.$/, '');
-  return { kind: 'crash', seen: `${node} crashes${reason && `: ${reason}`}.`, at: stack?.frames[0] };
+  return {
+    kind: 'crash',
+    seen: `${node} ${isHang === true ? 'hangs' : 'crashes'}${reason && `: ${reason}`}.`,
+    at: stack?.frames[0],
+  };
 }
 
 /** Compares what the nodes report with all that any of them has reported before. */

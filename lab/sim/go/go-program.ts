@@ -19,6 +19,8 @@ export interface GoProgram extends SourceMap, CompiledModule {
   readonly traits: string;
   /** Set if a trial start failed. Only a start outside the simulator shows whether the code is at fault. */
   readonly failedStart: NotSimulated | undefined;
+  /** Whether `Make` succeeds. A failed start is then that of the trial which learns the conventions, among fake peers. */
+  readonly startsAlone: boolean;
   /** The user's environment variables, which every node gets. */
   readonly env: Readonly<Record<string, string>>;
   /** False if the module was built without the edits of Go's runtime. Added prints may then change a run. */
@@ -51,18 +53,18 @@ export function loadGoProgram(bytes: Uint8Array, env: GoProgram['env'] = {}): Go
     );
   }
   const learned = runTrial(compiled, env);
-  let failed = learned.traits === '' ? learned : undefined;
-  for (const member of memberTrials) {
-    if (failed !== undefined) break;
-    const trial = runTrial(compiled, { ...env, ...member });
-    if (!(trial.ending instanceof ProgramExit && trial.ending.code === 0)) failed = trial;
-  }
+  const alone = memberTrials
+    .values()
+    .map((member) => runTrial(compiled, { ...env, ...member }))
+    .find(({ ending }) => !(ending instanceof ProgramExit && ending.code === 0));
+  const failed = alone ?? (learned.traits === '' ? learned : undefined);
   return {
     ...(learned.built ?? noSourceMap),
     ...compiled,
     env,
     traits: learned.traits,
     failedStart: failed && describeStart(failed.ending, failed.output),
+    startsAlone: alone === undefined,
     goVersion: goVersionOf(compiled.module),
   };
 }
