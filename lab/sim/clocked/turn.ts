@@ -17,7 +17,7 @@ export class Turn {
   readonly #cluster: ClockedCluster;
   readonly #node: ClockedNode;
   readonly #peers: readonly ClockedNode[];
-  /** For how long each peer's clock has run since that peer last responded. */
+  /** For how long each peer's clock has run since that peer last got a request. */
   readonly #waitedMs = new Map<ClockedNode, number>();
 
   /** Of the messages that were sent before the turn, only the node's requests to its peers are still on their way. */
@@ -87,8 +87,11 @@ export class Turn {
     for (const _ of this.#cluster.ticks(replicationMsMax)) {
       if (this.#isSending()) node.refresh();
       // A node that has stepped down would go on to a new election.
-      if (!peers.some(isDue) || (node.term > term && !node.leads)) break;
-      const called = peers.filter((peer) => network.sent.some(({ callee }) => callee === peer));
+      if (!peers.some((peer) => isDue(peer) || this.#isResponding(peer)) || (node.term > term && !node.leads))
+        break;
+      const called = peers.filter((peer) =>
+        network.sent.some(({ what, callee }) => what === 'requests' && callee === peer),
+      );
       this.#tick(({ what, caller, callee }) => {
         if (caller === node && what === 'requests' && !isDue(callee)) return 'drop';
         return caller === node && what === interference?.what ? interference.how : 'deliver';
@@ -133,8 +136,9 @@ export class Turn {
       const { what, caller, callee } = message;
       if (!peers.includes(caller === node ? callee : caller) || (caller !== node && callee !== node))
         return 'drop';
-      if (what === 'responses') this.#waitedMs.set(callee, 0);
-      return fateOf(message);
+      const fate = fateOf(message);
+      if (what === 'requests' && fate === 'deliver') this.#waitedMs.set(callee, 0);
+      return fate;
     });
     node.clock.advance(tickMs);
     for (const peer of peers) if (network.isHandling(peer, node)) this.#runPeer(peer);
@@ -147,6 +151,15 @@ export class Turn {
     this.#waitedMs.set(peer, waitedMs + tickMs);
     peer.clock.advance(tickMs);
     return true;
+  }
+
+  #isResponding(peer: ClockedNode): boolean {
+    const { network } = this.#cluster;
+    const hasTime = (this.#waitedMs.get(peer) ?? 0) < handlerMsMax;
+    return (
+      network.sent.some(({ what, callee }) => what === 'responses' && callee === peer) ||
+      (hasTime && network.isHandling(peer, this.#node))
+    );
   }
 
   #isSending(): boolean {
