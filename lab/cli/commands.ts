@@ -25,7 +25,7 @@ const listed: readonly CommandEntry[] = [
     usage: '[options] [folder]',
     summary: 'find bugs in your Raft: build it, and run every test that applies',
     description:
-      'build a node and test it stage by stage: API, conformance, crash points, a search of seeds, the Go tests of a course, and a cluster under faults; the next call tries a failure first. In a starter, runs the next steps of the tutorial instead',
+      'build a node and test it stage by stage: scenarios, API, conformance, crash points, a search of seeds, the Go tests of a course, and a cluster under faults; the next call tries a failure first. In a starter, runs the next steps of the tutorial instead',
     load: async () => (await import('./verify-command.ts')).defineVerify,
   },
   {

@@ -16,7 +16,7 @@ import { readSteps } from '../tutorial/steps.ts';
 import { withTeachingStep } from '../tutorial/teaching-step.ts';
 import { printerFor } from './log-line.ts';
 import { showStages } from './show-stages.ts';
-import { withCounterexamples } from '../grade/rubric/counterexample-stages.ts';
+import { gradedStages } from '../grade/rubric/graded-stages.ts';
 
 export interface RubricOptions {
   readonly part?: string;
@@ -42,7 +42,7 @@ export async function verifyRubric(
   const noDiskFaults = await announceSkips(partsLeft(rubric, { only, progress }), testbed.node, json);
   const parts = partStages(testbed, rubric, { only, progress, noDiskFaults });
   const ofItems = fromStart ? parts : await withSavedReproducers(testbed, context.out, parts);
-  const groups = await withCounterexamples(testbed, rubric, only, ofItems);
+  const groups = await gradedStages(testbed, rubric, only, ofItems);
   const steps = await readSteps();
   const explain: Subject['explain'] =
     spec.program.kind === 'course' ? undefined : (verdict) => withTeachingStep(steps, verdict);

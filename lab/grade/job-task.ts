@@ -12,10 +12,10 @@ import { shellWord } from '../support/shell-word.ts';
 import { apiChecksOf } from './rubric/item-selection.ts';
 import {
   caseNamesOf,
+  fittedSearch,
   hasCheckpoints,
   itemFileName,
   stepOf,
-  type PartSearch,
   type Rubric,
 } from './rubric/rubric.ts';
 import { featuresOf } from './score/item-jobs.ts';
@@ -105,7 +105,7 @@ export function taskOf(
       const ignoredRules = cases?.verdict === 'examined' ? (cases.harmlessRules ?? []) : [];
       return {
         kind: 'search',
-        search: hasCheckpoints(rubric) ? job.search : fitted(job.search, progress),
+        search: hasCheckpoints(rubric) ? job.search : fittedSearch(job.search, featuresOf(progress)),
         ignoredRules,
         ...stored(`${job.part}-search`),
         ...about,
@@ -113,7 +113,10 @@ export function taskOf(
     }
     case 'cluster':
       return planTask(
-        (hasSearchedStarter(job, progress) ? loadPlan : clusterPlan)(fitted(job.search, progress), job.seed),
+        (hasSearchedStarter(job, progress) ? loadPlan : clusterPlan)(
+          fittedSearch(job.search, featuresOf(progress)),
+          job.seed,
+        ),
         undefined,
         `${job.part}_cluster-${job.seed}`,
       );
@@ -143,14 +146,6 @@ function apiChecksFor({ parts, caps }: Rubric, submission: Submission): string[]
   // The grade of a raft.go must not depend on an election in real time.
   const essential = caps && isCourse(submission) ? [nodesStart] : [nodesStart, nodesElectLeader];
   return [...essential, ...selected].map(({ name }) => name);
-}
-
-/** A feature that the node lacks needs no restriction, and each seed then gives the same run as in `verify`. */
-function fitted(search: PartSearch, progress: SubmissionProgress): PartSearch {
-  return {
-    ...search,
-    without: search.without?.filter((each) => ['restarts', ...featuresOf(progress)].includes(each)),
-  };
 }
 
 function stepsOf(rubric: Rubric): Pick<ChecksTask, 'steps'> {

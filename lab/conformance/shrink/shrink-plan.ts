@@ -39,7 +39,7 @@ export async function shrinkPlan<Run extends Judged>(
   const { plan } = first.judgement.facts;
   const violation = violationOf(first.judgement);
   if (violation === undefined) return first;
-  const { signal, runsMax = 100, shows = (run) => violationOf(run.judgement) === violation } = options;
+  const { signal, runsMax = 100, shows = (run: Run) => violationOf(run.judgement) === violation } = options;
   const isAborted = (): boolean => signal?.aborted === true;
   const tried = new Set<string>();
   let smallest = first;

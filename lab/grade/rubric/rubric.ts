@@ -13,6 +13,11 @@ export type Deductions = z.infer<typeof deductionsSchema>;
 export const partSearchSchema = searchSchema.extend(planShapeSchema.shape);
 export type PartSearch = z.infer<typeof partSearchSchema>;
 
+/** A feature that the node lacks needs no restriction, and each seed then gives the same run as in `verify`. */
+export function fittedSearch(search: PartSearch, features: readonly string[]): PartSearch {
+  return { ...search, without: search.without?.filter((each) => ['restarts', ...features].includes(each)) };
+}
+
 const texts = z.array(z.string()).readonly();
 const aboutItem = {
   name: z.string(),

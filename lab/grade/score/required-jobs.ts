@@ -62,7 +62,7 @@ export function requiredJobs(rubric: Rubric, graded: Graded): Job[] {
  * Each lab of the tutorial has its own.
  */
 export function searchJobsOf(rubric: Rubric, graded: Graded): ReturnType<typeof searchJobs> {
-  const { submission, progress } = graded;
+  const { submission } = graded;
   if (isGradedByHarm(rubric, graded)) return [];
   const gap = rubric.parts.findIndex((part) => !isAttempted(submission, part));
   const parts = implementedParts(rubric, graded).filter(

@@ -35,11 +35,11 @@ export interface Ending {
 export interface ClockedOptions {
   readonly recordsStacks?: boolean;
   /** Multiplies the limits for progress. Below 1, a lack of progress proves nothing. */
-  readonly patience?: number;
+  readonly timeoutFactor?: number;
 }
 
 export class ClockedCluster {
-  readonly patience: number;
+  readonly timeoutFactor: number;
   readonly nodes: readonly ClockedNode[];
   readonly network = new ClockedNetwork();
   readonly observed = noObservations(0);
@@ -54,9 +54,9 @@ export class ClockedCluster {
   constructor(
     program: SimulatedProgram,
     { nodes, seed, compactEvery }: ClockedScenario,
-    { recordsStacks = false, patience = 1 }: ClockedOptions,
+    { recordsStacks = false, timeoutFactor = 1 }: ClockedOptions,
   ) {
-    this.patience = patience;
+    this.timeoutFactor = timeoutFactor;
     const ids = numberedNodes(nodes);
     const random = seededRandom(forkSeed(seed, 'clocks'));
     const shared = {

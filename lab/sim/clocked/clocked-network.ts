@@ -1,5 +1,5 @@
 /**
- * A network in which each message waits until a scenario decides its fate. It reads only a request's ID. As in MIT's
+ * A network in which each message waits until a scenario decides its delivery. It reads only a request's ID. As in MIT's
  * network, nothing is duplicated, and a call never fails while its request can still arrive.
  */
 import { parseJson } from '../../support/parse-json.ts';
@@ -20,7 +20,7 @@ export interface Message {
 }
 
 /** A message that waits stays open. */
-export type Fate = 'deliver' | 'hold' | 'drop' | 'wait';
+export type Delivery = 'deliver' | 'hold' | 'drop' | 'wait';
 
 export class ClockedNetwork {
   /** The number of responses that have arrived. */
@@ -30,7 +30,7 @@ export class ClockedNetwork {
   /** The requests whose handlers have not returned. */
   readonly #handled = new Set<Message>();
 
-  /** The messages whose fate is open. */
+  /** The messages whose delivery is open. */
   get sent(): readonly Message[] {
     return this.#sent;
   }
@@ -51,10 +51,11 @@ export class ClockedNetwork {
     this.#sent.push({ what: 'requests', caller, callee, line: Buffer.from(line), complete });
   }
 
-  /** Decides the fate of all requests, and then of all responses. What the nodes send in turn stays open. */
-  roundTrip(fateOf: (message: Message) => Fate): void {
+  /** Decides the delivery of all requests, and then of all responses. What the nodes send in turn stays open. */
+  roundTrip(deliveryOf: (message: Message) => Delivery): void {
     for (const what of ['requests', 'responses'])
-      for (const message of this.#take((each) => each.what === what)) this.#settle(message, fateOf(message));
+      for (const message of this.#take((each) => each.what === what))
+        this.#settle(message, deliveryOf(message));
   }
 
   drop(isLost: (message: Message) => boolean): void {
@@ -74,11 +75,11 @@ export class ClockedNetwork {
     return taken;
   }
 
-  #settle(message: Message, fate: Fate): void {
+  #settle(message: Message, delivery: Delivery): void {
     const { what, caller, callee, line, complete } = message;
-    if (fate === 'wait') this.#sent.push(message);
-    else if (fate === 'hold') this.#held.push(message);
-    else if (fate === 'drop' || (what === 'requests' && !callee.process.isUp))
+    if (delivery === 'wait') this.#sent.push(message);
+    else if (delivery === 'hold') this.#held.push(message);
+    else if (delivery === 'drop' || (what === 'requests' && !callee.process.isUp))
       caller.clock.after(failsAfterMs * nsPerMs, complete);
     else if (what === 'requests') this.#handle(message);
     else {

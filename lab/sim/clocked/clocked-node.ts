@@ -66,7 +66,7 @@ export class ClockedNode {
     });
   }
 
-  /** Polls a node whose clock stands still. Some designs respond only on their next timer. */
+  /** Polls a node whose clock is stopped. Some designs respond only on their next timer. */
   refresh(): void {
     this.poll();
     while (this.#polledNs !== undefined && this.blockedMs < refreshMsMax) this.clock.advance(1);

@@ -61,8 +61,8 @@ function describeExchange(
 ): string {
   const requests = `its next ${roundTrips === 1 ? 'requests' : `${roundTrips} rounds of requests`}`;
   if (interference === undefined) return `${node} reaches ${peers} with ${requests}`;
-  const fate = interference.how === 'hold' ? 'delayed' : 'lost';
+  const delivery = interference.how === 'hold' ? 'delayed' : 'lost';
   return interference.what === 'requests'
-    ? `${node} sends ${requests} to ${peers}, but they are ${fate}`
-    : `${node} reaches ${peers} with ${requests}, but the responses are ${fate}`;
+    ? `${node} sends ${requests} to ${peers}, but they are ${delivery}`
+    : `${node} reaches ${peers} with ${requests}, but the responses are ${delivery}`;
 }

@@ -83,7 +83,7 @@ function tick({ running, network }: ClockedCluster): void {
 
 /** @param whatLacks returns undefined once the goal is reached */
 function runUntil(cluster: ClockedCluster, whatLacks: (ms: number) => string | undefined): boolean {
-  const { network, running, nodes, patience } = cluster;
+  const { network, running, nodes, timeoutFactor } = cluster;
   if (2 * running.length <= nodes.length) return false;
   network.release();
   let since = { term: -1, ms: 0, responses: 0 };
@@ -96,8 +96,10 @@ function runUntil(cluster: ClockedCluster, whatLacks: (ms: number) => string | u
     const term = Math.max(...running.map((node) => node.term));
     if (term !== since.term) since = { term, ms, responses: network.responses };
     const [inTermMs, responses] = [ms - since.ms, network.responses - since.responses];
-    const isBusy = inTermMs >= patience * limits.busy.ms && responses >= patience * limits.busy.responses;
-    if (!isBusy && inTermMs < patience * limits.inOneTermMs && ms < patience * limits.totalMs) continue;
+    const isBusy =
+      inTermMs >= timeoutFactor * limits.busy.ms && responses >= timeoutFactor * limits.busy.responses;
+    if (!isBusy && inTermMs < timeoutFactor * limits.inOneTermMs && ms < timeoutFactor * limits.totalMs)
+      continue;
     const effort = isBusy ? ` and ${responses.toLocaleString('en-US')} RPCs` : '';
     const seen = `On a healed network, ${lack} within ${Math.round(ms / 1_000)} s${effort}.`;
     cluster.end({ harm: { kind: 'no-progress', seen } });

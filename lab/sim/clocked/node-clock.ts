@@ -1,7 +1,7 @@
 import { EventQueue, type ScheduledEvent } from '../world/event-queue.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
 
-/** The clock of one node. It stands still unless `advance` is called. */
+/** The clock of one node. It moves only when `advance` is called. */
 export class NodeClock {
   readonly #queue = new EventQueue();
   #nowNs: number;

@@ -1,7 +1,7 @@
 /** The lines that run one node's clock. Each method returns whether its line succeeded. */
 import type { Interference } from '../../formats/plan/scenario/clocked.ts';
 import { tickMs, type ClockedCluster } from './clocked-cluster.ts';
-import type { Fate, Message } from './clocked-network.ts';
+import type { Delivery, Message } from './clocked-network.ts';
 import type { ClockedNode } from './clocked-node.ts';
 
 /** MIT's course allows this long for an election, so every timeout is shorter. */
@@ -107,7 +107,7 @@ export class Turn {
     return true;
   }
 
-  /** Some designs refuse to vote soon after they have heard from a leader, so the voters time out before a second attempt. */
+  /** Some designs refuse to vote soon after a heartbeat, so the voters time out before a second attempt. */
   #withVoters(attempt: () => boolean): boolean {
     if (attempt()) return true;
     for (const peer of this.#peers) {
@@ -130,15 +130,15 @@ export class Turn {
     return isDone();
   }
 
-  #tick(fateOf: (message: Message) => Fate = () => 'deliver'): void {
+  #tick(deliveryOf: (message: Message) => Delivery = () => 'deliver'): void {
     const [node, peers, { network }] = [this.#node, this.#peers, this.#cluster];
     network.roundTrip((message) => {
       const { what, caller, callee } = message;
       if (!peers.includes(caller === node ? callee : caller) || (caller !== node && callee !== node))
         return 'drop';
-      const fate = fateOf(message);
-      if (what === 'requests' && fate === 'deliver') this.#waitedMs.set(callee, 0);
-      return fate;
+      const delivery = deliveryOf(message);
+      if (what === 'requests' && delivery === 'deliver') this.#waitedMs.set(callee, 0);
+      return delivery;
     });
     node.clock.advance(tickMs);
     for (const peer of peers) if (network.isHandling(peer, node)) this.#runPeer(peer);

@@ -22,7 +22,7 @@ import { shrinkWorkMax, type Counterexample, type Trial } from './counterexample
 
 type HarmfulRun = ClockedRun & { readonly harm: Harm };
 
-const hastyPatience = 0.12;
+const shortTimeouts = 0.12;
 
 export function scenarioTrial(
   program: SimulatedProgram,
@@ -122,7 +122,7 @@ class Shrinker {
     const { actions, ...settings } = this.scenario;
     await removeChunks(actions.slice(0, -1), async (rest) => {
       const scenario = { ...settings, actions: [...rest, ...actions.slice(-1)] };
-      const run = this.#work < workMax ? await this.#run(scenario, hastyPatience) : undefined;
+      const run = this.#work < workMax ? await this.#run(scenario, shortTimeouts) : undefined;
       const stillFails = run !== undefined && isSame(run.harm);
       if (stillFails) candidates.unshift(scenario);
       return stillFails;
@@ -138,12 +138,12 @@ class Shrinker {
     return true;
   }
 
-  async #run(scenario: ClockedScenario, patience: number): Promise<HarmfulRun | undefined> {
-    const key = JSON.stringify([scenario, patience]);
+  async #run(scenario: ClockedScenario, timeoutFactor: number): Promise<HarmfulRun | undefined> {
+    const key = JSON.stringify([scenario, timeoutFactor]);
     await nextTurn();
     if (this.#tried.has(key) || this.#signal.aborted) return undefined;
     this.#tried.add(key);
-    const run = runClocked(this.#program, scenario, { patience });
+    const run = runClocked(this.#program, scenario, { timeoutFactor });
     this.#work += run.work;
     return run.harm && { ...run, harm: run.harm };
   }

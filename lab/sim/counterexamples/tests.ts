@@ -45,10 +45,8 @@ export function topicIn(name: string): Topic | undefined {
 export function testNamed(name: string): CounterexampleTest | undefined {
   const handwritten = handwrittenScenarios.find((each) => each.name === name);
   if (handwritten !== undefined) return { kind: 'handwritten', ...handwritten };
-  const [topic, [, kind, seed] = []] = [
-    topicIn(name),
-    /^\w+\/(random|search)-([1-9]\d{0,8})$/.exec(name) ?? [],
-  ];
+  const topic = topicIn(name);
+  const [, kind, seed] = /^\w+\/(random|search)-([1-9]\d{0,8})$/.exec(name) ?? [];
   // Every plan of the search has writes.
   const exists = kind === 'random' || (kind === 'search' && topic !== 'election');
   return topic !== undefined && exists ? { kind, name, topic, seed: Number(seed) } : undefined;

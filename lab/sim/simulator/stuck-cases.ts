@@ -41,7 +41,7 @@ export function failIfHung(
   return {
     ...{ testCase, ms, transcript, output },
     outcome: 'failed',
-    rule: 'leader-serves',
+    rule: testCase.rule,
     expected: 'n1 to keep responding',
     seen: `at ${nameOf(action.at)} n1 ${action.did}`,
     isTimeout: true,

@@ -8,7 +8,7 @@ import { shapedPlan, type PlanShape } from './plan-shape.ts';
 
 const isolate = { kind: 'partition', shape: 'isolate', cut: 'black-hole' } as const;
 const burst = { kind: 'burst', count: 20 } as const;
-const unanswered = { kind: 'lost-answers', target: 'leader', cut: 'black-hole' } as const;
+const lostResponses = { kind: 'lost-answers', target: 'leader', cut: 'black-hole' } as const;
 const schedule: Plan['schedule'] = [
   { id: 'lagging', afterMs: 300, forMs: 1_200, fault: { ...isolate, target: 'followers:1' } },
   { id: 'deposed', afterMs: 1_800, forMs: 700, fault: { ...isolate, target: 'leader' } },
@@ -16,10 +16,10 @@ const schedule: Plan['schedule'] = [
   { id: 'reads', afterMs: 2_250, forMs: 20, fault: { ...burst, of: 'read', target: 'like:deposed' } },
   // Other clients go on while a few wait to retry.
   ...[3_000, 3_400, 3_800, 4_200].map((afterMs, at) => ({
-    id: `unanswered-${at}`,
+    id: `lost-responses-${at}`,
     afterMs,
     forMs: 60,
-    fault: unanswered,
+    fault: lostResponses,
   })),
   { id: 'paused', afterMs: 4_900, forMs: 600, fault: { kind: 'pause', target: 'leader' } },
   { id: 'restarted', afterMs: 6_000, forMs: 200, fault: { kind: 'power-cut', target: 'all' } },

@@ -25,7 +25,7 @@ export const election: ScenarioSources = {
       kill n3`,
   },
   'second-vote': {
-    expected: 'A node votes only once in a term, even after it has heard from the winner.',
+    expected: 'A node votes only once in a term, even after a heartbeat of the winner.',
     rules: ['one-vote-a-term', 'one-leader-a-term'],
     text: `${delayedCampaign('n2', 'n3')}
       elect n1 with n3

@@ -10,10 +10,15 @@ import type { Stage } from '../../stages/stage.ts';
 import { clockFor, type Testbed } from '../../stages/testbed/testbed.ts';
 import { letterOf } from './chosen-rubric.ts';
 import { counterexampleNames } from './counterexample-names.ts';
-import type { Rubric } from './rubric.ts';
+import { fittedSearch, type Part, type Rubric } from './rubric.ts';
+import { loadPlan } from '../../formats/plan/generate/load-plan.ts';
+import { featuresOfProgram } from '../../sim/counterexamples/find-counterexamples.ts';
+import type { SimulatedProgram } from '../../sim/program/simulated-program.ts';
+import { selectionStage } from '../../stages/selection/selection-stage.ts';
+import { selectionOf } from '../../stages/selection/selection.ts';
 
 /** @param only the names of the parts. By default, all. */
-export async function withCounterexamples(
+export async function gradedStages(
   testbed: Testbed,
   rubric: Rubric,
   only: readonly string[] | undefined,
@@ -21,12 +26,10 @@ export async function withCounterexamples(
 ): Promise<StageGroups> {
   const parts = rubric.parts.filter(({ name }) => only?.includes(name) ?? true);
   const tests = testsNamed(parts.flatMap((part) => counterexampleNames({ parts }, part)));
-  if (
-    tests.length === 0 ||
-    clockFor(testbed, { kind: 'case' }) !== 'virtual' ||
-    'reason' in ownProgramIn(testbed)
-  )
-    return ofItems;
+  const simulated = ownProgramIn(testbed);
+  if (clockFor(testbed, { kind: 'case' }) !== 'virtual' || 'reason' in simulated) return ofItems;
+  const searches = testbed.isStarter ? searchStages(testbed, simulated, parts) : [];
+  if (tests.length === 0) return [...ofItems, ...searches];
   const stages: Stage[] = [
     { name: stageName, run: (context) => counterexampleStage(testbed, context, tests) },
   ];
@@ -45,7 +48,33 @@ export async function withCounterexamples(
     });
   }
   // The items' test cases name the rule and the line, so they run after a failure too.
-  return [...stages.map((stage) => [stage]), ...ofItems].map((group) =>
-    group.map((stage) => ({ ...stage, isVirtual: true })),
-  );
+  const groups = [...stages.map((stage) => [stage]), ...ofItems];
+  return [...groups.map((group) => group.map((stage) => ({ ...stage, isVirtual: true }))), ...searches];
+}
+
+/** The search and the heavy load of the last part that a starter implements. */
+function searchStages(testbed: Testbed, program: SimulatedProgram, parts: readonly Part[]): StageGroups {
+  if (parts.every(({ search }) => search === undefined)) return [];
+  const name = 'search';
+  const run: Stage['run'] = (context) => {
+    const features = featuresOfProgram(program);
+    const last = parts.findLast(
+      ({ search, needs }) => search && needs.every((need) => features.includes(need)),
+    );
+    const { seeds, clusterRuns, ...shape } = fittedSearch(
+      last?.search ?? { seeds: 0, clusterRuns: 0 },
+      features,
+    );
+    const plans = Array.from({ length: clusterRuns }, (_, at) => ({
+      plan: loadPlan(shape, at + 1),
+      name: 'load',
+      checkName: 'load',
+    }));
+    return selectionStage(testbed)(
+      context,
+      selectionOf({ plans, ...(seeds > 0 && { search: { seeds, shape } }) }),
+      { name },
+    );
+  };
+  return [[{ name, run }]];
 }
