@@ -2,9 +2,10 @@
  * A short plan with many clients and a growing state, for virtual time. The plans of a search have few operations, so
  * they miss the bugs that need a long queue, many sessions or a large snapshot.
  */
-import { faultKinds, planSchema, type Plan } from '../plan.ts';
+import { faultKinds, planSchema, type Plan, type Step } from '../plan.ts';
 import { generatePlan } from './generate-plan.ts';
 import { shapedPlan, type PlanShape } from './plan-shape.ts';
+import { compileScenario } from '../scenario/compile.ts';
 
 const isolate = { kind: 'partition', shape: 'isolate', cut: 'black-hole' } as const;
 const burst = { kind: 'burst', count: 20 } as const;
@@ -25,14 +26,42 @@ const schedule: Plan['schedule'] = [
   { id: 'restarted', afterMs: 6_000, forMs: 200, fault: { kind: 'power-cut', target: 'all' } },
 ];
 
+/** No test case can demand that a departing node campaigns, because among more voters another could win. */
+const lastOfTwo = `# only a departing leader has the entry that removes it
+stop-clients
+let gone = follower
+remove gone
+converge
+let old = leader
+isolate old
+try remove old
+sleep 50ms
+kill old
+heal
+restart
+write x`;
+
 export function loadPlan(shape: PlanShape, seed: number): Plan {
   const load = { nodes: 3, durationMs: 7_000, rate: 400, concurrency: 60, workload: 'mixed' } as const;
   // The schema orders the fields as in a plan that a replay reads from its file.
   return planSchema.parse(
-    shapedPlan(shape, faultKinds, (kinds) => ({
-      ...generatePlan({ ...load, seed, kinds: [] }),
-      requestTimeoutMs: 500,
-      schedule: schedule.filter(({ fault }) => kinds.includes(fault.kind)),
-    })),
+    shapedPlan(shape, faultKinds, (kinds) => {
+      const plan = generatePlan({ ...load, seed, kinds: [] });
+      const isAllowed = ({ fault }: Step): boolean => kinds.includes(fault.kind);
+      const { scenario, steps } = compileScenario(lastOfTwo, {
+        name: 'last-of-two',
+        nodes: load.nodes,
+        timeoutMs: plan.electionMs[1],
+      });
+      const last = steps.every(isAllowed)
+        ? steps.map((step) => ({ ...step, afterMs: load.durationMs - 1 }))
+        : [];
+      return {
+        ...plan,
+        requestTimeoutMs: 500,
+        schedule: [...schedule.filter(isAllowed), ...last],
+        ...(last.length > 0 && { scenarios: [scenario] }),
+      };
+    }),
   );
 }
