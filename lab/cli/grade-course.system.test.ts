@@ -1,10 +1,10 @@
 /** Grades variations of the sample solution for MIT's course, in virtual and in real time. */
 import { readFile } from 'node:fs/promises';
 import { describe, expect, test } from '@jest/globals';
-import { raftLab } from './testdata/command-line.ts';
-import { hasGo, at, grade, writeWrongSolution } from './testdata/grade-course-tests.ts';
 import { writeSolution } from '../../examples/mit/write-solution.ts';
 import { readGradedFolder } from '../grade/merge/gather.ts';
+import { raftLab } from './testdata/command-line.ts';
+import { hasGo, at, grade, writeWrongSolution } from './testdata/grade-course-tests.ts';
 
 (hasGo ? describe : describe.skip)('with Go', () => {
   test('virtual time is the default, an exception is reported, and each failure replays exactly', async () => {

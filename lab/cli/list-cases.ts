@@ -1,8 +1,8 @@
 import { allCases } from '../conformance/cases/all-cases.ts';
 import { caseToJson, renderCaseList } from '../conformance/report/render-results.ts';
+import { handwrittenScenarios } from '../sim/counterexamples/scenarios/catalogue.ts';
 import { selectionNamed } from '../stages/selection/selection.ts';
 import { printLine } from './log-line.ts';
-import { handwrittenScenarios } from '../sim/counterexamples/scenarios/catalogue.ts';
 
 /** Prints the test cases for `--list`, and returns the exit code. */
 export function listCases({

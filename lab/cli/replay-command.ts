@@ -7,8 +7,10 @@ import { readHistory } from '../formats/history/read-history.ts';
 import { setupOf } from '../formats/history/setup.ts';
 import { withAcceptedData } from '../formats/history/workload-data.ts';
 import { generatePlan, randomSeed } from '../formats/plan/generate/generate-plan.ts';
+import { documentMebibytesMax } from '../formats/plan/located-document.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { readPlanFile, readStoredPlan } from '../formats/plan/read-plan-file.ts';
+import { hasSeparateClocks } from '../formats/plan/scenario/read-lines.ts';
 import { isScenarioFile } from '../formats/plan/scenario/scenario-file.ts';
 import { openStore } from '../prepare/own-folders.ts';
 import { hasReplayableFaults, pinsOf, type Pins } from '../run/nemesis/pins.ts';
@@ -16,6 +18,7 @@ import { defaultRun, planRequest } from '../stages/random-runs.ts';
 import { nodeOfRun, recordedNode, recordOfRun } from '../stages/recorded-node.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
+import { readText } from '../support/read-text.ts';
 import { executeRun } from './execute-run.ts';
 import {
   addExpectedFailuresOptions,
@@ -27,9 +30,6 @@ import { optionsNamed, rejectFlags } from './reject-flags.ts';
 import { addReproducerOptions, replayReproducers } from './replay-reproducers.ts';
 import { addRunOptions, type RunOptions } from './run-options.ts';
 import { shrink, shrinkDefaults } from './shrink.ts';
-import { documentMebibytesMax } from '../formats/plan/located-document.ts';
-import { hasSeparateClocks } from '../formats/plan/scenario/read-lines.ts';
-import { readText } from '../support/read-text.ts';
 
 interface ReplayOptions extends RunOptions, ExpectedFailuresOptions {
   readonly times: number;

@@ -1,6 +1,7 @@
 /** `raft-lab verify --part` and `verify --rubric`: runs the tests that grade a node, without points. */
 import { commandFor, describeNode, isStarter, nodeArguments, type NodeSpec } from '../cluster/node-spec.ts';
 import { diskFaultItems, diskFaultNotice } from '../grade/disk-fault-items.ts';
+import { gradedStages } from '../grade/rubric/graded-stages.ts';
 import { partsLeft, partStages, rubricFor } from '../grade/rubric/part-stages.ts';
 import { partsNamed, type Part } from '../grade/rubric/rubric.ts';
 import type { BuiltNode } from '../hosts/choose-cluster.ts';
@@ -16,7 +17,6 @@ import { readSteps } from '../tutorial/steps.ts';
 import { withTeachingStep } from '../tutorial/teaching-step.ts';
 import { printerFor } from './log-line.ts';
 import { showStages } from './show-stages.ts';
-import { gradedStages } from '../grade/rubric/graded-stages.ts';
 
 export interface RubricOptions {
   readonly part?: string;

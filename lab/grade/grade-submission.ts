@@ -9,6 +9,7 @@ import { taskOf, type TaskSettings } from './job-task.ts';
 import type { Rubric } from './rubric/rubric.ts';
 import { nextRetry } from './retries.ts';
 import { gradeOf, itemsOf, ungradedPoints } from './score/grade.ts';
+import { firstJob } from './score/required-jobs.ts';
 import { hasCachedCopy, markCopy, unmarkCopy } from './submission/copy-cache.ts';
 import type { Submission, SubmissionRecord } from './submission/submission.ts';
 import {
@@ -24,7 +25,6 @@ import { readsSource, type TaskFolders } from './work/task.ts';
 import type { TaskResult, WorkerPool } from './work/worker-pool.ts';
 import { findBlocker } from './score/blocker.ts';
 import { courseTestsJob } from './review/low-grade.ts';
-import { firstJob } from './score/required-jobs.ts';
 
 export interface Grading extends TaskSettings {
   /** The folder for the built copies of the submissions. */

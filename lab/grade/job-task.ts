@@ -9,6 +9,7 @@ import { runReproducer } from '../stages/cluster-stage.ts';
 import { clusterPlan } from '../stages/random-runs.ts';
 import { labCommand, replayCommand } from '../support/lab-command.ts';
 import { shellWord } from '../support/shell-word.ts';
+import { counterexampleNames } from './rubric/counterexample-names.ts';
 import { apiChecksOf } from './rubric/item-selection.ts';
 import {
   caseNamesOf,
@@ -36,7 +37,6 @@ import {
   type PlanTask,
   type Task,
 } from './work/task.ts';
-import { counterexampleNames } from './rubric/counterexample-names.ts';
 
 export interface TaskSettings {
   readonly skeleton?: Skeleton | undefined;

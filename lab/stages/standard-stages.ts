@@ -8,6 +8,7 @@ import { resultWithoutRun } from '../conformance/runner/test-result.ts';
 import type { Skip } from '../support/check-outcome.ts';
 import { usage } from '../support/lab-error.ts';
 import { applicableChecks } from './api-stage.ts';
+import { ownProgramIn, testsNamed, usualTests } from './counterexamples/select-tests.ts';
 import type { CaseRun } from './evidence.ts';
 import { withReruns } from './last-failure.ts';
 import { randomRunsStage } from './random-runs.ts';
@@ -19,7 +20,6 @@ import { selectionStage } from './selection/selection-stage.ts';
 import { selectionNamed, selectionOf, type Selection } from './selection/selection.ts';
 import type { Stage, StageContext } from './stage.ts';
 import { clockFor, type Testbed } from './testbed/testbed.ts';
-import { ownProgramIn, testsNamed, usualTests } from './counterexamples/select-tests.ts';
 
 export const stageNames = [
   'scenarios',

@@ -1,6 +1,6 @@
 import type { Grade } from '../score/grade.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
-import type { Doubt } from './doubts.ts';
+import type { Doubt } from './doubt.ts';
 
 /** If the lab may have graded the wrong files, every point is in doubt. */
 export function doubtfulChoice({ doubt }: SubmissionRecord, { parts }: Grade): Doubt[] {

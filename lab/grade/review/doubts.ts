@@ -4,25 +4,10 @@ import type { Grade, ItemGrade } from '../score/grade.ts';
 import { planJobs, testFor } from '../score/item-jobs.ts';
 import { isCourse, type SubmissionRecord } from '../submission/submission.ts';
 import { checksOf, finalOutcome, jobKey, type CheckResult, type SubmissionProgress } from '../work/job.ts';
+import type { Doubt } from './doubt.ts';
 import { editedPlumbing } from './edited-plumbing.ts';
 import { isVeryLow } from './low-grade.ts';
 import { simulationDoubts } from './simulation-doubts.ts';
-
-export interface Doubt {
-  readonly kind:
-    | 'conformance-skipped'
-    | 'bridge-failed'
-    | 'not-simulated'
-    | 'course-tests-pass'
-    | 'course-tests-unsure'
-    | 'edited-plumbing'
-    | 'doubtful-choice'
-    | 'older-python'
-    | 'outdated-override';
-  readonly reason: string;
-  /** The items whose points are in doubt, as `part/item`. */
-  readonly items: readonly string[];
-}
 
 interface ScoredItem extends ItemGrade {
   readonly key: string;

@@ -2,11 +2,12 @@
 import { someNames } from '../../prepare/file-names.ts';
 import type { Grade } from '../score/grade.ts';
 import { plumbingIn, type SubmissionProgress } from '../work/job.ts';
+import type { Doubt } from './doubt.ts';
 
 export function editedPlumbing(
   progress: SubmissionProgress,
   { parts }: Grade,
-): { kind: 'edited-plumbing'; reason: string; items: string[] }[] {
+): Doubt[] {
   const edited = plumbingIn(progress)?.edited ?? [];
   const items = parts.flatMap((part) =>
     part.items

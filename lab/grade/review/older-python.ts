@@ -1,7 +1,7 @@
 import { pagePython } from '../../support/page-python.ts';
 import type { Grade } from '../score/grade.ts';
 import { finalOutcome, type SubmissionProgress } from '../work/job.ts';
-import type { Doubt } from './doubts.ts';
+import type { Doubt } from './doubt.ts';
 
 /** How Python rejects the syntax, annotations and library functions of a later version. */
 const laterFeature =

@@ -4,8 +4,9 @@ import type { SubmissionRecord } from '../submission/submission.ts';
 import type { SubmissionProgress } from '../work/job.ts';
 import type { GradedClass } from '../work/journal-lines.ts';
 import type { Decision } from './decision.ts';
+import type { Doubt } from './doubt.ts';
 import { doubtfulChoice } from './doubtful-choice.ts';
-import { doubtsOf, type Doubt } from './doubts.ts';
+import { doubtsOf } from './doubts.ts';
 import { olderPython } from './older-python.ts';
 import { replayCommands, withReplays } from './replay-commands.ts';
 

@@ -5,18 +5,13 @@ import { counterexampleResults, isHandwritten } from '../score/counterexample-re
 import type { Grade } from '../score/grade.ts';
 import { resultsOfCourseTests } from '../score/test-results.ts';
 import { finalOutcome, type SubmissionProgress } from '../work/job.ts';
-
-interface SimulationDoubt {
-  readonly kind: 'not-simulated';
-  readonly reason: string;
-  readonly items: readonly string[];
-}
+import type { Doubt } from './doubt.ts';
 
 export function simulationDoubts(
   rubric: Rubric,
   progress: SubmissionProgress,
   grade: Grade,
-): SimulationDoubt[] {
+): Doubt[] {
   if (!hasScenariosThroughout(rubric)) return [];
   const untried = ['not-attempted', 'unsupported', 'pending'];
   const parts = rubric.parts.filter((_, at) =>

@@ -1,21 +1,21 @@
 /** Adds what else decides a grade to the stages of `verify --part` and `verify --rubric`. */
+import { loadPlan } from '../../formats/plan/generate/load-plan.ts';
 import { readCourseFolder } from '../../raftgo/course-folder.ts';
 import { patternOfParts } from '../../raftgo/go-test/skeleton.ts';
+import { featuresOfProgram } from '../../sim/counterexamples/find-counterexamples.ts';
+import type { SimulatedProgram } from '../../sim/program/simulated-program.ts';
 import { counterexampleStage } from '../../stages/counterexamples/counterexample-stage.ts';
 import { ownProgramIn, stageName, testsNamed } from '../../stages/counterexamples/select-tests.ts';
 import { courseTestsStage } from '../../stages/course-tests-stage.ts';
 import { gradedRuns } from '../../stages/course-tests/decide-tests.ts';
 import type { StageGroups } from '../../stages/run-stages.ts';
+import { selectionStage } from '../../stages/selection/selection-stage.ts';
+import { selectionOf } from '../../stages/selection/selection.ts';
 import type { Stage } from '../../stages/stage.ts';
 import { clockFor, type Testbed } from '../../stages/testbed/testbed.ts';
 import { letterOf } from './chosen-rubric.ts';
 import { counterexampleNames } from './counterexample-names.ts';
 import { fittedSearch, type Part, type Rubric } from './rubric.ts';
-import { loadPlan } from '../../formats/plan/generate/load-plan.ts';
-import { featuresOfProgram } from '../../sim/counterexamples/find-counterexamples.ts';
-import type { SimulatedProgram } from '../../sim/program/simulated-program.ts';
-import { selectionStage } from '../../stages/selection/selection-stage.ts';
-import { selectionOf } from '../../stages/selection/selection.ts';
 
 /** @param only the names of the parts. By default, all. */
 export async function gradedStages(

@@ -7,8 +7,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { judgesByAll } from '../../check/judged-by.ts';
 import { propertyNames } from '../../check/verdict.ts';
 import { allCases, selectCases } from '../../conformance/cases/all-cases.ts';
-import { hasCheckpoints, withDigest, type Item, type Part, type Rubric, type RulesItem } from './rubric.ts';
 import { topicIn } from '../../sim/counterexamples/tests.ts';
+import { hasCheckpoints, withDigest, type Item, type Part, type Rubric, type RulesItem } from './rubric.ts';
 
 /**
  * Returns `rubric`, limited to the test cases and properties that were used when the class was graded before.

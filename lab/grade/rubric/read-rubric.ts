@@ -2,6 +2,8 @@ import { dirname, join, resolve } from 'node:path';
 import type { Rule } from '../../check/rules/rules.ts';
 import { contractSections } from '../../conformance/api/doctor.ts';
 import { documentMebibytesMax, FileError, LocatedDocument } from '../../formats/plan/located-document.ts';
+import { topics } from '../../formats/plan/scenario/clocked.ts';
+import { scenarioNames } from '../../sim/counterexamples/tests.ts';
 import { readSelectedPlan } from '../../stages/selection/selected-plan.ts';
 import { readText } from '../../support/read-text.ts';
 import { casesOfItem } from './cases-of-item.ts';
@@ -9,8 +11,6 @@ import { withDigest, type Item, type Part, type PlanItem, type Rubric } from './
 import { rubricFileSchema, type RubricFile } from './rubric-file.ts';
 import { withRules } from './rules-of-parts.ts';
 import { usage } from '../../support/lab-error.ts';
-import { topics } from '../../formats/plan/scenario/clocked.ts';
-import { scenarioNames } from '../../sim/counterexamples/tests.ts';
 
 /** The rubric that comes with the lab. */
 export const defaultRubric = join(import.meta.dirname, 'default/rubric.yaml');

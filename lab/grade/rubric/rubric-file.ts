@@ -1,6 +1,7 @@
 /** The schema of a rubric's YAML file (docs/grading.md). */
 import * as z from 'zod';
 import { contractSections, features } from '../../conformance/api/doctor.ts';
+import { topics } from '../../formats/plan/scenario/clocked.ts';
 import { formerSections } from '../../support/former-names.ts';
 import { messageOf } from '../../support/lab-error.ts';
 import { selectCases } from '../../conformance/cases/all-cases.ts';
@@ -8,7 +9,6 @@ import { courseParts } from '../../conformance/harness/test-case.ts';
 import { severities } from '../../check/rules/impacts.ts';
 import { propertyNames } from '../../check/verdict.ts';
 import { propertySchema } from '../../stages/selection/selected-plan.ts';
-import { topics } from '../../formats/plan/scenario/clocked.ts';
 
 const name = z
   .string()

@@ -1,5 +1,7 @@
 /** Scores the parts of a rubric with caps. */
 import { worstFirst } from '../../check/rules/impacts.ts';
+import { isAfter } from '../../formats/plan/scenario/clocked.ts';
+import { lastTopicOf } from '../rubric/counterexample-names.ts';
 import { wholePart, type Caps, type Part, type Rubric } from '../rubric/rubric.ts';
 import { isAttempted, isCourse } from '../submission/submission.ts';
 import { finalOutcome, jobKey, noEvidence, type Job } from '../work/job.ts';
@@ -11,8 +13,6 @@ import { flagsNeeding, skippedStatus, unsupported, type ItemEvidence } from './i
 import { testsOfParts, type PartTests } from './part-tests.ts';
 import { firstJob, requiredJobs, type Graded } from './required-jobs.ts';
 import { failuresIn, isDecided, type ScoredFailure, type TestResult } from './test-results.ts';
-import { isAfter } from '../../formats/plan/scenario/clocked.ts';
-import { lastTopicOf } from '../rubric/counterexample-names.ts';
 
 type Scored = Pick<ItemGrade, 'status' | 'calculation'>;
 

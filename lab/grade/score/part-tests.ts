@@ -2,8 +2,11 @@
 import type { Item, Part, Rubric } from '../rubric/rubric.ts';
 import { isCourse } from '../submission/submission.ts';
 import type { Calculation } from './calculation.ts';
+import { checksOfItem } from './case-tally.ts';
+import { counterexampleResults, isHandwritten } from './counterexample-results.ts';
 import { testFor } from './item-jobs.ts';
 import { unmapped } from './item-score.ts';
+import { findingOf, type ItemFinding } from './item-status.ts';
 import { gradedItems, implementedParts, isGradedByHarm, searchJobsOf, type Graded } from './required-jobs.ts';
 import {
   combined,
@@ -15,9 +18,6 @@ import {
   resultsOfItem,
   type TestResult,
 } from './test-results.ts';
-import { checksOfItem } from './case-tally.ts';
-import { counterexampleResults, isHandwritten } from './counterexample-results.ts';
-import { findingOf, type ItemFinding } from './item-status.ts';
 
 export interface PartTests extends Pick<Calculation, 'source'> {
   readonly part: Part;

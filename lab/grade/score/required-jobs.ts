@@ -1,10 +1,10 @@
 /** Lists the jobs that grade a submission by a rubric with caps. None is left out because another has failed. */
+import { hasScenariosThroughout } from '../rubric/counterexample-names.ts';
 import { hasCheckpoints, type Item, type Part, type Rubric } from '../rubric/rubric.ts';
 import { isAttempted, isCourse, isLabNode, type SubmissionRecord } from '../submission/submission.ts';
 import { searchJobs, type Job, type SubmissionProgress } from '../work/job.ts';
 import { featuresOf, missingFeatures, planJobs, testFor } from './item-jobs.ts';
 import { runsPlans } from './test-results.ts';
-import { hasScenariosThroughout } from '../rubric/counterexample-names.ts';
 
 export interface Graded {
   readonly submission: SubmissionRecord;

@@ -2,11 +2,11 @@
 import { hash } from 'node:crypto';
 import { dirname, join } from 'node:path';
 import { ownEntries } from '../../prepare/candidates.ts';
+import { isLeftOut } from '../../prepare/file-names.ts';
 import { sourceFile } from '../../prepare/own-folders.ts';
 import { readPlumbing } from '../../prepare/plumbing.ts';
 import { raftName } from '../../prepare/raft-sources.ts';
 import { readSource, starterOf } from '../../prepare/starters.ts';
-import { isLeftOut } from '../../prepare/file-names.ts';
 import { readFolder } from '../../support/read-folder.ts';
 import type { Selection, Work } from './selection.ts';
 import { formerSources, isHandedOut } from './starter-files.ts';

@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import { contractSections } from '../../conformance/api/catalogue.ts';
 import { LabError, writeError } from '../../support/lab-error.ts';
 import { lockName } from '../../support/lock-name.ts';
+import { counterexampleNames } from '../rubric/counterexample-names.ts';
 import { requireGradingSystem } from './require-grading-system.ts';
 import { openOutput } from '../../support/make-folder.ts';
 import { keyForJournal } from './journal-key.ts';
@@ -22,7 +23,6 @@ import { importUnsigned } from './unsigned-journal.ts';
 import type { TaskResult } from './worker-pool.ts';
 import { formerDigest } from '../rubric/former-digest.ts';
 import { caseNamesOf, type Rubric } from '../rubric/rubric.ts';
-import { counterexampleNames } from '../rubric/counterexample-names.ts';
 
 /** The journal's file name in the output folder. */
 export const journalName = 'journal.jsonl';

@@ -6,13 +6,13 @@ import { join } from 'node:path';
 import type { Skip } from '../../support/check-outcome.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { siblingModule } from '../../support/sibling-module.ts';
+import { isCourse } from '../submission/submission.ts';
 import { wideningFor, type Widening } from './calibration.ts';
 import { probeMachine } from './probe-disks.ts';
 import type { GradingCluster, TaskFolders, Task } from './task.ts';
 import { requireGradingSystem } from './require-grading-system.ts';
 import { WorkerProcess } from './worker-process.ts';
 import type { TaskResult, TaskScheduling, WorkerPool, WorkerStatus } from './worker-pool.ts';
-import { isCourse } from '../submission/submission.ts';
 
 /** How long a calibration stays valid. It expires because the machine's other load changes over time. */
 const calibratedForMs = 3_600_000;

@@ -9,6 +9,7 @@ import type { Skip } from '../../support/check-outcome.ts';
 import { Usage } from '../incarnation/limits.ts';
 import { noObservations } from '../incarnation/program-context.ts';
 import type { ExceededLimit } from '../incarnation/program-run.ts';
+import { nameOf } from '../incarnation/source-lines.ts';
 import { ProgramNode, type NodeEvents } from '../program/program-node.ts';
 import type { SimulatedProgram } from '../program/simulated-program.ts';
 import { reliableConditions } from '../world/reliable-conditions.ts';
@@ -16,7 +17,6 @@ import { ClockedNetwork } from './clocked-network.ts';
 import { ClockedNode, type Write } from './clocked-node.ts';
 import { crashHarm, SafetyMonitor, type Harm } from './harm.ts';
 import { NodeClock } from './node-clock.ts';
-import { nameOf } from '../incarnation/source-lines.ts';
 
 /** The clocks advance in steps of this length, and a round trip takes one step. */
 export const tickMs = 10;

@@ -4,8 +4,8 @@ import { statusSchema, type NodeId, type Status } from '../../formats/history/hi
 import { parseJson } from '../../support/parse-json.ts';
 import { clusterToken } from '../incarnation/incarnation.ts';
 import type { ProgramNode } from '../program/program-node.ts';
-import type { NodeClock } from './node-clock.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
+import type { NodeClock } from './node-clock.ts';
 
 const refreshMsMax = 30;
 const headers = { 'content-type': 'application/json', authorization: `Bearer ${clusterToken}` };

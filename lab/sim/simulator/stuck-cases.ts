@@ -8,8 +8,8 @@ import { nameOf, sourcesOf } from '../incarnation/source-lines.ts';
 import { locationOf, type Action } from '../locate/action.ts';
 import { crashActions, deadlockActions } from '../locate/locate-failure.ts';
 import { deadlockNs } from '../program/program-cluster.ts';
-import { nsPerMs } from '../world/virtual-time.ts';
 import type { SimulatedProgram } from '../program/simulated-program.ts';
+import { nsPerMs } from '../world/virtual-time.ts';
 
 /** A wasteful Raft may be correct, so a limit fails nothing. */
 export function beyondLimit(

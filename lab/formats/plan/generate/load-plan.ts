@@ -3,9 +3,9 @@
  * they miss the bugs that need a long queue, many sessions or a large snapshot.
  */
 import { faultKinds, planSchema, type Plan, type Step } from '../plan.ts';
+import { compileScenario } from '../scenario/compile.ts';
 import { generatePlan } from './generate-plan.ts';
 import { shapedPlan, type PlanShape } from './plan-shape.ts';
-import { compileScenario } from '../scenario/compile.ts';
 
 const isolate = { kind: 'partition', shape: 'isolate', cut: 'black-hole' } as const;
 const burst = { kind: 'burst', count: 20 } as const;

@@ -1,0 +1,16 @@
+/** A reason why an instructor should review a grade. */
+export interface Doubt {
+  readonly kind:
+    | 'conformance-skipped'
+    | 'bridge-failed'
+    | 'not-simulated'
+    | 'course-tests-pass'
+    | 'course-tests-unsure'
+    | 'edited-plumbing'
+    | 'doubtful-choice'
+    | 'older-python'
+    | 'outdated-override';
+  readonly reason: string;
+  /** The items whose points are in doubt, as `part/item`. */
+  readonly items: readonly string[];
+}
