@@ -86,6 +86,7 @@ if (!hasGo) process.stderr.write('\nSKIPPED: the counterexamples did not run. Th
     ['unsaved-entries', 'persistence/overwritten-entry', 'different-commands'],
     ['unsaved-command', 'persistence/leader-entry', 'different-commands'],
     ['commits-at-start', 'persistence/uncommitted-entry', 'different-commands'],
+    ['resends-snapshot', 'snapshots/one-entry-behind', 'no-progress'],
     ['erases-snapshot', 'snapshots/restart-all', 'crash'],
     ['unsaved-snapshot-term', 'snapshots/restarted-sender', 'different-commands'],
     ['snapshot-drops-suffix', 'snapshots/entries-after-snapshot', 'different-commands'],

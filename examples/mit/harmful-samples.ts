@@ -72,6 +72,11 @@ const changes: readonly Patch[] = [
         'if args.PrevLogIndex >= rf.commitIndex { rf.log = rf.log[:args.PrevLogIndex+1-rf.snapshotIndex] }',
       ),
       before('for i, entry :=', 'skips-below-snapshot', 'if args.PrevLogIndex < rf.snapshotIndex { return }'),
+      before(
+        'rf.matchIndex[rf.me] =',
+        'resends-snapshot',
+        'if index == rf.snapshotIndex { rf.nextIndex[peer] = index }',
+      ),
       before('if majority > rf.commitIndex', 'commits-old-terms', 'rf.commitUpTo(majority)'),
       before('if majority > rf.commitIndex', 'small-commit', 'majority = sorted[len(sorted)-2]'),
       before('args := AppendEntriesArgs', 'one-entry-at-a-time', 'entries = entries[:min(1, len(entries))]'),

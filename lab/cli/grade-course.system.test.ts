@@ -52,7 +52,7 @@ import { hasGo, at, grade, writeWrongSolution } from './testdata/grade-course-te
       await readFile(at('by-harm/submissions/forgets/results.json'), 'utf8'),
     ) as { score: number; output: string };
     expect(score).toBe(16);
-    expect(output).toMatch(/counterexample: [^]*restarts[^]*also check: .*election\.go:\d+/);
+    expect(output).toMatch(/counterexample: [^]*restarts[^]*also check: [^]*election\.go:\d+/);
     const [, headline, command = ''] = /seen: (.*)\n +replay: raft-lab (.*)/.exec(output) ?? [];
 
     const file = 'store/scenarios/persistence-granted-vote/failed.scenario';

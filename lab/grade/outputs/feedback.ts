@@ -75,13 +75,15 @@ function bugsOf(item: ReviewedItem, grade: ReviewedGrade): Fact[][] {
     ({ charge, isDecisive }) => isDecisive ?? (charge !== undefined && charge.points > 0),
   );
   const bugs = (charged.length > 0 ? charged : findings.slice(0, 1)).map((finding) => factsOf(finding, item));
-  const leads = feedbackOf(item)
-    .slice(0, leadsMax)
-    .map(
-      ({ rule, property, source }) =>
-        `${isRaftRule(rule) ? describeRule(rule) : property}${source === undefined ? '' : ` (${source})`}`,
-    );
-  return leads.length === 0 ? bugs : [...bugs, known({ 'also check': leads.join('\n') })];
+  const leads = feedbackOf(item).slice(0, leadsMax).map(describeLead);
+  const caveat = 'These test cases fail too, but may have another cause.';
+  return leads.length === 0 ? bugs : [...bugs, known({ 'also check': [caveat, ...leads].join('\n') })];
+}
+
+/** A crash or a timeout does not show that the test case's rule is violated. */
+function describeLead({ property, rule, symptom, source }: ItemFinding): string {
+  const what = symptom === undefined && isRaftRule(rule) ? describeRule(rule) : symptom;
+  return `${property}${source === undefined ? '' : `, at ${source}`}${what === undefined ? '' : `: ${what}`}`;
 }
 
 const leadsMax = 3;

@@ -27,7 +27,7 @@ function clauseOf({ action, hasSucceeded, term, keys }: PerformedAction): string
   const peers = 'peers' in action && action.peers.length > 0 ? listed(action.peers) : 'no other node';
   switch (action.kind) {
     case 'elect':
-      return `${action.node} asks ${peers} for votes, ${hasSucceeded ? `and leads term ${term}` : 'without winning'}`;
+      return `${action.node} asks ${peers} for votes${hasSucceeded ? `, and leads term ${term}` : ''}`;
     case 'until':
       return action.goal === 'campaigns'
         ? `${action.node} times out${hasSucceeded ? `, and starts an election in term ${term}` : ''}`

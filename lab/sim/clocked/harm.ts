@@ -1,12 +1,5 @@
 /** Harm is what a user of the nodes can see go wrong. Judging it needs no knowledge of their messages or fields. */
-import {
-  crashed,
-  divergence,
-  lostWrite,
-  stuckClients,
-  twoLeaders,
-  type Impact,
-} from '../../check/rules/impacts.ts';
+import { crashed, divergence, lostWrite, stuck, twoLeaders, type Impact } from '../../check/rules/impacts.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { AppliedState, Crash, SourceLine } from '../incarnation/program-run.ts';
 
@@ -15,7 +8,7 @@ export const impactOfHarm = {
   'different-commands': divergence,
   'lost-write': lostWrite,
   crash: crashed,
-  'no-progress': stuckClients,
+  'no-progress': stuck,
 } satisfies Record<string, Impact>;
 
 export interface Harm {
@@ -32,9 +25,11 @@ export function isSameHarm(one: Harm, other: Harm | undefined): boolean {
 
 export function crashHarm({ node, message, stack, isHang }: Crash): Harm {
   const reason = message.replace(/^fatal error: /, '').replace(/\.$/, '');
+  // The lab's service exits, as the course's tester does, if it gets the entries in the wrong order.
+  const ends = /^(?:apply|Start returned)/.test(reason) ? 'stops its service' : 'crashes';
   return {
     kind: 'crash',
-    seen: `${node} ${isHang === true ? 'hangs' : 'crashes'}${reason && `: ${reason}`}.`,
+    seen: `${node} ${isHang === true ? 'hangs' : ends}${reason && `: ${reason}`}.`,
     at: stack?.frames[0],
   };
 }
@@ -64,6 +59,6 @@ export class SafetyMonitor {
 function describeDifference(first: AppliedState, { node, index, key }: AppliedState): string {
   const earlier = first.node === node ? 'it' : first.node;
   return key === '' || first.key === '' || key === first.key
-    ? `Up to index ${index}, ${node} applies other commands than ${earlier} did before.`
+    ? `At index ${index} or before, ${node} applies another command than ${earlier} has applied.`
     : `At index ${index}, ${node} applies the command for ${key}, although ${earlier} has applied the one for ${first.key}.`;
 }

@@ -33,9 +33,9 @@ export class Turn {
       const [node, highest] = [this.#node, Math.max(0, ...this.#peers.map(({ term }) => term))];
       const lastTerm = Math.max(highest, node.term) + lostElectionsMax;
       const hasWon = (): boolean => node.leads && node.term >= highest;
-      for (let term = -1; !hasWon() && term < node.term && node.term <= lastTerm;) {
-        const before = (term = node.term);
-        this.#until(() => hasWon() || node.term > before, timeoutMsMax);
+      while (!hasWon() && node.term <= lastTerm) {
+        const { term } = node;
+        if (!this.#until(() => hasWon() || node.term > term, timeoutMsMax)) break;
       }
       return hasWon();
     });

@@ -40,6 +40,12 @@ const needed: Readonly<Record<Topic, string>> = {
   snapshots: 'a snapshot',
 };
 
+const stallsStep = {
+  label: '',
+  text: 'In this run, the lab delays goroutines and reorders messages at random.',
+  isSetup: true,
+};
+
 export async function reportCounterexample(
   testbed: Testbed,
   context: StageContext,
@@ -82,8 +88,12 @@ async function store(
   if ('run' in counterexample) {
     const { run } = counterexample;
     const details = await run.explain({ shrink: false, signal: context.signal });
-    return (await files.saveRun(context, run, { mode: searchMode, fixed: { runId, replay }, details }))
-      .screen;
+    const { screen, findings } = await files.saveRun(context, run, {
+      mode: searchMode,
+      fixed: { runId, replay },
+      details,
+    });
+    return { ...screen, location: findings?.[0]?.location, steps: [stallsStep, ...(screen?.steps ?? [])] };
   }
   const { scenario, harm, events, location, logs } = counterexample;
   const folder = join(context.out, runId);

@@ -118,6 +118,7 @@ export const replication: ScenarioSources = {
     expected: 'A late request does not remove the entries that have overtaken it.',
     rules: ['truncates-conflicts-only'],
     text: `${established}
+      run n1 for 10ms # No earlier heartbeat is still on its way.
       send 1 write to n1
       ${afterLateRequest}`,
   },

@@ -36,6 +36,14 @@ export const snapshots: ScenarioSources = {
       ${agree('n1', 'n2', 2)}
       kill n2`,
   },
+  'one-entry-behind': {
+    expected: "A follower catches up if it lacks only the last entry of the leader's snapshot.",
+    rules: ['snapshot-sent'],
+    text: `${established}
+      ${agree('n1', 'n2')}
+      snapshot n1
+      kill n2`,
+  },
   'leader-after-install': {
     expected: 'A node that has installed a snapshot can lead, and pass that snapshot on.',
     rules: ['no-campaign-while-installing', 'snapshot-sent'],
