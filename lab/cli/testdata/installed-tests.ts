@@ -60,7 +60,8 @@ function printed(language: string, position = 0): string {
   return `${fence.text}\n`;
 }
 
-const importPattern = /(?:^(?:import|export) .*\bfrom |^import |\bimport\()['"]([^'"]+)['"]/gm;
+/** An import without a semicolon is Go source in a string. */
+const importPattern = /(?:^(?:import|export) .*\bfrom |^import (?=.*;$)|\bimport\()['"]([^'"]+)['"]/gm;
 
 export const tarball = (name: string): string => join(checkout, `.cache/packs/${name}-${labVersion()}.tgz`);
 export const sources = [

@@ -13,7 +13,12 @@ import { requiredJobs } from '../required-jobs.ts';
 
 export const { rubric: general } = await chosenRubric({});
 export const { rubric: steps } = await chosenRubric({ step: '1,2,3,4,5,6' });
-export const { rubric: course } = await chosenRubric({ part: '3a,3b,3c,3d' });
+const { rubric: builtIn } = await chosenRubric({ part: '3a,3b,3c,3d' });
+/** As an earlier class stored it, so its items decide the score. See `counterexample-results.test.ts` for scenarios. */
+export const course: Rubric = {
+  ...builtIn,
+  parts: builtIn.parts.map(({ scenarios: _, ...part }) => part),
+};
 export const withTests: Rubric = {
   ...course,
   skeleton: 'digest',
