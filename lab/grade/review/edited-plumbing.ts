@@ -4,10 +4,7 @@ import type { Grade } from '../score/grade.ts';
 import { plumbingIn, type SubmissionProgress } from '../work/job.ts';
 import type { Doubt } from './doubt.ts';
 
-export function editedPlumbing(
-  progress: SubmissionProgress,
-  { parts }: Grade,
-): Doubt[] {
+export function editedPlumbing(progress: SubmissionProgress, { parts }: Grade): Doubt[] {
   const edited = plumbingIn(progress)?.edited ?? [];
   const items = parts.flatMap((part) =>
     part.items

@@ -7,11 +7,7 @@ import { resultsOfCourseTests } from '../score/test-results.ts';
 import { finalOutcome, type SubmissionProgress } from '../work/job.ts';
 import type { Doubt } from './doubt.ts';
 
-export function simulationDoubts(
-  rubric: Rubric,
-  progress: SubmissionProgress,
-  grade: Grade,
-): Doubt[] {
+export function simulationDoubts(rubric: Rubric, progress: SubmissionProgress, grade: Grade): Doubt[] {
   if (!hasScenariosThroughout(rubric)) return [];
   const untried = ['not-attempted', 'unsupported', 'pending'];
   const parts = rubric.parts.filter((_, at) =>

@@ -12,10 +12,9 @@ const reelected = `elect n3 with n4 n5
   send 1 write to n1`;
 
 /** A late request must not cost n2 an entry that only it and n1 have. */
-const afterLateRequest = `run n1 with n2 for 1 round-trip, hold requests
+const lateRequest = `run n1 with n2 for 1 round-trip, hold requests
   ${commit('n1', 'n2')}
-  release
-  ${tryTakeover('n3', 'n2')}`;
+  release`;
 
 export const replication: ScenarioSources = {
   agreement: {
@@ -118,15 +117,17 @@ export const replication: ScenarioSources = {
     expected: 'A late request does not remove the entries that have overtaken it.',
     rules: ['truncates-conflicts-only'],
     text: `${established}
-      run n1 for 10ms # No earlier heartbeat is still on its way.
       send 1 write to n1
-      ${afterLateRequest}`,
+      ${lateRequest}
+      # n2 keeps the late request's entry, so it would not vote for n3.
+      ${tryTakeover('n2', 'n3')}`,
   },
   'late-heartbeat': {
     expected: 'A late heartbeat does not remove the entries that have overtaken it.',
     rules: ['truncates-conflicts-only'],
     text: `${established}
-      ${afterLateRequest}`,
+      ${lateRequest}
+      ${tryTakeover('n3', 'n2')}`,
   },
   'late-rejection': {
     expected: 'A leader copes with a rejection that arrives after the repair.',
