@@ -1,5 +1,7 @@
 import { expect, test } from '@jest/globals';
+import { loadPlan } from '../formats/plan/generate/load-plan.ts';
 import { readStarter } from '../prepare/starters.ts';
+import { clusterPlan } from '../stages/random-runs.ts';
 import { taskOf } from './job-task.ts';
 import { defaultRubric, readRubric } from './rubric/read-rubric.ts';
 import { progressWith } from './testdata/built-in-grade.ts';
@@ -29,5 +31,6 @@ test.each([
   } as const;
   const starter = { ...submission(), manifest, directory: '' };
   const task = taskOf({ rubric, cluster: 'process', clock: 'virtual', out: '' }, starter, progress, job, '');
-  expect(task.kind === 'plan' ? 'scenarios' in task.plan : task).toBe(isNeeded);
+  const { schedule } = (isNeeded ? clusterPlan : loadPlan)(job.search, job.seed);
+  expect(task).toMatchObject({ kind: 'plan', plan: { schedule } });
 });
