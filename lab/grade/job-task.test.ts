@@ -31,6 +31,6 @@ test.each([
   } as const;
   const starter = { ...submission(), manifest, directory: '' };
   const task = taskOf({ rubric, cluster: 'process', clock: 'virtual', out: '' }, starter, progress, job, '');
-  const { schedule } = (isNeeded ? clusterPlan : loadPlan)(job.search, job.seed);
+  const { schedule } = (isNeeded ? clusterPlan : loadPlan)({}, job.seed);
   expect(task).toMatchObject({ kind: 'plan', plan: { schedule } });
 });
