@@ -1,4 +1,5 @@
 /** The result of one check of the stage `api`. */
+import type { Recording } from '../../formats/recording/recording.ts';
 import type { SourceLocation } from '../../formats/source-location.ts';
 import type { Examined } from '../../support/check-outcome.ts';
 import type { Exchange } from './exchange.ts';
@@ -31,6 +32,8 @@ export interface FailedCheck extends CheckInfo {
   readonly hasExited?: true;
   /** Where the failure shows in the source of a node in virtual time. */
   readonly location?: SourceLocation | undefined;
+  /** What the node's code did in a replay. It is large, so only the viewer gets it, and no JSON output. */
+  readonly recording?: Recording | undefined;
   /** Set for a store with an adapter, which the contract does not bind. */
   readonly hasAdapter?: true;
 }

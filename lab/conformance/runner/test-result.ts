@@ -1,6 +1,7 @@
 /** The result of a test case. Handwritten test cases and sequences of steps share this type. */
 import type { Impact } from '../../check/rules/impacts.ts';
 import type { RaftRuleName } from '../../check/rules/rules.ts';
+import type { Recording } from '../../formats/recording/recording.ts';
 import type { SourceLocation } from '../../formats/source-location.ts';
 import type { Examined, Skip } from '../../support/check-outcome.ts';
 import type { DescribedCalls } from '../crash/describe-calls.ts';
@@ -49,6 +50,8 @@ interface Deviation<Rule> {
   readonly impact?: Impact;
   /** Where the violation shows in the node's source, if the lab can tell. */
   readonly location?: SourceLocation | undefined;
+  /** What the node's code did in a replay. It is large, so only the viewer gets it, and no JSON output. */
+  readonly recording?: Recording | undefined;
   /** Set if the node had restarted before the violation. */
   readonly hasRestarted?: true;
   /**
@@ -84,6 +87,8 @@ interface PreconditionNotMet {
   readonly requiredBy?: RaftRuleName | undefined;
   /** How far the node got in its source. Set only in a checkpoint of the tutorial. */
   readonly location?: SourceLocation | undefined;
+  /** What the node's code did in a replay. It is large, so only the viewer gets it, and no JSON output. */
+  readonly recording?: Recording | undefined;
 }
 
 export interface CrashReport extends DescribedCalls {
