@@ -8,6 +8,7 @@ import { survivedIn } from '../../check/survived.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { simViolationOf } from '../../check/violation-formats.ts';
 import type { Operation } from '../../formats/history/operations.ts';
+import { sourceStory } from '../story/source-story.ts';
 import type { RunInfo } from './run-info.ts';
 
 export type Results = ReturnType<typeof renderResults>;
@@ -79,7 +80,7 @@ export function renderResults(judgement: Judgement, info: RunInfo) {
     /** How the failures compare with the user's file of expected failures, or null without such a file. */
     expectedFailures: judgement.comparison ?? null,
     ...(simViolation && { simViolation }),
-    ...(info.source && { source: info.source }),
+    ...(info.source && { source: sourceStory.parse(info.source) }),
     ...(info.search && { search: info.search }),
   };
 }

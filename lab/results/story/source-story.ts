@@ -3,6 +3,7 @@
  * so that `raft-lab check` can rewrite the reports after the code has changed.
  */
 import * as z from 'zod';
+import type { Recording } from '../../formats/recording/recording.ts';
 import { quotedLine, sourceLocation, type SourceLocation } from '../../formats/source-location.ts';
 
 const sourceStep = z.object({
@@ -37,7 +38,10 @@ export const sourceStory = z.object({
   /** Which of the run's stalls the failure needs. Empty if the run had none. */
   stalls: z.string(),
 });
-export type SourceStory = Readonly<z.infer<typeof sourceStory>>;
+export interface SourceStory extends Readonly<z.infer<typeof sourceStory>> {
+  /** Only the HTML report has it. Parsing with `sourceStory` removes it. */
+  readonly recording?: Recording | undefined;
+}
 
 /** Formats a time to the millisecond, as in the nodes' logs. */
 export const logTimeOf = (ns: number): string => `${(ns / 1e9).toFixed(3)} s`;
