@@ -1,7 +1,7 @@
 /** Generates the mutants of a subject, with their ids and halves. */
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { home, run } from '../session.ts';
 import type { Edit } from './edit.ts';
 import { typescriptEdits } from './typescript-edits.ts';
@@ -18,7 +18,7 @@ export interface Mutant extends Edit {
   readonly original: string;
 }
 
-export const readSource = (file: string): string => readFileSync(join(home, file), 'utf8');
+export const readSource = (file: string): string => readFileSync(resolve(home, file), 'utf8');
 
 function filesIn(folder: string, pattern: RegExp): string[] {
   return readdirSync(join(home, folder))

@@ -1,11 +1,12 @@
 /** Generates the mutants of the lines that each step teaches, in the solution at the end of the step's lab. */
-import { readFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Step } from '../../lab/tutorial/steps.ts';
 import { writeSolution } from '../../lab/tutorial/testing/solution.ts';
-import { identify, readSource, type Mutant } from '../mutation/mutants.ts';
+import { identify, type Mutant } from '../mutation/mutants.ts';
 import { typescriptEdits } from '../mutation/typescript-edits.ts';
-import { temporaryDirectory } from '../session.ts';
+import { home, temporaryDirectory } from '../session.ts';
 import { wrongValues } from './wrong-values.ts';
 
 export interface StepMutant extends Mutant {
@@ -19,16 +20,25 @@ export interface Lab {
   readonly mutants: readonly StepMutant[];
 }
 
-/** An optional step counts as a lab of its own. */
-export async function mutatedLabs(steps: readonly Step[]): Promise<Lab[]> {
+/**
+ * An optional step counts as a lab of its own.
+ * @param node a folder with another solution than the tutorial's, in files such as `2.6.ts`
+ */
+export async function mutatedLabs(steps: readonly Step[], node?: string): Promise<Lab[]> {
   const folder = temporaryDirectory('raft-lab-tutorial-mutation');
   const labs: Lab[] = [];
   /** For each line, the step of the current lab that last added or changed it. */
   let teachers: (Step | undefined)[] = [];
+  let previous = join(home, 'examples/starters/typescript/raft.ts');
   for (const step of steps) {
-    teachers = afterPatch(teachers, step);
+    const file =
+      node === undefined
+        ? (await writeSolution('typescript', join(folder, step.id), step.id)).file
+        : join(node, `${step.id}.ts`);
+    if (!existsSync(file)) continue;
+    teachers = afterPatch(teachers, step, hunksBetween(previous, file));
+    previous = file;
     if (!step.endsLab) continue;
-    const { file } = await writeSolution('typescript', join(folder, step.id), step.id);
     const source = readFileSync(file, 'utf8');
     const edits = typescriptEdits(`${step.id}/raft.ts`, source, wrongValues);
     const mutants = identify(edits, () => source).flatMap((mutant) => {
@@ -41,10 +51,24 @@ export async function mutatedLabs(steps: readonly Step[]): Promise<Lab[]> {
   return labs;
 }
 
-function afterPatch(before: readonly (Step | undefined)[], step: Step): (Step | undefined)[] {
+function hunksBetween(before: string, after: string): string[] {
+  const { stdout } = spawnSync('git', ['diff', '--no-index', '--no-color', before, after], {
+    encoding: 'utf8',
+  });
+  return stdout
+    .slice(stdout.indexOf('\n@@'))
+    .split('\n')
+    .filter((line) => /^[-+ @]/.test(line));
+}
+
+function afterPatch(
+  before: readonly (Step | undefined)[],
+  step: Step,
+  hunks: readonly string[],
+): (Step | undefined)[] {
   const after: (Step | undefined)[] = [];
   let at = 0;
-  for (const line of readSource(`examples/solved/typescript/${step.id}.patch`).split('\n').slice(2, -1)) {
+  for (const line of hunks) {
     const [, hunkStart] = /^@@ -(\d+)/.exec(line) ?? [];
     if (hunkStart !== undefined) while (at < Number(hunkStart) - 1) after.push(before[at++]);
     else if (line.startsWith('+')) after.push(step);

@@ -15,6 +15,8 @@ const { values } = parseArgs({
   options: {
     half: { type: 'string', default: 'development' },
     ids: { type: 'string' },
+    labels: { type: 'string' },
+    node: { type: 'string' },
     list: { type: 'boolean', default: false },
     'no-search': { type: 'boolean', default: false },
     out: { type: 'string', default: join(home, 'store/bench/tutorial-mutation') },
@@ -30,17 +32,23 @@ const half =
   halves.find((name) => name === values.half) ??
   refuse(`HALF takes ${halves.join(' or ')}, but has "${values.half}".`);
 const steps = await readSteps();
-const labs = await mutatedLabs(steps);
+const labs = await mutatedLabs(steps, values.node);
+if (labs.length === 0)
+  refuse(
+    `--node takes a folder with files such as 1.4.ts, but ${values.node} has none for the end of a lab.`,
+  );
 const inHalf = labs.flatMap(({ mutants }) => mutants).filter((mutant) => mutant.half === half);
 
-/** The development half has no labels, so all of it runs. */
+/** Without labels, the whole half runs. */
 function chosenMutants(): StepMutant[] {
   if (values.ids !== undefined)
     return values.ids
       .split(',')
       .map((id) => inHalf.find((mutant) => mutant.id === id) ?? refuse(`This HALF has no mutant "${id}".`));
-  if (values.list || half === 'development') return inHalf;
-  const { mutants } = withLabels(inHalf, 'bench/tutorial-mutation/held-out.tsv');
+  const hasOwnLabels = half === 'held-out' && values.node === undefined;
+  const { labels = hasOwnLabels ? 'bench/tutorial-mutation/held-out.tsv' : undefined } = values;
+  if (values.list || labels === undefined) return inHalf;
+  const { mutants } = withLabels(inHalf, labels);
   if (mutants.length < inHalf.length) print(`${inHalf.length - mutants.length} mutants have no label`);
   return mutants.filter(({ isHarmful }) => isHarmful);
 }

@@ -66,6 +66,10 @@ export const storedOutcomes = { passed: 'pass', failed: 'fail', skipped: 'not-tr
 
 /** Formats all findings as the JSON object `{exitCode, findings}`. */
 export function findingsToJson(findings: readonly CheckFinding[], exitCode: ExitCode): string {
-  const stored = findings.map((finding) => ({ ...finding, outcome: storedOutcomes[finding.outcome] }));
+  const stored = findings.map((finding) => ({
+    ...finding,
+    outcome: storedOutcomes[finding.outcome],
+    recording: undefined,
+  }));
   return `${JSON.stringify({ exitCode, findings: stored }, undefined, 2)}\n`;
 }
