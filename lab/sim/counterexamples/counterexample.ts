@@ -1,5 +1,6 @@
 import type { NodeLogs } from '../../formats/history/free-form-lines.ts';
 import type { ClockedScenario, Topic } from '../../formats/plan/scenario/clocked.ts';
+import type { Recording } from '../../formats/recording/recording.ts';
 import type { SourceLocation } from '../../formats/source-location.ts';
 import type { Ending } from '../clocked/clocked-cluster.ts';
 import type { Harm } from '../clocked/harm.ts';
@@ -21,6 +22,8 @@ export type Counterexample = HarmOfTopic & {
         readonly events: readonly string[];
         readonly location: SourceLocation | undefined;
         readonly logs: NodeLogs;
+        /** Its mark is the event at which the harm shows. A repeat has none. */
+        readonly recording?: Recording | undefined;
       }
     | { readonly run: SimulatedRun }
   );
