@@ -52,11 +52,17 @@ export interface PageFailure {
   readonly viewer?: string | undefined;
 }
 
+export interface Explanation {
+  readonly failure: PageFailure | undefined;
+  readonly printed: string;
+}
+
 export type CheckEvent =
   | { readonly kind: 'loading' | 'loaded' }
   | { readonly kind: 'stage'; readonly line: StageLine }
   | { readonly kind: 'progress'; readonly outcomes: Outcomes }
-  | { readonly kind: 'done'; readonly failure: PageFailure | undefined; readonly printed: string }
+  /** `stopped`: the current step has not passed, and the earlier steps may still run. */
+  | ({ readonly kind: 'stopped' | 'done' } & Explanation)
   | { readonly kind: 'no-python'; readonly reason: string };
 
 /** Without an event, it only shows that the worker is not blocked. */

@@ -2,7 +2,7 @@
 import { isLanguage, languages, type Language } from '../../runtime/languages.ts';
 import { openPlayground } from '../../playground/page/open-playground.ts';
 import type { Content, Section, StepInfo } from '../content.ts';
-import type { Code, PageFailure, Locale, StageLine } from '../protocol.ts';
+import type { Code, Explanation, PageFailure, Locale, StageLine } from '../protocol.ts';
 import { Checker, type CheckerEvent } from './checker.ts';
 import { Editor } from './editor.ts';
 import { readUpload } from './files.ts';
@@ -11,9 +11,7 @@ import { isString, Store } from './store.ts';
 import { textsIn, type Texts } from './texts.ts';
 import { Work, type Reason, type Version } from './work.ts';
 
-export interface Result {
-  readonly failure: PageFailure | undefined;
-  readonly printed: string;
+export interface Result extends Explanation {
   /** The names of the stages that this check passed. */
   readonly passed: readonly string[];
 }
@@ -29,8 +27,8 @@ export class App {
   readonly editor = new Editor((source) => this.#edited(source));
   work: Work;
   locale: Locale;
-  /** `edited`: the result is about an earlier text. */
-  status: 'edited' | 'loading' | 'running' | 'done' = 'edited';
+  /** `edited`: the result is about an earlier text. `stopped`: a failure is shown, and the earlier steps still run. */
+  status: 'edited' | 'loading' | 'running' | 'stopped' | 'done' = 'edited';
   stages: readonly StageLine[] = [];
   result: Result | undefined;
   /** The page of the step-by-step view, while that is open. */
@@ -76,6 +74,21 @@ export class App {
     return this.content.steps.filter(({ id }) => this.work.outcomes[id] === 'passed');
   }
 
+  /** The last step up to which all have passed. */
+  get passedStep(): string | undefined {
+    return this.passed.findLast((step, at) => step === this.content.steps[at])?.id;
+  }
+
+  get code(): Code {
+    const { language, source } = this.work;
+    return { language, source, pyodideUrl: new URL('pyodide/', location.href).href };
+  }
+
+  /** Whether the result is about the editor's text. */
+  get isResultCurrent(): boolean {
+    return this.status === 'stopped' || this.status === 'done';
+  }
+
   /** The first step that has not passed. */
   get currentStep(): StepInfo | undefined {
     return this.content.steps.find(({ id }) => this.work.outcomes[id] !== 'passed');
@@ -108,11 +121,21 @@ export class App {
   }
 
   check(wasRequested = false): void {
+    const failure = this.result?.failure;
+    if (wasRequested && this.isResultCurrent && failure?.viewer !== undefined && !this.isAhead(failure)) {
+      this.openViewer(failure);
+      return;
+    }
     clearTimeout(this.#timer);
     this.#wasRequested = wasRequested;
     [this.status, this.#ended] = ['running', []];
-    this.#checker.run({ code: this.#code(), outcomes: this.work.outcomes, locale: this.locale });
+    this.#checker.run({ code: this.code, outcomes: this.work.outcomes, locale: this.locale });
     this.#draw();
+  }
+
+  openViewer({ viewer, line }: PageFailure): void {
+    this.update({ viewer });
+    if (line !== undefined) this.editor.scrollTo(line.number);
   }
 
   setLocale(locale: Locale): void {
@@ -165,9 +188,9 @@ export class App {
 
   openPlayground(): void {
     openPlayground(this.content.urls.playground, {
-      code: this.#code(),
+      code: this.code,
       startWorker: () => startWorker(this.content.urls.playgroundWorker),
-      passedStep: this.passed.findLast((step, at) => step === this.content.steps[at])?.id,
+      passedStep: this.passedStep,
       language: this.locale,
       showLine: (line) => this.editor.goTo(line),
     });
@@ -180,11 +203,6 @@ export class App {
     const work = this.#works.get(language) ?? new Work(language, starter?.text ?? '', this.store);
     this.#works.set(language, work);
     return work;
-  }
-
-  #code(): Code {
-    const { language, source } = this.work;
-    return { language, source, pyodideUrl: new URL('pyodide/', location.href).href };
   }
 
   #replace(source: string, reason: Reason & Notice, outcomes?: Version['outcomes']): void {
@@ -218,7 +236,7 @@ export class App {
       verdict: PageFailure['verdict'],
       headline: string,
       rows: PageFailure['rows'] = [],
-    ): void => this.#finish({ failure: { verdict, headline, rows }, printed: '' });
+    ): void => this.#show('done', { failure: { verdict, headline, rows }, printed: '' });
     switch (event.kind) {
       case 'loading':
       case 'loaded':
@@ -231,8 +249,9 @@ export class App {
       case 'progress':
         this.work.outcomes = event.outcomes;
         break;
+      case 'stopped':
       case 'done':
-        this.#finish(event);
+        this.#show(event.kind, event);
         break;
       case 'no-python':
         stopped('error', this.texts.noPython, [
@@ -249,14 +268,16 @@ export class App {
     this.#draw();
   }
 
-  #finish({ failure, printed }: Omit<Result, 'passed'>): void {
+  #show(status: 'stopped' | 'done', { failure, printed }: Explanation): void {
     this.stages = this.#ended;
     const passed = this.stages.filter(({ outcome }) => outcome === 'passed').map(({ name }) => name);
-    [this.status, this.result] = ['done', { failure, printed, passed }];
+    [this.status, this.result] = [status, { failure, printed, passed }];
     this.editor.mark(failure?.line);
     // After a step has passed, the student needs the next section, and not the viewer in its place.
     if (failure === undefined || this.isAhead(failure)) this.viewer = undefined;
     else if (this.viewer !== undefined || this.#wasRequested) this.viewer = failure.viewer ?? this.viewer;
     if (this.#wasRequested && failure?.line !== undefined) this.editor.scrollTo(failure.line.number);
+    // The end of the earlier steps must not reopen a viewer that the student has closed.
+    this.#wasRequested = false;
   }
 }

@@ -30,7 +30,7 @@ export function resultView(app: App): TemplateResult {
       <ul class="stages">
         ${stages.slice(-stagesMax).map((line) => stageLine(app, line))}
       </ul>
-      <div class=${status === 'done' ? '' : 'stale'}>
+      <div class=${app.isResultCurrent ? '' : 'stale'}>
         ${result === undefined ? nothing : result.failure === undefined ? completed(app) : failureView(app, result.failure)}
       </div>
       ${leftOver(app)}
@@ -101,7 +101,7 @@ function failureView(app: App, failure: PageFailure): TemplateResult {
       >
       <b class="headline">${headline}</b>
       ${line === undefined ? nothing : html`<p><button class="link" id="line" @click=${() => app.editor.goTo(line.number)}>${texts.line(line.number)}</button>${headline.includes(line.action) ? '' : `: ${line.action}`}</p>`}
-      ${viewer === undefined ? nothing : html`<button id="open-viewer" @click=${() => openViewer(app, viewer)}>${texts.openViewer}</button>`}
+      ${viewer === undefined ? nothing : html`<button id="open-viewer" @click=${() => app.openViewer(failure)}>${texts.openViewer}</button>`}
     </div>
     ${unknown === undefined ? nothing : html`<p id="hint">${texts.unknownName(unknown, app.work.language === 'python' ? 'self' : 'this')}</p>`}
     ${reading.map((id) => html`<p>${id === step ? texts.read : texts.taughtIn} ${sectionLink(app, id, titleOf(app, id))}</p>`)}
@@ -114,13 +114,6 @@ function failureView(app: App, failure: PageFailure): TemplateResult {
       )}
     </dl>
     ${isSilent ? html`<p class="soft">${texts.nothingPrinted(app.work.language === 'python' ? 'print' : 'console.log')}</p>` : nothing}`;
-}
-
-function openViewer(app: App, viewer: string): void {
-  app.update({ viewer });
-  const line = app.result?.failure?.line;
-  if (line !== undefined) app.editor.scrollTo(line.number);
-  document.querySelector<HTMLElement>('#viewer iframe')?.focus();
 }
 
 /** Shows the last events, and all that cause the failure. */

@@ -1,6 +1,7 @@
 /** Does what `verify` does in a starter, up to what needs real sockets and disks. */
 import { loadProgram } from '../../runtime/worker/load-program.ts';
 import { PythonUnavailable } from '../../runtime/worker/python-guest.ts';
+import type { FailureScreen } from '../../../results/report/failure-screen.ts';
 import { GuestError, type GuestProgram } from '../../../sim/guest/guest.ts';
 import { guestSimulator } from '../../../sim/simulator/guest-simulator.ts';
 import type { Progress } from '../../../stages/progress.ts';
@@ -10,7 +11,7 @@ import { memoryTestbed } from '../../../stages/testbed/memory-testbed.ts';
 import { checkpointsOf } from '../../../tutorial/checkpoint.ts';
 import { StepStages } from '../../../tutorial/step-stages.ts';
 import { parseSteps } from '../../../tutorial/steps.ts';
-import type { CheckEvent, CheckRequest } from '../protocol.ts';
+import type { CheckEvent, CheckRequest, Explanation } from '../protocol.ts';
 import { stepsYaml } from '../steps-assets.ts';
 import { describeFailure, printedIn } from './describe-failure.ts';
 import { reportOf } from './report.ts';
@@ -33,16 +34,23 @@ export async function runCheck(request: CheckRequest, signal: AbortSignal, emit:
       return Promise.resolve();
     },
   };
-  const verdict = await runStages(stages.resume(progress), { out: '', signal }, observer(emit));
-  if (signal.aborted) return;
-  const screen = stages.explain() ?? verdict.screen;
-  const stage = stages.lastResult;
-  const report = reportOf(stage?.evidence ?? {}, request.locale);
-  emit({
-    kind: 'done',
-    failure: screen && describeFailure({ screen, stage, report }, steps, guest.sources),
-    printed: report === undefined ? '' : printedIn(report.logs),
-  });
+  const explain = (screen: FailureScreen | undefined): Explanation => {
+    const stage = stages.lastResult;
+    const report = reportOf(stage?.evidence ?? {}, request.locale);
+    return {
+      failure: screen && describeFailure({ screen, stage, report }, steps, guest.sources),
+      printed: report === undefined ? '' : printedIn(report.logs),
+    };
+  };
+  let shown: { readonly stage: StepStages['lastResult']; readonly explanation: Explanation } | undefined;
+  const showStop = (): void => {
+    const screen = stages.explain();
+    if (signal.aborted || screen === undefined || shown?.stage === stages.lastResult) return;
+    shown = { stage: stages.lastResult, explanation: explain(screen) };
+    emit({ kind: 'stopped', ...shown.explanation });
+  };
+  const verdict = await runStages(stages.resume(progress), { out: '', signal }, observer(emit, showStop));
+  if (!signal.aborted) emit({ kind: 'done', ...(shown?.explanation ?? explain(verdict.screen)) });
 }
 
 async function load({ code }: CheckRequest, emit: Emit): Promise<GuestProgram | undefined> {
@@ -61,7 +69,7 @@ async function load({ code }: CheckRequest, emit: Emit): Promise<GuestProgram | 
   }
 }
 
-function observer(emit: Emit): StageObserver {
+function observer(emit: Emit, afterStage: () => void): StageObserver {
   return {
     onProgress: ({ name }) => emit({ kind: 'stage', line: { name, outcome: 'running', skipped: [] } }),
     onEnd({ name }, result) {
@@ -69,6 +77,7 @@ function observer(emit: Emit): StageObserver {
       const outcome = outcomeOf(result);
       const skipped = outcome === 'passed' ? skippedChecks(result).map((check) => check.name) : [];
       emit({ kind: 'stage', line: { name, outcome, skipped } });
+      afterStage();
     },
   };
 }
