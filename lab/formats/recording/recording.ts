@@ -10,6 +10,7 @@ export interface Fields {
 /** The name of a node's field, and then the keys or positions within it. */
 export type FieldPath = readonly string[];
 
+/** `file` is the name of one of the student's files, without its folder. */
 export interface SourceLine {
   readonly file: string;
   readonly line: number;
@@ -18,6 +19,8 @@ export interface SourceLine {
 export interface ExecutedLine extends SourceLine {
   /** The number of the student's functions that were waiting for the one with this line. */
   readonly depth: number;
+  /** For the condition of an `if` or a `while`: whether it was true. */
+  readonly held?: boolean | undefined;
 }
 
 /** Something that a node did while it handled an event. */
@@ -71,6 +74,8 @@ export interface RecordedEvent {
   readonly writes: readonly Write[];
   readonly outputs: readonly Output[];
   readonly prints: readonly string[];
+  /** The node's `GET /status` after the event. Only TypeScript and Python report it, and only if it has changed. */
+  readonly status?: Fields | undefined;
   readonly exception?: Caused & { readonly message: string };
   /** Set for the last of several timers in a row that ran the same lines, and did nothing: their number. */
   readonly repeats?: number;

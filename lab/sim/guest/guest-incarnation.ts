@@ -9,6 +9,7 @@ import type { HttpReply } from '../world/sim-endpoint.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
 import type { SourceLine } from '../incarnation/program-run.ts';
 import { GuestObserver } from './guest-observer.ts';
+import { GuestRecorder } from './guest-recorder.ts';
 import type { Incarnation, IncarnationHost, NodeInput } from '../incarnation/incarnation.ts';
 import { ProgramExit } from '../incarnation/program-exit.ts';
 import { LimitExceeded } from '../incarnation/limits.ts';
@@ -26,6 +27,7 @@ export class GuestIncarnation implements Incarnation {
   readonly #host: IncarnationHost;
   readonly #guest: Guest;
   readonly #observer: GuestObserver;
+  readonly #recorder: GuestRecorder | undefined;
   readonly #journal: DiskFile;
   /** The events and the effects that wait while the node is in a flush to a stalled disk. */
   readonly #events: GuestEvent[] = [];
@@ -41,6 +43,7 @@ export class GuestIncarnation implements Incarnation {
     this.#program = program;
     this.#host = host;
     this.#observer = new GuestObserver(program, host);
+    this.#recorder = host.recorder && new GuestRecorder(host.recorder, program.sources);
     this.#journal = disk.files.get(journalPath) ?? { data: new Uint8Array(), flushed: new Uint8Array() };
     disk.files.set(journalPath, this.#journal);
     const records = Buffer.from(this.#journal.data).toString().split('\n').slice(0, -1);
@@ -93,6 +96,7 @@ export class GuestIncarnation implements Incarnation {
     const [innermost = at ?? frames[0]] = linesIn(`${frame?.file}:${frame?.line}`, this.#program.sources);
     const stack = innermost && { goroutine: 0, state: 'running', frames: [innermost] };
     context.observed.crashes.push({ node, atNs: context.time.nowNs(), message, stack });
+    this.#recorder?.crashed(message, innermost);
   }
 
   end(): void {
@@ -124,12 +128,16 @@ export class GuestIncarnation implements Incarnation {
   }
 
   #handle(event: GuestEvent): void {
+    this.#recorder?.begin(event, this.#peerIds);
     const response = parseResponse(this.#exchange(event));
     if (typeof response === 'string')
       throw new LimitExceeded(
         'protocol',
         `sent an invalid response to the event ${event.event}: ${response}`,
       );
+    this.#recorder?.see(response);
+    // The node has only put off its exception, to send its trace.
+    if (response.trace?.threw !== undefined) this.#exchange({ event: 'tick' });
     this.#host.output.survived();
     this.#observer.see(event, response);
     const { state } = response;
@@ -167,6 +175,7 @@ export class GuestIncarnation implements Incarnation {
 
   #carryOut(effect: Effect): void {
     const host = this.#host;
+    this.#recorder?.carryOut(effect);
     switch (effect.effect) {
       case 'send': {
         const stack = this.#observer.stackOf(effect.stack);

@@ -1,6 +1,7 @@
 /** The events and effects of `docs/simulation-protocol.md`. A _guest_ is a node that implements this protocol. */
 import * as z from 'zod';
 import type { EndpointRequest } from '../../adapters/endpoint.ts';
+import type { Fields, Value } from '../../formats/recording/recording.ts';
 import { parseJson } from '../../support/parse-json.ts';
 
 /** Without its field `now`. */
@@ -10,19 +11,21 @@ export type GuestEvent = { readonly event: string } & Readonly<Record<string, un
 export const responseMark = '\x1e';
 
 const stack = z.string().optional();
+const position = z.int().nonnegative().optional();
+const cause = { stack, position };
 /** `z.record` would copy each message. */
-const fields = z.custom<Readonly<Record<string, unknown>>>(
+const fields = z.custom<Fields>(
   (value) => typeof value === 'object' && value !== null && !Array.isArray(value),
   'expected an object',
 );
 
 const effectSchema = z.discriminatedUnion('effect', [
-  z.object({ effect: z.literal('send'), to: z.string(), message: fields, stack }),
-  z.object({ effect: z.literal('respond'), message: fields.nullish(), stack }),
-  z.object({ effect: z.literal('reply'), client: z.int(), status: z.int(), body: z.unknown(), stack }),
-  z.object({ effect: z.literal('append'), record: z.unknown(), stack }),
-  z.object({ effect: z.literal('flush'), stack }),
-  z.object({ effect: z.literal('rewrite'), records: z.array(z.unknown()), stack }),
+  z.object({ effect: z.literal('send'), to: z.string(), message: fields, ...cause }),
+  z.object({ effect: z.literal('respond'), message: fields.nullish(), ...cause }),
+  z.object({ effect: z.literal('reply'), client: z.int(), status: z.int(), body: z.unknown(), ...cause }),
+  z.object({ effect: z.literal('append'), record: z.unknown(), ...cause }),
+  z.object({ effect: z.literal('flush'), ...cause }),
+  z.object({ effect: z.literal('rewrite'), records: z.array(z.unknown()), ...cause }),
 ]);
 export type Effect = z.infer<typeof effectSchema>;
 
@@ -34,6 +37,13 @@ const responseSchema = z.object({
         .array(z.object({ variable: z.string(), value: z.string(), stack, since: stack }))
         .default([]),
       lines: z.array(z.string()).default([]),
+      fields: fields.optional(),
+      statements: z.array(z.string()).optional(),
+      writes: z
+        .array(z.object({ path: z.array(z.string()).min(1), value: z.custom<Value>().optional(), position }))
+        .optional(),
+      status: fields.optional(),
+      threw: z.object({ position }).optional(),
     })
     .optional(),
   /** Only the playground reads it. */

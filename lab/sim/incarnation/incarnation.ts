@@ -6,6 +6,7 @@ import type { ProgramContext } from './program-context.ts';
 import type { ExceededLimit, SourceStack, SourceLine } from './program-run.ts';
 import type { MemoryDisk } from './memory-disk.ts';
 import type { NodeOutput } from './node-output.ts';
+import type { Recorder } from './recorder.ts';
 
 /** The `id` of a request identifies it in the host's `respond` or `reply`. That of a response is the node's own. */
 export type NodeInput =
@@ -23,6 +24,8 @@ export interface IncarnationHost {
   readonly context: ProgramContext;
   readonly disk: MemoryDisk;
   readonly output: NodeOutput;
+  /** Set if stacks are recorded. It gets the node's prints, pauses and stops from the host. */
+  readonly recorder: Recorder | undefined;
   ready(): void;
   /** `stack` is set if stacks are recorded. */
   send(to: NodeId | undefined, line: Buffer, stack: SourceStack | undefined): void;

@@ -2,6 +2,7 @@ import type { ClusterOptions } from '../../cluster/cluster.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { MessageLine } from '../../formats/history/messages.ts';
 import type { Call } from '../../formats/history/rpc.ts';
+import type { RecordedEvent } from '../../formats/recording/recording.ts';
 import { RunDigest } from '../world/run-digest.ts';
 import type { Conditions } from '../world/conditions.ts';
 import type { VirtualTime } from '../world/virtual-time.ts';
@@ -55,6 +56,7 @@ export interface Observations {
   readonly applied: AppliedMessage[];
   readonly states: AppliedState[];
   readonly steps: NodeStep[];
+  readonly events: RecordedEvent[];
   readonly reached: ReachedLine[];
   readonly crashes: Crash[];
   readonly deadlocks: Deadlock[];
@@ -72,6 +74,7 @@ export function noObservations(blocks: number): Observations {
     applied: [],
     states: [],
     steps: [],
+    events: [],
     reached: [],
     crashes: [],
     deadlocks: [],

@@ -4,13 +4,10 @@ import type { HistoryEvent, NodeId } from '../../formats/history/history.ts';
 import type { MessageLine } from '../../formats/history/messages.ts';
 import type { Call, RpcResponse } from '../../formats/history/rpc.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
+import type { RecordedEvent, SourceLine } from '../../formats/recording/recording.ts';
 import type { Conditions } from '../world/conditions.ts';
 
-/** A line of the student's package. `file` is a name in the folder of `raft.go`. */
-export interface SourceLine {
-  readonly file: string;
-  readonly line: number;
-}
+export type { SourceLine };
 
 /** The part of a goroutine's stack that is in the student's package. */
 export interface SourceStack {
@@ -178,6 +175,8 @@ export interface ProgramRun {
   readonly states: readonly AppliedState[];
   /** The steps with a message or a change. Empty unless the run records stacks. */
   readonly steps: readonly NodeStep[];
+  /** Empty unless the run records stacks. */
+  readonly events: readonly RecordedEvent[];
   /** Empty unless the run records the stacks of a guest. */
   readonly reached?: readonly ReachedLine[] | undefined;
   readonly crashes: readonly Crash[];
@@ -190,4 +189,7 @@ export interface ProgramRun {
 }
 
 /** What relates a failure to source lines, in a run or in a test case. */
-export type SourceTrace = Pick<ProgramRun, 'steps' | 'reached' | 'applied' | 'crashes' | 'deadlocks'>;
+export type SourceTrace = Pick<
+  ProgramRun,
+  'events' | 'steps' | 'reached' | 'applied' | 'crashes' | 'deadlocks'
+>;

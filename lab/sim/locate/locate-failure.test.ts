@@ -34,6 +34,7 @@ function runWith(parts: Partial<JudgedRun>): JudgedRun {
     applied: [],
     states: [],
     steps: [],
+    events: [],
     crashes: [],
     deadlocks: [],
     logs: new Map(),

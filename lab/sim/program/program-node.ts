@@ -16,6 +16,7 @@ import { LimitExceeded } from '../incarnation/limits.ts';
 import { MemoryDisk } from '../incarnation/memory-disk.ts';
 import { NodeOutput } from '../incarnation/node-output.ts';
 import { ProgramExit } from '../incarnation/program-exit.ts';
+import { Recorder } from '../incarnation/recorder.ts';
 import { nameOf } from '../incarnation/source-lines.ts';
 import { readStacks } from '../go/go-stacks.ts';
 import type { SimulatedProgram } from './simulated-program.ts';
@@ -46,6 +47,7 @@ export class ProgramNode {
   readonly #program: SimulatedProgram;
   readonly #context: ProgramContext;
   readonly #events: NodeEvents;
+  readonly #recorder: Recorder | undefined;
   #state: ProcessState = 'down';
   #starts = 0;
   #incarnation: Incarnation | undefined;
@@ -61,11 +63,13 @@ export class ProgramNode {
     this.#program = program;
     this.#context = context;
     this.#events = events;
-    this.output = new NodeOutput(
-      id,
-      () => context.time.nowNs(),
-      (text) => context.watch?.({ kind: 'printed', node: id, text }),
-    );
+    const nowNs = (): number => context.time.nowNs();
+    this.#recorder =
+      context.recordsStacks === true ? new Recorder(id, nowNs, context.observed.events) : undefined;
+    this.output = new NodeOutput(id, nowNs, (text) => {
+      this.#recorder?.print(text);
+      context.watch?.({ kind: 'printed', node: id, text });
+    });
   }
 
   get state(): ProcessState {
@@ -99,6 +103,7 @@ export class ProgramNode {
   /** Stops the node at once. */
   end(): void {
     this.#incarnation?.end();
+    if (this.#state !== 'down') this.#recorder?.interrupt('stop');
     const wasStarting = this.#state === 'starting';
     this.#enter('down');
     [this.#incarnation, this.#deferred, this.onEffect] = [undefined, [], undefined];
@@ -112,10 +117,12 @@ export class ProgramNode {
   }
 
   pause(): void {
+    this.#recorder?.interrupt('pause');
     this.#enter('paused');
   }
 
   resume(): void {
+    this.#recorder?.interrupt('resume');
     this.#enter('up');
     for (const step of this.#deferred.splice(0)) this.#context.time.after(0, step);
   }
@@ -171,6 +178,7 @@ export class ProgramNode {
     };
     return {
       ...{ id, disk, output, context },
+      recorder: this.#recorder,
       number: this.#starts,
       seed: forkSeed(context.seed, `${id} ${this.#starts}`),
       ready: () => {

@@ -15,7 +15,7 @@ import { beyondLimit, failIfHung, prolonged } from './stuck-cases.ts';
 import { SuiteWork } from './suite-work.ts';
 
 const seed = 1;
-const emptyTrace: SourceTrace = { steps: [], applied: [], crashes: [], deadlocks: [] };
+const emptyTrace: SourceTrace = { events: [], steps: [], applied: [], crashes: [], deadlocks: [] };
 
 type Locate = (
   program: SimulatedProgram,
@@ -193,11 +193,13 @@ async function traceOf(
     (endMs: number) =>
     ({ atNs }: { readonly atNs: number }): boolean =>
       atNs > startNs && atNs <= startNs + endMs * nsPerMs;
-  const { steps, reached, applied, crashes, deadlocks } = cluster.observed;
+  const { events, steps, reached, applied, crashes, deadlocks } = cluster.observed;
   const inAttempt = until(ms + 1);
+  // The transcript ends with the violation.
+  const isEvidence = 'isTimeout' in result ? inAttempt : until(transcript.at(-1)?.atMs ?? ms);
   const trace = {
-    // The transcript ends with the violation.
-    steps: steps.filter('isTimeout' in result ? inAttempt : until(transcript.at(-1)?.atMs ?? ms)),
+    events: events.filter(isEvidence).map((event) => ({ ...event, atNs: event.atNs - startNs })),
+    steps: steps.filter(isEvidence),
     reached: reached.filter(inAttempt),
     applied: applied.filter(inAttempt),
     crashes: crashes.filter(inAttempt),

@@ -1,0 +1,109 @@
+/** Translates the events, traces and effects of one incarnation of a guest for its node's recorder. */
+import type {
+  Caused,
+  ExecutedLine,
+  Fields,
+  Input,
+  SourceLine,
+  Value,
+} from '../../formats/recording/recording.ts';
+import type { SourceFile } from '../../raftgo/course-folder.ts';
+import type { Recorder } from '../incarnation/recorder.ts';
+import type { Effect, GuestEvent, GuestResponse } from './protocol.ts';
+import { linesIn } from './stack-lines.ts';
+
+export class GuestRecorder {
+  readonly #recorder: Recorder;
+  readonly #sources: readonly SourceFile[];
+  /** The receiver of each request of the node, by its ID. */
+  readonly #receivers = new Map<unknown, string>();
+  /** Each peer's request, by the ID that the guest has got. */
+  readonly #requests = new Map<unknown, { readonly peer: string; readonly id: Value }>();
+  /** The same few statements run again and again. */
+  readonly #statements = new Map<string, ExecutedLine>();
+  #lines: readonly ExecutedLine[] = [];
+  #threwAt: number | undefined;
+
+  constructor(recorder: Recorder, sources: readonly SourceFile[]) {
+    this.#recorder = recorder;
+    this.#sources = sources;
+  }
+
+  /** @param peerIds the ID that a peer gave its request, by the ID that the guest gets */
+  begin(event: GuestEvent, peerIds: ReadonlyMap<unknown, unknown>): void {
+    this.#recorder.begin(this.#inputOf(event, peerIds));
+  }
+
+  see({ trace }: GuestResponse): void {
+    if (trace === undefined) return;
+    const { statements, lines, writes = [], fields, status, threw } = trace;
+    this.#lines =
+      statements?.map((text) => this.#statement(text)) ??
+      lines.flatMap((stack) => linesIn(stack, this.#sources).slice(0, 1)).map((at) => ({ ...at, depth: 0 }));
+    this.#threwAt = threw?.position;
+    this.#recorder.describe({ lines: this.#lines, status });
+    for (const { path, value, position } of writes)
+      this.#recorder.write({ path, ...(value !== undefined && { value }), ...this.#cause({ position }) });
+    if (fields !== undefined) this.#recorder.fields(fields);
+  }
+
+  carryOut(effect: Effect): void {
+    const [recorder, cause] = [this.#recorder, this.#cause(effect)];
+    if (effect.effect === 'send') {
+      this.#receivers.set(effect.message.id, effect.to);
+      recorder.output({ kind: 'request', peer: effect.to, message: effect.message, ...cause });
+    } else if (effect.effect === 'respond') {
+      const { peer, id: re = null } = this.#requests.get(effect.message?.re) ?? {};
+      if (peer !== undefined)
+        recorder.output({ kind: 'response', peer, message: { ...effect.message, re }, ...cause });
+    } else if (effect.effect === 'reply') {
+      const { client, status, body = null } = effect;
+      recorder.output({ kind: 'reply', client, status, body: body as Value, ...cause });
+    } else if (effect.effect === 'flush') recorder.output({ kind: 'disk', operation: 'flush', ...cause });
+    else {
+      const data = (effect.effect === 'append' ? (effect.record ?? null) : effect.records) as Value;
+      recorder.output({ kind: 'disk', operation: effect.effect, data, ...cause });
+    }
+  }
+
+  /** @param at the line that the runtime has printed */
+  crashed(message: string, at: SourceLine | undefined): void {
+    const cause = this.#cause({ position: this.#threwAt });
+    this.#recorder.describe({ exception: { message, ...cause, at: at ?? cause.at } });
+  }
+
+  #inputOf({ event: kind, client, ...details }: GuestEvent, peerIds: ReadonlyMap<unknown, unknown>): Input {
+    const message = details.message as Fields & { readonly from: string };
+    if (kind === 'start') return { kind };
+    if (kind === 'tick') return { kind: 'timer' };
+    if (kind === 'response') return { kind, peer: this.#receivers.get(message.re) ?? '', message };
+    if (kind !== 'request')
+      return { kind: 'client', client: Number(client), operation: kind, details: details as Fields };
+    const [peer, id] = [message.from, (peerIds.get(message.id) ?? null) as Value];
+    this.#requests.set(message.id, { peer, id });
+    return { kind, peer, message: { ...message, id } };
+  }
+
+  #statement(text: string): ExecutedLine {
+    let statement = this.#statements.get(text);
+    if (statement === undefined) {
+      const [, file = '', line = 0, depth = 0, held] =
+        /^([^:]*):(\d{1,9}) (\d{1,9})(?: (true|false))?$/.exec(text) ?? [];
+      statement = {
+        file,
+        line: Number(line),
+        depth: Number(depth),
+        ...(held !== undefined && { held: held === 'true' }),
+      };
+      this.#statements.set(text, statement);
+    }
+    return statement;
+  }
+
+  #cause({ position, stack = '' }: Pick<Effect, 'position' | 'stack'>): Caused {
+    const ran = this.#lines[position ?? -1];
+    return ran === undefined
+      ? { at: linesIn(stack, this.#sources)[0] }
+      : { at: { file: ran.file, line: ran.line }, position };
+  }
+}

@@ -1,0 +1,71 @@
+/** Turns the events of a replay into a recording that fits in a report. */
+import { fieldsAfter, lastWrite, writesUntil } from '../../formats/recording/fields.ts';
+import type { Mark, RecordedEvent, Recording, Write } from '../../formats/recording/recording.ts';
+import type { SourceFile } from '../../raftgo/course-folder.ts';
+import { sourcesOf } from './source-lines.ts';
+
+const eventsMax = 2_000;
+const eventsAfterMarkMax = 500;
+const polls = new Set(['status', 'membership']);
+
+/** Leaves out the lab's polls, and joins idle timers. */
+export function buildRecording(files: readonly SourceFile[], all: readonly RecordedEvent[]): Recording {
+  const events = new Set<RecordedEvent>();
+  const latest = new Map<string, RecordedEvent>();
+  for (let event of all) {
+    const { node, input } = event;
+    if (input.kind === 'client' && polls.has(input.operation) && hasNoEffect(event)) continue;
+    const before = latest.get(node);
+    if (before !== undefined && isIdle(before) && isIdle(event) && haveSameLines(before, event)) {
+      events.delete(before);
+      event = { ...event, repeats: (before.repeats ?? 1) + 1 };
+    }
+    events.add(event);
+    latest.set(node, event);
+  }
+  const isOrdered = all.some(({ writes, exception }) => (writes[0] ?? exception)?.position !== undefined);
+  return {
+    sources: [...sourcesOf(files)].map(([file, lines]) => ({ file, text: lines.join('\n') })),
+    lines: isOrdered ? 'ordered' : 'unordered',
+    events: [...events],
+  };
+}
+
+function hasNoEffect({ writes, exception }: RecordedEvent): boolean {
+  return writes.length === 0 && exception === undefined;
+}
+
+function isIdle(event: RecordedEvent): boolean {
+  return (
+    event.input.kind === 'timer' && hasNoEffect(event) && event.outputs.length + event.prints.length === 0
+  );
+}
+
+function haveSameLines({ lines }: RecordedEvent, { lines: others }: RecordedEvent): boolean {
+  return lines.length === others.length && lines.every(({ line }, at) => line === others[at]?.line);
+}
+
+/** Adds the mark, and keeps only the events around it. Without a mark, it keeps the last ones. */
+export function withMark(recording: Recording, mark: Mark | undefined): Recording {
+  const { events } = recording;
+  const end = Math.min(events.length, Math.max(eventsMax, (mark?.event ?? Infinity) + eventsAfterMarkMax));
+  const start = Math.max(0, end - eventsMax);
+  const nodes = [...new Set(events.slice(0, start).map(({ node }) => node))];
+  const earlier = nodes.map(
+    (node) => [node, summarize(writesUntil(recording, node, { event: start - 1 }))] as const,
+  );
+  return {
+    ...recording,
+    ...(start > 0 && { earlier: Object.fromEntries(earlier) }),
+    events: events.slice(start, end),
+    mark: mark && { ...mark, event: mark.event - start },
+  };
+}
+
+/** Returns one write for each field. The parts of an object may come from different lines, so it gets none. */
+function summarize(writes: readonly Write[]): Write[] {
+  return Object.entries(fieldsAfter(writes)).map(([name, value]) => {
+    const last = lastWrite(writes, [name]);
+    return { path: [name], value, at: last?.path.length === 1 ? last.at : undefined };
+  });
+}
