@@ -5,6 +5,7 @@ import { GuestEnded, type Guest, type GuestProgram } from './guest.ts';
 import { openGuest } from './open-guest.ts';
 import { clientEvent, formatEvent, parseResponse, type Effect, type GuestEvent } from './protocol.ts';
 import { linesIn } from './stack-lines.ts';
+import { tracedScripts } from './typescript/traced-scripts.ts';
 import type { HttpReply } from '../world/sim-endpoint.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
 import type { SourceLine } from '../incarnation/program-run.ts';
@@ -53,6 +54,7 @@ export class GuestIncarnation implements Incarnation {
       seed: seed >>> 0,
       journal: records.map((record): unknown => JSON.parse(record)),
       trace: recordsStacks,
+      ...(recordsStacks && { scripts: tracedScripts(program) }),
       ...(context.watch && { inspect: true }),
     });
     this.wakeNs = context.time.nowNs() + tickNs;

@@ -40,7 +40,7 @@ export class GuestRecorder {
     this.#lines =
       statements?.map((text) => this.#statement(text)) ??
       lines.flatMap((stack) => linesIn(stack, this.#sources).slice(0, 1)).map((at) => ({ ...at, depth: 0 }));
-    this.#threwAt = threw?.position;
+    this.#threwAt = threw?.position ?? undefined;
     this.#recorder.describe({ lines: this.#lines, status });
     for (const { path, value, position } of writes)
       this.#recorder.write({ path, ...(value !== undefined && { value }), ...this.#cause({ position }) });
@@ -104,6 +104,6 @@ export class GuestRecorder {
     const ran = this.#lines[position ?? -1];
     return ran === undefined
       ? { at: linesIn(stack, this.#sources)[0] }
-      : { at: { file: ran.file, line: ran.line }, position };
+      : { at: { file: ran.file, line: ran.line }, position: position ?? undefined };
   }
 }

@@ -24,7 +24,7 @@ export interface GuestCommand {
   readonly build: string;
   /** Whether each node needs a new process, because `stop` does not make it forget everything. */
   readonly isSingleUse?: boolean;
-  /** The linked raft.ts of a TypeScript starter that can run in the lab's own thread. */
+  /** Set for a TypeScript starter that can run in the lab's own thread: its raft.ts without the types. */
   readonly script?: string | undefined;
 }
 

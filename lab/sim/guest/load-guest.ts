@@ -10,6 +10,7 @@ import { prepareGuestProcesses } from './guest-process.ts';
 import type { GuestProgram } from './guest.ts';
 import { keepsHelpers } from './former-loaders.ts';
 import { loadSandboxedGuest } from './sandboxed-guest.ts';
+import { threadScript } from './typescript/thread-script.ts';
 
 export interface BuiltGuest {
   readonly node: Pick<BuiltNode, 'spec' | 'program' | 'kind'>;
@@ -52,10 +53,7 @@ export async function loadGuest(node: BuiltGuest['node']): Promise<BuiltGuest | 
   const usesOwnNode = executable === 'node' && Boolean(process.features.typescript);
   const argv = [usesOwnNode ? process.execPath : executable, ...args];
   const command = { argv, directory, env: spec.env, build: randomUUID() };
-  // Loaded lazily, because the other languages need no parser.
-  const script = usesOwnNode
-    ? await (await import('./typescript/thread-script.ts')).threadScript(command, manifest)
-    : undefined;
+  const script = usesOwnNode ? await threadScript(command, manifest) : undefined;
   const launch = { ...command, script, isSingleUse: await keepsHelpers(directory, manifest) };
   if (script === undefined) prepareGuestProcesses(launch, processesAhead);
   return { node: { spec, program, kind }, program: { launch, sources } };

@@ -11,7 +11,7 @@ export type GuestEvent = { readonly event: string } & Readonly<Record<string, un
 export const responseMark = '\x1e';
 
 const stack = z.string().optional();
-const position = z.int().nonnegative().optional();
+const position = z.int().nonnegative().nullish();
 const cause = { stack, position };
 /** `z.record` would copy each message. */
 const fields = z.custom<Fields>(

@@ -3,6 +3,7 @@
 import json
 import random
 import sys
+from contextlib import suppress
 from typing import Any, Callable, Optional, Union
 
 from plumbing import Client, Json
@@ -10,9 +11,8 @@ from plumbing.client import Problem
 from plumbing.rpc import OnResponse, response_to
 from plumbing.status import status_of
 
+from .fields import Copy
 from .loader import load_raft
-from .state import inspect
-from .tracer import Tracer, stack_of
 
 HANDLERS = {
     "RequestVote": "on_request_vote",
@@ -59,32 +59,54 @@ class SimulatedNode:
         self.settings = start
         self.now: float = start["now"]
         self.raft: Any = None
-        self.tracer: Optional[Tracer] = None
         self.effects: list[str] = []  # as JSON, because Raft may change an object after it has passed it on
         self.calls: dict[int, Callable[[Json], None]] = {}
         self.clients: dict[int, SimulatedClient] = {}
         self.last_id = 0
         self.last_state = ""
+        self.last_status = ""
+        self.crash: Optional[Exception] = None
+        self.tracer = None
+        if start["trace"]:
+            from .tracer import Tracer  # its parser takes time to load
+
+            self.tracer = Tracer()
 
     def handle(self, event: Json) -> str:
         """Returns the response to an event, of which the first is the start."""
+        if self.crash is not None:
+            raise self.crash
         self.now = event["now"]
+        trace = ""
         if self.tracer is None:
             self.dispatch(event)
         else:
-            sys.settrace(self.tracer.visit)
-            try:
-                self.dispatch(event)
-            finally:
-                sys.settrace(None)
+            trace = f',"trace":{json.dumps(self.trace(self.tracer, event))}'
         effects, self.effects = ",".join(self.effects), []
-        trace = "" if self.tracer is None else f',"trace":{json.dumps(self.tracer.take())}'
         return f'{{"effects":[{effects}]{trace}{self.changed_state()}}}'
+
+    def trace(self, tracer: Any, event: Json) -> Json:
+        sys.settrace(tracer.enter)
+        try:
+            self.dispatch(event)
+        except Exception as error:
+            self.crash = error  # the lab gets the trace first, and the exception at the next event
+        finally:
+            sys.settrace(None)
+        trace: Json = tracer.take()
+        if self.crash is not None:
+            return {**trace, "threw": {"position": tracer.threw_at if tracer.error is self.crash else None}}
+        before = self.last_status
+        if trace["writes"]:
+            with suppress(Exception):  # the failed test did not ask for the status here
+                self.last_status = json.dumps(status_of(self.raft), allow_nan=False)
+        return trace if self.last_status == before else {**trace, "status": json.loads(self.last_status)}
 
     def changed_state(self) -> str:
         if not self.settings.get("inspect"):
             return ""
-        before, self.last_state = self.last_state, inspect(self.raft)
+        state = {"status": status_of(self.raft), "fields": Copy(self.raft).to_json()}
+        before, self.last_state = self.last_state, json.dumps(state, default=lambda _: None)
         return "" if self.last_state == before else f',"state":{self.last_state}'
 
     def dispatch(self, event: Json) -> None:
@@ -124,7 +146,7 @@ class SimulatedNode:
     def start(self) -> None:
         settings = self.settings
         random.seed(settings["seed"])
-        self.raft = load_raft(
+        raft_class = load_raft(
             {
                 "ME": settings["id"],
                 "VOTERS": settings["voters"],
@@ -136,9 +158,11 @@ class SimulatedNode:
                 "send": self.send,
                 "Journal": type("Journal", (SimulatedJournal,), {"node": self}),
             }
-        )()
-        if settings["trace"]:
-            self.tracer = Tracer(self.raft)
+        )
+        self.raft = raft_class.__new__(raft_class)
+        if self.tracer is not None:
+            self.tracer.watch(self.raft)
+        self.raft.__init__()
 
     def send(self, peer: str, request: Json, on_response: OnResponse) -> None:
         me = self.settings["id"]
@@ -152,5 +176,5 @@ class SimulatedNode:
 
     def emit(self, effect: str, **fields: Any) -> None:
         if self.tracer is not None:
-            fields["stack"] = stack_of(sys._getframe())
+            fields.update(self.tracer.cause())
         self.effects.append(json.dumps({"effect": effect, **fields}))

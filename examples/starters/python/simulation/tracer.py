@@ -1,64 +1,95 @@
-"""Records which lines of your Raft run, and which of them change its state. The lab asks for this after a failure."""
+"""Records the statements that your Raft runs, and what each of them changes. The lab asks for this after a failure."""
 
-import os
+from functools import cache
 from types import FrameType
 from typing import Any, Optional
 
 from plumbing import Json
 
+from .fields import Copy
 from .loader import is_own
+from .statements import Statement, statements_of
 
-FIELDS = {"term": "current_term", "vote": "voted_for", "role": "role", "commit": "commit_index"}
-
-
-def state_of(fields: Json) -> dict[str, str]:
-    """The state of the paper's Figure 2, if it has the names of the tutorial."""
-    state = {variable: str(fields[name]) for variable, name in FIELDS.items() if name in fields}
-    log, snapshot = fields.get("log"), fields.get("snapshot")
-    if isinstance(log, list):
-        state["log"] = f"{len(log)} {log[-1].get('term') if log and isinstance(log[-1], dict) else 0}"
-    if isinstance(snapshot, dict):
-        state["snapshot"] = str(snapshot.get("index"))
-    return state
-
-
-def stack_of(frame: Optional[FrameType]) -> str:
-    lines = []
-    while frame is not None:
-        if is_own(frame.f_code.co_filename):
-            lines.append(f"{os.path.basename(frame.f_code.co_filename)}:{frame.f_lineno}")
-        frame = frame.f_back
-    return " ".join(lines)
+REPORTED_MAX = 2_000  # an event reports only its first statements
+STATEMENTS_MAX = 100_000
+NONE = (Statement("", False, None), None)
 
 
 class Tracer:
-    def __init__(self, raft: Any) -> None:
-        self.fields: Json = getattr(raft, "__dict__", {})
-        self.state: dict[str, str] = {}
-        self.lines: list[str] = []
-        self.changes: list[Json] = []
-        self.last_stack = ""
+    def __init__(self) -> None:
+        self.statements_of = cache(statements_of)
+        # The current statement of each function that has not returned, and its position in `statements`.
+        self.stack: list[tuple[Statement, Optional[int]]] = [NONE]
+        self.statements: list[str] = []
+        self.writes: list[Json] = []
+        self.count = 0
+        self.has_compared = False
+        self.fields: Optional[Copy] = None
+        self.error: Optional[BaseException] = None
+        self.threw_at: Optional[int] = None
 
-    def visit(self, frame: FrameType, kind: str, _: Any) -> Any:
-        """For sys.settrace, which calls it before each line. So a change belongs to the line before."""
-        if not is_own(frame.f_code.co_filename):
+    def cause(self) -> Json:
+        """Relates an effect to the current statement."""
+        statement, position = self.stack[-1]
+        return {"stack": statement.line, "position": position}
+
+    def watch(self, raft: Any) -> None:
+        self.fields = Copy(raft)
+
+    def enter(self, frame: FrameType, _kind: str, _argument: Any) -> Any:
+        """For sys.settrace. A comprehension counts as part of the statement that runs it."""
+        code = frame.f_code
+        if self.fields is None or not is_own(code.co_filename) or code.co_name.endswith(("comp>", "genexpr>")):
             return None
-        self.note_changes()
-        self.last_stack = stack_of(frame.f_back if kind == "return" else frame)
-        if kind == "line":
-            self.lines.append(self.last_stack)
+        self.compare()
+        self.stack.append(NONE)
         return self.visit
+
+    def visit(self, frame: FrameType, kind: str, argument: Any) -> Any:
+        if kind == "line":
+            self.begin(self.statements_of(frame.f_code.co_filename)[frame.f_lineno], frame.f_lineno)
+        elif kind == "return":
+            self.end(0)
+            self.stack.pop()
+        elif kind == "exception":
+            statement, position = self.stack[-1]
+            self.stack[-1] = (statement._replace(body=None), position)  # the condition has no outcome
+            if argument[1] is not self.error:
+                self.error, self.threw_at = argument[1], position
+        return self.visit
+
+    def begin(self, statement: Statement, line: int) -> None:
+        self.count += 1
+        if self.count > STATEMENTS_MAX:
+            raise RuntimeError(f"stopped after {STATEMENTS_MAX} statements")
+        if statement.line == self.stack[-1][0].line:
+            return
+        self.end(line)
+        position = len(self.statements) if self.count <= REPORTED_MAX else None
+        if position is not None:
+            self.statements.append(f"{statement.line} {len(self.stack) - 2}")
+        self.stack[-1] = (statement, position)
+
+    def end(self, next_line: int) -> None:
+        statement, position = self.stack[-1]
+        self.compare()
+        if statement.body is not None and position is not None:
+            self.statements[position] += " true" if next_line in statement.body else " false"
 
     def take(self) -> Json:
         """Returns what has happened since the last call."""
-        self.note_changes()
-        trace = {"lines": self.lines, "changes": self.changes}
-        self.lines, self.changes = [], []
+        if self.has_compared or self.count > REPORTED_MAX:
+            self.note(None)  # what the quick comparisons have missed gets no line
+        trace = {"statements": self.statements, "writes": self.writes}
+        self.statements, self.writes, self.count, self.has_compared = [], [], 0, False
         return trace
 
-    def note_changes(self) -> None:
-        state = state_of(self.fields)
-        for variable, value in state.items():
-            if self.state.get(variable) != value:
-                self.changes.append({"variable": variable, "value": value, "stack": self.last_stack})
-        self.state = state
+    def compare(self) -> None:
+        statement, position = self.stack[-1]
+        if statement.may_write and self.count <= REPORTED_MAX:
+            self.note(position)
+
+    def note(self, position: Optional[int]) -> None:
+        self.has_compared = True
+        if self.fields is not None:
+            self.writes += [{**write, "position": position} for write in self.fields.update(position is not None)]

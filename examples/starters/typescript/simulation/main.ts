@@ -11,6 +11,7 @@ const project = new URL('..', import.meta.url).href;
 const scripts = new Map<string, string>();
 const { cache } = createRequire(import.meta.url);
 let node: SimulatedNode | undefined;
+let traced = new Map<string, string>();
 let starts = 0;
 
 // Node's own streams may buffer, which would put a print after the response.
@@ -38,7 +39,7 @@ registerHooks({
     if (file === undefined) return next(url, context);
     const source = file.startsWith(`${project}plumbing/`)
       ? `export const { ${Object.keys(node?.plumbing ?? {}).join()} } = globalThis.simulatedPlumbing;`
-      : scriptOf(file);
+      : (traced.get(file) ?? scriptOf(file));
     return { format: 'module', source, shortCircuit: true };
   },
 });
@@ -54,8 +55,11 @@ async function start(event: StartEvent): Promise<string> {
   starts += 1;
   for (const path of Object.keys(cache)) Reflect.deleteProperty(cache, path);
   node = new SimulatedNode(event);
+  traced = new Map(
+    Object.entries(event.scripts ?? {}).map(([path, text]) => [new URL(path, project).href, text]),
+  );
   Math.random = node.random;
-  Object.assign(globalThis, { simulatedPlumbing: node.plumbing });
+  Object.assign(globalThis, { simulatedPlumbing: node.plumbing, $tracer: node.tracer });
   const { Raft } = await import('../raft.ts');
   return node.start(Raft);
 }

@@ -9,7 +9,7 @@ import { responseTo } from '../plumbing/respond.ts';
 import { statusOf } from '../plumbing/status.ts';
 import type { Command, JournalRecord, Members, PeerRequest } from '../plumbing/types.ts';
 import type { Raft } from '../raft.ts';
-import { inspect } from './state.ts';
+import { Copy } from './fields.ts';
 import { Tracer } from './tracer.ts';
 
 export interface StartEvent {
@@ -24,6 +24,8 @@ export interface StartEvent {
   seed: number;
   journal: JournalRecord[];
   trace: boolean;
+  /** With `trace`: your files without their types, and with calls of the tracer, by their paths. */
+  scripts?: Record<string, string>;
   inspect?: boolean;
 }
 
@@ -43,8 +45,8 @@ type OnResponse = (peer: string, request: unknown, response: unknown, sentAt: nu
 export class SimulatedNode {
   /** Replaces the exports of plumbing/index.ts. */
   readonly plumbing: Record<string, unknown>;
+  readonly tracer: Tracer | undefined;
   readonly #start: StartEvent;
-  readonly #tracer: Tracer | undefined;
   readonly #calls = new Map<number, (response: unknown) => void>();
   readonly #clients = new Map<number, Client>();
   /** As JSON, because Raft may change an object after it has passed it on. */
@@ -54,12 +56,14 @@ export class SimulatedNode {
   #seed: number;
   #lastId = 0;
   #lastState = '';
+  #lastStatus = '';
+  #crash: { error: unknown } | undefined;
 
   constructor(start: StartEvent) {
     this.#start = start;
     this.#now = start.now;
     this.#seed = start.seed;
-    this.#tracer = start.trace ? new Tracer() : undefined;
+    this.tracer = start.trace ? new Tracer() : undefined;
     const emit = this.#emit.bind(this);
     this.plumbing = {
       ME: start.id,
@@ -102,16 +106,17 @@ export class SimulatedNode {
 
   /** Returns the response to the start event. */
   start(RaftClass: new () => Raft): string {
-    this.#raft = new RaftClass();
-    this.#tracer?.watch(this.#raft);
-    return this.#response();
+    return this.#respondAfter(() => {
+      this.#raft = new RaftClass();
+      this.tracer?.watch(this.#raft);
+    });
   }
 
   /** Returns the response to any later event. */
   handle(event: NodeEvent): string {
+    if (this.#crash !== undefined) throw this.#crash.error;
     this.#now = event.now;
-    this.#dispatch(this.#raft, event);
-    return this.#response();
+    return this.#respondAfter(() => this.#dispatch(this.#raft, event));
   }
 
   #dispatch(raft: Raft, event: NodeEvent): void {
@@ -176,18 +181,49 @@ export class SimulatedNode {
   }
 
   #emit(effect: object): void {
-    this.#effects.push(JSON.stringify({ ...effect, stack: this.#tracer?.visit() }));
+    this.#effects.push(
+      JSON.stringify(this.tracer === undefined ? effect : { ...effect, ...this.tracer.cause }),
+    );
   }
 
-  #response(): string {
-    const trace = this.#tracer === undefined ? '' : `,"trace":${JSON.stringify(this.#tracer.take())}`;
+  #respondAfter(work: () => void): string {
+    let trace = '';
+    if (this.tracer === undefined) work();
+    else trace = `,"trace":${JSON.stringify(this.#trace(this.tracer, work))}`;
     return `{"effects":[${this.#effects.splice(0).join()}]${trace}${this.#changedState()}}`;
+  }
+
+  #trace(tracer: Tracer, work: () => void): object {
+    try {
+      work();
+    } catch (error) {
+      // The lab gets the trace first, and the exception at the next event.
+      this.#crash = { error };
+      return { ...tracer.take(), threw: { position: tracer.threwAt } };
+    }
+    const trace = tracer.take();
+    return trace.writes.length === 0
+      ? trace
+      : { ...trace, status: tracer.untraced(() => this.#changedStatus()) };
+  }
+
+  #changedStatus(): unknown {
+    const before = this.#lastStatus;
+    try {
+      this.#lastStatus = JSON.stringify(statusOf(this.#raft, this.#start.id));
+    } catch {
+      // The failed test did not ask for the status here, so this must not end the replay.
+    }
+    return this.#lastStatus === before ? undefined : JSON.parse(this.#lastStatus);
   }
 
   #changedState(): string {
     if (this.#start.inspect !== true) return '';
     const before = this.#lastState;
-    this.#lastState = inspect(this.#raft, this.#start.id);
+    this.#lastState = JSON.stringify({
+      status: statusOf(this.#raft, this.#start.id),
+      fields: new Copy(this.#raft),
+    });
     return this.#lastState === before ? '' : `,"state":${this.#lastState}`;
   }
 }

@@ -1,75 +1,108 @@
-/** Records which lines of your Raft run, and which of them change its state. The lab asks for this after a failure. */
-import type { Entry, Snapshot } from '../plumbing/types.ts';
+/**
+ * Records the statements that your Raft runs, and what each of them changes. After a failure, the lab replays the test
+ * with a copy of your code that calls these methods.
+ */
+import { Copy, type Write } from './fields.ts';
 
-interface Change {
-  variable: string;
-  value: string;
-  stack: string;
-}
+/** An event reports only its first statements. */
+const REPORTED_MAX = 2_000;
+const STATEMENTS_MAX = 100_000;
 
-type Fields = Record<string, unknown>;
-
-/** The state of the paper's Figure 2, if it has the names of the tutorial. */
-function stateOf({ currentTerm, votedFor, role, commitIndex, log, snapshot }: Fields): Fields {
-  return {
-    term: currentTerm,
-    vote: votedFor,
-    role,
-    commit: commitIndex,
-    log: Array.isArray(log) ? `${log.length} ${(log.at(-1) as Entry | undefined)?.term ?? 0}` : undefined,
-    snapshot: (snapshot as Snapshot | null | undefined)?.index,
-  };
+interface Statement {
+  /** As in "raft.ts:12". */
+  line: string;
+  /** Undefined if it is not reported. */
+  position: number | undefined;
+  mayWrite: boolean;
 }
 
 export class Tracer {
-  readonly #fields: Fields = {};
-  readonly #values = new Map<string, unknown>();
-  readonly #lines: string[] = [];
-  readonly #changes: Change[] = [];
-  #lastStack = '';
+  /** The current statement of each function that has not returned. */
+  readonly #stack: (Statement | undefined)[] = [undefined];
+  #statements: string[] = [];
+  #writes: (Write & { position: number | undefined })[] = [];
+  #count = 0;
+  #hasCompared = false;
+  #fields: Copy | undefined;
+  #thrown: { error: unknown; position: number | undefined } | undefined;
 
-  /** Makes each access to a field of `raft` call `visit`. */
-  watch(raft: object): void {
-    for (const [name, value] of Object.entries(raft)) {
-      this.#fields[name] = value;
-      Object.defineProperty(raft, name, {
-        get: () => {
-          this.visit();
-          return this.#fields[name];
-        },
-        set: (next: unknown) => {
-          this.visit();
-          this.#fields[name] = next;
-          this.#noteChanges();
-        },
-      });
-    }
-    this.#noteChanges();
+  /** Relates an effect to the current statement. */
+  get cause(): object {
+    const statement = this.#stack.at(-1);
+    return { stack: statement?.line, position: statement?.position };
   }
 
-  /** Notes that the caller's line runs, and returns its stack. */
-  visit(): string {
-    this.#noteChanges();
-    const frames = new Error().stack?.matchAll(/([\w.-]+\.ts)(?:\?\d+)?:(\d+)/g) ?? [];
-    const stack = Array.from(frames, ([, file, line]) => `${file}:${line}`).join(' ');
-    if (stack !== this.#lastStack) this.#lines.push(stack);
-    this.#lastStack = stack;
-    return stack;
+  get threwAt(): number | undefined {
+    return this.#thrown?.position;
+  }
+
+  watch(raft: object): void {
+    if (this.#fields !== undefined) return;
+    this.#fields = new Copy(raft);
+    for (const [name, value] of Object.entries(this.#fields.toJSON() as Record<string, unknown>))
+      this.#writes.push({ path: [name], value, position: undefined });
+  }
+
+  statement(line: string, mayWrite: boolean): void {
+    this.#compare();
+    if (++this.#count > STATEMENTS_MAX) throw new RangeError(`stopped after ${STATEMENTS_MAX} statements`);
+    const position = this.#count <= REPORTED_MAX ? this.#statements.length : undefined;
+    if (position !== undefined) this.#statements.push(`${line} ${Math.max(0, this.#stack.length - 2)}`);
+    this.#stack[this.#stack.length - 1] = { line, position, mayWrite };
+  }
+
+  condition(value: unknown): unknown {
+    const position = this.#stack.at(-1)?.position;
+    if (position !== undefined)
+      this.#statements[position] = `${this.#statements[position]} ${Boolean(value)}`;
+    return value;
+  }
+
+  enter(): void {
+    this.#compare();
+    this.#stack.push(undefined);
+  }
+
+  /** Each function that an exception leaves calls this. The first is the one that threw it. */
+  threw(error: unknown): unknown {
+    if (this.#thrown?.error !== error) this.#thrown = { error, position: this.#stack.at(-1)?.position };
+    return error;
+  }
+
+  leave(): void {
+    this.#compare();
+    this.#stack.pop();
   }
 
   /** Returns what has happened since the last call. */
-  take(): object {
-    this.#noteChanges();
-    this.#lastStack = '';
-    return { lines: this.#lines.splice(0), changes: this.#changes.splice(0) };
+  take(): { statements: string[]; writes: Write[] } {
+    this.#compare();
+    // What the quick comparisons have missed gets no line.
+    if (this.#hasCompared || this.#count === 0 || this.#count > REPORTED_MAX) this.#note(undefined);
+    const trace = { statements: this.#statements, writes: this.#writes };
+    [this.#statements, this.#writes, this.#count, this.#hasCompared] = [[], [], 0, false];
+    this.#stack.splice(0, Infinity, undefined);
+    return trace;
   }
 
-  /** A change in place, such as `log.push`, is noticed late. It belongs to the last line that was seen. */
-  #noteChanges(): void {
-    for (const [variable, value] of Object.entries(stateOf(this.#fields))) {
-      if (Object.is(value, this.#values.get(variable))) continue;
-      this.#values.set(variable, value);
-      this.#changes.push({ variable, value: String(value), stack: this.#lastStack });
+  /** Runs code without reporting its statements. */
+  untraced<Result>(work: () => Result): Result {
+    this.#count = REPORTED_MAX;
+    try {
+      return work();
+    } finally {
+      this.#count = 0;
     }
+  }
+
+  #compare(): void {
+    const statement = this.#stack.at(-1);
+    if (statement?.mayWrite === true && this.#count <= REPORTED_MAX) this.#note(statement.position);
+  }
+
+  #note(position: number | undefined): void {
+    this.#hasCompared = true;
+    for (const write of this.#fields?.update(position !== undefined) ?? [])
+      this.#writes.push({ ...write, position });
   }
 }

@@ -1,26 +1,11 @@
 /** Turns raft.ts, without its types, into the body of a function with the same line numbers. */
-import { parse, type Identifier, type Literal, type Node, type Program } from 'acorn';
+import type { Identifier, Literal, Node, Program } from 'acorn';
 import { simple as walk } from 'acorn-walk';
-import { scope } from './script-node.ts';
+import { applyEdits, insertion, scope, type Edit, type ParsedScript } from './script-edits.ts';
 import { SourceProblem } from './source-problem.ts';
+import { exposePrivateFields } from './trace-script.ts';
 
 const plumbingPath = /^\.\/plumbing\/[\w-]+\.ts$/;
-
-export interface ParsedScript {
-  readonly script: string;
-  readonly program: Program;
-}
-
-interface Edit {
-  readonly start: number;
-  readonly end: number;
-  readonly text: string;
-}
-
-/** @throws SyntaxError */
-export function parseScript(script: string): ParsedScript {
-  return { script, program: parse(script, { ecmaVersion: 'latest', sourceType: 'module', locations: true }) };
-}
 
 /**
  * @param provided the names that the plumbing exports
@@ -29,9 +14,7 @@ export function parseScript(script: string): ParsedScript {
  */
 export function linkScript({ script, program }: ParsedScript, provided: readonly string[]): string {
   const { edits, imports, exported } = linkModule(program, provided);
-  let body = script;
-  for (const { start, end, text } of [...edits, ...addHooks(program)].sort((a, b) => b.start - a.start))
-    body = body.slice(0, start) + text + script.slice(start, end).replace(/[^\n]/g, '') + body.slice(end);
+  const body = applyEdits(script, [...edits, ...addHooks(program), ...exposePrivateFields(program)]);
   return `'use strict';${imports.join('')}${body}\nreturn ${exported};`;
 }
 
@@ -76,7 +59,7 @@ function linkModule(program: Program, provided: readonly string[]) {
 
 function addHooks(program: Program): Edit[] {
   const edits: Edit[] = [];
-  const insert = (at: number, text: string): number => edits.push({ start: at, end: at, text });
+  const insert = (at: number, text: string): number => edits.push(insertion(at, text));
   // The call goes on the loop's own line, which the error then names.
   const beforeTest = ({ test }: { readonly test: Node }): number => insert(test.start, `${scope.onLoop}(),`);
   const beforeBody = ({ body }: { readonly body: Node }): number =>

@@ -10,7 +10,7 @@ import { Writable } from 'node:stream';
 import { getHeapStatistics } from 'node:v8';
 import type { Guest } from '../guest.ts';
 import { responseMark } from '../protocol.ts';
-import { evaluateScript, scriptNode, type NodeClass, type RaftModule } from './script-node.ts';
+import { compileScript, scriptNode, type NodeClass, type RaftModule } from './script-node.ts';
 
 /** Too short for a loop that allocates to fill the heap. */
 const defaultEventMsMax = 150;
@@ -87,7 +87,8 @@ export class ThreadGuest implements Guest {
 
   #load(): (line: string) => string {
     const { script, directory } = this.#options;
-    if (latest?.script !== script) latest = { script, module: evaluateScript(script) };
+    if (latest?.script !== script)
+      latest = { script, module: compileScript(script, loadNodeClass(directory)) };
     const output = new Writable({
       write: (chunk: Buffer, _encoding, done) => {
         this.#printed += chunk.toString();

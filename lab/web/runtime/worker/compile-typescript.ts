@@ -1,6 +1,6 @@
-/** Turns raft.ts into the body of a function, with the same line numbers. It refuses what Node would refuse. */
+/** Turns raft.ts into a function, with the same line numbers. It refuses what Node would refuse. */
 import { transform } from 'sucrase';
-import { linkScript, parseScript, type ParsedScript } from '../../../sim/guest/typescript/link-script.ts';
+import { compileScript, type NodeClass, type RaftModule } from '../../../sim/guest/typescript/script-node.ts';
 import { SourceProblem } from '../../../sim/guest/typescript/source-problem.ts';
 
 /** Node only removes types. These two would also need new code. */
@@ -10,7 +10,7 @@ const notErasable = {
 };
 
 /** @throws SourceProblem */
-export function compileTypeScript(source: string, provided: readonly string[]): string {
+export function compileTypeScript(source: string, SimulatedNode: NodeClass): RaftModule {
   for (const [what, pattern] of Object.entries(notErasable)) {
     const end = pattern.exec(source)?.indices?.[0]?.[1];
     if (end !== undefined)
@@ -19,15 +19,11 @@ export function compileTypeScript(source: string, provided: readonly string[]): 
         source.slice(0, end).split('\n').length,
       );
   }
-  return linkScript(parsed(source), provided);
-}
-
-function parsed(source: string): ParsedScript {
   try {
     const options = { disableESTransforms: true, keepUnusedImports: true };
-    return parseScript(transform(source, { transforms: ['typescript'], ...options }).code);
+    return compileScript(transform(source, { transforms: ['typescript'], ...options }).code, SimulatedNode);
   } catch (error) {
-    if (!(error instanceof Error)) throw error;
+    if (!(error instanceof Error) || error instanceof SourceProblem) throw error;
     const [, message = error.message, line] = /^(.*) \((\d+):\d+\)$/s.exec(error.message) ?? [];
     throw new SourceProblem(`SyntaxError: ${message}`, line === undefined ? undefined : Number(line));
   }

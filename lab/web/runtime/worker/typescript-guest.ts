@@ -1,12 +1,7 @@
 /** Runs raft.ts in this thread. It does what the starter's simulation/main.ts does in a process. */
 import { SimulatedNode } from '../../../../examples/starters/typescript/simulation/node.ts';
 import { GuestEnded, type Guest } from '../../../sim/guest/guest.ts';
-import {
-  evaluateScript,
-  plumbingNames,
-  scriptNode,
-  type RaftModule,
-} from '../../../sim/guest/typescript/script-node.ts';
+import { scriptNode, type RaftModule } from '../../../sim/guest/typescript/script-node.ts';
 import { compileTypeScript } from './compile-typescript.ts';
 import { formatPrint } from './print-format.ts';
 import { stuckMs, TimeLimit } from './time-limit.ts';
@@ -16,7 +11,7 @@ const ownFrame = /(?:at ([^(\n]+) \(|([\w$#]*)@)?(raft\.ts:\d+:\d+)/g;
 
 /** @throws SourceProblem */
 export function loadTypeScript(source: string): () => Guest {
-  const module = evaluateScript(compileTypeScript(source, plumbingNames(SimulatedNode)));
+  const module = compileTypeScript(source, SimulatedNode);
   return () => new TypeScriptGuest(module);
 }
 
