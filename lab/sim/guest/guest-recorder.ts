@@ -22,6 +22,7 @@ export class GuestRecorder {
   /** The same few statements run again and again. */
   readonly #statements = new Map<string, ExecutedLine>();
   #lines: readonly ExecutedLine[] = [];
+  #returnedAt: number | undefined;
   #threwAt: number | undefined;
 
   constructor(recorder: Recorder, sources: readonly SourceFile[]) {
@@ -40,6 +41,7 @@ export class GuestRecorder {
     this.#lines =
       statements?.map((text) => this.#statement(text)) ??
       lines.flatMap((stack) => linesIn(stack, this.#sources).slice(0, 1)).map((at) => ({ ...at, depth: 0 }));
+    this.#returnedAt = statements && this.#lines.findLastIndex(({ depth }) => depth === 0);
     this.#threwAt = threw?.position ?? undefined;
     this.#recorder.describe({ lines: this.#lines, status });
     for (const { path, value, position } of writes)
@@ -48,7 +50,9 @@ export class GuestRecorder {
   }
 
   carryOut(effect: Effect): void {
-    const [recorder, cause] = [this.#recorder, this.#cause(effect)];
+    // A starter's plumbing responds after the handler has returned.
+    const position = effect.position ?? (effect.effect === 'respond' ? this.#returnedAt : undefined);
+    const [recorder, cause] = [this.#recorder, this.#cause({ ...effect, position })];
     if (effect.effect === 'send') {
       this.#receivers.set(effect.message.id, effect.to);
       recorder.output({ kind: 'request', peer: effect.to, message: effect.message, ...cause });

@@ -1,4 +1,5 @@
 /** What the simulator needs from a guest, whether that is a process or runs in this thread. */
+import type { Recording } from '../../formats/recording/recording.ts';
 import type { SourceLocation } from '../../formats/source-location.ts';
 import type { SandboxUser } from '../../os/sandbox-user.ts';
 import type { SourceFile } from '../../raftgo/course-folder.ts';
@@ -54,11 +55,13 @@ export class GuestError extends LabError {
   /** The message without the location. */
   readonly problem: string;
   readonly location: SourceLocation | undefined;
+  readonly recording: Recording | undefined;
 
   /** @param problem what the node did, and how to fix it */
-  constructor(problem: string, location: SourceLocation | undefined) {
+  constructor(problem: string, location: SourceLocation | undefined, recording?: Recording) {
     super('usage', location === undefined ? problem : `${location.file}:${location.line}: ${problem}`);
     this.problem = problem;
     this.location = location;
+    this.recording = recording;
   }
 }

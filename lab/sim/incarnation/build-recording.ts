@@ -1,6 +1,6 @@
 /** Turns the events of a replay into a recording that fits in a report. */
 import { fieldsAfter, lastWrite, writesUntil } from '../../formats/recording/fields.ts';
-import type { Mark, RecordedEvent, Recording, Write } from '../../formats/recording/recording.ts';
+import type { Mark, RecordedEvent, Recording, SourceLine, Write } from '../../formats/recording/recording.ts';
 import type { SourceFile } from '../../raftgo/course-folder.ts';
 import { sourcesOf } from './source-lines.ts';
 
@@ -43,6 +43,28 @@ function isIdle(event: RecordedEvent): boolean {
 
 function haveSameLines({ lines }: RecordedEvent, { lines: others }: RecordedEvent): boolean {
   return lines.length === others.length && lines.every(({ line }, at) => line === others[at]?.line);
+}
+
+/** Marks the last event in which a node threw or ran a line, or else its last event. */
+export function markAtLine(
+  { events }: Recording,
+  node: string | undefined,
+  where: SourceLine | undefined,
+): Mark | undefined {
+  const at = where && { file: where.file, line: where.line };
+  const isLine = (other: SourceLine | undefined): boolean =>
+    at !== undefined && other?.line === at.line && other.file === at.file;
+  const tests: ((event: RecordedEvent) => boolean)[] = [
+    ({ exception }) => exception !== undefined,
+    ({ writes, outputs }) => [...writes, ...outputs].some((each) => isLine(each.at)),
+    ({ lines }) => lines.some(isLine),
+    ({ outputs }) => outputs.length > 0,
+    ({ input }) => input.kind !== 'stop',
+  ];
+  const event = tests
+    .map((test) => events.findLastIndex((each) => each.node === (node ?? each.node) && test(each)))
+    .find((index) => index >= 0);
+  return event === undefined ? undefined : { event, at, values: [] };
 }
 
 /** Adds the mark, and keeps only the events around it. Without a mark, it keeps the last ones. */

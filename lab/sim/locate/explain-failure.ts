@@ -9,6 +9,7 @@ import { excerptOf, nameOf, sourcesOf, type Sources } from '../incarnation/sourc
 import { locationOf, type Action } from './action.ts';
 import { identifyFailure, type IdentifiedFailure, type JudgedRun } from './identify-failure.ts';
 import { locateFailure } from './locate-failure.ts';
+import { locate } from './locate.ts';
 import { shrinkStalls, type ShrunkStalls } from './shrink-stalls.ts';
 
 export interface ExplainOptions extends Pick<ProgramRunOptions, 'signal' | 'ignoredRules'> {
@@ -48,7 +49,24 @@ export async function explainFailure(
   };
   const moment = { atNs: failure.atNs, node: failure.node, goroutine: actions[0]?.stack?.goroutine };
   const shrunk = shrinks ? await shrinkStalls(run.stalls, moment, stillFails, signal) : undefined;
-  return sourceStoryOf(failure, actions, shrunk, run, sources);
+  const story = sourceStoryOf(failure, actions, shrunk, run, sources);
+  const events = run.events.filter(({ atNs }) => atNs <= failure.atNs);
+  const symptom = {
+    node: failure.node,
+    rule: failure.kind === 'violation' ? failure.rule : undefined,
+    isStall: !isImmediate,
+  };
+  const { location, recording } = locate(program, { events }, symptom, () => story.location);
+  if (recording?.lines !== 'ordered' || failure.kind === 'crash') return { ...story, recording };
+  // The mark is only a suggestion, so it is no headline.
+  const { node = '', atNs = 0, prints = [] } = recording.events[recording.mark?.event ?? -1] ?? {};
+  const steps = [location ?? []].flat().map(({ file, line, excerpt, action }) => ({
+    ...{ node, atNs, file, line, excerpt },
+    kind: 'failure' as const,
+    sentence: `At ${nameOf({ file, line })} ${action}.`,
+    printed: prints.slice(-printsMax).flatMap((text) => quotedLine(text)),
+  }));
+  return { location, steps, stalls: '', recording };
 }
 
 function isSame(one: IdentifiedFailure, other: IdentifiedFailure): boolean {

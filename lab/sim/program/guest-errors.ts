@@ -1,7 +1,8 @@
 /** Stops the tests of a guest that does something which virtual time cannot run. */
+import type { RecordedEvent } from '../../formats/recording/recording.ts';
 import { findForbiddenCall } from '../guest/forbidden-calls.ts';
 import { GuestError, isGuest, type GuestProgram } from '../guest/guest.ts';
-import type { ExceededLimit, NodeStep, SourceLine } from '../incarnation/program-run.ts';
+import type { ExceededLimit, SourceLine } from '../incarnation/program-run.ts';
 import type { SimulatedProgram } from './simulated-program.ts';
 import { excerptOf, functionAt, sourcesOf } from '../incarnation/source-lines.ts';
 
@@ -45,16 +46,24 @@ export function requireWithinLimits(program: SimulatedProgram, limit: ExceededLi
 /** @param trace repeats the test whose two results have differed, and returns what the nodes did */
 export async function nondeterminism(
   program: GuestProgram,
-  trace: () => Promise<readonly NodeStep[]>,
+  trace: () => Promise<readonly RecordedEvent[]>,
 ): Promise<GuestError> {
   const [one, other] = [await trace(), await trace()];
-  const at = one.findIndex((step, index) => JSON.stringify(step) !== JSON.stringify(other[index]));
-  const [step] = [one[at], other[at]].flatMap((each) => each ?? []).toSorted((a, b) => a.atNs - b.atNs);
-  const { stack } = step?.changes[0] ?? step?.sent[0] ?? {};
+  const effects = (event: RecordedEvent | undefined): string => JSON.stringify({ ...event, prints: [] });
+  const at = one.findIndex((event, index) => effects(event) !== effects(other[index]));
+  const [event, twin] = [one[at], other[at]]
+    .flatMap((each) => each ?? [])
+    .toSorted((a, b) => a.atNs - b.atNs);
+  const [own, twins] = [event, twin].map((each) => [...(each?.writes ?? []), ...(each?.outputs ?? [])]);
+  const differing = own?.find(
+    (effect, index) => effect.at && JSON.stringify(effect) !== JSON.stringify(twins?.[index]),
+  );
   return errorAt(
     program,
     'Your node is not deterministic: two runs with the same events and seed differed. Look for random numbers, times, addresses, files or an order of iteration that the plumbing does not control.',
-    stack?.frames[0] ?? step?.blocks[0],
-    `the runs first differed here, on ${step?.node}`,
+    differing?.at ??
+      event?.lines.at(-1) ??
+      one.slice(at).flatMap(({ outputs }) => outputs.flatMap((each) => each.at ?? []))[0],
+    `the runs first differed here, on ${event?.node}`,
   );
 }

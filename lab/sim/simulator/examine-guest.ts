@@ -10,6 +10,7 @@ import { realConditions } from '../world/conditions.ts';
 import { ProgramCluster } from '../program/program-cluster.ts';
 import type { SourceTrace } from '../incarnation/program-run.ts';
 import { nondeterminism, requireNoForbiddenCall, requireWithinLimits } from '../program/guest-errors.ts';
+import { requireWithinLimitsOrRecord } from './recorded-limit.ts';
 
 function openCluster(program: GuestProgram, recordsStacks = false): ProgramCluster {
   const options = { program, recordsStacks, seed: 1, conditions: realConditions, stalls: 'none' } as const;
@@ -52,7 +53,9 @@ export async function examineGuest(
     if (finding.outcome === 'failed') break;
   }
   const { features } = await examinedFeatures(cluster, defaultLimits.callMs);
-  requireWithinLimits(program, cluster.limit);
+  const replay = async () =>
+    (await examineGuest(program, checks, signal, { recordsStacks: true })).trace.events;
+  if (!recordsStacks) await requireWithinLimitsOrRecord(program, cluster.limit, replay);
   return {
     findings,
     features,
@@ -91,5 +94,5 @@ export async function exitsEarly(program: GuestProgram): Promise<boolean> {
 export async function requireDeterministic(program: GuestProgram): Promise<void> {
   const [one, other] = [await shortRun(program, false), await shortRun(program, false)];
   if (one.digest.hash !== other.digest.hash)
-    throw await nondeterminism(program, async () => (await shortRun(program, true)).steps);
+    throw await nondeterminism(program, async () => (await shortRun(program, true)).events);
 }

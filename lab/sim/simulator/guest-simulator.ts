@@ -8,8 +8,9 @@ import { examineAndLocate } from './locate-api.ts';
 import { locateCaseFailure } from '../locate/locate-case.ts';
 import { testProgram } from './program-cases.ts';
 import { requireDeterministic } from './examine-guest.ts';
-import { nondeterminism, requireWithinLimits } from '../program/guest-errors.ts';
+import { nondeterminism } from '../program/guest-errors.ts';
 import { simulateProgram } from '../program/simulate-program.ts';
+import { requireWithinLimitsOrRecord } from './recorded-limit.ts';
 import type { Simulator } from './simulator.ts';
 import { runOptionsOf, traceableRun } from './traceable-run.ts';
 
@@ -45,10 +46,10 @@ export function guestSimulator(
       testProgram(program, cases, signal, findsLines ? locateCaseFailure : undefined, starter),
     examine: (checks, signal) => examineAndLocate(program, checks, signal),
     async requireValid(run, request, digest = run.digest) {
-      requireWithinLimits(program, run.limit);
-      if (digest === run.digest) return;
       const traced = { ...runOptionsOf(request), recordsStacks: true };
-      throw await nondeterminism(program, async () => (await simulateProgram(program, traced)).steps);
+      const replay = async () => (await simulateProgram(program, traced)).events;
+      await requireWithinLimitsOrRecord(program, run.limit, replay);
+      if (digest !== run.digest) throw await nondeterminism(program, replay);
     },
     requireDeterministic: () => (determinism ??= requireDeterministic(program)),
     sourceHint: () => describeUnboundCallback(sources) ?? describeUnreadField(sources),

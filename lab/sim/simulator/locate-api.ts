@@ -10,6 +10,7 @@ import { sourcesOf, type Sources } from '../incarnation/source-lines.ts';
 import { locationOf, type Action } from '../locate/action.ts';
 import { furthestLine, lastClientRequest } from '../locate/guest-progress.ts';
 import { crashActions } from '../locate/locate-failure.ts';
+import { locate } from '../locate/locate.ts';
 import { actionOf, changeBehind, changesOf, firstOf } from '../locate/state-changes.ts';
 
 /** @throws GuestError */
@@ -24,11 +25,13 @@ export async function examineAndLocate(
   const { findings, trace } = await examineGuest(program, checks, signal, { recordsStacks: true });
   const again = findings.at(-1);
   if (again?.outcome !== 'failed' || again.check !== failed.check) return examined;
-  const location = locate(again, trace, sourcesOf(program.sources));
-  return { ...examined, findings: examined.findings.with(-1, { ...failed, location }) };
+  const located = locate(program, trace, { isStall: true }, () =>
+    byNames(again, trace, sourcesOf(program.sources)),
+  );
+  return { ...examined, findings: examined.findings.with(-1, { ...failed, ...located }) };
 }
 
-function locate(
+function byNames(
   { check, exchanges }: FailedCheck,
   trace: SourceTrace,
   sources: Sources,

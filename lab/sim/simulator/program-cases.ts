@@ -1,16 +1,24 @@
 /** Runs conformance test cases against course code or a guest in virtual time. */
 import type { Cluster } from '../../cluster/cluster.ts';
+import { realNode } from '../../conformance/harness/settings.ts';
 import type { TestCase } from '../../conformance/harness/test-case.ts';
 import { starterProfile, type ProbedProfile, type Starter } from '../../conformance/runner/node-profiles.ts';
 import { runSuite } from '../../conformance/runner/run-suite.ts';
-import { isUnmetCase, type TestResult, type UnmetResult } from '../../conformance/runner/test-result.ts';
+import {
+  isDeviation,
+  isUnmetCase,
+  type TestResult,
+  type UnmetResult,
+} from '../../conformance/runner/test-result.ts';
 import { needsSnapshot, resultIfNotRunnable, TestRunner } from '../../conformance/runner/test-runner.ts';
 import { isGuest } from '../guest/guest.ts';
 import { nextTurn, nsPerMs } from '../world/virtual-time.ts';
 import { ProgramCluster, programSingleNode } from '../program/program-cluster.ts';
 import type { ExceededLimit, SourceTrace } from '../incarnation/program-run.ts';
-import { nondeterminism, requireNoForbiddenCall, requireWithinLimits } from '../program/guest-errors.ts';
+import { nondeterminism, requireNoForbiddenCall } from '../program/guest-errors.ts';
 import type { SimulatedProgram } from '../program/simulated-program.ts';
+import { locate, type Located } from '../locate/locate.ts';
+import { requireWithinLimitsOrRecord } from './recorded-limit.ts';
 import { beyondLimit, failIfHung, prolonged } from './stuck-cases.ts';
 import { SuiteWork } from './suite-work.ts';
 
@@ -31,7 +39,7 @@ const guestProfiles = new WeakMap<SimulatedProgram, Map<boolean, Ended<ProbedPro
  * Yields the result of each test case. A result depends only on the program and the test case, so a test case
  * that is run alone gives the same transcript as in a suite. But once course code has spent the suite's budget of
  * work, the remaining test cases are inconclusive.
- * @param locate finds the source line of a failure
+ * @param byNames finds the line of a failure if its recording cannot. Without it, no failure is replayed.
  * @param starter set in a checkpoint of the tutorial
  * @throws NodeNotTestable if the node does not start or respond
  * @throws GuestError
@@ -40,7 +48,7 @@ export async function* testProgram(
   program: SimulatedProgram,
   cases: readonly TestCase[],
   signal: AbortSignal,
-  locate?: Locate,
+  byNames?: Locate,
   starter?: Starter,
   work = new SuiteWork(program),
 ): AsyncGenerator<TestResult> {
@@ -77,13 +85,13 @@ export async function* testProgram(
     const run: RunCase = (chosen, recordsStacks) =>
       runAlone({ ...options, recordsStacks }, profile, chosen, signal);
     const result = await run(testCase, false);
-    if (result === undefined || locate === undefined) return result;
+    if (result === undefined || byNames === undefined) return result;
     if (result.outcome !== 'inconclusive' || isGuest(program)) {
       if (!isShown(result, starter)) return result;
-      if (isRunnable) return located(program, result, testCase, run, locate);
+      if (isRunnable) return located(program, result, testCase, run, byNames);
       return {
         ...withProbeEvidence(result, profile),
-        location: locate(program, result, await probeTrace(false)),
+        ...locateCase(program, result, await probeTrace(false), byNames),
       };
     }
     if (!isRunnable)
@@ -163,14 +171,35 @@ async function located(
   failure: UnmetResult,
   testCase: TestCase,
   run: RunCase,
-  locate: Locate,
+  byNames: Locate,
 ): Promise<UnmetResult> {
   const { result, trace } = await traceOf(testCase, run);
   if (result === undefined) return failure;
-  if (result.outcome === failure.outcome && result.ms === failure.ms && trace !== undefined)
-    return { ...failure, location: locate(program, failure, trace) ?? failure.location };
+  const isSame = (again: TestResult = failure): boolean =>
+    again.outcome === failure.outcome && again.ms === failure.ms;
+  if (isSame(result) && trace !== undefined)
+    return { ...failure, ...locateCase(program, failure, trace, byNames) };
   if (!isGuest(program)) return failure;
-  throw await nondeterminism(program, async () => (await traceOf(testCase, run)).trace?.steps ?? []);
+  // The tracer has limits of its own, so only a run without it can show that the node is not deterministic.
+  if (isSame(await run(testCase, false))) return failure;
+  throw await nondeterminism(program, async () => (await traceOf(testCase, run)).trace?.events ?? []);
+}
+
+function locateCase(
+  program: SimulatedProgram,
+  failure: UnmetResult,
+  trace: SourceTrace,
+  byNames: Locate,
+): Located {
+  const symptom = isDeviation(failure)
+    ? { rule: failure.rule, isStall: failure.isTimeout === true }
+    : { rule: failure.requiredBy, isStall: true };
+  return locate(
+    program,
+    trace,
+    { ...symptom, node: realNode },
+    () => byNames(program, failure, trace) ?? failure.location,
+  );
 }
 
 /** Runs a test case with stacks, and returns what the node did in the attempt that was reported. */
@@ -232,7 +261,17 @@ async function withNewRunner<Result>(
   const [end] = await Promise.allSettled([use(runner, clusters)]);
   for (const cluster of clusters) work.add(cluster);
   const limit = clusters.find((cluster) => cluster.limit !== undefined)?.limit;
-  requireWithinLimits(program, limit);
+  const replay = async (): Promise<SourceTrace['events']> => {
+    let traced: readonly ProgramCluster[] = [];
+    // The tracer ends an endless loop with an exception, which `use` may pass on.
+    await Promise.allSettled([
+      withNewRunner({ program, starter, work, recordsStacks: true }, (again, all) =>
+        use(again, (traced = all)),
+      ),
+    ]);
+    return traced[clusters.findIndex((cluster) => cluster.limit !== undefined)]?.observed.events ?? [];
+  };
+  if (!recordsStacks) await requireWithinLimitsOrRecord(program, limit, replay);
   if (limit !== undefined) return { limit };
   if (end.status === 'rejected') throw end.reason;
   return { result: end.value };

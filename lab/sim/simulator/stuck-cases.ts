@@ -7,6 +7,7 @@ import type { Deadlock, ExceededLimit, SourceTrace } from '../incarnation/progra
 import { nameOf, sourcesOf } from '../incarnation/source-lines.ts';
 import { locationOf, type Action } from '../locate/action.ts';
 import { crashActions, deadlockActions } from '../locate/locate-failure.ts';
+import { locate } from '../locate/locate.ts';
 import { deadlockNs } from '../program/program-cluster.ts';
 import type { SimulatedProgram } from '../program/simulated-program.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
@@ -47,7 +48,7 @@ export function failIfHung(
     isTimeout: true,
     isTimingIndependent: true,
     stepsRun: 1,
-    location: locationOf(action, realNode, sources),
+    ...locate(program, trace, { node: realNode, isStall: true }, () => locationOf(action, realNode, sources)),
   };
 }
 

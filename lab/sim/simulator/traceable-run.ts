@@ -1,6 +1,7 @@
 /** Runs a plan on a student's code, and repeats a failed run to find its source lines. */
 import { withExpectedFailures } from '../../check/expected/compare-run.ts';
 import type { SourceStory } from '../../results/story/source-story.ts';
+import { isGuest } from '../guest/guest.ts';
 import { explainFailure } from '../locate/explain-failure.ts';
 import { identifyFailure, type JudgedRun } from '../locate/identify-failure.ts';
 import type { ProgramRunOptions } from '../incarnation/program-run.ts';
@@ -52,11 +53,15 @@ async function sourceOf(
 ): Promise<SourceStory | undefined> {
   const failure = identifyFailure(run);
   const shrinks = shrink && run.stalls.length > 0 && run.work <= shrunkWorkMax;
-  // Stacks are slow to record, and show nothing unless the failure points to a node or to stalls.
-  if (failure === undefined || (failure.node === undefined && !shrinks)) return undefined;
-  const traced = await simulateProgram(program, { ...options, recordsStacks: true });
+  if (failure === undefined) return undefined;
+  // Recording is slow, and what follows a violation does not explain it.
+  const stopAtNs = failure.kind === 'violation' && isGuest(program) ? failure.atNs + 1 : undefined;
+  const replay = await simulateProgram(program, { ...options, stopAtNs, recordsStacks: true });
   // Recording counts as work, so this run may end at a limit. The failure stands without its lines.
-  if (traced.digest !== run.digest) return undefined;
+  const until = ({ messages }: JudgedRun): string =>
+    JSON.stringify(messages.filter(({ time }) => time < failure.atNs));
+  if (stopAtNs === undefined ? replay.digest !== run.digest : until(replay) !== until(run)) return undefined;
+  const traced = { ...replay, judgement: run.judgement };
   if (shrinks)
     onProgress?.(`Seed ${run.plan.seed} failed. Searching for the stalls that it needs; Ctrl-C skips this.`);
   return explainFailure(program, traced, { ignoredRules: options.ignoredRules, shrinks, signal });
