@@ -1,8 +1,9 @@
 /** Runs raft.py in this thread, on Pyodide: CPython as WebAssembly. */
-import type { loadPyodide, PyodideAPI } from 'pyodide';
+import type { PyodideAPI } from 'pyodide';
 import { GuestEnded, type Guest } from '../../../sim/guest/guest.ts';
 import { SourceProblem } from '../../../sim/guest/typescript/source-problem.ts';
 import { pythonFiles, pythonHost } from '../python-assets.ts';
+import { openPyodide } from './open-pyodide.ts';
 import { stuckMs, TimeLimit } from './time-limit.ts';
 
 const project = '/starter';
@@ -21,20 +22,15 @@ let interpreter: Promise<Interpreter> | undefined;
  * @throws PythonUnavailable
  */
 export async function loadPython(source: string, folderUrl: string): Promise<() => Guest> {
-  interpreter ??= openPyodide(folderUrl).then((pyodide) => new Interpreter(pyodide));
+  interpreter ??= openPyodide(folderUrl).then(
+    (pyodide) => new Interpreter(pyodide),
+    (cause: unknown) => {
+      throw new PythonUnavailable(`cannot load Pyodide from ${folderUrl}: ${String(cause)}`, { cause });
+    },
+  );
   const python = await interpreter;
   python.use(source);
   return () => python.launch(source);
-}
-
-async function openPyodide(indexURL: string): Promise<PyodideAPI> {
-  try {
-    const module = (await import(`${indexURL}pyodide.mjs`)) as { loadPyodide: typeof loadPyodide };
-    // The seed fixes the order of a set of strings.
-    return await module.loadPyodide({ indexURL, env: { PYTHONHASHSEED: '0' } });
-  } catch (cause) {
-    throw new PythonUnavailable(`cannot load Pyodide from ${indexURL}: ${String(cause)}`, { cause });
-  }
 }
 
 class Interpreter {
