@@ -13,6 +13,9 @@ export const unknownTerm = -1;
 /** Stands for the commit index of a fake follower, which keeps none. */
 export const noCommitIndex = -1;
 
+/** Stands for the client at one end of a `Transmission`. */
+export const clientId = 'client';
+
 /** A node's election timer. */
 interface Timer {
   readonly endNs: number;
@@ -52,7 +55,9 @@ export interface NodeMoment {
   readonly outgoing: readonly string[];
   /** The nodes that voted for this node. The list is cleared once this node commits an entry as leader. */
   readonly votes?: readonly string[];
-  readonly timer?: Timer;
+  readonly timer?: Timer | undefined;
+  /** The fields of a student's node, each as one line. */
+  readonly fields?: Readonly<Record<string, string>>;
   /** Set if the state is known only in part. The listed fields are then placeholders, and `entries` may have gaps. */
   readonly unknown?: readonly ('votedFor' | 'commitIndex' | 'lastIndex')[];
 }

@@ -38,6 +38,16 @@ export class LatestRequests {
       );
   }
 
+  /** Returns the newest request and its response, if there is a request. */
+  last(language: 'en' | 'zh'): string[] {
+    const [request] = this.#all;
+    if (request === undefined) return [];
+    return [
+      formatRequest(request.invocation),
+      formatResponse(request.completion, (name) => words[name][language]),
+    ];
+  }
+
   rows(language: 'en' | 'zh' = 'en'): Markup {
     const translate: Translate = (name) => words[name][language];
     if (this.#all.length === 0) return markup`<tr><td>${translate('none')}</td></tr>`;

@@ -2,6 +2,7 @@
 import { joined, markup, nothing, type Markup } from '../../support/escape.ts';
 import { termColour } from './colours.ts';
 import {
+  clientId,
   describeRole,
   unknownTerm,
   type Moment,
@@ -31,17 +32,25 @@ interface Point {
 /**
  * Renders the ring as SVG. For click handlers, each node has a `data-node` attribute and each link has a
  * `data-link` attribute.
+ * @param client the lines of text for a client in the centre
  */
-export function renderRing(moment: Moment): Markup {
+export function renderRing(moment: Moment, client?: readonly string[]): Markup {
   const { nodes, transmissions, atNs } = moment;
   const positions = new Map(nodes.map(({ id }, at) => [id, positionOf(at, nodes.length)]));
+  if (client !== undefined) positions.set(clientId, centre);
   return joined([
     markup`<svg class="diagram" viewBox="0 0 ${width} ${height}" role="img" aria-label="nodes and messages in flight">`,
     ...linksOf(moment, positions),
+    client === undefined ? nothing : renderClient(client),
     ...transmissions.flatMap((transmission) => dot(transmission, atNs, positions)),
     ...nodes.map((node) => renderNode(node, positions.get(node.id) ?? centre, atNs)),
     markup`</svg>`,
   ]);
+}
+
+function renderClient(lines: readonly string[]): Markup {
+  const texts = lines.map((line, at) => markup`<text y="${16 * at - 8}">${line}</text>`);
+  return markup`<g class="client" transform="translate(${centre.x} ${centre.y})">${texts}</g>`;
 }
 
 function positionOf(at: number, count: number): Point {

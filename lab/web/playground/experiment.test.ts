@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { Experiment } from './experiment.ts';
-import { defaultSetup } from './open-scenario.ts';
+import { defaultSetup } from './setup.ts';
 
 test('reports a failed action, but ignores a repeated one', async () => {
   const experiment = new Experiment(defaultSetup);

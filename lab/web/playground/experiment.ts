@@ -7,7 +7,8 @@ import { mutantImplementations } from '../../sim/reference/mutant-implementation
 import { ReferenceCluster } from '../../sim/reference/reference-cluster.ts';
 import type { ChangedNode } from '../../sim/reference/world.ts';
 import type { Setup, TimedAction } from './actions.ts';
-import { actsUpTo, conditions, ManualRun, nodeNames, planOf } from './manual-run.ts';
+import { conditions, ManualRun, planOf } from './manual-run.ts';
+import { actsUpTo, nodeNames } from './setup.ts';
 
 export class Experiment extends ManualRun {
   readonly moments = new Moments(nodeNames);

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { parseLink, linkTo, type LinkTarget } from './link.ts';
-import { defaultSetup } from './open-scenario.ts';
+import { defaultSetup } from './setup.ts';
 
 test.each<LinkTarget>([
   { scenario: 'figure-8' },

@@ -21,6 +21,7 @@ import { nsPerMs, type VirtualTime } from '../../sim/world/virtual-time.ts';
 import { factsOf } from '../../check/facts/facts.ts';
 import { linearizable } from '../../check/properties/linearizable.ts';
 import type { Action, Setup, TimedAction } from './actions.ts';
+import { inNs, nodeNames } from './setup.ts';
 
 /** The first violation of a Raft rule, or the first violation of linearizability. */
 export interface Alert {
@@ -37,8 +38,6 @@ export interface Alerts {
   rule: Alert | undefined;
   client: Alert | undefined;
 }
-
-export const nodeNames: readonly NodeId[] = ['n1', 'n2', 'n3', 'n4', 'n5'];
 
 /** The heartbeat interval and the network delay are long enough for the user to watch messages in flight. */
 const heartbeatMs = 100;
@@ -208,15 +207,6 @@ export abstract class ManualRun {
       this.mark({ node: event.node, atNs: event.time, kind: 'client' });
     });
   }
-}
-
-/** Converts milliseconds, which may be fractional, to whole nanoseconds. */
-export function inNs(atMs: number): number {
-  return Math.round(atMs * nsPerMs);
-}
-
-export function actsUpTo(acts: readonly TimedAction[], untilNs: number): TimedAction[] {
-  return acts.filter(({ atMs }) => inNs(atMs) <= untilNs);
 }
 
 export function planOf({ seed, rate, voters, snapshotEntries = 40, electionMs = [400, 800] }: Setup): Plan {

@@ -1,9 +1,6 @@
-import type { Setup } from './actions.ts';
 import { Experiment } from './experiment.ts';
-import { nodeNames } from './manual-run.ts';
+import { defaultSetup } from './setup.ts';
 import { ScenarioDriver, type PlaygroundScenario, type ScenarioStep } from './scenario.ts';
-
-export const defaultSetup: Setup = { seed: 1, rate: 0, voters: [...nodeNames] };
 
 export interface ScenarioRun {
   readonly experiment: Experiment;

@@ -6,18 +6,23 @@ import { transcriptEntryOf } from '../../../conformance/harness/transcript.ts';
 import { statusSchema, type NodeId } from '../../../formats/history/history.ts';
 import type { Plan } from '../../../formats/plan/plan.ts';
 import { logEntrySchema, rpcResponseSchema } from '../../../formats/history/rpc.ts';
+import type { Fields } from '../../../formats/recording/recording.ts';
 import { unknownTerm, type NodeMoment } from '../../../results/diagram/moment.ts';
 import { parseJson } from '../../../support/parse-json.ts';
 import type { MomentEvent } from '../../../sim/moments.ts';
 import type { ProgramEvent } from '../../../sim/incarnation/program-context.ts';
 import type { Print } from '../../../sim/incarnation/program-run.ts';
-import { inNs } from '../manual-run.ts';
+import { inNs } from '../setup.ts';
+import { describeValue } from './describe-value.ts';
+import { DeadlineFinder, logIn, registersIn } from './read-fields.ts';
 
 /** A student's field can hold anything. */
 const ifValid = <Schema extends z.ZodType>(schema: Schema) => schema.optional().catch(undefined);
 const stateSchema = z
   .object({
     status: z.unknown().optional(),
+    fields: ifValid(z.custom<Fields>((value) => typeof value === 'object' && value !== null)),
+    // Earlier starters send these instead of `fields`.
     vote: ifValid(z.string().nullable()),
     log: ifValid(z.object({ length: z.int().min(0), last: z.array(logEntrySchema) })),
     registers: ifValid(z.record(z.string(), z.string())),
@@ -38,6 +43,7 @@ export class GuestWatcher {
   newsNs = 0;
   readonly #plan: Plan;
   readonly #elections = new Map<NodeId, { readonly term: number; readonly votes: readonly NodeId[] }>();
+  readonly #deadlines = new Map<NodeId, DeadlineFinder>();
   /** The granted votes in flight, by the ID of their message. */
   readonly #ballots = new Map<number, { from: NodeId; to: NodeId; term: number }>();
 
@@ -51,7 +57,21 @@ export class GuestWatcher {
     else if (event.kind === 'sent') this.#seeMessage(event, atNs);
     else this.events.push({ event, atNs });
     if (event.kind === 'delivered') this.#countVote(event.id, atNs);
-    if (event.kind === 'state' && event.state === 'down') this.#setVotes(event.node, unknownTerm, [], atNs);
+    if (event.kind === 'state' && event.state === 'down') this.#forget(event.node, atNs);
+  }
+
+  #forget(node: NodeId, atNs: number): void {
+    this.#elections.delete(node);
+    this.#deadlines.delete(node);
+    this.events.push({ event: { kind: 'known', node, fields: { votes: [], fields: {} } }, atNs });
+  }
+
+  #timerOf(node: NodeId, fields: Fields, reportedMs: number | undefined, atNs: number): NodeMoment['timer'] {
+    const { electionMs } = this.#plan;
+    const finder = this.#deadlines.get(node) ?? new DeadlineFinder(electionMs);
+    this.#deadlines.set(node, finder);
+    const endMs = reportedMs ?? finder.see(fields, atNs / inNs(1));
+    return endMs === undefined ? undefined : { endNs: inNs(endMs), longestNs: inNs(electionMs[1]) };
   }
 
   #seeMessage({ id, from, to, line, rpc }: Extract<ProgramEvent, { kind: 'sent' }>, atNs: number): void {
@@ -87,7 +107,7 @@ export class GuestWatcher {
   }
 
   #seeState(node: NodeId, state: unknown, atNs: number): void {
-    const { vote, log, registers = {}, electionAt, status: reported } = stateSchema.parse(state);
+    const { fields: own = {}, vote, log, registers, electionAt, status: reported } = stateSchema.parse(state);
     const { data: status, error } = statusSchema.safeParse(reported);
     const [issue] = error?.issues ?? [];
     if (issue !== undefined)
@@ -96,11 +116,13 @@ export class GuestWatcher {
     const { role = 'unknown', term = unknownTerm, leader = null, voters = this.#plan.voters } = status ?? {};
     const { commitIndex, snapshotIndex = 0, lastLogIndex = log && snapshotIndex + log.length } = status ?? {};
     const lastIndex = lastLogIndex ?? 0;
-    const entries = (log?.last ?? []).map((entry, at, { length }) => ({
-      index: lastIndex - length + 1 + at,
-      term: entry.term,
-      says: describeCommand(entry, noCommands),
-    }));
+    const entries = (log?.last ?? logIn(own, lastIndex - snapshotIndex) ?? []).map(
+      (entry, at, { length }) => ({
+        index: lastIndex - length + 1 + at,
+        term: entry.term,
+        says: describeCommand(entry, noCommands),
+      }),
+    );
     const hasVotes = role === 'candidate' || role === 'leader';
     if (!hasVotes) this.#elections.delete(node);
     const known = { votedFor: vote, commitIndex, lastIndex: lastLogIndex };
@@ -109,14 +131,13 @@ export class GuestWatcher {
       votedFor: vote ?? null,
       commitIndex: commitIndex ?? 0,
       entries: entries.filter(({ index }) => index > snapshotIndex),
-      registers: new Map(Object.entries(registers)),
+      registers: new Map(Object.entries(registers ?? registersIn(own) ?? {})),
+      fields: Object.fromEntries(Object.entries(own).map(([name, value]) => [name, describeValue(value)])),
       unknown: (['votedFor', 'commitIndex', 'lastIndex'] as const).filter(
         (name) => known[name] === undefined,
       ),
       ...(!hasVotes && { votes: [] }),
-      ...(electionAt !== undefined && {
-        timer: { endNs: inNs(electionAt), longestNs: inNs(this.#plan.electionMs[1]) },
-      }),
+      timer: this.#timerOf(node, own, electionAt, atNs),
     };
     this.events.push({ event: { kind: 'known', node, fields }, atNs });
   }

@@ -30,26 +30,36 @@ export interface Outcome extends Pick<WorkerResponse, 'progress'> {
 }
 
 export class NodeWorker {
-  readonly #node: OwnNode;
+  /** Whether the worker is running, and has loaded some code. */
+  hasCode = false;
+  #node: OwnNode;
   readonly #limitsMs: typeof defaultLimitsMs;
   #worker: Terminable | undefined;
-  #settle: ((outcome: Outcome) => void) | undefined;
+  #settle: ((outcome: Outcome, isUsable?: boolean) => void) | undefined;
 
   constructor(node: OwnNode, limitsMs = defaultLimitsMs) {
     this.#node = node;
     this.#limitsMs = limitsMs;
   }
 
+  /** Replaces the code of later experiments, unless it fails. */
+  async load(code: unknown): Promise<Outcome> {
+    this.#worker ??= this.#start();
+    const outcome = await this.ask({ kind: 'load', code, passedStep: this.#node.passedStep });
+    if (outcome.failure === undefined) [this.#node, this.hasCode] = [{ ...this.#node, code }, true];
+    return outcome;
+  }
+
   /** Replaces the worker's experiment. */
   async open(setup: Setup, acts: readonly TimedAction[]): Promise<Outcome> {
-    if (this.#worker === undefined) {
-      const { failure } = await this.#load();
+    if (!this.hasCode) {
+      const { failure } = await this.load(this.#node.code);
       if (failure !== undefined) return { failure };
     }
     return this.ask({ kind: 'open', setup, acts });
   }
 
-  /** Only one request may be open at a time. A failure terminates the worker. */
+  /** Only one request may be open at a time. A failure terminates the worker, unless that says that it is usable. */
   ask(request: WorkerRequest): Promise<Outcome> {
     const [limitMs, failure] =
       request.kind === 'load' ? [this.#limitsMs.load, notLoaded] : [this.#limitsMs.run, stuck];
@@ -59,10 +69,10 @@ export class NodeWorker {
         waitedMs += intervalMs;
         if (waitedMs >= limitMs) this.#settle?.({ failure });
       }, intervalMs);
-      this.#settle = (outcome) => {
+      this.#settle = (outcome, isUsable = false) => {
         this.#settle = undefined;
         clearInterval(timer);
-        if (outcome.failure !== undefined) this.terminate();
+        if (outcome.failure !== undefined && !isUsable) this.terminate();
         resolve(outcome);
       };
       this.#worker?.postMessage(request);
@@ -71,21 +81,19 @@ export class NodeWorker {
 
   terminate(): void {
     this.#worker?.terminate();
-    this.#worker = undefined;
+    [this.#worker, this.hasCode] = [undefined, false];
   }
 
-  #load(): Promise<Outcome> {
-    const { code, passedStep, startWorker } = this.#node;
-    const worker = startWorker();
-    this.#worker = worker;
-    const settle = ({ error, ...response }: WorkerResponse): void => {
+  #start(): Terminable {
+    const worker = this.#node.startWorker();
+    const settle = ({ error, isUsable, ...response }: WorkerResponse): void => {
       if (this.#worker === worker)
-        this.#settle?.(error === undefined ? response : { failure: { kind: 'stopped', ...error } });
+        this.#settle?.(error === undefined ? response : { failure: { kind: 'stopped', ...error } }, isUsable);
     };
     worker.addEventListener('message', (event) => settle((event as { readonly data: WorkerResponse }).data));
     worker.addEventListener('error', ({ message }: { readonly message?: string }) =>
       settle({ error: { message: message ?? notLoaded.message } }),
     );
-    return this.ask({ kind: 'load', code, passedStep });
+    return worker;
   }
 }

@@ -47,6 +47,8 @@ export type WorkerRequest =
 export interface WorkerResponse {
   readonly progress?: Progress;
   readonly error?: Pick<Problem, 'message' | 'location'>;
+  /** Whether the error is in the student's code, so that the worker can keep its interpreter. */
+  readonly isUsable?: boolean;
 }
 
 /** One side of the channel between a page and its worker. */

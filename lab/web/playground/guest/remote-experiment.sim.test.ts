@@ -4,8 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { labRoot } from '../../../support/lab-root.ts';
 import { buildGuest, edited, writeSolution } from '../../../tutorial/testing/solution.ts';
-import { inNs, nodeNames } from '../manual-run.ts';
-import { defaultSetup } from '../open-scenario.ts';
+import { defaultSetup, inNs, nodeNames } from '../setup.ts';
 import { NodeWorker } from './node-worker.ts';
 import { RemoteExperiment } from './remote-experiment.ts';
 import {

@@ -4,7 +4,8 @@ import { Moments } from '../../../sim/moments.ts';
 import type { Print } from '../../../sim/incarnation/program-run.ts';
 import { nsPerMs } from '../../../sim/world/virtual-time.ts';
 import type { Action, Setup, TimedAction } from '../actions.ts';
-import { actsUpTo, nodeNames, type Alerts } from '../manual-run.ts';
+import type { Alerts } from '../manual-run.ts';
+import { actsUpTo, nodeNames } from '../setup.ts';
 import type { NodeWorker, Outcome } from './node-worker.ts';
 import type { Problem } from './progress.ts';
 

@@ -38,6 +38,7 @@ export function serveExperiments(port: Port, load: (code: never) => Promise<Gues
           error instanceof GuestError
             ? { message: error.problem, location: error.location }
             : { message: messageOf(error) },
+        isUsable: error instanceof GuestError,
       }))
       .then((response) => port.postMessage(response));
   });

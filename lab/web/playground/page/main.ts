@@ -3,7 +3,7 @@
  * playback.
  */
 import { render } from 'lit-html';
-import { defaultSetup } from '../open-scenario.ts';
+import { defaultSetup } from '../setup.ts';
 import { mutantNamed } from '../../../support/mutants.ts';
 import { closestTo, find } from '../../../support/page/elements.ts';
 import { selectCases } from '../../../conformance/cases/all-cases.ts';

@@ -9,14 +9,13 @@ import type { Rendered, ViewContext } from './view-context.ts';
 
 const entriesShown = 18;
 
-const lacksLog = ({ unknown }: NodeMoment): boolean => unknown?.includes('lastIndex') ?? false;
+const lacksLog = ({ unknown, entries, lastIndex, snapshotIndex }: NodeMoment): boolean =>
+  unknown !== undefined &&
+  (unknown.includes('lastIndex') || (entries.length === 0 && lastIndex > snapshotIndex));
 
-function termAndVote({ term, votedFor, unknown }: NodeMoment, translate: Translate): string {
+function termAndVote({ term, votedFor }: NodeMoment, translate: Translate): string {
   const vote = votedFor === null ? [] : [`${translate('votedFor')} ${votedFor}`];
-  const parts = [
-    `${translate('term')} ${term === unknownTerm ? '?' : term}`,
-    ...(unknown?.includes('votedFor') ? [translate('unknownVote')] : vote),
-  ];
+  const parts = [`${translate('term')} ${term === unknownTerm ? '?' : term}`, ...vote];
   return parts.join(', ');
 }
 

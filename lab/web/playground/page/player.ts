@@ -8,7 +8,7 @@ import { generatedRun, type GeneratedRun } from '../generated-run.ts';
 import { Experiment } from '../experiment.ts';
 import type { NodeWorker } from '../guest/node-worker.ts';
 import { RemoteExperiment } from '../guest/remote-experiment.ts';
-import { inNs } from '../manual-run.ts';
+import { inNs } from '../setup.ts';
 import { openScenario } from '../open-scenario.ts';
 import { scenarios } from '../scenarios/scenarios.ts';
 import type { PlaygroundScenario, ScenarioStep } from '../scenario.ts';

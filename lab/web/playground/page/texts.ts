@@ -113,8 +113,8 @@ const words = {
   sent: ['{from} sends to {to}:', '{from} 发给 {to}：'],
   arrived: ['{to} receives from {from}:', '{to} 收到 {from} 的消息：'],
   lost: ['Lost between {from} and {to}:', '从 {from} 到 {to} 的消息丢失：'],
-  unknownVote: ['vote unknown', '投票未知'],
-  unknownLog: ['log unknown (read from the field log)', '日志未知（读取的是字段 log）'],
+  unknownLog: ['log unknown; select the node for its fields', '日志未知；点击节点可查看它的字段'],
+  fields: ['Fields', '字段'],
   unfinished: ['This can happen until you have passed step {step}', '通过步骤 {step} 之前，可能出现这种情况'],
   unchecked: [
     'The rules are not checked during a membership change, with one voter, or after an invalid message',
