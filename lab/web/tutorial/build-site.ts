@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { basename, join, posix } from 'node:path';
 import { build } from 'esbuild';
+import { diagramCss } from '../../results/diagram/colours.ts';
 import { paletteCss } from '../../results/diagram/palette.ts';
 import { baseCss } from '../../results/report/html-page.ts';
 import { viewerScript } from '../../results/report/viewer-assets.ts';
@@ -26,13 +27,14 @@ export async function buildSite(
   starterFiles: (language: Language) => Promise<StarterFile[]>,
 ): Promise<Site> {
   const steps = await readSteps();
-  const [page, workers, en, zh] = await Promise.all([
+  const [page, workers, types, en, zh] = await Promise.all([
     bundle(['page/main.ts'], { inject: [] }),
     bundle(['worker/check-worker.ts', 'worker/playground-worker.ts']),
+    bundle(['worker/type-worker.ts'], { inject: [] }),
     readChapters(steps, 'en', neighbours),
     readChapters(steps, 'zh', neighbours),
   ]);
-  const scripts = new Map([...page.files, ...workers.files]);
+  const scripts = new Map([...page.files, ...workers.files, ...types.files]);
   const script = (name: string): string => [...scripts.keys()].find((file) => file.startsWith(name)) ?? '';
   const starter = async (language: Language): Promise<Starter> => {
     const files = await starterFiles(language);
@@ -50,6 +52,7 @@ export async function buildSite(
     urls: {
       checkWorker: script('check-worker'),
       playgroundWorker: script('playground-worker'),
+      typeWorker: script('type-worker'),
       playground: neighbours.playground,
       help: { en: help('docs/browser.md'), zh: help('docs/zh/browser.md') },
     },
@@ -57,9 +60,15 @@ export async function buildSite(
   const pictures = [...en.pictures, ...zh.pictures].map(
     async (path) => [posix.relative('docs', path), await read(path)] as const,
   );
+  const styles = await Promise.all(
+    ['page', 'live-cluster'].map((name) => read(`lab/web/tutorial/page/${name}.css`)),
+  );
   return new Map([
-    ['index.html', indexPage(content, script('main'), await read('lab/web/tutorial/page/page.css'))],
-    ['licences.txt', await licencesOf([...page.inputs, ...workers.inputs], content.pyodideVersion)],
+    ['index.html', indexPage(content, script('main'), styles.join('\n'))],
+    [
+      'licences.txt',
+      await licencesOf([...page.inputs, ...workers.inputs, ...types.inputs], content.pyodideVersion),
+    ],
     ...scripts,
     ...(await Promise.all(pictures)),
   ]);
@@ -90,10 +99,10 @@ async function pyodideVersion(): Promise<string> {
 }
 
 function indexPage(content: Content, script: string, css: string): string {
-  // The viewer's frame and the workers inherit this policy. The student's code needs `eval`.
+  // The viewer's frame and the workers inherit this policy. The student's code needs `eval`, and Pyodide blobs.
   const policy = [
     "default-src 'none'",
-    `script-src 'self' 'unsafe-eval' 'sha256-${createHash('sha256').update(viewerScript()).digest('base64')}'`,
+    `script-src 'self' blob: 'unsafe-eval' 'sha256-${createHash('sha256').update(viewerScript()).digest('base64')}'`,
     "worker-src 'self' blob:",
     "style-src 'unsafe-inline'",
     "img-src 'self' data:",
@@ -111,7 +120,7 @@ function indexPage(content: Content, script: string, css: string): string {
     markup`<meta name="viewport" content="width=device-width, initial-scale=1">`,
     markup`<title>Raft Lab</title>`,
     markup`<link rel="icon" href="data:,">`,
-    markup`<style>${trusted([paletteCss, baseCss, css].join('\n'))}</style>`,
+    markup`<style>${trusted([paletteCss, baseCss, diagramCss, css].join('\n'))}</style>`,
     markup`<script type="module" src="${script}"></script>`,
     markup`</head>`,
     markup`<body>`,

@@ -41,6 +41,7 @@ export interface Content {
   readonly urls: {
     readonly checkWorker: string;
     readonly playgroundWorker: string;
+    readonly typeWorker: string;
     readonly playground: string;
     readonly help: Readonly<Record<Locale, string>>;
   };

@@ -19,7 +19,8 @@ export async function licencesOf(inputs: readonly string[], pyodideVersion: stri
 async function licenceIn(folder: string): Promise<string> {
   const manifest = await readFile(join(folder, 'package.json'), 'utf8');
   const { name, version, license } = JSON.parse(manifest) as Readonly<Record<string, string>>;
-  const file = (await readdir(folder)).find((each) => /^licen[cs]e/i.test(each));
-  if (file === undefined) throw new Error(`${folder} has no licence file`);
-  return `${name} ${version} (${license})\n\n${(await readFile(join(folder, file), 'utf8')).trim()}`;
+  const files = (await readdir(folder)).filter((each) => /^(?:licen[cs]e|(?:thirdparty)?notice)/i.test(each));
+  if (files.length === 0) throw new Error(`${folder} has no licence file`);
+  const texts = await Promise.all(files.sort().map((file) => readFile(join(folder, file), 'utf8')));
+  return [`${name} ${version} (${license})`, ...texts.map((text) => text.trim())].join('\n\n');
 }

@@ -24,7 +24,7 @@ const typingPauseMs = 300;
 export class App {
   readonly content: Content;
   readonly store = new Store();
-  readonly editor = new Editor((source) => this.#edited(source));
+  readonly editor: Editor;
   work: Work;
   locale: Locale;
   /** `edited`: the result is about an earlier text. `stopped`: a failure is shown, and the earlier steps still run. */
@@ -49,6 +49,7 @@ export class App {
   constructor(content: Content, draw: () => void) {
     this.content = content;
     this.#draw = draw;
+    this.editor = new Editor(content.urls.typeWorker, (source) => this.#edited(source));
     this.#checker = new Checker(content.urls.checkWorker, (event) => this.#onCheck(event));
     this.locale = (this.store.get('locale', isString) ?? navigator.language).startsWith('zh') ? 'zh' : 'en';
     this.checksWhileTyping = this.store.get('checks', isString) !== 'on-request';

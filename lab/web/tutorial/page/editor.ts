@@ -1,9 +1,12 @@
 /** The code editor. */
 import {
+  acceptCompletion,
   autocompletion,
   closeBrackets,
   closeBracketsKeymap,
   completeAnyWord,
+  moveCompletionSelection,
+  selectedCompletion,
 } from '@codemirror/autocomplete';
 import { defaultKeymap, history, historyKeymap, indentWithTab } from '@codemirror/commands';
 import { javascript } from '@codemirror/lang-javascript';
@@ -15,13 +18,20 @@ import {
   indentUnit,
   syntaxHighlighting,
 } from '@codemirror/language';
-import { lintGutter, lintKeymap, setDiagnostics } from '@codemirror/lint';
+import { forEachDiagnostic, lintGutter, lintKeymap, setDiagnostics, type Diagnostic } from '@codemirror/lint';
 import { highlightSelectionMatches, searchKeymap } from '@codemirror/search';
 import { Annotation, EditorState, StateEffect, StateField, type Extension } from '@codemirror/state';
 import { Decoration, EditorView, highlightActiveLineGutter, keymap, lineNumbers } from '@codemirror/view';
 import { tags } from '@lezer/highlight';
 import { languages, type Language } from '../../runtime/languages.ts';
 import type { PageFailure } from '../protocol.ts';
+import { typeCompletion, typeDiagnostics, typeHover } from './type-support.ts';
+import { TypeClient } from './type-client.ts';
+
+/** The pause in typing after which the types are checked. Loading their service waits longer, so that the first check goes first. */
+const typePauseMs = { ready: 500, unloaded: 1_500 };
+/** Ends where the first edit goes: in `tick`, after its docstring. */
+const firstEdit = /^[ \t]*(?:tick\(\).*?\{|def tick\(.*(?:\s*""".*""")?)/m;
 
 const modes: Readonly<Record<Language, Extension>> = {
   typescript: [javascript({ typescript: true }), indentUnit.of('  ')],
@@ -63,11 +73,21 @@ const hangingIndent = EditorView.decorations.compute(['doc'], ({ doc }) => {
   return Decoration.set(marks);
 });
 
+/** Takes the selected suggestion, or else the first. */
+function acceptSuggestion(view: EditorView): boolean {
+  if (selectedCompletion(view.state) === null) moveCompletionSelection(true)(view);
+  return acceptCompletion(view);
+}
+
 export class Editor {
   readonly #view = new EditorView();
   readonly #onEdit: (source: string) => void;
+  readonly #types: TypeClient;
+  #typeTimer: ReturnType<typeof setTimeout> | undefined;
 
-  constructor(onEdit: (source: string) => void) {
+  /** @param typeWorker the URL of the worker with TypeScript's language service */
+  constructor(typeWorker: string, onEdit: (source: string) => void) {
+    this.#types = new TypeClient(typeWorker);
     this.#onEdit = onEdit;
   }
 
@@ -75,18 +95,25 @@ export class Editor {
     return this.#view.dom;
   }
 
-  /** Starts with an empty undo history. */
+  /** Starts with an empty undo history, at the place of the tutorial's first edit. */
   open(language: Language, source: string): void {
+    const hasTypes = language === 'typescript';
     const extensions = [
+      hasTypes ? typeHover(this.#types) : [],
       modes[language],
       [lineNumbers(), lintGutter(), highlightActiveLineGutter(), markedLine, EditorView.lineWrapping],
       [history(), indentOnInput(), bracketMatching(), closeBrackets(), highlightSelectionMatches()],
       [syntaxHighlighting(colours), hangingIndent],
       // Without a selected suggestion, Enter still starts a new line.
-      autocompletion({ override: [completeAnyWord], selectOnOpen: false, icons: false }),
+      autocompletion({
+        override: [hasTypes ? typeCompletion(this.#types) : completeAnyWord],
+        selectOnOpen: false,
+        icons: false,
+      }),
       keymap.of([
         // The page handles this key.
         { key: 'Mod-Enter', run: () => true },
+        { key: 'Tab', run: acceptSuggestion },
         ...[
           closeBracketsKeymap,
           defaultKeymap,
@@ -101,12 +128,21 @@ export class Editor {
         'aria-describedby': 'editor-keys',
         tabindex: '0',
       }),
-      EditorView.updateListener.of(({ transactions, state }) => {
+      EditorView.updateListener.of(({ transactions, state, docChanged }) => {
+        if (docChanged && hasTypes) this.#checkTypesSoon();
         if (transactions.some((each) => each.docChanged && each.annotation(external) === undefined))
           this.#onEdit(state.doc.toString());
       }),
     ];
     this.#view.setState(EditorState.create({ doc: source, extensions }));
+    const found = firstEdit.exec(this.#view.state.doc.toString());
+    const anchor = found === null ? 0 : found.index + found[0].length;
+    this.#view.dispatch({
+      selection: { anchor },
+      effects: EditorView.scrollIntoView(anchor, { y: 'center' }),
+    });
+    clearTimeout(this.#typeTimer);
+    if (hasTypes) this.#checkTypesSoon();
   }
 
   /** Replaces the text in a way that can be undone. */
@@ -123,12 +159,12 @@ export class Editor {
   }
 
   mark(at: PageFailure['line']): void {
-    const { state } = this.#view;
     const line = at && this.#line(at.number);
     const from = line && line.from + Math.max(0, line.text.search(/\S/));
     const diagnostics =
       at && line ? [{ from: from ?? 0, to: line.to, severity: 'error', message: at.action } as const] : [];
-    this.#view.dispatch(setDiagnostics(state, diagnostics), { effects: markLine.of(line?.from) });
+    this.#show('error', diagnostics);
+    this.#view.dispatch({ effects: markLine.of(line?.from) });
   }
 
   scrollTo(number: number): void {
@@ -144,6 +180,26 @@ export class Editor {
 
   focus(): void {
     this.#view.focus();
+  }
+
+  #checkTypesSoon(): void {
+    const { doc } = this.#view.state;
+    const check = async (): Promise<void> => {
+      const diagnostics = await typeDiagnostics(this.#types, doc.toString());
+      if (this.#view.state.doc === doc) this.#show('warning', diagnostics);
+    };
+    clearTimeout(this.#typeTimer);
+    this.#typeTimer = setTimeout(() => void check(), typePauseMs[this.#types.isReady ? 'ready' : 'unloaded']);
+  }
+
+  /** Replaces the diagnostics of one severity. A failure is an error, and a problem with the types is a warning. */
+  #show(severity: Diagnostic['severity'], diagnostics: readonly Diagnostic[]): void {
+    const { state } = this.#view;
+    const all = [...diagnostics];
+    forEachDiagnostic(state, (other, from, to) => {
+      if (other.severity !== severity) all.push({ ...other, from, to });
+    });
+    this.#view.dispatch(setDiagnostics(state, all));
   }
 
   #line(number: number) {

@@ -2,19 +2,24 @@
 import { render } from 'lit-html';
 import type { Content } from '../content.ts';
 import { App } from './app.ts';
+import { LiveCluster } from './live-cluster.ts';
 import { applyTheme } from './theme.ts';
 import { view } from './view.ts';
+import { drawWithFocus, onViewerMessage } from './viewer-pane.ts';
 
 const content = JSON.parse(document.querySelector('#content')?.textContent ?? '') as Content;
 const app = new App(content, () => {
   document.documentElement.lang = app.locale;
   document.title = `${app.section.title} · Raft Lab`;
-  render(view(app), document.body);
+  drawWithFocus(app, () => render(view(app, cluster.element), document.body));
+  cluster.follow();
 });
+const cluster = new LiveCluster(app);
 
 const readLocation = (): void => app.read(location.hash.slice(1));
 
 addEventListener('hashchange', readLocation);
+addEventListener('message', (event) => onViewerMessage(app, event));
 addEventListener('storage', () => app.follow());
 // A page in the back-forward cache misses the events of other tabs.
 addEventListener('pageshow', () => app.follow());

@@ -1,29 +1,31 @@
-/** The frame of the page: the header, the notices, the editor's pane, the viewer, and the earlier versions. */
+/** The frame of the page: the header, the notices, the editor's pane, and the earlier versions. */
 import { html, nothing, type TemplateResult } from 'lit-html';
-import { keyed } from 'lit-html/directives/keyed.js';
 import { isLanguage, languages } from '../../runtime/languages.ts';
 import type { App } from './app.ts';
 import { divider } from './divider.ts';
 import { download } from './files.ts';
 import { chapterView } from './chapter-view.ts';
-import { resultView, statusText } from './result-view.ts';
+import { resultView } from './result-view.ts';
 import { switchTheme } from './theme.ts';
+import { viewerPane } from './viewer-pane.ts';
 
 const valueOf = ({ target }: Event): string => (target as HTMLSelectElement).value;
 const versionsDialog = (): HTMLDialogElement | null => document.querySelector('dialog#versions');
 
-export function view(app: App): TemplateResult {
-  const { texts, viewer, status, result } = app;
+/** @param cluster the pane of the live cluster, which draws itself */
+export function view(app: App, cluster: HTMLElement): TemplateResult {
+  const { texts, viewer, isResultCurrent, result } = app;
   return html`${header(app)}
     <main>
       ${notices(app)}
       <div class="panes ${viewer === undefined ? '' : 'with-viewer'}">
-        ${chapterView(app)} ${divider('left', texts.chapterWidth, 34)} ${editorPane(app)}
-        ${divider('right', texts.resultWidth, 25)} ${resultView(app)}
+        ${chapterView(app)} ${divider('left', texts.chapterWidth, 31)} ${editorPane(app)}
+        ${divider('right', texts.resultWidth, 29)}
+        <div class="side">${cluster} ${resultView(app)}</div>
         ${viewer === undefined ? nothing : viewerPane(app, viewer)}
       </div>
       <p class="unseen" role="status">
-        ${status === 'done' ? (result?.failure?.headline ?? texts.completed) : ''}
+        ${isResultCurrent ? (result?.failure?.headline ?? texts.completed) : ''}
       </p>
     </main>
     ${versions(app)}`;
@@ -133,33 +135,6 @@ function editorPane(app: App): TemplateResult {
         ${texts.whileTyping}</label
       >
     </div>
-  </section>`;
-}
-
-/** The viewer takes the room of the chapter and the result, so that the code stays beside it. */
-function viewerPane(app: App, page: string): TemplateResult {
-  const { texts, locale, result } = app;
-  const close = (): void => {
-    app.update({ viewer: undefined });
-    app.editor.focus();
-  };
-  const onKey = ({ key }: KeyboardEvent): void => {
-    if (key === 'Escape') close();
-  };
-  const onLoad = ({ target }: Event): void =>
-    (target as HTMLIFrameElement).contentWindow?.addEventListener('keydown', onKey);
-  const { theme = '' } = document.documentElement.dataset;
-  const settings = `data-language="${locale}" data-theme="${theme === 'dark' || theme === 'light' ? theme : ''}"`;
-  const source = page.replace('<html', `<html ${settings}`);
-  const isCurrent = result?.failure?.viewer === page;
-  // A new frame for each page, because navigating one would add to the browser's history.
-  return html`<section id="viewer" class="pane" aria-label=${texts.viewer} @keydown=${onKey}>
-    <div class="bar">
-      <button id="close-viewer" @click=${close}>← ${texts.closeViewer}</button>
-      <span class="soft status">${statusText(app)}</span>
-    </div>
-    ${isCurrent ? nothing : html`<p class="notice fail">${result?.failure?.headline}</p>`}
-    ${keyed(source, html`<iframe class=${isCurrent ? '' : 'stale'} title=${texts.viewer} .srcdoc=${source} @load=${onLoad}></iframe>`)}
   </section>`;
 }
 

@@ -1,0 +1,107 @@
+/** The pane in which the student's cluster runs. It follows the editor, and rests while a check has no result yet. */
+import { render } from 'lit-html';
+import type { Action } from '../../playground/actions.ts';
+import { LiveRun } from '../../playground/guest/live-run.ts';
+import { NodeWorker } from '../../playground/guest/node-worker.ts';
+import type { Code } from '../protocol.ts';
+import type { App } from './app.ts';
+import { liveView, type LiveControls } from './live-view.ts';
+import { startWorker } from './start-worker.ts';
+import { isString } from './store.ts';
+
+const frameMs = 33;
+/** A late frame counts as at most this long, so that playback does not jump. */
+const frameMsMax = 100;
+/** Longer than the pause after which a check starts, so that the check goes first. */
+const typingPauseMs = 400;
+
+export class LiveCluster implements LiveControls {
+  readonly element = Object.assign(document.createElement('section'), { id: 'live' });
+  chosen = 'n1';
+  isPlaying: boolean;
+  isOpen: boolean;
+  run: LiveRun;
+  readonly #app: App;
+  readonly #worker: NodeWorker;
+  #code: Code;
+  /** When the run is to start again with the code. */
+  #startAtMs: number | undefined = 0;
+  #action: Action | undefined;
+  #isInView = false;
+
+  constructor(app: App) {
+    const { store, code, content } = app;
+    [this.#app, this.#code] = [app, code];
+    this.#worker = new NodeWorker({ code, startWorker: () => startWorker(content.urls.playgroundWorker) });
+    this.run = new LiveRun(this.#worker);
+    const motion = store.get('cluster-motion', isString);
+    this.isPlaying = motion === undefined ? !matchMedia('(prefers-reduced-motion)').matches : motion === 'on';
+    this.isOpen = store.get('cluster-pane', isString) !== 'closed';
+    this.element.setAttribute('aria-labelledby', 'live-title');
+    new IntersectionObserver((entries) => (this.#isInView = entries.at(-1)?.isIntersecting === true)).observe(
+      this.element,
+    );
+    this.#schedule();
+  }
+
+  get isWaiting(): boolean {
+    return this.#app.status === 'loading' || this.#app.status === 'running';
+  }
+
+  /** Call it after each change of the page's state. */
+  follow(): void {
+    const { code } = this.#app;
+    if (code.language !== this.#code.language) [this.run, this.#startAtMs] = [new LiveRun(this.#worker), 0];
+    else if (code.source !== this.#code.source) this.#startAtMs = performance.now() + typingPauseMs;
+    this.#code = code;
+    this.#draw();
+  }
+
+  choose(node: string): void {
+    this.chosen = node;
+    this.#draw();
+  }
+
+  togglePlaying(): void {
+    this.isPlaying = !this.isPlaying;
+    this.#app.store.set('cluster-motion', this.isPlaying ? 'on' : 'off');
+    this.#draw();
+  }
+
+  toggleOpen(): void {
+    this.isOpen = !this.isOpen;
+    this.#app.store.set('cluster-pane', this.isOpen ? 'open' : 'closed');
+    this.#draw();
+  }
+
+  restart(): void {
+    this.#startAtMs = 0;
+  }
+
+  act(action: Action): void {
+    this.#action = action;
+  }
+
+  #schedule(): void {
+    const sinceMs = performance.now();
+    setTimeout(() => void this.#frame(performance.now() - sinceMs).finally(() => this.#schedule()), frameMs);
+  }
+
+  async #frame(tookMs: number): Promise<void> {
+    const isCovered = document.hidden || document.querySelector('dialog[open]') !== null;
+    if (!this.isOpen || !this.#isInView || isCovered || this.isWaiting) return;
+    const action = this.#action;
+    this.#action = undefined;
+    if (this.#startAtMs !== undefined && performance.now() >= this.#startAtMs) {
+      this.#startAtMs = undefined;
+      await this.run.start(this.#code, this.isPlaying);
+    } else if (action !== undefined) await this.run.do(action);
+    else if (this.isPlaying && !this.run.hasStopped) await this.run.play(Math.min(tookMs, frameMsMax));
+    else return;
+    this.#draw();
+  }
+
+  #draw(): void {
+    render(liveView(this, this.#app), this.element);
+  }
+}
