@@ -18,7 +18,7 @@ import { historyEventSchema } from '../lab/formats/history/history.ts';
 import { mutants } from '../lab/support/mutants.ts';
 import { faultSchema, planSchema } from '../lab/formats/plan/plan.ts';
 import type { Results } from '../lab/results/report/results.ts';
-import { selectCases, allCases } from '../lab/conformance/cases/all-cases.ts';
+import { selectCases, knownCases } from '../lab/conformance/cases/all-cases.ts';
 import { pagesOf } from '../lab/results/serve/pages.ts';
 import { reproducerSchema } from '../lab/conformance/reproducer/reproducer.ts';
 import { stepSchema } from '../lab/conformance/steps/steps.ts';
@@ -84,7 +84,7 @@ export async function currentNames(): Promise<readonly string[]> {
     ...of('rule', raftRuleNames),
     ...of(
       'test case',
-      allCases.map(({ name }) => name),
+      knownCases.map(({ name }) => name),
     ),
     ...raftRuleNames.flatMap((rule) => of(`rule ${rule} selects`, casesOf(rule))),
     ...of('Jest matcher', matchers()),
@@ -98,7 +98,7 @@ export async function currentNames(): Promise<readonly string[]> {
  * test case of its own and is only checked while other test cases run.
  */
 function casesOf(rule: string): string[] {
-  const isSelectable = allCases.some((testCase) => testCase.rule === rule || testCase.name === rule);
+  const isSelectable = knownCases.some((testCase) => testCase.rule === rule || testCase.name === rule);
   return isSelectable ? selectCases(rule).map(({ name }) => name) : [];
 }
 

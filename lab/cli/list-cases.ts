@@ -1,4 +1,4 @@
-import { allCases } from '../conformance/cases/all-cases.ts';
+import { knownCases } from '../conformance/cases/all-cases.ts';
 import { caseToJson, renderCaseList } from '../conformance/report/render-results.ts';
 import { handwrittenScenarios } from '../sim/counterexamples/scenarios/catalogue.ts';
 import { selectionNamed } from '../stages/selection/selection.ts';
@@ -15,7 +15,7 @@ export function listCases({
   readonly json: boolean;
 }): number {
   if (stage?.join() === 'scenarios') return listScenarios(json);
-  const cases = only === undefined ? allCases : selectionNamed(only).cases;
+  const cases = only === undefined ? knownCases : selectionNamed(only).cases;
   printLine(json ? JSON.stringify(cases.map(caseToJson), undefined, 2) : renderCaseList(cases));
   return 0;
 }

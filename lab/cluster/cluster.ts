@@ -9,6 +9,7 @@ import type { PeerEvents, PeerSimulator } from '../adapters/peers/peer-simulator
 import type { StoredData } from '../disks/file-damage.ts';
 import type { Recording } from '../disks/recording.ts';
 import type { Damage, ExitExcuse, NodeId } from '../formats/history/history.ts';
+import type { MessageLine } from '../formats/history/messages.ts';
 import type { DiskFailure } from '../formats/plan/plan.ts';
 import type { Links } from '../network/links.ts';
 import type { Skip } from '../support/check-outcome.ts';
@@ -98,9 +99,20 @@ export interface ClusterOptions {
 export interface Clock {
   /** Nanoseconds since the clock was created. */
   nowNs(): number;
-  /** Resolves after `ms` milliseconds, or rejects with the signal's reason. */
-  sleep(ms: number, signal?: AbortSignal): Promise<void>;
+  /**
+   * Resolves after `ms` milliseconds, or rejects with the signal's reason.
+   * @param isIdle for a caller that polls: a virtual clock sleeps again while this is true, which is much faster
+   */
+  sleep(ms: number, signal?: AbortSignal, isIdle?: () => boolean): Promise<void>;
 }
+
+export interface PeerTraffic {
+  readonly messages: readonly MessageLine[];
+  /** Describes the first message that is not one of `docs/rpc.md`. */
+  readonly malformed: string | undefined;
+}
+
+export type InputKind = 'tick' | 'request' | 'response' | 'client';
 
 /** Describes a node that exited unexpectedly, or that was killed for exceeding a resource limit. */
 export interface NodeExit {
@@ -219,6 +231,11 @@ export interface Cluster extends AsyncDisposable {
   /** Suspends the node, with SIGSTOP to all its processes or with the cgroup freezer. */
   pause(node: NodeId): Promise<void>;
   resume(node: NodeId): Promise<void>;
+  /**
+   * Chooses which inputs a node gets first when several wait for it, as after a pause. Undefined restores the order of
+   * arrival. Absent if the node's own runtime decides that.
+   */
+  readonly orderInputs?: ((kinds: readonly InputKind[] | undefined) => void) | undefined;
   /** Empties the disk of a node that is down. */
   wipe(node: NodeId): Promise<void>;
   /** Lets `damage` change the files of a node that is down, and makes the change durable. */
@@ -268,6 +285,8 @@ export interface Cluster extends AsyncDisposable {
    * running. A custom cluster may omit this function, but then cannot run the conformance tests.
    */
   readonly playPeers?: ((node: NodeId, events: PeerEvents) => Promise<PeerSimulator>) | undefined;
+  /** What the nodes have sent to each other so far. Only a simulated cluster keeps that in memory. */
+  peerTraffic?(): PeerTraffic;
   /** The bytes that each node has sent to its peers since the cluster was created. */
   peerBytesSent(): Promise<ReadonlyMap<NodeId, number>>;
   /** Bytes on disk in a node's data directory; undefined if unknown. */

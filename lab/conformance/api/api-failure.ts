@@ -8,7 +8,10 @@ import {
 } from '../../results/report/failure-screen.ts';
 import { withNodeOutput, type NodeOutput } from '../../results/report/node-output.ts';
 import { failureOf } from './failure.ts';
-import type { CheckFinding } from './finding.ts';
+import type { CheckFinding, FailedCheck } from './finding.ts';
+import { redact } from '../../support/secrets.ts';
+
+const headlineOf = ({ check, summary, seen }: FailedCheck): string => redact(`${check}: ${summary ?? seen}`);
 
 /**
  * Explains the first failed check, which often causes the later ones. Returns undefined if none failed.
@@ -22,7 +25,7 @@ export function apiFailure(
 ): FailureScreen | undefined {
   const [first, ...others] = findings.filter((finding) => finding.outcome === 'failed');
   if (first === undefined) return undefined;
-  const { link, expected, seen, calls, hint } = failureOf(first);
+  const { link, expected, calls, hint } = failureOf(first);
   const skipped = findings
     .filter((finding) => finding.outcome === 'skipped')
     .map(({ check: name, cause, reason }) => ({
@@ -30,11 +33,11 @@ export function apiFailure(
       reason: cause === 'earlier-failure' ? 'an earlier check failed' : reason,
     }));
   const screen: FailureScreen = {
-    headline: `${first.check}: ${seen}`,
+    headline: headlineOf(first),
     steps: numberedSteps(calls.map(({ request, outcome }) => `${request} → ${outcome}`)),
     output: linesWithoutException(first.output ?? ''),
     facts: Object.entries({ expected, rule: first.says, hint }),
-    others: others.map(({ check, seen: what }) => `${check}: ${what}`),
+    others: others.map(headlineOf),
     counts: [['passed', countPassed(findings)], untestedRow('skipped', skipped)],
     replay: command,
     links: [[first.hasAdapter === true ? 'read' : 'contract', link]],

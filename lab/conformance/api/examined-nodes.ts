@@ -5,6 +5,7 @@
 import { NodeStartError, type Cluster, type AccessPath } from '../../cluster/cluster.ts';
 import type { EndpointRequest } from '../../adapters/endpoint.ts';
 import type { NodeId } from '../../formats/history/history.ts';
+import { describeStartCrash } from '../describe-crash.ts';
 import { write, type ApiRequest } from './requests.ts';
 import { exchange, exchangeWithStore, jsonObjectOf, responseOf, type Exchange } from './exchange.ts';
 import { isMaybe, problemTypeOf, type Expectation } from './expectations.ts';
@@ -102,7 +103,7 @@ export class ExaminedNodes {
     const until = this.#deadline(this.leaderMs);
     const overdue = this.#deadline(this.limits.callMs);
     let node = this.running.find((name) => name === this.#leader) ?? this.running[0] ?? this.first;
-    for (;;) {
+    for (let attempts = 1; ; attempts += 1) {
       const response = await send(node);
       const type = problemTypeOf(response);
       const isLost = isMaybe(response) || (this.hasAdapter && responseOf(response) === undefined);
@@ -120,7 +121,8 @@ export class ExaminedNodes {
       if (this.hasAdapter && request.method === 'GET' && this.cluster.clock.nowNs() > overdue)
         await this.send(node, write(this.freshKey(), 'one'));
       node = this.#nodeNamedBy(response) ?? (await this.#reportedLeader()) ?? this.#after(node);
-      if (node === response.node || type !== 'not-leader' || this.hasAdapter)
+      // Without a pause, nodes that name each other would get thousands of requests.
+      if (attempts > this.names.length || node === response.node || type !== 'not-leader' || this.hasAdapter)
         await this.cluster.clock.sleep(pollMs);
     }
   }
@@ -235,6 +237,7 @@ export class ExaminedNodes {
           if (start === 'up') return;
           throw new Mismatch(`${node} to restart with its existing data and ports`, start.message, [], {
             output: start.output,
+            summary: describeStartCrash(start),
             hint: 'A node must be able to start from the files in its data directory, even if SIGKILL interrupted its last write.',
           });
         }),

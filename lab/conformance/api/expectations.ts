@@ -8,13 +8,22 @@ import {
   forReport,
 } from './exchange.ts';
 import { Mismatch } from './mismatch.ts';
+import { describeValue, summarizeExchange } from './summarize-exchange.ts';
 import { isProblemType, statusOfProblem, type ProblemType } from '../../adapters/problem-types.ts';
 
 /** @param earlier exchanges that led to this one, for the report */
 export type Expectation = (exchange: Exchange, earlier?: readonly Exchange[]) => void;
 
-function fail(expected: string, exchange: Exchange, earlier: readonly Exchange[] = []): never {
-  throw new Mismatch(expected, describeOutcome(exchange), [...earlier, exchange]);
+/** @param wanted `expected` in plain words */
+function fail(
+  expected: string,
+  wanted: string,
+  exchange: Exchange,
+  earlier: readonly Exchange[] = [],
+): never {
+  // The outcome of an adapter's request is in plain words already.
+  const summary = exchange.translated === undefined ? summarizeExchange(exchange, wanted) : undefined;
+  throw new Mismatch(expected, describeOutcome(exchange), [...earlier, exchange], { summary });
 }
 
 /** Chooses between two texts for an expected response. A store with an adapter has statuses and bodies of its own. */
@@ -27,7 +36,7 @@ export const hasStatus =
   (status: number): Expectation =>
   (exchange, earlier) => {
     if (responseOf(exchange)?.status !== status)
-      fail(worded(exchange, `${status}`, 'a success'), exchange, earlier);
+      fail(worded(exchange, `${status}`, 'a success'), `the status ${status}`, exchange, earlier);
   };
 
 /** Expects 200 with a JSON object, and returns the object. `expected` is the text for the failure message. */
@@ -37,7 +46,7 @@ export function expectObject(
   earlier: readonly Exchange[] = [],
 ): Readonly<Record<string, unknown>> {
   const body = responseOf(exchange)?.status === 200 ? jsonObjectOf(exchange) : undefined;
-  return body ?? fail(expected, exchange, earlier);
+  return body ?? fail(expected, 'it to succeed', exchange, earlier);
 }
 
 /** Expects a read to return `value`. */
@@ -49,8 +58,10 @@ export const holds =
     const { value: found } = expectObject(exchange, expected, earlier);
     if (found === value) return;
     const difference = typeof found === 'string' && value !== null ? differenceOf(value, found) : undefined;
-    if (difference === undefined) fail(expected, exchange, earlier);
-    throw new Mismatch(expected, difference, [...earlier, exchange]);
+    if (difference === undefined) fail(expected, describeValue(value), exchange, earlier);
+    throw new Mismatch(expected, difference, [...earlier, exchange], {
+      summary: `a read from ${exchange.node} returned ${difference}`,
+    });
   };
 
 const shortLengthMax = 80;
@@ -76,7 +87,8 @@ export const written: Expectation = (exchange, earlier) =>
 /** Expects a compare-and-set to swap. */
 export const swapped: Expectation = (exchange, earlier) => {
   const expected = worded(exchange, '200 {"swapped":true}', 'a successful compare-and-set');
-  if (expectObject(exchange, expected, earlier).swapped !== true) fail(expected, exchange, earlier);
+  if (expectObject(exchange, expected, earlier).swapped !== true)
+    fail(expected, 'it to report a swap', exchange, earlier);
 };
 
 /** Expects a compare-and-set not to swap, and to report `value` as the current value. */
@@ -91,7 +103,8 @@ export const notSwapped =
     );
     const { swapped: isSwapped, value: found } = expectObject(exchange, expected, earlier);
     const mayOmitValue = found === undefined && isFromAdapter(exchange);
-    if (isSwapped !== false || (found !== value && !mayOmitValue)) fail(expected, exchange, earlier);
+    if (isSwapped !== false || (found !== value && !mayOmitValue))
+      fail(expected, `it to fail, and to find ${describeValue(value)}`, exchange, earlier);
   };
 
 /**
@@ -124,6 +137,7 @@ export const refused =
     if (type !== undefined && allowed.includes(type)) return;
     fail(
       allowed.map((name) => `${statusOfProblem[name]} {"type":"${name}"}`).join(' or '),
+      `the error ${allowed.map((name) => `"${name}"`).join(' or ')}`,
       exchange,
       earlier,
     );

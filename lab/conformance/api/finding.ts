@@ -22,6 +22,8 @@ export interface FailedCheck extends CheckInfo {
   readonly outcome: 'failed';
   readonly expected: string;
   readonly seen: string;
+  /** What was done and what happened, as a plain sentence, if `seen` is not one. */
+  readonly summary?: string | undefined;
   /** The requests and responses that show the violation, in order. */
   readonly exchanges: readonly Exchange[];
   /** The usual fix. */

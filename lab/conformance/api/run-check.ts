@@ -1,6 +1,7 @@
 /** Runs one check, and converts its outcome into a finding. */
 import { unsupportedDesignIn } from '../../cluster/unsupported-design.ts';
 import { conclude } from '../../support/check-outcome.ts';
+import { describeCrash } from '../describe-crash.ts';
 import type { Check, Evidence } from './check.ts';
 import { featuresIn, isFromAdapter } from './exchange.ts';
 import { isUnknown, problemTypeOf } from './expectations.ts';
@@ -39,13 +40,21 @@ async function checkAndWatchNodes(nodes: ExaminedNodes, check: Check): Promise<C
     const how = exit.signal === null ? `with code ${exit.code}` : `on signal ${exit.signal}`;
     return {
       ...nodeFailure(check, finding, nodes, `${exit.node} exited ${how}`, exit.output),
+      summary: describeCrash(exit.node, exit.output) ?? `${exit.node} exited ${how} during this check`,
       hasExited: true,
     };
   }
-  if (unresponsive === undefined) return finding;
+  if (unresponsive === undefined) return withMalformedMessage(finding, nodes);
   const output = await nodes.cluster.output(unresponsive);
   const event = `${unresponsive} stopped responding${nodes.hasAdapter ? '' : ' to GET /status'}`;
   return nodeFailure(check, finding, nodes, event, output);
+}
+
+/** Such a message fails no check by itself, because a node may have RPCs of its own. */
+function withMalformedMessage(finding: CheckFinding, { cluster }: ExaminedNodes): CheckFinding {
+  const malformed = cluster.peerTraffic?.().malformed;
+  if (finding.outcome !== 'failed' || finding.output !== undefined || malformed === undefined) return finding;
+  return { ...finding, summary: `${malformed}; ${finding.summary ?? finding.seen}` };
 }
 
 const remedies: Readonly<Record<CheckSkipCause, string>> = {
@@ -148,7 +157,7 @@ function nodeFailure(
   const hint = 'A node must not crash or hang, whatever a client or a peer sends.';
   const seen = `${event} during this check`;
   if (finding.outcome === 'failed')
-    return { ...finding, seen: `${seen}; also, ${finding.seen}`, hint, output };
+    return { ...finding, seen: `${seen}; also, ${finding.seen}`, summary: seen, hint, output };
   const expected = 'every node to keep running and responding';
   return failed(check, new Mismatch(expected, seen, nodes.records.latestOfCheck, { hint, output }));
 }

@@ -7,6 +7,7 @@ import { crashPoints } from '../crash/cases.ts';
 import { learnCommands } from '../harness/learn.ts';
 import type { CaseDefinitions, HandwrittenCase, TestCase } from '../harness/test-case.ts';
 import { appends } from './appends.ts';
+import { behindSnapshot } from './behind-snapshot.ts';
 import { changes } from './changes.ts';
 import { clients } from './clients.ts';
 import { commits } from './commits.ts';
@@ -17,6 +18,7 @@ import { leaders } from './leaders.ts';
 import { membership } from './membership.ts';
 import { nonVoters } from './non-voters.ts';
 import { ownSnapshots } from './own-snapshots.ts';
+import { pauses } from './pauses.ts';
 import { readIndexes } from './read-indexes.ts';
 import { reads } from './reads.ts';
 import { recovery } from './recovery.ts';
@@ -78,9 +80,25 @@ const groups = [
   crashPoints,
 ];
 
-export const allCases: readonly HandwrittenCase[] = groups
-  .flatMap((group) => Object.entries(group))
-  .map(([name, testCase]) => ({ name, source: raftRules[testCase.rule].source, ...testCase }));
+function casesOf(group: CaseDefinitions): HandwrittenCase[] {
+  return Object.entries(group).map(([name, testCase]) => ({
+    name,
+    source: raftRules[testCase.rule].source,
+    ...testCase,
+  }));
+}
+
+/** The suite for every node. Rules, sections and rubrics select from it. */
+export const allCases: readonly HandwrittenCase[] = groups.flatMap(casesOf);
+
+/**
+ * Variations that are cheap only in virtual time. `verify` adds them there. Elsewhere, and in a rubric, they run only
+ * if they are named.
+ */
+export const extendedCases: readonly HandwrittenCase[] = [...casesOf(pauses), ...behindSnapshot(allCases)];
+
+/** Every test case that has a name. */
+export const knownCases: readonly HandwrittenCase[] = [...allCases, ...extendedCases];
 
 /** The test cases that need no record of file operations, and therefore also run in the simulator. */
 export const casesWithoutCrashPoints = allCases.filter(({ crashPlan }) => crashPlan === undefined);
@@ -104,9 +122,10 @@ export function selectCases(only: string | undefined): readonly TestCase[] {
   const isNamed = ({ name, rule }: TestCase): boolean =>
     [name, rule, ...(formerRulesOfCases.get(name) ?? [])].includes(only);
   const chosen = allCases.filter((testCase) => isNamed(testCase) || isSection(testCase));
+  chosen.push(...extendedCases.filter(({ name }) => name === only));
   if (chosen.length > 0) return chosen;
   throw usage(
-    `no test case, rule or section is named "${only}". Sections: ${sections().join(', ')}. Similar test cases: ${similarNames(only, allCases).join(', ')}. "raft-lab verify --list" lists all test cases.`,
+    `no test case, rule or section is named "${only}". Sections: ${sections().join(', ')}. Similar test cases: ${similarNames(only, knownCases).join(', ')}. "raft-lab verify --list" lists all test cases.`,
   );
 }
 

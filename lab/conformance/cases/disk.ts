@@ -50,6 +50,7 @@ export const disk: CaseDefinitions = {
     says: 'A follower does not acknowledge entries until its disk has stored them.',
     reports: ['cloud-software-foundation/c5#263, 2014', 'yugabyte/yugabyte-db#32875, 2026'],
     ...onFailingDisk,
+    races: ['tick', 'request'],
     async run(harness) {
       const leader = await followLeader(harness, 'two');
       await harness.disk.stall();
@@ -97,6 +98,7 @@ export const disk: CaseDefinitions = {
     says: 'A leader counts itself toward the commit quorum only after it has persisted the entry.',
     reports: ['etcd-io/etcd#14370, 2022'],
     ...onFailingDisk,
+    races: ['tick', 'response'],
     async run(harness) {
       await harness.electNodeAndCommit();
       harness.peers.deliveryFilter = onlyAppendsTo('n2', 'n3');

@@ -49,7 +49,10 @@ export const leaders: CaseDefinitions = {
     async run(harness) {
       const leader = await followLeader(harness, 'one', 'two');
       const { commands } = harness;
-      const entry = entryFor(commands, 1, { key: 'y', value: 'one' });
+      const entry = entryFor(commands, Math.max(1, ...commands.first.map(({ term }) => term)), {
+        key: 'y',
+        value: 'one',
+      });
       const other = Array.from({ length: 2 * leader.lastIndex + 4 }, () => entry);
       const laggingLog = harness.peers.follower('n5').log;
       laggingLog.clear([...commands.first, ...other]);

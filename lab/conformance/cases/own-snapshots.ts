@@ -71,6 +71,7 @@ export const ownSnapshots: CaseDefinitions = {
     says: 'A leader sends a snapshot to a follower that needs entries which the leader has compacted.',
     reports: ['atomix/atomix#1028, 2019'],
     needs,
+    sendsNoSnapshot: true,
     cluster: { snapshotEntries: 8 },
     async run(harness) {
       await harness.electNodeAndCommit();

@@ -5,13 +5,19 @@ import { carriesEntries, isAppend, isHeartbeat } from '../harness/calls.ts';
 import { servesReads } from '../harness/controls.ts';
 import { allDelivered, onlyAppendsTo } from '../harness/delivery.ts';
 import { replicateConfiguration } from '../harness/members.ts';
-import { followLeader, prematureResponse, waitForHeartbeats, waitForTimeoutNow } from '../harness/actions.ts';
+import {
+  followLeader,
+  pauseNode,
+  prematureResponse,
+  resumeNode,
+  waitForHeartbeats,
+  waitForTimeoutNow,
+} from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
 import { hint, violation, noEvidence, notApplicable } from '../harness/outcome.ts';
 import type { FakeLeader } from '../harness/fake-leader.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 import { describeOutcome, valueIn, wasSent } from '../harness/client.ts';
-import { realNode } from '../harness/settings.ts';
 import type { Harness } from '../harness/harness.ts';
 import { isDefinite } from '../harness/witness.ts';
 
@@ -40,7 +46,7 @@ export async function depose(
 }
 
 /** Reports a violation if a read returns a stale value of x, although x = two has been committed. */
-async function mustNotReadStale(
+export async function mustNotReadStale(
   harness: Harness,
   why: string,
   earlier: readonly (string | null)[] = ['one', null],
@@ -128,22 +134,17 @@ export const reads: CaseDefinitions = {
     source: 'thesis §6.4.1',
     says: 'A leader that resumes after a long pause does not rely on its expired lease to serve reads.',
     reports: ['tikv/tikv#15035, 2023'],
+    races: ['client', 'tick'],
     cluster: wideTimeouts,
     async run(harness) {
       // Heartbeat responses give the node a lease, if it uses leases.
       await waitForHeartbeats(harness, await harness.electNodeAndCommit('x', 'one'));
-      harness.judge.event('n1 is paused (SIGSTOP)', 'paused');
-      await harness.cluster.pause(realNode);
+      await pauseNode(harness);
       await depose(harness);
-      const resumeNode = async (): Promise<void> => {
-        await harness.time.wait(harness.heartbeatMs);
-        harness.judge.event('n1 is resumed (SIGCONT)', 'up');
-        await harness.cluster.resume(realNode);
-      };
       // Send the read first, so that it is already queued when the node resumes.
       await Promise.all([
         mustNotReadStale(harness, 'after it resumed, although a new leader had committed x = two'),
-        resumeNode(),
+        resumeNode(harness),
       ]);
       await servesReads(harness);
     },

@@ -244,6 +244,7 @@ export const votes: CaseDefinitions = {
     says: 'A node persists votedFor before it grants a vote, so it cannot vote twice in a term after a restart.',
     reports: ['NodeDB-Lab/nodedb#161, 2026'],
     cluster: afterRestart,
+    races: ['tick', 'request'],
     async run(harness) {
       const voteAndRestart = async (): Promise<number> => {
         const term = await getVote(harness, 'n2');

@@ -12,7 +12,7 @@ import { usage } from '../../support/lab-error.ts';
 import { readText } from '../../support/read-text.ts';
 import { similarNames } from '../../support/similar-names.ts';
 import { catalogue } from '../api/catalogue.ts';
-import { allCases } from '../cases/all-cases.ts';
+import { knownCases } from '../cases/all-cases.ts';
 import { checkNames } from '../reproducer/reproducer.ts';
 import { stepsCaseName } from '../steps/steps-case.ts';
 import * as z from 'zod';
@@ -41,7 +41,7 @@ const entrySchema = z
         'API check',
         catalogue.map(({ name }) => name),
       ).optional(),
-      case: nameIn('test case', [...allCases.map(({ name }) => name), stepsCaseName]).optional(),
+      case: nameIn('test case', [...knownCases.map(({ name }) => name), stepsCaseName]).optional(),
       property: nameIn(
         'property of the nodes',
         propertyNames.filter((name) => !labProperties.includes(name)),
@@ -53,7 +53,7 @@ const entrySchema = z
     'must have fields, such as "case: one-vote" and "reason: …"',
   )
   .transform((entry, context): ExpectedFailure => {
-    const rule = entry.rule ?? allCases.find(({ name }) => name === entry.case)?.rule;
+    const rule = entry.rule ?? knownCases.find(({ name }) => name === entry.case)?.rule;
     if (entry.case !== undefined && entry.property !== undefined)
       context.addIssue('has both a case and a property; write one entry for each');
     else if (entry.api !== undefined && (entry.case ?? entry.property) !== undefined)

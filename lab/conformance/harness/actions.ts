@@ -139,6 +139,21 @@ export function restartWithoutLeader(harness: Harness): Promise<void> {
   return harness.restart();
 }
 
+export async function pauseNode({ judge, cluster }: Harness): Promise<void> {
+  judge.event('n1 is paused (SIGSTOP)', 'paused');
+  await cluster.pause(realNode);
+}
+
+const inputNames = { tick: 'its tick', request: 'requests', response: 'responses', client: 'clients' };
+
+/** Resumes the node once everything that was sent to it has arrived. */
+export async function resumeNode({ judge, cluster, time, heartbeatMs, inputOrder }: Harness): Promise<void> {
+  await time.wait(heartbeatMs);
+  const order = inputOrder?.map((kind) => inputNames[kind]).join(', then ');
+  judge.event(`n1 is resumed (SIGCONT)${order === undefined ? '' : `, and handles ${order}`}`, 'up');
+  await cluster.resume(realNode);
+}
+
 /** Resets the log of a peer to the entries that every log starts with. */
 export function clearLog(harness: Harness, peer: NodeId): FakeLog {
   const { log } = harness.peers.follower(peer);

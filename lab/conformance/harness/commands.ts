@@ -33,6 +33,8 @@ export interface Commands {
   readonly snapshot?: LearnedSnapshot | undefined;
   /** What went wrong when the harness tried to record a snapshot. */
   readonly whyNoSnapshot?: string;
+  /** Describes the node's crash, if that is what went wrong. */
+  readonly snapshotExit?: string | undefined;
   /** True if the node brought a lagging follower up to date with entries, although it could have compacted them. */
   readonly keepsEntries?: boolean;
   /** The error that stopped the probing of the node early. If it is set, `writes` is incomplete. */

@@ -5,12 +5,12 @@
 import { isUpToDate } from '../../check/invariants/term-log.ts';
 import type { ViolationError } from '../../check/invariants/violation.ts';
 import type { RaftRuleName } from '../../check/rules/rules.ts';
-import { NodeStartError, type Cluster, type NodeExit } from '../../cluster/cluster.ts';
+import { NodeStartError, type Cluster, type InputKind, type NodeExit } from '../../cluster/cluster.ts';
 import { unsupportedDesignIn } from '../../cluster/unsupported-design.ts';
-import { parseExitOutput } from '../../formats/history/exit-output.ts';
 import type { Feature } from '../../formats/plan/features.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Outcome } from '../../run/client/outcome.ts';
+import { describeCrash } from '../describe-crash.ts';
 import { attemptLog } from './attempt-log.ts';
 import { isCampaign, isPreVote, logEndIn, showsLeader } from './calls.ts';
 import { HarnessClient, isServed, wasSent } from './client.ts';
@@ -38,6 +38,8 @@ export interface HarnessOptions {
   readonly labSyncsWrites?: boolean | undefined;
   /** Measures how long the machine has stalled. Absent in the simulator. */
   readonly stalls?: StallCounter | undefined;
+  /** See `TestCase.races`. */
+  readonly inputOrder?: readonly InputKind[] | undefined;
   /** Stops the harness early. Pending waits then reject with `HarnessStopped`. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -57,6 +59,7 @@ export class Harness implements AsyncDisposable {
   readonly habits: NodeHabits;
   /** Whether the node is a student's Raft inside the lab's bridge. Only there does the lab flush the writes. */
   readonly isCourseCode: boolean;
+  readonly inputOrder: HarnessOptions['inputOrder'];
   readonly heartbeatMs = heartbeatMs;
   /** How long to wait for a client response that needs one round trip from the node to its peers. */
   readonly paceMs: number;
@@ -95,6 +98,8 @@ export class Harness implements AsyncDisposable {
       electionMs: [min, Math.max(max, options.settings.electionMs[1])] as const,
     };
     this.habits = habits;
+    this.inputOrder = options.inputOrder;
+    cluster.orderInputs?.(options.inputOrder);
     this.isCourseCode = labSyncsWrites;
     const { commands } = profile;
     this.cluster = cluster;
@@ -360,11 +365,11 @@ export class Harness implements AsyncDisposable {
 
 /** Returns the violation for a node that exited, with its panic or exception, or else the end of its output. */
 export function crashViolation(description: string, output: string): ViolationError {
-  const tail = parseExitOutput(output).crash ?? output.trimEnd().split('\n').slice(-outputLines).join(' ');
+  const tail = output.trimEnd().split('\n').slice(-outputLines).join(' ');
   return provenViolation(
     { exited: tail },
     'n1 to keep running',
-    tail === '' ? description : `${description}: ${tail}`,
+    describeCrash(realNode, output) ?? (tail === '' ? description : `${description}: ${tail}`),
     'runs-on',
   );
 }

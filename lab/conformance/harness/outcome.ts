@@ -105,6 +105,9 @@ export class Inconclusive extends Error {
   /** The liveness rule that the node violates by not meeting the precondition. Never set without `timeout`. */
   readonly requiredBy: RaftRuleName | undefined;
 
+  /** Describes the node's crash, if that is why the precondition was not met. */
+  exit: string | undefined;
+
   /** @param requiredBy pass a rule only if the harness delivered every message that the node needed */
   constructor(precondition: string, seen: string, timeout?: Timeout, requiredBy?: RaftRuleName) {
     super(describeInconclusive({ precondition, seen }));

@@ -20,12 +20,13 @@ export function sendsNoSnapshot(): Skipped {
 
 export function learnedSnapshot({ commands }: Harness): LearnedSnapshot {
   if (commands.keepsEntries === true) throw sendsNoSnapshot();
-  if (commands.snapshot === undefined)
-    throw new Inconclusive(
-      'the lab has learned a snapshot of n1',
-      commands.whyNoSnapshot ?? commands.obstacle?.message ?? 'the trial run recorded none',
-    );
-  return commands.snapshot;
+  if (commands.snapshot !== undefined) return commands.snapshot;
+  const unmet = new Inconclusive(
+    'the lab has learned a snapshot of n1',
+    commands.whyNoSnapshot ?? commands.obstacle?.message ?? 'the trial run recorded none',
+  );
+  unmet.exit = commands.snapshotExit;
+  throw unmet;
 }
 
 /**

@@ -1,6 +1,7 @@
 /** A test case is a function of a `Harness`, plus the metadata that the runner and the reports need. */
 import type { Impact } from '../../check/rules/impacts.ts';
 import type { RaftRuleName } from '../../check/rules/rules.ts';
+import type { InputKind } from '../../cluster/cluster.ts';
 import type { Feature } from '../../formats/plan/features.ts';
 import type { CrashPlan } from './crash-plan.ts';
 import type { Harness } from './harness.ts';
@@ -46,6 +47,13 @@ export interface TestCase<Rule extends CheckName = RaftRuleName> {
   readonly excusesExit?: true;
   /** True if the test case can run on a node that holds elections but cannot commit writes yet. */
   readonly withoutWrites?: true;
+  /** With the feature `snapshot`: true if no fake leader sends one, so that the lab need not record one first. */
+  readonly sendsNoSnapshot?: true;
+  /**
+   * The inputs that wait for the node at the same time, after a pause, a stalled flush or a restart. Where the lab
+   * decides their order, the test case also runs once with each order.
+   */
+  readonly races?: readonly InputKind[];
   /** Overrides of the default cluster settings. */
   readonly cluster?: Partial<HarnessSettings>;
   /**

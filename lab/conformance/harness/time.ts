@@ -89,8 +89,9 @@ export class HarnessTime {
     this.#stalledAtStartsMs += this.load().stalledMs - before;
   }
 
-  async wait(ms: number): Promise<void> {
-    await this.#cluster.clock.sleep(ms, this.#over.signal);
+  /** @param isIdle see `Clock.sleep` */
+  async wait(ms: number, isIdle?: () => boolean): Promise<void> {
+    await this.#cluster.clock.sleep(ms, this.#over.signal, isIdle);
     this.#afterWait();
   }
 
@@ -103,6 +104,15 @@ export class HarnessTime {
     { withinMs = this.livenessTimeoutMs, requiredBy }: WaitOptions = {},
   ): Promise<T> {
     const endMs = this.nowMs + withinMs;
+    const isIdle = (): boolean => {
+      try {
+        this.#afterWait();
+        return this.nowMs <= endMs && (poll() ?? false) === false;
+      } catch {
+        // Both calls are repeated after the wait, where they may throw.
+        return false;
+      }
+    };
     let result = poll();
     while (result === undefined || result === false) {
       if (this.nowMs > endMs)
@@ -112,7 +122,7 @@ export class HarnessTime {
           withinMs >= this.livenessTimeoutMs ? new Timeout(withinMs) : undefined,
           requiredBy?.(),
         );
-      await this.wait(pollMs);
+      await this.wait(pollMs, isIdle);
       result = poll();
     }
     this.#afterWait();

@@ -9,7 +9,7 @@ import {
   type ExpectedFailures,
   type ObservedFailure,
 } from '../../check/expected/expected-failures.ts';
-import { allCases } from '../cases/all-cases.ts';
+import { allCases, knownCases } from '../cases/all-cases.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import { stepsCaseName } from '../steps/steps-case.ts';
 import { findingsOf, type CaseGroup } from './findings.ts';
@@ -118,9 +118,10 @@ export function compareReplays(
 /** Returns whether the entry's test case passed or, for an entry with only a rule, every test case of that rule. */
 function hasPassed(entry: ExpectedFailure, results: readonly TestResult<CheckName>[]): boolean {
   if ((entry.property ?? entry.api) !== undefined) return false;
-  const cases = allCases.filter(({ name, rule }) =>
-    entry.case === undefined ? rule === entry.rule : name === entry.case,
-  );
+  const cases =
+    entry.case === undefined
+      ? allCases.filter(({ rule }) => rule === entry.rule)
+      : knownCases.filter(({ name }) => name === entry.case);
   const isPassed = (name: string): boolean =>
     results.some(({ testCase, outcome }) => testCase.name === name && outcome === 'passed');
   return cases.length > 0 && cases.every(({ name }) => isPassed(name));

@@ -1,6 +1,8 @@
+import { ViolationError } from '../../check/invariants/violation.ts';
 import { NodeStartError } from '../../cluster/cluster.ts';
 import type { Feature } from '../../formats/plan/features.ts';
 import { LabError } from '../../support/lab-error.ts';
+import { describeStartCrash } from '../describe-crash.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
 
 /** Thrown if the node does not list the feature `rpc`, so that fake peers cannot talk to it. */
@@ -16,6 +18,8 @@ export class NodeNotTestable extends Error {
   readonly why: string;
   /** Like `why`, but without the node's output. */
   readonly reason: string;
+  /** Describes the node's crash, if that is the reason. */
+  readonly exit: string | undefined;
   readonly transcript: readonly TranscriptEntry[];
   /** True if load on the machine, rather than the node, may be the cause. */
   readonly wasOverloaded: boolean;
@@ -39,6 +43,8 @@ export class NodeNotTestable extends Error {
     super(`The node cannot be tested: ${why}`, { cause });
     this.why = why;
     this.reason = reason;
+    const isCrash = cause instanceof ViolationError && cause.violation.rule === 'runs-on';
+    this.exit = isCrash ? cause.violation.message : describeStartCrash(cause);
     this.transcript = transcript;
     this.wasOverloaded = wasOverloaded;
     this.features = features;

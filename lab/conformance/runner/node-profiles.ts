@@ -129,7 +129,7 @@ export class NodeProfiles {
     // A node with faulty snapshots can still run every test case that needs no snapshot.
     if (!isComplete && request.wantsSnapshot) {
       const rest = await this.get({ ...request, wantsSnapshot: false });
-      if (profile instanceof NodeNotTestable) return explainNoSnapshot(rest, profile.cause);
+      if (profile instanceof NodeNotTestable) return explainNoSnapshot(rest, profile.cause, profile.exit);
       const { snapshot, writes, obstacle } = profile.commands;
       // If the other probe got no further, snapshots were not the obstacle.
       if (snapshot === undefined || rest.commands.writes.length > writes.length)
@@ -197,8 +197,8 @@ export class NodeProfiles {
   }
 }
 
-function explainNoSnapshot(profile: ProbedProfile, cause: unknown): ProbedProfile {
-  return { ...profile, commands: { ...profile.commands, whyNoSnapshot: messageOf(cause) } };
+function explainNoSnapshot(profile: ProbedProfile, cause: unknown, snapshotExit?: string): ProbedProfile {
+  return { ...profile, commands: { ...profile.commands, whyNoSnapshot: messageOf(cause), snapshotExit } };
 }
 
 async function readFeatures({ client }: Harness): Promise<readonly Feature[]> {

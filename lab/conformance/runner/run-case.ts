@@ -91,12 +91,12 @@ async function runUnfinished<Rule extends CheckName>(
   testCase: TestCase<Rule>,
   options: HarnessOptions,
 ): Promise<Attempt<TestResult<Rule>>> {
-  const first = await runOnce(testCase, options);
+  const first = await runOnce(testCase, options, true);
   const wasOverloaded =
     first.result.outcome === 'inconclusive'
       ? first.result.wasOverloaded
       : first.timingFailures.some(loadCouldExplain);
-  const last = hasTimedOut(first.result) && wasOverloaded ? await runOnce(testCase, options) : first;
+  const last = hasTimedOut(first.result) && wasOverloaded ? await runOnce(testCase, options, true) : first;
   if (!hasTimedOut(last.result)) return last;
   return { result: asAdvice(last.result), timingFailures: [] };
 }
@@ -152,7 +152,7 @@ export function failIfRequired<Rule extends CheckName>(result: TestResult<Rule>)
     outcome: testCase.isAdvice === true ? 'advice' : 'failed',
     rule: requiredBy,
     expected: precondition,
-    seen: `n1 got stuck at the step "${precondition}": ${result.seen}; ${lastMessage}`,
+    seen: result.exit ?? `n1 got stuck at the step "${precondition}": ${result.seen}; ${lastMessage}`,
     isTimingIndependent: false,
     isTimeout: true,
     stepsRun: 1,

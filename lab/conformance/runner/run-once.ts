@@ -1,9 +1,10 @@
 /** Runs a test case once, in a fresh harness, and converts the test case's exceptions into a result. */
-import { isUnmapped, Untranslatable } from '../../adapters/protocols/peer-protocol.ts';
+import { isUnmapped, Undecodable, Untranslatable } from '../../adapters/protocols/peer-protocol.ts';
 import { ViolationError } from '../../check/invariants/violation.ts';
 import { RecorderLimit } from '../../disks/recording.ts';
 import { exitLocation } from '../../results/report/node-output.ts';
 import { loadCouldExplain, type Attempt } from '../../support/overload.ts';
+import { describeStartCrash } from '../describe-crash.ts';
 import { compareWithLog, mayContradictLog } from '../harness/compare-with-log.ts';
 import { Harness, type HarnessOptions } from '../harness/harness.ts';
 import {
@@ -30,15 +31,17 @@ import {
   type TestResult,
 } from './test-result.ts';
 
+/** @param isStarter a starter has no format of its own, so a message that the lab cannot decode is a mistake */
 export async function runOnce<Rule extends CheckName>(
   testCase: TestCase<Rule>,
   options: HarnessOptions,
+  isStarter = false,
 ): Promise<Attempt<TestResult<Rule>>> {
   const isAborted = (): boolean => options.signal?.aborted === true;
   const interrupted = { result: interruptedResult(testCase), timingFailures: [] };
   if (isAborted()) return interrupted;
   await using harness = new Harness(options);
-  const outcome = await outcomeOf(testCase, harness)
+  const outcome = await outcomeOf(testCase, harness, isStarter)
     .then((found) => unlessRecorderDied(found, harness))
     .catch((error: unknown) => {
       if (!isAborted()) throw error;
@@ -67,6 +70,7 @@ async function unlessRecorderDied<Outcome>(
 async function outcomeOf<Rule extends CheckName>(
   testCase: TestCase<Rule>,
   harness: Harness,
+  isStarter: boolean,
 ): Promise<TestOutcome<Rule>> {
   const hasFinalChecks = testCase.hasOwnFinalChecks !== true;
   let ownResult: PassedOrSkipped | undefined;
@@ -97,13 +101,17 @@ async function outcomeOf<Rule extends CheckName>(
     if (cause instanceof ViolationError) return failure(testCase, cause, harness, ownResult);
     if (cause instanceof Inconclusive) return inconclusive(harness, cause);
     if (cause instanceof Skipped) return outcomeFromEvidence(harness);
+    if (isStarter && cause instanceof Undecodable)
+      return inconclusive(harness, new Inconclusive('n1 sends valid messages', cause.message));
     if (isUnmapped(cause))
       return ownResult?.outcome === 'passed' ? ownResult : skipped(unmappedMessage(cause));
     if (cause instanceof Untranslatable) return skipped(notApplicable(cause.message));
     if (!isNoResponse(cause)) throw cause;
     const rule = raftRuleOf(testCase.rule);
     const timeout = rule === undefined ? undefined : await hangs(harness);
-    return inconclusive(harness, new Inconclusive('n1 runs and responds', cause.message, timeout, rule));
+    const unmet = new Inconclusive('n1 runs and responds', cause.message, timeout, rule);
+    unmet.exit = describeStartCrash(cause);
+    return inconclusive(harness, unmet);
   }
 }
 
@@ -167,7 +175,7 @@ function isExcused({ rule, isAdvice, excusesExit }: TestCase<CheckName>, error: 
 
 function inconclusive(
   { time }: Harness,
-  { precondition, seen, requiredBy, timeout }: Inconclusive,
+  { precondition, seen, requiredBy, timeout, exit }: Inconclusive,
 ): TestOutcome<never> {
   const wasOverloaded = loadCouldExplain({ kind: 'no-progress', load: time.load() });
   return {
@@ -176,6 +184,7 @@ function inconclusive(
     seen,
     requiredBy,
     wasOverloaded,
+    ...(exit !== undefined && { exit }),
     ...(timeout && { isTimeout: true }),
   };
 }

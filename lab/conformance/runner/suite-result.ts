@@ -1,6 +1,6 @@
 /** The overall result of the conformance suite. */
 import { exitCodeOfVerdict, type CheckStatus, type ExitCode } from '../../check/exit-code.ts';
-import { allCases } from '../cases/all-cases.ts';
+import { knownCases } from '../cases/all-cases.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import { concernOf } from './severity.ts';
 import type { FailedResult, TestResult } from './test-result.ts';
@@ -12,7 +12,7 @@ import type { FailedResult, TestResult } from './test-result.ts';
  */
 export function failedCases(results: readonly TestResult[]): readonly FailedResult[] {
   const rank = ({ testCase, rule }: FailedResult): number =>
-    allCases.findIndex((known) => known === testCase) + (rule === testCase.rule ? 0 : allCases.length);
+    knownCases.findIndex((known) => known === testCase) + (rule === testCase.rule ? 0 : knownCases.length);
   return results
     .filter((result) => result.outcome === 'failed')
 

@@ -77,6 +77,8 @@ interface PreconditionNotMet {
   /** The event that the test case waited for in vain, such as "n1 leads". */
   readonly precondition: string;
   readonly seen: string;
+  /** Describes the node's crash, if that is why the precondition was not met. It is the headline then. */
+  readonly exit?: string | undefined;
   /** True if load on the machine, rather than the node, may be the cause. */
   readonly wasOverloaded: boolean;
   /** Set if the attempt saw a violation, which was discarded because the lab stalled. */

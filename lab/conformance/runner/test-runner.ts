@@ -10,8 +10,9 @@ import type { TestCase } from '../harness/test-case.ts';
 import { ClusterPool, type OpenCluster } from './cluster-pool.ts';
 import { HabitProbes, needsRerun, withOwnTimeouts } from './habit-probes.ts';
 import { earlySnapshotEntries, NodeProfiles, type ProbedProfile } from './node-profiles.ts';
-import { hasTimedOut, runCase, type RepeatOptions } from './run-case.ts';
+import { hasTimedOut, type RepeatOptions } from './run-case.ts';
 import { CrashCaseRun, type CrashOptions } from './run-crash-case.ts';
+import { runInEachOrder } from './run-orders.ts';
 import { interruptedResult, resultWithoutRun, type TestResult } from './test-result.ts';
 
 /** Where the node under test runs: a `NodeLauncher`, or the simulator. */
@@ -86,7 +87,9 @@ export class TestRunner implements AsyncDisposable {
   ): Promise<TestResult<Rule>> {
     // Without initial voters, the node cannot lead the trial run that records a snapshot.
     const needsOwnSnapshot =
-      profile.commands.hasOwnEntries && needsSnapshot(testCase) && testCase.cluster?.voters !== 0;
+      profile.commands.hasOwnEntries &&
+      testCase.needs?.includes('snapshot') === true &&
+      testCase.cluster?.voters !== 0;
     const snapshotEntries = needsOwnSnapshot ? earlySnapshotEntries : defaultHarnessSettings.snapshotEntries;
     const settings = { ...defaultHarnessSettings, snapshotEntries, ...testCase.cluster };
     const { labSyncsWrites, stalls } = this.#target;
@@ -96,7 +99,7 @@ export class TestRunner implements AsyncDisposable {
       const { crashPlan } = testCase;
       const running =
         crashPlan === undefined
-          ? runCase(testCase, options, repeat)
+          ? runInEachOrder(testCase, options, repeat)
           : new CrashCaseRun(testCase, crashPlan, options, repeat).result();
       return running.catch((error: unknown) => {
         if (signal?.aborted !== true) throw error;
@@ -128,8 +131,9 @@ export class TestRunner implements AsyncDisposable {
   }
 }
 
-export function needsSnapshot({ needs = [] }: TestCase<CheckName>): boolean {
-  return needs.includes('snapshot');
+/** Whether the node's profile must have a recorded snapshot. */
+export function needsSnapshot({ needs = [], sendsNoSnapshot }: TestCase<CheckName>): boolean {
+  return needs.includes('snapshot') && sendsNoSnapshot !== true;
 }
 
 /**
@@ -153,7 +157,7 @@ export function resultIfNotRunnable<Rule extends CheckName>(
       skipCause: 'node',
     });
   if (failure === undefined || testCase.withoutWrites === true) return undefined;
-  const reason = { precondition: 'n1 serves its first requests', seen: failure.why };
+  const reason = { precondition: 'n1 serves its first requests', seen: failure.why, exit: failure.exit };
   return resultWithoutRun(testCase, {
     outcome: 'inconclusive',
     ...reason,

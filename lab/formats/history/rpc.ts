@@ -1,5 +1,6 @@
 /** Types and schemas for the RPCs between nodes (`docs/rpc.md`). The names follow the Raft paper. */
 import * as z from 'zod';
+import { excerpt } from '../../support/excerpt.ts';
 
 const natural = z.int().min(0);
 const names = z.array(z.string());
@@ -77,10 +78,9 @@ export type Call = z.infer<typeof rpcRequestSchema>;
 /** A response, without the field `re`, which holds the id of its request. */
 export type RpcResponse = z.infer<typeof rpcResponseSchema>;
 
-const line = z.union([
-  z.looseObject({ type: z.string(), id: natural, from: z.string() }),
-  z.looseObject({ re: natural }),
-]);
+const requestLine = z.looseObject({ type: z.string(), id: natural, from: z.string() });
+const responseLine = z.looseObject({ re: natural });
+const line = z.union([requestLine, responseLine]);
 
 const compile = () => ({
   line: z.compile(line),
@@ -101,12 +101,32 @@ export type RpcLine =
  */
 export function readRpcLine(text: string): RpcLine {
   compiled ??= compile();
-  const value = compiled.line.parse(JSON.parse(text));
-  if ('re' in value)
-    return { kind: 'answer', re: value.re as number, answer: compiled.response.parse(value) };
-  const { type, id, from } = value as { type: string; id: number; from: string };
-  if (!isCall(type)) return { kind: 'own-call' };
-  return { kind: 'call', id, from, call: compiled.request.parse(value) };
+  const json: unknown = JSON.parse(text);
+  try {
+    const value = compiled.line.parse(json);
+    if ('re' in value)
+      return { kind: 'answer', re: value.re as number, answer: compiled.response.parse(value) };
+    const { type, id, from } = value as { type: string; id: number; from: string };
+    if (!isCall(type)) return { kind: 'own-call' };
+    return { kind: 'call', id, from, call: compiled.request.parse(value) };
+  } catch (error) {
+    throw new Error(describeMalformed(json), { cause: error });
+  }
+}
+
+/** Names what keeps a message from being one of `docs/rpc.md`: 'a request without the field "type"'. */
+export function describeMalformed(message: unknown): string {
+  if (typeof message !== 'object' || message === null) return 'a message that is not an object';
+  const isResponse = 're' in message;
+  const [issue] = (isResponse ? [responseLine, rpcResponseSchema] : [requestLine, rpcRequestSchema]).flatMap(
+    (schema) => schema.safeParse(message, { reportInput: true }).error?.issues ?? [],
+  );
+  const [field, type] = [issue?.path.join('.'), 'type' in message ? message.type : undefined];
+  if (field === 'type' && type !== undefined) return `a request of the unknown type ${JSON.stringify(type)}`;
+  const subject = isResponse ? 'a response' : typeof type === 'string' ? `the request ${type}` : 'a request';
+  return issue?.input === undefined
+    ? `${subject} without the field "${field}"`
+    : `${subject} with the invalid value ${excerpt(JSON.stringify(issue.input))} in its field "${field}"`;
 }
 
 /** Returns undefined if the value is no valid request. */

@@ -7,6 +7,7 @@ import { clientEvent, formatEvent, parseResponse, type Effect, type GuestEvent }
 import { linesIn } from './stack-lines.ts';
 import { tracedScripts } from './typescript/traced-scripts.ts';
 import type { HttpReply } from '../world/sim-endpoint.ts';
+import { InputQueue, type InputOrder } from '../world/input-queue.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
 import type { SourceLine } from '../incarnation/program-run.ts';
 import { GuestObserver } from './guest-observer.ts';
@@ -31,14 +32,23 @@ export class GuestIncarnation implements Incarnation {
   readonly #recorder: GuestRecorder | undefined;
   readonly #journal: DiskFile;
   /** The events and the effects that wait while the node is in a flush to a stalled disk. */
-  readonly #events: GuestEvent[] = [];
+  readonly #events: InputQueue<GuestEvent>;
   #effects: (Effect | 'ready')[] = [];
   readonly #clients = new Map<number, { readonly path: string; dueNs: number }>();
   /** The guest gets the simulator's ID of each peer's request. This has the peer's own. */
   readonly #peerIds = new Map<number, unknown>();
+  /** The receiver of each of the node's open requests. */
+  readonly #receivers = new Map<unknown, string>();
+  readonly #isOrdered: boolean;
+  /** Undefined once the guest has got it. */
+  #start: GuestEvent | undefined;
+  #nextTickNs: number;
+  /** With an order, a restarted node is busy until its first tick, which can then precede any other input. */
+  readonly #busyUntilNs: number;
   #lastLine: SourceLine | undefined;
 
-  constructor(program: GuestProgram, host: IncarnationHost) {
+  /** @param order for the inputs that wait at the same time; by default, that of arrival */
+  constructor(program: GuestProgram, host: IncarnationHost, order?: InputOrder) {
     const { id, seed, disk, context } = host;
     const { nodes, voters, heartbeatMs, electionMs, snapshotEntries, recordsStacks = false } = context;
     this.#program = program;
@@ -48,7 +58,9 @@ export class GuestIncarnation implements Incarnation {
     this.#journal = disk.files.get(journalPath) ?? { data: new Uint8Array(), flushed: new Uint8Array() };
     disk.files.set(journalPath, this.#journal);
     const records = Buffer.from(this.#journal.data).toString().split('\n').slice(0, -1);
-    this.#events.push({
+    this.#events = new InputQueue(order);
+    this.#isOrdered = order !== undefined;
+    this.#start = {
       event: 'start',
       ...{ id, nodes, voters: voters.includes(id) ? voters : [], heartbeatMs, electionMs, snapshotEntries },
       seed: seed >>> 0,
@@ -56,23 +68,27 @@ export class GuestIncarnation implements Incarnation {
       trace: recordsStacks,
       ...(recordsStacks && { scripts: tracedScripts(program) }),
       ...(context.watch && { inspect: true }),
-    });
-    this.wakeNs = context.time.nowNs() + tickNs;
+    };
+    this.#nextTickNs = context.time.nowNs() + tickNs;
+    this.#busyUntilNs = this.#isOrdered && records.length > 0 ? this.#nextTickNs : 0;
     this.#guest = openGuest(program);
   }
 
   step(input: NodeInput): void {
+    const [nowNs, start] = [this.#host.context.time.nowNs(), this.#start];
+    this.#start = undefined;
+    if (start !== undefined) this.#handle(start);
+    // To be ordered, all inputs of an instant must be queued first. A timer of the same instant comes behind them.
+    const gathers = this.#isOrdered && (input.kind !== 'timer' || nowNs >= this.#nextTickNs);
     if (input.kind === 'timer') this.#tick();
     else if (input.kind === 'client') this.#serve(input.id, input.request);
-    else if (input.line !== undefined) {
-      const message = JSON.parse(Buffer.from(input.line).toString()) as { id?: unknown };
-      if (input.kind === 'request') {
-        this.#peerIds.set(input.id, message.id);
-        message.id = input.id;
-      }
-      this.#events.push({ event: input.kind, message });
-    }
-    for (let event; this.#carryOutEffects() && (event = this.#events.shift()) !== undefined;)
+    else this.#receive(input);
+    this.wakeNs = gathers ? nowNs : this.#nextTickNs;
+    if (gathers) return;
+    for (
+      let event;
+      this.#carryOutEffects() && nowNs >= this.#busyUntilNs && (event = this.#events.take()) !== undefined;
+    )
       this.#handle(event);
   }
 
@@ -107,15 +123,26 @@ export class GuestIncarnation implements Incarnation {
 
   #tick(): void {
     const nowNs = this.#host.context.time.nowNs();
-    if (nowNs < this.wakeNs) return;
-    this.wakeNs = nowNs + tickNs;
+    if (nowNs < this.#nextTickNs) return;
+    this.#nextTickNs = nowNs + tickNs;
     for (const [client, waiting] of this.#clients) {
       if (waiting.dueNs > nowNs) continue;
       waiting.dueNs = Infinity;
-      this.#events.push({ event: 'timeout', client });
+      this.#events.add({ event: 'timeout', client }, 'client', client);
     }
-    // Ticks do not pile up while the node is blocked.
-    if (this.#events.at(-1)?.event !== 'tick') this.#events.push({ event: 'tick' });
+    this.#events.add({ event: 'tick' }, 'tick');
+  }
+
+  #receive({ kind, id, line }: Extract<NodeInput, { kind: 'request' | 'response' }>): void {
+    const receiver = this.#receivers.get(id);
+    if (kind === 'response') this.#receivers.delete(id);
+    if (line === undefined) return;
+    const message = JSON.parse(Buffer.from(line).toString()) as { id?: unknown; from?: unknown };
+    if (kind === 'request') {
+      this.#peerIds.set(id, message.id);
+      message.id = id;
+    }
+    this.#events.add({ event: kind, message }, kind, kind === 'request' ? message.from : receiver);
   }
 
   #serve(client: number, request: EndpointRequest): void {
@@ -124,7 +151,7 @@ export class GuestIncarnation implements Incarnation {
       path: request.path,
       dueNs: this.#host.context.time.nowNs() + clientTimeoutNs,
     });
-    if (typeof event === 'object') this.#events.push(Object.assign(event, { client }));
+    if (typeof event === 'object') this.#events.add(Object.assign(event, { client }), 'client', client);
     else
       this.#reply(client, problemStatus[event], { type: event, title: event, status: problemStatus[event] });
   }
@@ -182,6 +209,7 @@ export class GuestIncarnation implements Incarnation {
       case 'send': {
         const stack = this.#observer.stackOf(effect.stack);
         this.#lastLine = stack?.frames[0];
+        if (this.#isOrdered) this.#receivers.set(effect.message.id, effect.to);
         host.send(effect.to, linesOf([effect.message]), stack);
         break;
       }

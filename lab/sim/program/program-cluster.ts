@@ -1,12 +1,14 @@
 /** A cluster of a student's Raft on a virtual clock, network and disks. It is fully determined by its seed. */
+import { forkSeed, seededRandom } from '@raft-lab/workloads';
 import type { PeerEvents, PeerSimulator } from '../../adapters/peers/peer-simulator.ts';
-import { NodeStartError, type Cluster, type NodeExit } from '../../cluster/cluster.ts';
+import { NodeStartError, type Cluster, type NodeExit, type PeerTraffic } from '../../cluster/cluster.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { stacksMark } from '../../formats/history/stacks.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { zeroCounts } from '../world/counters.ts';
 import { isGuest } from '../guest/guest.ts';
 import { randomFraction, realConditions } from '../world/conditions.ts';
+import { fixedOrder, randomOrder } from '../world/input-queue.ts';
 import { SimLinks } from '../world/sim-links.ts';
 import { VirtualCluster } from '../world/virtual-cluster.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
@@ -78,6 +80,7 @@ export class ProgramCluster extends VirtualCluster<ProgramNode> implements Clust
   readonly token = clusterToken;
   readonly links: SimLinks;
   readonly timingSkipped: Skip | undefined;
+  readonly orderInputs: Cluster['orderInputs'];
   readonly exceededLimit: Promise<ExceededLimit>;
   /** Complete once the cluster is disposed. */
   readonly observed: Observations;
@@ -118,6 +121,13 @@ export class ProgramCluster extends VirtualCluster<ProgramNode> implements Clust
     this.#network = new ProgramNetwork(this.#context, this.links);
     const events = this.#nodeEvents();
     for (const id of nodes) this.nodesById.set(id, new ProgramNode(id, program, this.#context, events));
+    if (!isGuest(program)) return;
+    if (conditions.shufflesInputs === true)
+      for (const id of nodes)
+        this.node(id).inputOrder = randomOrder(seededRandom(forkSeed(seed, `inputs ${id}`)));
+    this.orderInputs = (kinds) => {
+      for (const id of nodes) this.node(id).inputOrder = kinds && fixedOrder(kinds);
+    };
   }
 
   /** The first limit that a node exceeded. */
@@ -223,6 +233,10 @@ export class ProgramCluster extends VirtualCluster<ProgramNode> implements Clust
   playPeers(id: NodeId, events: PeerEvents): Promise<PeerSimulator> {
     this.#fakePeers = new ProgramPeers(this.clock, this.node(id), events);
     return Promise.resolve(this.#fakePeers);
+  }
+
+  peerTraffic(): PeerTraffic {
+    return { messages: this.observed.messages, malformed: this.#network.malformed };
   }
 
   peerBytesSent(): Promise<ReadonlyMap<NodeId, number>> {

@@ -6,7 +6,7 @@ import { crc32 } from 'node:zlib';
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 import type { NodeId } from '../../formats/history/history.ts';
 import { compactRequest, compactResponse, type MessageLine } from '../../formats/history/messages.ts';
-import { parseCall, parseRpcResponse, type Call } from '../../formats/history/rpc.ts';
+import { describeMalformed, parseCall, parseRpcResponse, type Call } from '../../formats/history/rpc.ts';
 import { parseJson } from '../../support/parse-json.ts';
 import { randomDelayMs, randomFraction } from '../world/conditions.ts';
 import type { Packet, SimFlow } from '../world/sim-flow.ts';
@@ -30,6 +30,8 @@ interface BridgeFields {
 
 export class ProgramNetwork {
   readonly bytesSent = new Map<NodeId, number>();
+  /** Describes the first message that is not one of `docs/rpc.md`. */
+  malformed: string | undefined;
   readonly #context: ProgramContext;
   readonly #links: SimLinks;
   /** One stream for each sender and receiver, so that a message does not change the delays on other links. */
@@ -50,6 +52,7 @@ export class ProgramNetwork {
     const call = parseCall(request);
     if (call !== undefined)
       this.#capture({ time: time.nowNs(), from: from.id, to: to.id, id, call: compactRequest(call) });
+    else this.malformed ??= `${from.id} sent ${describeMalformed(request)}`;
     if (stack !== undefined)
       observed.sent.push({
         node: from.id,
@@ -81,6 +84,8 @@ export class ProgramNetwork {
       const parsed = call && fields.unmapped === undefined ? parseRpcResponse(fields) : undefined;
       if (parsed !== undefined)
         this.#capture({ time: time.nowNs(), re: id, answer: compactResponse(parsed) });
+      else if (call !== undefined)
+        this.malformed ??= `${to.id} handled ${call.type}, and sent ${describeMalformed(fields)}`;
       // The course's `Call` has no timeout of its own, so it returns a response however late that is.
       const held = (): void => void (timeout.run = null);
       this.#transmit(

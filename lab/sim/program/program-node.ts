@@ -5,6 +5,7 @@ import type { EndpointRequest } from '../../adapters/endpoint.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { isGuest } from '../guest/guest.ts';
 import type { ScheduledEvent } from '../world/event-queue.ts';
+import type { InputOrder } from '../world/input-queue.ts';
 import type { HttpReply } from '../world/sim-endpoint.ts';
 import type { ProcessState } from '../world/world-event.ts';
 import type { ProgramContext } from '../incarnation/program-context.ts';
@@ -44,6 +45,8 @@ export class ProgramNode {
   readonly output: NodeOutput;
   /** If set, it is called after each flush and each message to a peer, and may call `end`. */
   onEffect: (() => void) | undefined;
+  /** Applies to a guest, from its next start. Go's scheduler orders the inputs of course code. */
+  inputOrder: InputOrder | undefined;
   readonly #program: SimulatedProgram;
   readonly #context: ProgramContext;
   readonly #events: NodeEvents;
@@ -95,7 +98,7 @@ export class ProgramNode {
     this.output.startIncarnation(this.#starts);
     const host = this.#host();
     this.#incarnation = isGuest(program)
-      ? new GuestIncarnation(program, host)
+      ? new GuestIncarnation(program, host, this.inputOrder)
       : new GoIncarnation(program, host);
     this.#step(this.#starts, { kind: 'timer' });
   }

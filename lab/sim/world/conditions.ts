@@ -41,6 +41,8 @@ export interface Conditions {
    * Probability that a kill is delayed until the node's next disk write, so that it can interrupt that write.
    */
   readonly killDuringWrite: number;
+  /** Whether the seed orders the inputs that wait for a guest at the same time. Otherwise their arrival does. */
+  readonly shufflesInputs?: boolean | undefined;
   /** Maximum clock drift, as a fraction of the tick length. */
   readonly drift: number;
   /** Range of the startup time of a node. */

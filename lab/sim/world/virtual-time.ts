@@ -69,17 +69,22 @@ export class VirtualTime implements Clock {
     this.#settled = true;
   }
 
-  sleep(ms: number, signal?: AbortSignal): Promise<void> {
+  sleep(ms: number, signal?: AbortSignal, isIdle?: () => boolean): Promise<void> {
     return new Promise((resolve, reject) => {
       if (signal?.aborted === true) {
         reject(signal.reason as Error);
         return;
       }
-      const wake = this.after(ms * nsPerMs, () => {
+      const onDue = (): void => {
+        if (isIdle?.() === true) {
+          wake = this.after(ms * nsPerMs, onDue);
+          return;
+        }
         signal?.removeEventListener('abort', onAbort);
         this.#settled = true;
         resolve();
-      });
+      };
+      let wake = this.after(ms * nsPerMs, onDue);
       const onAbort = (): void => {
         wake.run = null;
         reject(signal?.reason as Error);

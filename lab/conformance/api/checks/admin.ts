@@ -39,9 +39,14 @@ async function configuration(nodes: ExaminedNodes, node: string) {
   const tag = etagOf(response);
   const isValid =
     typeof index === 'number' && Array.isArray(voters) && Array.isArray(learners) && joint === null;
-  if (!isValid) throw new Mismatch(expected, JSON.stringify(jsonObjectOf(response)), [response]);
+  if (!isValid)
+    throw new Mismatch(expected, JSON.stringify(jsonObjectOf(response)), [response], {
+      summary: `the configuration of ${node} lacks its index, voters or learners, or its field "joint" is not null`,
+    });
   if (tag !== `"${index}"`) {
-    throw new Mismatch(`ETag: "${index}"`, tag === undefined ? 'no ETag' : `ETag: ${tag}`, [response]);
+    throw new Mismatch(`ETag: "${index}"`, tag === undefined ? 'no ETag' : `ETag: ${tag}`, [response], {
+      summary: `${node} did not send the index of its configuration as the ETag`,
+    });
   }
   return { response, tag, voters: voters.map(String) };
 }
@@ -86,7 +91,9 @@ const membershipChecks = inSection({ section: 'membership', feature: 'membership
       for (const node of nodes.names) {
         const { response, voters } = await configuration(nodes, node);
         if (sortedNames(voters) === sortedNames(nodes.names)) continue;
-        throw new Mismatch(`the voters ${sortedNames(nodes.names)}`, voters.join(', '), [response]);
+        throw new Mismatch(`the voters ${sortedNames(nodes.names)}`, voters.join(', '), [response], {
+          summary: `${node} reported the voters ${sortedNames(voters) || '(none)'} instead of ${sortedNames(nodes.names)}`,
+        });
       }
     },
   },
@@ -109,9 +116,14 @@ const membershipChecks = inSection({ section: 'membership', feature: 'membership
       const response = await sendAdminRequest(nodes, putMembership([...voters].reverse(), tag));
       const reported: unknown = expectObject(response, '200 with the configuration').voters;
       const isSame = Array.isArray(reported) && sortedNames(reported) === sortedNames(voters);
-      if (!isSame) throw new Mismatch(`"voters" ${voters.join()}`, JSON.stringify(reported), [response]);
+      if (!isSame)
+        throw new Mismatch(`"voters" ${voters.join()}`, JSON.stringify(reported), [response], {
+          summary: `${response.node} accepted a change to its current voters, but did not respond with them`,
+        });
       if (etagOf(response) === undefined)
-        throw new Mismatch('an ETag, as in GET /membership', 'no ETag', [response]);
+        throw new Mismatch('an ETag, as in GET /membership', 'no ETag', [response], {
+          summary: `${response.node} accepted a membership change, but sent no ETag`,
+        });
     },
   },
   {
@@ -158,7 +170,9 @@ export const adminChecks: readonly Check[] = [
         if (done) continue;
         const snapshotIndex = String(jsonObjectOf(latest)?.snapshotIndex);
         const expected = `snapshotIndex ≥ ${applied} on ${node} within ${nodes.limits.effectMs} ms`;
-        throw new Mismatch(expected, `snapshotIndex stayed at ${snapshotIndex}`, [before, latest]);
+        throw new Mismatch(expected, `snapshotIndex stayed at ${snapshotIndex}`, [before, latest], {
+          summary: `${node} had applied entry ${applied} and was asked for a snapshot, but its snapshotIndex stayed at ${snapshotIndex}`,
+        });
       }
     },
   },

@@ -175,5 +175,7 @@ function failIfMislabelled(exchange: Exchange | undefined, expected: string): vo
   if (exchange === undefined) return;
   const type = responseOf(exchange)?.headers['content-type'];
   const header = type === undefined ? 'no content-type' : `content-type: ${type}`;
-  throw new Mismatch(`content-type: ${expected}`, `${header} on ${describeOutcome(exchange)}`, [exchange]);
+  throw new Mismatch(`content-type: ${expected}`, `${header} on ${describeOutcome(exchange)}`, [exchange], {
+    summary: `${exchange.node} sent a response without the content type ${expected}`,
+  });
 }

@@ -20,7 +20,9 @@ function forwards(nodes: ExaminedNodes, exchange: Exchange): boolean {
   if (problemTypeOf(exchange) !== 'not-leader') return false;
   const name = jsonObjectOf(exchange)?.leader;
   if (name === null || nodes.names.some((node) => node === name)) return false;
-  throw new Mismatch('"leader": a node’s name or null', `"leader": ${JSON.stringify(name)}`, [exchange]);
+  throw new Mismatch('"leader": a node’s name or null', `"leader": ${JSON.stringify(name)}`, [exchange], {
+    summary: `${exchange.node} rejected a request, and named ${JSON.stringify(name)} as the leader, which is no node`,
+  });
 }
 
 /**
@@ -146,7 +148,9 @@ export const followerChecks: readonly Check[] = [
         // check.
         if ((await nodes.leader()) !== leader)
           return { counts: {}, skipReason: 'the leader changed during the check' };
-        throw new Mismatch(`the leader ${leader}, or null`, `"leader": ${JSON.stringify(name)}`, [response]);
+        throw new Mismatch(`the leader ${leader}, or null`, `"leader": ${JSON.stringify(name)}`, [response], {
+          summary: `${response.node} rejected a write, and named ${JSON.stringify(name)} as the leader instead of ${leader}`,
+        });
       }
       return { counts: { refusals }, skipReason: 'no follower rejected a write with not-leader' };
     },

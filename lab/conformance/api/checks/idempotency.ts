@@ -78,7 +78,9 @@ export const idempotencyChecks = inSection({ section: 'exactly-once', feature: '
       const nine = await nodes.send(await nodes.leader(), write(key, 'nine', mine(9)));
       await nodes.expect(read(key), holds('ten'), [ten, nine]);
       if (!isOk(nine)) return;
-      throw new Mismatch('an error for an outdated request number', '200', [ten, nine]);
+      throw new Mismatch('an error for an outdated request number', '200', [ten, nine], {
+        summary: `${nine.node} accepted a request after a later one of the same client`,
+      });
     },
   },
   {

@@ -67,7 +67,10 @@ async function survivesRestart(nodes: ExaminedNodes, how: 'kill' | 'stop'): Prom
     const after = await statusOfLeader(nodes);
     if (!(error instanceof Mismatch) || after === undefined) throw error;
     const exchanges = [first, before, response, after];
-    throw new Mismatch(error.expected, error.seen, exchanges, { hint: lostWriteHint(before, after) });
+    throw new Mismatch(error.expected, error.seen, exchanges, {
+      hint: lostWriteHint(before, after),
+      summary: `after a write and a restart of all nodes, ${error.overrides.summary}`,
+    });
   }
   await writeFreshKey(nodes, 'after');
 }

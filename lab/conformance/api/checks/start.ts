@@ -1,8 +1,10 @@
 /** Checks that the nodes start and elect a leader. Most other checks depend on this. */
 import type { Check } from '../check.ts';
-import { describeOutcome, jsonObjectOf } from '../exchange.ts';
+import { describeOutcome, jsonObjectOf, type Exchange } from '../exchange.ts';
 import { Mismatch, SkipError } from '../mismatch.ts';
 import type { ExaminedNodes } from '../examined-nodes.ts';
+import { summarizeElection } from '../summarize-election.ts';
+import { describeStartCrash } from '../../describe-crash.ts';
 
 export const nodesStart: Check = {
   name: 'starts',
@@ -19,6 +21,7 @@ export const nodesStart: Check = {
         [],
         {
           output: start.output,
+          summary: describeStartCrash(start),
         },
       );
     }
@@ -27,8 +30,9 @@ export const nodesStart: Check = {
 };
 
 /** Returns whether there is exactly one leader. Without an adapter, every node must also report it and its term. */
-async function agreeOnLeader(nodes: ExaminedNodes): Promise<boolean> {
+async function agreeOnLeader(nodes: ExaminedNodes, polls: (readonly Exchange[])[] = []): Promise<boolean> {
   const responses = await nodes.statuses(nodes.names);
+  polls.push(responses);
   const [leader, ...rivals] = responses.filter((response) => jsonObjectOf(response)?.role === 'leader');
   if (leader === undefined || rivals.length > 0) return false;
   if (nodes.hasAdapter) return true;
@@ -61,9 +65,10 @@ export const nodesElectLeader: Check = {
   hint: 'Connect to every peer at its address in RAFT_PEERS, and retry at least twice a second. Pick a new random timeout from RAFT_ELECTION_MS for each election. Set "leader" when a heartbeat arrives.',
   run: async (nodes) => {
     if (nodes.hasAdapter) return storeElectsLeader(nodes);
+    const polls: (readonly Exchange[])[] = [];
     const agreed = await nodes.eventually(
       nodes.limits.leaderMs,
-      async () => (await agreeOnLeader(nodes)) && (await agreeOnLeader(nodes)),
+      async () => (await agreeOnLeader(nodes, polls)) && (await agreeOnLeader(nodes, polls)),
     );
     if (agreed) return;
     // Shorten the timeout, so that later checks do not each wait this long for a leader.
@@ -72,6 +77,8 @@ export const nodesElectLeader: Check = {
     throw new Mismatch(
       `all nodes to report the same leader and term in two consecutive polls, within ${nodes.limits.leaderMs} ms`,
       responses.map((response) => `${response.node}: ${describeOutcome(response)}`).join('; '),
+      [],
+      { summary: summarizeElection([...polls, responses], nodes.cluster.peerTraffic?.().messages) },
     );
   },
 };

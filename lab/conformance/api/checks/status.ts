@@ -66,7 +66,9 @@ const requires =
       if (accepts(value, response.node, role)) continue;
       if (value === undefined && nodes.hasAdapter)
         throw new SkipError('unreported', `the adapter reports no ${field}`);
-      throw new Mismatch(`"${field}": ${expected}`, `"${field}": ${describeValue(value)}`, [response]);
+      throw new Mismatch(`"${field}": ${expected}`, `"${field}": ${describeValue(value)}`, [response], {
+        summary: `the field "${field}" in the status of ${response.node} is ${describeValue(value)}, but must be ${expected}`,
+      });
     }
   };
 
@@ -139,7 +141,9 @@ export const statusChecks = inSection({ section: 'status', runsWithNodesDown: tr
       for (const response of await statuses(nodes)) {
         const values = logIndexFields.map((field) => Number(jsonObjectOf(response)?.[field]));
         if (values.every((value, position) => value >= (values[position - 1] ?? 0))) continue;
-        throw new Mismatch(logIndexFields.join(' ≤ '), values.join(', '), [response]);
+        throw new Mismatch(logIndexFields.join(' ≤ '), values.join(', '), [response], {
+          summary: `the log indexes in the status of ${response.node} are out of order: ${values.join(', ')}`,
+        });
       }
     },
   },
@@ -196,5 +200,7 @@ export const monotonicChecks: readonly Check[] = [
 function requireNoDecrease({ count, firstDecrease }: Comparisons, skipReason: string): Evidence {
   if (firstDecrease === undefined) return { counts: { comparisons: count }, skipReason };
   const { field, before, after } = firstDecrease;
-  throw new Mismatch(`${field} not to decrease`, describeOutcome(after), [before, after]);
+  throw new Mismatch(`${field} not to decrease`, describeOutcome(after), [before, after], {
+    summary: `the ${field} of ${after.node} went back from ${String(jsonObjectOf(before)?.[field])} to ${String(jsonObjectOf(after)?.[field])}`,
+  });
 }
