@@ -265,8 +265,8 @@ bench-search-speed: $(RUNTIME) ## compare a starter's seeds per CPU second with 
 	node --conditions=raft-lab:source bench/search-speed.ts $(if $(BASE),--base $(BASE)) $(OPTIONS)
 
 .PHONY: bench-browser
-bench-browser: $(TOOLS) ## time lab 1 from an edit to its result in the tutorial's page (needs Chromium); fails above 1 s for TypeScript or 5 s for Python; ROUNDS=
-	node --conditions=raft-lab:source bench/browser.ts $(ROUNDS)
+bench-browser: $(TOOLS) ## time each lab from an edit to its failure in the tutorial's page (needs Chromium); fails above 1.5 s for TypeScript or 3 s for Python; ROUNDS= OPTIONS=
+	node --conditions=raft-lab:source bench/browser.ts $(ROUNDS) $(OPTIONS)
 
 .PHONY: bench-verify
 bench-verify: $(RUNTIME) ## time verify at an earlier commit and at HEAD; BASE= ROUNDS= PARTS=failure,pass,python,mutants OPTIONS=
