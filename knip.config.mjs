@@ -33,7 +33,6 @@ export default {
         'examples/released/{run,etcd/serializable}.ts',
         'examples/starters/typescript/{node,plumbing/index,simulation/main}.ts',
         'lab/cli/{start,start-command}.cjs',
-        'lab/results/report/page/viewer.ts',
         'lab/web/playground/page/node-events.ts',
         'lab/**/main.ts',
         'lab/web/tutorial/worker/*-worker.ts',

@@ -40,7 +40,12 @@ function explain(
   if (failed !== undefined && screen !== undefined) {
     const summary = `the check ${failed.check} failed`;
     const isFirstStep = isCoursework && failed.check === nodesElectLeader.name;
-    return { checks, summary, screen: isFirstStep ? withFirstStep(screen, failed.seen) : screen };
+    return {
+      checks,
+      summary,
+      recording: failed.recording,
+      screen: isFirstStep ? withFirstStep(screen, failed.seen) : screen,
+    };
   }
   const open = checks.filter((check) => check.outcome === 'inconclusive');
   const first = open.find(({ cause }) => cause === 'lab') ?? open[0];

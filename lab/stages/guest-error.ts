@@ -4,13 +4,14 @@ import { inconclusiveStage, type StageResult } from './result.ts';
 /** Returns the result of a stage that a guest has stopped, for example with an endless loop. */
 export function guestErrorStage(
   name: string,
-  { message, problem, location }: GuestError,
+  { message, problem, location, recording }: GuestError,
 ): StageResult<undefined> {
   const stage = inconclusiveStage(name, 'node', message);
   return {
     ...stage,
     summary: 'the node cannot run in virtual time',
     screen: { verdict: 'unfinished', headline: problem, location, links: [] },
+    recording,
     blocks: true,
   };
 }

@@ -3,6 +3,7 @@ import { basename, join } from 'node:path';
 import { clusterFlag, describeNode, unrecordedArguments } from '../cluster/node-spec.ts';
 import { describeInconclusive, type CheckName } from '../conformance/harness/outcome.ts';
 import { saveOutput, withCaseOutput } from '../conformance/report/case-output.ts';
+import { caseViewerPage } from '../conformance/report/case-viewer.ts';
 import { severityRow } from '../conformance/report/describe-failure.ts';
 import { replayFailure } from '../conformance/report/render-reproducer.ts';
 import { caseNamed } from '../conformance/reproducer/replay-case.ts';
@@ -20,7 +21,7 @@ import { explainNotTestable, startOutput } from './case-screens.ts';
 import type { CaseRun } from './evidence.ts';
 import { outcomeOf, type CheckResult, type StageResult } from './result.ts';
 import { obstacleOf, runCases } from './run-cases.ts';
-import { writeStageReports } from './stage-reports.ts';
+import { writeFailurePage, writeStageReports } from './stage-reports.ts';
 import { expectedFlag, toleratingCleanup, withNode, type StageContext } from './stage.ts';
 import { clockFor, type LocalTestbed } from './testbed/testbed.ts';
 
@@ -79,9 +80,10 @@ export async function replayStage(
       : undefined;
   const facts = [...(explained.facts ?? []), ...(found ? [severityRow(found)] : [])];
   const screen = withNode({ ...explained, facts, replay: command.join(' ') }, node);
-  const report = await writeStageReports(folder, describeNode(node.spec), [
+  await writeStageReports(folder, describeNode(node.spec), [
     { ...stage, screen, name: 'replay', ms: result.ms },
   ]);
+  const report = await writeFailurePage(folder, caseViewerPage(result));
   const linked: FailureScreen = { ...screen, report };
   return { ...stage, screen: linked, findings: found && [{ ...found, screen: linked }] };
 }

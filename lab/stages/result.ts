@@ -4,6 +4,7 @@ import type { Comparison } from '../check/expected/expected-failures.ts';
 import type { RatedFailure } from '../check/rules/group-failures.ts';
 import type { Impact } from '../check/rules/impacts.ts';
 import type { RaftRuleName } from '../check/rules/rules.ts';
+import type { Recording } from '../formats/recording/recording.ts';
 import type { SourceLocation } from '../formats/source-location.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 import type { Skip } from '../support/check-outcome.ts';
@@ -68,6 +69,8 @@ export interface StageResult<Evidence = unknown> {
   readonly summary: string;
   /** Explains a stage that failed or was inconclusive. */
   readonly screen?: FailureScreen | undefined;
+  /** What the node's code did, if `screen` is about neither a test case nor a run, whose evidence has that. */
+  readonly recording?: Recording | undefined;
   /** Worst first. Absent if the failure is not one of Raft, such as a malformed response. */
   readonly findings?: readonly Finding[] | undefined;
   /** Remarks on a stage that passed, such as a warning about low throughput. */

@@ -16,26 +16,31 @@ import { notTestedLines, untestedSentence, verdictWords } from './stage-lines.ts
 
 export const [junitFile, summaryFile] = ['junit.xml', 'summary.md'];
 export const findingsFile = 'findings.html';
+export const failureFile = 'failure.html';
 
 /** Keeps the reports of an earlier call from being mistaken for those of a call that ends with an error. */
 export async function removeStageReports(folder: string): Promise<void> {
-  for (const file of [junitFile, summaryFile, findingsFile]) await rm(join(folder, file), { force: true });
+  for (const file of [junitFile, summaryFile, findingsFile, failureFile])
+    await rm(join(folder, file), { force: true });
 }
 
-/**
- * @param node the description of the node under test
- * @returns the path of `summary.md`
- */
+/** Writes the step-by-step view of a failure that has no other report, and returns its path. */
+export async function writeFailurePage(folder: string, page: string): Promise<string> {
+  const path = join(folder, failureFile);
+  await replaceFile(path, page);
+  return path;
+}
+
+/** @param node the description of the node under test */
 export async function writeStageReports(
   folder: string,
   node: string,
   stages: readonly EndedStage[],
   verdict = verdictOf(stages),
-): Promise<string> {
+): Promise<void> {
   await writeCiReports(folder, node, verdict);
   if (verdict.findings.length > 0)
     await replaceFile(join(folder, findingsFile), findingsPage(node, verdict.findings, folder));
-  return join(folder, summaryFile);
 }
 
 /** Writes `junit.xml` and `summary.md`. */

@@ -3,8 +3,9 @@ import { join } from 'node:path';
 import { describeNode } from '../cluster/node-spec.ts';
 import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
+import { screenViewerPage } from '../results/report/screen-viewer.ts';
 import { runStages, type StageObserver, type StageSource, type Verdict } from './run-stages.ts';
-import { findingsFile, removeStageReports, writeStageReports } from './stage-reports.ts';
+import { findingsFile, removeStageReports, writeFailurePage, writeStageReports } from './stage-reports.ts';
 import type { StageContext } from './stage.ts';
 
 /** What a verdict is about. A later lab of the course has no node that could be started. */
@@ -29,7 +30,18 @@ export async function verifyStages(
   const all: Row[] = ended.findings.length > 1 ? [['all findings', join(context.out, findingsFile)]] : [];
   const shown = explain?.(ended) ?? ended.screen;
   const screen = shown && { ...shown, node: description, links: [...shown.links, ...all] };
-  const verdict = { ...ended, screen };
+  const verdict = { ...ended, screen: screen && (await withReport(screen, ended, context.out)) };
   await writeStageReports(context.out, description, verdict.stages, verdict);
   return verdict;
+}
+
+/** A stage that the node's code has stopped, for example with an endless loop, has written no report of its own. */
+async function withReport(
+  screen: FailureScreen,
+  { stages }: Verdict,
+  folder: string,
+): Promise<FailureScreen> {
+  const stage = stages.findLast((each) => each.screen?.headline === screen.headline);
+  if (screen.report !== undefined || stage?.recording === undefined) return screen;
+  return { ...screen, report: await writeFailurePage(folder, screenViewerPage(screen, stage)) };
 }

@@ -75,7 +75,7 @@ export class HarnessJudge {
     const initialEntries = commands.first.length;
     this.#time = time;
     this.#commands = commands;
-    this.states = new NodeStates(voters, commands);
+    this.states = new NodeStates(commands);
     this.#initialConfigs = [{ voters, outgoing: [] }];
     const isTracked = (node: NodeId): boolean => node === realNode;
     this.index = new MessageIndex({ isTracked, voterConfigs: this.#initialConfigs, initialEntries });
@@ -125,7 +125,6 @@ export class HarnessJudge {
     // Most AppendEntries only prepare the node's log. `FakeLeader` marks the others.
     if (!isAppend(request) && request.type !== 'TimeoutNow') this.transcript.markProbe(request);
     const { states } = this;
-    states.peerCalls(from, request);
     states.node = afterReceiving(states.node, request);
     this.#add(transcriptEntryOf(from, realNode, request, undefined, this.#commands), request);
     const message = this.index.addRequest({ from, to: realNode, request, timeNs: this.#time.nowNs });
@@ -134,7 +133,7 @@ export class HarnessJudge {
     if (this.#carriesReplayedCommand(request)) this.replayedCommands += 1;
     this.#addConfigurations();
     return (response) => {
-      states.node = afterResponse(states.node, { from, call: request, response }, states.describe);
+      states.node = afterResponse(states.node, { from, call: request, response });
       this.#add(transcriptEntryOf(realNode, from, request, response), undefined, response);
       this.#check(this.index.addResponse(message.exchange, { response, timeNs: this.#time.nowNs }));
     };
@@ -146,7 +145,7 @@ export class HarnessJudge {
     request: Call,
     isLost: boolean,
   ): (response: RpcResponse, isDelayed?: boolean) => void {
-    this.states.node = afterRequest(this.states.node, request, this.states.describe);
+    this.states.node = afterRequest(this.states.node, request);
     const sent = transcriptEntryOf(realNode, to, request, undefined, this.#commands);
     this.#add({ ...sent, ...(isLost && { isLost }) }, request);
     const message = this.index.addRequest({ from: realNode, to, request, timeNs: this.#time.nowNs, isLost });
@@ -239,7 +238,7 @@ export class HarnessJudge {
   #add(entry: Omit<TranscriptEntry, 'atMs'>, call?: Call, message?: object): void {
     // The transcript ends with the message that violated a rule.
     if (this.#time.isOver || this.violation !== undefined) return;
-    const nodes = this.states.after(entry.from, entry.to);
+    const nodes = this.states.all;
     this.transcript.add({ atMs: this.#time.nowMs, ...entry, nodes }, call, message);
   }
 }

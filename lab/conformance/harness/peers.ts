@@ -68,7 +68,6 @@ export class FakePeers {
     this.#followers = new Map(
       cluster.nodes.map((name) => [name, new FakeFollower(new FakeLog(commands.first))]),
     );
-    for (const [name, follower] of this.#followers) harness.judge.states.followers.set(name, follower);
   }
 
   /** Starts accepting the node's RPCs. */

@@ -3,32 +3,40 @@ import type { SourceLocation } from '../../formats/source-location.ts';
 import type { Row } from '../../results/report/failure-screen.ts';
 import { definitions } from '../../results/report/finding-html.ts';
 import { viewerPage } from '../../results/report/viewer-page.ts';
-import { renderViewer, type Side, type View, type ViewerLink } from '../../results/report/viewer.ts';
-import { untranslated } from '../../results/story/text.ts';
+import {
+  folded,
+  headlineOf,
+  renderViewer,
+  type Side,
+  type View,
+  type ViewerLink,
+} from '../../results/report/viewer.ts';
+import { untranslated, type Text } from '../../results/story/text.ts';
 import { markup, nothing, type Markup } from '../../support/escape.ts';
+import type { CheckName } from '../harness/outcome.ts';
 import { realNode } from '../harness/settings.ts';
 import { isDeviation, type CrashReport, type TestResult } from '../runner/test-result.ts';
 import { exceptionUnlessQuoted } from './case-exception.ts';
-import { caseSteps, type Ending } from './case-steps.ts';
+import { caseLandmarks, type Ending } from './case-landmarks.ts';
 import { failureHeadline, ruleRow, stuckHeadline } from './describe-failure.ts';
 import { renderTranscript } from './transcript-lines.ts';
 
 const texts = {
   states: {
-    en: 'n1 is the node under test, as its messages last showed it; ? is unknown. The lab plays the other nodes.',
-    zh: 'n1 是被测节点，图中是它的消息最近一次显示的状态；? 表示未知。其他节点由本工具扮演。',
+    en: 'n1 is the node under test, with only what its messages and its status last reported. The others are fake peers, as they were when they last led.',
+    zh: 'n1 是被测节点，只显示它的消息和状态最近一次报告的内容。其他节点由本工具扮演，显示的是它们最近一次担任领导者时的状态。',
   },
   rule: { en: 'What Raft does', zh: 'Raft 的做法' },
   test: { en: 'What the test case checks', zh: '测试用例检查什么' },
 } as const;
 
 /** Returns the view of one result as a self-contained page. */
-export function caseViewerPage(result: TestResult, link?: ViewerLink): string {
+export function caseViewerPage(result: TestResult<CheckName>): string {
   const { outcome, testCase, output } = result;
   const verdict = outcome === 'passed' ? 'pass' : result.outcome === 'failed' ? 'fail' : 'undecided';
   const printed = output === undefined ? nothing : folded(`What ${realNode} printed`, output);
-  return viewerPage({ headline: untranslated(caseHeadline(result)), verdict }, [
-    caseViewer(result, { link, rows: [['test case', testCase.name]], output: printed }),
+  return viewerPage({ headline: caseHeadline(result), verdict }, [
+    caseViewer(result, { rows: [['test case', testCase.name]], output: printed }),
   ]);
 }
 
@@ -41,30 +49,28 @@ interface CaseAdditions {
 }
 
 export function caseViewer(
-  result: TestResult,
+  result: TestResult<CheckName>,
   { link, heading = nothing, rows = [], output = nothing }: CaseAdditions,
 ): Markup {
   const { testCase, crash, transcript } = result;
-  const messages = renderTranscript(transcript, Infinity);
-  return renderViewer(
-    testCase.name,
-    { ...caseView(result), link },
-    {
-      above: [
-        heading,
-        definitions(exceptionUnlessQuoted(result, caseHeadline(result), locationOf(result))),
-        callList(crash),
-      ],
-      below: [
-        definitions(rows),
-        messages.length === 0 ? nothing : folded('All messages as text', messages.join('\n')),
-        output,
-      ],
-    },
-  );
+  const view = { ...caseView(result), link };
+  const exception = exceptionUnlessQuoted(result, caseHeadline(result).en, view.location);
+  return renderViewer(testCase.name, view, {
+    heading: markup`${heading}${definitions(view.recording === undefined ? exception : [])}`,
+    below: [
+      callList(crash),
+      definitions(rows),
+      folded('All messages as text', renderTranscript(transcript, Infinity).join('\n')),
+      output,
+    ],
+  });
 }
 
-export function caseHeadline(result: TestResult): string {
+export function caseHeadline(result: TestResult<CheckName>): Text {
+  return headlineOf({ ...result, headline: untranslated(describeOutcome(result)) });
+}
+
+function describeOutcome(result: TestResult<CheckName>): string {
   switch (result.outcome) {
     case 'passed':
       return `The test case ${result.testCase.name} passed`;
@@ -78,43 +84,39 @@ export function caseHeadline(result: TestResult): string {
   }
 }
 
-function caseView(result: TestResult): View {
-  const steps = caseSteps(result.transcript, endingOf(result));
-  const marked = steps.findIndex(({ mark }) => mark !== undefined);
+function caseView(result: TestResult<CheckName>): View {
+  const recording = 'recording' in result ? result.recording : undefined;
   return {
-    steps,
-    opensAt: marked < 0 ? undefined : marked,
-    key: undefined,
-    marked: [],
-    stateNote: texts.states,
+    landmarks: caseLandmarks(result.transcript, endingOf(result), recording),
+    recording,
+    stateNote: recording === undefined ? texts.states : undefined,
     sides: sidesOf(result),
     location: locationOf(result),
-    headline: caseHeadline(result),
+    headline: untranslated(describeOutcome(result)),
   };
 }
 
 /** A location without an excerpt would only repeat the position of the exception. */
-function locationOf(result: TestResult): SourceLocation | undefined {
+function locationOf(result: TestResult<CheckName>): SourceLocation | undefined {
   const location = 'location' in result ? result.location : undefined;
   return location?.excerpt.length === 0 ? undefined : location;
 }
 
-function endingOf(result: TestResult): Ending | undefined {
+function endingOf(result: TestResult<CheckName>): Ending | undefined {
   const atMs = result.ms;
   if (result.outcome === 'inconclusive') {
     const sentence = `The test case stops waiting for "${result.precondition}".`;
-    return { mark: 'symptom', isMessage: false, atMs, title: 'the test case gives up', sentence };
+    return { mark: 'symptom', isMessage: false, atMs, sentence };
   }
   if (!isDeviation(result)) return undefined;
   const { isCrash, isTimeout, seen } = result;
   const mark = result.outcome === 'failed' ? 'violation' : 'symptom';
-  if (isCrash === true)
-    return { mark, isMessage: false, atMs, title: 'n1 exits', sentence: 'n1 exits.', hasExited: true };
+  if (isCrash === true) return { mark, isMessage: false, atMs, sentence: 'n1 exits.', hasExited: true };
   const sentence = `The test case ends: ${seen.replace(/\.$/, '')}.`;
-  return { mark, isMessage: isTimeout !== true, atMs, title: 'the test case ends', sentence };
+  return { mark, isMessage: isTimeout !== true, atMs, sentence };
 }
 
-function sidesOf(result: TestResult): Side[] {
+function sidesOf(result: TestResult<CheckName>): Side[] {
   const side = (heading: Side['heading'], text: string): Side => ({
     style: 'pass',
     heading,
@@ -129,10 +131,6 @@ function sidesOf(result: TestResult): Side[] {
     side(label === 'rule' ? texts.rule : texts.test, text),
     ...(isOtherRule ? [side(texts.test, says)] : []),
   ];
-}
-
-function folded(summary: string, text: string): Markup {
-  return markup`<details><summary>${summary}</summary><pre tabindex="0">${text}</pre></details>`;
 }
 
 /** Lists the file operations before a crash, and highlights those that were lost or went wrong. */

@@ -62,7 +62,7 @@ export function resultsPage(
     };
   });
   const unmet = results
-    .filter((result) => isUnmet(result) && result.transcript.length > 0)
+    .filter((result) => isUnmet(result) && hasEvidence(result))
     .slice(0, unmetShownMax)
     .map((result) => ({ result, rows: [] }));
   const stopped = notRun === 0 ? '' : ` The suite stopped early, and ${notRun} more did not run.`;
@@ -90,13 +90,17 @@ function isUnmet(result: TestResult): boolean {
   return result.outcome === 'inconclusive' || result.outcome === 'advice';
 }
 
+function hasEvidence(result: TestResult): boolean {
+  return result.transcript.length > 0 || ('recording' in result && result.recording !== undefined);
+}
+
 function caseSection(result: TestResult, rows: readonly Row[], link: ViewerLink | undefined): Markup {
   const { name } = result.testCase;
   const file = outputFile('.', name);
   return caseViewer(result, {
     link,
     rows,
-    heading: markup`<h2 class="finding ${result.outcome === 'failed' ? 'fail' : 'undecided'}">${caseHeadline(result)} <code>${name}</code></h2>`,
+    heading: markup`<h2 class="finding ${result.outcome === 'failed' ? 'fail' : 'undecided'}">${caseHeadline(result).en} <code>${name}</code></h2>`,
     output:
       result.output === undefined ? nothing : markup`<p>The node's output: <a href="${file}">${file}</a></p>`,
   });

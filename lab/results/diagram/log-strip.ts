@@ -6,15 +6,12 @@ import type { NodeMoment } from './moment.ts';
 const entryWidth = 21;
 const entryHeight = 24;
 
-/**
- * Renders a header row of `count` log indexes, starting at `fromIndex`. Indexes in `marked` are highlighted.
- */
-export function renderIndexes(fromIndex: number, count: number, marked: readonly number[] = []): Markup {
+/** Renders a header row of `count` log indexes, starting at `fromIndex`. */
+export function renderIndexes(fromIndex: number, count: number): Markup {
   const size = Math.min(9, 32 / String(fromIndex + count).length);
   const numbers = Array.from({ length: count }, (_, at) => {
     const x = (at + 0.5) * entryWidth;
-    const style = marked.includes(fromIndex + at) ? 'marked' : 'soft';
-    return markup`<text class="${style}" style="font-size:${size}px" x="${x}" y="10">${fromIndex + at}</text>`;
+    return markup`<text class="soft" style="font-size:${size}px" x="${x}" y="10">${fromIndex + at}</text>`;
   });
   return markup`<svg class="diagram log" viewBox="0 0 ${count * entryWidth + 2} 13" aria-hidden="true">${numbers}</svg>`;
 }
@@ -29,17 +26,13 @@ export function renderLog(node: NodeMoment, fromIndex: number, count: number): M
   const covered = Math.min(snapshotIndex - fromIndex + 1, count);
   const visibleEntries = entries.filter(({ index }) => index >= fromIndex && index < fromIndex + count);
   const shown = (field: 'lastIndex' | 'commitIndex'): number | string =>
-    node.unknown?.includes(field) === true || node[field] < 0 ? 'unknown' : node[field];
+    node.unknown?.includes(field) === true ? 'unknown' : node[field];
   return joined([
     markup`<svg class="diagram log" viewBox="0 0 ${count * entryWidth + 2} ${entryHeight + 2}" role="img" aria-label="log of ${node.id}: last index ${shown('lastIndex')}, commit index ${shown('commitIndex')}">`,
     markup`<rect x="1" y="1" width="${count * entryWidth - 2}" height="${entryHeight - 2}" rx="3" fill="var(--surface)"/>`,
     covered > 0
       ? markup`<rect x="1" y="6" width="${covered * entryWidth - 2}" height="12" rx="6" fill="var(--line)"><title>snapshot up to index ${snapshotIndex}</title></rect>`
       : '',
-    ...unknownIndexes(node, fromIndex, count).map(
-      (index) =>
-        markup`<text class="soft" x="${x(index) + entryWidth / 2 - 1}" y="16" style="font-size:10.5px">?</text>`,
-    ),
     ...visibleEntries.map(({ index, term, says }) => {
       const isCommitted = index <= commitIndex;
       const edge = index <= flushedIndex ? '' : markup` stroke-dasharray="2 2"`;
@@ -51,14 +44,4 @@ export function renderLog(node: NodeMoment, fromIndex: number, count: number): M
     }),
     markup`</svg>`,
   ]);
-}
-
-/** Returns the indexes at which the node may have an entry that is not known. */
-function unknownIndexes(node: NodeMoment, fromIndex: number, count: number): number[] {
-  const { unknown, entries, snapshotIndex, lastIndex } = node;
-  if (unknown === undefined) return [];
-  const end = unknown.includes('lastIndex') ? Infinity : lastIndex;
-  return Array.from({ length: count }, (_, at) => fromIndex + at).filter(
-    (index) => index > snapshotIndex && index <= end && !entries.some((entry) => entry.index === index),
-  );
 }

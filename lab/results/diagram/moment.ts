@@ -10,9 +10,6 @@ export type NodeRole = 'leader' | 'follower' | 'pre-candidate' | 'candidate' | '
 /** Stands for the term of a node that reports none. */
 export const unknownTerm = -1;
 
-/** Stands for the commit index of a fake follower, which keeps none. */
-export const noCommitIndex = -1;
-
 /** Stands for the client at one end of a `Transmission`. */
 export const clientId = 'client';
 

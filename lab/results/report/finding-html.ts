@@ -1,9 +1,8 @@
 /** The parts that the pages with a section for each finding share. */
 import type { SourceLocation } from '../../formats/source-location.ts';
-import { markup, nothing, stacked, type Markup } from '../../support/escape.ts';
-import { describeLocation } from '../story/source-story.ts';
+import { joined, markup, nothing, stacked, type Markup } from '../../support/escape.ts';
+import { describeLocation, excerptLines } from '../story/source-story.ts';
 import type { Row } from './failure-screen.ts';
-import { excerptHtml } from './source-section.ts';
 
 export const findingCss = [
   'main{max-width:60rem;margin:auto;padding:1rem}',
@@ -26,6 +25,14 @@ export function locationHtml(location: SourceLocation | undefined): Markup {
     markup`<p>It shows at <b>${describeLocation(location)}</b>: ${location.action}. <span class="soft">The cause may be in code that ran earlier.</span></p>`,
     location.excerpt.length === 0
       ? nothing
-      : markup`<pre class="code" tabindex="0">${excerptHtml(location)}</pre>`,
+      : markup`<pre class="code" tabindex="0">${excerptHtml(excerptLines(location))}</pre>`,
   ]);
+}
+
+/** @param lines the result of `excerptLines` */
+export function excerptHtml(lines: readonly string[]): Markup {
+  return joined(
+    lines.map((line) => (line.startsWith('>') ? markup`<mark>${line}</mark>` : line)),
+    '\n',
+  );
 }

@@ -7,7 +7,6 @@ import { describeSurvived } from '../../check/survived.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { joined, markup, stacked, type Markup } from '../../support/escape.ts';
 import { buildStory } from '../story/build-story.ts';
-import type { Story } from '../story/story.ts';
 import { comparisonCss, comparisonHtml } from './comparison.ts';
 import { headline, ruleViolationNote } from './headline.ts';
 import { bilingual, htmlPage, moduleScript, notationHelp } from './html-page.ts';
@@ -16,13 +15,14 @@ import { pageScript } from './page-script.ts';
 import { propertyCards } from './property-cards.ts';
 import type { Results } from './results.ts';
 import { checkCommand, type RunInfo } from './run-info.ts';
+import { runView } from './run-viewer.ts';
 import { describeUnreached } from './search-info.ts';
 import { describeProxy } from './skips.ts';
-import { sourceSection } from './source-section.ts';
 import { faultsSection, storySection } from './story-section.ts';
 import { coverageTable, faultTable, latencyTable, planDetails, scenarioTable } from './tables.ts';
 import { timelineData } from './timeline-data.ts';
 import { viewerCss } from './viewer-assets.ts';
+import { headlineOf, type View } from './viewer.ts';
 
 export function renderHtml(whole: Judgement, results: Results, info: RunInfo): string {
   const judgement = reportedJudgement(whole);
@@ -31,12 +31,13 @@ export function renderHtml(whole: Judgement, results: Results, info: RunInfo): s
   const timeline = timelineData(facts, properties);
   const cards = propertyCards(judgement, info.cluster !== 'sim');
   const story = buildStory(judgement);
+  const view = story && runView(story, facts, info.source);
   const body = [
-    pageHeader(judgement, results, info, story),
+    pageHeader(judgement, results, info, view),
     markup`<main>`,
-    ...(story === undefined
+    ...(story === undefined || view === undefined
       ? [markup`<div class="column">${compared}${cards.first}</div>`]
-      : [...sourceSection(info.source), storySection(story, facts, info), ...faultsSection(judgement)]),
+      : [storySection(story, view, info), ...faultsSection(judgement)]),
     timelineSection,
     markup`<div class="column">`,
     ...(story === undefined ? [] : [cards.first, compared]),
@@ -63,19 +64,17 @@ export function renderHtml(whole: Judgement, results: Results, info: RunInfo): s
  * Renders the page header. For a failed run, it summarizes the failure in one sentence. For any other run, it
  * shows the verdict and the statistics.
  */
-function pageHeader(judgement: Judgement, results: Results, info: RunInfo, story: Story | undefined): Markup {
+function pageHeader(judgement: Judgement, results: Results, info: RunInfo, view: View | undefined): Markup {
   const theme = markup`<button id="theme" title="switch between light and dark theme">◐</button>`;
   const note = ruleViolationNote(judgement);
   const top =
-    story === undefined
+    view === undefined
       ? [
           markup`<div class="row"><h1>${judgement.verdict}</h1>${bilingual('p', headline(judgement))}${theme}</div>`,
           runFacts(results, info),
           ...(note === undefined ? [] : [bilingual('p', note, markup`class="notes soft"`)]),
         ]
-      : [
-          markup`<div class="row">${bilingual('h1', { ...story.headline, en: info.source?.headline ?? story.headline.en })}${theme}</div>`,
-        ];
+      : [markup`<div class="row">${bilingual('h1', headlineOf(view))}${theme}</div>`];
   return stacked([markup`<header class="${judgement.verdict}"><div>`, ...top, markup`</div></header>`]);
 }
 

@@ -4,7 +4,7 @@ import type { TimeWindow, Topic } from '../diagram/moment.ts';
 import { renderBadge, renderSpaceTime } from '../diagram/space-time.ts';
 import { logTimeOf } from '../story/source-story.ts';
 
-export interface MessageLabel {
+interface MessageLabel {
   /** The number on the arrow. Undefined for an event, such as a restart. */
   readonly number: number | undefined;
   readonly topic: Topic;
@@ -17,7 +17,7 @@ export interface MessageLabel {
   readonly followsGap: boolean;
 }
 
-export interface LabelledMessages {
+interface LabelledMessages {
   readonly arrows: TimeWindow;
   readonly labels: readonly MessageLabel[];
 }

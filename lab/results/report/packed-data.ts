@@ -1,15 +1,19 @@
 /**
- * Compresses the timeline data so that a report with 100,000 operations stays small. `page/unpack.ts`
- * decodes it.
+ * Compresses the data of a page, so that a report with a recording or with 100,000 operations stays small.
+ * `page/unpack.ts` decodes it.
  */
-import { deflateSync } from 'node:zlib';
+import { strFromU8, strToU8, zlibSync } from 'fflate';
 import { kinds, type TimelineData } from './timeline-data.ts';
 
 export type PackedData = ReturnType<typeof compacted>;
 
-/** Returns the timeline data as deflated JSON in base64. */
+/** Returns deflated JSON in base64. It also runs in a browser, which lacks `node:zlib`. */
+export function packedJson(data: object): string {
+  return btoa(strFromU8(zlibSync(strToU8(JSON.stringify(data))), true));
+}
+
 export function packedData(data: TimelineData): string {
-  return deflateSync(JSON.stringify(compacted(data))).toString('base64');
+  return packedJson(compacted(data));
 }
 
 /** Omits the fields that can be computed from others, and delta-encodes increasing sequences. */

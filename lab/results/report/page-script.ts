@@ -17,7 +17,7 @@ export function styleSheets(...paths: readonly string[]): string {
 
 const entryPoints = {
   report: 'lab/results/report/page/main.ts',
-  viewer: 'lab/results/report/page/viewer.ts',
+  viewer: 'lab/results/report/page/viewer/main.ts',
   live: 'lab/results/serve/page/main.ts',
   grades: 'lab/grade/outputs/page/main.ts',
 };

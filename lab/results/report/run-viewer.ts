@@ -2,31 +2,47 @@
 import { reportedJudgement } from '../../check/expected/compare-run.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import type { Judgement } from '../../check/verdict.ts';
+import type { Recording } from '../../formats/recording/recording.ts';
+import { markup, nothing } from '../../support/escape.ts';
+import type { Moment, TimeWindow } from '../diagram/moment.ts';
+import { renderRing } from '../diagram/ring.ts';
+import { renderSpaceTime } from '../diagram/space-time.ts';
 import { buildStory } from '../story/build-story.ts';
 import { windowsBefore } from '../story/message-arrows.ts';
-import type { SourceStory } from '../story/source-story.ts';
+import { reportedFields } from '../story/reported-fields.ts';
+import type { SourceStep, SourceStory } from '../story/source-story.ts';
 import { sidesOf } from '../story/story-lines.ts';
 import type { Story } from '../story/story.ts';
-import { sourceSection } from './source-section.ts';
+import { untranslated } from '../story/text.ts';
+import { bilingual } from './html-page.ts';
+import type { Landmark } from './view-data.ts';
 import { viewerPage } from './viewer-page.ts';
-import { renderViewer, type View, type ViewerLink } from './viewer.ts';
+import { headlineOf, renderViewer, type View } from './viewer.ts';
 
-/** Without this note, readers would wonder why a follower can be ahead of its leader. */
-const stateNote = {
-  en: 'Each node is shown in the state that it last reported.',
-  zh: '图中的节点是它们最近一次报告的状态。',
-};
+const texts = {
+  /** Without this note, readers would wonder why a follower can be ahead of its leader. */
+  states: {
+    en: 'Only what each node last reported is shown.',
+    zh: '只显示各节点最近一次报告的内容。',
+  },
+  traffic: {
+    en: 'The last messages. Gold arrows are votes, and end when the candidate is elected. Green arrows are log entries. Blue arrows are acknowledgements, and end when the leader commits.',
+    zh: '最后几条消息。金色：选票，直到候选人当选。绿色：条目。蓝色：确认，直到领导者提交。',
+  },
+} as const;
 
-export function runView(story: Story, facts: Facts): View {
-  const windows = windowsBefore(
-    story.steps.map(({ atNs }) => atNs),
-    facts,
-  );
+export function runView(story: Story, facts: Facts, source: SourceStory | undefined): View {
+  const { recording, location, steps = [], headline = story.headline.en } = source ?? {};
+  const landmarks = [
+    ...steps.map((step) => sourceLandmark(step, recording)),
+    ...storyLandmarks(story, facts, recording !== undefined),
+  ];
   return {
-    steps: story.steps.map((step, at) => ({ ...step, traffic: windows[at] })),
-    key: story.key,
-    marked: story.marked,
-    stateNote,
+    headline: { ...story.headline, en: headline },
+    landmarks: landmarks.toSorted((a, b) => (a.atNs ?? 0) - (b.atNs ?? 0)),
+    recording,
+    location,
+    ...(recording === undefined && { stateNote: texts.states, marked: story.marked }),
     sides: sidesOf(story).map(([heading, sentence]) => ({
       style: sentence === story.correctBehaviour ? 'pass' : 'fail',
       heading,
@@ -35,16 +51,45 @@ export function runView(story: Story, facts: Facts): View {
   };
 }
 
+function storyLandmarks({ steps, marked }: Story, facts: Facts, isRecorded: boolean): Landmark[] {
+  const windows = isRecorded ? [] : windowsBefore(steps.map(({ atNs }) => atNs), facts);
+  return steps.map(({ atNs, sentence, mark, printed, moment }, at) => ({
+    atNs,
+    sentence,
+    mark,
+    printed: printed?.lines.map((line) => `${printed.node}: ${line}`),
+    ...(!isRecorded && { nodes: reportedFields(facts, moment, marked), diagram: diagramOf(moment, windows[at]) }),
+  }));
+}
+
+function diagramOf(moment: Moment, traffic: TimeWindow | undefined): string {
+  const messages =
+    traffic === undefined
+      ? nothing
+      : markup`<figure>${renderSpaceTime(traffic, moment.atNs)}${bilingual('small', texts.traffic)}</figure>`;
+  return markup`<div class="cluster">${renderRing(moment)}</div>${messages}`.text;
+}
+
+function sourceLandmark(step: SourceStep, recording: Recording | undefined): Landmark {
+  const { atNs, node, kind, sentence, printed, file, line, excerpt } = step;
+  const event = recording?.events.findLastIndex(
+    (each) => each.node === node && each.atNs === atNs && each.lines.some((ran) => ran.file === file && ran.line === line),
+  );
+  return {
+    atNs,
+    sentence: untranslated(sentence),
+    isKey: kind === 'failure',
+    event: event === -1 ? undefined : event,
+    quote: { file, line, excerpt },
+    printed: printed.map((text) => `${node}: ${text}`),
+  };
+}
+
 /** Returns the view of a run as a self-contained page, without the timeline. Undefined if the run did not fail. */
-export function runViewerPage(whole: Judgement, source?: SourceStory, link?: ViewerLink): string | undefined {
+export function runViewerPage(whole: Judgement, source?: SourceStory): string | undefined {
   const judgement = reportedJudgement(whole);
   const story = buildStory(judgement);
   if (story === undefined) return undefined;
-  const headline = { ...story.headline, en: source?.headline ?? story.headline.en };
-  // The steps of the source story already quote the line.
-  const location = source?.steps.length === 0 ? source.location : undefined;
-  return viewerPage({ headline, verdict: 'fail' }, [
-    ...sourceSection(source),
-    renderViewer('story', { ...runView(story, judgement.facts), location, link }),
-  ]);
+  const view = runView(story, judgement.facts, source);
+  return viewerPage({ headline: headlineOf(view), verdict: 'fail' }, [renderViewer('story', view)]);
 }

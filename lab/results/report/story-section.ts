@@ -2,13 +2,11 @@
 import { markup, type Markup } from '../../support/escape.ts';
 import { raftRules } from '../../check/rules/rules.ts';
 import type { Story } from '../story/story.ts';
-import type { Facts } from '../../check/facts/facts.ts';
 import { bilingual } from './html-page.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { describeFailureFaults } from './failure-faults.ts';
 import { nextCommand, type RunInfo } from './run-info.ts';
-import { runView } from './run-viewer.ts';
-import { renderViewer } from './viewer.ts';
+import { renderViewer, type View } from './viewer.ts';
 
 const texts = {
   play: { en: 'To watch this run:', zh: '观看这次运行：' },
@@ -20,12 +18,13 @@ const texts = {
   afterFix: { en: 'After fixing the bug, run:', zh: '修复之后，运行：' },
 } as const;
 
-export function storySection(story: Story, facts: Facts, info: RunInfo): Markup {
-  const { playground, known } = info;
-  return renderViewer('story', runView(story, facts), {
-    above: reproducerSection(info),
-    besideButtons: markup`<span>${bilingual('span', playground === undefined ? texts.afterFix : texts.play)} <code>${nextCommand(info)}</code></span>`,
+export function storySection(story: Story, view: View, info: RunInfo): Markup {
+  const { playground, known, source: { stalls = '' } = {} } = info;
+  return renderViewer('story', view, {
     below: [
+      ...(stalls === '' ? [] : [markup`<p class="small">${stalls}</p>`]),
+      ...reproducerSection(info),
+      markup`<p>${bilingual('span', playground === undefined ? texts.afterFix : texts.play)} <code>${nextCommand(info)}</code></p>`,
       ...(known === undefined || !story.isDiagnosisObserved
         ? []
         : [markup`<p>${bilingual('span', texts.known)} ${known}</p>`]),

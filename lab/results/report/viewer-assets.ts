@@ -4,5 +4,9 @@
  */
 import { pageScript, styleSheets } from './page-script.ts';
 
-export const viewerCss: string = styleSheets('results/report/page/page.css', 'results/report/page/story.css');
+export const viewerCss: string = styleSheets(
+  'results/report/page/page.css',
+  'results/report/page/story.css',
+  'results/report/page/viewer.css',
+);
 export const viewerScript = (): string => pageScript('viewer');

@@ -89,7 +89,7 @@ export function buildStory(judgement: Judgement): Story | undefined {
     traces,
   );
   const marked = entriesOf(core, observed, traces);
-  const clusterAt = watchedCluster(facts, traces, key, marked);
+  const clusterAt = watchedCluster(facts, traces);
   const isUnshown = certainty === 'observed' && events.every(({ mark }) => mark !== 'violation');
   return {
     headline:
@@ -106,7 +106,7 @@ export function buildStory(judgement: Judgement): Story | undefined {
         : undefined,
     steps: events.map((event): StoryStep => {
       const { atNs, describe, mark, isDecisive } = event;
-      const { moment, part } = clusterAt(atNs);
+      const moment = clusterAt(atNs);
       const stepText = describe(moment);
       const own = mark === 'violation' ? violation?.node : undefined;
       const node = stepText.node ?? ('node' in event ? (event as Election).node : own);
@@ -115,7 +115,6 @@ export function buildStory(judgement: Judgement): Story | undefined {
         mark,
         isDecisive,
         moment,
-        part,
         printed: event.printed ?? printedBy(node, atNs, facts),
         ...stepText,
       };
@@ -185,7 +184,7 @@ function requiredEvents(
         }),
       {
         atNs: endNs,
-        describe: () => wording.noProgress(wording.headline(name, undefined)),
+        describe: () => ({ sentence: wording.headline(name, undefined) }),
         mark: 'symptom',
         isLast: true,
       },
@@ -207,7 +206,7 @@ function requiredEvents(
   // property.
   return all.length > 0
     ? all
-    : [{ atNs: endNs, describe: () => wording.symptom(wording.headline(name, undefined)), mark: 'symptom' }];
+    : [{ atNs: endNs, describe: () => ({ sentence: wording.headline(name, undefined) }), mark: 'symptom' }];
 }
 
 /**
@@ -222,8 +221,7 @@ function violationEvents(violation: LocatedViolation | undefined): readonly Stor
   const title = details && line && wording.traceEventTitle(details.node, line);
   // If the violation is detected when a node restarts, keep the full sentence, which describes the state that
   // the node recovered. The title alone would only mention the restart.
-  const stepText =
-    line?.raft === 'start' ? { title: title ?? sentence, sentence } : wording.violation(title, sentence);
+  const stepText = line?.raft === 'start' ? { sentence } : wording.violation(title, sentence);
   const own: StoryEvent = { atNs, describe: () => stepText, mark: 'violation' };
   return vote === undefined
     ? [own]

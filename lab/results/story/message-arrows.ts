@@ -32,10 +32,10 @@ export function windowsBefore(timesNs: readonly number[], facts: Facts): TimeWin
     return { transmissions, fromNs, toNs: atNs + marginNs, samplesNs: [fromNs, atNs, ...endsNs] };
   });
   // The nodes' roles are sampled at both ends of every arrow.
-  const clusterAt = watchedCluster(facts, traces, undefined, []);
+  const clusterAt = watchedCluster(facts, traces);
   const lanes = new RoleSpans();
   for (const ns of parts.flatMap(({ samplesNs }) => samplesNs).toSorted((a, b) => a - b))
-    for (const node of clusterAt(ns).moment.nodes) lanes.take(node.id, node, ns);
+    for (const node of clusterAt(ns).nodes) lanes.take(node.id, node, ns);
   return parts.map(({ transmissions, fromNs, toNs }) => {
     const roleSpans = lanes.between(fromNs, toNs);
     const nodes = facts.plan.nodes.filter((id) => roleSpans.some(({ node }) => node === id));

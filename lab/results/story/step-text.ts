@@ -1,4 +1,4 @@
-/** The title and sentence, in English and Chinese, for each kind of step in the explanation of a failure. */
+/** The sentence, in English and Chinese, for each kind of step in the explanation of a failure. */
 import { isLinearizability } from '../../check/properties/linearizable-writes.ts';
 import type { NodeId, Status } from '../../formats/history/history.ts';
 import type { PartitionResult } from 'porcupine-ts';
@@ -9,16 +9,12 @@ import { legible } from '../../check/format.ts';
 import { names, type Text } from './text.ts';
 
 export interface StepText {
-  readonly title: Text;
   readonly sentence: Text;
   /** The node that responded to the client, if the step is a client operation. */
   readonly node?: NodeId;
 }
 
-const bilingualStep = (title: string, sentence: string, titleZh: string, sentenceZh: string): StepText => ({
-  title: { en: title, zh: titleZh },
-  sentence: { en: sentence, zh: sentenceZh },
-});
+const bilingualStep = (en: string, zh: string): StepText => ({ sentence: { en, zh } });
 
 /** @param others nodes that still consider themselves leader of an earlier term */
 export function election(
@@ -36,9 +32,7 @@ export function election(
           zh: `${voters.zh} 投票给 ${node}。`,
         };
   return bilingualStep(
-    `${node} is elected`,
     `${vote.en} leader of term ${term}.${still.en}`,
-    `${node} 当选`,
     `${vote.zh}${node} 成为任期 ${term} 的领导者。${still.zh}`,
   );
 }
@@ -50,9 +44,7 @@ export function election(
 export function leadership(node: NodeId, term: number, others: readonly NodeId[]): StepText {
   const still = stillLeading(others);
   return bilingualStep(
-    `${node} is leader`,
     `${node} reports that it is leader of term ${term}.${still.en}`,
-    `${node} 是领导者`,
     `${node} 报告自己是任期 ${term} 的领导者。${still.zh}`,
   );
 }
@@ -77,29 +69,19 @@ export function linkChange(
 ): StepText {
   const [first, ...rest] = groups;
   if (cuts.length === 0)
-    return bilingualStep(
-      'Network healed',
-      'All nodes can reach each other again.',
-      '网络恢复',
-      '所有节点又能相互收到消息。',
-    );
-  const title = ['Network partition', '网络分区'] as const;
+    return bilingualStep('All nodes can reach each other again.', '所有节点又能相互收到消息。');
   if (first !== undefined && rest.length > 0) {
     const [side, others] = [names(first), names(rest.flat())];
     const each = rest.length > 1 ? ' Those nodes are also partitioned among themselves.' : '';
     return bilingualStep(
-      title[0],
       `${side.en} ${first.length === 1 ? 'is' : 'are'} partitioned from ${others.en}.${each}`,
-      title[1],
       `${side.zh} 与 ${others.zh} 之间不再相通。`,
     );
   }
   const [way] = cuts;
   const more = cuts.length - 1;
   return bilingualStep(
-    title[0],
     `Messages from ${way?.from} no longer reach ${way?.to}${more > 0 ? `, and ${more} more one-way ${more === 1 ? 'link is' : 'links are'} cut` : ''}.`,
-    title[1],
     `${way?.to} 收不到 ${way?.from} 的消息${more > 0 ? `，另有 ${more} 个方向被切断` : ''}。`,
   );
 }
@@ -116,77 +98,37 @@ export type NodeStateChange =
   | 'damaged'
   | 'disk-stalled'
   | 'disk-failed';
-const changes: Readonly<
-  Record<NodeStateChange, readonly [title: string, sentence: string, titleZh: string, sentenceZh: string]>
-> = {
-  killed: [
-    '{} killed',
-    'The lab kills {}. Data on disk is kept.',
-    '{} 被终止',
-    'Raft Lab 终止 {}。磁盘上的数据保留。',
-  ],
+const changes: Readonly<Record<NodeStateChange, readonly [en: string, zh: string]>> = {
+  killed: ['The lab kills {}. Data on disk is kept.', 'Raft Lab 终止 {}。磁盘上的数据保留。'],
   'lost-power': [
-    '{} lost power',
     'The lab cuts the power of {}. Writes that were not flushed to disk are lost.',
-    '{} 断电',
     'Raft Lab 切断 {} 的电源。尚未刷盘的写入丢失。',
   ],
   'killed-with-failed-disk': [
-    '{} killed',
     'The lab kills {} after the disk failure. Writes that were not flushed to disk are lost.',
-    '{} 被终止',
     '磁盘故障之后，Raft Lab 终止 {}。尚未刷盘的写入丢失。',
   ],
-  installed: [
-    '{} installs a snapshot',
-    '{} installs a snapshot from the leader.',
-    '{} 安装快照',
-    '{} 安装领导者发来的快照。',
-  ],
-  damaged: [
-    '{}: files damaged',
-    'The lab damages the files of {} while it is down.',
-    '{} 的文件损坏',
-    'Raft Lab 在 {} 停机期间损坏它的文件。',
-  ],
+  installed: ['{} installs a snapshot from the leader.', '{} 安装领导者发来的快照。'],
+  damaged: ['The lab damages the files of {} while it is down.', 'Raft Lab 在 {} 停机期间损坏它的文件。'],
   'disk-stalled': [
-    '{}: disk stalls',
     'The lab stalls the disk of {}. Writes do not reach the disk, and flushes block.',
-    '{} 的磁盘停顿',
     'Raft Lab 让 {} 的磁盘停顿。写入无法落盘，刷盘会阻塞。',
   ],
-  'disk-failed': [
-    '{}: disk fails',
-    'The lab makes the disk of {} reject every write.',
-    '{} 的磁盘故障',
-    'Raft Lab 让 {} 的磁盘拒绝所有写入。',
-  ],
-  ended: ['{} exited', '{} exited unexpectedly.', '{} 退出', '{} 意外退出。'],
-  started: [
-    '{} restarted',
-    'The lab restarts {}. Only the state on disk is left.',
-    '{} 重新启动',
-    '{} 重新启动，只剩下磁盘上的状态。',
-  ],
-  'start-failed': ['{} does not start', '{} fails to start.', '{} 无法启动', '{} 启动失败。'],
+  'disk-failed': ['The lab makes the disk of {} reject every write.', 'Raft Lab 让 {} 的磁盘拒绝所有写入。'],
+  ended: ['{} exited unexpectedly.', '{} 意外退出。'],
+  started: ['The lab restarts {}. Only the state on disk is left.', '{} 重新启动，只剩下磁盘上的状态。'],
+  'start-failed': ['{} fails to start.', '{} 启动失败。'],
   paused: [
-    '{} paused',
     'The lab pauses {}. A paused node sends no messages.',
-    '{} 被暂停',
     'Raft Lab 暂停 {}。暂停的节点不发送任何消息。',
   ],
-  resumed: ['{} resumed', 'The lab resumes {}.', '{} 继续运行', 'Raft Lab 让 {} 恢复运行。'],
+  resumed: ['The lab resumes {}.', 'Raft Lab 让 {} 恢复运行。'],
 };
 
 export function nodeChange(change: NodeStateChange, nodes: readonly NodeId[]): StepText {
   const who = names(nodes);
-  const [title, sentence, titleZh, sentenceZh] = changes[change];
-  return bilingualStep(
-    title.replace('{}', who.en),
-    sentence.replace('{}', who.en),
-    titleZh.replace('{}', who.zh),
-    sentenceZh.replace('{}', who.zh),
-  );
+  const [sentence, sentenceZh] = changes[change];
+  return bilingualStep(sentence.replace('{}', who.en), sentenceZh.replace('{}', who.zh));
 }
 
 export function response(operation: Operation): StepText {
@@ -202,17 +144,13 @@ function responseText(operation: Operation): StepText {
   if (completion.f === 'read') {
     const found = legible(completion.value);
     return bilingualStep(
-      `${node}: ${key} is ${found}`,
       `A client reads ${key} from ${node} and gets ${found}.`,
-      `${node}：${key} 是 ${found}`,
       `客户端向 ${node} 读 ${key}，${node} 返回 ${found}。`,
     );
   }
   if (f === 'write')
     return bilingualStep(
-      `${key} := ${value}`,
       `A client writes ${value} to ${key}, and ${node} acknowledges the write.`,
-      `${key} := ${value}`,
       `客户端把 ${value} 写入 ${key}，${node} 确认写入成功。`,
     );
   const from = legible(
@@ -220,25 +158,19 @@ function responseText(operation: Operation): StepText {
   );
   if (completion.f === 'cas' && completion.value.swapped)
     return bilingualStep(
-      `${key}: ${from} → ${value}`,
       `A compare-and-set at ${node} changes ${key} from ${from} to ${value}.`,
-      `${key}：${from} → ${value}`,
       `${node} 上的比较并交换把 ${key} 从 ${from} 改为 ${value}。`,
     );
   const found = completion.f === 'cas' ? completion.value.value : undefined;
   // A node need not report which value it found. `null` is different: the node reported that the key is absent.
   if (found === undefined)
     return bilingualStep(
-      `${node}: ${key} is not ${from}`,
       `A compare-and-set at ${node} expects ${from} in ${key}, but ${node} reports a mismatch.`,
-      `${node}：${key} 不是 ${from}`,
       `${node} 上的比较并交换期望 ${key} 是 ${from}，但 ${node} 报告不匹配。`,
     );
   const saw = legible(found);
   return bilingualStep(
-    `${node}: ${key} is ${saw}`,
     `A compare-and-set at ${node} expects ${from} in ${key}, but finds ${saw}.`,
-    `${node}：${key} 是 ${saw}`,
     `${node} 上的比较并交换期望 ${key} 是 ${from}，实际却是 ${saw}。`,
   );
 }
@@ -250,15 +182,11 @@ function failureText(operation: Operation, node: NodeId): StepText {
   const error = describeResult(operation);
   if (outcome === 'fail')
     return bilingualStep(
-      `${node} rejects ${value}`,
       `A client writes ${value} to ${key}, and ${node} rejects the write (${error}).`,
-      `${node} 拒绝 ${value}`,
       `客户端把 ${value} 写入 ${key}，${node} 拒绝了这次写入（${error}）。`,
     );
   return bilingualStep(
-    `${key} := ${value}?`,
     `A client writes ${value} to ${key}, but the outcome is unknown.`,
-    `${key} := ${value}？`,
     `客户端把 ${value} 写入 ${key}，但结果未知。`,
   );
 }
@@ -299,51 +227,36 @@ export function traceEventTitle(node: NodeId, line: TraceLine): Text {
  */
 export function violation(title: Text | undefined, sentence: Text): StepText {
   return title === undefined
-    ? { title: { en: 'Rule violation', zh: '违反规则' }, sentence }
-    : { title, sentence: { en: `${title.en}. This violates the rule.`, zh: `${title.zh}。这违反了规则。` } };
+    ? { sentence }
+    : { sentence: { en: `${title.en}. This violates the rule.`, zh: `${title.zh}。这违反了规则。` } };
 }
 
 /** Describes a node's action that is not itself a violation. */
 export function nodeAction(title: Text): StepText {
-  return { title, sentence: { en: `${title.en}.`, zh: `${title.zh}。` } };
+  return { sentence: { en: `${title.en}.`, zh: `${title.zh}。` } };
 }
 
 export function status(node: NodeId, { role, term, appliedIndex }: Status): StepText {
   const applied = appliedIndex === undefined ? '' : `, and has applied entries up to ${appliedIndex}`;
   const appliedZh = appliedIndex === undefined ? '' : `，已应用到条目 ${appliedIndex}`;
   return bilingualStep(
-    `${node} reports its status`,
     `${node} reports the role ${role} in term ${term}${applied}.`,
-    `${node} 的状态`,
     `${node} 报告自己处于任期 ${term}，角色是 ${role}${appliedZh}。`,
   );
 }
 
 export function stall(node: NodeId): StepText {
   return bilingualStep(
-    `${node} hangs`,
     `${node} stops responding, although no fault affects it.`,
-    `${node} 卡住`,
     `${node} 没有受到故障影响，却不再响应任何请求。`,
   );
 }
 
 export function quietPhase(nodes: readonly NodeId[]): StepText {
   return bilingualStep(
-    'A quiet phase begins',
     `The faults and the clients stop. The majority ${nodes.join(', ')} is connected.`,
-    '静默阶段开始',
     `故障和客户端都已停止，多数派 ${nodes.join('、')} 相互连通。`,
   );
-}
-
-export function symptom(sentence: Text): StepText {
-  return { title: { en: 'Failure detected', zh: '发现失败' }, sentence };
-}
-
-/** Describes a liveness failure that cannot be attributed to a single node. */
-export function noProgress(sentence: Text): StepText {
-  return { title: { en: 'No progress', zh: '没有进展' }, sentence };
 }
 
 /**

@@ -2,13 +2,13 @@
  * A story explains a failure in a few steps. It is plain data, rendered by the report, the terminal and the
  * Jest matchers.
  */
-import type { Moment } from '../diagram/moment.ts';
+import type { Moment, NodeState } from '../diagram/moment.ts';
 import type { NodeId } from '../../formats/history/history.ts';
+import type { Fields } from '../../formats/recording/recording.ts';
 import type { Evidence } from '../../check/property.ts';
 import type { RaftRuleName } from '../../check/rules/rules.ts';
 import type { StepText } from './step-text.ts';
 import type { Text } from './text.ts';
-import type { LogPart } from './watched-cluster.ts';
 
 /**
  * Marks a step as the violation of a rule, or as its visible symptom. The two can be on different nodes: the
@@ -26,15 +26,20 @@ export interface Printout {
   readonly isEvidence?: true;
 }
 
+/** What is known about a node. A field that is unknown is absent. */
+export interface NodeFields {
+  readonly id: NodeId;
+  readonly state: NodeState;
+  readonly fields: Fields;
+}
+
 export interface StoryStep extends StepText {
   readonly atNs: number;
   readonly mark: StepMark | undefined;
   /** Set if a small screen should keep this step in preference to other context. */
   readonly isDecisive?: boolean | undefined;
-  /** The state of the nodes at this step, as far as it is known. */
+  /** The roles, terms and links at this step, as far as they are known. */
   readonly moment: Moment;
-  /** The range of log indexes to show for all nodes. */
-  readonly part: LogPart;
   /** The debug output of this step's node, from the time of the step. */
   readonly printed: Printout | undefined;
 }

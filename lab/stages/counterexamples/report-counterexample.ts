@@ -5,12 +5,14 @@ import { severityRow } from '../../conformance/report/describe-failure.ts';
 import { clockedText } from '../../formats/plan/scenario/clocked-text.ts';
 import type { Topic } from '../../formats/plan/scenario/clocked.ts';
 import { eventsOn, numberedSteps, type FailureScreen } from '../../results/report/failure-screen.ts';
+import { screenViewerPage } from '../../results/report/screen-viewer.ts';
 import { nodeFile, nodeRecord } from '../../results/run-store/node-record.ts';
 import { impactOfHarm, type Harm } from '../../sim/clocked/harm.ts';
 import type { Counterexample } from '../../sim/counterexamples/counterexample.ts';
 import { searchMode } from '../../sim/counterexamples/search-trial.ts';
 import { replaceFile } from '../../support/replace-file.ts';
 import type { Finding } from '../result.ts';
+import { writeFailurePage } from '../stage-reports.ts';
 import { withNode, type StageContext } from '../stage.ts';
 import type { Testbed } from '../testbed/testbed.ts';
 
@@ -56,7 +58,7 @@ export async function reportCounterexample(
   const { harm, needs, isRepeat } = counterexample;
   const [impact, expected] = [impactOfHarm[harm.kind], guarantees[harm.kind]];
   const stored = await store(testbed, context, test, counterexample);
-  const screen = withNode(
+  const described = withNode(
     {
       links: [],
       ...stored,
@@ -67,6 +69,14 @@ export async function reportCounterexample(
     },
     testbed.node,
   );
+  const report =
+    'run' in counterexample
+      ? stored?.report
+      : await writeFailurePage(
+          join(context.out, folderOf(name)),
+          screenViewerPage(described, counterexample),
+        );
+  const screen = { ...described, report };
   return {
     ...impact,
     ...{ name, needs, isRepeat, expected, screen },
@@ -78,13 +88,15 @@ export async function reportCounterexample(
   };
 }
 
+const folderOf = (name: string): string => name.replace('/', '-');
+
 async function store(
   { store: files, node }: Testbed,
   context: StageContext,
   { name, replay }: Reported,
   counterexample: Counterexample,
 ): Promise<Partial<FailureScreen> | undefined> {
-  const runId = name.replace('/', '-');
+  const runId = folderOf(name);
   if ('run' in counterexample) {
     const { run } = counterexample;
     const details = await run.explain({ shrink: false, signal: context.signal });

@@ -9,6 +9,7 @@ import { writeReproducer } from '../../conformance/reproducer/reproducer.ts';
 import { NodeNotTestable } from '../../conformance/runner/node-not-testable.ts';
 import { failedCases } from '../../conformance/runner/suite-result.ts';
 import { reproducerOfCase } from '../../conformance/shrink/shrink-run.ts';
+import { screenViewerPage } from '../../results/report/screen-viewer.ts';
 import { nodeRecord, testedNode, type NodeRecord } from '../../results/run-store/node-record.ts';
 import type { UnjudgedInfo } from '../../results/run-store/stored-run.ts';
 import type { RunMode, SimulatedRun } from '../../sim/simulator/simulator.ts';
@@ -21,7 +22,7 @@ import { exitCodeOf, type StageResult } from '../result.ts';
 import type { CheckedRun } from '../run-result.ts';
 import { verdictOf } from '../run-stages.ts';
 import { casesFormat } from '../stage-junit.ts';
-import { writeCiReports, writeStageReports } from '../stage-reports.ts';
+import { removeStageReports, writeCiReports, writeFailurePage, writeStageReports } from '../stage-reports.ts';
 import { expectedFlag, type StageContext } from '../stage.ts';
 import type { CaseFiles, SavedCases, SimulatedInfo, Store } from './store.ts';
 import type { TestedNode } from './testbed.ts';
@@ -43,7 +44,9 @@ export function fileStore(node: TestedNode): Store {
     async saveApi({ out }, stage) {
       const folder = join(out, 'api');
       await replaceFile(join(folder, 'api.json'), findingsToJson(stage.evidence.findings, exitCodeOf(stage)));
-      return writeStageReports(folder, description, [stage]);
+      await removeStageReports(folder);
+      await writeStageReports(folder, description, [stage]);
+      return stage.screen && writeFailurePage(folder, screenViewerPage(stage.screen, stage));
     },
     async saveCases(files, cases) {
       const { folder, saveLinked } = files;

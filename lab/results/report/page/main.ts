@@ -5,6 +5,7 @@
 import { find } from '../../../support/page/elements.ts';
 import { clusterTracks } from './cluster-tracks.ts';
 import { indexOperations } from './index-operations.ts';
+import { translate } from './language.ts';
 import { createLayout, gutter, nodeHeight, type TrackBox } from './layout.ts';
 import { bandAt, showNodes } from './nodes.ts';
 import { numberTracks } from './number-tracks.ts';
@@ -12,13 +13,14 @@ import { operationTracks } from './operation-tracks.ts';
 import { createOverview } from './overview.ts';
 import { createPainter } from './painter.ts';
 import { watchKeys, watchPointer } from './pointer-and-keys.ts';
-import { translatePage, watchStories } from './story.ts';
 import { currentColours } from './theme.ts';
 import type { Timeline, TimelineState } from './timeline.ts';
 import { unpackedData } from './unpack.ts';
 import { createView, timeText } from './view.ts';
+import { startViewers } from './viewer/start.ts';
 
-translatePage();
+translate(document);
+await startViewers();
 
 const byId = (id: string): HTMLElement => find(`#${id}`, HTMLElement);
 const canvas = find('#timeline', HTMLCanvasElement);
@@ -201,7 +203,6 @@ const fit = (): void => {
 };
 addEventListener('resize', fit);
 fit();
-watchStories();
 // For a failed run, the timeline initially shows the first piece of evidence.
 const evidence = document.querySelector<HTMLElement>('.property.fail [data-lines]');
 if (evidence !== null) showEvidence(evidence);

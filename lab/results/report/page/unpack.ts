@@ -1,4 +1,4 @@
-/** Decodes the timeline data that `packed-data.ts` embedded in the page. */
+/** Decodes the data that `packed-data.ts` embedded in the page. */
 import type { PackedData } from '../packed-data.ts';
 import type { TimelineData } from '../timeline-data.ts';
 
@@ -8,12 +8,16 @@ export interface RunData extends TimelineData {
   readonly operations: Operations;
 }
 
-export async function unpackedData(text: string): Promise<RunData> {
+export async function unpackedJson(text: string): Promise<unknown> {
   const characters = atob(text);
   const bytes = new Uint8Array(characters.length);
   for (let at = 0; at < bytes.length; at += 1) bytes[at] = characters.charCodeAt(at);
   const json = new Blob([bytes]).stream().pipeThrough(new DecompressionStream('deflate'));
-  const data = (await new Response(json).json()) as PackedData;
+  return (await new Response(json).json()) as unknown;
+}
+
+export async function unpackedData(text: string): Promise<RunData> {
+  const data = (await unpackedJson(text)) as PackedData;
   return { ...data, operations: unpackedOperations(data) };
 }
 

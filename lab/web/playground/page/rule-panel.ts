@@ -2,10 +2,9 @@
 import { html, nothing } from 'lit-html';
 import { unsafeHTML } from 'lit-html/directives/unsafe-html.js';
 import { mutants } from '../../../support/mutants.ts';
-import { labelledMessages } from '../../../results/report/labelled-messages.ts';
-import { caseSteps } from '../../../conformance/report/case-steps.ts';
+import { caseDiagram } from '../../../conformance/report/case-diagram.ts';
 import { casesWithoutCrashPoints } from '../../../conformance/cases/all-cases.ts';
-import { renderTranscript } from '../../../conformance/report/transcript-lines.ts';
+import { mergedLines, renderTranscript } from '../../../conformance/report/transcript-lines.ts';
 import { isDeviation, type TestResult } from '../../../conformance/runner/test-result.ts';
 import { find } from '../../../support/page/elements.ts';
 import type { Translate } from './texts.ts';
@@ -35,11 +34,10 @@ export function rulePanel({ testResult, translate, handlers }: ViewContext): Ren
 
 function resultSection(result: TestResult, translate: Translate): Rendered {
   const { outcome, transcript } = result;
-  const messages = caseSteps(transcript).at(-1)?.messages;
   return html`<p role="status" class=${outcome === 'passed' ? 'pass' : outcome === 'failed' ? 'fail' : ''}>
       <b>${translate(outcome)}</b>
       ${isDeviation(result) ? html`<span lang="en">${result.seen}; expected ${result.expected}</span>` : nothing}
     </p>
-    ${messages === undefined ? nothing : html`<div lang="en">${unsafeHTML(labelledMessages(messages).text)}</div>`}
+    <div lang="en">${unsafeHTML(caseDiagram(mergedLines(transcript)).text)}</div>
     <pre lang="en">${renderTranscript(transcript).join('\n')}</pre>`;
 }

@@ -3,6 +3,8 @@ import type { NodeLogs } from '../../../formats/history/free-form-lines.ts';
 import { incarnationMark } from '../../../formats/history/trace.ts';
 import type { SourceFile } from '../../../raftgo/course-folder.ts';
 import type { FailureScreen, Row } from '../../../results/report/failure-screen.ts';
+import { screenViewerPage } from '../../../results/report/screen-viewer.ts';
+import { exceptionHeadline } from '../../../results/report/viewer.ts';
 import { linesIn } from '../../../sim/guest/stack-lines.ts';
 import type { StageResult } from '../../../stages/result.ts';
 import type { Step } from '../../../tutorial/steps.ts';
@@ -29,9 +31,11 @@ export function describeFailure(
     steps.find(({ link }) => links.some(([label, text]) => label === wanted && text === link))?.id;
   const location = screen.location ?? stage?.findings?.[0]?.location;
   const [thrown] = linesIn(exception.map(([, text]) => text).join('\n'), sources);
+  const threw = exceptionHeadline(report?.recording ?? stage?.recording)?.en;
   const rows: Row[] = [
+    ['seen', threw === undefined ? '' : headline],
     // Without a location, the line's action is the exception.
-    ...(location === undefined && thrown !== undefined ? [] : exception.slice(0, 1)),
+    ...(threw !== undefined || (location === undefined && thrown !== undefined) ? [] : exception.slice(0, 1)),
     ...(report?.rows ?? []),
     ...facts.filter(([label]) => label !== 'shows at'),
     ['faults', screen.faults?.join('\n') ?? ''],
@@ -40,7 +44,7 @@ export function describeFailure(
   ];
   return {
     verdict,
-    headline,
+    headline: threw ?? headline,
     step: linked('read'),
     taughtIn: linked('taught in'),
     check: stage && failureOf(stage).name,
@@ -49,7 +53,7 @@ export function describeFailure(
       : thrown && { number: thrown.line, action: exception[0]?.[1] ?? '' },
     rows: rows.filter(([, text]) => text !== ''),
     events: (screen.steps ?? []).map(({ label, text, isKey = false }) => ({ label, text, isKey })),
-    viewer: report?.viewer?.(),
+    viewer: report?.viewer?.() ?? screenViewerPage({ ...screen, replay: '' }, stage),
   };
 }
 

@@ -5,6 +5,7 @@ import { caseViewerPage } from '../../../conformance/report/case-viewer.ts';
 import { NodeNotTestable } from '../../../conformance/runner/node-not-testable.ts';
 import { isDeviation, isUnmetCase } from '../../../conformance/runner/test-result.ts';
 import type { NodeLogs } from '../../../formats/history/free-form-lines.ts';
+import type { Recording } from '../../../formats/recording/recording.ts';
 import type { Row } from '../../../results/report/failure-screen.ts';
 import { runViewerPage } from '../../../results/report/run-viewer.ts';
 import type { ConformanceEvidence } from '../../../stages/evidence.ts';
@@ -13,6 +14,7 @@ import type { Locale } from '../protocol.ts';
 
 export interface Report {
   readonly logs: NodeLogs;
+  readonly recording?: Recording | undefined;
   readonly viewer?: () => string | undefined;
   /** What the screen lacks: the seed of a run, or the rule of a test case in the reader's language. */
   readonly rows?: readonly Row[];
@@ -24,6 +26,7 @@ export function reportOf({ api, cases, search }: SelectionEvidence, locale: Loca
     const { judgement, info, inMemory } = run;
     return {
       logs: inMemory.logs,
+      recording: info.source?.recording,
       viewer: () => runViewerPage(judgement, info.source),
       rows: [['seed', `${judgement.facts.plan.seed}, digest ${inMemory.digest}`]],
     };
@@ -38,6 +41,7 @@ function caseReport({ results, run: { obstacle } }: ConformanceEvidence, locale:
   const rule = isDeviation(unmet) && unmet.isCrash !== true ? unmet.rule : unmet.testCase.rule;
   return {
     logs: new Map([[realNode, output]]),
+    recording: unmet.recording,
     viewer: () => caseViewerPage({ ...unmet, transcript, output }),
     rows: locale === 'zh' ? [['translation', raftRules[rule].correct.zh]] : [],
   };
