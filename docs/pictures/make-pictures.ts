@@ -9,7 +9,7 @@ import { renderPictures } from '../../lab/web/playground/pictures/pictures.ts';
 import { photographTutorial } from './tutorial-page.ts';
 import { sampleReport } from '../.vitepress/sample-report.ts';
 
-const viewport = { width: 1_000, height: 1_000 };
+const viewport = { width: 1_200, height: 1_000 };
 /** The picture shows the page from its top to a little below this element. */
 const lastElement = '#story .sides';
 const marginPx = 12;
@@ -21,6 +21,7 @@ await using browser = await launchBrowser();
 for (const colorScheme of ['light', 'dark'] as const) {
   const page = await browser.newPage({ viewport, colorScheme, deviceScaleFactor: 1.5 });
   await page.setContent(html);
+  await page.locator('#story .sentence').waitFor();
   const box = await page.locator(lastElement).boundingBox();
   if (box === null) throw new Error(`The report does not show ${lastElement}.`);
   await page.screenshot({

@@ -133,7 +133,8 @@ export function describeSite(stride: number): void {
         await open(`${home}docs/results.html`);
         await page.locator('main li a[href*="reports/"]').first().click();
         await page.getByText('What Raft does').waitFor();
-        expect(await page.locator('.steps button').count()).toBeGreaterThan(1);
+        await page.locator('.sentence').waitFor();
+        expect(await page.locator('.events [role=option]').count()).toBeGreaterThan(1);
       },
       limitMs,
     );

@@ -3,11 +3,10 @@ import { fileURLToPath } from 'node:url';
 import { expect, test } from '@jest/globals';
 import { build } from 'esbuild';
 import { selectCases } from '../conformance/cases/all-cases.ts';
-import { caseSteps } from '../conformance/report/case-steps.ts';
+import { caseLandmarks } from '../conformance/report/case-landmarks.ts';
 import { caseViewerPage } from '../conformance/report/case-viewer.ts';
 import { toStoredCaseResult } from '../conformance/runner/stored-result.ts';
 import type { TestResult } from '../conformance/runner/test-result.ts';
-import { unknownTerm } from '../results/diagram/moment.ts';
 import { mutantNamed } from '../support/mutants.ts';
 import { runCasesInVirtualTime } from './conformance.ts';
 
@@ -20,24 +19,24 @@ async function resultOf(name: string, mutant?: string): Promise<TestResult> {
   return result;
 }
 
-test('the node is shown as its messages show it, and as unknown after a restart', async () => {
-  const steps = caseSteps((await resultOf('vote-survives-restart', 'forgets-vote')).transcript);
-  const restart = steps.findIndex(({ moment }) => moment.nodes[0]?.state === 'starting');
-  const [before, during, after] = [restart - 1, restart, -1].map((at) => steps.at(at)?.moment.nodes);
-  expect(before?.[0]).toMatchObject({ id: 'n1', term: 20, votedFor: 'n2', role: 'unknown' });
-  expect(before?.[1]).toMatchObject({ id: 'n2', term: 20, role: 'candidate' });
-  expect(during?.[0]).toMatchObject({ term: unknownTerm, unknown: ['votedFor', 'commitIndex', 'lastIndex'] });
-  expect(after?.[0]).toMatchObject({ term: 20, votedFor: 'n3' });
+test('the node has only the fields that its messages show, and none after a restart', async () => {
+  const { transcript } = await resultOf('vote-survives-restart', 'forgets-vote');
+  const states = caseLandmarks(transcript).map(({ nodes }) => nodes?.[0]);
+  const restart = states.findIndex((node) => node?.state === 'starting');
+  expect([restart - 1, restart, -1].map((at) => states.at(at)?.fields)).toEqual([
+    { term: 20, vote: 'n2' },
+    {},
+    { term: 20, vote: 'n3' },
+  ]);
 });
 
-test('the log of the node has only what it has acknowledged, with the commands', async () => {
+test('a fake leader has a log, but an acknowledgement gives the node none', async () => {
   const { transcript } = await resultOf('late-append-deletes-nothing');
-  const sent = transcript.findIndex(({ topic }) => topic === 'entries');
-  const acknowledged = transcript.findIndex(({ topic }) => topic === 'answer');
-  const logsAt = (at: number) => transcript[at]?.nodes?.map(({ entries }) => entries.map(({ says }) => says));
-  const log = ['x = one', 'x = two', 'x = three'];
-  expect(logsAt(sent)).toEqual([[], log, log, log, log]);
-  expect(logsAt(acknowledged)?.[0]).toEqual(log);
+  const { nodes = [] } = transcript.find(({ topic }) => topic === 'answer') ?? {};
+  expect(nodes.map(({ log }) => log?.map(({ command }) => command))).toEqual([
+    undefined,
+    ['x = one', 'x = two', 'x = three'],
+  ]);
 });
 
 test.each(['follower-led-back', 'write-waits-for-majority', 'commits-known-entries-only'])(
@@ -50,10 +49,7 @@ test.each(['follower-led-back', 'write-waits-for-majority', 'commits-known-entri
         !transcript.slice(0, at).some(({ from, to }) => from === line.to && to === line.from),
     );
     expect(unprompted).toEqual([]);
-    const arrows = caseSteps(transcript).map(({ messages }) => messages?.arrows.transmissions ?? []);
-    expect(arrows.flat().length).toBeGreaterThan(10);
-    for (const shown of arrows)
-      expect(shown.filter((a) => shown.some((b) => b.id < a.id && (b.endNs ?? 0) > a.sentNs))).toEqual([]);
+    expect(transcript.length).toBeGreaterThan(10);
   },
 );
 
@@ -63,11 +59,10 @@ test('the restart between two votes is a key event', async () => {
   expect(keys.slice(-3).map(({ kind }) => kind)).toEqual(['event', 'call', 'answer']);
 });
 
-test('a stored transcript has no states, and is shown with every state unknown', async () => {
+test('a stored transcript has no states, and is shown without any', async () => {
   const result = await resultOf('one-vote', 'votes-twice');
   const transcript = toStoredCaseResult(result).conversation;
-  const terms = caseSteps(transcript).flatMap(({ moment }) => moment.nodes.map(({ term }) => term));
-  expect(new Set(terms)).toEqual(new Set([unknownTerm]));
+  expect(caseLandmarks(transcript).flatMap(({ nodes = [] }) => nodes)).toEqual([]);
   expect(caseViewerPage({ ...result, transcript })).toContain('n1 → n3  term 20, vote granted');
 });
 

@@ -64,7 +64,7 @@ function textOf(story: Story): string {
 
 function chineseOf(story: Story): string[] {
   const { headline, steps, explanations } = storyLines(story, 'zh');
-  return [headline, ...steps, ...story.steps.map(({ title }) => title.zh), ...explanations.flat()];
+  return [headline, ...steps, ...explanations.flat()];
 }
 
 test.each([

@@ -40,18 +40,17 @@ describeInBrowser('the report of a test case', () => {
     await using browser = await launchBrowser();
     const page = await browser.newPage({ viewport: { width: 1_366, height: 768 } });
     await page.goto(pathToFileURL(report).href);
-    const shown = (name: string, part: string) =>
-      page.locator(`#${name} [data-picture]:not([hidden]) ${part}`);
-    const vote = () => shown('one-vote', '.responder td').nth(2).innerText();
+    const shown = (name: string, part: string) => page.locator(`#${name} ${part}`);
+    const vote = () => shown('one-vote', 'tr:has([title=vote]) .value > span').innerText();
 
     expect(await shown('one-vote', '.labels li').last().innerText()).toMatch(/n1 → n3 .*vote granted/);
-    expect(await vote()).toBe('n3');
-    expect(await page.locator('#one-vote .location mark').innerText()).toContain('statement 42');
-    const link = page.locator('#one-vote .row a');
+    expect(await vote()).toBe('"n3"');
+    expect(await page.locator('#one-vote .code .current').innerText()).toContain('statement 42');
+    const link = page.locator('#one-vote .read a');
     expect((await link.boundingBox())?.y).toBeLessThan(768);
 
-    await page.keyboard.press('ArrowRight');
-    expect(await vote()).toBe('n2');
+    await page.keyboard.press('ArrowLeft');
+    expect(await vote()).toBe('"n2"');
     expect(await shown('late-append-deletes-nothing', '.sentence').innerText()).toContain('n1 leads');
 
     for (const colorScheme of ['light', 'dark'] as const) {

@@ -1,11 +1,12 @@
 /** Turns the transcript of a test case into the landmarks of the step-by-step view. */
+import { rpcRequestSchema, rpcResponseSchema } from '../../formats/history/rpc.ts';
 import type { Input, Output, Recording } from '../../formats/recording/recording.ts';
 import type { Landmark } from '../../results/report/view-data.ts';
 import { definedFields } from '../../results/story/reported-fields.ts';
 import type { NodeFields, StepMark } from '../../results/story/story.ts';
 import { untranslated } from '../../results/story/text.ts';
 import { realNode } from '../harness/settings.ts';
-import { isSetup, type TranscriptEntry } from '../harness/transcript.ts';
+import { describeResponse, isSetup, transcriptEntryOf, type TranscriptEntry } from '../harness/transcript.ts';
 import { caseDiagram } from './case-diagram.ts';
 import { describeLine, mergedLines, type Line } from './transcript-lines.ts';
 
@@ -24,6 +25,8 @@ const nsPerMs = 1e6;
 const broadcastMs = 25;
 /** Without a recording, this many of the last lines are shown beside the key ones. */
 const recentLinesMax = 50;
+/** A message that took longer, for example to a paused node, is not tied to an event. */
+const delayNsMax = 5e6;
 
 export function caseLandmarks(
   transcript: readonly TranscriptEntry[],
@@ -69,21 +72,32 @@ export function caseLandmarks(
   ];
 }
 
-/** A message in virtual time is under way for less than this. */
-const delayNsMax = 3e6;
+/** Finds the nearest event in which the node received or sent a line's message. */
+function eventOf(line: Line, { events }: Recording): number | undefined {
+  const lineNs = Math.round(line.atMs * nsPerMs);
+  if (line.kind === 'event' || lineNs < (events[0]?.atNs ?? 0) - nsPerMs) return undefined;
+  const found = line.from.has(realNode)
+    ? events.findLastIndex(
+        ({ atNs, outputs }) => atNs <= lineNs && outputs.some((each) => describes(line, each)),
+      )
+    : events.findIndex(({ atNs, input }) => atNs >= lineNs && describes(line, input));
+  return Math.abs((events[found]?.atNs ?? Infinity) - lineNs) < delayNsMax ? found : undefined;
+}
 
-/** Finds the event in which the node received or sent a message, if only one comes into consideration. */
-function eventOf({ kind, from, to, atMs }: Line, { events }: Recording): number | undefined {
-  if (kind === 'event') return undefined;
-  const isSent = from.has(realNode);
-  const [other] = isSent ? to : from;
-  const matches = (each: Input | Output): boolean =>
-    'peer' in each
-      ? each.peer === other && (each.kind === 'request') === (kind === 'call')
-      : 'client' in each && other === 'client';
-  const [first, ...others] = events.flatMap(({ atNs, input, outputs }, at) => {
-    const delayNs = Math.round(atNs - atMs * nsPerMs) * (isSent ? -1 : 1);
-    return delayNs >= 0 && delayNs < delayNsMax && (isSent ? outputs : [input]).some(matches) ? at : [];
-  });
-  return others.length === 0 ? first : undefined;
+function describes({ kind, from, to, says }: Line, each: Input | Output): boolean {
+  const [other] = from.has(realNode) ? to : from;
+  if (each.kind === 'reply') return other === 'client' && says.startsWith(String(each.status));
+  if (each.kind === 'client')
+    return other === 'client' && says.startsWith('GET') === (each.operation === 'read');
+  if (!('peer' in each) || each.peer !== other || (each.kind === 'request') !== (kind === 'call'))
+    return false;
+  const [call, response] = [
+    rpcRequestSchema.safeParse(each.message).data,
+    rpcResponseSchema.safeParse(each.message).data,
+  ];
+  const text =
+    call === undefined ? response && describeResponse(response) : transcriptEntryOf('', '', call).says;
+  // Only the harness can decode commands, and knows that a response is one to a pre-vote.
+  const plain = (whole: string): string => whole.replace(/\[.*\]|pre-/, '');
+  return text !== undefined && plain(says).startsWith(plain(text));
 }

@@ -92,8 +92,8 @@ describeInBrowser('the layout of report.html', () => {
     const found = await tops(
       page,
       'h1',
-      '#story .view',
-      '#story .steps',
+      '#story .controls',
+      '#story .events',
       '#timeline',
       '.line.undecided',
       '.line.pass',
@@ -134,7 +134,7 @@ describeInBrowser('the layout of report.html', () => {
   test('labels in the story stay inside their diagrams', async () => {
     const page = await opened('failing', 1_280, 800);
     const outside = await page.evaluate(`(() => {
-      return [...document.querySelectorAll('#story [data-picture]:not([hidden]) svg')].flatMap((drawing) => {
+      return [...document.querySelectorAll('#story .cluster svg')].flatMap((drawing) => {
         const { left, right } = drawing.getBoundingClientRect();
         return [...drawing.querySelectorAll('text')]
           .filter((text) => text.getBoundingClientRect().left < left || text.getBoundingClientRect().right > right)

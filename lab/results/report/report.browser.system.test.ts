@@ -157,11 +157,11 @@ describeInBrowser('the report in a browser', () => {
   });
 
   test('each step of the story shows the messages that preceded it', async () => {
-    const arrows = () => page.locator('[data-messages]:not([hidden]) line > title').allTextContents();
+    const arrows = () => page.locator('#story figure line > title').allTextContents();
     const fourthEntry = expect.stringMatching(/^n2 → n1: \D*4$/);
     expect(await arrows()).toContainEqual(fourthEntry);
-    await page.click('[data-to="0"]');
-    const votes = await page.locator('[data-messages]:not([hidden]) line.election > title').allTextContents();
+    await page.click('.events [role=option]:first-child');
+    const votes = await page.locator('#story figure line.election > title').allTextContents();
     expect(votes).toContainEqual(expect.stringMatching(/^n2 → n1: \D*1$/));
     expect(await arrows()).not.toContainEqual(fourthEntry);
   });

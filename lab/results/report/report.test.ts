@@ -22,6 +22,7 @@ import type { RunInfo } from './run-info.ts';
 import { renderSummary } from './summary.ts';
 import { smallRun, smallRunInfo as info } from './testdata/small-run.ts';
 import { writeReports } from './write-reports.ts';
+import { viewIn } from './testdata/views.ts';
 
 const bad = smallRun({ stale: true });
 const judgement = judge(bad);
@@ -302,7 +303,7 @@ test('reports name the violated rule: below the failed check, and in a note of a
 describe('report.html', () => {
   test('shows the story step by step, followed by the evidence', () => {
     const html = renderHtml(judgement, results, info);
-    expect(html.match(/data-picture=/g)).toHaveLength(6);
+    expect(viewIn(html).landmarks).toHaveLength(6);
     expect(html.indexOf('id="story"')).toBeLessThan(html.indexOf('id="timeline"'));
     expect(html).toContain('read x → &quot;v200&quot;');
     expect(html).toMatch(/data-lines="\[\d+(,\d+)*\]"/);

@@ -2,8 +2,10 @@ import { expect, test } from '@jest/globals';
 import { judge } from '../../check/verdict.ts';
 import { runViewerPage } from './run-viewer.ts';
 import { smallRun } from './testdata/small-run.ts';
+import { smallTraces } from './testdata/small-traces.ts';
+import { viewIn } from './testdata/views.ts';
 
-test('the page of a failed run has its steps, its source line and the link', () => {
+test('the page of a failed run has its events and its source line', () => {
   const location = {
     file: 'raft.py',
     line: 7,
@@ -11,12 +13,17 @@ test('the page of a failed run has its steps, its source line and the link', () 
     excerpt: [{ line: 7, text: 'reply()' }],
   };
   const source = { headline: 'A stale read', location, steps: [], stalls: '' };
-  const page = runViewerPage(judge(smallRun({ stale: true })), source, {
-    text: 'Step 4.1',
-    href: 'reads.html',
-  });
-  for (const part of ['A stale read', 'data-picture="0"', 'raft.py:7', 'reply()', 'href="reads.html"'])
-    expect(page).toContain(part);
+  const page = runViewerPage(judge(smallRun({ stale: true })), source);
+  for (const part of ['A stale read', 'raft.py:7']) expect(page).toContain(part);
+  expect(viewIn(page)).toMatchObject({ location, landmarks: { length: 6 } });
+});
+
+test('a node has a log only if it has printed one', () => {
+  const run = smallRun({ stale: true });
+  const fieldsIn = (page: string | undefined) =>
+    viewIn(page).landmarks.flatMap(({ nodes = [] }) => nodes.flatMap(({ fields }) => Object.keys(fields)));
+  expect(new Set(fieldsIn(runViewerPage(judge(run))))).toEqual(new Set(['role', 'term']));
+  expect(fieldsIn(runViewerPage(judge({ ...run, traces: smallTraces })))).toContain('log');
 });
 
 test('a run that did not fail has no page', () => {

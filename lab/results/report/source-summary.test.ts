@@ -9,6 +9,7 @@ import { renderFailure } from './render-failure.ts';
 import { runFailure } from './run-failure.ts';
 import { renderSummary } from './summary.ts';
 import { smallRun, smallRunInfo } from './testdata/small-run.ts';
+import { viewIn } from './testdata/views.ts';
 
 const failed = judge(smallRun({ stale: true }));
 
@@ -57,13 +58,20 @@ describe('a failure with source lines', () => {
     },
   );
 
-  test('is escaped in the HTML report', () => {
+  test('is quoted in the HTML report', () => {
     const info = { ...smallRunInfo, source };
     const html = renderHtml(failed, renderResults(failed, info), info);
-    expect(html.match(/<mark>.*?<\/mark>/g)).toEqual([
-      expect.stringContaining('rf.mu.Lock()'),
-      expect.stringMatching(/applyCh\s&(?:lt|#60);-/),
-    ]);
+    expect(viewIn(html).landmarks.flatMap(({ quote }) => quote ?? [])).toEqual(
+      source.steps.map(({ file, line, excerpt }) => ({ file, line, excerpt })),
+    );
+  });
+
+  test('has its recording in the HTML report, but not in results.json', () => {
+    const recording = { sources: [], lines: 'ordered', events: [] } as const;
+    const info = { ...smallRunInfo, source: { ...source, recording } };
+    const results = renderResults(failed, info);
+    expect(results.source).toEqual(source);
+    expect(viewIn(renderHtml(failed, results, info)).recording).toEqual(recording);
   });
 });
 

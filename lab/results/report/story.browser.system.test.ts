@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { Browser, Page } from 'playwright-core';
+import { unknownTerm } from '../diagram/moment.ts';
 import type { StoryStep, Story } from '../story/story.ts';
 import { buildStory } from '../story/build-story.ts';
 import { recorded } from '../story/testdata/recorded.ts';
@@ -48,35 +49,32 @@ describe.each([
       await rm(directory, { recursive: true });
     });
 
-    const visibleStep = '[data-picture]:not([hidden])';
+    const visibleStep = '#story';
     const shown = async () => ({
-      sentence: await page.locator(`${visibleStep} .sentence`).innerText(),
+      sentence: await page.locator(`${visibleStep} .sentence b`).innerText(),
       leaders: await page
         .locator(`${visibleStep} .node.leader`)
         .evaluateAll((nodes) => nodes.map((node) => (node as { dataset: { node: string } }).dataset.node)),
-      values: await page.locator(`${visibleStep} .value`).allInnerTexts(),
+      terms: await page.locator('.fields tr:has([title=term]) .value > span').allInnerTexts(),
     });
     const expected = ({ sentence, moment }: StoryStep) => ({
       sentence: sentence[language],
       leaders: moment.nodes
         .filter(({ role, state }) => role === 'leader' && state === 'up')
         .map(({ id }) => id),
-      values: moment.nodes.map(({ registers }) => registers.get(story.key ?? '') ?? '?'),
+      terms: moment.nodes.flatMap(({ term }) => (term === unknownTerm ? [] : String(term))),
     });
 
-    test('opens on the last step, wraps around to the first, and steps backwards', async () => {
+    test('opens on the last step, and steps back to the first', async () => {
       const [first, last] = [story.steps[0], story.steps.at(-1)];
       if (first === undefined || last === undefined) throw new Error('expected steps');
-      expect(await shown()).toEqual(expected(last));
-      for (const step of story.steps) {
-        await page.keyboard.press('ArrowRight');
+      for (const step of story.steps.toReversed()) {
         expect(await shown()).toEqual(expected(step));
+        await page.keyboard.press('ArrowLeft');
       }
-      await page.keyboard.press('ArrowRight');
-      await page.keyboard.press('ArrowLeft');
-      expect(await shown()).toEqual(expected(last));
-      await page.click('[data-to="0"]');
       expect(await shown()).toEqual(expected(first));
+      await page.click('.events [role=option]:last-child');
+      expect(await shown()).toEqual(expected(last));
     });
 
     test('fits a phone screen and passes the accessibility check', async () => {

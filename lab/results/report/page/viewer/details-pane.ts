@@ -23,10 +23,12 @@ export function detailsPane(context: PaneContext): Markup {
   const { session, texts, language } = context;
   const { event, landmarks } = session.row;
   const { recording } = session.data;
-  const printed = (event?.prints ?? landmarks[0]?.printed ?? []).map((content): Item => ({
-    label: 'print',
-    content,
-  }));
+  const printed = [(event?.prints ?? landmarks[0]?.printed ?? []).join('\n')]
+    .filter((text) => text !== '')
+    .map((content): Item => ({
+      label: 'print',
+      content,
+    }));
   if (event === undefined || recording === undefined)
     return markup`<p class="note">${landmarks[0]?.sentence[language] ?? ''}</p>${list(context, printed)}`;
   const { exception, outputs, input } = event;

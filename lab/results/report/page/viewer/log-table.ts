@@ -1,13 +1,14 @@
 /** Renders a field that looks like a log in compact form, with one row for each node. */
-import { isContainer, startsWith, valueAt } from '../../../../formats/recording/fields.ts';
+import { startsWith, valueAt } from '../../../../formats/recording/fields.ts';
 import type { FieldPath, Fields, Value } from '../../../../formats/recording/recording.ts';
 import { joined, markup, type Content, type Markup } from '../../../../support/escape.ts';
 import { termColour } from '../../../diagram/colours.ts';
+import { commandOf, indexesOf, termOf } from './logs.ts';
 import type { NodeColumn } from './node-columns.ts';
 import { classes, runsOf, valueLink, type PaneContext } from './pane.ts';
 import { entriesOf, formatPath, formatValue, isEqual } from '../../values.ts';
 
-/** The entries by their index if they have one, and otherwise by their key in the field. */
+/** The entries by their index if that is known, and otherwise by their key in the field. */
 type Log = ReadonlyMap<number, { readonly key: string; readonly entry: Value }>;
 
 interface LogRow {
@@ -18,69 +19,28 @@ interface LogRow {
   readonly before?: Log | undefined;
 }
 
-const depthMax = 3;
 const entriesShown = 8;
-const commandLengthMax = 12;
 const tooltipLengthMax = 600;
-
-/** A log is a list, or a map by number, whose elements all have a term. Its name does not matter. */
-export function logPathsIn(columns: readonly NodeColumn[]): FieldPath[] {
-  const search = (value: Value | undefined, path: FieldPath): FieldPath[] => {
-    const parts = entriesOf(value).filter(([, part]) => part !== null);
-    const isNumbered = parts.length > 0 && parts.every(([key]) => /^\d+$/.test(key));
-    if (isNumbered) return parts.every(([, part]) => termOf(part) !== undefined) ? [path] : [];
-    return path.length < depthMax ? parts.flatMap(([key, part]) => search(part, [...path, key])) : [];
-  };
-  const paths = columns.flatMap(({ fields, before, beforeStop }) =>
-    [fields, before, beforeStop].flatMap((each) => search(each, [])),
-  );
-  return [...new Map(paths.map((path) => [JSON.stringify(path), path])).values()];
-}
-
-/** The term of a tuple is its first element. */
-const termName = /^(?:t|0)$|term/i;
-const indexName = /^(?:log_?)?(?:index|idx)$/i;
-
-function numberNamed(entry: Value, name: RegExp): number | undefined {
-  const value = entriesOf(entry).find(([key]) => name.test(key))?.[1];
-  return typeof value === 'number' ? value : undefined;
-}
-
-const termOf = (entry: Value): number | undefined => numberNamed(entry, termName);
-
-/** Returns what tells an entry from others of its term: the value that it writes, or else its last word. */
-function commandOf(entry: Value): string {
-  const leaves = (value: Value): [string, Value][] =>
-    entriesOf(value).flatMap(([key, part]) => (isContainer(part) ? leaves(part) : [[key, part]]));
-  const others = leaves(entry).filter(
-    ([key, value]) => value !== null && !termName.test(key) && !indexName.test(key),
-  );
-  const [, value = ''] = others.find(([key]) => /^value$/i.test(key)) ?? others.at(-1) ?? [];
-  return typeof value === 'string'
-    ? (value.split(' ').at(-1) ?? '').slice(-commandLengthMax)
-    : formatValue(value, commandLengthMax);
-}
 
 export function logTable(context: PaneContext, columns: readonly NodeColumn[], path: FieldPath): Markup {
   const { session, texts } = context;
-  const partsOf = (fields: Fields | undefined): [string, Value][] => entriesOf(valueAt(fields, path));
-  // A faulty log may have an index twice, and both entries must then be shown.
-  const hasIndexes = columns
-    .flatMap(({ fields, before, beforeStop }) => [fields, before, beforeStop])
-    .every((fields) =>
-      partsOf(fields)
-        .map(([, entry]) => numberNamed(entry, indexName) ?? NaN)
-        .every((index, at, all) => index > (all[at - 1] ?? -1)),
-    );
-  const logOf = (fields: Fields): Log =>
-    new Map(
-      partsOf(fields).map(([key, entry]) => [
-        Number(hasIndexes ? numberNamed(entry, indexName) : key),
-        { key, entry },
-      ]),
-    );
+  const hasIndexes = columns.every((column) =>
+    [column.fields, column.before, column.beforeStop].every(
+      (fields) => indexesOf(column, fields, path) !== undefined,
+    ),
+  );
   const { event } = session.row;
-  const rows = columns.flatMap(({ id, state, fields, before, beforeStop }): LogRow[] => {
+  const rows = columns.flatMap((column): LogRow[] => {
+    const { id, state, fields, before, beforeStop } = column;
+    const logOf = (version: Fields): Log => {
+      const indexes = hasIndexes ? indexesOf(column, version, path) : undefined;
+      return new Map(
+        entriesOf(valueAt(version, path)).map(([key, entry], at) => [
+          indexes?.[at] ?? Number(key),
+          { key, entry },
+        ]),
+      );
+    };
     const isCompared =
       state === 'down' || columns.length === 1 || (event?.node === id && event.input.kind === 'start');
     const stopped =
@@ -95,10 +55,15 @@ export function logTable(context: PaneContext, columns: readonly NodeColumn[], p
     };
     return state === 'down' ? stopped : [...stopped, now];
   });
-  const differs = (slot: number): boolean =>
-    rows
-      .flatMap(({ log }) => log.get(slot) ?? [])
-      .some(({ entry }, _, [first]) => !isEqual(entry, first?.entry));
+  const differs = (slot: number): boolean => {
+    const found = rows.flatMap(({ log }) => log.get(slot) ?? []);
+    // A first element without a command may only stand for the snapshot.
+    const full = found.filter(({ key, entry }) => key !== '0' || commandOf(entry) !== '');
+    return (
+      new Set(found.map(({ entry }) => termOf(entry))).size > 1 ||
+      full.some(({ entry }) => !isSameEntry(entry, full[0]?.entry))
+    );
+  };
   const runs = foldedSlots(rows, [
     differs,
     (slot) => rows.some((row) => isHighlighted(context, row, path, slot)),
@@ -139,6 +104,13 @@ function foldedSlots(
   ];
   const shown = new Set([...new Set(wanted)].filter((slot) => slots.includes(slot)).slice(0, entriesShown));
   return runsOf(slots, (slot) => shown.has(slot));
+}
+
+/** An entry without a command may lack the key, or have null. */
+function isSameEntry(a: Value, b: Value | undefined): boolean {
+  const filled = (entry: Value | undefined): Fields =>
+    Object.fromEntries(entriesOf(entry).filter(([, part]) => part !== null));
+  return isEqual(filled(a), filled(b));
 }
 
 function isChanged({ log, before = log }: LogRow, slot: number): boolean {

@@ -10,21 +10,37 @@ export interface NodeColumn extends NodeFields {
   readonly before?: Fields | undefined;
   /** The fields when the node last stopped. */
   readonly beforeStop?: Fields | undefined;
+  /** The node's status and fields after the selected event, before it, and at that stop. */
+  readonly reports?: readonly { readonly status: Fields | undefined; readonly fields: Fields }[];
 }
 
-const statesAfter: Readonly<Partial<Record<string, NodeState>>> = { start: 'up', resume: 'up', stop: 'down', pause: 'paused' };
+const statesAfter: Readonly<Partial<Record<string, NodeState>>> = {
+  start: 'up',
+  resume: 'up',
+  stop: 'down',
+  pause: 'paused',
+};
 
 export function nodeColumns(session: Session): NodeColumn[] {
-  const { data: { recording }, row, rows, place } = session;
+  const {
+    data: { recording },
+    row,
+    rows,
+    place,
+  } = session;
   if (recording === undefined) {
     const previous = rows[place.row - 1]?.landmarks[0]?.nodes;
     return (row.landmarks[0]?.nodes ?? []).map((node) => ({
       ...node,
       // A field that the node has not reported again is unknown, and not removed.
-      before: previous && Object.fromEntries(Object.entries(node.fields).map(([name, value]) => {
-        const { [name]: old = value } = previous.find(({ id }) => id === node.id)?.fields ?? {};
-        return [name, old];
-      })),
+      before:
+        previous &&
+        Object.fromEntries(
+          Object.entries(node.fields).map(([name, value]) => {
+            const { [name]: old = value } = previous.find(({ id }) => id === node.id)?.fields ?? {};
+            return [name, old];
+          }),
+        ),
     }));
   }
   // The fields before the first recorded event say nothing about a landmark that came long before it.
@@ -36,16 +52,22 @@ export function nodeColumns(session: Session): NodeColumn[] {
 function recordedColumn(session: Session, recording: Recording, id: string): NodeColumn {
   const { event, upTo } = session.row;
   const kinds = recording.events.slice(0, upTo + 1).map(({ node, input }) => (node === id ? input.kind : ''));
-  const fieldsBefore = (at: number): Fields => fieldsAfter(writesUntil(recording, id, { event: at - 1 }));
+  const reportBefore = (at: number) => ({
+    status: recording.events.slice(0, at).findLast(({ node, status }) => node === id && status !== undefined)
+      ?.status,
+    fields: fieldsAfter(writesUntil(recording, id, { event: at - 1 })),
+  });
   const writes = session.writesOf(id);
   const stop = kinds.lastIndexOf('stop');
-  const beforeStop = stop < 0 ? undefined : fieldsBefore(stop);
+  const beforeStop = stop < 0 ? undefined : reportBefore(stop);
   const isActive = event?.node === id && event.input.kind !== 'stop' && event.input.kind !== 'start';
+  const before = isActive ? reportBefore(upTo) : undefined;
   return {
     id,
     state: kinds.map((kind) => statesAfter[kind]).findLast(Boolean) ?? (writes.length > 0 ? 'up' : 'down'),
     fields: fieldsAfter(writes),
-    before: isActive ? fieldsBefore(upTo) : undefined,
-    beforeStop,
+    before: before?.fields,
+    beforeStop: beforeStop?.fields,
+    reports: [reportBefore(upTo + 1), before, beforeStop].filter((report) => report !== undefined),
   };
 }

@@ -2,7 +2,8 @@
 import { isContainer, startsWith, valueAt } from '../../../../formats/recording/fields.ts';
 import type { FieldPath, Value } from '../../../../formats/recording/recording.ts';
 import { joined, markup, nothing, type Markup } from '../../../../support/escape.ts';
-import { logPathsIn, logTable } from './log-table.ts';
+import { logTable } from './log-table.ts';
+import { logPathsIn } from './logs.ts';
 import { nodeColumns, type NodeColumn } from './node-columns.ts';
 import { classes, valueLink, type PaneContext } from './pane.ts';
 import { entriesOf, formatPath, formatValue, isEqual, isList } from '../../values.ts';

@@ -14,7 +14,13 @@ export interface Row {
 }
 
 export function rowsOf({ landmarks, recording }: ViewData, links: MessageLinks): Row[] {
-  const events = recording?.events ?? [];
+  const all = recording?.events ?? [];
+  // The lab stops all nodes after a test, which would leave the last landmarks without fields.
+  const last = all.findLastIndex(
+    ({ input, exception }, at) =>
+      input.kind !== 'stop' || exception !== undefined || at === recording?.mark?.event,
+  );
+  const events = all.slice(0, last + 1);
   const described = Map.groupBy(landmarks, ({ event }) => event);
   const between = Map.groupBy(described.get(undefined) ?? [], ({ position, atNs = Infinity }) =>
     Math.max(0, Math.min(events.length, position ?? events.findLastIndex((event) => event.atNs <= atNs) + 1)),
@@ -47,12 +53,25 @@ function routineEvents(events: readonly RecordedEvent[], { requests }: MessageLi
     const shape = JSON.stringify([messages, changes, exception?.message]);
     const isRepeat = last.get(channel) === shape;
     last.set(channel, shape);
-    return isRepeat || (input.kind === 'timer' && writes.length + outputs.length === 0 && exception === undefined);
+    return (
+      isRepeat || (input.kind === 'timer' && writes.length + outputs.length === 0 && exception === undefined)
+    );
   });
 }
 
 /** The other fields of a message, such as its id or a round number, may differ in every heartbeat. */
-const essentialFields = ['type', 'term', 'prevLogIndex', 'entries', 'leaderCommit', 'lastIncludedIndex', 'offset', 'preVote', 'success', 'voteGranted'];
+const essentialFields = [
+  'type',
+  'term',
+  'prevLogIndex',
+  'entries',
+  'leaderCommit',
+  'lastIncludedIndex',
+  'offset',
+  'preVote',
+  'success',
+  'voteGranted',
+];
 
 function essenceOf(each: Input | Output): unknown {
   return 'message' in each ? essentialFields.map((name) => each.message[name]) : each;
