@@ -71,7 +71,6 @@ function withFirstStep(screen: FailureScreen, seen: string): FailureScreen {
   const next = 'Your nodes start. Next, elect one leader (Raft §5.2, and lab 1 of the tutorial).';
   return {
     ...screen,
-    headline: `${nodesElectLeader.name}: the nodes did not agree on a leader`,
     facts: [['seen', seen], ...(screen.facts ?? []), ['next', next]],
   };
 }

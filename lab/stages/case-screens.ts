@@ -22,7 +22,7 @@ export function explainNotTestable(
 ): FailureScreen {
   const screen = notTestableScreen(error, outputPath);
   return failedToStart(node, error)
-    ? { ...screen, verdict: 'fail', headline: `starts: ${error.reason}` }
+    ? { ...screen, verdict: 'fail', headline: `starts: ${error.exit ?? error.reason}` }
     : screen;
 }
 

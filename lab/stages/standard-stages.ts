@@ -2,7 +2,7 @@
 import { unsupportedFaultsOf } from '../adapters/load-adapter.ts';
 import { isCoursework, type NodeSpec } from '../cluster/node-spec.ts';
 import type { CheckFinding } from '../conformance/api/finding.ts';
-import { allCases } from '../conformance/cases/all-cases.ts';
+import { allCases, knownCases } from '../conformance/cases/all-cases.ts';
 import type { TestCase } from '../conformance/harness/test-case.ts';
 import { resultWithoutRun } from '../conformance/runner/test-result.ts';
 import type { Skip } from '../support/check-outcome.ts';
@@ -69,11 +69,12 @@ function splitNames(only: string | undefined): [scenarios: string[], others: str
 export function resolveStages(
   spec: NodeSpec,
   { stages, only }: StageRequest,
+  suite = allCases,
 ): { readonly names: readonly StageName[]; readonly selections: Record<FixedStage, Selection> } {
   const [scenarios, others] = splitNames(stages?.join() === 'course-tests' ? undefined : only);
   const ofOthers = others.length === 0 ? selectionOf({}) : selectionNamed(others.join());
   const named = scenarios.length + others.length === 0 ? undefined : ofOthers;
-  const { api, cases } = named ?? { api: applicableChecks(spec), cases: allCases };
+  const { api, cases } = named ?? { api: applicableChecks(spec), cases: suite };
   const selections = {
     api: selectionOf({ api: api.filter((check) => applicableChecks(spec).includes(check)) }),
     conformance: selectionOf({ cases: cases.filter(({ crashPlan }) => crashPlan === undefined) }),
@@ -108,9 +109,14 @@ export async function standardStages(
   const order: readonly (readonly StageName[])[] = isVirtual
     ? [['conformance'], ['search'], ['course-tests'], ['api', 'crash-points'], ['cluster']]
     : [['api', 'conformance', 'crash-points'], ['search'], ['course-tests'], ['cluster']];
-  const { names, selections } = resolveStages(testbed.node.spec, request);
+  const simulatesOwnCode = isVirtual && !('reason' in ownProgramIn(testbed));
+  const { names, selections } = resolveStages(
+    testbed.node.spec,
+    request,
+    simulatesOwnCode ? knownCases : allCases,
+  );
   const isNamed = (request.stages ?? request.only) !== undefined;
-  const leadsWithHarm = isNamed || (isVirtual && !('reason' in ownProgramIn(testbed)));
+  const leadsWithHarm = isNamed || simulatesOwnCode;
   const groups = [leadsWithHarm ? (['scenarios'] as const) : [], ...order]
     .map((group) => group.filter((name) => names.includes(name)))
     .filter(({ length }) => length > 0)

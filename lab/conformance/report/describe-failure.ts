@@ -55,8 +55,13 @@ export function failureHeadline({
 export function stuckHeadline({
   precondition,
   seen,
-}: Readonly<Record<'precondition' | 'seen', string>>): string {
-  return `The test case got stuck at "${precondition}": ${seen}`;
+  exit,
+}: {
+  readonly precondition: string;
+  readonly seen: string;
+  readonly exit?: string | undefined;
+}): string {
+  return exit ?? `The test case got stuck at "${precondition}": ${seen}`;
 }
 
 const titleWithoutRule = 'The node crashed, or sent an invalid response or message.';

@@ -68,6 +68,8 @@ export const nodeRecordSchema = z.strictObject({
     .strictObject({
       stalls: z.boolean(),
       reliable: z.boolean().exactOptional(),
+      /** Set if the seed ordered the inputs that waited for a starter at the same time. */
+      shufflesInputs: z.boolean().exactOptional(),
       /** Set if the reference node ran with checks of its internal state. */
       invariants: z.boolean().exactOptional(),
       /** The rules of harmless bugs that `verify` searched past. */

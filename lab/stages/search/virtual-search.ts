@@ -49,7 +49,7 @@ export function virtualSearcher(
     replay,
     onDigest,
   } = search;
-  const mode = { stalls, ...(ignoredRules.length > 0 && { ignoredRules }) };
+  const mode = { stalls, shufflesInputs: true, ...(ignoredRules.length > 0 && { ignoredRules }) };
   const pool = openPool(simulator, search, signal);
   const results: SeedResult[] = [];
   const remedy = (): string =>

@@ -1,7 +1,7 @@
 /** What to run. A stage, a part, a step, `--only` and an item of a rubric each resolve to a selection. */
 import { catalogue } from '../../conformance/api/catalogue.ts';
 import type { Check } from '../../conformance/api/check.ts';
-import { allCases, selectCases } from '../../conformance/cases/all-cases.ts';
+import { knownCases, selectCases } from '../../conformance/cases/all-cases.ts';
 import type { HandwrittenCase, TestCase } from '../../conformance/harness/test-case.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { RunOptions } from '../cluster-stage.ts';
@@ -39,7 +39,7 @@ export function selectionOf(given: Partial<Selection>): Selection {
 }
 
 export function casesNamed(names: readonly string[]): HandwrittenCase[] {
-  return allCases.filter(({ name }) => names.includes(name));
+  return knownCases.filter(({ name }) => names.includes(name));
 }
 
 /**
@@ -55,6 +55,6 @@ export function selectionNamed(list: string): Selection {
   const cases = names.filter((name) => checksOf(name).length === 0).flatMap(selectCases);
   return selectionOf({
     api: catalogue.filter((check) => api.includes(check)),
-    cases: allCases.filter((testCase) => cases.includes(testCase)),
+    cases: knownCases.filter((testCase) => cases.includes(testCase)),
   });
 }
