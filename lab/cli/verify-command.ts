@@ -60,6 +60,8 @@ async function verify(options: VerifyOptions): Promise<number> {
   };
   if (options.step !== undefined || (isStarter(spec) && selectingFlags(options).size === 0))
     return await (await import('./verify-steps.ts')).verifySteps(spec, context, options);
+  if (options.waive !== undefined)
+    throw usage('--waive applies only to the steps of the tutorial. Omit it, or choose steps with --step.');
   const output = options.json ? process.stderr : process.stdout;
   const request = { stages, only, seed, stalls, searchMs: options.for, output };
   const lab = await laterLabStages(spec, out, request, part);

@@ -16,6 +16,7 @@ export interface VerifyOptions extends NodeOptions, ExpectedFailuresOptions {
   readonly rubric?: string;
   readonly fromStart: boolean;
   readonly step?: string;
+  readonly waive?: string;
   readonly allStages: boolean;
   readonly list: boolean;
   readonly watch: boolean;
@@ -49,6 +50,7 @@ export function addVerifyOptions(command: Command): Command {
     )
     .option('--from-start', 'with --rubric: start over', false)
     .option('--step <ids>', 'the checkpoints of these steps of the tutorial, such as 2.3, or 2 for a lab')
+    .option('--waive <names>', 'in the tutorial: go on past these recommendations, or "none"')
     .option('--all-stages', 'in a starter: all stages instead of the next steps of the tutorial', false)
     .option('--list', 'list the test cases, and run nothing', false)
     .optionsGroup('How to run it:')

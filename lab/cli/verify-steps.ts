@@ -1,19 +1,23 @@
 /** `raft-lab verify` in a starter, and `verify --step`: runs checkpoints of the tutorial, and shows the progress. */
 import { commandFor, describeNode, type NodeSpec } from '../cluster/node-spec.ts';
-import { readProgress } from '../stages/progress.ts';
+import type { FailureScreen } from '../results/report/failure-screen.ts';
+import { readProgress, type Progress } from '../stages/progress.ts';
 import type { Verdict } from '../stages/run-stages.ts';
 import type { StageContext } from '../stages/stage.ts';
 import { buildTestbed } from '../stages/testbed/build-testbed.ts';
 import { flag } from '../support/lab-command.ts';
-import { checkpointsOf } from '../tutorial/checkpoint.ts';
+import { usage } from '../support/lab-error.ts';
+import { checkpointsOf, withWaivers } from '../tutorial/checkpoint.ts';
 import { stepLinks } from '../tutorial/step-links.ts';
 import { describeSteps, StepStages } from '../tutorial/step-stages.ts';
-import { readSteps, stepsNamed } from '../tutorial/steps.ts';
+import { readSteps, stepsNamed, type Step } from '../tutorial/steps.ts';
+import { waivedIn, waiverKey } from '../tutorial/waivers.ts';
 import { printerFor } from './log-line.ts';
 import { showStages } from './show-stages.ts';
 
 interface StepOptions {
   readonly step?: string;
+  readonly waive?: string;
   readonly out?: string;
   readonly json: boolean;
 }
@@ -21,24 +25,35 @@ interface StepOptions {
 export async function verifySteps(
   spec: NodeSpec,
   context: StageContext,
-  { step, out, json }: StepOptions,
+  { step, waive, out, json }: StepOptions,
 ): Promise<number> {
   const steps = await readSteps();
   const selected = step === undefined ? undefined : stepsNamed(step, steps);
   const progress = await readProgress(context.out, 'folder' in spec.program ? spec.program.folder : '.');
+  if (waive !== undefined) await saveWaivers(waive, steps, progress);
+  const waived = waivedIn(progress.outcomes.keys());
   const earlier =
     selected === undefined ? steps.filter(({ id }) => progress.outcomes.get(id) === 'passed') : [];
   const testbed = await buildTestbed(spec, context);
-  const stages = new StepStages(steps, checkpointsOf(testbed, { saveLinked: stepLinks }));
+  const stages = new StepStages(
+    steps,
+    withWaivers(checkpointsOf(testbed, { saveLinked: stepLinks }), waived),
+  );
   const groups = selected === undefined ? stages.resume(progress) : stages.only(selected);
-  const subject = { node: testbed.node, explain: ({ screen }: Verdict) => stages.explain() ?? screen };
   const command = commandFor('verify', spec, ...flag('--out', out));
+  const rerun = (): string => [command, ...flag('--step', step && (stages.next?.id ?? step))].join(' ');
+  const explain = (): FailureScreen | undefined => {
+    const [screen, name] = [stages.explain(), stages.lastResult?.recommendation];
+    if (screen === undefined || name === undefined) return screen;
+    return { ...screen, links: [...screen.links, ['to go on', `${rerun()} --waive ${name}`]] };
+  };
+  const subject = { node: testbed.node, explain: ({ screen }: Verdict) => explain() ?? screen };
   const resumed = earlier.length === 0 ? '' : `\nPassed earlier: ${describeSteps(earlier, steps)}`;
   const { exitCode, screen } = await showStages(subject, groups, context, {
     title: `Verifying ${describeNode(spec)}${resumed}`,
-    rerun: () => [command, ...flag('--step', step && (stages.next?.id ?? step))].join(' '),
+    rerun,
     listsSkipsAtFailure: true,
-    screenSoFar: () => stages.explain(),
+    screenSoFar: explain,
     afterPass: [],
     json,
   });
@@ -47,4 +62,18 @@ export async function verifySteps(
     printerFor(json)(`\n${end} Now test the whole node: ${command} --all-stages`);
   }
   return exitCode;
+}
+
+async function saveWaivers(list: string, steps: readonly Step[], progress: Progress): Promise<void> {
+  const { outcomes } = progress;
+  if (list === 'none') for (const name of waivedIn(outcomes.keys())) outcomes.delete(waiverKey(name));
+  else
+    for (const name of list.split(',').map((each) => each.trim())) {
+      if (!steps.some(({ cases }) => cases.some((testCase) => testCase.name === name)))
+        throw usage(
+          `The tutorial has no test case "${name}". --waive takes the name that verify offers after "to go on", or "none".`,
+        );
+      outcomes.set(waiverKey(name), 'skipped');
+    }
+  await progress.save();
 }

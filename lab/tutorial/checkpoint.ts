@@ -1,10 +1,13 @@
 /** Presents a selection as a checkpoint: what the node does not do yet is unfinished work, not a skipped test. */
 import { listed } from '../check/format.ts';
 import { catalogue } from '../conformance/api/catalogue.ts';
+import { nodesStart } from '../conformance/api/checks/start.ts';
+import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
+import { findException } from '../formats/history/find-exception.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 import { GuestError } from '../sim/guest/guest.ts';
 import { guestErrorStage } from '../stages/guest-error.ts';
-import { inconclusiveStage, isUnmet, type StageResult } from '../stages/result.ts';
+import { failedName, inconclusiveStage, isUnmet, skippedStage, type StageResult } from '../stages/result.ts';
 import type { Search } from '../stages/search/search.ts';
 import {
   selectionStage,
@@ -21,6 +24,12 @@ import { jobAttemptsMax } from '../support/overload.ts';
 export interface CheckpointResult extends StageResult<Readonly<SelectionEvidence> | undefined> {
   /** Set if the result is inconclusive for a reason that no earlier step explains. */
   readonly lacks?: 'feature' | 'behaviour' | undefined;
+  /** Set if the node threw an exception or could not run, as code does in the middle of an edit. */
+  readonly hasCrashed?: boolean;
+  /** The test case that is not met, if Raft allows what the node did. */
+  readonly recommendation?: string | undefined;
+  /** The recommendations that are not met, and that the student has waived. */
+  readonly waived?: readonly string[];
 }
 
 export interface Checkpoints {
@@ -57,11 +66,33 @@ export function checkpointsOf(
         return result;
       } catch (error) {
         // The step's own screen explains the error, so that it has the links to the tutorial.
-        if (error instanceof GuestError) return guestErrorStage('virtual time', error);
+        if (error instanceof GuestError)
+          return { ...guestErrorStage('virtual time', error), hasCrashed: true };
         throw error;
       }
     },
   };
+}
+
+/** A waived test case still runs, because it can also find a violation. If it only has advice, it counts as skipped. */
+export function withWaivers(checkpoints: Checkpoints, names: readonly string[]): Checkpoints {
+  const run: Checkpoints['run'] = async (context, selection) => {
+    const result = await checkpoints.run(context, selection);
+    const name = result.recommendation;
+    if (name === undefined || !names.includes(name)) return result;
+    const cases = selection.cases.slice(selection.cases.findIndex((each) => each.name === name) + 1);
+    const rest = await run(context, { ...selection, api: [], cases });
+    const { checks } = skippedStage(name, 'feature', {
+      reason: 'you have waived this recommendation, which your node does not follow',
+      remedy: 'grade --step still requires it.',
+    });
+    return {
+      ...rest,
+      checks: [...result.checks.filter((check) => check.name !== name), ...checks, ...rest.checks],
+      waived: [name, ...(rest.waived ?? [])],
+    };
+  };
+  return { ...checkpoints, run };
 }
 
 function withNote(result: CheckpointResult, note: string | undefined): CheckpointResult {
@@ -73,13 +104,29 @@ function withNote(result: CheckpointResult, note: string | undefined): Checkpoin
 function asCheckpoint(result: SelectionResult): CheckpointResult {
   const { screen, evidence } = result;
   if (evidence.missing !== undefined) return notStarted(evidence.missing);
-  if (screen === undefined || (evidence.run ?? evidence.search) !== undefined) return result;
-  const hasHint = evidence.cases?.evidence.results.some(({ outcome }) => outcome === 'advice') === true;
+  if (screen === undefined) return result;
+  const hasCrashed = isCrash(result);
+  if ((evidence.run ?? evidence.search) !== undefined) return { ...result, hasCrashed };
+  const hint = evidence.cases?.evidence.results.find((each) => each.outcome === 'advice');
+  const lacksBehaviour = screen.verdict === 'unfinished' && hint !== undefined;
+  // A checkpoint also reports a lack of progress as a hint, but Raft requires progress.
+  const isLegal = lacksBehaviour && (hint.testCase.isAdvice === true || hint.isTimeout !== true);
   return {
     ...result,
     screen: forOneStep(screen),
-    lacks: screen.verdict === 'unfinished' && hasHint ? 'behaviour' : undefined,
+    lacks: lacksBehaviour ? 'behaviour' : undefined,
+    hasCrashed,
+    recommendation: isLegal ? hint.testCase.name : undefined,
   };
+}
+
+function isCrash(result: SelectionResult): boolean {
+  const { api, cases } = result.evidence;
+  if (failedName(result) === nodesStart.name || result.findings?.[0]?.symptom === 'crash') return true;
+  if (cases?.evidence.run.obstacle instanceof NodeNotTestable) return true;
+  const outputs =
+    cases?.evidence.results.map(({ output = '' }) => output) ?? api?.evidence.output.logs.values();
+  return [...(outputs ?? [])].some((output) => findException(output, 'first') !== undefined);
 }
 
 function notStarted(missing: readonly string[]): CheckpointResult {

@@ -1,14 +1,29 @@
 /** Decides which checkpoints `verify` runs, and which step the student works on next. */
-import { nodesStart } from '../conformance/api/checks/start.ts';
 import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
 import type { Progress } from '../stages/progress.ts';
-import { asRequired, countOf, exitCodeOf, isUnmet, outcomeOf, skippedStage } from '../stages/result.ts';
+import {
+  asRequired,
+  countOf,
+  exitCodeOf,
+  inconclusiveStage,
+  isUnmet,
+  outcomeOf,
+  skippedChecks,
+  skippedStage,
+} from '../stages/result.ts';
 import { selectionOf, type Selection } from '../stages/selection/selection.ts';
 import type { Stage } from '../stages/stage.ts';
 import type { CheckpointResult, Checkpoints } from './checkpoint.ts';
 import { labEndSelection, simulatedPart } from './lab-end.ts';
+import { partsOf, type Part } from './parts/parts.ts';
 import { stepSelection, type Step } from './steps.ts';
 import { failureOf, stepCheckedBy, stepListing, stepsTeaching } from './teaching-step.ts';
+
+interface Stop {
+  readonly step: Step;
+  readonly part?: Part | undefined;
+  readonly result: CheckpointResult;
+}
 
 /** The stages of one call. Each is chosen when the one before it has ended. */
 export class StepStages {
@@ -17,7 +32,9 @@ export class StepStages {
   /** Starters of earlier releases run in real time. */
   readonly #isVirtual: boolean;
   readonly #results = new Map<Step, CheckpointResult>();
-  #stop: { readonly step: Step; readonly result: CheckpointResult } | undefined;
+  #stop: Stop | undefined;
+  /** The steps whose parts do not apply to the node's design. */
+  readonly #withoutParts = new Set<Step>();
 
   constructor(steps: readonly Step[], checkpoints: Checkpoints) {
     this.#steps = steps;
@@ -28,6 +45,11 @@ export class StepStages {
   /** The step that did not pass. */
   get next(): Step | undefined {
     return this.#stop?.step;
+  }
+
+  /** The part of that step that did not pass. */
+  get nextPart(): Part | undefined {
+    return this.#stop?.part;
   }
 
   /** The result that stopped the call, or else that of the last step. */
@@ -50,7 +72,7 @@ export class StepStages {
     // A step that could not run on this machine or design must not delay every call.
     const skipped = this.#steps.filter(({ id }) => outcomes.get(id) === 'skipped');
     for (const step of new Set([...left, ...skipped])) {
-      yield [this.#stageOf(step)];
+      yield* this.#partsAndCheckpoint(step);
       const result = this.#results.get(step);
       if (result === undefined) return;
       const earlier = this.#steps
@@ -59,16 +81,26 @@ export class StepStages {
       if (earlier.length > 0 && this.#needsRecheck(step, result)) yield [this.#recheck(earlier, step)];
       if (this.#endsLab(step)) yield [this.#labEnd(step, this.#steps)];
       // After a regression, the current step is left too, so that the earlier ones are checked again.
-      if (this.#stop !== undefined) outcomes.delete(this.#stop.step.id);
-      else outcomes.set(step.id, outcomeOf(result) === 'passed' ? 'passed' : 'skipped');
+      if (this.#stop === undefined)
+        outcomes.set(step.id, outcomeOf(result) === 'passed' ? 'passed' : 'skipped');
+      else if (this.#stop.result.hasCrashed !== true) outcomes.delete(this.#stop.step.id);
       await progress.save();
       if (this.#stop !== undefined) return;
     }
   }
 
+  *#partsAndCheckpoint(step: Step): Generator<Stage[]> {
+    for (const part of this.#isVirtual ? partsOf(step) : []) {
+      yield [this.#partStage(step, part)];
+      if (this.#stop !== undefined) return;
+      if (this.#withoutParts.has(step)) break;
+    }
+    yield [this.#stageOf(step)];
+  }
+
   /** In real time, the earlier steps take too long for every call. */
   #needsRecheck(step: Step, result: CheckpointResult): boolean {
-    if (this.#isVirtual) return failureOf(result).name !== nodesStart.name;
+    if (this.#isVirtual) return result.hasCrashed !== true;
     return isUnmet(result) ? exitCodeOf(result) === 3 && result.lacks === undefined : step.endsLab;
   }
 
@@ -81,7 +113,7 @@ export class StepStages {
   /** Returns the screen of the step to work on, with links to the tutorial. Undefined if none has stopped the call. */
   explain(): FailureScreen | undefined {
     if (this.#stop?.result.screen === undefined) return undefined;
-    const { step, result } = this.#stop;
+    const { step, part, result } = this.#stop;
     const at = this.#steps.indexOf(step);
     // After a regression, the student has also read steps beyond the one that fails.
     const read = this.#steps.slice(0, this.#steps.findLastIndex((each) => this.#results.has(each)) + 1);
@@ -91,8 +123,10 @@ export class StepStages {
     const links: Row[] = [
       ...this.#stop.result.screen.links,
       ['next step', `${step.id}: ${step.title} (${at + 1} of ${this.#steps.length})`],
-      ['read', step.link],
-      ...(other === undefined ? [] : [['taught in', other.link] as const]),
+      ['read', (part ?? step).link],
+      ...(other === undefined || part !== undefined || result.hasCrashed === true
+        ? []
+        : [['taught in', other.link] as const]),
     ];
     return { ...this.#stop.result.screen, links };
   }
@@ -106,7 +140,39 @@ export class StepStages {
         const result = step.optional && ran.lacks === 'feature' ? leftOut(step) : asRequired(ran);
         this.#results.set(step, result);
         if (isUnmet(result)) this.#stop = { step, result };
-        return { ...result, summary: step.title };
+        return { ...result, summary: step.title + describeWaived(result) };
+      },
+    };
+  }
+
+  /** A part follows the tutorial's design. So it stops only a node that also fails the step's API checks. */
+  #partStage(step: Step, part: Part): Stage {
+    const name = `part ${part.id}`;
+    return {
+      name,
+      run: async (context) => {
+        context.onProgress?.(part.title);
+        const ran = await this.#checkpoints.run(
+          context,
+          selectionOf({ cases: [part.testCase], needs: ['rpc'] }),
+        );
+        if (outcomeOf(ran) === 'passed') return { ...ran, summary: part.title };
+        const result = asUnfinishedPart(ran);
+        this.#results.set(step, result);
+        this.#stop = { step, part, result };
+        // An observer can explain the part now. The API checks take much longer to fail.
+        context.onProgress?.(part.title);
+        if (
+          result.blocks === true ||
+          isUnmet(await this.#checkpoints.run(context, selectionOf({ api: step.api })))
+        )
+          return { ...result, summary: part.title };
+        this.#stop = undefined;
+        this.#withoutParts.add(step);
+        return skippedStage(name, 'feature', {
+          reason: 'your cluster works without this part',
+          remedy: `The checkpoint of step ${step.id} decides.`,
+        });
       },
     };
   }
@@ -129,7 +195,15 @@ export class StepStages {
         for (const step of earlier) this.#results.set(step, result);
         const verb = earlier.length === 1 ? 'passes' : 'pass';
         if (!isUnmet(result))
-          return { ...result, summary: `${describeSteps(earlier, this.#steps)} still ${verb}` };
+          return {
+            ...result,
+            summary: `${describeSteps(earlier, this.#steps)} still ${verb}${describeWaived(result)}`,
+          };
+        // An exception is about the line that threw it, and not about the step whose test got there first.
+        if (result.hasCrashed === true) {
+          this.#stop = { step: current, part: stop?.part, result };
+          return { ...result, summary: 'your node stopped with an error' };
+        }
         const step = stepListing(earlier, failureOf(result).name);
         if (step !== undefined || stop === undefined) this.#stop = { step: step ?? current, result };
         return step === undefined ? result : { ...result, summary: `step ${step.id} no longer passes` };
@@ -156,8 +230,8 @@ export class StepStages {
           ...results.at(-1),
           checks: results.flatMap(({ checks }) => checks),
         };
-        if (isUnmet(result))
-          this.#stop = { step: stepListing(steps, failureOf(result).name) ?? step, result };
+        const listing = result.hasCrashed === true ? undefined : stepListing(steps, failureOf(result).name);
+        if (isUnmet(result)) this.#stop = { step: listing ?? step, result };
         const seeds = `${countOf(step.search?.seeds ?? 0, 'seed')} in virtual time`;
         if (real === undefined) return { ...result, summary: seeds };
         return {
@@ -177,6 +251,20 @@ function pooled(selections: readonly Selection[]): Selection {
     needs: all(({ needs }) => needs),
     plans: [],
   };
+}
+
+function asUnfinishedPart(result: CheckpointResult): CheckpointResult {
+  // The notes are about recommendations, and a part is none.
+  if (result.screen !== undefined)
+    return { ...result, screen: { ...result.screen, notes: [] }, recommendation: undefined };
+  // The fake peers skip a test case if they cannot read a message.
+  const { name = '', reason = '' } = skippedChecks(result)[0] ?? {};
+  const stage = inconclusiveStage(name, 'node', reason);
+  return { ...stage, screen: { ...stage.screen, verdict: 'unfinished' } };
+}
+
+function describeWaived({ waived }: CheckpointResult): string {
+  return waived === undefined ? '' : ` (waived: ${waived.join(', ')})`;
 }
 
 function leftOut({ id, needs, link }: Step): CheckpointResult {

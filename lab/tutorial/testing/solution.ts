@@ -1,11 +1,12 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { cp, readFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { buildNode } from '../../prepare/build-node.ts';
 import { findNode } from '../../prepare/find-node.ts';
 import { loadGuest, type BuiltGuest } from '../../sim/guest/load-guest.ts';
 import { labRoot } from '../../support/lab-root.ts';
+import { partsOf } from '../parts/parts.ts';
 import { readSteps } from '../steps.ts';
 
 interface Solution {
@@ -14,7 +15,7 @@ interface Solution {
 }
 
 /**
- * Writes a starter into `folder`, solved up to and including a step. Go, Java and Rust have only the whole solution.
+ * Writes a starter into `folder`, solved up to and including a step or a part. Go, Java and Rust have only the whole solution.
  * Returns the student's file.
  * @param root the checkout whose starter it is
  */
@@ -26,9 +27,14 @@ export async function writeSolution(
 ): Promise<Solution> {
   await cp(join(root, 'examples/starters', language), folder, { recursive: true });
   const solved = join(root, 'examples/solved', language);
-  const ids = (await readSteps()).map(({ id }) => id);
+  const ids = (await readSteps()).flatMap((step) => {
+    const parts = partsOf(step).map(({ id }) => id);
+    return parts.includes(lastStep) ? parts.map((id) => `parts/${id}`) : step.id;
+  });
   const patches = existsSync(solved)
-    ? ids.slice(0, ids.indexOf(lastStep) + 1).map((id) => join(solved, `${id}.patch`))
+    ? ids
+        .slice(0, ids.findIndex((id) => basename(id) === lastStep) + 1)
+        .map((id) => join(solved, `${id}.patch`))
     : [`${solved}.patch`];
   for (const patch of patches) execFileSync('git', ['apply', patch], { cwd: folder });
   const [, name = ''] = /^\+{3} b\/(.*)/m.exec(await readFile(patches[0] ?? '', 'utf8')) ?? [];
