@@ -18,6 +18,9 @@ jobs:
       - uses: actions/setup-node@v5
         with: { node-version: 24, cache: npm }
       - run: make site
+        env:
+          # Set this variable of the repository to "no" for a site without the tutorial's solutions.
+          SOLUTIONS: ${{ vars.SOLUTIONS }}
       - uses: actions/upload-pages-artifact@v5
         with: { path: store/site }
   deploy:

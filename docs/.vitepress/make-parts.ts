@@ -37,7 +37,9 @@ async function writeReport(name: string): Promise<string> {
 async function writeTutorial(target: string): Promise<void> {
   const pyodide = findPyodide();
   if (pyodide === undefined) throw new Error('Pyodide is not installed. Run make install.');
-  await writeSite(await tutorialSite({ docs: '../*.html', playground: '../playground/index.html' }), target);
+  const neighbours = { docs: '../*.html', playground: '../playground/index.html' };
+  const hasSolutions = !process.argv.includes('--no-solutions');
+  await writeSite(await tutorialSite(neighbours, { hasSolutions }), target);
   for (const file of pyodideFiles) await cp(join(pyodide, file), join(target, 'pyodide', file));
 }
 

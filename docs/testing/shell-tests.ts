@@ -20,7 +20,7 @@ const shortenedBy: readonly (readonly [RegExp, string])[] = [
 
 /** The first match applies. Every other command must exit with 0. */
 const results: readonly (readonly [RegExp, { readonly status: number; readonly output: RegExp }])[] = [
-  [/ new .* verify /, { status: 1, output: /^FAIL one-leader/m }],
+  [/ new .* verify /, { status: 3, output: /^\? part 1\.1a /m }],
   [/ --expected-failures /, { status: 0, output: /^PASS .* 1 expected failure/m }],
   [/ verify /, { status: 0, output: /^PASS /m }],
   [/ grade .* --out grades\b/, { status: 0, output: /\b7 of 7\b/ }],

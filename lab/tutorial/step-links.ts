@@ -44,6 +44,6 @@ async function stepPage(step: Step): Promise<string> {
   const text = sections.find((section) => section.startsWith(heading))?.slice(heading.length) ?? '';
   return htmlPage(titleOf(step), css, [
     markup`<main><h1>${titleOf(step)}</h1><p class="soft">From <code>${path}</code></p>`,
-    markup`<pre>${text.trim()}</pre></main>`,
+    markup`<pre>${text.replaceAll(/<\/?(?:details|summary)>/g, '').trim()}</pre></main>`,
   ]);
 }

@@ -254,9 +254,10 @@ function pooled(selections: readonly Selection[]): Selection {
 }
 
 function asUnfinishedPart(result: CheckpointResult): CheckpointResult {
-  // The notes are about recommendations, and a part is none.
+  if (outcomeOf(result) === 'failed') return result;
+  // The events are mostly polls of the status. The notes are about recommendations, and a part is none.
   if (result.screen !== undefined)
-    return { ...result, screen: { ...result.screen, notes: [] }, recommendation: undefined };
+    return { ...result, screen: { ...result.screen, steps: [], notes: [] }, recommendation: undefined };
   // The fake peers skip a test case if they cannot read a message.
   const { name = '', reason = '' } = skippedChecks(result)[0] ?? {};
   const stage = inconclusiveStage(name, 'node', reason);

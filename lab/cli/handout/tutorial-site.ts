@@ -15,9 +15,9 @@ export const packagedSite = join(labRoot, 'dist/web/tutorial/site');
 /** As `raft-lab playground` serves them. */
 const served: Neighbours = { docs: '../*.md', playground: '../' };
 
-export async function tutorialSite(neighbours = served): Promise<Site> {
+export async function tutorialSite(neighbours = served, { hasSolutions = true } = {}): Promise<Site> {
   const { buildSite } = await import('../../web/tutorial/build-site.ts');
-  return buildSite(neighbours, starterFiles);
+  return buildSite(neighbours, starterFiles, hasSolutions);
 }
 
 /** Returns the site of the installed package, or builds it in a checkout. */

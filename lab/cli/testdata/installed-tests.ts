@@ -214,10 +214,10 @@ export function describeInstalled(selected: typeof sources, versions: typeof nod
         const verify = run('npx raft-lab verify', { cwd: join(project, folder), node });
         // Otherwise, the next `raft-lab test` in the project would find this node.
         rmSync(join(project, folder), { recursive: true });
-        expect(verify.output).toContain('one-leader');
-        const page = /\S+(?=#step-11-)/.exec(verify.output)?.[0] ?? 'no link';
+        expect(verify.output).toContain('becomes-candidate');
+        const page = /\S+(?=#part-11a-)/.exec(verify.output)?.[0] ?? 'no link';
         expect(existsSync(resolve(project, folder, page))).toBe(true);
-        expect(verify.status).toBe(1);
+        expect(verify.status).toBe(3);
       });
 
       /** Runs the first example of docs/jest.md, with a program of the reference node as `./my-node`. */

@@ -11,10 +11,12 @@ import { browserBuild } from '../runtime/bundle.ts';
 import type { Language } from '../runtime/languages.ts';
 import { markup, stacked, trusted } from '../../support/escape.ts';
 import { labRoot } from '../../support/lab-root.ts';
+import { partsOf } from '../../tutorial/parts/parts.ts';
 import { readSteps } from '../../tutorial/steps.ts';
 import type { Content, Starter, StarterFile } from './content.ts';
 import { docsUrl, readGuide, readChapters, type Neighbours } from './chapters.ts';
 import { licencesOf } from './licences.ts';
+import { readSolutions } from './read-solutions.ts';
 
 /** The text of each file, by its path. Pyodide is not among them. */
 export type Site = ReadonlyMap<string, string>;
@@ -25,6 +27,7 @@ const read = (path: string): Promise<string> => readFile(join(labRoot, path), 'u
 export async function buildSite(
   neighbours: Neighbours,
   starterFiles: (language: Language) => Promise<StarterFile[]>,
+  hasSolutions: boolean,
 ): Promise<Site> {
   const steps = await readSteps();
   const [page, workers, types, en, zh] = await Promise.all([
@@ -36,17 +39,27 @@ export async function buildSite(
   ]);
   const scripts = new Map([...page.files, ...workers.files, ...types.files]);
   const script = (name: string): string => [...scripts.keys()].find((file) => file.startsWith(name)) ?? '';
+  const stepInfos = steps.map((step) => {
+    const { id, lab, endsLab, cases } = step;
+    const crashPoints = cases.filter(({ crashPlan }) => crashPlan !== undefined).map(({ name }) => name);
+    return {
+      id,
+      lab,
+      endsLab,
+      parts: partsOf(step).map((part) => part.id),
+      cases: cases.map(({ name }) => name),
+      crashPoints,
+    };
+  });
   const starter = async (language: Language): Promise<Starter> => {
     const files = await starterFiles(language);
-    return { files, guide: await readGuide(language, files, neighbours) };
+    const solutions = hasSolutions ? await readSolutions(language, stepInfos) : [];
+    return { files, solutions, guide: await readGuide(language, files, neighbours) };
   };
   const help = (path: string): string => docsUrl(neighbours.docs, path) ?? '';
   const content: Content = {
     sections: { en: en.sections, zh: zh.sections },
-    steps: steps.map(({ id, lab, endsLab, cases }) => {
-      const crashPoints = cases.filter(({ crashPlan }) => crashPlan !== undefined).map(({ name }) => name);
-      return { id, lab, endsLab, crashPoints };
-    }),
+    steps: stepInfos,
     starters: { typescript: await starter('typescript'), python: await starter('python') },
     pyodideVersion: await pyodideVersion(),
     urls: {
@@ -61,7 +74,7 @@ export async function buildSite(
     async (path) => [posix.relative('docs', path), await read(path)] as const,
   );
   const styles = await Promise.all(
-    ['page', 'live-cluster'].map((name) => read(`lab/web/tutorial/page/${name}.css`)),
+    ['page', 'live-cluster', 'tasks'].map((name) => read(`lab/web/tutorial/page/${name}.css`)),
   );
   return new Map([
     ['index.html', indexPage(content, script('main'), styles.join('\n'))],

@@ -4,6 +4,7 @@ import { join, posix } from 'node:path';
 import { languages, type Language } from '../runtime/languages.ts';
 import { markup } from '../../support/escape.ts';
 import { labRoot } from '../../support/lab-root.ts';
+import { partsOf } from '../../tutorial/parts/parts.ts';
 import type { Step } from '../../tutorial/steps.ts';
 import type { Section, StarterFile } from './content.ts';
 import type { Locale } from './protocol.ts';
@@ -17,6 +18,7 @@ export interface Neighbours {
 }
 
 const stepHeading = /^## (?:Step|步骤) (\d+\.\d+)/;
+const partHeading = /^### (?:Part|小节) (\d+\.\d+[a-z])/;
 
 /** Returns the sections, and the paths of the pictures that they show. */
 export async function readChapters(
@@ -31,7 +33,7 @@ export async function readChapters(
   const pictures: string[] = [];
   const urlOf = (path: string, anchor: string): string | undefined => {
     if (pages.includes(path)) {
-      const step = /^(?:step|步骤)-(\d)(\d+)/.exec(anchor);
+      const step = /^(?:step|步骤|part|小节)-(\d)(\d+[a-z]?)/.exec(anchor);
       return step === null ? `#lab-${pages.indexOf(path) + 1}` : `#${step[1]}.${step[2]}`;
     }
     if (path.startsWith('docs/pictures/')) pictures.push(path);
@@ -41,8 +43,10 @@ export async function readChapters(
   for (const [at, path] of pages.entries())
     for (const { text, ...section } of split(await readFile(join(labRoot, path), 'utf8'), at + 1))
       sections.push({ ...section, html: renderMarkdown(text, { path, locale, urlOf, playground }) });
-  const missing = steps.find((step) => !sections.some(({ id }) => id === step.id));
-  if (missing !== undefined) throw new Error(`${folder} has no heading for step ${missing.id}`);
+  const missing = [...steps, ...steps.flatMap(partsOf)].find(
+    (step) => !sections.some(({ id }) => id === step.id),
+  );
+  if (missing !== undefined) throw new Error(`${folder} has no heading for ${missing.id}`);
   return { sections, pictures };
 }
 
@@ -53,17 +57,19 @@ export function docsUrl(docs: string, path: string, anchor = ''): string | undef
 
 /** Another heading belongs to the section before it, unless it follows the lab's last step. */
 function split(page: string, lab: number): (Omit<Section, 'html'> & { text: string })[] {
-  const parts = page.split(/^(?=## )/m);
-  const lastStep = parts.findLastIndex((part) => stepHeading.test(part));
+  const pieces = page.split(/^(?=###? )/m);
+  const lastStep = pieces.findLastIndex((piece) => stepHeading.test(piece));
+  const ending = pieces.slice(lastStep + 1).find((piece) => piece.startsWith('## '));
   const sections: ReturnType<typeof split> = [];
-  for (const [at, part] of parts.entries()) {
-    const [, title = '', text = ''] = /^#+ (.*)\n([^]*)$/.exec(part) ?? [];
-    const [, id] = stepHeading.exec(part) ?? [];
+  for (const piece of pieces) {
+    const [, title = '', text = ''] = /^#+ (.*)\n([^]*)$/.exec(piece) ?? [];
+    const [step, part] = [stepHeading.exec(piece)?.[1], partHeading.exec(piece)?.[1]];
     const previous = sections.at(-1);
     if (previous === undefined) sections.push({ id: `lab-${lab}`, lab, kind: 'introduction', title, text });
-    else if (id !== undefined) sections.push({ id, lab, kind: 'step', title, text });
-    else if (at === lastStep + 1) sections.push({ id: `lab-${lab}-end`, lab, kind: 'ending', title, text });
-    else previous.text += part;
+    else if (step !== undefined) sections.push({ id: step, lab, kind: 'step', title, text });
+    else if (part !== undefined) sections.push({ id: part, lab, kind: 'part', title, text });
+    else if (piece === ending) sections.push({ id: `lab-${lab}-end`, lab, kind: 'ending', title, text });
+    else previous.text += piece;
   }
   return sections;
 }

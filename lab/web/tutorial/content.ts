@@ -2,11 +2,11 @@
 import type { Language } from '../runtime/languages.ts';
 import type { Locale } from './protocol.ts';
 
-/** A lab's introduction (`lab-1`), one of its steps (`1.2`), or its ending (`lab-1-end`). */
+/** A lab's introduction (`lab-1`), one of its steps (`1.2`), a part of a step (`1.1a`), or its ending (`lab-1-end`). */
 export interface Section {
   readonly id: string;
   readonly lab: number;
-  readonly kind: 'introduction' | 'step' | 'ending';
+  readonly kind: 'introduction' | 'step' | 'part' | 'ending';
   readonly title: string;
   readonly html: string;
 }
@@ -15,6 +15,8 @@ export interface StepInfo {
   readonly id: string;
   readonly lab: number;
   readonly endsLab: boolean;
+  readonly parts: readonly string[];
+  readonly cases: readonly string[];
   /** The test cases that need a real disk. */
   readonly crashPoints: readonly string[];
 }
@@ -25,11 +27,19 @@ export interface StarterFile {
   readonly mode: number;
 }
 
+export interface Solution {
+  readonly id: string;
+  /** The difference from the solution before it, or from the starter. */
+  readonly patch: string;
+}
+
 export interface Starter {
   /** What `raft-lab new` writes. */
   readonly files: readonly StarterFile[];
   /** The README as HTML. */
   readonly guide: string;
+  /** In order, for each part and each step without parts. Empty if the site has no solutions. */
+  readonly solutions: readonly Solution[];
 }
 
 export interface Content {

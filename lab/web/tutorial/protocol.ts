@@ -3,7 +3,7 @@ import type { Language } from '../runtime/languages.ts';
 
 export type Locale = 'en' | 'zh';
 
-/** By the id of a step, as in the `steps.json` of the command line. */
+/** By the id of a step or the key of a waiver, as in the `steps.json` of the command line. The page adds parts. */
 export type Outcomes = Readonly<Record<string, 'passed' | 'skipped'>>;
 
 export interface Code {
@@ -26,11 +26,13 @@ export interface ToWorker {
 
 /** One line of `verify`. */
 export interface StageLine {
-  /** `step 1.2`, `earlier steps` or `lab 1`. */
+  /** `part 1.1a`, `step 1.2`, `earlier steps` or `lab 1`. */
   readonly name: string;
   readonly outcome: 'running' | 'passed' | 'failed' | 'inconclusive' | 'skipped';
   /** The checks that the simulator could not decide. */
   readonly skipped: readonly string[];
+  /** The waived recommendations that the node does not follow. */
+  readonly waived: readonly string[];
 }
 
 type Row = readonly [label: string, text: string];
@@ -43,6 +45,12 @@ export interface PageFailure {
   /** The step to work on, and an earlier one that teaches the violated rule. */
   readonly step?: string | undefined;
   readonly taughtIn?: string | undefined;
+  /** The part of `step` to work on. */
+  readonly part?: string | undefined;
+  /** Set if the node threw an exception or could not run. That says nothing about any step. */
+  readonly hasCrashed?: boolean | undefined;
+  /** The test case, if the student may waive it. */
+  readonly recommendation?: string | undefined;
   /** The API check, test case or property. */
   readonly check?: string | undefined;
   readonly line?: { readonly number: number; readonly action: string } | undefined;

@@ -37,6 +37,7 @@ export function renderMarkdown(text: string, { path, locale, urlOf, playground }
   const marked = new Marked({
     renderer: {
       code: (token) => codeBlock(token, locale).text,
+      html: ({ text: tags }) => tags.replace(/^<details(?=><summary>(?:Hint|提示))/, '$& class="step-hint"'),
       codespan({ text: code }) {
         const [, scenario] = /^\S*raft-lab playground ([\w-]+)$/.exec(code) ?? [];
         if (scenario === undefined)
@@ -87,13 +88,16 @@ function link(url: string, content: Markup): Markup {
 
 function codeBlock({ text, lang = '' }: Pick<Tokens.Code, 'text' | 'lang'>, locale: Locale): Markup {
   const [kind = ''] = lang.split(' ');
+  const language = { ts: 'typescript', python: 'python' }[kind];
+  // The page shows only the block in the student's language.
+  if (language !== undefined) return markup`<div class="in-${language}">${listing(text, false)}</div>`;
   if (!shellLanguages.includes(kind)) return listing(text, kind === 'diff');
   const isCheck = verifyLine.test(text);
   // The durations, and the line breaks of a wide terminal, mean nothing here.
   const shown = isCheck
     ? text
         .replace(verifyLine, '')
-        .replaceAll(/^(\S (?:step|lab) [\d.]+|\S earlier steps) +\d+ s +/gm, '$1  ')
+        .replaceAll(/^(\S (?:step|part|lab) [\w.]+|\S earlier steps) +\d+ s +/gm, '$1  ')
         .replaceAll(/\n {5,}(?=[^\s\d>])/g, ' ')
     : text;
   return markup`<figure><figcaption>${texts[isCheck ? 'check' : 'terminal'][locale]}</figcaption>${listing(shown, false)}</figure>`;

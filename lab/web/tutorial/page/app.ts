@@ -1,8 +1,10 @@
 /** The state of the page, and everything that changes it. */
+import { waivedIn, waiverKey } from '../../../tutorial/waivers.ts';
 import { isLanguage, languages, type Language } from '../../runtime/languages.ts';
 import { openPlayground } from '../../playground/page/open-playground.ts';
-import type { Content, Section, StepInfo } from '../content.ts';
-import type { Code, Explanation, PageFailure, Locale, StageLine } from '../protocol.ts';
+import type { Content, Section, Solution, StepInfo } from '../content.ts';
+import type { Code, Explanation, PageFailure, Locale, Outcomes, StageLine } from '../protocol.ts';
+import { solvedSources } from '../solved-sources.ts';
 import { Checker, type CheckerEvent } from './checker.ts';
 import { Editor } from './editor.ts';
 import { readUpload } from './files.ts';
@@ -11,12 +13,7 @@ import { isString, Store } from './store.ts';
 import { textsIn, type Texts } from './texts.ts';
 import { Work, type Reason, type Version } from './work.ts';
 
-export interface Result extends Explanation {
-  /** The names of the stages that this check passed. */
-  readonly passed: readonly string[];
-}
-
-export type Notice = 'reset' | 'load' | 'restore' | 'followed' | 'conflict' | 'unreadable';
+export type Notice = 'reset' | 'load' | 'restore' | 'start' | 'followed' | 'conflict' | 'unreadable';
 
 /** The pause in typing after which a check starts. */
 const typingPauseMs = 300;
@@ -30,10 +27,12 @@ export class App {
   /** `edited`: the result is about an earlier text. `stopped`: a failure is shown, and the earlier steps still run. */
   status: 'edited' | 'loading' | 'running' | 'stopped' | 'done' = 'edited';
   stages: readonly StageLine[] = [];
-  result: Result | undefined;
+  result: Explanation | undefined;
   /** The page of the step-by-step view, while that is open. */
   viewer: string | undefined;
   notice: Notice | undefined;
+  /** The steps that have passed, and fail now. They run first, but stay in the progress: an edit may be half done. */
+  regressed: readonly string[] = [];
   showsGuide = false;
   checksWhileTyping: boolean;
   readonly #draw: () => void;
@@ -95,11 +94,30 @@ export class App {
     return this.content.steps.find(({ id }) => this.work.outcomes[id] !== 'passed');
   }
 
-  /** Whether the failure is of a step that the student has not got to in the chapters, and so is no bad news. */
-  isAhead({ step }: PageFailure): boolean {
-    const at = this.sections.findIndex(({ id }) => id === step);
-    const isNew = step === this.content.steps[this.passed.length]?.id && step === this.currentStep?.id;
-    return isNew && (at > this.sections.indexOf(this.section) || this.work.source === this.work.starter);
+  get waived(): readonly string[] {
+    return waivedIn(Object.keys(this.work.outcomes));
+  }
+
+  get solutions(): readonly Solution[] {
+    return this.content.starters[this.work.language].solutions;
+  }
+
+  /** Returns the step with this id, or with this part. */
+  stepOf(id: string | undefined): StepInfo | undefined {
+    return this.content.steps.find((step) => [step.id, ...step.parts].includes(id ?? ''));
+  }
+
+  /** Whether a step or a part is in the progress. */
+  hasPassed(id: string): boolean {
+    return [id, this.stepOf(id)?.id ?? id].some((key) => this.work.outcomes[key] === 'passed');
+  }
+
+  /** Whether the failure is of a task that the student has not got to in the chapters, and so is no bad news. */
+  isAhead({ step, part, hasCrashed }: PageFailure): boolean {
+    const task = part ?? step;
+    if (task === undefined || hasCrashed === true || this.hasPassed(task)) return false;
+    const at = this.sections.findIndex(({ id }) => id === task);
+    return at > this.sections.indexOf(this.section) || this.work.source === this.work.starter;
   }
 
   get hasUnstoredWork(): boolean {
@@ -111,7 +129,9 @@ export class App {
   /** Shows a section of the chapters. Without a known id, that is where the student has got to. */
   read(id: string): void {
     const isNew = this.work.source === this.work.starter;
-    const fallback = isNew ? '' : (this.currentStep ?? this.passed.at(-1))?.id;
+    const step = this.currentStep ?? this.passed.at(-1);
+    const next = step?.parts.findIndex((part) => !this.hasPassed(part)) ?? 0;
+    const fallback = isNew ? '' : next > 0 ? step?.parts[next] : step?.id;
     this.#sectionId = this.sections.some((section) => section.id === id) ? id : (fallback ?? '');
     this.update({ showsGuide: false, viewer: undefined });
   }
@@ -130,7 +150,11 @@ export class App {
     clearTimeout(this.#timer);
     this.#wasRequested = wasRequested;
     [this.status, this.#ended] = ['running', []];
-    this.#checker.run({ code: this.code, outcomes: this.work.outcomes, locale: this.locale });
+    this.#checker.run({
+      code: this.code,
+      outcomes: without(this.work.outcomes, this.regressed),
+      locale: this.locale,
+    });
     this.#draw();
   }
 
@@ -161,6 +185,23 @@ export class App {
 
   reset(): void {
     this.#replace(this.work.starter, 'reset');
+  }
+
+  /** Loads the solution of everything before a step or a part. */
+  startFrom(id: string): void {
+    const { steps } = this.content;
+    const step = this.stepOf(id);
+    const first = id === step?.id ? (step.parts[0] ?? id) : id;
+    const source = this.work.given[this.solutions.findIndex((solution) => solution.id === first)];
+    if (step === undefined || source === undefined) return;
+    const earlier = steps.slice(0, steps.indexOf(step));
+    this.#replace(source, 'start', Object.fromEntries(earlier.map((each) => [each.id, 'passed'])));
+  }
+
+  setWaived(name: string, isWaived: boolean): void {
+    const [{ outcomes }, key] = [this.work, waiverKey(name)];
+    this.work.outcomes = isWaived ? { ...outcomes, [key]: 'skipped' } : without(outcomes, [key]);
+    this.check();
   }
 
   restore({ source, outcomes }: Version): void {
@@ -198,23 +239,25 @@ export class App {
   }
 
   #workIn(language: Language): Work {
-    const starter = this.content.starters[language].files.find(
-      ({ path }) => path === languages[language].file,
-    );
-    const work = this.#works.get(language) ?? new Work(language, starter?.text ?? '', this.store);
+    const { files, solutions } = this.content.starters[language];
+    const starter = files.find(({ path }) => path === languages[language].file)?.text ?? '';
+    const work =
+      this.#works.get(language) ?? new Work(language, solvedSources(starter, solutions), this.store);
     this.#works.set(language, work);
     return work;
   }
 
   #replace(source: string, reason: Reason & Notice, outcomes?: Version['outcomes']): void {
-    const isKept = ![source, this.work.starter].includes(this.work.source);
+    const before = this.work.source;
     this.work.replace(source, reason, outcomes);
     this.editor.replace(source);
+    const isKept = before !== source && this.work.versions.some((version) => version.source === before);
     this.#startOver(isKept ? reason : undefined);
   }
 
   #startOver(notice: Notice | undefined): void {
     [this.result, this.viewer, this.notice] = [undefined, undefined, notice];
+    this.regressed = [];
     this.check();
   }
 
@@ -244,11 +287,11 @@ export class App {
         this.status = event.kind === 'loading' ? 'loading' : 'running';
         break;
       case 'stage':
-        this.stages = [...this.#ended, event.line];
-        if (event.line.outcome !== 'running') this.#ended = this.stages;
+        this.#onStage(event.line);
         break;
       case 'progress':
-        this.work.outcomes = event.outcomes;
+        this.work.outcomes = { ...this.work.outcomes, ...event.outcomes };
+        this.regressed = this.passed.map(({ id }) => id).filter((id) => !(id in event.outcomes));
         break;
       case 'stopped':
       case 'done':
@@ -269,11 +312,21 @@ export class App {
     this.#draw();
   }
 
+  #onStage(line: StageLine): void {
+    const [kind, id = ''] = line.name.split(' ');
+    this.stages = [...this.#ended, line];
+    if (line.outcome !== 'running') this.#ended = this.stages;
+    if (kind !== 'part') return;
+    if (line.outcome === 'passed') this.work.outcomes = { ...this.work.outcomes, [id]: 'passed' };
+    // The cluster works without the part whose failure is shown.
+    if (line.outcome === 'skipped') [this.status, this.result] = ['running', undefined];
+  }
+
   #show(status: 'stopped' | 'done', { failure, printed }: Explanation): void {
     this.stages = this.#ended;
-    const passed = this.stages.filter(({ outcome }) => outcome === 'passed').map(({ name }) => name);
-    [this.status, this.result] = [status, { failure, printed, passed }];
-    this.editor.mark(failure?.line);
+    [this.status, this.result] = [status, { failure, printed }];
+    // Code that is still to be written has no faulty line.
+    this.editor.mark(failure?.part !== undefined && this.isAhead(failure) ? undefined : failure?.line);
     // After a step has passed, the student needs the next section, and not the viewer in its place.
     if (failure === undefined || this.isAhead(failure)) this.viewer = undefined;
     else if (this.viewer !== undefined || this.#wasRequested) this.viewer = failure.viewer ?? this.viewer;
@@ -281,4 +334,8 @@ export class App {
     // The end of the earlier steps must not reopen a viewer that the student has closed.
     this.#wasRequested = false;
   }
+}
+
+function without(outcomes: Outcomes, keys: readonly string[]): Outcomes {
+  return Object.fromEntries(Object.entries(outcomes).filter(([key]) => !keys.includes(key)));
 }

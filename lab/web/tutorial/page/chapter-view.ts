@@ -5,6 +5,7 @@ import { unsafeHTML } from 'lit-html/directives/unsafe-html.js';
 import { languages } from '../../runtime/languages.ts';
 import type { Section } from '../content.ts';
 import type { App } from './app.ts';
+import { downloadOffer, solutionView, startButtons } from './task-help.ts';
 
 /** A link to a section. It also works if that is the current one, and hidden behind the guide or the viewer. */
 export function sectionLink(app: App, id: string, text: string, style = ''): TemplateResult {
@@ -28,7 +29,7 @@ export function chapterView(app: App): TemplateResult {
   const runNode = ({ target }: MouseEvent): void => {
     if ((target as Element).matches('button.run')) app.openPlayground();
   };
-  return html`<section id="chapter" class="pane" aria-label=${texts.chapter}>
+  return html`<section id="chapter" class="pane" data-language=${work.language} aria-label=${texts.chapter}>
     <div class="bar">
       ${tab(false, texts.chapter)}${tab(true, texts.guide(languages[work.language].name))}
     </div>
@@ -36,7 +37,9 @@ export function chapterView(app: App): TemplateResult {
       section.id,
       html`<article id="chapter-text" class="text" tabindex="0" ?hidden=${showsGuide} @click=${runNode}>
         <h2>${section.title}</h2>
-        ${section === app.sections[0] ? welcome(app) : nothing} ${unsafeHTML(section.html)} ${neighbours(app)}
+        ${section === app.sections[0] ? welcome(app) : nothing}
+        ${section.kind === 'ending' ? downloadOffer(app, section.lab) : startButtons(app)}
+        ${unsafeHTML(section.html)} ${solutionView(app)} ${neighbours(app)}
       </article>`,
     )}
     <article id="guide" class="text" lang="en" tabindex="0" ?hidden=${!showsGuide} @click=${openFile}>
@@ -47,9 +50,17 @@ export function chapterView(app: App): TemplateResult {
   </section>`;
 }
 
-function welcome({ texts }: App): TemplateResult {
-  return html`<div class="hint">
-    <b>${texts.welcomeTitle}</b>
+/** The code of the first part. */
+const firstLines = {
+  typescript: "this.currentTerm += 1;\nthis.role = 'candidate';",
+  python: 'self.current_term += 1\nself.role = "candidate"',
+};
+
+function welcome({ texts, work }: App): TemplateResult {
+  return html`<div class="hint" id="welcome">
+    <b>${texts.firstTask}</b>
+    <pre>${firstLines[work.language]}</pre>
+    <p>${texts.afterFirstTask}</p>
     <ul>
       ${texts.welcome.map((item) => html`<li>${item}</li>`)}
     </ul>

@@ -1,5 +1,6 @@
 /** The download of a starter folder, and the loading of a student's file. */
 import { strToU8, unzipSync, zipSync, type Zippable } from 'fflate/browser';
+import { waivedIn, waiverKey } from '../../../tutorial/waivers.ts';
 import { isLanguage, languages, type Language } from '../../runtime/languages.ts';
 import type { Content } from '../content.ts';
 import type { Work } from './work.ts';
@@ -12,8 +13,10 @@ const zipBytesMax = 50_000_000;
 export function download({ language, source, outcomes }: Work, { starters, steps }: Content): void {
   // A step that ends a lab has not passed on a real cluster, so `verify` has to run it.
   const passed = steps.filter(({ id, endsLab }) => outcomes[id] === 'passed' && !endsLab);
+  const waivers = waivedIn(Object.keys(outcomes)).map(waiverKey);
+  const keys = [...passed.map(({ id }) => id), ...waivers];
   // The key is the path from the store to the node.
-  const progress = { '..': Object.fromEntries(passed.map(({ id }) => [id, 'passed'])) };
+  const progress = { '..': Object.fromEntries(keys.map((key) => [key, outcomes[key]])) };
   const entries: Zippable = { [`${folder}/store/steps.json`]: strToU8(`${JSON.stringify(progress)}\n`) };
   for (const { path, text, mode } of starters[language].files)
     entries[`${folder}/${path}`] = [

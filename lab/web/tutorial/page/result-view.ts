@@ -3,8 +3,9 @@ import { html, nothing, type TemplateResult } from 'lit-html';
 import type { PageFailure, StageLine } from '../protocol.ts';
 import type { App } from './app.ts';
 import { sectionLink } from './chapter-view.ts';
+import { downloadOffer, revealHint } from './task-help.ts';
 
-type Part = TemplateResult | typeof nothing;
+type Optional = TemplateResult | typeof nothing;
 
 const signs = { running: '…', passed: '✓', failed: '✗', inconclusive: '?', skipped: '–' };
 const styles = {
@@ -26,14 +27,17 @@ export function resultView(app: App): TemplateResult {
       <span class="soft status">${statusText(app)}</span>
     </div>
     <div class="text" id="result-text" tabindex="0">
-      ${passedBanner(app)}
+      ${passedBanner(app)} ${partsView(app)}
       <ul class="stages">
-        ${stages.slice(-stagesMax).map((line) => stageLine(app, line))}
+        ${stages
+          .filter(({ name }) => !name.startsWith('part '))
+          .slice(-stagesMax)
+          .map((line) => stageLine(app, line))}
       </ul>
       <div class=${app.isResultCurrent ? '' : 'stale'}>
         ${result === undefined ? nothing : result.failure === undefined ? completed(app) : failureView(app, result.failure)}
       </div>
-      ${leftOver(app)}
+      ${waivedView(app)} ${leftOver(app)}
     </div>
   </section>`;
 }
@@ -48,27 +52,58 @@ function titleOf({ sections }: App, id: string): string {
   return sections.find((section) => section.id === id)?.title ?? id;
 }
 
-/** Leads on from the step that the student is reading, once that has passed. */
-function passedBanner(app: App): Part {
-  const { section, sections, passed, texts } = app;
-  const next = sections[sections.indexOf(section) + 1];
-  const isChecked = [`step ${section.id}`, 'earlier steps'].some((name) => app.result?.passed.includes(name));
-  if (next === undefined || !isChecked || !passed.some(({ id }) => id === section.id)) return nothing;
-  return html`<div class="card pass" id="passed">
-    <b>✓ ${texts.stepPasses(section.id)}</b>
-    ${sectionLink(app, next.id, `${next.title} →`, 'button primary')}
-  </div>`;
+/** Leads on from the step or part that the student is reading, once that has passed. */
+function passedBanner(app: App): Optional {
+  const { section, sections, texts, result } = app;
+  const step = app.stepOf(section.id);
+  if (step === undefined || result === undefined || !app.hasPassed(section.id)) return nothing;
+  const indexOf = (id: string | undefined): number => sections.findIndex((each) => each.id === id);
+  const { failure } = result;
+  // Once a step has passed, the student can skip its remaining parts.
+  const [id, last] = app.hasPassed(step.id)
+    ? [step.id, step.parts.at(-1) ?? step.id]
+    : [section.id, section.id];
+  const next = sections[indexOf(last) + 1];
+  const stillPasses =
+    failure === undefined ||
+    (failure.hasCrashed !== true && indexOf(failure.part ?? failure.step) > indexOf(last));
+  if (next === undefined || !stillPasses) return nothing;
+  const waived = app.waived.filter((name) => step.cases.includes(name));
+  return html`<div class="card ${waived.length === 0 ? 'pass' : 'undecided'}" id="passed">
+      <b
+        >${waived.length === 0 ? `✓ ${texts.passes(id, id !== step.id)}` : texts.passesExcept(id, waived.join(', '))}</b
+      >
+      ${sectionLink(app, next.id, `${next.title} →`, 'button primary')}
+    </div>
+    ${step.endsLab ? downloadOffer(app, step.lab) : nothing}`;
 }
 
-function stageLine(app: App, { name, outcome, skipped }: StageLine): TemplateResult {
+function partsView(app: App): Optional {
+  const { parts = [] } = app.currentStep ?? {};
+  if (parts.length === 0) return nothing;
+  const item = (id: string): TemplateResult =>
+    html`<li
+      data-part=${id}
+      class=${app.hasPassed(id) ? 'passed' : ''}
+      title=${titleOf(app, id)}
+      aria-current=${id === app.result?.failure?.part ? 'step' : nothing}
+    >
+      ${sectionLink(app, id, app.hasPassed(id) ? `✓ ${id}` : id)}
+    </li>`;
+  return html`<ol class="parts" aria-label=${app.texts.parts}>
+    ${parts.map(item)}
+  </ol>`;
+}
+
+function stageLine(app: App, { name, outcome, skipped, waived }: StageLine): TemplateResult {
   const { texts } = app;
   const [kind, id = ''] = name.split(' ');
   const text = kind === 'step' ? titleOf(app, id) : kind === 'lab' ? texts.search(id) : texts.earlierSteps;
+  const remark = (names: readonly string[], describe: (list: string) => string): Optional =>
+    names.length === 0 ? nothing : html`<small class="soft"> ${describe(names.join(', '))}</small>`;
   return html`<li data-stage=${name} data-outcome=${outcome}>
     <span class="sign" role="img" aria-label=${texts.outcomes[outcome]}>${signs[outcome]}</span>
-    <span
-      >${text}${skipped.length === 0 ? nothing : html`<small class="soft"> ${texts.skipped(skipped.join(', '))}</small>`}</span
-    >
+    <span>${text}${remark(skipped, texts.skipped)}${remark(waived, texts.waived)}</span>
   </li>`;
 }
 
@@ -81,30 +116,65 @@ function completed(app: App): TemplateResult {
     ${printedView(app)}`;
 }
 
-function failureView(app: App, failure: PageFailure): TemplateResult {
+function labelOf(app: App, failure: PageFailure): string {
+  const { texts } = app;
+  const { verdict, step, part, hasCrashed } = failure;
+  const task = part ?? step;
+  if (hasCrashed === true) return texts.crashed;
+  if (task === undefined || verdict === 'error') return texts.verdicts[verdict];
+  if (app.hasPassed(task)) return texts.regressed(task, part !== undefined);
+  return app.isAhead(failure) || part !== undefined
+    ? texts.ahead(task, part !== undefined)
+    : texts.verdicts[verdict];
+}
+
+/** Links to the sections that explain a failure. No section explains an exception. */
+function readingView(app: App, { step, part, taughtIn, hasCrashed }: PageFailure): TemplateResult[] {
   const { texts, section } = app;
-  const { verdict, headline, step, taughtIn, line, viewer, rows = [], check } = failure;
-  const [, unknown] = /(\w+)'? is not defined/.exec(line?.action ?? '') ?? [];
+  // A step's own section introduces its first part.
+  const task =
+    part !== undefined && part === app.stepOf(step)?.parts[0] && app.stepOf(section.id)?.id !== step
+      ? step
+      : (part ?? step);
+  return (hasCrashed === true ? [] : [task, taughtIn])
+    .filter((id) => id !== undefined)
+    .filter((id) => id !== section.id)
+    .map(
+      (id) =>
+        html`<p class="reading">
+          ${id === task && !app.hasPassed(id) ? texts.read : texts.taughtIn}
+          ${sectionLink(app, id, titleOf(app, id))}
+        </p>`,
+    );
+}
+
+function failureView(app: App, failure: PageFailure): TemplateResult {
+  const { texts } = app;
+  const { verdict, headline, step, part, viewer, check, recommendation } = failure;
+  const isAhead = verdict !== 'error' && app.isAhead(failure);
+  const { line, rows = [] }: Partial<PageFailure> = isAhead && part !== undefined ? {} : failure;
+  const [, unknown] = /(\w+)'? is not defined/.exec(`${headline} ${line?.action ?? ''}`) ?? [];
   const printed = app.result?.printed ?? '';
   const isSilent = printed === '' && !['invalid', 'error'].includes(verdict);
-  const ahead = verdict !== 'error' && app.isAhead(failure) ? step : undefined;
-  const reading = [step, taughtIn].filter((id) => id !== undefined).filter((id) => id !== section.id);
+  const task = isAhead || failure.hasCrashed === true ? undefined : (part ?? step);
   return html`<div
       id="failure"
-      class="card ${ahead === undefined ? styles[verdict] : 'undecided'}"
+      class="card ${isAhead ? 'task' : styles[verdict]}"
       data-verdict=${verdict}
       data-step=${step ?? ''}
       data-check=${check ?? ''}
     >
-      <small
-        >${ahead === undefined ? texts.verdicts[verdict] : `${texts.ahead(ahead)}${verdict === 'unfinished' ? ` (${texts.outcomes.inconclusive})` : ''}`}</small
-      >
+      <small>${labelOf(app, failure)}</small>
       <b class="headline">${headline}</b>
       ${line === undefined ? nothing : html`<p><button class="link" id="line" @click=${() => app.editor.goTo(line.number)}>${texts.line(line.number)}</button>${headline.includes(line.action) ? '' : `: ${line.action}`}</p>`}
-      ${viewer === undefined ? nothing : html`<button id="open-viewer" @click=${() => app.openViewer(failure)}>${texts.openViewer}</button>`}
+      <div class="actions">
+        ${viewer === undefined ? nothing : html`<button id="open-viewer" @click=${() => app.openViewer(failure)}>${texts.openViewer}</button>`}
+        ${task === undefined ? nothing : html`<button id="show-hint" @click=${() => revealHint(app, task)}>${texts.showHint}</button>`}
+      </div>
     </div>
     ${unknown === undefined ? nothing : html`<p id="hint">${texts.unknownName(unknown, app.work.language === 'python' ? 'self' : 'this')}</p>`}
-    ${reading.map((id) => html`<p>${id === step ? texts.read : texts.taughtIn} ${sectionLink(app, id, titleOf(app, id))}</p>`)}
+    ${readingView(app, failure)}
+    ${recommendation === undefined ? nothing : html`<p>${texts.isRecommendation} <button id="waive" class="link" @click=${() => app.setWaived(recommendation, true)}>${texts.waive}</button></p>`}
     ${printedView(app)} ${eventsView(app, failure)}
     <dl>
       ${rows.map(
@@ -117,7 +187,7 @@ function failureView(app: App, failure: PageFailure): TemplateResult {
 }
 
 /** Shows the last events, and all that cause the failure. */
-function eventsView({ texts }: App, { events = [] }: PageFailure): Part {
+function eventsView({ texts }: App, { events = [] }: PageFailure): Optional {
   if (events.length === 0) return nothing;
   const isShown = (at: number): boolean => at >= events.length - eventsMax || events[at]?.isKey === true;
   const items = events.map(({ label, text, isKey }, at) => {
@@ -133,14 +203,30 @@ function eventsView({ texts }: App, { events = [] }: PageFailure): Part {
     </ol>`;
 }
 
-function printedView({ texts, result }: App): Part {
+function printedView({ texts, result }: App): Optional {
   if (result === undefined || result.printed === '') return nothing;
   return html`<h3>${texts.printed}</h3>
     <pre id="printed" tabindex="0">${result.printed}</pre>`;
 }
 
+function waivedView(app: App): Optional {
+  const { texts, waived } = app;
+  if (waived.length === 0) return nothing;
+  const item = (name: string): TemplateResult =>
+    html`<li>
+      ${name} <button class="link" @click=${() => app.setWaived(name, false)}>${texts.requireAgain}</button>
+    </li>`;
+  return html`<div id="waived">
+    <h3>${texts.waivedTitle}</h3>
+    <ul>
+      ${waived.map(item)}
+    </ul>
+    <p class="soft">${texts.waivedHint}</p>
+  </div>`;
+}
+
 /** Lists what the passed steps still need on a real machine. */
-function leftOver({ passed, texts }: App): Part {
+function leftOver({ passed, texts }: App): Optional {
   const items = passed.flatMap(({ id, endsLab, crashPoints }) => [
     ...(crashPoints.length === 0 ? [] : [texts.crashPoints(id, crashPoints.join(', '))]),
     ...(endsLab ? [texts.realCluster(id)] : []),

@@ -36,10 +36,16 @@ function header(app: App): TemplateResult {
   const labs = sections.filter(({ kind }) => kind === 'introduction');
   const option = ({ id, title, kind }: App['section']): TemplateResult =>
     html`<option value=${id} .selected=${id === section.id}>
-      ${passed.some((step) => step.id === id) ? '✓ ' : ''}${kind === 'introduction' ? texts.introduction(title) : title}
+      ${kind === 'part' ? '\u2003' : ''}${app.hasPassed(id) ? '✓ ' : ''}${kind === 'introduction' ? texts.introduction(title) : title}
     </option>`;
   const stateOf = (id: string): string =>
-    passed.some((step) => step.id === id) ? 'passed' : id === app.currentStep?.id ? 'current' : '';
+    app.regressed.includes(id)
+      ? 'regressed'
+      : app.hasPassed(id)
+        ? 'passed'
+        : id === app.currentStep?.id
+          ? 'current'
+          : '';
   const chooseSection = (event: Event): void => {
     location.hash = valueOf(event);
   };

@@ -3,7 +3,7 @@ import type { Language } from '../../runtime/languages.ts';
 import type { Outcomes } from '../protocol.ts';
 import { isObject, isString, type Store } from './store.ts';
 
-const reasons = ['reset', 'load', 'restore', 'other-tab'] as const;
+const reasons = ['reset', 'load', 'restore', 'start', 'other-tab'] as const;
 export type Reason = (typeof reasons)[number];
 
 export interface Version {
@@ -29,6 +29,8 @@ const isVersion = (value: unknown): value is Version =>
 export class Work {
   readonly language: Language;
   readonly starter: string;
+  /** The starter and the solutions, in order. */
+  readonly given: readonly string[];
   readonly #store: Store;
   #source: string;
   #outcomes: Outcomes;
@@ -38,12 +40,13 @@ export class Work {
   /** Whether the text is from this tab. */
   #isOwn = true;
 
-  constructor(language: Language, starter: string, store: Store) {
+  constructor(language: Language, given: readonly string[], store: Store) {
     this.language = language;
-    this.starter = starter;
+    this.given = given;
+    this.starter = given[0] ?? '';
     this.#store = store;
     this.#known = this.#storedSource();
-    this.#source = this.#known ?? starter;
+    this.#source = this.#known ?? this.starter;
     this.#outcomes = this.#storedOutcomes() ?? {};
   }
 
@@ -101,7 +104,8 @@ export class Work {
   }
 
   #keep(source: string, reason: Reason): void {
-    if (source === this.starter) return;
+    // Going from one solution to the next must not push out the student's own version.
+    if (source === this.starter || (reason === 'start' && this.given.includes(source))) return;
     const version = { source, outcomes: this.#outcomes, reason, atMs: Date.now() };
     const all = [version, ...this.versions.filter((other) => other.source !== source)];
     this.#versions = reasons.flatMap((kind) =>

@@ -5,12 +5,13 @@ import type { FailureScreen } from '../../../results/report/failure-screen.ts';
 import { GuestError, type GuestProgram } from '../../../sim/guest/guest.ts';
 import { guestSimulator } from '../../../sim/simulator/guest-simulator.ts';
 import type { Progress } from '../../../stages/progress.ts';
-import { outcomeOf, skippedChecks } from '../../../stages/result.ts';
+import { outcomeOf, skippedChecks, type StageResult } from '../../../stages/result.ts';
 import { runStages, type StageObserver } from '../../../stages/run-stages.ts';
 import { memoryTestbed } from '../../../stages/testbed/memory-testbed.ts';
-import { checkpointsOf } from '../../../tutorial/checkpoint.ts';
+import { checkpointsOf, withWaivers, type CheckpointResult } from '../../../tutorial/checkpoint.ts';
 import { StepStages } from '../../../tutorial/step-stages.ts';
 import { parseSteps } from '../../../tutorial/steps.ts';
+import { waivedIn } from '../../../tutorial/waivers.ts';
 import type { CheckEvent, CheckRequest, Explanation } from '../protocol.ts';
 import { stepsYaml } from '../steps-assets.ts';
 import { describeFailure, printedIn } from './describe-failure.ts';
@@ -25,7 +26,8 @@ export async function runCheck(request: CheckRequest, signal: AbortSignal, emit:
   if (guest === undefined) return;
   const testbed = memoryTestbed(guestSimulator(guest), request.locale);
   // Shrinking the plan of a failure would take up to 50 more runs.
-  const stages = new StepStages(steps, checkpointsOf(testbed, { shrink: false }));
+  const checkpoints = checkpointsOf(testbed, { shrink: false });
+  const stages = new StepStages(steps, withWaivers(checkpoints, waivedIn(Object.keys(request.outcomes))));
   const outcomes = new Map(Object.entries(request.outcomes));
   const progress: Progress = {
     outcomes,
@@ -38,11 +40,17 @@ export async function runCheck(request: CheckRequest, signal: AbortSignal, emit:
     const stage = stages.lastResult;
     const report = reportOf(stage?.evidence ?? {}, request.locale);
     return {
-      failure: screen && describeFailure({ screen, stage, report }, steps, guest.sources),
+      failure: screen && {
+        ...describeFailure({ screen, stage, report }, steps, guest.sources),
+        step: stages.next?.id,
+        part: stages.nextPart?.id,
+        hasCrashed: stage?.hasCrashed,
+        recommendation: stage?.recommendation,
+      },
       printed: report === undefined ? '' : printedIn(report.logs),
     };
   };
-  let shown: { readonly stage: StepStages['lastResult']; readonly explanation: Explanation } | undefined;
+  let shown: { readonly stage: CheckpointResult | undefined; readonly explanation: Explanation } | undefined;
   const showStop = (): void => {
     const screen = stages.explain();
     if (signal.aborted || screen === undefined || shown?.stage === stages.lastResult) return;
@@ -50,7 +58,9 @@ export async function runCheck(request: CheckRequest, signal: AbortSignal, emit:
     emit({ kind: 'stopped', ...shown.explanation });
   };
   const verdict = await runStages(stages.resume(progress), { out: '', signal }, observer(emit, showStop));
-  if (!signal.aborted) emit({ kind: 'done', ...(shown?.explanation ?? explain(verdict.screen)) });
+  if (signal.aborted) return;
+  const stop = shown?.stage === stages.lastResult ? shown?.explanation : undefined;
+  emit({ kind: 'done', ...(stop ?? explain(verdict.screen)) });
 }
 
 async function load({ code }: CheckRequest, emit: Emit): Promise<GuestProgram | undefined> {
@@ -69,15 +79,22 @@ async function load({ code }: CheckRequest, emit: Emit): Promise<GuestProgram | 
   }
 }
 
-function observer(emit: Emit, afterStage: () => void): StageObserver {
+function observer(emit: Emit, onChange: () => void): StageObserver {
   return {
-    onProgress: ({ name }) => emit({ kind: 'stage', line: { name, outcome: 'running', skipped: [] } }),
-    onEnd({ name }, result) {
+    onProgress({ name }) {
+      emit({ kind: 'stage', line: { name, outcome: 'running', skipped: [], waived: [] } });
+      onChange();
+    },
+    onEnd({ name }, result: (StageResult & Pick<CheckpointResult, 'waived'>) | undefined) {
       if (result === undefined) return;
+      const { waived = [] } = result;
       const outcome = outcomeOf(result);
-      const skipped = outcome === 'passed' ? skippedChecks(result).map((check) => check.name) : [];
-      emit({ kind: 'stage', line: { name, outcome, skipped } });
-      afterStage();
+      const names = outcome === 'passed' ? skippedChecks(result).map((check) => check.name) : [];
+      emit({
+        kind: 'stage',
+        line: { name, outcome, skipped: names.filter((each) => !waived.includes(each)), waived },
+      });
+      onChange();
     },
   };
 }
