@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
 import { scenarios } from '../lab/web/playground/scenarios/scenarios.ts';
 import { labRoot } from '../lab/support/lab-root.ts';
+import { partsOf } from '../lab/tutorial/parts/parts.ts';
 import {
   applyPatch,
   bareStarter,
@@ -14,6 +15,7 @@ import {
   patchesOf,
   stepCommand,
   steps,
+  stepwiseLanguages,
 } from './testing/course.ts';
 import { linksIn, readPage } from './testing/markdown.ts';
 
@@ -24,10 +26,16 @@ describe.each(labPages.map((page, at) => ({ page, lab: at + 1 })))('lab $lab', (
     expect([4, 5, 6]).toContain(own.length);
   });
 
-  test('has a heading for each step', () => {
-    expect(readPage(page).match(/^## Step .*/gm)).toEqual(
-      own.map(({ id, title }) => `## Step ${id}: ${title}`),
-    );
+  test('has a section with hints for each step and part', () => {
+    const withHints = readPage(page)
+      .split(/^(?=###? )/m)
+      .filter((section) => section.includes('<summary>Hint'));
+    const headings = own.flatMap((step) => [
+      `## Step ${step.id}: ${step.title}`,
+      ...partsOf(step).map(({ id, title }) => `### Part ${id}: ${title}`),
+    ]);
+    expect(readPage(page).match(/^(?:## Step|### Part) .*/gm)).toEqual(headings);
+    expect(withHints.map((section) => section.split('\n')[0])).toEqual(headings);
   });
 
   test('shows the command and its output once in each step', () => {
@@ -48,7 +56,10 @@ describe('the solutions', () => {
 
   test('have no missing or extra patch', () => {
     const found = globSync('**/*.patch', { cwd: join(labRoot, 'examples/solved') });
-    expect(found.toSorted()).toEqual(languages.flatMap(patchesOf).toSorted());
+    const parts = steps
+      .flatMap(partsOf)
+      .flatMap(({ id }) => stepwiseLanguages.map((language) => `${language}/parts/${id}.patch`));
+    expect(found.toSorted()).toEqual([...languages.flatMap(patchesOf), ...parts].toSorted());
   });
 
   test.each(languages)('apply in order to the starter in %s', (language) => {

@@ -9,7 +9,6 @@ import { expect, test } from '@jest/globals';
 import { parse } from 'csv-parse/sync';
 import { writeClass } from '../grade/testdata/write-class.ts';
 import { referenceCommand } from '../hosts/reference-node.ts';
-import { retryIf, retryTest } from '../support/testing/retry-test.ts';
 import { inconclusiveExitCode } from './exit-codes.ts';
 import { user, rules } from './testdata/ordinary-user-tests.ts';
 
@@ -71,13 +70,12 @@ test('verify gives a starter in a read-only folder its first task, and writes no
   await user.run('./raft-lab new typescript mine && chmod a-w mine');
   const before = readdirSync(join(user.checkout, 'mine'));
   const verify = 'PATH="$PWD/node_modules/.bin:$PATH" && cd mine && TMPDIR=~ ../raft-lab verify --json';
-  // On an overloaded machine, the wait for a leader can be inconclusive.
-  const result = await retryTest(2, async () => {
-    const { exitCode, stdout } = await user.run(verify);
-    retryIf(exitCode === inconclusiveExitCode, `inconclusive\n${stdout}`);
-    return { exitCode, ...(JSON.parse(stdout) as object) };
-  }).finally(() => user.run('chmod u+w mine'));
-  expect(result).toMatchObject({ exitCode: 1, stages: [{ name: 'step 1.1', failed: 'one-leader' }] });
+  const { exitCode, stdout } = await user.run(verify).finally(() => user.run('chmod u+w mine'));
+  expect(exitCode).toBe(inconclusiveExitCode);
+  expect(JSON.parse(stdout)).toMatchObject({
+    stages: [{ name: 'part 1.1a' }],
+    failure: { verdict: 'unfinished' },
+  });
   expect(readdirSync(join(user.checkout, 'mine'))).toEqual(before);
 });
 

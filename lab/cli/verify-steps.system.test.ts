@@ -2,6 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
+import { readProgress } from '../stages/progress.ts';
 import { edited, writePythonSolution } from '../tutorial/testing/solution.ts';
 import { folder, raftLab } from './testdata/command-line.ts';
 
@@ -32,7 +33,7 @@ test('--watch survives a build error, and a save cancels the current run', async
   expect(exitCode).toBe(0);
 });
 
-test('an advisory test case must hold, but is no violation', async () => {
+test('an advisory test case must hold until it is waived, but is no violation', async () => {
   const cwd = await folder();
   await writePythonSolution(cwd, '4.1');
   const { stdout } = await raftLab(['verify', '--step', '4.2', '--json'], cwd);
@@ -41,6 +42,17 @@ test('an advisory test case must hold, but is no violation', async () => {
     findings: [],
     failure: { verdict: 'unfinished' },
   });
+  const [, name = ''] = /--waive ([\w-]+)/.exec(stdout) ?? [];
+  const verify = (...flags: string[]) => raftLab(['verify', '--step', '4.2', ...flags], cwd);
+  expect(await verify('--waive', name)).toMatchObject({
+    exitCode: 0,
+    stdout: expect.stringContaining(`waived: ${name}`),
+  });
+  expect([...(await readProgress(join(cwd, 'store'), cwd)).outcomes]).toEqual([
+    [`waived/${name}`, 'skipped'],
+  ]);
+  expect(await verify('--waive', 'none')).toMatchObject({ exitCode: 3 });
+  expect((await verify('--waive', 'other')).stderr).toContain('"other"');
 });
 
 test.each(['--stage=conformance', '--part=election'])(

@@ -48,7 +48,9 @@ async function verify(
   const verdict = await runStages(stages.resume(progress), { out: '', signal: new AbortController().signal });
   const read = stages.explain()?.links.find(([label]) => label === 'read')?.[1];
   return {
-    ran: verdict.stages.map(({ name }) => name.replace(/ ?steps? ?/, '')),
+    ran: verdict.stages
+      .filter(({ name }) => !name.startsWith('part '))
+      .map(({ name }) => name.replace(/ ?steps? ?/, '')),
     next: steps.find(({ link }) => link === read)?.id,
     exitCode: verdict.exitCode,
   };

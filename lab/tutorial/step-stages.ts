@@ -1,16 +1,7 @@
 /** Decides which checkpoints `verify` runs, and which step the student works on next. */
 import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
 import type { Progress } from '../stages/progress.ts';
-import {
-  asRequired,
-  countOf,
-  exitCodeOf,
-  inconclusiveStage,
-  isUnmet,
-  outcomeOf,
-  skippedChecks,
-  skippedStage,
-} from '../stages/result.ts';
+import { asRequired, countOf, exitCodeOf, isUnmet, outcomeOf, skippedStage } from '../stages/result.ts';
 import { selectionOf, type Selection } from '../stages/selection/selection.ts';
 import type { Stage } from '../stages/stage.ts';
 import type { CheckpointResult, Checkpoints } from './checkpoint.ts';
@@ -157,20 +148,24 @@ export class StepStages {
           selectionOf({ cases: [part.testCase], needs: ['rpc'] }),
         );
         if (outcomeOf(ran) === 'passed') return { ...ran, summary: part.title };
-        const result = asUnfinishedPart(ran);
-        this.#results.set(step, result);
-        this.#stop = { step, part, result };
-        // An observer can explain the part now. The API checks take much longer to fail.
-        context.onProgress?.(part.title);
-        if (
-          result.blocks === true ||
-          isUnmet(await this.#checkpoints.run(context, selectionOf({ api: step.api })))
-        )
-          return { ...result, summary: part.title };
+        if (isUnmet(ran)) {
+          const result = asPart(ran);
+          this.#results.set(step, result);
+          this.#stop = { step, part, result };
+          // An observer can explain the part now. The API checks take much longer to fail.
+          context.onProgress?.(part.title);
+          if (
+            result.blocks === true ||
+            isUnmet(await this.#checkpoints.run(context, selectionOf({ api: step.api })))
+          )
+            return { ...result, summary: part.title };
+        }
         this.#stop = undefined;
         this.#withoutParts.add(step);
         return skippedStage(name, 'feature', {
-          reason: 'your cluster works without this part',
+          reason: isUnmet(ran)
+            ? 'your cluster works without this part'
+            : 'its test case cannot judge your node',
           remedy: `The checkpoint of step ${step.id} decides.`,
         });
       },
@@ -253,15 +248,10 @@ function pooled(selections: readonly Selection[]): Selection {
   };
 }
 
-function asUnfinishedPart(result: CheckpointResult): CheckpointResult {
-  if (outcomeOf(result) === 'failed') return result;
-  // The events are mostly polls of the status. The notes are about recommendations, and a part is none.
-  if (result.screen !== undefined)
-    return { ...result, screen: { ...result.screen, steps: [], notes: [] }, recommendation: undefined };
-  // The fake peers skip a test case if they cannot read a message.
-  const { name = '', reason = '' } = skippedChecks(result)[0] ?? {};
-  const stage = inconclusiveStage(name, 'node', reason);
-  return { ...stage, screen: { ...stage.screen, verdict: 'unfinished' } };
+/** Removes the events, which are mostly polls of the status, and all that treats the part as a recommendation. */
+function asPart(result: CheckpointResult): CheckpointResult {
+  if (result.screen?.verdict !== 'unfinished') return result;
+  return { ...result, screen: { ...result.screen, steps: [], notes: [] }, recommendation: undefined };
 }
 
 function describeWaived({ waived }: CheckpointResult): string {

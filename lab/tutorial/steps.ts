@@ -2,7 +2,7 @@
 import { join, parse } from 'node:path';
 import { propertyNames } from '../check/verdict.ts';
 import { catalogue } from '../conformance/api/catalogue.ts';
-import { allCases } from '../conformance/cases/all-cases.ts';
+import { knownCases } from '../conformance/cases/all-cases.ts';
 import { features } from '../formats/plan/features.ts';
 import { planShapeSchema } from '../formats/plan/generate/plan-shape.ts';
 import { documentMebibytesMax, FileError, LocatedDocument } from '../formats/plan/located-document.ts';
@@ -25,9 +25,9 @@ function namesOf<T extends { readonly name: string }>(known: readonly T[], noun:
 const stepSchema = z.strictObject({
   title: z.string().min(1),
   api: namesOf(catalogue, 'API check'),
-  cases: namesOf(allCases, 'test case'),
+  cases: namesOf(knownCases, 'test case'),
   /** Test cases of what this step teaches that need later steps to run. Their failures link here. */
-  checkedLater: namesOf(allCases, 'test case'),
+  checkedLater: namesOf(knownCases, 'test case'),
   /** A plan of the default rubric. */
   plan: z.string().optional(),
   judgedBy: z.array(propertySchema).default([...propertyNames]),

@@ -1,14 +1,14 @@
 import { expect, test } from '@jest/globals';
 import { propertyNames } from '../check/verdict.ts';
 import { catalogue } from '../conformance/api/catalogue.ts';
-import { allCases } from '../conformance/cases/all-cases.ts';
+import { knownCases } from '../conformance/cases/all-cases.ts';
 import { readSteps } from './steps.ts';
 import { teachingStep } from './teaching-step.ts';
 
 const steps = await readSteps();
 
 test('every API check, test case and property has a step', () => {
-  const names = [...[...catalogue, ...allCases].map(({ name }) => name), ...propertyNames];
+  const names = [...[...catalogue, ...knownCases].map(({ name }) => name), ...propertyNames];
   expect(names.filter((name) => teachingStep(steps, { name }) === undefined)).toEqual([]);
 });
 

@@ -1,7 +1,7 @@
 /** Finds the step of the tutorial that teaches what a node got wrong. */
 import { isRaftRule, raftRules, type RaftRuleName } from '../check/rules/rules.ts';
 import { catalogue } from '../conformance/api/catalogue.ts';
-import { allCases } from '../conformance/cases/all-cases.ts';
+import { knownCases } from '../conformance/cases/all-cases.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 import { exitCodeOf, failedName, type StageResult } from '../stages/result.ts';
 import type { Verdict } from '../stages/run-stages.ts';
@@ -65,7 +65,7 @@ export function stepsTeaching(steps: readonly Step[], rule: string | undefined):
 }
 
 export function teachingStep(steps: readonly Step[], { name, rule }: Failure): Step | undefined {
-  const testCase = allCases.find((known) => known.name === name);
+  const testCase = knownCases.find((known) => known.name === name);
   const section = catalogue.find((check) => check.name === name)?.section;
   const listing = stepListing(steps, name);
   const teaching = stepsTeaching(steps, rule ?? testCase?.rule);

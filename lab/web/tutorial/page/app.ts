@@ -74,11 +74,6 @@ export class App {
     return this.content.steps.filter(({ id }) => this.work.outcomes[id] === 'passed');
   }
 
-  /** The last step up to which all have passed. */
-  get passedStep(): string | undefined {
-    return this.passed.findLast((step, at) => step === this.content.steps[at])?.id;
-  }
-
   get code(): Code {
     const { language, source } = this.work;
     return { language, source, pyodideUrl: new URL('pyodide/', location.href).href };
@@ -117,7 +112,8 @@ export class App {
     const task = part ?? step;
     if (task === undefined || hasCrashed === true || this.hasPassed(task)) return false;
     const at = this.sections.findIndex(({ id }) => id === task);
-    return at > this.sections.indexOf(this.section) || this.work.source === this.work.starter;
+    const isUnread = at > this.sections.indexOf(this.section) && this.section.id !== step;
+    return isUnread || this.work.source === this.work.starter;
   }
 
   get hasUnstoredWork(): boolean {
@@ -232,7 +228,7 @@ export class App {
     openPlayground(this.content.urls.playground, {
       code: this.code,
       startWorker: () => startWorker(this.content.urls.playgroundWorker),
-      passedStep: this.passedStep,
+      passedStep: this.passed.findLast((step, at) => step === this.content.steps[at])?.id,
       language: this.locale,
       showLine: (line) => this.editor.goTo(line),
     });

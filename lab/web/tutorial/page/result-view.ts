@@ -55,6 +55,10 @@ function titleOf({ sections }: App, id: string): string {
 /** Leads on from the step or part that the student is reading, once that has passed. */
 function passedBanner(app: App): Optional {
   const { section, sections, texts, result } = app;
+  const [first = '', second] = app.content.steps[0]?.parts ?? [];
+  // The first section has the code of the first part, and the student should read on there.
+  if (section === sections[0] && result?.failure?.part === second)
+    return html`<div class="card pass" id="passed"><b>✓ ${texts.passes(first, true)}</b></div>`;
   const step = app.stepOf(section.id);
   if (step === undefined || result === undefined || !app.hasPassed(section.id)) return nothing;
   const indexOf = (id: string | undefined): number => sections.findIndex((each) => each.id === id);
@@ -81,12 +85,13 @@ function passedBanner(app: App): Optional {
 function partsView(app: App): Optional {
   const { parts = [] } = app.currentStep ?? {};
   if (parts.length === 0) return nothing;
+  const current = parts.find((id) => !app.hasPassed(id));
   const item = (id: string): TemplateResult =>
     html`<li
       data-part=${id}
       class=${app.hasPassed(id) ? 'passed' : ''}
       title=${titleOf(app, id)}
-      aria-current=${id === app.result?.failure?.part ? 'step' : nothing}
+      aria-current=${id === current ? 'step' : nothing}
     >
       ${sectionLink(app, id, app.hasPassed(id) ? `✓ ${id}` : id)}
     </li>`;
@@ -131,11 +136,8 @@ function labelOf(app: App, failure: PageFailure): string {
 /** Links to the sections that explain a failure. No section explains an exception. */
 function readingView(app: App, { step, part, taughtIn, hasCrashed }: PageFailure): TemplateResult[] {
   const { texts, section } = app;
-  // A step's own section introduces its first part.
-  const task =
-    part !== undefined && part === app.stepOf(step)?.parts[0] && app.stepOf(section.id)?.id !== step
-      ? step
-      : (part ?? step);
+  // A step's own section introduces its parts.
+  const task = app.stepOf(section.id)?.id === step ? (part ?? step) : step;
   return (hasCrashed === true ? [] : [task, taughtIn])
     .filter((id) => id !== undefined)
     .filter((id) => id !== section.id)
@@ -152,7 +154,8 @@ function failureView(app: App, failure: PageFailure): TemplateResult {
   const { texts } = app;
   const { verdict, headline, step, part, viewer, check, recommendation } = failure;
   const isAhead = verdict !== 'error' && app.isAhead(failure);
-  const { line, rows = [] }: Partial<PageFailure> = isAhead && part !== undefined ? {} : failure;
+  const { line, rows = [] }: Partial<PageFailure> =
+    app.work.source === app.work.starter && isAhead ? {} : failure;
   const [, unknown] = /(\w+)'? is not defined/.exec(`${headline} ${line?.action ?? ''}`) ?? [];
   const printed = app.result?.printed ?? '';
   const isSilent = printed === '' && !['invalid', 'error'].includes(verdict);

@@ -20,7 +20,7 @@ const en = {
   back: 'Back',
   guide: (language: string) => `${language} guide`,
   guideHint: 'This is the README of your starter. What your node prints appears under the result.',
-  firstTask: 'Start here: type these two lines into the method tick.',
+  firstTask: 'Start here: type these two lines into tick().',
   afterFirstTask: 'Your nodes then start elections, and your first check passes. Read on to see why.',
   welcome: [
     'Your node is already created: its one file is in the editor, and is saved in this browser as you type.',

@@ -104,8 +104,9 @@ export class Work {
   }
 
   #keep(source: string, reason: Reason): void {
+    if (source === this.starter) return;
     // Going from one solution to the next must not push out the student's own version.
-    if (source === this.starter || (reason === 'start' && this.given.includes(source))) return;
+    if (reason === 'start' && this.versions[0]?.reason === 'start' && this.given.includes(source)) return;
     const version = { source, outcomes: this.#outcomes, reason, atMs: Date.now() };
     const all = [version, ...this.versions.filter((other) => other.source !== source)];
     this.#versions = reasons.flatMap((kind) =>
