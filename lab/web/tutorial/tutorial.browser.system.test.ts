@@ -49,6 +49,8 @@ describeInBrowser("the tutorial's page", () => {
     await writeFile(join(site, 'playground.html'), await playgroundPage());
     const pyodide = express.static(findPyodide() ?? '');
     const app = express()
+      // The language service and the live cluster would cost each test seconds. `editing.browser.system.test.ts` has them.
+      .get(/type-worker/, (_, response) => void response.sendStatus(404))
       .use(({ path }, _, next) => {
         served.push(path);
         next();
@@ -63,7 +65,9 @@ describeInBrowser("the tutorial's page", () => {
   });
   beforeEach(async () => {
     [hasPyodide, served, problems] = [true, [], []];
-    context = await browser.newContext({ viewport: laptop });
+    const localStorage = [{ name: 'raft-lab:tutorial:cluster-pane', value: '"closed"' }];
+    const storageState = { cookies: [], origins: [{ origin: new URL(server.url).origin, localStorage }] };
+    context = await browser.newContext({ viewport: laptop, storageState });
     context.setDefaultTimeout(limitMs / 4);
     context.on('weberror', (error) => problems.push(error.error().message));
     context.on('request', (request) => {

@@ -43,24 +43,28 @@ test.each(['typescript', 'python'])('%s shows its votes, logs, registers and tim
   const [leader = ''] = leadersOf(experiment);
   await wait(experiment, 300, { do: 'write', node: leader, key: 'x', value: 'v1' });
   for (const node of nodesOf(experiment)) {
-    expect(node).toMatchObject({ unknown: [], leader, commitIndex: 2, registers: new Map([['x', 'v1']]) });
+    expect(node).toMatchObject({ leader, commitIndex: 2, registers: new Map([['x', 'v1']]) });
     expect(node.entries).toMatchObject([
       { index: 1, says: 'no-op' },
       { index: 2, says: expect.stringContaining('v1') },
     ]);
-    if (node.id === leader)
-      expect(node).toMatchObject({ votedFor: leader, votes: expect.arrayContaining([leader]) });
+    if (node.id === leader) expect(node).toMatchObject({ votes: expect.arrayContaining([leader]) });
     else expect(node.timer?.endNs).toBeGreaterThan(experiment.nowNs);
   }
 });
 
-test('fields with other names are unknown, and the status still gives the length of the log', async () => {
+test('the fields, the log and the timer are shown whatever their names', async () => {
   const source = (await sourceAt('2.6'))
     .replaceAll('votedFor', 'choice')
+    .replaceAll('electionAt', 'due')
     .replaceAll(/(this\.|^ {2})log\b/gm, '$1history');
   const experiment = await open(source);
   for (const node of nodesOf(experiment))
-    expect(node).toMatchObject({ unknown: ['votedFor'], lastIndex: 1, entries: [] });
+    expect(node).toMatchObject({
+      fields: { choice: expect.stringMatching(/n\d/) },
+      entries: [{ index: 1 }],
+      timer: { endNs: expect.any(Number) },
+    });
 });
 
 test('steps through single messages, and a fork repeats the run up to its time', async () => {

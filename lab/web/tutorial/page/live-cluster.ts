@@ -1,4 +1,4 @@
-/** The pane in which the student's cluster runs. It follows the editor, and rests while a check has no result yet. */
+/** The pane in which the student's cluster runs. It follows the editor, and lets each check go first. */
 import { render } from 'lit-html';
 import type { Action } from '../../playground/actions.ts';
 import { LiveRun } from '../../playground/guest/live-run.ts';
@@ -14,6 +14,8 @@ const frameMs = 33;
 const frameMsMax = 100;
 /** Longer than the pause after which a check starts, so that the check goes first. */
 const typingPauseMs = 400;
+/** A failure seldom takes longer. A longer check shares the machine with the cluster. */
+const waitMsMax = 3_000;
 
 export class LiveCluster implements LiveControls {
   readonly element = Object.assign(document.createElement('section'), { id: 'live' });
@@ -28,6 +30,7 @@ export class LiveCluster implements LiveControls {
   #startAtMs: number | undefined = 0;
   #action: Action | undefined;
   #isInView = false;
+  #waitUntilMs: number | undefined;
 
   constructor(app: App) {
     const { store, code, content } = app;
@@ -45,12 +48,14 @@ export class LiveCluster implements LiveControls {
   }
 
   get isWaiting(): boolean {
-    return this.#app.status === 'loading' || this.#app.status === 'running';
+    return this.#app.status === 'loading' || performance.now() < (this.#waitUntilMs ?? 0);
   }
 
   /** Call it after each change of the page's state. */
   follow(): void {
-    const { code } = this.#app;
+    const { code, status } = this.#app;
+    this.#waitUntilMs =
+      status === 'running' ? (this.#waitUntilMs ?? performance.now() + waitMsMax) : undefined;
     if (code.language !== this.#code.language) [this.run, this.#startAtMs] = [new LiveRun(this.#worker), 0];
     else if (code.source !== this.#code.source) this.#startAtMs = performance.now() + typingPauseMs;
     this.#code = code;

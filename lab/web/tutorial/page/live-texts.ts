@@ -5,7 +5,7 @@ const en = {
   title: 'Your cluster',
   client: 'client',
   waits: 'waits for the check',
-  earlierCode: 'This is still your earlier code',
+  earlierCode: 'Running your last valid code.',
   hint: 'Five nodes run your code, and restart with each edit.',
   line: (number: number) => `Line ${number}`,
 };
@@ -14,7 +14,7 @@ const zh: typeof en = {
   title: '你的集群',
   client: '客户端',
   waits: '等待检查',
-  earlierCode: '运行的仍是之前的代码',
+  earlierCode: '正在运行最近一次有效的代码。',
   hint: '五个节点正在运行你的代码，每次修改后都会重启。',
   line: (number) => `第 ${number} 行`,
 };

@@ -45,7 +45,7 @@ export function liveView(live: LiveControls, app: App): TemplateResult {
         </button>
       </h2>
       <span id="live-time" class="soft gap" ?hidden=${!isOpen}
-        >${isWaiting ? texts.waits : `${(run.atNs / 1e9).toFixed(2)} s`}</span
+        >${isWaiting && isPlaying ? texts.waits : `${(run.atNs / 1e9).toFixed(2)} s`}</span
       >
       ${button(isPlaying ? 'pause' : 'play', isPlaying ? '❚❚' : '▶', () => live.togglePlaying())}
       ${button('restart', '↻', () => live.restart())}
@@ -104,6 +104,6 @@ function problem(
   return html`<p id="live-problem" class="caption ${isEarlier ? 'undecided' : 'fail'}" title=${message}>
     <b>${isEarlier ? texts.earlierCode : translate(kind, { nodes: node })}</b>
     ${location === undefined ? nothing : html`<button class="link" @click=${() => editor.goTo(location.line)}>${texts.line(location.line)}</button>`}
-    <span lang="en">${message}</span>
+    ${isEarlier ? nothing : html`<span lang="en">${message}</span>`}
   </p>`;
 }
