@@ -10,6 +10,9 @@ import { assertions } from '@raft-lab/node/core/assert.ts';
 import { expectGolden } from '../support/testing/golden.ts';
 import { mutantNamed } from '../support/mutants.ts';
 import type { Judgement } from '../check/verdict.ts';
+import { valueAt } from '../formats/recording/fields.ts';
+import { entriesOf } from '../results/report/values.ts';
+import { reportedFields } from '../results/story/reported-fields.ts';
 import { markSigns, type StoryStep, type Story } from '../results/story/story.ts';
 import { storyLines } from '../results/story/story-lines.ts';
 import { buildStory } from '../results/story/build-story.ts';
@@ -32,20 +35,20 @@ async function simulated(
   return (await simulate(options, mutantNamed(name))).judgement;
 }
 
-/**
- * Formats the state of each node at one step of the explanation: its role, term, register values, and commit
- * index / last log index.
- */
-function nodesAt({ moment }: StoryStep): string {
-  return moment.nodes
-    .map(({ id, state, role, term, registers, commitIndex, lastIndex }) => {
-      const value = [...registers.values()].map((text) => ` ${text}`).join('');
-      return `${id} ${state === 'up' ? role : state} ${term}${value} ${commitIndex}/${lastIndex}`;
+/** Formats what each node has reported by a step: its role, its term, its commit index and the end of its log. */
+function nodesAt({ moment }: StoryStep, { facts }: Judgement): string {
+  return reportedFields(facts, moment, [])
+    .map(({ id, state, fields: { role, term, commitIndex, lastLogIndex, log } }) => {
+      const last = lastLogIndex ?? valueAt(entriesOf(log).at(-1)?.[1], ['index']);
+      const [termText, ...indexes] = [term, commitIndex, last].map((value) =>
+        typeof value === 'number' ? value : '-',
+      );
+      return `${id} ${state === 'up' && typeof role === 'string' ? role : state} ${termText} ${indexes.join('/')}`;
     })
     .join(' | ');
 }
 
-function textOf(story: Story): string {
+function textOf(story: Story, judgement: Judgement): string {
   const { headline, steps, explanations } = storyLines(story, 'en');
   return [
     headline,
@@ -54,7 +57,7 @@ function textOf(story: Story): string {
       const of = story.steps[at];
       return of === undefined
         ? []
-        : [`${step}${of.mark === undefined ? '' : ` ${markSigns[of.mark]}`}`, `   ${nodesAt(of)}`];
+        : [`${step}${of.mark === undefined ? '' : ` ${markSigns[of.mark]}`}`, `   ${nodesAt(of, judgement)}`];
     }),
     '',
     ...explanations.map(([heading, sentence]) => `${heading}: ${sentence}`),
@@ -81,8 +84,9 @@ test.each([
   ['real-forgets-all', () => recorded('real-forgets-all')],
   ['forgets-last-entry', () => simulated('forgets-last-entry', 1)],
 ] as const)('%s', async (name, run) => {
-  const story = buildStory(await run());
+  const judgement = await run();
+  const story = buildStory(judgement);
   if (story === undefined) throw new Error('expected a run that fails');
   expect(chineseOf(story).filter((line) => /[a-z]{2,} [a-z]{2,}/.test(line))).toEqual([]);
-  expectGolden(textOf(story), join(testdata, `${name}.txt`));
+  expectGolden(textOf(story, judgement), join(testdata, `${name}.txt`));
 });

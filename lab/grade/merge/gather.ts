@@ -102,9 +102,18 @@ function attemptOf(line: JobLine): string {
   return JSON.stringify(line, (key, value: unknown) => (key === 'replay' ? undefined : value));
 }
 
-/** Copies the build log or the stored run of a job from one output folder into another. */
+/** The jobs whose reports are in a folder beside the build log. */
+const reportFolders = new Map([
+  ['contract', 'api'],
+  ['rules', 'rules'],
+  ['counterexamples', 'scenarios'],
+]);
+
+/** Copies the build log, the reports or the stored run of a job from one output folder into another. */
 async function copyEvidence({ submission, job, outcome }: JobLine, from: string, to: string): Promise<void> {
-  const name = job === 'prepare' ? buildLogOf(submission) : 'run' in outcome ? outcome.run : undefined;
+  const folder = reportFolders.get(job);
+  const reports = folder && join(buildLogOf(submission), '..', folder);
+  const name = job === 'prepare' ? buildLogOf(submission) : 'run' in outcome ? outcome.run : reports;
   if (name === undefined || !existsSync(join(from, name))) return;
   const target = join(to, name);
   try {

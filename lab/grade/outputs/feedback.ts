@@ -30,7 +30,7 @@ export function lossesOf(grade: ReviewedGrade): Loss[] {
   const rank = ({ item }: (typeof lost)[number]): number => (findingsOf(item)[0]?.harm === undefined ? 1 : 0);
   const groups = Map.groupBy(
     lost.toSorted((a, b) => rank(a) - rank(b) || worstFirst(a, b)),
-    ({ bugs }) => JSON.stringify(bugs),
+    ({ bugs }) => JSON.stringify(bugs.map(factLines)),
   );
   const losses = [...groups.values()].flatMap((group) =>
     group.slice(0, 1).map(({ part, bugs }) => ({
@@ -69,7 +69,11 @@ function bugsOf(item: ReviewedItem, grade: ReviewedGrade): Fact[][] {
   const findings = findingsOf(item);
   if (findings.length === 0)
     return [
-      known(override ? { instructor: override.comment } : { expected: says, seen: status.why, replay }),
+      known(
+        override
+          ? { instructor: override.comment }
+          : { expected: says, seen: status.why, replay, view: status.first?.view },
+      ),
     ];
   const charged = findings.filter(
     ({ charge, isDecisive }) => isDecisive ?? (charge !== undefined && charge.points > 0),
@@ -109,7 +113,13 @@ function severityOf(item: ReviewedItem): Severity {
 }
 
 function findingsOf({ status }: ReviewedItem): ItemFinding[] {
-  return status.state === 'lost' ? status.shown.flatMap(({ findings }) => findings) : [];
+  return status.state === 'lost'
+    ? status.shown.flatMap(({ findings, run }) =>
+        findings.map((finding) =>
+          run === undefined ? finding : { ...finding, view: `../../${run}/report.html` },
+        ),
+      )
+    : [];
 }
 
 export function factsOf(finding: ItemFinding, { says }: ReviewedItem): Fact[] {
@@ -125,11 +135,16 @@ export function factsOf(finding: ItemFinding, { says }: ReviewedItem): Fact[] {
     severity: severity && severityLabels[severity],
     consequence,
     'shows at': source,
+    code: finding.excerpt?.join('\n'),
+    view: finding.view,
   });
 }
 
+/** Leaves out what only the submission's page can show. */
 export function factLines(facts: readonly Fact[]): string[] {
-  return facts.map(([label, text]) => `  ${label}: ${text.replaceAll('\n', '\n    ')}`);
+  return facts
+    .filter(([label]) => label !== 'code' && label !== 'view')
+    .map(([label, text]) => `  ${label}: ${text.replaceAll('\n', '\n    ')}`);
 }
 
 export function describeCost({ points }: Loss): string {

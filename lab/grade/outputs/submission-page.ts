@@ -1,6 +1,7 @@
 /** Renders the HTML page of one submission: its score, the rubric items that it failed, and the evidence. */
 import { readFileSync } from 'node:fs';
 import { joined, markup, nothing, stacked, type Markup } from '../../support/escape.ts';
+import { excerptHtml } from '../../results/report/finding-html.ts';
 import { htmlPage, notationHelp } from '../../results/report/html-page.ts';
 import type { JobFinding } from '../work/job.ts';
 import type { ItemEvidence, ItemFinding } from '../score/item-status.ts';
@@ -105,11 +106,18 @@ function lossSection(loss: Loss): Markup {
 }
 
 function factList(facts: readonly Fact[]): Markup {
-  const rows = facts.map(
-    ([label, text]) =>
-      markup`<dt>${label}</dt><dd>${label === 'replay' ? markup`<code>${text}</code>` : lines(text)}</dd>`,
-  );
+  const rows = facts.map(([label, text]) => markup`<dt>${label}</dt><dd>${factHtml(label, text)}</dd>`);
   return markup`<dl>${rows}</dl>`;
+}
+
+function factHtml(label: string, text: string): Markup {
+  if (label === 'code') return markup`<pre>${excerptHtml(text.split('\n'))}</pre>`;
+  if (label === 'view') return markup`<a href="./${urlOf(text)}">Step through this failure</a>`;
+  return label === 'replay' ? markup`<code>${text}</code>` : lines(text);
+}
+
+function urlOf(path: string): string {
+  return path.split('/').map(encodeURIComponent).join('/');
 }
 
 function notGradedSection({ blocker }: ReviewedGrade): Markup[] {
@@ -222,7 +230,7 @@ function remarkBlock({ property, summary }: JobFinding): Markup {
  * page is two levels below the output folder.
  */
 function runLinks({ run, replay, seed, findings }: ItemEvidence): Markup {
-  const folder = run?.split('/').map(encodeURIComponent).join('/');
+  const folder = run && urlOf(run);
   const parts = [
     ...(folder === undefined ? [] : [markup`<a href="../../${folder}/report.html">timeline of the run</a>`]),
     ...(seed === undefined ? [] : [`seed ${seed}`]),

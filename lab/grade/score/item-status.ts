@@ -10,6 +10,8 @@ export interface Replayable {
   readonly replay?: string | undefined;
   /** The flags of `verify` that repeat it, if it has no command of its own. */
   readonly replayFlags?: string | undefined;
+  /** The page with its step-by-step view, relative to the submission's page. */
+  readonly view?: string | undefined;
 }
 
 /** A failed test case, contract check or property. */
@@ -103,6 +105,7 @@ export function findingOf(result: CheckResult): ItemFinding {
     seen: seen ?? failure?.seen,
     replay,
     replayFlags,
+    view: result.view,
     ...(diagnosis ?? (failure && contractDiagnosis(result))),
   };
 }

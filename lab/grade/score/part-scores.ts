@@ -123,7 +123,11 @@ function calculate(tests: PartTests, failures: readonly ScoredFailure[], caps: C
   if (failed.length === 0 && calculation.cap === 100)
     return { calculation, status: { state: 'earned', shown } };
   const why = failed.length === 0 ? [`The cap comes from ${worst?.test}.`] : listed('Not passed:', failed);
-  const first = failed[0] && { replay: failed[0].replay, replayFlags: failed[0].replayFlags };
+  const first = failed[0] && {
+    replay: failed[0].replay,
+    replayFlags: failed[0].replayFlags,
+    view: failed[0].view,
+  };
   return { calculation, status: { state: 'lost', why: why.join('\n'), shown, first } };
 }
 

@@ -142,7 +142,8 @@ function resultOfCheck(check: CheckResult, usualFlags = `--only ${check.check}`)
     if (cause === 'feature' || cause === 'unreported') return [];
     // Some API checks are about responses that a correct node need never give. They have no remedy.
     if (cause === 'no-evidence' && skipped === undefined) return [];
-    if (cause === 'earlier-failure') return [{ name, outcome: 'blocked', why, replayFlags }];
+    if (cause === 'earlier-failure')
+      return [{ name, outcome: 'blocked', why, replayFlags, view: check.view }];
     return [{ name, outcome: cause === 'lab' ? 'spoiled' : 'skipped', why, skipped }];
   }
   if (outcome === 'pass' && diagnosis === undefined) return [{ name, outcome: 'passed' }];

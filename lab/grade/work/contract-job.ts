@@ -2,6 +2,7 @@
 import { failureOf, renderFinding, storedOutcomes, type CheckFinding } from '../../conformance/api/doctor.ts';
 import type { ApiEvidence } from '../../stages/evidence.ts';
 import type { StageResult } from '../../stages/result.ts';
+import { failureFile } from '../../stages/stage-reports.ts';
 import { describeSkip } from '../../support/check-outcome.ts';
 import { inconclusiveOutcome, outputLines, type CheckResult, type JobOutcome } from './job.ts';
 
@@ -34,7 +35,7 @@ export function contractOutcome(
   const stored = findings.map((finding) => ({
     ...resultOf(finding),
     ...(replayFlags && finding.outcome !== 'passed' && { replayFlags: replayFlags(finding.check) }),
-    ...(finding === failed && { output }),
+    ...(finding === failed && { output, view: `api/${failureFile}` }),
   }));
   return { verdict: 'examined', checks: stored, features: [...features] };
 }

@@ -1,5 +1,5 @@
 /** Runs the stage `scenarios` on a submission, and stores each of its tests as a check. */
-import { describeLocation } from '../../results/story/source-story.ts';
+import { relative } from 'node:path';
 import { GuestError } from '../../sim/guest/guest.ts';
 import { counterexampleStage, type TestResult } from '../../stages/counterexamples/counterexample-stage.ts';
 import { stageName, testsNamed } from '../../stages/counterexamples/select-tests.ts';
@@ -7,6 +7,7 @@ import type { StageContext } from '../../stages/stage.ts';
 import { simulatorIn, type Testbed } from '../../stages/testbed/testbed.ts';
 import { notSimulable } from './graded-testbed.ts';
 import { clockFields, inconclusiveOutcome, type CheckResult, type JobOutcome } from './job.ts';
+import { storedLocation } from './stored-location.ts';
 
 export async function runCounterexampleJob(
   testbed: Testbed,
@@ -19,7 +20,7 @@ export async function runCounterexampleJob(
     const { results, features } = evidence;
     return {
       verdict: 'examined',
-      checks: results.map(storedCheck),
+      checks: results.map((result) => storedCheck(result, context)),
       features: [...features],
       ...clockFields(simulatorIn(testbed), true),
     };
@@ -34,7 +35,7 @@ function withoutResult(check: string, reason: string): CheckResult {
   return { check, section: stageName, says: '', outcome: 'not-tried', text: reason };
 }
 
-function storedCheck({ check, finding }: TestResult): CheckResult {
+function storedCheck({ check, finding }: TestResult, { out }: StageContext): CheckResult {
   if (check.outcome === 'skipped') return withoutResult(check.name, check.reason);
   const about = { check: check.name, section: stageName, says: finding?.expected ?? '', text: '' };
   if (finding === undefined) return { ...about, outcome: 'pass' };
@@ -43,8 +44,9 @@ function storedCheck({ check, finding }: TestResult): CheckResult {
     ...about,
     outcome: 'fail',
     seen: screen.headline,
-    diagnosis: { severity, consequence, source: location && describeLocation(location), events: [...events] },
+    diagnosis: { severity, consequence, ...storedLocation(location), events: [...events] },
     counterexample: { harm, needs, isRepeat },
+    view: screen.report && relative(out, screen.report),
     replayFlags: `--only ${check.name}`,
   };
 }

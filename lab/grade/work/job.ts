@@ -60,6 +60,8 @@ const diagnosisSchema = z.strictObject({
   symptom: z.enum(['crash', 'timeout']).optional(),
   /** Where the bug shows in the student's code, such as `raft.go:120, in RequestVote`. */
   source: z.string().optional(),
+  /** That line and its neighbours, from `excerptLines`. */
+  excerpt: z.array(z.string()).optional(),
   /** What led to the failure, as sentences. */
   events: z.array(z.string()).optional(),
 });
@@ -126,6 +128,8 @@ const checkSchema = z.strictObject({
   replay: z.string().optional(),
   /** The flags of `verify` that repeat a check that did not pass. */
   replayFlags: z.string().optional(),
+  /** The page with the step-by-step view, in the submission's folder of results. */
+  view: z.string().optional(),
   /** The details of the failure, if this is a failed check of the stage `api`. */
   failure: failureSchema.optional(),
 });

@@ -1,7 +1,6 @@
 /** Runs one plan of a rubric item as a stage, and grades the run by the properties that judge the item's part. */
 import { eventsOn } from '../../results/report/failure-screen.ts';
 import { runScreen, type CheckedRun } from '../../stages/run-result.ts';
-import { describeLocation } from '../../results/story/source-story.ts';
 import type { StageResult } from '../../stages/result.ts';
 import type { PlanEvidence } from '../../stages/selection/plan-stage.ts';
 import { selectionStage } from '../../stages/selection/selection-stage.ts';
@@ -10,6 +9,7 @@ import { interrupted, type StageContext } from '../../stages/stage.ts';
 import { simulatorIn, type Testbed } from '../../stages/testbed/testbed.ts';
 import { judgeItem, judgeSearchRun } from '../score/judge-item.ts';
 import { clockFields, type JobFinding, type JobOutcome } from './job.ts';
+import { storedLocation } from './stored-location.ts';
 
 export async function runPlanJob(
   testbed: Testbed,
@@ -42,8 +42,6 @@ export function explained(
   const line = info.source?.location;
   const events = eventsOn(runScreen(judgement, info, 'en'));
   return findings.map((finding, at) =>
-    at === 0
-      ? { ...finding, ...(line && { source: describeLocation(line) }), ...(events.length > 0 && { events }) }
-      : finding,
+    at === 0 ? { ...finding, ...storedLocation(line), ...(events.length > 0 && { events }) } : finding,
   );
 }

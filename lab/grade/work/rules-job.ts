@@ -1,4 +1,7 @@
 /** Runs conformance test cases against a submission, and stores the stage's checks as the outcome of a grading job. */
+import { join } from 'node:path';
+import { caseViewerPage } from '../../conformance/report/case-viewer.ts';
+import { isUnmetCase, type TestResult } from '../../conformance/runner/test-result.ts';
 import { GuestError } from '../../sim/guest/guest.ts';
 import type { ConformanceEvidence } from '../../stages/evidence.ts';
 import { harmlessRules } from '../../stages/findings.ts';
@@ -8,6 +11,7 @@ import { selectionStage, type SelectionOptions } from '../../stages/selection/se
 import { casesNamed, selectionOf } from '../../stages/selection/selection.ts';
 import type { StageContext } from '../../stages/stage.ts';
 import { simulatorIn, type Testbed } from '../../stages/testbed/testbed.ts';
+import { replaceFile } from '../../support/replace-file.ts';
 import { notSimulable } from './graded-testbed.ts';
 import { clockFields, type CheckResult, type JobOutcome } from './job.ts';
 import { casesFolder, notRun, storedCheck } from './stored-check.ts';
@@ -48,6 +52,7 @@ async function runOn(testbed: Testbed, context: StageContext, request: RulesRequ
   // Only simulated course code is not asked beforehand whether it can have fake peers.
   const isCourseCode = simulatorIn(testbed)?.replacesCluster === true;
   if (testbed.noFakePeers === undefined && !isCourseCode) requireFakePeers(stage.evidence.run);
+  const views = await saveViews(results, context);
   // The checks are in the order of the test suite, which tests basic behaviour first. The first failure shown is
   // then the likely cause of the others.
   const checks = cases.map((testCase) => {
@@ -60,7 +65,11 @@ async function runOn(testbed: Testbed, context: StageContext, request: RulesRequ
       check && result ? storedCheck(check, result, testbed.node) : notRun(testCase, testbed.node, obstacle);
     const isUnmet = check?.outcome === 'failed' || check?.outcome === 'inconclusive';
     return isUnmet
-      ? { ...stored, ...replayOf(request, testCase.name, simulated.has(testCase.name)) }
+      ? {
+          ...stored,
+          view: views.get(testCase.name),
+          ...replayOf(request, testCase.name, simulated.has(testCase.name)),
+        }
       : stored;
   });
   const real = results.map(({ testCase }) => testCase.name).filter((name) => !simulated.has(name));
@@ -76,6 +85,31 @@ async function runOn(testbed: Testbed, context: StageContext, request: RulesRequ
       ...clockFields(simulatorIn(testbed), true, whyRealTime),
     },
   };
+}
+
+/**
+ * Writes a page for each test case that did not pass, because `rules.html` has only one for each finding, and a retry
+ * replaces it. Test cases that one failed probe has blocked share a page.
+ * @returns the paths by test case
+ */
+async function saveViews(
+  results: readonly TestResult[],
+  { out }: StageContext,
+): Promise<Map<string, string>> {
+  const paths = new Map<string, string>();
+  const unmet = results
+    .filter(isUnmetCase)
+    .filter((result) => result.outcome !== 'advice' || result.isRequired === true);
+  const groups = Map.groupBy(unmet, (result) =>
+    result.outcome === 'inconclusive' && result.ms === 0 ? result.seen : result,
+  );
+  for (const [first, ...others] of groups.values()) {
+    if (first === undefined) continue;
+    const path = `${casesFolder}/views/${first.testCase.name}.html`;
+    await replaceFile(join(out, path), caseViewerPage(first));
+    for (const { testCase } of [first, ...others]) paths.set(testCase.name, path);
+  }
+  return paths;
 }
 
 function replayOf(

@@ -11,11 +11,11 @@ import { NodeNotTestable } from '../../conformance/runner/node-not-testable.ts';
 import type { FailedResult, PassedOrSkipped, TestResult } from '../../conformance/runner/test-result.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { exceptionRows } from '../../results/report/node-output.ts';
-import { describeLocation } from '../../results/story/source-story.ts';
 import type { ConformanceEvidence } from '../../stages/evidence.ts';
 import type { CheckResult as StageCheck } from '../../stages/result.ts';
 import { describeSkip } from '../../support/check-outcome.ts';
 import { outputLines, type CheckResult } from './job.ts';
+import { storedLocation } from './stored-location.ts';
 
 type TestedNode = Pick<BuiltNode, 'labSyncsWrites'>;
 
@@ -74,7 +74,7 @@ function evidenceOf(
       ...impact,
       ...(isTimeout && { symptom: 'timeout' }),
       ...(isCrash && { symptom: 'crash' }),
-      ...(location && { source: describeLocation(location) }),
+      ...storedLocation(location),
     },
     text: [titleOf(result), ...renderTranscript(transcript)].join('\n'),
     output: output === undefined ? [] : outputLines(exception, outputFile(casesFolder, testCase.name)),

@@ -1,0 +1,13 @@
+import type { SourceLocation } from '../../formats/source-location.ts';
+import { describeLocation, excerptLines } from '../../results/story/source-story.ts';
+import type { JobFinding } from './job.ts';
+
+const excerptRadius = 2;
+const lineLengthMax = 200;
+
+/** Encodes a source line in the format of the journal. */
+export function storedLocation(location: SourceLocation | undefined): Pick<JobFinding, 'source' | 'excerpt'> {
+  if (location === undefined) return {};
+  const excerpt = excerptLines(location, excerptRadius).map((line) => line.slice(0, lineLengthMax));
+  return { source: describeLocation(location), ...(excerpt.length > 0 && { excerpt }) };
+}
