@@ -73,6 +73,14 @@ const hangingIndent = EditorView.decorations.compute(['doc'], ({ doc }) => {
   return Decoration.set(marks);
 });
 
+/** Until the editor has the focus, only it scrolls, and not the page of a narrow window. */
+const scrollWithin = EditorView.scrollHandler.of((view, { head }, { y }) => {
+  if (view.hasFocus || y !== 'center') return false;
+  const { top } = view.viewportLineBlocks.find(({ to }) => to >= head) ?? { top: 0 };
+  view.scrollDOM.scrollTop = top - view.scrollDOM.clientHeight / 2;
+  return true;
+});
+
 /** Takes the selected suggestion, or else the first. */
 function acceptSuggestion(view: EditorView): boolean {
   if (selectedCompletion(view.state) === null) moveCompletionSelection(true)(view);
@@ -103,7 +111,7 @@ export class Editor {
       modes[language],
       [lineNumbers(), lintGutter(), highlightActiveLineGutter(), markedLine, EditorView.lineWrapping],
       [history(), indentOnInput(), bracketMatching(), closeBrackets(), highlightSelectionMatches()],
-      [syntaxHighlighting(colours), hangingIndent],
+      [syntaxHighlighting(colours), hangingIndent, scrollWithin],
       // Without a selected suggestion, Enter still starts a new line.
       autocompletion({
         override: [hasTypes ? typeCompletion(this.#types) : completeAnyWord],
