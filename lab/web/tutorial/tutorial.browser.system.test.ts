@@ -27,6 +27,7 @@ import express from 'express';
 
 const base = 'any/where/';
 const steps = await readSteps();
+const explained = '[data-status=stopped], [data-status=done]';
 const limitMs = 1_800_000;
 
 const lineOf = (source: string, text: string): number =>
@@ -39,6 +40,8 @@ describeInBrowser("the tutorial's page", () => {
   let server: LocalServer;
   let context: BrowserContext;
   let hasPyodide: boolean;
+  /** The language service and the live cluster have their own tests, and would cost seconds in each tab here. */
+  let hasExtras: boolean;
   /** The paths that the server was asked for, also by workers. */
   let served: string[];
   let problems: string[];
@@ -55,6 +58,9 @@ describeInBrowser("the tutorial's page", () => {
         served.push(path);
         next();
       })
+      .use(({ path }, response, next) =>
+        hasExtras || !path.includes('type-worker') ? next() : response.type('js').end(),
+      )
       .use(`/${base}pyodide`, (...args) => (hasPyodide ? pyodide(...args) : args[2]()))
       .use(`/${base}`, express.static(site));
     [browser, server] = await Promise.all([launchBrowser(), listen(app, 0)]);
@@ -64,7 +70,7 @@ describeInBrowser("the tutorial's page", () => {
     await server[Symbol.asyncDispose]();
   });
   beforeEach(async () => {
-    [hasPyodide, served, problems] = [true, [], []];
+    [hasPyodide, hasExtras, served, problems] = [true, false, [], []];
     const localStorage = [{ name: 'raft-lab:tutorial:cluster-pane', value: '"closed"' }];
     const storageState = { cookies: [], origins: [{ origin: new URL(server.url).origin, localStorage }] };
     context = await browser.newContext({ viewport: laptop, storageState });
@@ -85,8 +91,22 @@ describeInBrowser("the tutorial's page", () => {
     expect([...problems, ...served.filter((path) => !path.startsWith(`/${base}`))]).toEqual([]);
   });
 
-  const open = (section = ''): Promise<TutorialPage> =>
-    TutorialPage.open(context, `${server.url}${base}#${section}`);
+  async function open(section = '', path = ''): Promise<TutorialPage> {
+    const tab = new TutorialPage(await context.newPage());
+    if (!hasExtras)
+      await tab.page.addInitScript(
+        `try { localStorage.setItem('raft-lab:tutorial:cluster-pane', '"closed"'); } catch {}`,
+      );
+    await tab.page.goto(`${server.url}${base}${path}#${section}`);
+    await tab.page.waitForSelector(explained);
+    return tab;
+  }
+
+  async function startFrom({ page }: TutorialPage, step: string): Promise<void> {
+    await page.selectOption('#sections', step);
+    await page.locator('#chapter-text h2', { hasText: step }).waitFor();
+    await page.click('#start-here');
+  }
 
   /** The node of the command line, with the same bug. */
   async function starterWith(language: Language, step: string, from: string, to: string) {
@@ -141,29 +161,18 @@ describeInBrowser("the tutorial's page", () => {
    */
   async function expectStepsPass(tab: TutorialPage): Promise<void> {
     const { page } = tab;
-    const sources = [await tab.source()];
-    for (const { id } of steps) sources.push(await solutionOf('typescript', id));
-    for (const [at, { id }] of steps.entries()) {
-      if (!id.endsWith('.1') && at < steps.length - 1) continue;
-      const outcomes = JSON.stringify(
-        Object.fromEntries(steps.slice(0, at).map((step) => [step.id, 'passed'])),
-      );
+    for (const { id } of steps.filter((step) => step.id.endsWith('.1'))) {
+      await startFrom(tab, id);
+      await page.waitForSelector(explained);
+      expect(await page.getAttribute('#failure', 'data-step')).toBe(id);
+      await tab.paste(await solutionOf('typescript', id));
       const line = `[data-stage="step ${id}"]`;
-      const outcomeOf = async (source: string, ended: string): Promise<string | null> => {
-        await tab.paste(source);
-        await page.evaluate(`localStorage.setItem('raft-lab:tutorial:typescript:outcomes', '${outcomes}');
-          dispatchEvent(new Event('storage'))`);
-        await page.keyboard.press('Control+s');
-        await page.waitForSelector(`${line}${ended}, [data-status=done]`);
-        return page.getAttribute(line, 'data-outcome');
-      };
-      const [previous = '', solution = ''] = sources.slice(at);
-      expect([id, await outcomeOf(previous, ':not([data-outcome=running])')]).toEqual([
-        id,
-        expect.stringMatching(/failed|inconclusive|skipped/),
-      ]);
-      expect([id, await outcomeOf(solution, '[data-outcome=passed]')]).toEqual([id, 'passed']);
+      await page.waitForSelector(`${line}[data-outcome=passed], ${explained}`);
+      expect([id, await page.getAttribute(line, 'data-outcome')]).toEqual([id, 'passed']);
     }
+    await startFrom(tab, '6.5');
+    await page.waitForSelector('[data-stage="step 6.5"][data-outcome=skipped]');
+    await tab.paste(await solutionOf('typescript', '6.5'));
     expect(await tab.result()).toMatchObject({ verdict: undefined });
   }
 
@@ -205,7 +214,7 @@ describeInBrowser("the tutorial's page", () => {
         line,
       });
       expect(await tab.page.textContent('#printed')).toMatch(/é\n[^]*KeyError/);
-      const [first, rest] = [steps.slice(0, 3), steps.slice(3, 4)];
+      const [first, rest] = [steps.slice(2, 3), steps.slice(3, 4)];
       await expectSolutionsPass(tab, 'python', first);
       const term = '"term": self.current_term, "leader"';
       await expectSameDigest(
@@ -215,6 +224,8 @@ describeInBrowser("the tutorial's page", () => {
         '"term": 0 if ME == "n2" and now() > 7000 else self.current_term, "leader"',
       );
       await expectSolutionsPass(tab, 'python', rest);
+      await tab.page.selectOption('#sections', '1.4');
+      await Promise.all([tab.page.waitForEvent('download'), tab.page.click('.download-offer button')]);
     },
     limitMs,
   );
@@ -245,19 +256,81 @@ describeInBrowser("the tutorial's page", () => {
     }
   });
 
+  test('the two lines on the first screen pass the first part, and hints open one by one', async () => {
+    const tab = await open();
+    const { page } = tab;
+    expect(await page.innerText('#result')).not.toMatch(/[✗{]/);
+    expect(await page.locator('#result .fail, .marked-line, #passed').count()).toBe(0);
+    await tab.paste(inTick(await tab.source(), await page.innerText('#welcome pre')));
+    await page.waitForSelector('#passed');
+    expect(await page.locator('.parts .passed').count()).toBe(1);
+    await page.click('[data-part="1.1b"] a');
+    for (const count of [1, 2]) {
+      await page.click('#show-hint');
+      expect(await page.locator('.step-hint p:visible').count()).toBe(count);
+    }
+  });
+
+  test("typing keeps the progress, and a start from another step keeps the student's version", async () => {
+    const tab = await open('1.3');
+    const { page } = tab;
+    const own = `${await solutionOf('typescript', '1.2')}// mine`;
+    await tab.check(own);
+    const count = await page.textContent('#count');
+    expect(await tab.check(edited(own, 'this.leader = ME;', 'this.helper();'))).toMatchObject({
+      step: '1.3',
+    });
+    expect([await page.textContent('#count'), await page.locator('.reading').count()]).toEqual([count, 0]);
+    expect(await tab.check(edited(own, 'this.votedFor = ME;', ''))).toMatchObject({ step: '1.2' });
+    expect([await page.textContent('#count'), await page.locator('.regressed').count()]).toEqual([count, 1]);
+
+    await tab.paste(own);
+    for (const step of ['2.1c', '3.1']) await startFrom(tab, step);
+    expect(await tab.source()).toBe(await solutionOf('typescript', '2.6'));
+    await page.click('#back-to-own');
+    expect([await tab.source(), await page.textContent('#count')]).toEqual([own, count]);
+  });
+
+  test('a failure shows before the earlier steps have run, and a recommendation can be waived', async () => {
+    const tab = await open();
+    const { page } = tab;
+    await page.evaluate(`new MutationObserver(() => {
+      if (document.querySelector('#waive')) window.stagesAtFailure ??= document.querySelectorAll('[data-stage]').length;
+    }).observe(document.body, { childList: true, subtree: true })`);
+    await startFrom(tab, '4.2');
+    await page.click('#waive');
+    expect(await page.evaluate('stagesAtFailure')).toBe(1);
+    expect(await page.textContent('[data-stage="step 4.2"][data-outcome=passed]')).toContain(
+      'leader-without-majority-steps-down',
+    );
+    await page.click('#waived button');
+    await page.waitForSelector(explained);
+    expect(await page.getAttribute('#failure', 'data-step')).toBe('4.2');
+  });
+
+  test('a site without solutions has none in any file, and offers none', async () => {
+    const site = await tutorialSite(undefined, { hasSolutions: false });
+    const solved = /this\.countVote\(ME\)|self\.count_vote\(ME\)/;
+    expect(solved.test(await readFile(join(directory, 'site/index.html'), 'utf8'))).toBe(true);
+    expect([...site].filter(([, text]) => solved.test(text)).map(([path]) => path)).toEqual([]);
+    await writeSite(site, join(directory, 'site/unsolved'));
+    const { page } = await open('1.2', 'unsolved/');
+    expect(await page.locator('#start-here, #solution').count()).toBe(0);
+    expect(await page.locator('.step-hint').count()).toBe(2);
+  });
+
   test('a failure marks its line, and opens the viewer by keyboard', async () => {
     const tab = await open('1.2');
     const { page } = tab;
     await tab.paste(await solutionOf('typescript', '1.1'));
     expect(await tab.result()).toMatchObject({ step: '1.2', check: 'one-vote' });
+    await page.click('#line');
+    expect(await page.textContent('.marked-line')).toContain('voteGranted: true');
     await page.keyboard.press('Control+Enter');
     const viewer = page.frameLocator('#viewer iframe');
-    await viewer.locator('.story').waitFor();
-    expect(await page.textContent('.marked-line')).toContain('voteGranted: true');
-    await page.keyboard.press('Escape');
-    for (let tabs = 0; tabs < 3; tabs += 1) await page.keyboard.press('Tab');
+    const last = await viewer.locator('.story .sentence').innerText();
     await page.keyboard.press('ArrowLeft');
-    await viewer.locator('[data-picture="0"]').waitFor();
+    await viewer.locator('.story .sentence', { hasNotText: last }).waitFor();
     await page.keyboard.press('Escape');
     await page.locator('#chapter').waitFor();
   });
@@ -278,7 +351,7 @@ describeInBrowser("the tutorial's page", () => {
     const blocking = inTick(starter, "console.log(/(a+)+b/.test('a'.repeat(60)));");
     expect(await tab.check(blocking)).toMatchObject({ verdict: 'undecided', line: undefined });
     await tab.paste(blocking);
-    await tab.page.locator('[data-outcome=running]').waitFor();
+    await tab.page.locator('[data-status=running][data-running]').waitFor();
     expect(await tab.check(await solutionOf('typescript', '1.1'))).toMatchObject({ step: '1.2' });
   });
 
@@ -406,10 +479,11 @@ describeInBrowser("the tutorial's page", () => {
   });
 
   test('TypeScript loads at most 2 MB compressed, and no code can reach another origin', async () => {
+    hasExtras = true;
     const tab = await open();
     const files = [...new Set(served)].map((path) => path.slice(base.length + 1) || 'index.html');
     const sizes = files.map(async (file) => gzipSync(await readFile(join(directory, 'site', file))).length);
-    expect(files.filter((file) => file.includes('worker'))).toHaveLength(1);
+    expect(files.filter((file) => file.includes('check-worker'))).toHaveLength(1);
     expect((await Promise.all(sizes)).reduce((sum, size) => sum + size)).toBeLessThan(2e6);
     expect(await readdir(join(directory, 'site'))).toContain('licences.txt');
 
@@ -423,8 +497,13 @@ describeInBrowser("the tutorial's page", () => {
   });
 
   test('has every step in both languages, and no accessibility violations', async () => {
-    const tab = await open('1.2');
+    hasExtras = true;
+    const tab = await open('1.1b');
     const { page } = tab;
+    await tab.check(await solutionOf('typescript', '1.1a'));
+    await page.click('#solution summary');
+    expect(await barriersOn(page)).toEqual([]);
+    await page.selectOption('#sections', '1.2');
     await tab.check(await solutionOf('typescript', '1.1'));
     for (const word of ['Step', '步骤']) {
       const titles = await page.locator('#sections option').allTextContents();

@@ -21,7 +21,13 @@ const eventsMax = 6;
 
 export function resultView(app: App): TemplateResult {
   const { texts, status, result, stages } = app;
-  return html`<section id="result" class="pane" aria-label=${texts.result} data-status=${status}>
+  return html`<section
+    id="result"
+    class="pane"
+    aria-label=${texts.result}
+    data-status=${status}
+    ?data-running=${stages.at(-1)?.outcome === 'running'}
+  >
     <div class="bar">
       <h2>${texts.result}</h2>
       <span class="soft status">${statusText(app)}</span>
