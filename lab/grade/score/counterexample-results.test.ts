@@ -3,6 +3,7 @@ import type { Topic } from '../../formats/plan/scenario/clocked.ts';
 import { usualTests } from '../../stages/counterexamples/select-tests.ts';
 import { nextJob } from '../grade-submission.ts';
 import { feedbackOf, lossesOf } from '../outputs/feedback.ts';
+import { renderSubmissionPage } from '../outputs/submission-page.ts';
 import { reviewedGrade } from '../review/reviewed-grade.ts';
 import { counterexampleNames } from '../rubric/counterexample-names.ts';
 import { pinRubric } from '../rubric/pin-rubric.ts';
@@ -83,6 +84,15 @@ test('a counterexample caps only the part that it needs, by the harm that was se
   ]);
   expect(grade.scores).toEqual([23.75, 27, 16, 25]);
   expect(lossesOf(grade)[0]?.bugs[0]?.[0]).toEqual(['counterexample', 'n1 restarts.']);
+});
+
+test("the page quotes a failure's source line, and links to its view", () => {
+  const check = harm('snapshots/restart-all', 'persistence');
+  const diagnosis = { ...check.diagnosis, excerpt: ['> 7  a < b'] };
+  const grade = gradeWith(plain, [{ ...check, diagnosis, view: 'scenarios/a b/failure.html' }]);
+  const page = renderSubmissionPage(grade, { title: '', cluster: 'process', workers: [] });
+  expect(page).toContain('<mark>&gt; 7  a &lt; b</mark>');
+  expect(page).toContain('href="./scenarios/a%20b/failure.html"');
 });
 
 test('without a skeleton, the handwritten scenarios that have a result are the functional tests', () => {

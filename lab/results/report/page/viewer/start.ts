@@ -11,11 +11,20 @@ export async function startViewers(): Promise<void> {
   const viewers = roots.map((root, at) => new Viewer(root, `view-${at}`, data[at] as ViewData));
   document.addEventListener('keydown', (event) => {
     const control = controlOfKey(event);
-    const visible = viewers.filter((each) => visibleHeight(each) > 0).toSorted((a, b) => visibleHeight(b) - visibleHeight(a));
+    const visible = viewers
+      .filter((each) => visibleHeight(each) > 0)
+      .toSorted((a, b) => visibleHeight(b) - visibleHeight(a));
     const focused = visible.find(({ root }) => root.contains(document.activeElement));
-    if (control === undefined || (focused === undefined && closestTo(event, 'canvas, input, select, [tabindex="0"]') !== null)) return;
+    if (
+      control === undefined ||
+      (focused === undefined && closestTo(event, 'canvas, input, select, [tabindex="0"]') !== null)
+    )
+      return;
     // Up and down still scroll a long report, and the panes that have no lines.
-    const scrolls = focused === undefined ? window === parent : closestTo(event, '[data-pane=nodes]:focus, [data-pane=details]:focus') !== null;
+    const scrolls =
+      focused === undefined
+        ? document.querySelector('main > .story:only-child') === null
+        : closestTo(event, '[data-pane=nodes]:focus, [data-pane=details]:focus') !== null;
     if (control.endsWith('Line') && scrolls) return;
     if ((focused ?? visible[0])?.run(control, event.shiftKey) === true) event.preventDefault();
   });
