@@ -69,7 +69,10 @@ export async function concludeCases(
   const results = [
     ...ran,
     ...(notTestable
-      ? left.map((testCase, at) => resultNotRun(testCase, notTestable, isDown && at === 0))
+      ? left.map((testCase, at) => ({
+          ...resultNotRun(testCase, notTestable, isDown && at === 0),
+          transcript: at === 0 ? notTestable.transcript : [],
+        }))
       : []),
   ];
   // No file of expected failures accepts a node that does not start.

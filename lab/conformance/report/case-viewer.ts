@@ -23,7 +23,7 @@ import { renderTranscript } from './transcript-lines.ts';
 
 const texts = {
   states: {
-    en: 'n1 is the node under test, with only what its messages and its status last reported. The others are fake peers, as they were when they last led.',
+    en: 'n1 is the node under test, with only what its messages and its status last reported. Any others are fake peers, as they were when they last led.',
     zh: 'n1 是被测节点，只显示它的消息和状态最近一次报告的内容。其他节点由本工具扮演，显示的是它们最近一次担任领导者时的状态。',
   },
   rule: { en: 'What Raft does', zh: 'Raft 的做法' },
@@ -56,9 +56,8 @@ export function caseViewer(
   const view = { ...caseView(result), link };
   const exception = exceptionUnlessQuoted(result, caseHeadline(result).en, view.location);
   return renderViewer(testCase.name, view, {
-    heading: markup`${heading}${definitions(view.recording === undefined ? exception : [])}`,
+    heading: markup`${heading}${definitions(view.recording === undefined ? exception : [])}${callList(crash)}`,
     below: [
-      callList(crash),
       definitions(rows),
       folded('All messages as text', renderTranscript(transcript, Infinity).join('\n')),
       output,

@@ -63,6 +63,8 @@ export function resultsPage(
   });
   const unmet = results
     .filter((result) => isUnmet(result) && hasEvidence(result))
+    // The test cases behind a failed probe all have its transcript.
+    .filter(({ transcript }, at, all) => all.findIndex((other) => other.transcript === transcript) === at)
     .slice(0, unmetShownMax)
     .map((result) => ({ result, rows: [] }));
   const stopped = notRun === 0 ? '' : ` The suite stopped early, and ${notRun} more did not run.`;

@@ -27,7 +27,9 @@ export function screenViewerPage(screen: FailureScreen, { recording, positions }
     landmarks: steps.map(({ text }, at) => ({ sentence: untranslated(text), position: positions?.[at] })),
     sides: facts.flatMap(([label, text]): Side[] => {
       const heading = headings.get(label);
-      return heading === undefined ? [] : [{ style: 'pass', heading, sentence: untranslated(text) }];
+      return heading === undefined || text === ''
+        ? []
+        : [{ style: 'pass', heading, sentence: untranslated(text) }];
     }),
   };
   const below = [

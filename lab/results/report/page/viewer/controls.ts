@@ -1,4 +1,5 @@
 /** The commands of a view, which have a button and a key each. */
+import { closestTo } from '../../../../support/page/elements.ts';
 import type { Row } from './rows.ts';
 import type { Place, Session } from './session.ts';
 import type { Texts } from './texts.ts';
@@ -11,7 +12,9 @@ export function controlsOf({ data: { recording, location } }: Session): Control[
   return [
     ...(['previous', 'next'] as const),
     ...(recording?.lines === 'ordered' ? (['previousLine', 'nextLine'] as const) : []),
-    ...(recording === undefined ? (['start'] as const) : (['previousKey', 'nextKey', 'start', 'return'] as const)),
+    ...(recording === undefined
+      ? (['start'] as const)
+      : (['previousKey', 'nextKey', 'start', 'return'] as const)),
     ...(hasEditor ? (['edit'] as const) : []),
   ];
 }
@@ -52,6 +55,10 @@ const keys: Readonly<Partial<Record<string, Control>>> = {
   e: 'edit',
 };
 
-export function controlOfKey({ key, ctrlKey, altKey, metaKey }: KeyboardEvent): Control | undefined {
-  return ctrlKey || altKey || metaKey ? undefined : keys[key.toLowerCase()];
+export function controlOfKey(event: KeyboardEvent): Control | undefined {
+  const { key, ctrlKey, altKey, metaKey } = event;
+  const control = ctrlKey || altKey || metaKey ? undefined : keys[key.toLowerCase()];
+  if (closestTo(event, '.viewer:not(:has([data-do=nextLine])) [role=listbox]') === null) return control;
+  // Without lines to step through, up and down move in the list.
+  return control === 'previousLine' ? 'previous' : control === 'nextLine' ? 'next' : control;
 }

@@ -53,7 +53,7 @@ export function logTable(context: PaneContext, columns: readonly NodeColumn[], p
       log: logOf(fields),
       before: session.data.recording && before && logOf(before),
     };
-    return state === 'down' ? stopped : [...stopped, now];
+    return valueAt(fields, path) === undefined ? stopped : [...stopped, now];
   });
   const differs = (slot: number): boolean => {
     const found = rows.flatMap(({ log }) => log.get(slot) ?? []);
