@@ -58,6 +58,8 @@ export function caseLandmarks(
         isKey: line.isKey,
         mark: line === witness ? ending?.mark : undefined,
         event: recording && eventOf(line, recording),
+        // What the harness does comes before the node's reaction at the same time.
+        position: recording?.events.filter(({ atNs }) => atNs < Math.round(line.atMs * nsPerMs)).length,
         ...evidenceAfter(at + 1),
       },
     ];
