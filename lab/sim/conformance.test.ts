@@ -4,17 +4,17 @@ import { expect, test } from '@jest/globals';
 import { caseDurations } from '../conformance/runner/case-queue.ts';
 import { exitCodeOfCases } from '../conformance/runner/suite-result.ts';
 import type { TestResult } from '../conformance/runner/test-result.ts';
-import { selectCases, allCases } from '../conformance/cases/all-cases.ts';
+import { selectCases, knownCases } from '../conformance/cases/all-cases.ts';
 import { runCasesInVirtualTime } from './conformance.ts';
 
 test('the reference node passes every test case, and those with crash points are skipped', async () => {
-  const results = await runCasesInVirtualTime({ seed: 1 });
+  const results = await runCasesInVirtualTime({ seed: 1, cases: knownCases });
   const hasCrashPoints = ({ testCase }: TestResult): boolean => testCase.crashPlan !== undefined;
   expect(results.filter((result) => !hasCrashPoints(result) && result.outcome !== 'passed')).toEqual([]);
   expect(results.filter(hasCrashPoints)).toMatchObject(
     selectCases('crash-consistency').map(() => ({ outcome: 'skipped', skipCause: 'disk-faults' })),
   );
-  expect(results).toHaveLength(allCases.length);
+  expect(results).toHaveLength(knownCases.length);
   expect(exitCodeOfCases(results)).toBe(0);
   expectListedDurations(results.filter((result) => !hasCrashPoints(result)));
 });

@@ -42,7 +42,7 @@ export async function simSearch(
   if (file !== undefined || seed !== undefined) {
     const chosen = seed ?? firstSeed;
     const generated = searchPlan(testbed.simulator.planLimits(chosen), chosen, shape);
-    const mode = { stalls, ...(reliable === true && { reliable }) };
+    const mode = { stalls, shufflesInputs: file === undefined, ...(reliable === true && { reliable }) };
     const plan = file === undefined ? generated : await readPlanFile(file, generated);
     return await reportSimulatedRun(testbed, context, plan, {
       mode,

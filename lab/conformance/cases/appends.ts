@@ -349,11 +349,12 @@ async function mustHaveLog(harness: Harness, leader: FakeLeader, why: string): P
           `n1 sent it with its own term ${term}`,
           'entries-keep-term',
         );
-      const terms = leader.log.since(1).map((entry) => entry.term);
+      const shared = index > sharedPrefixEnd(harness) ? sharedPrefixEnd(harness) : 0;
+      const terms = leader.log.since(shared + 1).map((entry) => entry.term);
       throw violation(
         { sent },
-        `a log with the terms [${terms.join(', ')}] ${why}`,
-        `n1 had the terms [${termsShownBy(appends, leader.term).join(', ')}]`,
+        `a log with the terms [${terms.join(', ')}]${shared > 0 ? ` from entry ${shared + 1} on` : ''} ${why}`,
+        `n1 had the terms [${termsShownBy(appends, leader.term).slice(shared).join(', ')}]`,
       );
     }
 }
