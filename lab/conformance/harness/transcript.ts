@@ -48,7 +48,8 @@ export class Transcript {
   /** Set if the failure is that the node exited. */
   hasExited = false;
   readonly #lines: TranscriptEntry[] = [];
-  readonly #routine = new WeakSet<TranscriptEntry>();
+  /** In the order of `#lines`. */
+  readonly #routine = new Set<TranscriptEntry>();
   /** The text of the last heartbeat that each fake leader sent, and of the node's last response to it. */
   readonly #lastHeartbeats = new Map<string, string>();
 
@@ -88,11 +89,11 @@ export class Transcript {
     if (message !== undefined) this.#messages.set(line, message);
     if (this.#isRoutine(line)) this.#routine.add(line);
     if (this.#lines.length <= linesMax) return;
-    const heartbeat = this.#lines.findIndex(
-      (other) => this.#routine.has(other) && other !== line && !this.#isIn(this.#probes, other),
-    );
-    const oldest = heartbeat < 0 ? this.#oldestOrdinaryLine() : heartbeat;
-    this.#lines.splice(Math.max(0, oldest), 1);
+    const heartbeat = this.#routine
+      .values()
+      .find((other) => other !== line && !this.#isIn(this.#probes, other));
+    const oldest = heartbeat === undefined ? this.#oldestOrdinaryLine() : this.#lines.indexOf(heartbeat);
+    for (const dropped of this.#lines.splice(Math.max(0, oldest), 1)) this.#routine.delete(dropped);
   }
 
   get lines(): readonly TranscriptEntry[] {
