@@ -38,6 +38,7 @@ labs:
       - title: Ignore late responses
         cases:
           - old-votes-elect-nobody
+          - resumed-candidate-counts-current-votes
         checkedLater: [late-acknowledgement-commits-nothing, old-acknowledgements-not-counted]
         search:
           seeds: 4
@@ -118,6 +119,7 @@ labs:
           - followers-learned-anew
           - works-after-lost-leadership
           - deposed-leader-ends-writes
+          - resumed-leader-acknowledges-no-replaced-write
         plan: lonely-leader.yaml
         judgedBy: &writes [alive, answers, quorum, status-promises, recovers, linearizable-writes]
         search:
@@ -179,6 +181,7 @@ labs:
           - old-answers-confirm-nothing
           - sleeper-reads-nothing-old
           - later-reads-wait-for-themselves
+          - resumed-leader-ignores-old-confirmations
         plan: deposed-leader.yaml
         judgedBy: &all [alive, answers, quorum, status-promises, recovers, linearizable]
         search:
@@ -209,11 +212,33 @@ labs:
           - own-snapshot-keeps-vote
           - own-snapshot-and-log-make-state
           - entries-behind-own-snapshot-stay
+          - gap-refused-behind-snapshot
+          - other-term-before-refused-behind-snapshot
+          - conflict-replaced-behind-snapshot
+          - entries-before-conflict-stay-behind-snapshot
+          - late-append-deletes-nothing-behind-snapshot
+          - repeated-entries-appended-once-behind-snapshot
+          - commits-known-entries-only-behind-snapshot
+          - applied-in-order-behind-snapshot
+          - shorter-log-loses-behind-snapshot
+          - newer-last-term-wins-behind-snapshot
+          - equal-log-gets-vote-behind-snapshot
+          - candidate-tells-its-log-behind-snapshot
+          - log-survives-restart-behind-snapshot
+          - own-entries-survive-restart-behind-snapshot
+          - state-survives-restart-behind-snapshot
+          - replaced-entries-stay-away-behind-snapshot
+          - two-of-five-commit-nothing-behind-snapshot
+          - own-term-commits-earlier-behind-snapshot
+          - replaced-write-not-acknowledged-behind-snapshot
+          - no-read-before-own-entry-behind-snapshot
+          - status-shows-log-behind-snapshot
         needs: [snapshot]
       - title: Send a snapshot
         cases:
           - lagging-follower-brought-back
           - lost-snapshot-sent-again
+          - refused-snapshot-sent-again
           - snapshot-names-term-of-its-end
           - followers-at-snapshot-end-go-on
           - own-snapshot-keeps-sessions
@@ -221,6 +246,9 @@ labs:
           - old-snapshot-response-ignored
           - snapshot-response-tells-the-term
           - old-snapshot-responses-confirm-nothing
+          - follower-led-back-behind-snapshot
+          - conflicting-follower-led-back-behind-snapshot
+          - row-of-refusals-led-back-behind-snapshot
         needs: [snapshot]
       - title: Install a snapshot
         cases:
@@ -273,6 +301,8 @@ labs:
           - own-snapshot-has-committed-configuration
           - sent-snapshot-has-its-configuration
           - newcomer-sends-no-empty-configuration
+          - replaced-configuration-not-in-force-behind-snapshot
+          - configuration-survives-restart-behind-snapshot
         needs: [membership]
       - title: Change one server at a time
         api: [membership-in-force, membership-needs-if-match]

@@ -22,6 +22,7 @@ import { pauses } from './pauses.ts';
 import { readIndexes } from './read-indexes.ts';
 import { reads } from './reads.ts';
 import { recovery } from './recovery.ts';
+import { refusedSnapshots } from './refused-snapshots.ts';
 import { removals } from './removals.ts';
 import { snapshotChunks } from './snapshot-chunks.ts';
 import { snapshotResponses } from './snapshot-responses.ts';
@@ -95,7 +96,10 @@ export const allCases: readonly HandwrittenCase[] = groups.flatMap(casesOf);
  * Variations that are cheap only in virtual time. `verify` adds them there. Elsewhere, and in a rubric, they run only
  * if they are named.
  */
-export const extendedCases: readonly HandwrittenCase[] = [...casesOf(pauses), ...behindSnapshot(allCases)];
+export const extendedCases: readonly HandwrittenCase[] = [
+  ...[pauses, refusedSnapshots].flatMap(casesOf),
+  ...behindSnapshot(allCases),
+];
 
 /** Every test case that has a name. */
 export const knownCases: readonly HandwrittenCase[] = [...allCases, ...extendedCases];

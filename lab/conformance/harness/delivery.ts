@@ -8,8 +8,9 @@ import { carriesEntries, isVoteRequest } from './calls.ts';
  * - `held`: the peer handles it, but the response is delayed until `FakePeers.release`.
  * - `lost`: the peer never receives it.
  * - `refused`: the peer rejects a vote request, as if it had voted for itself in that term.
+ * - `discarded`: the peer discards a snapshot, and asks for it again.
  */
-export type Delivery = 'delivered' | 'held' | 'lost' | 'refused';
+export type Delivery = 'delivered' | 'held' | 'lost' | 'refused' | 'discarded';
 export type DeliveryFilter = (to: NodeId, call: Call) => Delivery;
 
 export const allDelivered: DeliveryFilter = () => 'delivered';

@@ -210,7 +210,10 @@ export class FakePeers {
     else {
       const follower = this.follower(to);
       if (delivery === 'refused') follower.enter(call.term, to);
-      const response = follower.respond(realNode, call);
+      const response =
+        delivery === 'discarded'
+          ? { term: Math.max(follower.term, call.term), nextOffset: 0 }
+          : follower.respond(realNode, call);
       const send = (): void => {
         if (time.isOver) return;
         recordResponse(response, delivery === 'held');
