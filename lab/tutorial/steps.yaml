@@ -1,5 +1,5 @@
 # The steps of the tutorial in docs/course, and their checkpoints. A checkpoint needs nothing from a later step.
-# Its first check is one that the previous step's solution fails, and the pages quote that failure.
+# The previous step's solution fails one of its first checks, and the pages quote that failure.
 # A check is listed again at a later step if it also covers one of that step's lines.
 labs:
   - title: Elections
@@ -173,6 +173,8 @@ labs:
           - slow-majority-keeps-leader
       - title: Confirm your leadership
         cases:
+          # The others prove nothing about a node that no longer serves reads.
+          - reads-need-no-write
           - read-confirms-leadership
           - only-voter-needs-no-response
           - deposed-leader-ends-reads
