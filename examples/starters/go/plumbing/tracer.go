@@ -17,6 +17,7 @@ type tracer struct {
 	state     map[string]string
 	changes   List[object]
 	lastStack string
+	fields    string // as last reported
 }
 
 // visit notes the changes since the last call, and returns the current stack.
@@ -45,9 +46,13 @@ func (t *tracer) take(raft Handlers) string {
 	}
 	t.raft = reflect.ValueOf(raft)
 	t.visit()
-	trace := ToJSON(object{"changes": t.changes})
+	trace := `"changes":` + ToJSON(t.changes)
+	if fields := fieldsOf(t.raft); fields != t.fields {
+		t.fields = fields
+		trace += `,"fields":` + fields
+	}
 	t.changes, t.lastStack = nil, ""
-	return `,"trace":` + trace
+	return `,"trace":{` + trace + "}"
 }
 
 // valueOf reads a variable of the paper's Figure 2, if it has the name that the tutorial gives it.

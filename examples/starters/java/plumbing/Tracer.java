@@ -17,6 +17,7 @@ final class Tracer {
   private final Map<String, String> state = new HashMap<>();
   private List<Object> changes = new ArrayList<>();
   private String lastStack = "";
+  private Object lastFields;
 
   /** Null while its constructor runs. */
   private Handlers raft;
@@ -45,6 +46,9 @@ final class Tracer {
     raft = handlers;
     visit();
     var trace = Json.object("changes", changes);
+    Object fields = Fields.of(raft);
+    if (!fields.equals(lastFields)) trace.put("fields", fields);
+    lastFields = fields;
     changes = new ArrayList<>();
     lastStack = "";
     return trace;

@@ -4,6 +4,8 @@
 
 use crate::plumbing::*;
 
+/// `Debug` lets the lab show these fields after a failure. Derive it for your own types too.
+#[derive(Debug)]
 pub struct Raft {
     current_term: u64,
     role: Role,

@@ -1,5 +1,6 @@
 //! The node's stable storage: a file of JSON records, one per line. A disk error ends the node.
 
+use std::fmt;
 use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::PathBuf;
@@ -21,6 +22,12 @@ pub struct Journal {
     /// `None` in virtual time, where the lab keeps the records.
     file: Option<File>,
     records: Vec<Record>,
+}
+
+impl fmt::Debug for Journal {
+    fn fmt(&self, formatter: &mut fmt::Formatter) -> fmt::Result {
+        formatter.debug_struct("Journal").finish_non_exhaustive()
+    }
 }
 
 impl Journal {

@@ -1,6 +1,7 @@
 //! Runs one life of a node in the lab's virtual time (docs/simulation-protocol.md). It reads events from
 //! standard input, and prints their effects instead of using the network and the disk.
 
+mod fields;
 mod system;
 mod tracer;
 

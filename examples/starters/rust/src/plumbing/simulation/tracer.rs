@@ -6,17 +6,18 @@ use std::thread;
 
 use serde_json::{Value, json};
 
-use super::NODE;
+use super::{NODE, fields};
 use crate::plumbing::Record;
 use crate::plumbing::events::event;
 
-/// Raft's fields are private. So the tracer takes the vote and the last term of the log from the journal,
-/// and the rest from `status`.
+/// Raft's fields may have any names. So `changes` takes the vote and the last term of the log from the
+/// journal, and the rest from `status`.
 #[derive(Default)]
 pub struct Tracer {
     vote: Option<String>,
     last_term: u64,
     reported: BTreeMap<&'static str, String>,
+    printed_fields: String,
 }
 
 impl Tracer {
@@ -33,9 +34,9 @@ impl Tracer {
         // On another thread, `status` cannot use up the random numbers of later events.
         let ask = move || {
             NODE.with_borrow_mut(|node| node.now = now);
-            event(|raft| raft.status())
+            event(|raft| (raft.status(), fields::print(raft)))
         };
-        let status = thread::spawn(ask).join().expect("a panic ends the process");
+        let (status, printed) = thread::spawn(ask).join().expect("a panic ends the process");
         let snapshot = status.snapshot_index.unwrap_or(0);
         let length = status.last_log_index.map(|last| last.saturating_sub(snapshot));
         let state = [
@@ -55,7 +56,12 @@ impl Tracer {
             changes.push(json!({ "variable": variable, "value": value, "since": "", "stack": "" }));
             self.reported.insert(variable, value);
         }
-        json!({ "changes": changes })
+        let mut trace = json!({ "changes": changes });
+        if let Some(printed) = printed.filter(|printed| *printed != self.printed_fields) {
+            trace["fields"] = fields::parse(&printed);
+            self.printed_fields = printed;
+        }
+        trace
     }
 }
 
