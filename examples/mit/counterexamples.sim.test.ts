@@ -4,6 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { clockedText, readClockedScenario } from '../../lab/formats/plan/scenario/clocked-text.ts';
+import { fieldsAfter, lastWrite, writesUntil } from '../../lab/formats/recording/fields.ts';
+import type { SourceLine } from '../../lab/formats/recording/recording.ts';
 import { buildCourseWasm, canSimulate } from '../../lab/raftgo/build-wasm.ts';
 import { temporaryFolder } from '../../lab/raftgo/temporary-folder.ts';
 import { runClocked } from '../../lab/sim/clocked/run-clocked.ts';
@@ -121,10 +123,46 @@ if (!hasGo) process.stderr.write('\nSKIPPED: the counterexamples did not run. Th
     ['panics-in-start', 'replication/agreement', 'crash', 'Start'],
     ['applies-locked', 'snapshots/while-applying', 'no-progress', 'applier'],
   ])('with the bug %s gets its line', async (sample, name, kind, inFunction) => {
-    expect(await counterexampleOf(sample, name)).toMatchObject({
-      harm: { kind },
-      location: { function: inFunction },
-    });
+    const found = await counterexampleOf(sample, name);
+    expect(found).toMatchObject({ harm: { kind }, location: { function: inFunction } });
+    expect(found.recording?.mark?.at?.line).toBe(found.location?.line);
+  });
+
+  async function markedEvent(samples: string, name: string) {
+    const { recording } = await counterexampleOf(samples, name);
+    if (recording?.mark === undefined) throw new Error('there is no mark');
+    const { mark, events, sources } = recording;
+    return {
+      ...events[mark.event],
+      mark,
+      writesOf: (node = '') => writesUntil(recording, node, mark),
+      codeAt: (at: SourceLine | undefined) =>
+        at && sources.find(({ file }) => file === at.file)?.text.split('\n')[at.line - 1],
+    };
+  }
+
+  test('is recorded up to the vote that elects a second leader, with the line of each field', async () => {
+    const { node, input, lines, writesOf, codeAt } = await markedEvent(
+      'heartbeat-clears-vote',
+      'election/second-vote',
+    );
+    expect(input).toMatchObject({ kind: 'response', message: { voteGranted: true } });
+    const { role, currentTerm } = fieldsAfter(writesOf(node));
+    const all = ['n1', 'n2', 'n3'].map((each) => fieldsAfter(writesOf(each)));
+    expect(all.filter((each) => each.role === role && each.currentTerm === currentTerm)).toHaveLength(2);
+    const at = lastWrite(writesOf(node), ['role'])?.at;
+    expect(codeAt(at)).toMatch(/rf\.role.* = leader/);
+    expect(lines).toContainEqual({ ...at, depth: 0 });
+  });
+
+  test('is marked where it applies another command', async () => {
+    const { mark, codeAt } = await markedEvent('compares-terms', 'replication/shorter-log');
+    expect(codeAt(mark.at)).toContain('applyCh <-');
+  });
+
+  test('is marked where a follower that stays behind rejects an append', async () => {
+    const { outputs } = await markedEvent('never-repairs', 'replication/lagging-follower');
+    expect(outputs).toMatchObject([{ kind: 'response', message: { success: false } }]);
   });
 
   test('is not charged again when a generated test shows the same harm', async () => {

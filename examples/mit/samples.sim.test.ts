@@ -77,6 +77,15 @@ if (!hasGo) process.stderr.write('\nSKIPPED: the course samples did not run. The
     expect(result).toMatchObject({ outcome: 'failed', ...details });
   });
 
+  test.each(['no-snapshot-flag', 'no-snapshot-index', 'no-snapshot-data'])(
+    'with %s gets the line of its send',
+    async (name) => {
+      expect(await resultOf(name, 'snapshot-brings-state', locateCaseFailure)).toMatchObject({
+        location: { function: 'applier' },
+      });
+    },
+  );
+
   test.each([
     ['resets-timer', 'hopeless-candidate-keeps-nobody-quiet'],
     ['commits-to-log-end', 'commits-known-entries-only'],

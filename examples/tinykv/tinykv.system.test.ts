@@ -64,10 +64,13 @@ testWithSimulator(
     const program = await load(course);
     const [first, second] = [
       await simulateProgram(program, { plan }),
-      await simulateProgram(program, { plan }),
+      await simulateProgram(program, { plan, recordsStacks: true }),
     ];
     expect(first.judgement.verdict).toBe('pass');
     expect(second.digest).toBe(first.digest);
+    expect(
+      second.events.flatMap(({ writes }) => writes).find(({ path }) => path.join('.') === 'Raft.Term'),
+    ).toMatchObject({ value: 1, at: { file: 'raft.go' } });
     const wrong = await load(
       await changed('commits-alone', 'matches[(len(matches)-1)/2]', 'matches[len(matches)-1]'),
     );

@@ -80,7 +80,7 @@ class Insertions {
       if (body !== undefined) block = undefined;
       this.#guardLoop(statement, first);
       this.#addStall(statement, first, last);
-      if (assignsField(statement)) this.#insert(endOf(last), `;${alias}.Assigned()`);
+      if (assignsField(statement)) this.#watchAssignment(statement, first, last);
     }
   }
 
@@ -89,6 +89,13 @@ class Insertions {
     return [{ at: packageEnd, code: `; import ${alias} "${schedulePath}"` }, ...this.#list]
       .toSorted((a, b) => a.at - b.at)
       .reduceRight((changed, { at, code }) => changed.slice(0, at) + code + changed.slice(at), text);
+  }
+
+  #watchAssignment({ start, tokens }: Statement, first: Token, last: Token): void {
+    // Other goroutines may change fields while this one waits for a channel.
+    const line = tokens.some(({ text }) => text === '<-') ? '' : `${this.#file}:${first.line}`;
+    this.#insert(start, `${alias}.Assigning();`);
+    this.#insert(endOf(last), `;${alias}.Assigned(${JSON.stringify(line)})`);
   }
 
   #guardLoop({ start, tokens, body }: Statement, first: Token): void {

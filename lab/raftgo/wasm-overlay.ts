@@ -61,8 +61,8 @@ export async function wasmOverlayFor(
       join(course.folder, 'raft-lab-zones.go'),
       `package ${course.packageName}\n\nimport _ "time/tzdata"\n`,
     );
-  await replacePackage(overlay, join(folder, 'host'), 'host');
-  const places = ['host', 'schedule', 'sync'].map((name) => [name, join(folder, name)] as const);
+  for (const name of ['host', 'fields']) await replacePackage(overlay, join(folder, name), name);
+  const places = ['host', 'fields', 'schedule', 'sync'].map((name) => [name, join(folder, name)] as const);
   resolveBridgeImports(overlay, course, Object.fromEntries(places));
   // A JSON string is also a Go string.
   overlay.set(

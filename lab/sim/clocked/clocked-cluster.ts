@@ -136,7 +136,7 @@ export class ClockedCluster {
     }
     const at = process.waitingLine();
     const seen = `${id} is still starting after ${startMsMax / 1_000} s${at === undefined ? '' : `, at ${nameOf(at)}`}.`;
-    this.end({ harm: { kind: 'no-progress', seen } });
+    this.end({ harm: { kind: 'no-progress', seen, witness: { node: id } } });
   }
 
   write(node: ClockedNode): Write {

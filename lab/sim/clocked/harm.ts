@@ -17,6 +17,10 @@ export interface Harm {
   readonly seen: string;
   /** The line of a panic. */
   readonly at?: SourceLine | undefined;
+  /** Where it was seen: the term that a node leads, the index that it has applied, or the key that it has read. */
+  readonly witness?: Partial<
+    Pick<AppliedState, 'node' | 'atNs' | 'index' | 'key'> & { readonly term: number }
+  >;
 }
 
 export function isSameHarm(one: Harm, other: Harm | undefined): boolean {
@@ -31,6 +35,7 @@ export function crashHarm({ node, message, stack, isHang }: Crash): Harm {
     kind: 'crash',
     seen: `${node} ${isHang === true ? 'hangs' : ends}${reason && `: ${reason}`}.`,
     at: stack?.frames[0],
+    witness: { node },
   };
 }
 
@@ -44,7 +49,11 @@ export class SafetyMonitor {
     this.#leaders.set(term, first);
     return first === node
       ? undefined
-      : { kind: 'two-leaders', seen: `${first} and ${node} both lead term ${term}.` };
+      : {
+          kind: 'two-leaders',
+          seen: `${first} and ${node} both lead term ${term}.`,
+          witness: { node, term },
+        };
   }
 
   seeState(state: AppliedState): Harm | undefined {
@@ -52,7 +61,7 @@ export class SafetyMonitor {
     this.#states.set(state.index, first);
     return first.hash === state.hash
       ? undefined
-      : { kind: 'different-commands', seen: describeDifference(first, state) };
+      : { kind: 'different-commands', seen: describeDifference(first, state), witness: state };
   }
 }
 

@@ -63,8 +63,9 @@ export function readBack(cluster: ClockedCluster): void {
     leader?.read(write.key, (isWritten) => {
       unread.delete(write);
       const seen = `${write.node.id} has ${write.outcome} the write of ${write.key}, but a later read ${isWritten ? 'finds' : 'misses'} it.`;
+      const witness = { node: leader.id, key: write.key };
       if (isWritten !== (write.outcome === 'acknowledged'))
-        cluster.end({ harm: { kind: isWritten ? 'different-commands' : 'lost-write', seen } });
+        cluster.end({ harm: { kind: isWritten ? 'different-commands' : 'lost-write', seen, witness } });
     });
   for (const _ of cluster.ticks(stableMs)) if (unread.size > 0) tick(cluster);
 }
@@ -102,7 +103,8 @@ function runUntil(cluster: ClockedCluster, whatLacks: (ms: number) => string | u
       continue;
     const effort = isBusy ? ` and ${responses.toLocaleString('en-US')} RPCs` : '';
     const seen = `On a healed network, ${lack} within ${Math.round(ms / 1_000)} s${effort}.`;
-    cluster.end({ harm: { kind: 'no-progress', seen } });
+    const [slowest] = running.toSorted((a, b) => a.applied - b.applied || Number(b.leads) - Number(a.leads));
+    cluster.end({ harm: { kind: 'no-progress', seen, ...(slowest && { witness: { node: slowest.id } }) } });
     for (const { process, clock } of running) process.findDeadlocks(clock.nowNs() - deadlockMs * nsPerMs);
   }
   return false;

@@ -8,17 +8,20 @@ import {
   type ClockedAction,
   type ClockedScenario,
 } from '../../formats/plan/scenario/clocked.ts';
+import type { Recording } from '../../formats/recording/recording.ts';
 import type { SourceLocation } from '../../formats/source-location.ts';
 import { removeChunks } from '../../support/remove-chunks.ts';
 import { describeRun } from '../clocked/describe-run.ts';
 import { impactOfHarm, isSameHarm, type Harm } from '../clocked/harm.ts';
 import { runClocked, type ClockedRun } from '../clocked/run-clocked.ts';
+import { buildRecording, withMark } from '../incarnation/build-recording.ts';
 import { sourcesOf } from '../incarnation/source-lines.ts';
 import { locationOf } from '../locate/action.ts';
 import { crashActions, deadlockActions } from '../locate/locate-failure.ts';
 import type { SimulatedProgram } from '../program/simulated-program.ts';
 import { nextTurn } from '../world/virtual-time.ts';
 import { shrinkWorkMax, type Counterexample, type Trial } from './counterexample.ts';
+import { markHarm } from './mark-harm.ts';
 
 type HarmfulRun = ClockedRun & { readonly harm: Harm };
 
@@ -49,13 +52,16 @@ export function counterexampleOf(
   isRepeat = false,
 ): Counterexample {
   const scenario = upToHarm(run);
+  const replay = isRepeat ? undefined : recordedReplay(program, run);
+  const location = locate(program, run, replay);
   return {
     isRepeat,
     scenario,
     harm: run.harm,
     needs: topicOf(scenario),
     events: describeRun(run),
-    location: locate(program, run),
+    location,
+    recording: replay && recordingOf(program, replay, location),
     logs: run.logs(),
   };
 }
@@ -68,11 +74,39 @@ function upToHarm({ scenario, performed }: ClockedRun): ClockedScenario {
   return { ...scenario, actions: actions.map((action) => ({ ...action, isOptional: canFail(action) })) };
 }
 
+/** Returns undefined if the recording changes the outcome, as when it makes a guest too slow. */
+function recordedReplay(program: SimulatedProgram, run: HarmfulRun): HarmfulRun | undefined {
+  // A cluster without progress repeats itself, so the start of the wait shows as much as all of it.
+  const isWaiting = run.harm.kind === 'no-progress' && run.trace.deadlocks.length === 0;
+  for (const timeoutFactor of isWaiting ? [shortTimeouts, 1] : [1]) {
+    const replay = runClocked(program, run.scenario, { recordsStacks: true, timeoutFactor });
+    if (replay.harm?.kind === run.harm.kind && replay.performed.length === run.performed.length)
+      return { ...replay, harm: run.harm };
+  }
+  return undefined;
+}
+
+function recordingOf(
+  program: SimulatedProgram,
+  { trace, harm }: HarmfulRun,
+  location: SourceLocation | undefined,
+): Recording {
+  const recording = buildRecording(program.sources ?? [], trace.events);
+  const mark = markHarm(recording.events, harm, trace.deadlocks[0]);
+  const at = mark?.at ?? (location && { file: location.file, line: location.line });
+  return withMark(recording, mark && { ...mark, at });
+}
+
 /** A crash and a deadlock have a line. Other harm shows long after its cause. */
-function locate(program: SimulatedProgram, run: HarmfulRun): SourceLocation | undefined {
+function locate(
+  program: SimulatedProgram,
+  run: HarmfulRun,
+  replay: ClockedRun | undefined,
+): SourceLocation | undefined {
   const { scenario, harm } = run;
   if (harm.kind !== 'crash' && run.trace.deadlocks.length === 0) return undefined;
-  const { trace } = harm.at === undefined ? runClocked(program, scenario, { recordsStacks: true }) : run;
+  const { trace } =
+    harm.at === undefined ? (replay ?? runClocked(program, scenario, { recordsStacks: true })) : run;
   const sources = sourcesOf(program.sources ?? []);
   return [
     ...trace.crashes.flatMap((crash) =>

@@ -32,4 +32,10 @@ export const Frame = {
   change: 13,
   /** From the node: its service's applied index, with the hash of its state and the last command's key. */
   state: 14,
+  /** From the node: the address of a byte that is set while it works for the recording. */
+  recordingFlag: 15,
+  /** From the node: changes of its fields as JSON, whose length is the number, and then their line if it is known. */
+  writes: 16,
+  /** From the node: a message from `applyCh` as JSON, whose length is the number, and then the sender's stack. */
+  applied: 17,
 } as const;

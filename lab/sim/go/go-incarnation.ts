@@ -1,8 +1,8 @@
 /** Runs a student's Go module as a node: translates between the simulator and the module's frames. */
-import type { EndpointRequest } from '../../adapters/endpoint.ts';
-import type { HttpReply } from '../world/sim-endpoint.ts';
+import type { EndpointRequest, EndpointResponse } from '../../adapters/endpoint.ts';
 import { traitsPath, type GoProgram } from './go-program.ts';
 import type { ExceededLimit, SourceLine } from '../incarnation/program-run.ts';
+import type { Block } from './block-lines.ts';
 import { Frame } from './frames.ts';
 import { GoInstance } from './go-instance.ts';
 import {
@@ -15,6 +15,7 @@ import { ProgramExit } from '../incarnation/program-exit.ts';
 import { LimitExceeded, outOfMemory, workOf } from '../incarnation/limits.ts';
 import { nameOf } from '../incarnation/source-lines.ts';
 import { GoObserver } from './go-observer.ts';
+import { GoRecorder } from './go-recorder.ts';
 import { Hang, HangWatch } from './hang-watch.ts';
 
 /**
@@ -29,6 +30,7 @@ export class GoIncarnation implements Incarnation {
   readonly #host: IncarnationHost;
   readonly #instance: GoInstance;
   readonly #observer: GoObserver;
+  readonly #recorder: GoRecorder | undefined;
   readonly #hangs = new HangWatch();
   #hang: { readonly message: string; readonly at: SourceLine | undefined } | undefined;
   #garbage = 0;
@@ -40,10 +42,12 @@ export class GoIncarnation implements Incarnation {
     if (!disk.files.has(traitsPath)) disk.create(traitsPath, Buffer.from(program.traits));
     this.#host = host;
     this.#observer = new GoObserver({ ...host, program });
+    this.#recorder = host.recorder && new GoRecorder(host.recorder, program);
     this.#instance = new GoInstance(program, {
       seed,
       disk,
       usage,
+      isRecorded: host.recorder !== undefined,
       env: {
         ...program.env,
         RAFT_ID: id,
@@ -62,6 +66,7 @@ export class GoIncarnation implements Incarnation {
       worked: (work) => this.#hangs.addWork(work, this.#observer.locks(this.#instance), context.time.nowNs()),
       flushed: (data) => {
         this.#garbage += garbage.perByte * data.length;
+        host.recorder?.output({ kind: 'disk', operation: 'flush' });
         host.flushed(data);
       },
       receive: (kind, frameId, data) => this.#receive(kind, frameId, data),
@@ -74,9 +79,16 @@ export class GoIncarnation implements Incarnation {
 
   step(input: NodeInput): void {
     const [kind, id, data] = frameOf(input);
+    this.#recorder?.begin(input);
     this.#run(() => {
-      this.#instance.step(this.#host.context.time.nowNs(), kind, id, data);
-      this.#observer.endStep(this.#instance, input.kind === 'request' ? data : undefined);
+      let blocks: Block[];
+      try {
+        this.#instance.step(this.#host.context.time.nowNs(), kind, id, data);
+      } finally {
+        blocks = this.#observer.takeBlocks(this.#instance);
+        this.#recorder?.ran(blocks);
+      }
+      this.#observer.endStep(blocks, input.kind === 'request' ? data : undefined);
       this.#host.output.survived();
       this.#garbage += garbage.perStep + garbage.perByte * (data?.length ?? 0);
       if (this.#garbage <= garbage.collectedAt) return;
@@ -101,6 +113,8 @@ export class GoIncarnation implements Incarnation {
   crashed(): void {
     if (this.#hang !== undefined) this.#observer.hung(this.#hang.message, this.#hang.at);
     else this.#observer.crashed(this.#host.output.fatal, this.#host.output.tail);
+    const crash = this.#host.context.observed.crashes.at(-1);
+    if (crash !== undefined) this.#recorder?.crashed(crash);
   }
 
   end(): void {
@@ -110,16 +124,22 @@ export class GoIncarnation implements Incarnation {
 
   #receive(kind: number, id: number, data: Buffer): void {
     const host = this.#host;
+    this.#recorder?.receive(kind, id, data);
     if (kind === Frame.peerRequest || kind === Frame.peerNotice) {
       this.#garbage += garbage.perByte * data.length;
       host.context.usage.addWork(workOf.request);
-      host.send(host.context.voters.toSorted()[id], data, this.#observer.sent(data));
+      const [to, stack] = [host.context.voters.toSorted()[id], this.#observer.sent(data)];
+      if (kind === Frame.peerRequest) this.#recorder?.sent(to ?? '', data, stack?.frames[0]);
+      host.send(to, data, stack);
     } else if (kind === Frame.peerResponse) {
       this.#garbage += garbage.perByte * data.length;
       this.#observer.responded(data);
       host.respond(id, data);
-    } else if (kind === Frame.clientResponse) host.reply(id, replyOf(data));
-    else if (kind === Frame.ready && !this.#isReady) {
+    } else if (kind === Frame.clientResponse) {
+      const reply = replyOf(data);
+      this.#recorder?.replied(id, reply.status, reply.body);
+      host.reply(id, reply);
+    } else if (kind === Frame.ready && !this.#isReady) {
       this.#isReady = true;
       host.ready();
     } else this.#observer.receive(kind, id, data);
@@ -175,7 +195,7 @@ function requestText({ method, path, headers = {}, body = '' }: EndpointRequest)
   return Buffer.from([method, path, ...Object.entries(headers).flat(), '', body].join('\n'));
 }
 
-function replyOf(response: Buffer): HttpReply {
+function replyOf(response: Buffer): EndpointResponse {
   const [status, type = '', body = ''] = response.toString().split('\n');
   return { status: Number(status), headers: { 'content-type': type }, body };
 }

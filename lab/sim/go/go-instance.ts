@@ -24,6 +24,7 @@ interface InstanceHost extends FileHost {
   readonly env: Readonly<Record<string, string | number>>;
   readonly seed: number;
   readonly usage: Usage;
+  readonly isRecorded?: boolean;
   /** Receives a frame. `data` is valid only during the call. */
   receive(kind: number, id: number, data: Buffer): void;
   /** Returns the nanoseconds for which the goroutine at a site must wait. */
@@ -61,6 +62,10 @@ const [clockTag, readTag] = [0, 1];
  * has passed. The lateness varies with the deadline, so that no periodic timer keeps waking another one on time.
  */
 const latenessNsMax = 997;
+/** An instance is not charged for this much work on a recording. */
+const recordingWorkMax = 1e9;
+/** The lab keeps these bytes, so they count more. */
+const workPerRecordedByte = 20;
 const noData = new Uint8Array();
 
 export class GoInstance {
@@ -73,6 +78,8 @@ export class GoInstance {
   #frameData: Uint8Array = noData;
   #isIdle = false;
   #isInitialized = false;
+  #recordingFlag: number | undefined;
+  #recordingWork = 0;
 
   constructor({ module, dataPages }: CompiledModule, host: InstanceHost) {
     this.memory = new ModuleMemory(dataPages);
@@ -96,13 +103,16 @@ export class GoInstance {
         memory: memory.memory,
         emit: (kind: number, id: number, at: number, length: number) => {
           const data = memory.slice(at, length);
-          host.usage.addWork(workOf.frame + data.length);
-          host.receive(kind, id, data);
+          if (!this.#isFree(workOf.frame + workPerRecordedByte * data.length))
+            host.usage.addWork(workOf.frame + data.length);
+          if (kind === Frame.recordingFlag && host.isRecorded === true) this.#recordingFlag = id;
+          else host.receive(kind, id, data);
         },
         take: (at: number) => memory.bytes.set(this.#frameData, at),
         stall: (site: number) => host.stall(site),
         isDiskStalled: () => Number(this.#nowNs < host.disk.stalledUntilNs),
         refuel: () => {
+          if (this.#isFree(fuelPerCall)) return fuelPerCall;
           host.worked?.(fuelPerCall);
           host.usage.addWork(fuelPerCall);
           return fuelPerCall;
@@ -130,6 +140,12 @@ export class GoInstance {
   call(name: 'collect' | 'reportLocks' | 'reportStacks'): void {
     this.#host.usage.beginStep();
     this.#exports[name]();
+  }
+
+  #isFree(work: number): boolean {
+    if (this.#recordingFlag === undefined || this.memory.bytes[this.#recordingFlag] !== 1) return false;
+    this.#recordingWork += work;
+    return this.#recordingWork <= recordingWorkMax;
   }
 
   #processFunctions(fillRandomly: (bytes: Buffer) => void) {

@@ -6,6 +6,7 @@ import { nsPerMs } from '../world/virtual-time.ts';
 import type { ProgramContext } from '../incarnation/program-context.ts';
 import type { GoProgram } from './go-program.ts';
 import type { SourceStack, NodeStep, SourceLine, StateChange } from '../incarnation/program-run.ts';
+import type { Block } from './block-lines.ts';
 import { Frame } from './frames.ts';
 import type { GoInstance } from './go-instance.ts';
 import { readStacks } from './go-stacks.ts';
@@ -107,19 +108,25 @@ export class GoObserver {
       this.#response = rpcResponseSchema.safeParse(parseJson(line.toString())).data;
   }
 
-  /** @param requestLine the peer's request with which the step began */
-  endStep({ memory }: GoInstance, requestLine: Uint8Array | undefined): void {
-    const { recordsStacks, observed } = this.#context;
-    const program = this.#program;
-    if (recordsStacks !== true || this.#counters === undefined) return;
-    const [before, counts] = [this.#blockCounts, new Uint32Array(program.blocks.length)];
+  /** Returns the blocks that have begun since the last call, if stacks are recorded. */
+  takeBlocks({ memory }: GoInstance): Block[] {
+    const { blocks } = this.#program;
+    if (this.#context.recordsStacks !== true || this.#counters === undefined) return [];
+    const [before, counts] = [this.#blockCounts, new Uint32Array(blocks.length)];
     memory
       .slice(this.#counters + counterBytes * counter.firstBlock, counts.byteLength)
       .copy(new Uint8Array(counts.buffer));
+    this.#blockCounts = counts;
+    return blocks.filter((_, at) => counts[at] !== (before[at] ?? 0));
+  }
+
+  /** @param requestLine the peer's request with which the step began */
+  endStep(blocks: readonly Block[], requestLine: Uint8Array | undefined): void {
+    const { recordsStacks, observed } = this.#context;
+    if (recordsStacks !== true) return;
     const [changes, sent, response] = [this.#changes.splice(0), this.#sent.splice(0), this.#response];
-    [this.#blockCounts, this.#response] = [counts, undefined];
+    this.#response = undefined;
     if (changes.length + sent.length === 0 && (requestLine ?? response) === undefined) return;
-    const blocks = program.blocks.filter((_, at) => counts[at] !== (before[at] ?? 0));
     const request = requestLine && requestIn(requestLine);
     observed.steps.push({ ...this.#now(), request, response, changes, sent, blocks });
   }

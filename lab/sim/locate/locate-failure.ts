@@ -102,6 +102,8 @@ export function describeResponse(peer: string, { type, term }: Call, response: R
 
 /** The tag with which `exitWith` in the bridge's `node/apply_order.go` starts its message. */
 const outOfOrderTag = 'fatal error: apply out of order:';
+/** How the messages of `snapshotProblem` in its `node/course_api.go` start. */
+const badSnapshotTag = 'fatal error: applyCh delivered ';
 
 export function crashActions(
   { node, atNs, message, stack, isHang }: Crash,
@@ -109,11 +111,14 @@ export function crashActions(
   sources: Sources,
 ): Action[] {
   if (isHang) return actionAt(stack, atNs, `hung in an ${message}`);
-  // The lab's service exits if applyCh skips or repeats an entry. The line to show is that of the send.
-  if (message.startsWith(outOfOrderTag)) {
+  // The lab's service exits if applyCh skips or repeats an entry, or has a bad snapshot. The line is that of the send.
+  const isBadSnapshot = message.startsWith(badSnapshotTag);
+  if (isBadSnapshot || message.startsWith(outOfOrderTag)) {
     const sent = applied.findLast((each) => each.node === node && each.atNs <= atNs);
     const at = sent?.stack?.frames[0] ?? applyCaseLine(sources);
-    const did = `sent ${sent === undefined ? 'an entry' : `entry ${sent.index}`} on applyCh out of order`;
+    const did = isBadSnapshot
+      ? `delivered ${message.slice(badSnapshotTag.length).replace(/(?:;|, so) .*/, '')}`
+      : `sent ${sent === undefined ? 'an entry' : `entry ${sent.index}`} on applyCh out of order`;
     return at === undefined ? [] : [{ atNs, at, did, stack: sent?.stack }];
   }
   const did = message.startsWith('panic: ')

@@ -112,6 +112,9 @@ func (rf *Raft) apply(applyCh chan raftapi.ApplyMsg) {
 	}
 }
 
+// RaftLabFields returns the student's part, for the recording of a failure.
+func (rf *Raft) RaftLabFields() interface{} { return rf.node }
+
 func (rf *Raft) GetState() (int, bool) {
 	rf.lock.Lock()
 	defer rf.lock.Unlock()

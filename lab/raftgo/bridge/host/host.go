@@ -30,6 +30,9 @@ const (
 	StallStack
 	Change
 	State
+	RecordingFlag
+	Writes
+	Applied
 )
 
 // RecordsStacks tells whether the simulator wants the stack of each request, stall and message on applyCh.

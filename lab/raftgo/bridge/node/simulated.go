@@ -62,6 +62,9 @@ func step(atNs float64, kind, id, length int32) {
 		go serveClient(int(id), string(data))
 	}
 	host.AwaitIdle()
+	if host.RecordsStacks {
+		recordEndOfStep()
+	}
 }
 
 // collect is called between steps, so that the amount of garbage does not affect the order of goroutines.
@@ -109,11 +112,13 @@ func begin() {
 	persister.MethodByName("WaitBeforeWrites").Call([]reflect.Value{reflect.ValueOf(awaitDisk)})
 	schedule.Draw = drawStall
 	if host.RecordsStacks {
+		beginRecording()
 		recordStacks(applyCh)
 	}
 	var service *service
 	service, server, handler = startNode(data, persister, applyCh)
 	if host.RecordsStacks {
+		recordFields(service.student.raft)
 		schedule.Watch(service.student.raft, os.Getenv("RAFT_LAB_PACKAGE"), func(change string) {
 			host.Emit(host.Change, 0, append([]byte(change), host.OwnStack()...))
 		})
@@ -157,7 +162,9 @@ func noteDelivery(m message) {
 	if len(senders) > 0 {
 		stack, senders = senders[0], senders[1:]
 	}
-	if m.isSnapshot() {
+	recordApplied(m, stack)
+	// A message that is no command counts as a snapshot even if the service rejects it.
+	if m.isSnapshot() || m.isFalse("CommandValid") {
 		host.Emit(host.Delivery, intOf(m.field("SnapshotIndex")), []byte("snapshot\n"+stack))
 	} else if index, _ := m.command(); index > 0 {
 		host.Emit(host.Delivery, index, []byte("entry\n"+stack))

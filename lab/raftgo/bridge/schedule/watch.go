@@ -51,11 +51,25 @@ func Watch(raft reflect.Value, packagePath string, report func(change string)) {
 			watches = append(watches, watch{variable: variable.name, path: path})
 		}
 	}
-	Assigned()
+	Assigned("")
 }
 
-// Assigned is called after each statement that may have changed a field.
-func Assigned() {
+// OnAssignment is called before an assignment with "", and after it with its line, unless it is nil. So a change
+// that was made elsewhere, as by a library, is never taken for that of the assignment.
+var OnAssignment func(line string)
+
+// Assigning is called before each statement that may change a field.
+func Assigning() {
+	if OnAssignment != nil {
+		OnAssignment("")
+	}
+}
+
+// Assigned is called after it, with a line such as "raft.go:12".
+func Assigned(line string) {
+	if OnAssignment != nil {
+		OnAssignment(line)
+	}
 	for i := range watches {
 		w, value := &watches[i], watched
 		for _, number := range w.path {

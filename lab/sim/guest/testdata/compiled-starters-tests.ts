@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { basename, join, relative } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { searchPlan } from '../../../formats/plan/generate/plan-shape.ts';
+import { fieldsAfter } from '../../../formats/recording/fields.ts';
 import { labRoot } from '../../../support/lab-root.ts';
 import { readSteps } from '../../../tutorial/steps.ts';
 import { buildGuest, edited, writeSolution } from '../../../tutorial/testing/solution.ts';
@@ -28,12 +29,30 @@ interface Starter {
   readonly commitsTooMuch: Edit;
   /** Sends in the order of a map. Each election prints a count of elections, and each source of randomness. */
   readonly usesChance: readonly Edit[];
+  /** Adds the field `odd`, whose values JSON lacks. */
+  readonly addsField: readonly Edit[];
+  /** Some of a leader's fields, after that. */
+  readonly fields: Record<string, unknown>;
 }
+
+const large = { $: String(2n ** 60n) };
 
 const starters: readonly Starter[] = [
   {
     language: 'go',
     compiler: 'go',
+    addsField: [
+      ['type Raft struct {', 'type Raft struct {\nodd []any'],
+      [
+        '\treturn r\n',
+        'r.odd = []any{r, 1 << 60, r.Tick, map[int]string{1: "a\\", b"}, bytes.Buffer{}}\nreturn r\n',
+      ],
+      ['"cmp"', '"cmp"; "bytes"'],
+    ],
+    fields: {
+      role: 'leader',
+      odd: [{ $: 'cycle' }, large, { $: 'func' }, { 1: 'a", b' }, { $: 'Buffer' }],
+    },
     election: 'func (r *Raft) startElection() {',
     bugs: {
       loop: 'for len(r.peers()) < 99 {}',
@@ -64,6 +83,14 @@ const starters: readonly Starter[] = [
   {
     language: 'java',
     compiler: 'javac',
+    addsField: [
+      [
+        'private long currentTerm',
+        `Object[] odd = {this, 1L << 60, (Runnable) this::tick, Map.of(1, "a\\", b"), Set.of(3, 1, 2)};
+        private long currentTerm`,
+      ],
+    ],
+    fields: { role: 'LEADER', odd: [{ $: 'cycle' }, large, { $: 'function' }, { 1: 'a", b' }, [1, 2, 3]] },
     election: 'private void startElection() {',
     bugs: {
       loop: 'while (peers().size() < 99) {}',
@@ -91,6 +118,17 @@ const starters: readonly Starter[] = [
   {
     language: 'rust',
     compiler: 'cargo',
+    addsField: [
+      [
+        'pub struct Raft {',
+        'pub struct Raft { odd: (f64, u64, Result<Option<u8>, ()>, HashMap<u8, String>, BTreeSet<u8>),',
+      ],
+      [
+        'let mut raft = Raft {',
+        'let mut raft = Raft { odd: (f64::NAN, 1 << 60, Ok(None), [(1, "a\\", b".into())].into(), [2, 1].into()),',
+      ],
+    ],
+    fields: { role: 'Leader', odd: [{ $: 'NaN' }, large, { Ok: null }, { 1: 'a", b' }, [1, 2]] },
     election: 'fn start_election(&mut self) {',
     bugs: {
       loop: 'while self.peers().len() < 99 {}',
@@ -121,11 +159,19 @@ async function outcomesOf(program: GuestProgram, names: readonly string[]): Prom
   return outcomes;
 }
 
-async function expectSeedToRepeat(program: GuestProgram): Promise<void> {
+/** The repetition is recorded. Returns the fields of the first leader. */
+async function expectSeedToRepeat(program: GuestProgram): Promise<unknown> {
   const plan = searchPlan(guestPlanLimits, 1, { durationMs: 3_000 });
   const result = await simulateProgram(program, { plan });
   expect(result.judgement.verdict).toBe('pass');
-  expect((await simulateProgram(program, { plan })).digest).toBe(result.digest);
+  const { digest, events } = await simulateProgram(program, { plan, recordsStacks: true });
+  expect(digest).toBe(result.digest);
+  const at = events.findIndex(({ outputs }) =>
+    outputs.some((each) => each.kind === 'request' && each.message.type === 'AppendEntries'),
+  );
+  return fieldsAfter(
+    events.slice(0, at + 1).flatMap(({ node, writes }) => (node === events[at]?.node ? writes : [])),
+  );
 }
 
 /** Returns what a node prints in its first election. */
@@ -145,7 +191,7 @@ function printsOf({ launch }: GuestProgram, seed: number, trace: boolean): strin
 
 /** @param withBugs the languages in which each kind of bug is tried too */
 export function describeStarters(withBugs: readonly string[]): void {
-  for (const { language, compiler, election, bugs, ...edits } of starters) {
+  for (const { language, compiler, election, bugs, fields, ...edits } of starters) {
     const isInstalled = spawnSync('sh', ['-c', `command -v ${compiler}`]).status === 0;
     if (!isInstalled) process.stderr.write(`SKIPPED: the starter in ${language} needs ${compiler}.\n`);
 
@@ -181,19 +227,21 @@ export function describeStarters(withBugs: readonly string[]): void {
         return { status, output, code: text.split('\n')[line - 1]?.trim() };
       }
 
-      test('stops at the first step, but its solution passes test cases and repeats a seed', async () => {
+      test('stops at the first step, but its solution passes test cases, repeats a seed and shows its fields', async () => {
         const bare = await readFile(
           join(labRoot, 'examples/starters', language, relative(folder, file)),
           'utf8',
         );
-        expect(await verify('1.1', [source, bare])).toMatchObject({
+        // Earlier releases of raft.rs lack this line.
+        const released = bare.replace('#[derive(Debug)]', '');
+        expect(await verify('1.1', [source, released])).toMatchObject({
           status: 1,
           output: expect.stringContaining('FAIL one-leader'),
         });
-        const program = await build(source);
+        const program = await build(edits.addsField.reduce((text, edit) => edited(text, ...edit), source));
         const names = ['one-vote', 'leads-and-commits', 'log-survives-restart'];
         expect(await outcomesOf(program, names)).toEqual(names.map(() => 'passed'));
-        await expectSeedToRepeat(program);
+        expect(await expectSeedToRepeat(program)).toMatchObject({ ...fields, journal: { $: 'Journal' } });
       });
 
       if (!withBugs.includes(language)) return;

@@ -1,0 +1,66 @@
+/** Finds the event of a recording at which its harm shows. */
+import type { Mark, RecordedEvent } from '../../formats/recording/recording.ts';
+import type { Harm } from '../clocked/harm.ts';
+import type { Deadlock } from '../incarnation/program-run.ts';
+
+type Found = { readonly event: RecordedEvent | undefined } & Pick<Mark, 'at' | 'position'>;
+
+export function markHarm(
+  events: readonly RecordedEvent[],
+  harm: Harm,
+  deadlock: Deadlock | undefined,
+): Mark | undefined {
+  const { node, atNs = Infinity } = deadlock ?? harm.witness ?? {};
+  const own = events.filter((each) => (node ?? each.node) === each.node && each.atNs <= atNs);
+  const started = own.findLastIndex(({ input }) => input.kind === 'start');
+  const life = own.slice(Math.max(0, started)).filter(({ input }) => input.kind !== 'stop');
+  const { event, at, position }: Found = deadlock
+    ? { event: life.at(-1), at: deadlock.lockedAt }
+    : finders[harm.kind](life, harm.witness ?? {});
+  // A poll has shown the harm, so it was there after the node's last change.
+  const marked = event ?? life.findLast(({ writes }) => writes.length > 0) ?? life.at(-1);
+  return marked && { event: events.indexOf(marked), at, position, values: [] };
+}
+
+type Finder = (life: readonly RecordedEvent[], witness: NonNullable<Harm['witness']>) => Found;
+
+function lastOutput(
+  life: readonly RecordedEvent[],
+  matches: (output: RecordedEvent['outputs'][number]) => boolean,
+): Found {
+  const event = life.findLast(({ outputs }) => outputs.some(matches));
+  return { event, ...event?.outputs.findLast(matches) };
+}
+
+const replyToRead: Finder = (life, { key }) => {
+  const read = life
+    .map(({ input }) => input)
+    .filter((input) => input.kind === 'client')
+    .findLast(({ operation, details }) => operation === 'read' && details.key === key);
+  return lastOutput(life, (output) => output.kind === 'reply' && output.client === read?.client);
+};
+
+const finders: Readonly<Record<Harm['kind'], Finder>> = {
+  crash(life) {
+    const event = life.find(({ exception }) => exception !== undefined);
+    return { event, ...event?.exception };
+  },
+  'two-leaders': (life, { term }) => ({
+    event: life.find(
+      ({ status, outputs }) =>
+        (status?.role === 'leader' && status.term === term) ||
+        outputs.some(
+          (each) =>
+            each.kind === 'request' && each.message.type === 'AppendEntries' && each.message.term === term,
+        ),
+    ),
+  }),
+  'different-commands'(life, witness) {
+    const { index } = witness;
+    if (index === undefined) return replyToRead(life, witness);
+    const event = life.find(({ status }) => Number(status?.appliedIndex) >= index);
+    return event === undefined ? lastOutput(life, ({ kind }) => kind === 'apply') : { event };
+  },
+  'lost-write': replyToRead,
+  'no-progress': (life) => ({ event: life.findLast(({ input }) => 'peer' in input) }),
+};
