@@ -101,12 +101,18 @@ if (!hasGo) process.stderr.write('\nSKIPPED: the counterexamples did not run. Th
   });
 
   test('gets a shrunk scenario, whose text repeats the harm, and passes after the fix', async () => {
-    const { scenario, harm, needs } = await counterexampleOf(
-      'unsaved-entries',
-      'persistence/overwritten-entry',
-    );
+    const {
+      scenario,
+      harm,
+      needs,
+      events,
+      recording,
+      positions = [],
+    } = await counterexampleOf('unsaved-entries', 'persistence/overwritten-entry');
     expect(needs).toBe('persistence');
     expect(scenario.actions.length).toBeLessThan(10);
+    const restart = positions[events.findIndex((sentence) => sentence.includes('restarts'))] ?? NaN;
+    expect(recording?.events[restart]?.input.kind).toBe('stop');
     const read = readClockedScenario(clockedText(scenario), 'failed.scenario');
     expect(runClocked(programWith('unsaved-entries'), read).harm).toEqual(harm);
     const fixed = runClocked(programWith(''), read);
@@ -160,9 +166,9 @@ if (!hasGo) process.stderr.write('\nSKIPPED: the counterexamples did not run. Th
     expect(codeAt(mark.at)).toContain('applyCh <-');
   });
 
-  test('is marked where a follower that stays behind rejects an append', async () => {
-    const { outputs } = await markedEvent('never-repairs', 'replication/lagging-follower');
-    expect(outputs).toMatchObject([{ kind: 'response', message: { success: false } }]);
+  test('is marked at a rejection that its leader ignores', async () => {
+    const { input } = await markedEvent('never-repairs', 'replication/lagging-follower');
+    expect(input).toMatchObject({ kind: 'response', message: { success: false } });
   });
 
   test('is not charged again when a generated test shows the same harm', async () => {

@@ -21,6 +21,8 @@ export interface PerformedAction {
   readonly keys: readonly string[];
   /** The keys whose writes were acknowledged meanwhile. */
   readonly acknowledged: readonly string[];
+  /** How many events had been recorded before it. */
+  readonly eventsBefore: number;
 }
 
 export interface ClockedRun extends Ending {
@@ -49,6 +51,7 @@ export function runClocked(
   for (const action of scenario.actions) {
     if (cluster.ending() !== undefined) break;
     const [written, done] = [writes.length, writes.filter(({ outcome }) => outcome !== 'open')];
+    const eventsBefore = cluster.observed.events.length;
     const hasSucceeded = perform(cluster, action);
     // The service of a raft.go reports each applied command, so reading would show nothing more.
     if (action.kind === 'converge' && hasSucceeded && isGuest(program)) readBack(cluster);
@@ -56,6 +59,7 @@ export function runClocked(
     performed.push({
       action,
       hasSucceeded,
+      eventsBefore,
       term: 'node' in action ? cluster.node(action.node).term : 0,
       keys: writes.slice(written).map(({ key }) => key),
       acknowledged: writes.flatMap((write) =>

@@ -24,6 +24,8 @@ export type Counterexample = HarmOfTopic & {
         readonly logs: NodeLogs;
         /** Its mark is the event at which the harm shows. A repeat has none. */
         readonly recording?: Recording | undefined;
+        /** For each sentence of `events`, how many events of the recording come before it. */
+        readonly positions?: readonly number[];
       }
     | { readonly run: SimulatedRun }
   );

@@ -61,7 +61,7 @@ export function counterexampleOf(
     needs: topicOf(scenario),
     events: describeRun(run),
     location,
-    recording: replay && recordingOf(program, replay, location),
+    ...(replay && recordingOf(program, replay, location)),
     logs: run.logs(),
   };
 }
@@ -88,13 +88,18 @@ function recordedReplay(program: SimulatedProgram, run: HarmfulRun): HarmfulRun 
 
 function recordingOf(
   program: SimulatedProgram,
-  { trace, harm }: HarmfulRun,
+  { trace, harm, performed }: HarmfulRun,
   location: SourceLocation | undefined,
-): Recording {
-  const recording = buildRecording(program.sources ?? [], trace.events);
-  const mark = markHarm(recording.events, harm, trace.deadlocks[0]);
+): { readonly recording: Recording; readonly positions: number[] } {
+  const whole = buildRecording(program.sources ?? [], trace.events);
+  const mark = markHarm(whole.events, harm, trace.deadlocks[0]);
   const at = mark?.at ?? (location && { file: location.file, line: location.line });
-  return withMark(recording, mark && { ...mark, at });
+  const recording = withMark(whole, mark && { ...mark, at });
+  const kept = new Set(recording.events.map(({ input }) => input));
+  const positions = performed.map(
+    ({ eventsBefore }) => trace.events.slice(0, eventsBefore).filter(({ input }) => kept.has(input)).length,
+  );
+  return { recording, positions: [0, ...positions] };
 }
 
 /** A crash and a deadlock have a line. Other harm shows long after its cause. */

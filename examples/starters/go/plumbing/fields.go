@@ -25,7 +25,7 @@ type fieldWriter struct {
 	fieldStart int
 }
 
-func fieldsOf(raft reflect.Value) string {
+func fieldsAsJSON(raft reflect.Value) string {
 	var w fieldWriter
 	w.write(raft, 0)
 	return w.String()

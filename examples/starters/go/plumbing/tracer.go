@@ -47,7 +47,7 @@ func (t *tracer) take(raft Handlers) string {
 	t.raft = reflect.ValueOf(raft)
 	t.visit()
 	trace := `"changes":` + ToJSON(t.changes)
-	if fields := fieldsOf(t.raft); fields != t.fields {
+	if fields := fieldsAsJSON(t.raft); fields != t.fields {
 		t.fields = fields
 		trace += `,"fields":` + fields
 	}
