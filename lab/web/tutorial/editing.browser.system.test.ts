@@ -78,7 +78,8 @@ describeInBrowser("editing in the tutorial's page", () => {
       await page.locator('#live').getByRole('button', { name: 'pause' }).click();
       await page.selectOption('#sections', '1.2');
       const mistyped = `${await solutionOf('typescript', '1.1')}\nconst wrong: number = '';`;
-      expect(await tab.check(mistyped)).toMatchObject({ step: '1.2' });
+      const { step, line } = await tab.check(mistyped);
+      expect([step, line]).toEqual(['1.2', expect.any(Number)]);
       await page.locator('#live .leader').waitFor();
       expect(await barriersOn(page)).toEqual([]);
 
@@ -88,11 +89,9 @@ describeInBrowser("editing in the tutorial's page", () => {
       await keyboard.press('Escape');
       await page.locator('#open-viewer:focus').waitFor();
       await keyboard.press('Control+Enter');
-      await view.locator('.story').waitFor();
-      await page
-        .frames()[1]
-        ?.evaluate("setTimeout(() => parent.postMessage({ raftLab: 'edit', line: 42 }, '*'), 100)");
-      await page.locator('.cm-focused .cm-activeLineGutter', { hasText: '42' }).waitFor();
+      await view.locator('[data-do=edit]').click();
+      await page.locator('.cm-focused').waitFor();
+      await page.locator('.cm-activeLineGutter').getByText(String(line), { exact: true }).waitFor();
     },
     limitMs,
   );

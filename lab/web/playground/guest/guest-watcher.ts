@@ -6,14 +6,14 @@ import { transcriptEntryOf } from '../../../conformance/harness/transcript.ts';
 import { statusSchema, type NodeId } from '../../../formats/history/history.ts';
 import type { Plan } from '../../../formats/plan/plan.ts';
 import { logEntrySchema, rpcResponseSchema } from '../../../formats/history/rpc.ts';
-import type { Fields } from '../../../formats/recording/recording.ts';
+import type { Fields, Value } from '../../../formats/recording/recording.ts';
 import { unknownTerm, type NodeMoment } from '../../../results/diagram/moment.ts';
+import { formatValue, isList } from '../../../results/report/values.ts';
 import { parseJson } from '../../../support/parse-json.ts';
 import type { MomentEvent } from '../../../sim/moments.ts';
 import type { ProgramEvent } from '../../../sim/incarnation/program-context.ts';
 import type { Print } from '../../../sim/incarnation/program-run.ts';
 import { inNs } from '../setup.ts';
-import { describeValue } from './describe-value.ts';
 import { DeadlineFinder, logIn, registersIn } from './read-fields.ts';
 
 /** A student's field can hold anything. */
@@ -31,6 +31,15 @@ const stateSchema = z
   .catch({});
 
 const quotedMax = 200;
+const valueLengthMax = 400;
+const itemsMax = 5;
+
+/** Of a long array, such as a log, the length and the last items matter. */
+function describeValue(value: Value): string {
+  return isList(value) && value.length > itemsMax
+    ? `(${value.length}) ${formatValue([{ $: '…' }, ...value.slice(-itemsMax)], valueLengthMax)}`
+    : formatValue(value, valueLengthMax);
+}
 
 export class GuestWatcher {
   /** The reader removes the events and prints that it has taken. */

@@ -3,7 +3,6 @@ import { html, nothing } from 'lit-html';
 import type { NodeId } from '../../../formats/history/history.ts';
 import type { NodeMoment } from '../../../results/diagram/moment.ts';
 import type { Action, TimedAction } from '../actions.ts';
-import { fieldList } from './field-list.ts';
 import type { Rendered, ViewContext } from './view-context.ts';
 
 type NodeAction = Extract<Action, { node: string }>;
@@ -51,12 +50,6 @@ export function nodePanel(nodes: readonly NodeMoment[], context: ViewContext): R
     <div class="row">
       ${others.map((other) => linkButtons([id, other.id], isCut(other.id), controlled.acts, context))}
     </div>
-    ${
-      own === undefined || state === 'down'
-        ? nothing
-        : html`<h3>${translate('fields')}</h3>
-            ${fieldList(node)}`
-    }
   </section>`;
 }
 

@@ -1,8 +1,9 @@
-/** The parts of the page that only a student's node has: what its messages say, its problems and its prints. */
+/** The parts of the page that only a student's node has: what its messages say, its problems, its fields and its prints. */
 import { html, nothing } from 'lit-html';
 import { excerptLines, logTimeOf } from '../../../results/story/source-story.ts';
 import { firstIndex } from '../../../support/first-index.ts';
 import type { RemoteExperiment } from '../guest/remote-experiment.ts';
+import { fieldList } from './field-list.ts';
 import type { Player } from './player.ts';
 import type { Translate } from './texts.ts';
 import type { Rendered, ViewContext } from './view-context.ts';
@@ -74,6 +75,15 @@ export function problems(
       }
     </div>`;
   });
+}
+
+export function chosenFields({ player, chosen, translate }: ViewContext): Rendered {
+  const node = player.moment.nodes.find(({ id }) => id === chosen);
+  if (node === undefined || node.state === 'down') return nothing;
+  return html`<section class="panel">
+    <h2>${translate('fieldsOf', { node: node.id })}</h2>
+    ${fieldList(node)}
+  </section>`;
 }
 
 /** Shows the latest prints of the selected node, or of all nodes. */

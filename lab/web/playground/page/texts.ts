@@ -114,7 +114,7 @@ const words = {
   arrived: ['{to} receives from {from}:', '{to} 收到 {from} 的消息：'],
   lost: ['Lost between {from} and {to}:', '从 {from} 到 {to} 的消息丢失：'],
   unknownLog: ['log unknown; select the node for its fields', '日志未知；点击节点可查看它的字段'],
-  fields: ['Fields', '字段'],
+  fieldsOf: ['Fields of {node}', '{node} 的字段'],
   unfinished: ['This can happen until you have passed step {step}', '通过步骤 {step} 之前，可能出现这种情况'],
   unchecked: [
     'The rules are not checked during a membership change, with one voter, or after an invalid message',

@@ -15,7 +15,7 @@ import { scenarios } from '../scenarios/scenarios.ts';
 import { narrator } from './narrator.ts';
 import { nodeCards } from './node-cards.ts';
 import { nodePanel } from './node-panel.ts';
-import { messageNarrator, prints, problems } from './own-node.ts';
+import { chosenFields, messageNarrator, prints, problems } from './own-node.ts';
 import type { Player } from './player.ts';
 import { rulePanel } from './rule-panel.ts';
 import { languages, translatorFor, type TextName } from './texts.ts';
@@ -83,7 +83,7 @@ function main(context: ViewContext): Rendered {
         </div>
         <div class="side">
           ${nodeCards(nodes, context)} ${own ? problems(own, context) : nothing} ${nodePanel(nodes, context)}
-          ${alerts(context)}
+          ${alerts(context)} ${own ? chosenFields(context) : nothing}
           <section class=${isOwn ? 'last' : ''} aria-label=${translate('key')}>
             ${unsafeHTML(renderKey(language).text)}
           </section>
