@@ -18,5 +18,6 @@ export async function photographTutorial(browser: Browser): Promise<void> {
   if (line === undefined) throw new Error('The failure of step 1.2 has no line.');
   await tab.page.click('#line');
   await tab.page.locator('.marked-line').waitFor();
+  await tab.page.locator('#live .leader').waitFor();
   await tab.page.screenshot({ path: join(import.meta.dirname, 'tutorial-page.png'), animations: 'disabled' });
 }

@@ -39,10 +39,9 @@ export class LiveRun {
 
   /** The events of the client up to the cursor. */
   get requests(): ClientEvent[] {
-    return this.#experiment?.history.filter(isClientEvent).filter(({ time }) => time <= this.atNs) ?? [];
+    return this.#clientEvents().filter(({ time }) => time <= this.atNs);
   }
 
-  /** The history has only the client's times. So a request is drawn just after it was sent, and a response just after it came. */
   get clientMessages(): Transmission[] {
     return this.requests
       .filter(({ time, type }) => time > this.atNs - slowNs && type !== 'info')
@@ -102,6 +101,12 @@ export class LiveRun {
     [this.#experiment, this.atNs] = [experiment, experiment.nowNs];
   }
 
+  /** The client's messages take next to no time. To be seen, each flies for `slowNs`, so a response is shown that much later. */
+  #clientEvents(): ClientEvent[] {
+    const events = this.#experiment?.history.filter(isClientEvent) ?? [];
+    return events.map((event) => (event.type === 'invoke' ? event : { ...event, time: event.time + slowNs }));
+  }
+
   #speed({ moments }: RemoteExperiment): number {
     const sinceNs = this.atNs - slowNs;
     const { transmissions } = moments.between(this.atNs, this.atNs);
@@ -112,8 +117,8 @@ export class LiveRun {
     return hasNews ? speeds.slow : transmissions.length > 0 ? speeds.heartbeats : speeds.quick;
   }
 
-  #nextEventNs({ moments, history }: RemoteExperiment): number {
-    const request = history.find(({ time }) => time > this.atNs);
+  #nextEventNs({ moments }: RemoteExperiment): number {
+    const request = this.#clientEvents().find(({ time }) => time > this.atNs);
     return Math.min(moments.next(this.atNs) ?? Infinity, request?.time ?? Infinity);
   }
 }
