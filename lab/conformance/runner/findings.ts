@@ -1,6 +1,7 @@
 /** Groups failed test cases, and chooses the one that shows each finding best. */
 import { groupFailures, type RatedFailure } from '../../check/rules/group-failures.ts';
 import { raftRuleNames } from '../../check/rules/rules.ts';
+import { extendedCases } from '../cases/all-cases.ts';
 import { failureOfCase, type Setting } from './severity.ts';
 import { failedCases } from './suite-result.ts';
 import type { FailedResult, TestResult } from './test-result.ts';
@@ -58,12 +59,13 @@ function ruleCosts(failures: readonly Evidence[]): number[] {
   ];
 }
 
-/** The best evidence has a source line, targets the violated rule, and involves few conditions and messages. */
+/** The best evidence has a source line, targets the violated rule, is no variation, and has few conditions and messages. */
 function caseCosts(failure: Evidence): number[] {
-  const { location, transcript } = failure.evidence;
+  const { location, transcript, testCase } = failure.evidence;
   return [
     Number(location === undefined),
     Number(isIncidental(failure)),
+    Number(extendedCases.some(({ name }) => name === testCase.name)),
     countConditions(failure),
     transcript.length,
   ];

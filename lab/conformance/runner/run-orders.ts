@@ -5,7 +5,7 @@ import type { TestCase } from '../harness/test-case.ts';
 import { runCase, type RepeatOptions } from './run-case.ts';
 import type { TestResult } from './test-result.ts';
 
-/** Begins with the order of arrival, and returns the first result that is no pass. */
+/** Begins with the order of arrival, and returns the first result that is unmet. */
 export async function runInEachOrder<Rule extends CheckName>(
   testCase: TestCase<Rule>,
   options: HarnessOptions,
