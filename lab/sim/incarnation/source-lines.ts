@@ -49,6 +49,7 @@ export function functionAt(sources: Sources, { file, line }: SourceLine): Declar
   const name = declaration.exec(lines[from] ?? '')?.[1];
   if (name === undefined) return undefined;
   const to = lines.findIndex((text, at) => at > from && (text.startsWith('}') || declaration.test(text)));
+  if (to >= 0 && line > to + 1) return undefined;
   const body = lines.slice(from + 1, to < 0 ? undefined : to);
   return {
     name,

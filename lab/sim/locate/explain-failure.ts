@@ -54,7 +54,6 @@ export async function explainFailure(
   const symptom = {
     node: failure.node,
     rule: failure.kind === 'violation' ? failure.rule : undefined,
-    isStall: !isImmediate,
   };
   const { location, recording } = locate(program, { events }, symptom, () => story.location);
   if (recording?.lines !== 'ordered' || failure.kind === 'crash') return { ...story, recording };

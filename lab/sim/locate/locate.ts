@@ -25,8 +25,9 @@ export function locate(
     const mark = markAtLine(recording, symptom.node, location?.helper ?? location);
     return { location, recording: mark && withMark(recording, mark) };
   }
-  const { action, ...mark } = chooseMark(recording, symptom);
-  const [{ at }, sources] = [mark, sourcesOf(files)];
+  const sources = sourcesOf(files);
+  const { mark, action = '' } = chooseMark(recording, sources, symptom) ?? {};
+  const at = mark?.at;
   return {
     location: at && {
       ...at,

@@ -9,7 +9,7 @@ import type { GuestProgram } from '../guest/guest.ts';
 import { realConditions } from '../world/conditions.ts';
 import { ProgramCluster } from '../program/program-cluster.ts';
 import type { SourceTrace } from '../incarnation/program-run.ts';
-import { nondeterminism, requireNoForbiddenCall, requireWithinLimits } from '../program/guest-errors.ts';
+import { nondeterminism, requireNoForbiddenCall } from '../program/guest-errors.ts';
 import { requireWithinLimitsOrRecord } from './recorded-limit.ts';
 
 function openCluster(program: GuestProgram, recordsStacks = false): ProgramCluster {
@@ -79,7 +79,8 @@ async function shortRun(
   await cluster.clock.sleep(electionMs);
   const request = { method: 'PUT', path: '/registers/x', body: '{"value":"one"}', timeoutMs: 200 } as const;
   await Promise.allSettled(cluster.nodes.map((node) => cluster.endpoint(node, 'clients').send(request)));
-  requireWithinLimits(program, cluster.limit);
+  const replay = async () => (await shortRun(program, true)).events;
+  if (!recordsStacks) await requireWithinLimitsOrRecord(program, cluster.limit, replay);
   return cluster.observed;
 }
 

@@ -25,9 +25,7 @@ export async function examineAndLocate(
   const { findings, trace } = await examineGuest(program, checks, signal, { recordsStacks: true });
   const again = findings.at(-1);
   if (again?.outcome !== 'failed' || again.check !== failed.check) return examined;
-  const located = locate(program, trace, { isStall: true }, () =>
-    byNames(again, trace, sourcesOf(program.sources)),
-  );
+  const located = locate(program, trace, {}, () => byNames(again, trace, sourcesOf(program.sources)));
   return { ...examined, findings: examined.findings.with(-1, { ...failed, ...located }) };
 }
 

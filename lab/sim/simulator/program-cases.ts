@@ -191,13 +191,13 @@ function locateCase(
   trace: SourceTrace,
   byNames: Locate,
 ): Located {
-  const symptom = isDeviation(failure)
-    ? { rule: failure.rule, isStall: failure.isTimeout === true }
-    : { rule: failure.requiredBy, isStall: true };
+  const rule = isDeviation(failure) ? failure.rule : failure.requiredBy;
+  const witness = failure.transcript.findLast(({ isKey, from }) => isKey === true && from === realNode);
+  const atNs = witness === undefined || failure.isTimeout === true ? undefined : witness.atMs * nsPerMs;
   return locate(
     program,
     trace,
-    { ...symptom, node: realNode },
+    { rule, atNs, node: realNode },
     () => byNames(program, failure, trace) ?? failure.location,
   );
 }
@@ -227,7 +227,9 @@ async function traceOf(
   // The transcript ends with the violation.
   const isEvidence = 'isTimeout' in result ? inAttempt : until(transcript.at(-1)?.atMs ?? ms);
   const trace = {
-    events: events.filter(isEvidence).map((event) => ({ ...event, atNs: event.atNs - startNs })),
+    events: events
+      .filter(crashes.some(inAttempt) ? inAttempt : isEvidence)
+      .map((event) => ({ ...event, atNs: event.atNs - startNs })),
     steps: steps.filter(isEvidence),
     reached: reached.filter(inAttempt),
     applied: applied.filter(inAttempt),

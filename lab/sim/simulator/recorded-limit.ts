@@ -20,7 +20,7 @@ export async function requireWithinLimitsOrRecord(
   } catch (error) {
     if (!(error instanceof GuestError) || (limit?.kind !== 'stuck' && limit?.kind !== 'messages'))
       throw error;
-    const symptom = { node: limit.node, isStall: false, limit: { kind: limit.kind, at: limit.at } };
+    const symptom = { node: limit.node, limit };
     const { location, recording } = locate(
       program,
       { events: await replay() },

@@ -48,7 +48,7 @@ export function failIfHung(
     isTimeout: true,
     isTimingIndependent: true,
     stepsRun: 1,
-    ...locate(program, trace, { node: realNode, isStall: true }, () => locationOf(action, realNode, sources)),
+    ...locate(program, trace, { node: realNode }, () => locationOf(action, realNode, sources)),
   };
 }
 

@@ -1,0 +1,65 @@
+/** Finds the line of a suspect turn at which the node went wrong, or stopped short. */
+import {
+  blockingCondition,
+  conditionsOf,
+  decidingLine,
+  handlerEnd,
+  lineAt,
+  predicateOf,
+  type Line,
+} from './branches.ts';
+import { anyChange, changeOf, membersIn, type Code } from './code.ts';
+import { writeTo, type Suspect, type Turn } from './turns.ts';
+
+export function focusLine({ turn, focus }: Suspect, code: Code): Line | undefined {
+  const line =
+    'lacks' in focus
+      ? lacking(turn, code, focus.lacks)
+      : 'decided' in focus
+        ? decision(turn, code, focus.decided)
+        : lineAt(turn.lines, focus.computed);
+  return line ?? handlerEnd(turn.lines);
+}
+
+function decision({ lines }: Turn, code: Code, position: number | undefined): Line | undefined {
+  const action = lineAt(lines, position);
+  const line = action && decidingLine(code, lines, action);
+  return line && (predicateOf(code, lines, conditionsOf(code, lines, line)[0]) ?? line);
+}
+
+function lacking(turn: Turn, code: Code, lacks: string | readonly string[] | RegExp): Line | undefined {
+  const names = lacks instanceof RegExp ? [] : typeof lacks === 'string' ? code.behindStatus(lacks) : lacks;
+  const wanted = lacks instanceof RegExp ? lacks : changeOf(names);
+  const lines = turn.lines.map((line, position) => ({ ...line, position }));
+  const statements = lines.filter(({ held }) => held === undefined);
+  // A start gives every field a first value, which says nothing about its recovery.
+  if (turn.input.kind === 'start')
+    return blockingCondition(code, lines, wanted, 0) ?? lines.findLast(({ held }) => held !== undefined);
+  const written = lineAt(lines, writeTo(turn, names)?.position);
+  if (written !== undefined) return decidingLine(code, lines, written);
+  const inVain = statements.findLast((line) => wanted.test(code.statement(line)));
+  const assignments = statements.filter((line) => anyChange.test(code.statement(line)));
+  const condition = blockingCondition(code, lines, wanted, assignments.at(-1)?.position ?? 0);
+  const reader = lines.findLast(
+    (line) => line.held === true && membersIn(code.condition(line)).some((name) => names.includes(name)),
+  );
+  // A term or an index is computed in a place of its own. The role, the leader and the timer change together.
+  const isCounter = typeof lacks === 'string' && lacks !== 'leader';
+  return (
+    inVain ??
+    predicateOf(code, lines, condition) ??
+    condition ??
+    reader ??
+    (isCounter ? undefined : amongMost(assignments, code))
+  );
+}
+
+/** A missing assignment usually belongs beside others. Returns the last of them in the function that has the most. */
+function amongMost(assignments: readonly Line[], code: Code): Line | undefined {
+  const count = (same: readonly Line[]): number => new Set(same.map(({ line }) => line)).size;
+  const byFunction = Map.groupBy(assignments, (line) => code.functionName(line));
+  return [...byFunction.values()]
+    .toSorted((a, b) => count(a) - count(b))
+    .at(-1)
+    ?.at(-1);
+}
