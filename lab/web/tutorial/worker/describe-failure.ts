@@ -45,7 +45,6 @@ export function describeFailure(
   return {
     verdict,
     headline: threw ?? headline,
-    step: linked('read'),
     taughtIn: linked('taught in'),
     check: stage && failureOf(stage).name,
     line: location

@@ -1,5 +1,5 @@
 /** Renders the source, with the lines that ran in the selected event. */
-import type { RecordedEvent, SourceLine } from '../../../../formats/recording/recording.ts';
+import type { Caused, RecordedEvent, SourceLine } from '../../../../formats/recording/recording.ts';
 import { joined, markup, nothing, trusted, type Markup } from '../../../../support/escape.ts';
 import type { Quote } from '../../view-data.ts';
 import { subjectOf } from './describe-event.ts';
@@ -50,6 +50,8 @@ function listing(context: PaneContext, { file, excerpt }: Listing): Markup[] {
     (selected?.file === file && Math.abs(selected.line - line) <= selectedContextLines) ||
     [...positions.keys()].some((ran) => Math.abs(ran - line) <= contextLines);
   if (!excerpt.some(isShown)) return [];
+  const effects = [...(event?.writes ?? []), ...(event?.outputs ?? []), event?.exception];
+  const noted = new Set([...positions.keys(), ...effects.map((effect) => effect?.at?.line)]);
 
   const render = ({ line, text }: Listing['excerpt'][number]): Markup => {
     const [at, own = []] = [{ file, line }, positions.get(line)];
@@ -64,7 +66,7 @@ function listing(context: PaneContext, { file, excerpt }: Listing): Markup[] {
     const next = own.find((position) => position > (place.position ?? -1)) ?? own[0];
     const position = data.recording?.lines === 'ordered' ? next : undefined;
     const select = (): void => session.go({ row: place.row, values: place.values, at, position });
-    return markup`<div class="${style}" ${on(`${file}:${line}`, select)}><span class="number">${line}</span><code>${text}${event === undefined ? nothing : notesOn(context, event, at)}</code></div>`;
+    return markup`<div class="${style}" ${on(`${file}:${line}`, select)}><span class="number">${line}</span><code>${text}${event === undefined || !noted.has(line) ? nothing : notesOn(context, event, at)}</code></div>`;
   };
   const unfold = on('unfold', () => (session.showsWholeFile = true));
   const runs = runsOf(excerpt, isShown).map((run) =>
@@ -78,25 +80,28 @@ function notesOn({ session, texts }: PaneContext, event: RecordedEvent, line: So
   const { writes, outputs, exception, lines } = event;
   if (exception !== undefined && isSameLine(exception.at, line))
     return [markup`<i class="failed">${exception.message}</i>`];
+  const { position: now = -1 } = session.place;
+  // A line that ran several times shows only the selected execution, if that did anything.
+  const own = <Effect extends Caused>(effects: readonly Effect[]): Effect[] => {
+    const all = effects.filter(({ at }) => isSameLine(at, line));
+    return all.some(({ position }) => position === now)
+      ? all.filter(({ position }) => position === now)
+      : all;
+  };
   const notes = [
-    ...writes
-      .filter(({ at }) => isSameLine(at, line))
-      .map(
-        ({ path, value }) =>
-          `${formatPath(path)} ${value === undefined ? texts.removed : `= ${formatValue(value, noteLengthMax)}`}`,
-      ),
-    ...outputs
-      .filter(({ at }) => isSameLine(at, line))
-      .map(
-        (output) =>
-          `${'peer' in output || 'client' in output ? '→' : texts.labels[output.kind]} ${subjectOf(output, texts)}`,
-      ),
+    ...own(writes).map(
+      ({ path, value }) =>
+        `${formatPath(path)} ${value === undefined ? texts.removed : `= ${formatValue(value, noteLengthMax)}`}`,
+    ),
+    ...own(outputs).map(
+      (output) =>
+        `${'peer' in output || 'client' in output ? '→' : texts.labels[output.kind]} ${subjectOf(output, texts)}`,
+    ),
   ];
-  const outcomes = lines.flatMap((ran, position) =>
-    isSameLine(ran, line) && ran.held !== undefined ? { position, held: ran.held } : [],
+  const outcomes = own(
+    lines.flatMap((at, position) => (at.held === undefined ? [] : { at, position, held: at.held })),
   );
-  const now = outcomes.filter(({ position }) => position === session.place.position);
-  const conditions = [...Map.groupBy(now.length > 0 ? now : outcomes, ({ held }) => held)].map(
+  const conditions = [...Map.groupBy(outcomes, ({ held }) => held)].map(
     ([held, { length }]) =>
       markup`<i class="condition ${held ? 'pass' : 'undecided'}">${String(held)}${length > 1 ? ` ×${length}` : ''}</i>`,
   );

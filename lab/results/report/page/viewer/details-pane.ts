@@ -59,6 +59,7 @@ function list({ session, texts, on }: PaneContext, items: readonly Item[]): Mark
       failed: label === 'exception',
       later: (position ?? -1) > now,
       current: position === now,
+      'in-view': position === now && session.place !== session.start,
     });
     return markup`<li class="${style}"><span class="soft">${texts.labels[label]}</span><div class="mono">${content}</div>${line}</li>`;
   });

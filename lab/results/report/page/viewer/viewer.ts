@@ -75,11 +75,15 @@ export class Viewer {
       replaceContent(pane, panes[pane.dataset.pane as PaneName](this.#context));
       if (scrolls) scrollToSelection(pane);
     }
-    find('[role=listbox]', HTMLElement, this.root).setAttribute('aria-activedescendant', `${id}-${session.place.row}`);
+    find('[role=listbox]', HTMLElement, this.root).setAttribute(
+      'aria-activedescendant',
+      `${id}-${session.place.row}`,
+    );
     // A button with `disabled` would lose the focus.
     for (const button of this.root.querySelectorAll<HTMLElement>('[data-do]'))
       button.ariaDisabled = String(actionOf(session, button.dataset.do as Control) === undefined);
-    for (const box of this.root.querySelectorAll<HTMLInputElement>('[name=wholeFile]')) box.checked = session.showsWholeFile;
+    for (const box of this.root.querySelectorAll<HTMLInputElement>('[name=wholeFile]'))
+      box.checked = session.showsWholeFile;
   }
 }
 
@@ -106,8 +110,11 @@ function replaceContent(pane: HTMLElement, content: Markup): void {
 
 /** `scrollIntoView` would also scroll the page. */
 function scrollToSelection(pane: HTMLElement): void {
-  const marginPx = 24;
-  const [outer, inner] = [pane.getBoundingClientRect(), pane.querySelector('.in-view')?.getBoundingClientRect()];
+  const marginPx = pane.dataset.pane === 'code' ? 50 : 24;
+  const [outer, inner] = [
+    pane.getBoundingClientRect(),
+    pane.querySelector('.in-view')?.getBoundingClientRect(),
+  ];
   if (inner === undefined) pane.scrollTop = pane.dataset.pane === 'nodes' ? pane.scrollTop : 0;
   else if (inner.top < outer.top + marginPx || inner.bottom > outer.bottom - marginPx)
     pane.scrollTop += inner.top - outer.top - Math.max(0, outer.height - inner.height) / 2;
