@@ -1,4 +1,4 @@
-/** What a checkpoint says first about a beginner's mistakes in the TypeScript solution. */
+/** What a checkpoint says first about a beginner's slips in the TypeScript solution. */
 import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,7 +9,7 @@ import { readSteps, stepsNamed } from './steps.ts';
 import { firstUnmet } from './testing/first-unmet.ts';
 import { edited, writeSolution } from './testing/solution.ts';
 
-const mistakes: readonly (readonly [step: string, from: string, to: string])[] = [
+const slips: readonly (readonly [step: string, from: string, to: string])[] = [
   ['1.1', 'this.startElection();', ''],
   ['1.1', 'this.startElection();', 'this.campaign();'],
   ['1.1', "type: 'RequestVote',", ''],
@@ -29,7 +29,7 @@ test('a headline is the exception, or says in plain words what was observed', as
   const steps = await readSteps();
   await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-headlines-'));
   const lines: string[] = [];
-  for (const [step, from, to] of mistakes) {
+  for (const [step, from, to] of slips) {
     const { source } = await writeSolution('typescript', join(folder.path, step), step);
     const unmet = await firstUnmet(threadGuest(edited(source, from, to)), stepsNamed(step, steps));
     lines.push(`${step}: ${from} → ${to || '(nothing)'}\n  ${unmet?.seen}\n`);

@@ -31,7 +31,7 @@ import {
   type TestResult,
 } from './test-result.ts';
 
-/** @param isStarter a starter has no format of its own, so a message that the lab cannot decode is a mistake */
+/** @param isStarter a starter has no format of its own, so a message that the lab cannot decode is a bug */
 export async function runOnce<Rule extends CheckName>(
   testCase: TestCase<Rule>,
   options: HarnessOptions,

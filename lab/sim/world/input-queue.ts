@@ -7,7 +7,7 @@ export type InputOrder = (waiting: readonly InputKind[]) => number;
 
 export function randomOrder(random: Random): InputOrder {
   return (waiting) => {
-    // The kind is drawn first, so that a tick is as likely to come next as one of many clients.
+    // The kind is chosen first, so that a tick is as likely to come next as one of many clients.
     const kind = random.pick([...new Set(waiting)]);
     return random.pick(waiting.flatMap((each, at) => (each === kind ? at : [])));
   };
