@@ -40,7 +40,7 @@ export function detailsPane(context: PaneContext): Markup {
     ...(exception === undefined
       ? []
       : [{ ...exception, label: 'exception', content: exception.message } as const]),
-    ...markedItems(context),
+    ...markedItems(context, recording),
     ...inputItems(context, event),
     ...effects.toSorted((a, b) => (a.position ?? event.lines.length) - (b.position ?? event.lines.length)),
     ...printed,
@@ -66,11 +66,12 @@ function list({ session, texts, on }: PaneContext, items: readonly Item[]): Mark
   return markup`<ul class="effects">${rendered}</ul>`;
 }
 
-function markedItems(context: PaneContext): Item[] {
+/** The values are those before the marked line, which may overwrite them. */
+function markedItems(context: PaneContext, recording: Recording): Item[] {
   const { session } = context;
-  const { values } = session.start;
+  const { values, position } = session.start;
   if (session.place !== session.start || values === undefined || values.paths.length === 0) return [];
-  const fields = fieldsAfter(session.writesOf(values.node));
+  const fields = fieldsAfter(writesUntil(recording, values.node, { event: session.row.upTo, position }));
   const content = values.paths.map((path) => {
     const value = valueAt(fields, path);
     const text = `${formatPath(path)}${value === undefined ? '' : ` = ${formatValue(value, valueLengthMax / 2)}`}`;
