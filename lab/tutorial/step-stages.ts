@@ -151,7 +151,7 @@ export class StepStages {
         if (isUnmet(ran)) {
           const result = asPart(ran);
           this.#results.set(step, result);
-          this.#stop = { step, part, result };
+          this.#stop = { step, part: result.hasCrashed === true ? undefined : part, result };
           // An observer can explain the part now. The API checks take much longer to fail.
           context.onProgress?.(part.title);
           if (
@@ -196,7 +196,7 @@ export class StepStages {
           };
         // An exception is about the line that threw it, and not about the step whose test got there first.
         if (result.hasCrashed === true) {
-          this.#stop = { step: current, part: stop?.part, result };
+          this.#stop = { step: current, result };
           return { ...result, summary: 'your node stopped with an error' };
         }
         const step = stepListing(earlier, failureOf(result).name);

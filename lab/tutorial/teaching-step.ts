@@ -5,6 +5,7 @@ import { knownCases } from '../conformance/cases/all-cases.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 import { exitCodeOf, failedName, type StageResult } from '../stages/result.ts';
 import type { Verdict } from '../stages/run-stages.ts';
+import { partsOf } from './parts/parts.ts';
 import type { Step } from './steps.ts';
 
 interface Failure {
@@ -72,6 +73,7 @@ export function teachingStep(steps: readonly Step[], { name, rule }: Failure): S
   // A later lab extends many rules, for example to snapshots.
   const isInPart = ({ cases }: Step): boolean => cases.some(({ part }) => part === testCase?.part);
   return (
+    steps.find((step) => partsOf(step).some((part) => part.testCase.name === name)) ??
     stepCheckedBy(steps, { name, rule }) ??
     teaching.find((step) => step === listing) ??
     teaching.find(isInPart) ??

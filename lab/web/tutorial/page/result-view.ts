@@ -165,7 +165,9 @@ function failureView(app: App, failure: PageFailure): TemplateResult {
   const [, unknown] = /(\w+)'? is not defined/.exec(`${headline} ${line?.action ?? ''}`) ?? [];
   const printed = app.result?.printed ?? '';
   const isSilent = printed === '' && !['invalid', 'error'].includes(verdict);
-  const task = isAhead || failure.hasCrashed === true ? undefined : (part ?? step);
+  // A bug in a part's new lines can show in an earlier part.
+  const newPart = app.stepOf(part)?.parts.find((id) => !app.hasPassed(id));
+  const task = isAhead || failure.hasCrashed === true ? undefined : (newPart ?? part ?? step);
   return html`<div
       id="failure"
       class="card ${isAhead ? 'task' : styles[verdict]}"
