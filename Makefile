@@ -315,7 +315,7 @@ bench-storage-bugs: $(RUNTIME) ## count how many of twelve storage bugs the conf
 .PHONY: site
 site: $(TOOLS) ## build the documentation as a static site in store/site; SITE= for another folder, SOLUTIONS=no to omit them
 	$(if $(filter-out yes no,$(SOLUTIONS)),$(error SOLUTIONS must be yes or no, but is "$(SOLUTIONS)"))
-	@node --conditions=raft-lab:source docs/.vitepress/make-parts.ts $(if $(filter no,$(SOLUTIONS)),--no-solutions)
+	@node --conditions=raft-lab:source docs/.vitepress/make-parts.ts
 	@vitepress build docs --outDir $(or $(SITE),store/site)
 
 .PHONY: pictures

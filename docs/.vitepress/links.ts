@@ -9,6 +9,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import type { MarkdownRenderer, SiteConfig } from 'vitepress';
 import { joined, markup, type Markup } from '../../lab/support/escape.ts';
 import { htmlPage } from '../../lab/results/report/html-page.ts';
+import { isWithheld } from './solutions.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 
@@ -61,11 +62,14 @@ export async function writeFilePages({ outDir }: SiteConfig): Promise<void> {
   for (const path of linkedPaths) {
     const file = join(outDir, `${path}.html`);
     const isFolder = statSync(join(root, path)).isDirectory();
-    const text = isFolder ? listFolder(path) : readFileSync(join(root, path), 'utf8');
+    const text = isFolder ? listFolder(path) : textOf(path);
     await mkdir(dirname(file), { recursive: true });
     await writeFile(file, htmlPage(path, css, [markup`<main><h1>${path}</h1><pre>${text}</pre></main>`]));
   }
 }
+
+const textOf = (path: string): string =>
+  isWithheld(path) ? 'This site is built without solutions.' : readFileSync(join(root, path), 'utf8');
 
 const listFolder = (folder: string): Markup =>
   joined(

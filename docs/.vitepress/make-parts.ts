@@ -9,6 +9,7 @@ import { findPyodide, pyodideFiles } from '../../lab/web/runtime/pyodide-files.t
 import { mutantNamed } from '../../lab/support/mutants.ts';
 import { playgroundPage } from '../../lab/web/playground/build-page.ts';
 import { sampleReport } from './sample-report.ts';
+import { hasSolutions } from './solutions.ts';
 
 /** Mutants whose `source` names a real project that had the same bug. */
 const knownBugs = ['stale-reads', 'never-truncates', 'forgets-term', 'votes-twice'];
@@ -38,7 +39,6 @@ async function writeTutorial(target: string): Promise<void> {
   const pyodide = findPyodide();
   if (pyodide === undefined) throw new Error('Pyodide is not installed. Run make install.');
   const neighbours = { docs: '../*.html', playground: '../playground/index.html' };
-  const hasSolutions = !process.argv.includes('--no-solutions');
   await writeSite(await tutorialSite(neighbours, { hasSolutions }), target);
   for (const file of pyodideFiles) await cp(join(pyodide, file), join(target, 'pyodide', file));
 }

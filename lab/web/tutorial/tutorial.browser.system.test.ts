@@ -128,7 +128,7 @@ describeInBrowser("the tutorial's page", () => {
     const { program } = await buildGuest(cwd);
     const plan = searchPlan(guestPlanLimits, 1, steps.find(({ id }) => id === '1.4')?.search?.shape);
     const { verdict, digest } = seedResult(
-      await guestSimulator(program).run({ plan, mode: { stalls: true } }),
+      await guestSimulator(program).run({ plan, mode: { stalls: true, shufflesInputs: true } }),
     );
     expect(await tab.check(source)).toMatchObject({ step: '1.4', verdict });
     expect(await tab.page.textContent('[data-label=seed]')).toBe(`1, digest ${digest}`);
