@@ -13,25 +13,30 @@ import { raftLab } from './testdata/command-line.ts';
 import { LabFixture, outcomeIn } from './testdata/lab-fixture.ts';
 
 const limitMs = 600_000;
-const items = [{ name: 'votes', points: 1, says: 'Votes once.', rules: ['one-vote'] }];
-const rubric = { version: 1, title: 'Votes', parts: [{ name: 'raft', says: 'Raft.', items }] };
+const twoVotes = { testCase: 'one-vote', rule: 'one-vote-a-term' };
+const rubricFor = ({ testCase }: typeof twoVotes) => {
+  const items = [{ name: 'votes', points: 1, says: 'Votes correctly.', rules: [testCase] }];
+  return { version: 1, title: 'Votes', parts: [{ name: 'raft', says: 'Raft.', items }] };
+};
+const rubric = rubricFor(twoVotes);
 const gradedCases = 'graded/submissions/node/rules';
 
 const hasGo = programOnPath('go') !== undefined;
 if (!hasGo) process.stderr.write('SKIPPED: the entry points on course code need Go.\n');
 
-/** Runs `one-vote` on a node that votes twice. @param more further commands that apply to this kind of node */
+/** Runs a test case on a node that fails it. @param more further commands that apply to this kind of node */
 async function expectSameOutcome(
   lab: LabFixture,
   node: { folder: string } | { mutant: string },
   line: number | undefined,
   more: string[][] = [],
+  { testCase, rule } = twoVotes,
 ): Promise<void> {
-  const expected = { exitCode: 1, rule: 'one-vote-a-term', severity: 'data', line };
+  const expected = { exitCode: 1, rule, severity: 'data', line };
   const naming = 'folder' in node ? [node.folder] : ['--mutant', node.mutant];
   const commands = [
-    ['verify', '--only', 'one-vote'],
-    ['rules', '--only', 'one-vote'],
+    ['verify', '--only', testCase],
+    ['rules', '--only', testCase],
     ['verify', '--rubric', 'rubric.yaml'],
     ...more,
   ];
@@ -44,7 +49,7 @@ async function expectSameOutcome(
     stdout: expect.stringContaining(line === undefined ? 'FAIL' : `:${line}`),
   });
 
-  expect((await runConformanceTests({ ...node, only: 'one-vote', out: join(lab.cwd, 'kit') })).outcome).toBe(
+  expect((await runConformanceTests({ ...node, only: testCase, out: join(lab.cwd, 'kit') })).outcome).toBe(
     'failed',
   );
   expect(outcomeIn(await lab.read(globSync('kit/*/rules.json', { cwd: lab.cwd }).join()))).toEqual(expected);
@@ -99,16 +104,18 @@ test(
 test(
   'the reference node, which runs in real time only if a cluster is named',
   async () => {
-    const mutant = 'votes-twice';
+    // Grading starts a real cluster first. There, a node that votes twice sometimes elects two leaders.
+    const mutant = 'compares-logs-by-length';
+    const bug = { testCase: 'newer-last-term-wins', rule: 'votes-for-newer-logs' };
     const lab = await LabFixture.create({
-      'rubric.yaml': rubric,
+      'rubric.yaml': rubricFor(bug),
       'node/raft-lab.json': { name: 'Mutant', mutant },
     });
     const printed = async (...flags: string[]) =>
       (await raftLab(['verify', 'node', '--only', 'own-vote-elects-nobody', ...flags], lab.cwd)).stdout;
     expect(await printed()).toContain('virtual time');
     expect(await printed('--cluster', 'process')).toMatch(/1 test case passed$/m);
-    await expectSameOutcome(lab, { mutant }, undefined);
+    await expectSameOutcome(lab, { mutant }, undefined, [], bug);
   },
   limitMs,
 );
