@@ -4,6 +4,7 @@ import type { Feature } from '../../formats/plan/features.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { describeStartCrash } from '../describe-crash.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
+import type { UnmetResult } from './test-result.ts';
 
 /** Thrown if the node does not list the feature `rpc`, so that fake peers cannot talk to it. */
 export class NoPeerProtocol extends LabError {}
@@ -27,6 +28,8 @@ export class NodeNotTestable extends Error {
   readonly features: readonly Feature[] | undefined;
   /** What the node printed. */
   readonly output: string | undefined;
+  /** The simulator adds what a replay of a student's node has shown. */
+  replayed: Pick<UnmetResult, 'location' | 'recording'> = {};
 
   constructor(
     cause: Error,

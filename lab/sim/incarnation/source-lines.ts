@@ -72,13 +72,16 @@ function declarationIn(file: string): RegExp {
   return declarations[file.slice(file.lastIndexOf('.') + 1)] ?? /(?!)/;
 }
 
+/** Returns the first line of each function. */
+export function declarationsIn(sources: Sources): SourceLine[] {
+  return [...sources].flatMap(([file, lines]) =>
+    lines.flatMap((text, at) => (declarationIn(file).test(text) ? { file, line: at + 1 } : [])),
+  );
+}
+
 /** Returns the first line of the first function whose name matches. */
 export function declarationOf(sources: Sources, name: RegExp): SourceLine | undefined {
-  for (const [file, lines] of sources) {
-    const at = lines.findIndex((text) => name.test(declarationIn(file).exec(text)?.[1] ?? ''));
-    if (at >= 0) return { file, line: at + 1 };
-  }
-  return undefined;
+  return declarationsIn(sources).find((at) => name.test(functionAt(sources, at)?.name ?? ''));
 }
 
 /** Returns the last of the lines that is in a function whose name matches. */

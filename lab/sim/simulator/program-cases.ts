@@ -3,6 +3,7 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import { realNode } from '../../conformance/harness/settings.ts';
 import type { TestCase } from '../../conformance/harness/test-case.ts';
 import { starterProfile, type ProbedProfile, type Starter } from '../../conformance/runner/node-profiles.ts';
+import { NodeNotTestable } from '../../conformance/runner/node-not-testable.ts';
 import { runSuite } from '../../conformance/runner/run-suite.ts';
 import {
   isDeviation,
@@ -11,6 +12,7 @@ import {
   type UnmetResult,
 } from '../../conformance/runner/test-result.ts';
 import { needsSnapshot, resultIfNotRunnable, TestRunner } from '../../conformance/runner/test-runner.ts';
+import { endedInStall, withShortStall } from '../../conformance/runner/short-stall.ts';
 import { isGuest } from '../guest/guest.ts';
 import { nextTurn, nsPerMs } from '../world/virtual-time.ts';
 import { ProgramCluster, programSingleNode } from '../program/program-cluster.ts';
@@ -71,11 +73,17 @@ export async function* testProgram(
     // Lets the process handle Ctrl-C.
     await nextTurn();
     if (signal.aborted) return;
-    const probe = await profileFor(testCase);
+    const probe = await profileFor(testCase).catch(throwWithReplay);
     const result =
       'limit' in probe ? beyondLimit(program, testCase, probe.limit) : await resultOf(testCase, probe.result);
     if (result === undefined) return;
     yield result;
+  }
+
+  async function throwWithReplay(error: unknown): Promise<never> {
+    if (error instanceof NodeNotTestable && byNames !== undefined)
+      error.replayed = locate(program, await probeTrace(false), { node: realNode }, () => undefined);
+    throw error;
   }
 
   async function resultOf(testCase: TestCase, profile: ProbedProfile): ReturnType<RunCase> {
@@ -88,7 +96,14 @@ export async function* testProgram(
     if (result === undefined || byNames === undefined) return result;
     if (result.outcome !== 'inconclusive' || isGuest(program)) {
       if (!isShown(result, starter)) return result;
-      if (isRunnable) return located(program, result, testCase, run, byNames);
+      if (isRunnable)
+        return located(
+          program,
+          result,
+          starter === undefined ? testCase : withShortStall(testCase, result),
+          run,
+          byNames,
+        );
       return {
         ...withProbeEvidence(result, profile),
         ...locateCase(program, result, await probeTrace(false), byNames),
@@ -134,7 +149,9 @@ function isShown(result: TestResult, starter: Starter | undefined): result is Un
 
 async function traceOfProbe(options: RunnerOptions, withSnapshot: boolean): Promise<SourceTrace> {
   const end = await withNewRunner({ ...options, recordsStacks: true }, async (runner, clusters) => {
-    await runner.profiles.standard(withSnapshot);
+    await runner.profiles.standard(withSnapshot).catch((error: unknown) => {
+      if (!(error instanceof NodeNotTestable)) throw error;
+    });
     // A probe that fails with a snapshot is followed by one without.
     return clusters.at(withSnapshot ? 0 : -1)?.observed ?? emptyTrace;
   });
@@ -177,11 +194,11 @@ async function located(
   if (result === undefined) return failure;
   const isSame = (again: TestResult = failure): boolean =>
     again.outcome === failure.outcome && again.ms === failure.ms;
-  if (isSame(result) && trace !== undefined)
+  if ((isSame(result) || endedInStall(result)) && trace !== undefined)
     return { ...failure, ...locateCase(program, failure, trace, byNames) };
   if (!isGuest(program)) return failure;
   // The tracer has limits of its own, so only a run without it can show that the node is not deterministic.
-  if (isSame(await run(testCase, false))) return failure;
+  if (isSame(await run(failure.testCase, false))) return failure;
   throw await nondeterminism(program, async () => (await traceOf(testCase, run)).trace?.events ?? []);
 }
 

@@ -5,6 +5,7 @@ import { isGuest } from '../guest/guest.ts';
 import { explainFailure } from '../locate/explain-failure.ts';
 import { identifyFailure, type JudgedRun } from '../locate/identify-failure.ts';
 import type { ProgramRunOptions } from '../incarnation/program-run.ts';
+import { generateConditions } from '../world/conditions.ts';
 import { reliableConditions } from '../world/reliable-conditions.ts';
 import { simulateProgram } from '../program/simulate-program.ts';
 import type { SimulatedProgram } from '../program/simulated-program.ts';
@@ -15,13 +16,13 @@ const shrunkWorkMax = 2e8;
 
 export function runOptionsOf({
   plan,
-  mode: { stalls, reliable, ignoredRules },
+  mode: { stalls, reliable, ignoredRules, shufflesInputs },
 }: SimulationRequest): ProgramRunOptions {
   return {
     plan,
     ignoredRules,
     stalls: stalls ? 'all' : 'none',
-    conditions: reliable === true ? reliableConditions : undefined,
+    conditions: reliable === true ? reliableConditions : { ...generateConditions(plan.seed), shufflesInputs },
   };
 }
 

@@ -8,30 +8,33 @@ export interface Write {
   value?: unknown;
 }
 
+type Fields = Record<string, unknown>;
+
 const DEPTH_MAX = 8;
 const TEXT_MAX = 300;
 /** A quick comparison looks into this many items at the end of an array. Of the others, it checks the identity. */
-const TAIL = 8;
+const TAIL = 4;
 
-/** Returns the items of a list, the fields of another object, or undefined for a value that has no parts. */
-function partsOf(value: unknown, owners: unknown[]): unknown[] | Record<string, unknown> | undefined {
-  if (typeof value !== 'object' || value === null || value instanceof Client) return undefined;
-  if (owners.length > DEPTH_MAX || owners.includes(value)) return undefined;
+function hasParts(value: unknown, owners: unknown[]): boolean {
+  if (typeof value !== 'object' || value === null || value instanceof Client) return false;
+  return owners.length <= DEPTH_MAX && !owners.includes(value);
+}
+
+/** Returns the items of a list, or the fields of another object. */
+function partsOf(value: unknown): unknown[] | Fields {
   if (Array.isArray(value)) return value as unknown[];
   if (value instanceof Set) return [...(value as Set<unknown>)];
   if (value instanceof Registers) return { ...value.dump() };
   if (value instanceof Map) {
-    const entries = Array.from(value as Map<unknown, unknown>);
-    return Object.fromEntries(
-      entries.map(([key, item], at) => [typeof key === 'object' ? `(key ${at})` : key, item]),
-    ) as Record<string, unknown>;
+    const fields = Object.create(null) as Fields;
+    let objects = 0;
+    for (const [key, item] of value as Map<string | object, unknown>)
+      fields[typeof key === 'object' ? `(object ${++objects})` : key] = item;
+    return fields;
   }
   // The lab adds this method to each class that has #private fields.
-  const { $privateFields } = value as { $privateFields?: () => object };
-  return ($privateFields === undefined ? value : { ...value, ...$privateFields.call(value) }) as Record<
-    string,
-    unknown
-  >;
+  const object = value as Fields & { $privateFields?: () => object };
+  return object.$privateFields === undefined ? object : { ...object, ...object.$privateFields() };
 }
 
 function describe(value: unknown): unknown {
@@ -52,7 +55,7 @@ export class Copy {
   constructor(value: unknown, owners: unknown[] = []) {
     this.#value = value;
     this.#owners = owners;
-    const parts = partsOf(value, owners);
+    const parts = hasParts(value, owners) && partsOf(value);
     if (Array.isArray(parts)) this.#parts = Array.from(parts, (item) => this.#copyOf(item));
     else if (parts) this.#parts = new Map(Object.keys(parts).map((key) => [key, this.#copyOf(parts[key])]));
   }
@@ -65,23 +68,29 @@ export class Copy {
       : Object.fromEntries(Array.from(parts, ([key, part]) => [key, part.toJSON()]));
   }
 
-  /** Catches up with the value, and returns what has changed in it. */
-  update(isQuick: boolean): Write[] {
-    const [parts, now, writes] = [this.#parts, partsOf(this.#value, this.#owners), [] as Write[]];
-    if (Array.isArray(parts) && Array.isArray(now)) {
-      if (parts.splice(now.length).length > 0) writes.push({ path: [String(now.length)] });
+  /** Catches up with the value, and adds what has changed in it to `writes`. */
+  update(isQuick: boolean, writes: Write[]): void {
+    const parts = this.#parts;
+    if (Array.isArray(parts)) {
+      const now = partsOf(this.#value) as unknown[];
+      if (parts.length > now.length) writes.push({ path: [String((parts.length = now.length))] });
       for (let at = 0; at < now.length; at++) {
         const part = parts[at];
         if (isQuick && at < now.length - TAIL && part !== undefined && part.#value === now[at]) continue;
         parts[at] = this.#updatePart(at, part, now[at], isQuick, writes);
       }
-    } else if (parts instanceof Map && now !== undefined) {
+    } else if (parts !== undefined) {
+      const now = partsOf(this.#value) as Fields;
+      const keys = Object.keys(now);
+      for (const key of keys) {
+        const part = parts.get(key);
+        const updated = this.#updatePart(key, part, now[key], isQuick, writes);
+        if (updated !== part) parts.set(key, updated);
+      }
+      if (parts.size === keys.length) return;
       for (const key of parts.keys())
         if (!Object.hasOwn(now, key) && parts.delete(key)) writes.push({ path: [key] });
-      for (const [key, item] of Object.entries(now))
-        parts.set(key, this.#updatePart(key, parts.get(key), item, isQuick, writes));
     }
-    return writes;
   }
 
   #updatePart(
@@ -96,9 +105,10 @@ export class Copy {
       writes.push({ path: [String(key)], value: copy.toJSON() });
       return copy;
     }
+    const known = writes.length;
     part.#value = item;
-    if (part.#parts !== undefined)
-      for (const write of part.update(isQuick)) writes.push({ ...write, path: [String(key), ...write.path] });
+    part.update(isQuick, writes);
+    for (let at = known; at < writes.length; at++) writes[at]?.path.unshift(String(key));
     return part;
   }
 

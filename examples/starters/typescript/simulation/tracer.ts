@@ -102,7 +102,8 @@ export class Tracer {
 
   #note(position: number | undefined): void {
     this.#hasCompared = true;
-    for (const write of this.#fields?.update(position !== undefined) ?? [])
-      this.#writes.push({ ...write, position });
+    const writes: Write[] = [];
+    this.#fields?.update(position !== undefined, writes);
+    for (const write of writes) this.#writes.push({ ...write, position });
   }
 }

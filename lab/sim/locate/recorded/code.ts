@@ -1,6 +1,6 @@
 /** Reads TypeScript and Python roughly, by indentation and words. That is enough to choose a mark. */
 import type { SourceLine } from '../../../formats/recording/recording.ts';
-import { codeAt, functionAt, type Sources } from '../../incarnation/source-lines.ts';
+import { codeAt, declarationsIn, functionAt, type Sources } from '../../incarnation/source-lines.ts';
 
 const memberName = /(?<=\.)#?[\w$]+|(?<=\[["'])\w+/g;
 const ownName = /(?<=\b(?:this|self)\.#?)[\w$]+|(?<![.\w$#])[\w$]+(?=\()/g;
@@ -12,12 +12,8 @@ export class Code {
 
   constructor(sources: Sources) {
     this.#sources = sources;
-    for (const [file, { length }] of sources)
-      for (let line = 1; line <= length; line++) {
-        const { name, lastLine = line } = functionAt(sources, { file, line }) ?? {};
-        if (name !== undefined) this.#functions.set(name, this.between({ file, line }, lastLine));
-        line = Math.max(line, lastLine);
-      }
+    for (const at of declarationsIn(sources))
+      this.#functions.set(this.functionName(at) ?? '', this.between(at, this.functionEnd(at)));
   }
 
   between({ file, line }: SourceLine, lastLine: number): string {

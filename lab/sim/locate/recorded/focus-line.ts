@@ -41,7 +41,7 @@ function lacking(turn: Turn, code: Code, lacks: string | readonly string[] | Reg
   const assignments = statements.filter((line) => anyChange.test(code.statement(line)));
   const condition = blockingCondition(code, lines, wanted, assignments.at(-1)?.position ?? 0);
   const reader = lines.findLast(
-    (line) => line.held === true && membersIn(code.condition(line)).some((name) => names.includes(name)),
+    (line) => line.held !== undefined && membersIn(code.condition(line)).some((name) => names.includes(name)),
   );
   // A term or an index is computed in a place of its own. The role, the leader and the timer change together.
   const isCounter = typeof lacks === 'string' && lacks !== 'leader';

@@ -41,7 +41,7 @@ function hasMajority(
   counts: (received: NonNullable<Turn['received']>) => boolean,
 ): boolean {
   const asked = turns.flatMap(({ sent }) => sent.map(({ peer }) => peer));
-  const voters = new Set<string>(Array.isArray(after.voters) ? after.voters : [node, ...asked]);
+  const voters = new Set(after.voters ?? [node, ...asked]);
   const peers = turns.flatMap(({ received }) =>
     received && received.to?.term === after.term && counts(received) ? received.peer : [],
   );

@@ -72,7 +72,13 @@ export function turnsOf({ events }: Recording, node: string): Turn[] {
     if (event.node !== node) return [];
     const { input, outputs } = event;
     const before = after;
-    after = event.status ?? before;
+    after =
+      event.status === undefined
+        ? before
+        : {
+            ...scalarsOf(event.status),
+            ...(Array.isArray(event.status.voters) && { voters: event.status.voters }),
+          };
     const messages = (kind: 'request' | 'response') =>
       outputs.flatMap((output) => (output.kind === kind ? flatten(output) : []));
     const sent = messages('request');
@@ -95,7 +101,19 @@ function flatten({
   peer,
   position,
 }: Caused & { peer: string; message: Fields }): Message & Caused & { id?: unknown } {
-  return { ...message, peer, position, entries: Array.isArray(message.entries) ? message.entries : [] };
+  return {
+    ...scalarsOf(message),
+    peer,
+    position,
+    entries: Array.isArray(message.entries) ? message.entries : [],
+  };
+}
+
+/** Leaves out the objects, which cannot safely be compared or quoted. */
+function scalarsOf(fields: Fields): Fields {
+  return Object.fromEntries(
+    Object.entries(fields).filter(([, value]) => typeof value !== 'object' || value === null),
+  );
 }
 
 /** Returns the index up to which a request fills its receiver's log. */
