@@ -2,11 +2,13 @@
  * Loads Pyodide from any static host. A browser refuses a module or WebAssembly with the wrong media type, and nginx,
  * for example, has none for `.mjs`, nor for `.wasm` before version 1.21. So the types are set here.
  */
-import type { loadPyodide, PyodideAPI, PyodideConfig } from 'pyodide';
+import type { loadPyodide, PyodideAPI } from 'pyodide';
 
 declare const WebAssembly: {
   instantiateStreaming: (source: Response | Promise<Response>, imports: unknown) => Promise<unknown>;
 };
+
+type PyodideConfig = NonNullable<Parameters<typeof loadPyodide>[0]>;
 
 const wasmType = 'application/wasm';
 

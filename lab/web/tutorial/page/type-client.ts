@@ -4,14 +4,14 @@ import { startWorker } from './start-worker.ts';
 
 /** How long the worker may be silent, which includes its download. */
 const silenceMsMax = 120_000;
-/** A worker that has failed is replaced for the first question after this time. */
+/** A worker that has failed is replaced for the first request after this time. */
 const retryMs = 10_000;
 
 export class TypeClient {
   /** Whether the worker has loaded. */
   isReady = false;
   readonly #url: string;
-  readonly #waiting: ((answer?: never) => void)[] = [];
+  readonly #waiting: ((result?: never) => void)[] = [];
   #worker: Worker | undefined;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #failedAtMs = -Infinity;
@@ -34,9 +34,9 @@ export class TypeClient {
 
   #start(): Worker {
     const worker = startWorker(this.#url);
-    worker.onmessage = ({ data }: MessageEvent<{ readonly answer?: never }>) => {
+    worker.onmessage = ({ data }: MessageEvent<{ readonly result?: never }>) => {
       this.isReady = true;
-      this.#waiting.shift()?.(data.answer);
+      this.#waiting.shift()?.(data.result);
       this.#watch();
     };
     worker.onerror = () => this.#giveUp();

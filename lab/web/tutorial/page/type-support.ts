@@ -1,4 +1,4 @@
-/** Shows the answers of TypeScript's language service in the editor. No check depends on them. */
+/** Shows the results of TypeScript's language service in the editor. No check depends on them. */
 import {
   insertCompletionText,
   pickedCompletion,

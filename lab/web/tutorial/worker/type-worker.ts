@@ -2,7 +2,7 @@
 import type { TypeRequest } from '../type-protocol.ts';
 import { typeService } from './type-service.ts';
 
-declare function postMessage(message: { readonly answer?: unknown }): void;
+declare function postMessage(message: { readonly result?: unknown }): void;
 declare function addEventListener(
   type: 'message',
   listener: (event: { readonly data: TypeRequest }) => void,
@@ -10,7 +10,7 @@ declare function addEventListener(
 
 addEventListener('message', ({ data: { query, given } }) => {
   try {
-    postMessage({ answer: Reflect.apply(typeService[query], undefined, given) });
+    postMessage({ result: Reflect.apply(typeService[query], undefined, given) });
   } catch {
     // Some half-typed code fails an assertion of the service, which still works for the next text.
     postMessage({});
