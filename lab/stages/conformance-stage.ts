@@ -71,7 +71,7 @@ export async function concludeCases(
     ...(notTestable
       ? left.map((testCase, at) => ({
           ...resultNotRun(testCase, notTestable, isDown && at === 0),
-          transcript: at === 0 ? notTestable.transcript : [],
+          ...(at === 0 && { transcript: notTestable.transcript, ...notTestable.replayed }),
         }))
       : []),
   ];

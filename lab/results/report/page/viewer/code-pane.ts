@@ -81,13 +81,11 @@ function notesOn({ session, texts }: PaneContext, event: RecordedEvent, line: So
   if (exception !== undefined && isSameLine(exception.at, line))
     return [markup`<i class="failed">${exception.message}</i>`];
   const { position: now = -1 } = session.place;
-  // A line that ran several times shows only the selected execution, if that did anything.
-  const own = <Effect extends Caused>(effects: readonly Effect[]): Effect[] => {
-    const all = effects.filter(({ at }) => isSameLine(at, line));
-    return all.some(({ position }) => position === now)
-      ? all.filter(({ position }) => position === now)
-      : all;
-  };
+  // The selected line may have run several times, and shows only what it did this time.
+  const own = <Effect extends Caused>(effects: readonly Effect[]): Effect[] =>
+    effects.filter(
+      ({ at, position = now }) => isSameLine(at, line) && (position === now || !isSameLine(lines[now], line)),
+    );
   const notes = [
     ...own(writes).map(
       ({ path, value }) =>

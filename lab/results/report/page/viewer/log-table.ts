@@ -73,7 +73,7 @@ export function logTable(context: PaneContext, columns: readonly NodeColumn[], p
     runs.map(({ isShown, items }) => (isShown ? items.map(render) : markup`<td class="soft">⋯</td>`));
   const head = (slot: number): Markup =>
     differs(slot)
-      ? markup`<th scope="col" class="differs">≠ ${slot}</th>`
+      ? markup`<th scope="col" class="${classes({ differs: true, 'in-view': session.place === session.start })}">≠ ${slot}</th>`
       : markup`<th scope="col">${slot}</th>`;
   return joined([
     markup`<p class="note"><b class="mono">${formatPath(path)}</b> ${hasIndexes ? texts.byIndex : texts.byPosition}</p>`,
