@@ -15,7 +15,7 @@ function normalized(text: string): string {
 
 /**
  * Removes what depends on a starter's language: its name, file extension, line numbers and quoted source, the
- * spelling of its methods, and the order in which it sends to its peers. Which method shows a bug must still agree.
+ * spelling of its methods and fields, and the order in which it sends to its peers. Which method shows a bug must still agree.
  */
 export function withoutLanguage(text: string): string {
   return text
@@ -23,6 +23,7 @@ export function withoutLanguage(text: string): string {
     .replaceAll(/^ {16,}(?:> )?\d+(?: {2}.*)?$/gm, '')
     .replaceAll(/\braft\.\w+:\d+/g, '<line>')
     .replaceAll(/(?<=\bin\s+)\w+(?=:|,\s+at\b)/g, (method) => method.replaceAll('_', '').toLowerCase())
+    .replaceAll(/(?<=\bchange\s+to\s+)\w+/g, (field) => field.replaceAll('_', '').toLowerCase())
     .replaceAll(/\bn\d(?:, n\d)+/g, (names) => names.split(', ').toSorted().join(', '));
 }
 
