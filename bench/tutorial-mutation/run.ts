@@ -1,6 +1,7 @@
 /** `make bench-tutorial-mutation`: counts the mutants that the checkpoints kill. See README.md in this folder. */
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { functionAt, sourcesOf } from '../../lab/sim/incarnation/source-lines.ts';
 import { readSteps } from '../../lab/tutorial/steps.ts';
 import { firstUnmet, type Unmet } from '../../lab/tutorial/testing/first-unmet.ts';
 import { threadGuest } from '../../lab/web/runtime/testing/thread-guest.ts';
@@ -68,8 +69,22 @@ function check({ end }: Lab, source: string, first = end): Promise<Unmet | undef
   return firstUnmet(threadGuest(source), [...new Set([first, ...soFar])], labEnd, { findsLines: true });
 }
 
+/** Returns 0 if the mutated method has the marked line, n if it last wrote the nth marked value, and otherwise -1. */
+function distanceTo(mutant: StepMutant, text: string, { line, valueLines = [] }: Unmet): number {
+  const sources = sourcesOf([{ path: 'raft.ts', text }]);
+  const methodAt = (at: number): string =>
+    functionAt(sources, { file: 'raft.ts', line: at })?.name ?? 'constructor';
+  return [line, ...valueLines].findIndex((at) => at !== undefined && methodAt(at) === methodAt(mutant.line));
+}
+
 const chosen = new Set(chosenMutants().map(({ id }) => id));
-const trials: { mutant: string; line: number; isAtOwnStep: boolean; killedBy: Unmet | undefined }[] = [];
+const trials: {
+  mutant: string;
+  line: number;
+  isAtOwnStep: boolean;
+  distance: number;
+  killedBy: Unmet | undefined;
+}[] = [];
 for (const lab of labs) {
   const mutants = lab.mutants.filter(({ id }) => chosen.has(id)).toSorted((a, b) => a.start - b.start);
   if (values.list) for (const mutant of mutants) print(describe(lab, mutant));
@@ -78,11 +93,13 @@ for (const lab of labs) {
   if (control !== undefined)
     throw new Error(`the solution of step ${lab.end.id} fails ${control.check}: ${control.seen}`);
   for (const mutant of mutants) {
-    const killedBy = await check(lab, applyEdit(lab.source, mutant), mutant.step);
+    const source = applyEdit(lab.source, mutant);
+    const killedBy = await check(lab, source, mutant.step);
     trials.push({
       mutant: describe(lab, mutant),
       line: mutant.line,
       isAtOwnStep: killedBy?.step === mutant.step.id,
+      distance: killedBy === undefined ? -1 : distanceTo(mutant, source, killedBy),
       killedBy,
     });
     print(`${describe(lab, mutant)}\t${killedBy ? `${killedBy.step} ${killedBy.check}` : 'SURVIVED'}`);
@@ -99,6 +116,10 @@ if (!values.list) {
     atOwnStep: atOwnStep.length,
     bySearch,
     withLine,
+    withRecording: kills.filter(({ killedBy }) => killedBy?.valueLines !== undefined).length,
+    inMarkedMethod: kills.filter(({ distance }) => distance === 0).length,
+    behindFirstValue: kills.filter(({ distance }) => distance === 1).length,
+    behindOtherValue: kills.filter(({ distance }) => distance > 1).length,
   };
   const commit = run('git', ['describe', '--always', '--dirty', '--exclude=*']).trim();
   writeResults(join(values.out, `${half}.json`), { commit, machine, ...totals, trials });

@@ -12,7 +12,7 @@ const steps = await readSteps();
 
 const slips = [
   ['1.1', 'this.startElection();', '', 'tick'],
-  ['1.1', "this.role = 'candidate';", '', 'onVoteResponse'],
+  ['1.1', "this.role = 'candidate';", '', 'startElection'],
   ['2.1', 'client?.respond(result);', 'client.reply(result);', 'commit'],
   ['2.1', 'this.propose({ term: this.currentTerm, command });', '', 'onWrite'],
   ['2.1', 'this.matchIndex.set(peer, index);', '', 'advanceCommit'],
@@ -21,7 +21,7 @@ const slips = [
   ['2.1', 'client.respond(this.registers.read(key));', '', 'onRead'],
   ['2.2', 'previous, request.prevLogTerm', 'previous, this.currentTerm', 'onAppendEntries'],
   ['2.3', '> this.matchIndexOf(peer)', '> this.matchIndex.get(peer)', 'onAppendResponse'],
-  ['3.1', 'this.log.push(...record.entries);', '', 'onWrite'],
+  ['3.1', 'this.log.push(...record.entries);', '', 'recover'],
   ['4.3', 'this.reads[0] && ', '', 'serveReads'],
 ] as const;
 
@@ -31,6 +31,36 @@ test.each(slips)('at step %s, replacing "%s" with "%s" shows in %s', async (step
   const program = threadGuest(edited(source, from, to));
   const unmet = await firstUnmet(program, stepsNamed(step, steps), undefined, { findsLines: true });
   expect(unmet).toMatchObject({ method });
+});
+
+/** Gives each field and method that the plumbing does not call a meaningless name. */
+function withOtherNames(source: string): string {
+  const isPublic = /^(?:on(?!.*Response)|tick|status|membership|takeSnapshot|FEATURES)/;
+  const names = [...new Set(source.match(/(?<=this\.)\w+/g))].filter((name) => !isPublic.test(name));
+  const [top = '', body = ''] = source.split(/(?=export class Raft)/);
+  return (
+    top +
+    body.replaceAll(/(?<=this\.|^ {2}(?:readonly )?)\w+/gm, (name) =>
+      names.includes(name) ? `x${names.indexOf(name)}` : name,
+    )
+  );
+}
+
+test.each([
+  ['1.2', 'this.votedFor = request.from;', ''],
+  ['2.1', 'this.matchIndex.set(peer, index);', ''],
+  ['3.1', 'this.log.push(...record.entries);', ''],
+])('at step %s, the mark for "%s" does not depend on names', async (step, from, to) => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-slip-'));
+  const source = edited((await writeSolution('typescript', folder.path, step)).source, from, to);
+  const markIn = async (text: string) => {
+    const { check, line, valueLines } =
+      (await firstUnmet(threadGuest(text), stepsNamed(step, steps), undefined, { findsLines: true })) ?? {};
+    return { check, line, valueLines };
+  };
+  const mark = await markIn(source);
+  expect(mark.valueLines?.length).toBeGreaterThan(0);
+  expect(await markIn(withOtherNames(source))).toEqual(mark);
 });
 
 test('a wrong response that the search finds shows in its handler', async () => {

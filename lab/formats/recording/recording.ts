@@ -45,8 +45,9 @@ interface PeerMessage {
 }
 
 export type Input =
-  /** A node has no fields before a `start`, or after a `stop`. */
-  | { readonly kind: 'start' | 'stop' | 'pause' | 'resume' | 'timer' }
+  /** A node has no fields before a `start`, or after a `stop`. `journal` has the last records that a guest got. */
+  | { readonly kind: 'start'; readonly journal?: readonly Value[] }
+  | { readonly kind: 'stop' | 'pause' | 'resume' | 'timer' }
   | PeerMessage
   /** `operation` is `read`, `write`, `change`, `snapshot` or `timeout`, as in docs/simulation-protocol.md. */
   | {
@@ -76,7 +77,7 @@ export interface RecordedEvent {
   readonly prints: readonly string[];
   /** The node's `GET /status` after the event. Only TypeScript and Python report it, and only if it has changed. */
   readonly status?: Fields | undefined;
-  readonly exception?: Caused & { readonly message: string };
+  readonly exception?: (Caused & { readonly message: string }) | undefined;
   /** Set for the last of several timers in a row that ran the same lines, and did nothing: their number. */
   readonly repeats?: number;
 }

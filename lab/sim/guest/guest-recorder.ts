@@ -12,6 +12,8 @@ import type { Recorder } from '../incarnation/recorder.ts';
 import type { Effect, GuestEvent, GuestResponse } from './protocol.ts';
 import { linesIn } from './stack-lines.ts';
 
+const recordsMax = 100;
+
 export class GuestRecorder {
   readonly #recorder: Recorder;
   readonly #sources: readonly SourceFile[];
@@ -46,6 +48,7 @@ export class GuestRecorder {
     this.#recorder.describe({ lines: this.#lines, status });
     for (const { path, value, position } of writes)
       this.#recorder.write({ path, ...(value !== undefined && { value }), ...this.#cause({ position }) });
+    if (threw !== undefined) this.#recorder.mute();
     if (fields !== undefined) this.#recorder.fields(fields);
   }
 
@@ -78,7 +81,7 @@ export class GuestRecorder {
 
   #inputOf({ event: kind, client, ...details }: GuestEvent, peerIds: ReadonlyMap<unknown, unknown>): Input {
     const message = details.message as Fields & { readonly from: string };
-    if (kind === 'start') return { kind };
+    if (kind === 'start') return { kind, journal: (details.journal as Value[]).slice(-recordsMax) };
     if (kind === 'tick') return { kind: 'timer' };
     if (kind === 'response') return { kind, peer: this.#receivers.get(message.re) ?? '', message };
     if (kind !== 'request')

@@ -25,6 +25,7 @@ export class Recorder {
   readonly #events: RecordedEvent[];
   #current: Draft | undefined;
   #fields: Fields = {};
+  #isMuted = false;
 
   /** @param events the list that all nodes of the cluster add to */
   constructor(node: NodeId, nowNs: () => number, events: RecordedEvent[]) {
@@ -37,6 +38,7 @@ export class Recorder {
   begin(input: Input): void {
     if (input.kind === 'start') this.#fields = {};
     this.#current = this.#add(input);
+    this.#isMuted = false;
   }
 
   /** Notes something that happens to the node, and runs none of its code. */
@@ -62,7 +64,13 @@ export class Recorder {
     this.#current?.outputs.push(output);
   }
 
+  /** Leaves out the further prints of this event, because they are the runtime's report of an exception. */
+  mute(): void {
+    this.#isMuted = true;
+  }
+
   print(text: string): void {
+    if (this.#isMuted) return;
     const prints = this.#current?.prints ?? [];
     if (prints.length <= printsMax)
       prints.push(prints.length < printsMax ? text.slice(0, printLengthMax) : '…');

@@ -20,11 +20,20 @@ export async function requireWithinLimitsOrRecord(
   } catch (error) {
     if (!(error instanceof GuestError) || (limit?.kind !== 'stuck' && limit?.kind !== 'messages'))
       throw error;
-    const symptom = { node: limit.node, limit };
+    const all = await replay();
+    // This exception is the tracer's way to end the loop, and not the node's.
+    const stopped =
+      limit.kind === 'stuck'
+        ? all.find(({ node, exception }) => node === limit.node && exception)
+        : undefined;
+    const events =
+      stopped === undefined
+        ? all
+        : [...all.slice(0, all.indexOf(stopped)), { ...stopped, exception: undefined }];
     const { location, recording } = locate(
       program,
-      { events: await replay() },
-      symptom,
+      { events },
+      { node: limit.node, limit },
       () => error.location,
     );
     throw new GuestError(error.problem, error.location ?? location, recording);

@@ -1,4 +1,6 @@
 /** Runs checkpoints in virtual time, and writes no reports. */
+import { isUnmetCase } from '../../conformance/runner/test-result.ts';
+import { lastWrite, writesUntil } from '../../formats/recording/fields.ts';
 import type { GuestProgram } from '../../sim/guest/guest.ts';
 import { guestSimulator } from '../../sim/simulator/guest-simulator.ts';
 import { isUnmet } from '../../stages/result.ts';
@@ -18,6 +20,8 @@ export interface Unmet {
   /** The source line that the failure names. */
   readonly line: number | undefined;
   readonly method: string | undefined;
+  /** For each marked value, the line that last wrote it. Undefined if the failure has no recording. */
+  readonly valueLines: readonly (number | undefined)[] | undefined;
 }
 
 /** Runs the API checks and test cases of the steps in turn, and then the search of `labEnd`. */
@@ -43,5 +47,24 @@ export async function firstUnmet(
 function unmetAt({ id }: Step, result: CheckpointResult): Unmet {
   const { name, rule } = failureOf(result);
   const { headline, location = result.findings?.[0]?.location } = result.screen ?? {};
-  return { step: id, check: name, rule, seen: headline, line: location?.line, method: location?.function };
+  return {
+    step: id,
+    check: name,
+    rule,
+    seen: headline,
+    line: location?.line,
+    method: location?.function,
+    valueLines: valueLinesOf(result),
+  };
+}
+
+function valueLinesOf({ evidence, recording: own }: CheckpointResult): Unmet['valueLines'] {
+  const recording =
+    own ??
+    evidence?.search?.evidence.runs[0]?.info.source?.recording ??
+    evidence?.cases?.evidence.results.find(isUnmetCase)?.recording;
+  if (recording?.mark === undefined) return recording && [];
+  const { mark, events } = recording;
+  const writes = writesUntil(recording, events[mark.event]?.node ?? '', mark);
+  return mark.values.map((path) => lastWrite(writes, path)?.at?.line);
 }

@@ -17,6 +17,7 @@ class Statement(NamedTuple):
     line: str  # as in "raft.py:12"
     may_write: bool
     body: Optional[range]  # for an if or a while: the lines that run if its condition is true
+    column: Optional[int] = None  # set if that body begins on the condition's own line
 
 
 def may_write(node: ast.AST) -> bool:
@@ -41,15 +42,21 @@ class Statements(dict[int, Statement]):
     def add(self, parent: Any) -> None:
         for field in ("body", "orelse", "handlers", "finalbody", "cases"):
             for node in getattr(parent, field, []):
-                if isinstance(node, ast.stmt):
+                # A body on the line of its condition gets no event of its own from Python.
+                if isinstance(node, ast.stmt) and node.lineno > getattr(getattr(parent, "test", None), "end_lineno", 0):
                     self.nodes.update(dict.fromkeys(range(node.lineno, (node.end_lineno or 0) + 1), node))
                 self.add(node)
 
     def __missing__(self, line: int) -> Statement:
         node = self.nodes.get(line) or ast.Pass(lineno=line)
-        body: Any = node.body if isinstance(node, (ast.If, ast.While)) else None
-        lines = body and range(body[0].lineno, body[-1].end_lineno + 1)
-        return self.setdefault(line, Statement(f"{self.name}:{node.lineno}", may_write(node), lines))
+        statement = Statement(f"{self.name}:{node.lineno}", False, None)
+        body = getattr(node, "body", [])
+        inline = [each for each in body if self.nodes.get(each.lineno) is node]
+        if isinstance(node, (ast.If, ast.While)):
+            lines = range(body[0].lineno, body[-1].end_lineno + 1)
+            statement = statement._replace(body=lines, column=inline[0].col_offset if inline else None)
+        self[line] = statement._replace(may_write=any(map(may_write, [node, *inline])))
+        return self[line]
 
 
 parsed = lru_cache(maxsize=16)(Statements)

@@ -1,6 +1,8 @@
 """Records the statements that your Raft runs, and what each of them changes. The lab asks for this after a failure."""
 
+import sys
 from functools import cache
+from itertools import islice
 from types import FrameType
 from typing import Any, Optional
 
@@ -12,11 +14,13 @@ from .statements import Statement, statements_of
 
 REPORTED_MAX = 2_000  # an event reports only its first statements
 STATEMENTS_MAX = 100_000
+HAS_COLUMNS = sys.version_info >= (3, 11)
 NONE = (Statement("", False, None), None)
 
 
 class Tracer:
     def __init__(self) -> None:
+        sys._getframe().f_trace_opcodes = True  # Python 3.12 reports instructions only if it was asked to before
         self.statements_of = cache(statements_of)
         # The current statement of each function that has not returned, and its position in `statements`.
         self.stack: list[tuple[Statement, Optional[int]]] = [NONE]
@@ -48,6 +52,9 @@ class Tracer:
     def visit(self, frame: FrameType, kind: str, argument: Any) -> Any:
         if kind == "line":
             self.begin(self.statements_of(frame.f_code.co_filename)[frame.f_lineno], frame.f_lineno)
+            frame.f_trace_opcodes = HAS_COLUMNS and self.stack[-1][0].column is not None and self.count <= REPORTED_MAX
+        elif kind == "opcode":
+            self.see_instruction(frame)
         elif kind == "return":
             self.end(0)
             self.stack.pop()
@@ -70,10 +77,18 @@ class Tracer:
             self.statements.append(f"{statement.line} {len(self.stack) - 2}")
         self.stack[-1] = (statement, position)
 
+    def see_instruction(self, frame: Any) -> None:
+        """Notices when a body begins that is on the line of its condition."""
+        statement, position = self.stack[-1]
+        line, _, column, _ = next(islice(frame.f_code.co_positions(), frame.f_lasti // 2, None))
+        if statement.body is not None and line in statement.body and (column or 0) >= (statement.column or 0):
+            self.end(line)
+            self.stack[-1] = (statement._replace(body=None), position)
+
     def end(self, next_line: int) -> None:
         statement, position = self.stack[-1]
         self.compare()
-        if statement.body is not None and position is not None:
+        if statement.body is not None and position is not None and (HAS_COLUMNS or statement.column is None):
             self.statements[position] += " true" if next_line in statement.body else " false"
 
     def take(self) -> Json:

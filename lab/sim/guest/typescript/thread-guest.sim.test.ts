@@ -65,19 +65,19 @@ test('the solution has the same digest and source lines', async () => {
   const { source: text } = await writeSolution('typescript', folder);
   const command = await commandOf(folder);
   const nodes = ['n1', 'n2', 'n3'];
-  const observe = async (open: (command: GuestCommand) => Guest) => {
+  const observe = async (launch: GuestCommand | (() => Guest)) => {
     await using cluster = new ProgramCluster({
       ...{ nodes, voters: nodes, heartbeatMs: 50, electionMs: [150, 300] as const, snapshotEntries: 100 },
       ...{ seed: 1, conditions: realConditions, recordsStacks: true },
-      program: { launch: () => open(command), sources: [{ path: 'raft.ts', text }] },
+      program: { launch, sources: [{ path: 'raft.ts', text }] },
     });
     await Promise.all(nodes.map((node) => cluster.start(node)));
     await cluster.clock.sleep(600);
-    return { digest: cluster.observed.digest.hash, steps: cluster.observed.steps };
+    return { digest: cluster.observed.digest.hash, events: cluster.observed.events };
   };
-  const inThread = await observe(onlyInThread);
-  expect(inThread.steps.flatMap(({ blocks }) => blocks).length).toBeGreaterThan(100);
-  expect(inThread).toEqual(await observe(openGuestProcess));
+  const inThread = await observe(() => onlyInThread(command));
+  expect(inThread.events.flatMap(({ lines }) => lines).length).toBeGreaterThan(100);
+  expect(inThread).toEqual(await observe({ ...command, script: undefined }));
 });
 
 test('each incarnation starts afresh, and prints as a process does', async () => {

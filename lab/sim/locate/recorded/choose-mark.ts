@@ -51,12 +51,15 @@ export function chooseMark(
       )
       .toSorted((a, b) => a.rank - b.rank || b.turn.index - a.turn.index)[0];
   if (suspect === undefined) return undefined;
-  const { turn, did } = suspect;
+  const { turn, did, value } = suspect;
   const line = focusLine(suspect, code);
-  const at =
-    (limit === undefined ? turn.exception?.at : undefined) ?? (line && { file: line.file, line: line.line });
+  const at = turn.exception?.at ?? (line && { file: line.file, line: line.line });
   const branch = line?.held === undefined || turn.exception ? '' : `; this condition was ${line.held}`;
-  const values = line === undefined ? [] : valuesOf(recording, code, turn, line);
+  const read = line === undefined ? [] : valuesOf(recording, code, turn, line);
+  const values = (value === undefined ? read : [value, ...read.filter(([name]) => name !== value[0])]).slice(
+    0,
+    valuesMax,
+  );
   return {
     mark: { event: turn.index, position: line?.position, at, values },
     action: `${turn.node} ${did}${branch}`,
@@ -85,8 +88,7 @@ function valuesOf(recording: Recording, code: Code, { node, index, lines }: Turn
     .map(([, same]) => same)
     .flatMap((same) =>
       same.slice(0, 1).map(({ path, value }) => (value === undefined ? path.slice(0, -1) : path)),
-    )
-    .slice(0, valuesMax);
+    );
 }
 
 function repetition(
@@ -103,8 +105,7 @@ function repetition(
       }
     );
   }
-  const turn =
-    turns.find(({ exception }) => exception) ?? turns.findLast(({ input }) => input.kind !== 'stop');
+  const turn = turns.findLast(({ input }) => input.kind !== 'stop');
   const position = turn?.lines.findLastIndex(({ file, line }) => file === at?.file && line === at.line);
   return turn && { turn, did: 'ran this line again and again', focus: { computed: position } };
 }

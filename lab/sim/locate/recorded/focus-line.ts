@@ -40,8 +40,11 @@ function lacking(turn: Turn, code: Code, lacks: string | readonly string[] | Reg
   const inVain = statements.findLast((line) => wanted.test(code.statement(line)));
   const assignments = statements.filter((line) => anyChange.test(code.statement(line)));
   const condition = blockingCondition(code, lines, wanted, assignments.at(-1)?.position ?? 0);
+  // The missing assignment belongs under a condition that read the field, or has a misspelled name.
   const reader = lines.findLast(
-    (line) => line.held !== undefined && membersIn(code.condition(line)).some((name) => names.includes(name)),
+    (line) =>
+      (line.held ?? assignments.includes(line)) &&
+      membersIn(code.condition(line)).some((name) => names.includes(name)),
   );
   // A term or an index is computed in a place of its own. The role, the leader and the timer change together.
   const isCounter = typeof lacks === 'string' && lacks !== 'leader';

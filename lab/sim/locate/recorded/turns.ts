@@ -1,6 +1,7 @@
 /** Describes a node's events in the terms of Raft. It reads only messages and `GET /status`, and no field's name. */
 import type {
   Caused,
+  FieldPath,
   Fields,
   Output,
   RecordedEvent,
@@ -56,6 +57,8 @@ export interface Suspect {
   readonly turn: Turn;
   /** What the recording shows, as a predicate whose subject is the node. */
   readonly did: string;
+  /** The value that went wrong, if that is known. */
+  readonly value?: FieldPath;
   readonly focus:
     /** The node should not have run the line at this position, or else the last one of its handler. */
     | { readonly decided: number | undefined }
@@ -135,7 +138,7 @@ export const calls = {
   send: /\bsend\(/,
   respond: /\.respond\(/,
   refuse: /\.(?:maybe|not_?leader|reject)\(/i,
-  flush: /\.(?:flush|rewrite)\(/,
+  save: /\.append\(\{/,
 };
 
 /** Matches the assignment of a role, as a string or as a constant. */
@@ -150,4 +153,9 @@ export function clientField({ writes }: Turn): string | undefined {
 
 export function writeTo({ writes }: Turn, names: readonly string[]): Write | undefined {
   return writes.find(({ path }) => names.includes(path[0] ?? ''));
+}
+
+/** The vote is the field that gets the name of a candidate when the node grants its request. */
+export function voteIn({ request, response, writes }: Turn): Write | undefined {
+  return response?.voteGranted === true ? writes.find(({ value }) => value === request?.peer) : undefined;
 }

@@ -1,0 +1,78 @@
+/** Runs one test case, or one probe, on clusters of its own. */
+import type { TestCase } from '../../conformance/harness/test-case.ts';
+import type { ProbedProfile, Starter } from '../../conformance/runner/node-profiles.ts';
+import { runSuite } from '../../conformance/runner/run-suite.ts';
+import type { TestResult } from '../../conformance/runner/test-result.ts';
+import { TestRunner } from '../../conformance/runner/test-runner.ts';
+import { isGuest } from '../guest/guest.ts';
+import type { ExceededLimit, SourceTrace } from '../incarnation/program-run.ts';
+import { programSingleNode, type ProgramCluster } from '../program/program-cluster.ts';
+import type { SimulatedProgram } from '../program/simulated-program.ts';
+import { requireWithinLimitsOrRecord } from './recorded-limit.ts';
+import { beyondLimit } from './stuck-cases.ts';
+import type { SuiteWork } from './suite-work.ts';
+
+const seed = 1;
+
+export type Ended<Result> = { readonly result: Result } | { readonly limit: ExceededLimit };
+
+/** Resolves with undefined if it is interrupted. `traced` is as in `RunnerOptions`. */
+export type RunCase = (testCase: TestCase, traced?: ProgramCluster[]) => Promise<TestResult | undefined>;
+
+export interface RunnerOptions {
+  readonly program: SimulatedProgram;
+  readonly starter: Starter | undefined;
+  readonly work: SuiteWork;
+  /** If it is set, the clusters record stacks, and are added to it. */
+  readonly traced?: ProgramCluster[] | undefined;
+}
+
+export async function runAlone(
+  options: RunnerOptions,
+  profile: ProbedProfile,
+  testCase: TestCase,
+  signal: AbortSignal,
+): ReturnType<RunCase> {
+  const end = await withNewRunner(options, async (runner) => {
+    runner.profiles.adoptStandard(profile);
+    for await (const result of runSuite(runner, [testCase], { signal })) return result;
+    return undefined;
+  });
+  return 'limit' in end ? beyondLimit(options.program, testCase, end.limit) : end.result;
+}
+
+/**
+ * A shared runner would reuse its clusters, whose clocks and random numbers depend on earlier test cases.
+ * @returns the result of `use`, or the limit of the simulator that the node exceeded
+ */
+export async function withNewRunner<Result>(
+  { program, starter, work, traced }: RunnerOptions,
+  use: (runner: TestRunner) => Promise<Result>,
+): Promise<Ended<Result>> {
+  const [clusters, recordsStacks] = [traced ?? [], traced !== undefined];
+  const open = programSingleNode(program, seed, { recordsStacks, budget: work.caseBudget() });
+  await using runner = new TestRunner(
+    {
+      labSyncsWrites: !isGuest(program),
+      async open(settings) {
+        const cluster = await open(settings);
+        clusters.push(cluster);
+        return cluster;
+      },
+    },
+    { isUnfinished: starter !== undefined },
+  );
+  const [end] = await Promise.allSettled([use(runner)]);
+  for (const cluster of clusters) work.add(cluster);
+  const limit = clusters.find((cluster) => cluster.limit !== undefined)?.limit;
+  const replay = async (): Promise<SourceTrace['events']> => {
+    const again: ProgramCluster[] = [];
+    // The tracer ends an endless loop with an exception, which `use` may pass on.
+    await Promise.allSettled([withNewRunner({ program, starter, work, traced: again }, use)]);
+    return again[clusters.findIndex((cluster) => cluster.limit !== undefined)]?.observed.events ?? [];
+  };
+  if (!recordsStacks) await requireWithinLimitsOrRecord(program, limit, replay);
+  if (limit !== undefined) return { limit };
+  if (end.status === 'rejected') throw end.reason;
+  return { result: end.value };
+}
