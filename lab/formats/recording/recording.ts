@@ -86,7 +86,7 @@ export interface RecordedEvent {
 export interface Mark extends Caused {
   /** A position in `events`. */
   readonly event: number;
-  /** The fields on which the line depended, the likeliest cause first. */
+  /** The fields that the line read, or that its event had changed, the likeliest cause first. */
   readonly values: readonly FieldPath[];
 }
 

@@ -32,7 +32,7 @@ import { lostInRestart } from './lost-in-restart.ts';
 import { becomes, calls, type Suspect, type Turn } from './turns.ts';
 
 const client = latestOf(waitingClient, reply(/./));
-const logUpdate = [lostInRestart, latestOf(snapshot, compaction, recovery, sentSnapshot), cut, append];
+const logUpdate = [lostInRestart, latestOf(cut, snapshot, compaction, recovery, sentSnapshot), append];
 
 /** For each group of rules, what can violate it, the likeliest first. */
 const finders: readonly (readonly [readonly RaftRuleName[], readonly Finder[]])[] = [
@@ -55,7 +55,10 @@ const finders: readonly (readonly [readonly RaftRuleName[], readonly Finder[]])[
     ['earlier-terms-ignored'],
     [handled(({ request: message, before }) => (message?.term ?? 0) < (before.term ?? 0))],
   ],
-  [['leader-defended', 'election-timer-reset', 'time-outs-drawn', 'steps-down'], [earlyElection]],
+  [
+    ['leader-defended', 'election-timer-reset', 'time-outs-drawn', 'steps-down', 'candidates-follow'],
+    [earlyElection],
+  ],
   [['voters-campaign'], [tick(becomes('candidate'))]],
   [['elected-by-quorum', 'one-leader-a-term'], [changed('role', ({ after }) => after.role === 'leader')]],
   [['leader-has-quorum'], [stepDown, keptLeading]],

@@ -22,7 +22,7 @@ const en = {
   inputs: { start: 'starts', stop: 'stops', pause: 'is paused', resume: 'resumes', timer: 'timer' },
   labels: {
     exception: 'throws',
-    marked: 'depends on',
+    marked: 'look at',
     input: 'receives',
     write: 'sets',
     request: 'sends',
@@ -83,7 +83,7 @@ const zh: Texts = {
   inputs: { start: '启动', stop: '停止', pause: '暂停', resume: '恢复', timer: '定时器' },
   labels: {
     exception: '抛出',
-    marked: '取决于',
+    marked: '留意',
     input: '收到',
     write: '赋值',
     request: '发送',
