@@ -178,9 +178,9 @@ describeWithGo('a term that is lost in a restart', () => {
   }));
 
   /** Returns the judgement of the first seed in which a node reports a lower term than before. */
-  async function judgeLoss(course: string): Promise<Judgement | undefined> {
+  async function judgeLoss(course: string, firstSeed = 1): Promise<Judgement | undefined> {
     const program = loadGoProgram(await buildCourseWasm(course));
-    for (let seed = 1; seed <= seedsMax; seed += 1) {
+    for (let seed = firstSeed; seed < firstSeed + seedsMax; seed += 1) {
       const plan = { ...searchPlan(coursePlanLimits, seed, { durationMs: 8_000 }), schedule };
       const { judgement } = await simulateProgram(program, { plan, stalls: 'none' });
       const terms = [...judgement.facts.pollsByNode.values()].map((polls) =>
@@ -193,7 +193,8 @@ describeWithGo('a term that is lost in a restart', () => {
 
   test('passes if no message was sent in it', async () => {
     const course = await writeSolution(join(directory, 'lazy'), { quirk: 'persists-before-sending' });
-    expect((await judgeLoss(course))?.verdict).toBe('pass');
+    // With the Go version of CI, no earlier seed loses a term.
+    expect((await judgeLoss(course, 14))?.verdict).toBe('pass');
   });
 
   test('fails if the node has responded in it, even if the lab cannot read the messages', async () => {

@@ -68,6 +68,8 @@ testWithSimulator(
     ];
     expect(first.judgement.verdict).toBe('pass');
     expect(second.digest).toBe(first.digest);
+    // The stacks count as work, but the fields do not.
+    expect(second.work / first.work).toBeLessThan(1.7);
     expect(
       second.events.flatMap(({ writes }) => writes).find(({ path }) => path.join('.') === 'Raft.Term'),
     ).toMatchObject({ value: 1, at: { file: 'raft.go' } });

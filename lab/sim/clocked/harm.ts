@@ -18,9 +18,7 @@ export interface Harm {
   /** The line of a panic. */
   readonly at?: SourceLine | undefined;
   /** Where it was seen: the term that a node leads, the index that it has applied, or the key that it has read. */
-  readonly witness?: Partial<
-    Pick<AppliedState, 'node' | 'atNs' | 'index' | 'key'> & { readonly term: number }
-  >;
+  readonly witness?: Partial<AppliedState & { readonly term: number }>;
 }
 
 export function isSameHarm(one: Harm, other: Harm | undefined): boolean {

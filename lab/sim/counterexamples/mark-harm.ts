@@ -56,9 +56,13 @@ const finders: Readonly<Record<Harm['kind'], Finder>> = {
     ),
   }),
   'different-commands'(life, witness) {
-    const { index } = witness;
+    const { index, hash } = witness;
     if (index === undefined) return replyToRead(life, witness);
-    const event = life.find(({ status }) => Number(status?.appliedIndex) >= index);
+    // A starter keeps the hash of its state machine among its fields.
+    const event = life.find(
+      ({ status, writes }) =>
+        Number(status?.appliedIndex) >= index || writes.some(({ value }) => value === hash),
+    );
     return event === undefined ? lastOutput(life, ({ kind }) => kind === 'apply') : { event };
   },
   'lost-write': replyToRead,
