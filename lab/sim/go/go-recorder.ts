@@ -19,8 +19,8 @@ const writesSchema = z.array(
 const bridgeFields = new Set(['gob', 'gobFrom', 'method', 'describeLog', 'ledTerm']);
 
 function messageIn(line: Uint8Array): Fields {
-  const all = Object.entries(parseJson(Buffer.from(line).toString()) ?? {});
-  return Object.fromEntries(all.filter(([name]) => !bridgeFields.has(name))) as Fields;
+  const all = Object.entries((parseJson(Buffer.from(line).toString()) ?? {}) as Fields);
+  return Object.fromEntries(all.filter(([name]) => !bridgeFields.has(name)));
 }
 
 export class GoRecorder {

@@ -163,8 +163,9 @@ func noteDelivery(m message) {
 		stack, senders = senders[0], senders[1:]
 	}
 	recordApplied(m, stack)
-	// A message that is no command counts as a snapshot even if the service rejects it.
-	if m.isSnapshot() || m.isFalse("CommandValid") {
+	// A snapshot without its flag or its data counts too, because its rejection needs a line.
+	isFlagged := m.has("SnapshotValid") && !m.isFalse("SnapshotValid")
+	if m.isSnapshot() || m.isFalse("CommandValid") && (isFlagged || len(m.snapshot()) > 0) {
 		host.Emit(host.Delivery, intOf(m.field("SnapshotIndex")), []byte("snapshot\n"+stack))
 	} else if index, _ := m.command(); index > 0 {
 		host.Emit(host.Delivery, index, []byte("entry\n"+stack))
