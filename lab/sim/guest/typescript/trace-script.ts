@@ -66,7 +66,7 @@ function traceFunction(node: AnyNode & FunctionNode, wrap: Wrap, hook: (node: An
   const leave = `}catch(error){throw ${tracer}.threw(error)}finally{${tracer}.leave()}`;
   if (body.type !== 'BlockStatement') wrap(body, `{${enter}${hook(body)};return(`, `)${leave}}`);
   // An empty method is where the missing code belongs.
-  else wrap(inside(body), body.body.length === 0 ? `${enter}${hook(body)};` : enter, leave);
+  else wrap(inside(body), !body.body.some(isReported) ? `${enter}${hook(body)};` : enter, leave);
 }
 
 /** Whether a statement can change a field by itself: without the statements and functions in it. */

@@ -24,16 +24,18 @@ export function frameOf(
   return { earlier, caller: line };
 }
 
+function hasElse(code: Code, condition: ExecutedLine): boolean {
+  const line = code.blockEnd(condition) + 1;
+  return /^(?:\}\s)?el(?:se|if)\b/.test(code.between({ ...condition, line }, line + 1));
+}
+
 /** Returns the conditions in a line's own function without which it would not have run, the latest first. */
 export function conditionsOf(code: Code, lines: Lines, line: Line): Line[] {
   return frameOf(lines, line).earlier.filter((each) => {
     if (each.held === undefined || each.line > line.line) return false;
     const end = code.blockEnd(each);
     if (each.held) return line.line <= end;
-    const next = { ...each, line: end + 1 };
-    const isInElse =
-      /^(?:\} )?el(?:se|if)\b/.test(code.statement(next) + code.between(next, next.line)) &&
-      line.line <= code.blockEnd(next);
+    const isInElse = hasElse(code, each) && line.line <= code.blockEnd({ ...each, line: end + 1 });
     return isInElse || leaves.test(code.between(each, end));
   });
 }
@@ -71,10 +73,14 @@ export function predicateOf(code: Code, lines: Lines, condition: Line | undefine
  * @param from the position of the first line that may lead there only through a call
  */
 export function blockingCondition(code: Code, lines: Lines, wanted: RegExp, from: number): Line | undefined {
+  const outcomes = new Set(lines.map(({ line, held }) => `${line} ${held}`));
+  const ran = new Set(lines.map((line) => code.functionName(line)));
   const conditions = lines.flatMap((line, position) => {
-    if (line.held === undefined) return [];
+    // A condition that went both ways has blocked nothing.
+    if (line.held === undefined || outcomes.has(`${line.line} ${!line.held}`)) return [];
     const end = code.blockEnd(line);
     if (!line.held) return { ...line, position, skipped: code.between(line, end) };
+    if (!leaves.test(code.between(line, end)) && !hasElse(code, line)) return [];
     const next = lines.find(
       ({ depth, line: number }, at) =>
         at > position && (depth < line.depth || (depth === line.depth && number > end)),
@@ -86,9 +92,18 @@ export function blockingCondition(code: Code, lines: Lines, wanted: RegExp, from
     (depth) =>
       conditions.findLast(
         ({ skipped, position }) =>
-          (depth === 0 || position >= from) && wanted.test(code.withCallees(skipped, depth)),
+          (depth === 0 || position >= from) && wanted.test(code.withCallees(skipped, depth, ran)),
       ) ?? [],
   )[0];
+}
+
+/** Returns the last line of the last method that was called for its effects, and ended after a position. */
+export function deadEnd(code: Code, lines: Lines, from: number): Line | undefined {
+  return lines
+    .map((line, position) => ({ ...line, position }))
+    .filter((line) => line.held === undefined && code.isOwnCall(line))
+    .flatMap((call) => linesBelow(lines, call).findLast(({ depth }) => depth === call.depth + 1) ?? [])
+    .findLast(({ position }) => position >= from);
 }
 
 /** Returns the last line of the method that the plumbing called. A callback that only passes its arguments on is skipped. */

@@ -1,6 +1,6 @@
 /** Reads TypeScript and Python roughly, by indentation and words. That is enough to choose a mark. */
 import type { SourceLine } from '../../../formats/recording/recording.ts';
-import { codeAt, declarationsIn, functionAt, type Sources } from '../../incarnation/source-lines.ts';
+import { codeAt, declarationsIn, functionAt, nameOf, type Sources } from '../../incarnation/source-lines.ts';
 
 const memberName = /(?<=\.)#?[\w$]+|(?<=\[["'])\w+/g;
 const ownName = /(?<=\b(?:this|self)\.#?)[\w$]+|(?<![.\w$#])[\w$]+(?=\()/g;
@@ -9,6 +9,7 @@ export class Code {
   readonly #sources: Sources;
   /** The text of each function, by its name. */
   readonly #functions = new Map<string, string>();
+  readonly #names = new Map<string, string | undefined>();
 
   constructor(sources: Sources) {
     this.#sources = sources;
@@ -33,8 +34,15 @@ export class Code {
     return this.statement(at).replace(at.file.endsWith('.py') ? /: .*/s : /(?<=\)) [\w{].*/s, '');
   }
 
+  /** Whether a statement calls a method of the node, and does not use its result. */
+  isOwnCall(at: SourceLine): boolean {
+    return /(?:^|^(?:if|for)\b.*(?:\)|:) |^else )(?:this|self)\.#?\w+\(.*\);?$/s.test(this.statement(at));
+  }
+
   functionName(at: SourceLine | undefined): string | undefined {
-    return at && functionAt(this.#sources, at)?.name;
+    if (at === undefined) return undefined;
+    if (!this.#names.has(nameOf(at))) this.#names.set(nameOf(at), functionAt(this.#sources, at)?.name);
+    return this.#names.get(nameOf(at));
   }
 
   /** Returns the last of the lines that are indented below a line. */
@@ -52,11 +60,11 @@ export class Code {
   }
 
   /** Adds the functions that a text uses, those that they use, and so on. */
-  withCallees(text: string, depthMax = 4): string {
+  withCallees(text: string, depthMax = 4, except: ReadonlySet<string | undefined> = new Set()): string {
     const texts = new Set([text]);
     for (let depth = 0; depth < depthMax; depth++)
       for (const name of [...texts].join('\n').match(ownName) ?? [])
-        texts.add(this.#functions.get(name) ?? '');
+        if (!except.has(name)) texts.add(this.#functions.get(name) ?? '');
     return [...texts].join('\n');
   }
 

@@ -2,6 +2,7 @@
 import {
   blockingCondition,
   conditionsOf,
+  deadEnd,
   decidingLine,
   handlerEnd,
   lineAt,
@@ -9,7 +10,7 @@ import {
   type Line,
 } from './branches.ts';
 import { anyChange, changeOf, membersIn, type Code } from './code.ts';
-import { writeTo, type Suspect, type Turn } from './turns.ts';
+import { calls, writeTo, type Suspect, type Turn } from './turns.ts';
 
 export function focusLine({ turn, focus }: Suspect, code: Code): Line | undefined {
   const line =
@@ -35,7 +36,9 @@ function lacking(turn: Turn, code: Code, lacks: string | readonly string[] | Reg
   // A start gives every field a first value, which says nothing about its recovery.
   if (turn.input.kind === 'start')
     return blockingCondition(code, lines, wanted, 0) ?? lines.findLast(({ held }) => held !== undefined);
-  const written = lineAt(lines, writeTo(turn, names)?.position);
+  const write = writeTo(turn, names);
+  // A new term clears the leader, before the node should learn the next one.
+  const written = lineAt(lines, write?.value === null ? undefined : write?.position);
   if (written !== undefined) return decidingLine(code, lines, written);
   const inVain = statements.findLast((line) => wanted.test(code.statement(line)));
   const assignments = statements.filter((line) => anyChange.test(code.statement(line)));
@@ -46,15 +49,15 @@ function lacking(turn: Turn, code: Code, lacks: string | readonly string[] | Reg
       (line.held ?? assignments.includes(line)) &&
       membersIn(code.condition(line)).some((name) => names.includes(name)),
   );
-  // A term or an index is computed in a place of its own. The role, the leader and the timer change together.
-  const isCounter = typeof lacks === 'string' && lacks !== 'leader';
-  return (
-    inVain ??
-    predicateOf(code, lines, condition) ??
-    condition ??
-    reader ??
-    (isCounter ? undefined : amongMost(assignments, code))
-  );
+  // Progress is passed on from call to call. The role, the leader and the timer change together.
+  const isProgress =
+    typeof lacks === 'string' ? lacks.endsWith('Index') : lacks === calls.send || lacks === calls.respond;
+  const stop = isProgress
+    ? deadEnd(code, lines, assignments.at(-1)?.position ?? Infinity)
+    : lacks === 'term'
+      ? undefined
+      : amongMost(assignments, code);
+  return inVain ?? predicateOf(code, lines, condition) ?? condition ?? reader ?? stop;
 }
 
 /** A missing assignment usually belongs beside others. Returns the last of them in the function that has the most. */

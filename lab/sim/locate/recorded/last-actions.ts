@@ -1,6 +1,6 @@
 /** Each finder returns the last time that a node did one kind of thing. */
 import { fieldsAfter } from '../../../formats/recording/fields.ts';
-import { decidingLine, lineAt } from './branches.ts';
+import { conditionsOf, decidingLine, lineAt } from './branches.ts';
 import { membersIn, type Code } from './code.ts';
 import {
   becomes,
@@ -46,7 +46,10 @@ export function changed(
       turn.before[key] !== turn.after[key] &&
       test(turn) && {
         did: `changed its ${key} from ${turn.before[key]} to ${turn.after[key]}, after ${describeInput(turn)}`,
-        focus: { decided: writeTo(turn, code.behindStatus(key))?.position },
+        focus: {
+          decided: turn.writes.findLast(({ path: [name = ''] }) => code.behindStatus(key).includes(name))
+            ?.position,
+        },
       },
   );
 }
@@ -116,7 +119,7 @@ export const laggingFollower: Finder = (turns, code) => {
   return responseTo(({ to }) => to?.type === 'InstallSnapshot') ?? responseTo(() => true);
 };
 
-export const tick = (lacks: RegExp): Finder =>
+export const tick = (lacks: RegExp | 'snapshotIndex'): Finder =>
   last(
     ({ input, before, after }) =>
       input.kind === 'timer' &&
@@ -135,7 +138,7 @@ export const election: Finder = (turns, code) => request(turns.filter(campaigns)
 
 export function reply(operations: RegExp, status = /./): Finder {
   return (turns, code) =>
-    last(({ replies, index, input }) => {
+    last(({ replies, index, input, lines }) => {
       const sent =
         input.kind === 'client' && input.operation === 'timeout'
           ? undefined
@@ -145,23 +148,37 @@ export function reply(operations: RegExp, status = /./): Finder {
         turns.find(
           (turn) => turn.index <= index && turn.input.kind === 'client' && turn.input.client === sent.client,
         );
-      return (
-        asked &&
-        operations.test(describeInput(asked)) && {
-          did: `responded to ${describeInput(asked)} with the status ${sent.status}`,
-          focus: asked.index === index ? { decided: sent.position } : { computed: sent.position },
-        }
-      );
+      if (sent === undefined || asked === undefined || !operations.test(describeInput(asked))) return false;
+      const did = `responded to ${describeInput(asked)} with the status ${sent.status}`;
+      if (asked.index === index) return { did, focus: { decided: sent.position } };
+      // At the condition that let the client go, its field still leads to the line that kept it.
+      const [field, line] = [clientField(asked), lineAt(lines, sent.position)];
+      const condition = line && conditionsOf(code, lines, line)[0];
+      return {
+        did,
+        ...(field !== undefined && { value: [field] }),
+        focus: { computed: (condition ?? line)?.position },
+      };
     })(turns, code);
 }
 
-/** Finds the last request of a client if it got no response: at the end of the leadership, or where the node last looked at it. */
-export const waitingClient: Finder = (turns, code) => {
-  const asked = turns.findLast(({ input }) => input.kind === 'client' && input.operation !== 'timeout');
-  if (asked?.input.kind !== 'client') return undefined;
-  const [{ client }, later] = [asked.input, turns.slice(turns.indexOf(asked))];
-  if (later.some(({ replies, lines }) => lines.length > 0 && replies.some((each) => each.client === client)))
-    return undefined;
+/** Finds the first client that got no response: at the end of the leadership, or where the node last looked at it. */
+export const waitingClient: Finder = (all, code) => {
+  const turns = all.slice(
+    Math.max(
+      0,
+      all.findLastIndex(({ input }) => input.kind === 'start'),
+    ),
+  );
+  // After a timeout, the plumbing responds, and no line of the node runs.
+  const served = new Set(
+    turns.flatMap(({ replies, lines }) => (lines.length > 0 ? replies.map(({ client }) => client) : [])),
+  );
+  const asked = turns.find(
+    ({ input }) => input.kind === 'client' && input.operation !== 'timeout' && !served.has(input.client),
+  );
+  if (asked === undefined) return undefined;
+  const later = turns.slice(turns.indexOf(asked));
   const deposed = later.find(({ before, after }) => before.role === 'leader' && after.role !== 'leader');
   if (deposed !== undefined)
     return {
@@ -170,15 +187,14 @@ export const waitingClient: Finder = (turns, code) => {
       focus: { lacks: calls.refuse },
     };
   const [field = '', did] = [clientField(asked), `got ${describeInput(asked)}, and did not respond`];
-  const lookedAt = last(
-    (turn) =>
-      turn.lines.some((line) => membersIn(code.statement(line)).includes(field)) && {
-        did,
-        focus: { lacks: calls.respond },
-      },
-  );
+  const lookedAt = last(({ lines }) => {
+    const position = lines.findLastIndex(
+      (line) => membersIn(code.statement(line)).includes(field) && !/\breturn ./.test(code.statement(line)),
+    );
+    return position >= 0 && { did, value: [field], focus: { computed: position } };
+  });
   return (
-    lookedAt(later.slice(0, laterTurnsMax), code) ?? { turn: asked, did, focus: { lacks: calls.respond } }
+    lookedAt(later.slice(1, laterTurnsMax), code) ?? { turn: asked, did, focus: { lacks: calls.respond } }
   );
 };
 
@@ -246,3 +262,10 @@ export const changeRequest: Finder = last(
       focus: { decided: replies[0]?.position },
     },
 );
+
+/** Finds a node that has applied entries, but has never taken a snapshot. */
+export const noCompaction: Finder = (turns, code) => {
+  const { snapshotIndex, appliedIndex = 0 } = turns.at(-1)?.after ?? {};
+  const suspect = snapshotIndex === 0 && appliedIndex > 0 ? tick('snapshotIndex')(turns, code) : undefined;
+  return suspect && { ...suspect, did: `had applied ${appliedIndex} entries, and took no snapshot` };
+};

@@ -16,6 +16,7 @@ import {
   laggingFollower,
   latestOf,
   newConfiguration,
+  noCompaction,
   recovery,
   rejection,
   reply,
@@ -31,8 +32,9 @@ import {
 import { lostInRestart } from './lost-in-restart.ts';
 import { becomes, calls, type Suspect, type Turn } from './turns.ts';
 
-const client = latestOf(waitingClient, reply(/./));
-const logUpdate = [lostInRestart, latestOf(cut, snapshot, compaction, recovery, sentSnapshot), append];
+const client: Finder = (turns, code) => waitingClient(turns, code) ?? reply(/./)(turns, code);
+const snapshotUpdate = latestOf(snapshot, compaction, recovery, sentSnapshot);
+const logUpdate = [lostInRestart, latestOf(cut, snapshotUpdate), append];
 
 /** For each group of rules, what can violate it, the likeliest first. */
 const finders: readonly (readonly [readonly RaftRuleName[], readonly Finder[]])[] = [
@@ -67,6 +69,11 @@ const finders: readonly (readonly [readonly RaftRuleName[], readonly Finder[]])[
     ['commits-own-term', 'committed-on-quorum', 'follower-commit', 'answered-when-committed'],
     [commit, reply(/write/)],
   ],
+  [['snapshots-are-whole'], [lostInRestart, snapshotUpdate, noCompaction]],
+  [
+    ['applied-in-order', 'equal-applied-hash'],
+    [lostInRestart, snapshotUpdate, application],
+  ],
   [['takes-entries'], [rejection]],
   [
     ['agrees-before-appending', 'acknowledges-the-leaders'],
@@ -81,12 +88,9 @@ const finders: readonly (readonly [readonly RaftRuleName[], readonly Finder[]])[
       'tells-its-log',
       'entries-keep-term',
       'installs-news',
-      'snapshots-are-whole',
       'latest-configuration',
       'leader-appends-only',
       'leader-completeness',
-      'applied-in-order',
-      'equal-applied-hash',
       'committed-never-changes',
     ],
     logUpdate,
