@@ -1,4 +1,4 @@
-/** Safety bugs that show only in one order of a node's inputs, or only behind a snapshot. */
+/** Bugs that show only in one order of a node's inputs, behind a snapshot, or at a boundary. */
 import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -37,6 +37,24 @@ test('a recovery that truncates without the offset of the snapshot fails lab 5',
     step: '5.2',
     check: 'replaced-entries-stay-away-behind-snapshot',
   });
+});
+
+test.each([
+  [
+    '2.5',
+    'this.propose({ term: this.currentTerm, command: null });',
+    'if (VOTERS.length > 1) $&',
+    'only-voter-reads-need-no-write',
+  ],
+  ['3.4', 'record.index !== undefined', 'record.index < this.lastIndex()', 'replaced-last-entry-stays-away'],
+  [
+    '4.2',
+    'tick(): void {',
+    "$& if (this.role === 'follower') this.leader = null;",
+    'follower-keeps-its-leader',
+  ],
+])('at step %s, replacing "%s" with "%s" fails %s', async (step, from, to, check) => {
+  expect(await firstUnmet(await solution(step, from, to), stepsNamed(step, steps))).toMatchObject({ check });
 });
 
 test('a seed orders the inputs of a run repeatably, and only if its mode says so', async () => {

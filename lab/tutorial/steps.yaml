@@ -112,6 +112,7 @@ labs:
           - earlier-terms-not-counted
           - own-term-commits-earlier
           - reads-need-no-write
+          - only-voter-reads-need-no-write
       - title: Report unknown outcomes
         cases:
           - replaced-write-not-acknowledged
@@ -151,6 +152,7 @@ labs:
       - title: Recover an overwritten log
         cases:
           - replaced-entries-stay-away
+          - replaced-last-entry-stays-away
           - crash-in-vote
           - crash-in-append
           - crash-in-truncation
@@ -171,6 +173,7 @@ labs:
           - leader-without-majority-steps-down
           - slow-votes-elect
           - slow-majority-keeps-leader
+          - follower-keeps-its-leader
       - title: Confirm your leadership
         cases:
           # The others prove nothing about a node that no longer serves reads.

@@ -8,6 +8,7 @@ import { learnCommands } from '../harness/learn.ts';
 import type { CaseDefinitions, HandwrittenCase, TestCase } from '../harness/test-case.ts';
 import { appends } from './appends.ts';
 import { behindSnapshot } from './behind-snapshot.ts';
+import { boundaries } from './boundaries.ts';
 import { changes } from './changes.ts';
 import { clients } from './clients.ts';
 import { commits } from './commits.ts';
@@ -97,7 +98,7 @@ export const allCases: readonly HandwrittenCase[] = groups.flatMap(casesOf);
  * if they are named.
  */
 export const extendedCases: readonly HandwrittenCase[] = [
-  ...[pauses, refusedSnapshots].flatMap(casesOf),
+  ...[boundaries, pauses, refusedSnapshots].flatMap(casesOf),
   ...behindSnapshot(allCases),
 ];
 

@@ -327,7 +327,7 @@ const termsShownMax = 50;
  * Checks that the node's log equals the leader's, by electing the node and letting it replicate to an empty
  * follower. Only the terms of the entries are compared.
  */
-async function mustHaveLog(harness: Harness, leader: FakeLeader, why: string): Promise<void> {
+export async function mustHaveLog(harness: Harness, leader: FakeLeader, why: string): Promise<void> {
   const laggingLog = clearLog(harness, 'n5');
   const since = harness.peers.received.length;
   await harness.electNode();
