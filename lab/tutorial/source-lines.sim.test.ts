@@ -15,7 +15,7 @@ const slips = [
   ['1.1', "this.role = 'candidate';", '', 'startElection'],
   ['2.1', 'client?.respond(result);', 'client.reply(result);', 'commit'],
   ['2.1', 'this.propose({ term: this.currentTerm, command });', '', 'onWrite'],
-  ['2.1', 'this.matchIndex.set(peer, index);', '', 'advanceCommit'],
+  ['2.1', 'this.matchIndex.set(peer, index);', '', 'acknowledge'],
   ['2.1', 'this.commitIndex = Math.max', 'this.committed = Math.max', 'commit'],
   ['2.1', 'client?.respond(result);', '', 'commit'],
   ['2.1', 'client.respond(this.registers.read(key));', '', 'onRead'],

@@ -1,5 +1,5 @@
 import { hasMajority, isBelow, lacks, leads, type Expectation } from './expectation.ts';
-import { calls, clientField, endOf, type Turn } from './turns.ts';
+import { calls, clientField, endOf, writeTo, type Turn } from './turns.ts';
 
 const appendsWrite: Expectation = (turn, { never }) => {
   const { input, before, after, replies } = turn;
@@ -89,9 +89,12 @@ const respondsToWrite: Expectation = (turn, { earlier, never }) => {
   if (input.kind !== 'client' || input.operation !== 'write') return false;
   const replies = (each: Turn): boolean => each.replies.some(({ client }) => client === input.client);
   if (turns.some(replies) || !never(replies)) return false;
-  if (clientField(asked) === undefined)
+  const field = clientField(asked);
+  if (field === undefined)
     return { turn: asked, did: 'got a write, and did not respond', focus: { decided: undefined } };
-  return lacks(calls.respond, `applied entry ${after.appliedIndex}, but did not respond to its client`);
+  const did = `applied entry ${after.appliedIndex}, but did not respond to its client`;
+  const removal = writeTo(turn, [field]);
+  return { did, value: [field], focus: removal ? { computed: removal.position } : { lacks: calls.respond } };
 };
 
 const retriesEarlier: Expectation = (turn, { earlier, never }) => {
