@@ -40,8 +40,6 @@ describeInBrowser("the tutorial's page", () => {
   let server: LocalServer;
   let context: BrowserContext;
   let hasPyodide: boolean;
-  /** The language service and the live cluster have their own tests, and would cost seconds in each tab here. */
-  let hasExtras: boolean;
   /** The paths that the server was asked for, also by workers. */
   let served: string[];
   let problems: string[];
@@ -58,9 +56,6 @@ describeInBrowser("the tutorial's page", () => {
         served.push(path);
         next();
       })
-      .use(({ path }, response, next) =>
-        hasExtras || !path.includes('type-worker') ? next() : response.type('js').end(),
-      )
       .use(`/${base}pyodide`, (...args) => (hasPyodide ? pyodide(...args) : args[2]()))
       .use(`/${base}`, express.static(site));
     [browser, server] = await Promise.all([launchBrowser(), listen(app, 0)]);
@@ -70,7 +65,7 @@ describeInBrowser("the tutorial's page", () => {
     await server[Symbol.asyncDispose]();
   });
   beforeEach(async () => {
-    [hasPyodide, hasExtras, served, problems] = [true, false, [], []];
+    [hasPyodide, served, problems] = [true, [], []];
     const localStorage = [{ name: 'raft-lab:tutorial:cluster-pane', value: '"closed"' }];
     const storageState = { cookies: [], origins: [{ origin: new URL(server.url).origin, localStorage }] };
     context = await browser.newContext({ viewport: laptop, storageState });
@@ -93,10 +88,6 @@ describeInBrowser("the tutorial's page", () => {
 
   async function open(section = '', path = ''): Promise<TutorialPage> {
     const tab = new TutorialPage(await context.newPage());
-    if (!hasExtras)
-      await tab.page.addInitScript(
-        `try { localStorage.setItem('raft-lab:tutorial:cluster-pane', '"closed"'); } catch {}`,
-      );
     await tab.page.goto(`${server.url}${base}${path}#${section}`);
     await tab.page.waitForSelector(explained);
     return tab;
@@ -479,7 +470,6 @@ describeInBrowser("the tutorial's page", () => {
   });
 
   test('TypeScript loads at most 2 MB compressed, and no code can reach another origin', async () => {
-    hasExtras = true;
     const tab = await open();
     const files = [...new Set(served)].map((path) => path.slice(base.length + 1) || 'index.html');
     const sizes = files.map(async (file) => gzipSync(await readFile(join(directory, 'site', file))).length);
@@ -497,7 +487,6 @@ describeInBrowser("the tutorial's page", () => {
   });
 
   test('has every step in both languages, and no accessibility violations', async () => {
-    hasExtras = true;
     const tab = await open('1.1b');
     const { page } = tab;
     await tab.check(await solutionOf('typescript', '1.1a'));
