@@ -86,12 +86,8 @@ describeInBrowser("the tutorial's page", () => {
     expect([...problems, ...served.filter((path) => !path.startsWith(`/${base}`))]).toEqual([]);
   });
 
-  async function open(section = '', path = ''): Promise<TutorialPage> {
-    const tab = new TutorialPage(await context.newPage());
-    await tab.page.goto(`${server.url}${base}${path}#${section}`);
-    await tab.page.waitForSelector(explained);
-    return tab;
-  }
+  const open = (section = '', path = ''): Promise<TutorialPage> =>
+    TutorialPage.open(context, `${server.url}${base}${path}#${section}`);
 
   async function startFrom({ page }: TutorialPage, step: string): Promise<void> {
     await page.selectOption('#sections', step);

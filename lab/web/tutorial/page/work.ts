@@ -79,6 +79,8 @@ export class Work {
     this.#source = source;
     this.#isOwn = true;
     this.#known = this.#store.set(`${this.language}:source`, source) ? source : stored;
+    // The progress may fit now too, and code that cannot run would not store it again.
+    if (this.#store.hasRefused) this.outcomes = this.#outcomes;
     return !isUnseen;
   }
 
