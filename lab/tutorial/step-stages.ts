@@ -6,7 +6,7 @@ import { selectionOf, type Selection } from '../stages/selection/selection.ts';
 import type { Stage } from '../stages/stage.ts';
 import type { CheckpointResult, Checkpoints } from './checkpoint.ts';
 import { labEndSelection, simulatedPart } from './lab-end.ts';
-import { partsOf, type Part } from './parts/parts.ts';
+import { partsOf, type Part } from './parts.ts';
 import { stepSelection, type Step } from './steps.ts';
 import { failureOf, stepCheckedBy, stepListing, stepsTeaching } from './teaching-step.ts';
 

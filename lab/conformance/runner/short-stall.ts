@@ -2,7 +2,6 @@
 import type { Harness } from '../harness/harness.ts';
 import { Inconclusive } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
-import { Timeout } from '../harness/witness.ts';
 import { hasTimedOut } from './run-case.ts';
 import type { TestResult } from './test-result.ts';
 
@@ -16,7 +15,7 @@ export function withShortStall(testCase: TestCase, failure: TestResult): TestCas
   const endEarly = async ({ time, settings }: Harness): Promise<never> => {
     const replayedMs = replayedTimeouts * settings.electionMs[1];
     await time.wait(failure.ms - time.livenessTimeoutMs + replayedMs - time.nowMs);
-    throw new Inconclusive(precondition, 'it was ended early', new Timeout(replayedMs));
+    throw new Inconclusive(precondition, 'it was ended early');
   };
   return {
     ...testCase,

@@ -96,7 +96,8 @@ export async function traceOf(
   const { events, steps, reached, applied, crashes, deadlocks } = cluster.observed;
   const inAttempt = until(ms + 1);
   // The transcript ends with the violation.
-  const isEvidence = 'isTimeout' in result ? inAttempt : until(transcript.at(-1)?.atMs ?? ms);
+  const isEvidence =
+    'isTimeout' in result || endedInStall(result) ? inAttempt : until(transcript.at(-1)?.atMs ?? ms);
   const trace = {
     events: events
       .filter(crashes.some(inAttempt) ? inAttempt : isEvidence)

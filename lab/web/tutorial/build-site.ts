@@ -11,7 +11,7 @@ import { browserBuild } from '../runtime/bundle.ts';
 import type { Language } from '../runtime/languages.ts';
 import { markup, stacked, trusted } from '../../support/escape.ts';
 import { labRoot } from '../../support/lab-root.ts';
-import { partsOf } from '../../tutorial/parts/parts.ts';
+import { partsOf } from '../../tutorial/parts.ts';
 import { readSteps } from '../../tutorial/steps.ts';
 import type { Content, Starter, StarterFile } from './content.ts';
 import { docsUrl, readGuide, readChapters, type Neighbours } from './chapters.ts';

@@ -4,7 +4,7 @@ import { join, posix } from 'node:path';
 import { languages, type Language } from '../runtime/languages.ts';
 import { markup } from '../../support/escape.ts';
 import { labRoot } from '../../support/lab-root.ts';
-import { partsOf } from '../../tutorial/parts/parts.ts';
+import { partsOf } from '../../tutorial/parts.ts';
 import type { Step } from '../../tutorial/steps.ts';
 import type { Section, StarterFile } from './content.ts';
 import type { Locale } from './protocol.ts';

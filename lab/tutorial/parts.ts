@@ -1,9 +1,9 @@
-import type { TestCase } from '../../conformance/harness/test-case.ts';
-import { anchorOf } from '../../support/anchor.ts';
-import type { Step } from '../steps.ts';
-import { commitParts } from './commit.ts';
-import { electionParts } from './election.ts';
-import type { PartDefinition } from './part.ts';
+import type { TestCase } from '../conformance/harness/test-case.ts';
+import { anchorOf } from '../support/anchor.ts';
+import type { Step } from './steps.ts';
+import { commitParts } from '../conformance/cases/tutorial-parts/commit.ts';
+import { electionParts } from '../conformance/cases/tutorial-parts/election.ts';
+import type { PartDefinition } from '../conformance/cases/tutorial-parts/part.ts';
 
 export interface Part extends Pick<Step, 'title' | 'link'> {
   /** Such as `1.1a`. */

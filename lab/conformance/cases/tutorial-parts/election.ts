@@ -1,11 +1,11 @@
 /** The parts of step 1.1. */
-import { listed } from '../../check/format.ts';
-import { requestVote } from '../../conformance/harness/actions.ts';
-import { isAppend, isCampaign } from '../../conformance/harness/calls.ts';
-import { allLost, onlyVotesOf } from '../../conformance/harness/delivery.ts';
-import type { Harness } from '../../conformance/harness/harness.ts';
-import { hint } from '../../conformance/harness/outcome.ts';
-import type { Call } from '../../formats/history/rpc.ts';
+import { listed } from '../../../check/format.ts';
+import { requestVote } from '../../harness/actions.ts';
+import { isAppend, isCampaign } from '../../harness/calls.ts';
+import { allLost, onlyVotesOf } from '../../harness/delivery.ts';
+import type { Harness } from '../../harness/harness.ts';
+import { hint } from '../../harness/outcome.ts';
+import type { Call } from '../../../formats/history/rpc.ts';
 import { expectSoon, expectStatus, statusOf, type PartDefinition } from './part.ts';
 
 /** Waits for the next matching request to each peer. */

@@ -1,9 +1,9 @@
 /** The parts of step 2.1. */
-import { carriesEntries, isAppend } from '../../conformance/harness/calls.ts';
-import { valueIn } from '../../conformance/harness/client.ts';
-import type { Harness } from '../../conformance/harness/harness.ts';
-import { hint } from '../../conformance/harness/outcome.ts';
-import type { Outcome } from '../../run/client/outcome.ts';
+import { carriesEntries, isAppend } from '../../harness/calls.ts';
+import { valueIn } from '../../harness/client.ts';
+import type { Harness } from '../../harness/harness.ts';
+import { hint } from '../../harness/outcome.ts';
+import type { Outcome } from '../../../run/client/outcome.ts';
 import { expectSoon, expectStatus, type PartDefinition } from './part.ts';
 
 /** Also gives a leader that starts with a no-op the time to commit it. */

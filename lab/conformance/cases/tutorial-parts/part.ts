@@ -1,8 +1,8 @@
 /** A part of a long step: a few lines of code, and a test case that sees them work. Parts are never graded. */
-import type { Harness } from '../../conformance/harness/harness.ts';
-import { completes, hint } from '../../conformance/harness/outcome.ts';
-import type { TestCase } from '../../conformance/harness/test-case.ts';
-import type { Status } from '../../formats/history/history.ts';
+import type { Harness } from '../../harness/harness.ts';
+import { completes, hint } from '../../harness/outcome.ts';
+import type { TestCase } from '../../harness/test-case.ts';
+import type { Status } from '../../../formats/history/history.ts';
 
 export interface PartDefinition extends Pick<TestCase, 'name' | 'rule' | 'says' | 'run'> {
   readonly title: string;
