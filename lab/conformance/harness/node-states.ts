@@ -42,13 +42,11 @@ export class NodeStates {
     const first = base.index + Math.max(0, entries.length - entriesKept) + 1;
     const described =
       this.#logs.get(entries) ??
-      entries
-        .slice(-entriesKept)
-        .map((entry, at) => ({
-          index: first + at,
-          term: entry.term,
-          command: describeCommand(entry, this.#commands),
-        }));
+      entries.slice(-entriesKept).map((entry, at) => ({
+        index: first + at,
+        term: entry.term,
+        command: describeCommand(entry, this.#commands),
+      }));
     this.#logs.set(entries, described);
     return described;
   }

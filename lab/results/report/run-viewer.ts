@@ -52,13 +52,21 @@ export function runView(story: Story, facts: Facts, source: SourceStory | undefi
 }
 
 function storyLandmarks({ steps, marked }: Story, facts: Facts, isRecorded: boolean): Landmark[] {
-  const windows = isRecorded ? [] : windowsBefore(steps.map(({ atNs }) => atNs), facts);
+  const windows = isRecorded
+    ? []
+    : windowsBefore(
+        steps.map(({ atNs }) => atNs),
+        facts,
+      );
   return steps.map(({ atNs, sentence, mark, printed, moment }, at) => ({
     atNs,
     sentence,
     mark,
     printed: printed?.lines.map((line) => `${printed.node}: ${line}`),
-    ...(!isRecorded && { nodes: reportedFields(facts, moment, marked), diagram: diagramOf(moment, windows[at]) }),
+    ...(!isRecorded && {
+      nodes: reportedFields(facts, moment, marked),
+      diagram: diagramOf(moment, windows[at]),
+    }),
   }));
 }
 
@@ -73,7 +81,10 @@ function diagramOf(moment: Moment, traffic: TimeWindow | undefined): string {
 function sourceLandmark(step: SourceStep, recording: Recording | undefined): Landmark {
   const { atNs, node, kind, sentence, printed, file, line, excerpt } = step;
   const event = recording?.events.findLastIndex(
-    (each) => each.node === node && each.atNs === atNs && each.lines.some((ran) => ran.file === file && ran.line === line),
+    (each) =>
+      each.node === node &&
+      each.atNs === atNs &&
+      each.lines.some((ran) => ran.file === file && ran.line === line),
   );
   return {
     atNs,

@@ -59,7 +59,11 @@ export function headlineOf({ recording, headline }: Pick<View, 'recording' | 'he
   return exceptionHeadline(recording) ?? headline;
 }
 
-export function renderViewer(id: string, view: View, { heading = nothing, below = [] }: Additions = {}): Markup {
+export function renderViewer(
+  id: string,
+  view: View,
+  { heading = nothing, below = [] }: Additions = {},
+): Markup {
   const { headline, sides, link, ...data } = view;
   const { landmarks, recording, location } = data;
   const shown = headlineOf(view);

@@ -95,7 +95,7 @@ export class GuestRecorder {
     let statement = this.#statements.get(text);
     if (statement === undefined) {
       const [, file = '', line = 0, depth = 0, held] =
-        /^([^:]*):(\d{1,9}) (\d{1,9})(?: (true|false))?$/.exec(text) ?? [];
+        /^([^:\p{Cc}]{1,255}):(\d{1,9}) (\d{1,9})(?: (true|false))?$/u.exec(text) ?? [];
       statement = {
         file,
         line: Number(line),

@@ -75,7 +75,7 @@ class Copy:
 
     def update(self, is_quick: bool) -> list[Json]:
         """Catches up with the value, and returns what has changed in it. A write without a value is a removal."""
-        now = self.read(self.value) if self.read else []
+        now: Any = self.read(self.value) if self.read else []
         if self.is_list:
             is_same = len(now) == len(self.items) and all(map(is_, now, self.items))
         else:

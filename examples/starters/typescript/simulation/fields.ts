@@ -42,7 +42,7 @@ function describe(value: unknown): unknown {
   if (typeof value === 'string')
     return value.length > TEXT_MAX ? { $: `${value.slice(0, TEXT_MAX)}…` } : value;
   if (typeof value === 'object') return { $: value instanceof Client ? 'Client' : '…' };
-  return { $: typeof value === 'function' ? 'function' : String(value as number | undefined) };
+  return { $: typeof value === 'number' || typeof value === 'bigint' ? String(value) : typeof value };
 }
 
 /** A value as it was when it was last compared. */

@@ -112,11 +112,11 @@ function flatten({
   };
 }
 
-/** Leaves out the objects, which cannot safely be compared or quoted. */
+/** Leaves out the objects and long texts, which cannot safely be compared or quoted. */
 function scalarsOf(fields: Fields): Fields {
-  return Object.fromEntries(
-    Object.entries(fields).filter(([, value]) => typeof value !== 'object' || value === null),
-  );
+  const isPlain = (value: unknown): boolean =>
+    typeof value === 'string' ? /^\P{Cc}{0,40}$/u.test(value) : typeof value !== 'object' || value === null;
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => isPlain(value)));
 }
 
 /** Returns the index up to which a request fills its receiver's log. */

@@ -34,14 +34,18 @@ function option(context: PaneContext, at: number): Markup {
   return joined([
     markup`<div role="option" id="${id}-${at}" aria-selected="${String(isSelected)}" class="${classes({ [rank]: true, failure: isFailure, 'in-view': isSelected })}" ${on(`row ${at}`, () => session.go(session.placeOfRow(at)))}>`,
     markup`<span class="time">${timeOfRow(row)}</span><div>`,
-    event === undefined ? nothing : markup`<p class="title">${titleOf(event, texts)} <span class="soft">${summaryOf(event, texts)}</span></p>`,
+    event === undefined
+      ? nothing
+      : markup`<p class="title">${titleOf(event, texts)} <span class="soft">${summaryOf(event, texts)}</span></p>`,
     landmarks.map((landmark) => landmarkLine(context, landmark)),
     markup`</div></div>`,
   ]);
 }
 
 function summaryOf({ exception, outputs, writes }: RecordedEvent, texts: Texts): string {
-  const sent = outputs.flatMap((output) => output.kind === 'request' ? `→ ${typeOf(output.message, texts) ?? texts.request}` : []);
+  const sent = outputs.flatMap((output) =>
+    output.kind === 'request' ? `→ ${typeOf(output.message, texts) ?? texts.request}` : [],
+  );
   return exception?.message ?? [...new Set([...sent, ...writes.map(({ path }) => path[0])])].join(', ');
 }
 

@@ -30,7 +30,9 @@ function panesOf({ data: { recording, landmarks, location } }: Session, texts: T
       pane('nodes', markup`<span>${texts.follow}</span>`),
     ];
   }
-  const hasSource = [location, ...landmarks.map(({ quote }) => quote)].some((each) => each?.excerpt[0] !== undefined);
+  const hasSource = [location, ...landmarks.map(({ quote }) => quote)].some(
+    (each) => each?.excerpt[0] !== undefined,
+  );
   const hasDiagram = landmarks.some(({ diagram }) => diagram !== undefined);
   const middle = [
     ...(hasSource || hasDiagram ? [pane('code', nothing, hasSource ? texts.panes.code : texts.diagram)] : []),

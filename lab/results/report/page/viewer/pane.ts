@@ -17,18 +17,28 @@ export interface PaneContext {
 
 /** Joins the names of the CSS classes that apply. */
 export function classes(all: Readonly<Record<string, boolean>>): string {
-  return Object.keys(all).filter((name) => all[name]).join(' ');
+  return Object.keys(all)
+    .filter((name) => all[name])
+    .join(' ');
 }
 
 /** Renders a value that leads to its last write, if writes are recorded. */
-export function valueLink({ session, on }: PaneContext, node: string, path: FieldPath, content: Content): Markup {
+export function valueLink(
+  { session, on }: PaneContext,
+  node: string,
+  path: FieldPath,
+  content: Content,
+): Markup {
   if (session.data.recording === undefined) return markup`<span class="value">${content}</span>`;
   const follow = (): void => session.jump(session.writerOf(node, path) ?? session.place);
   return markup`<button class="value" ${on(JSON.stringify([node, ...path]), follow)}>${content}</button>`;
 }
 
 /** Splits a list into runs of items that are all shown, or all folded. */
-export function runsOf<Item>(items: readonly Item[], isShown: (item: Item) => boolean): { isShown: boolean; items: Item[] }[] {
+export function runsOf<Item>(
+  items: readonly Item[],
+  isShown: (item: Item) => boolean,
+): { isShown: boolean; items: Item[] }[] {
   const runs: { isShown: boolean; items: Item[] }[] = [];
   for (const item of items) {
     const [last, shown] = [runs.at(-1), isShown(item)];

@@ -110,9 +110,16 @@ export class Session {
     const depthMax = (skipsCalls ? lines[now]?.depth : undefined) ?? Infinity;
     const position = nearest([...lines.keys()], now, by, (at) => (lines[at]?.depth ?? 0) <= depthMax);
     if (position !== undefined) return { row, position, values };
-    const next = this.nextEvent(by, ({ event }) => event?.lines[0] !== undefined && event.node === (node ?? event.node));
+    const next = this.nextEvent(
+      by,
+      ({ event }) => event?.lines[0] !== undefined && event.node === (node ?? event.node),
+    );
     if (next === undefined) return undefined;
-    return { row: next.row, values, position: by === 1 ? 0 : (this.rows[next.row]?.event?.lines.length ?? 0) - 1 };
+    return {
+      row: next.row,
+      values,
+      position: by === 1 ? 0 : (this.rows[next.row]?.event?.lines.length ?? 0) - 1,
+    };
   }
 
   /** Returns the writes that give a node its fields at the current place. */
@@ -121,7 +128,10 @@ export class Session {
     if (recording === undefined) return [];
     const { position, writeCount = 0, values } = this.place;
     const event = this.row.upTo;
-    const writes = writesUntil(recording, node, { event, position: position === undefined ? undefined : position + 1 });
+    const writes = writesUntil(recording, node, {
+      event,
+      position: position === undefined ? undefined : position + 1,
+    });
     // A line such as `x = f()` writes only after the later lines of `f` have.
     const isIncomplete = values?.node === node && writes.length < writeCount;
     return isIncomplete ? writesUntil(recording, node, { event }).slice(0, writeCount) : writes;
@@ -131,7 +141,10 @@ export class Session {
   writerOf(node: string, path: FieldPath): Place | undefined {
     const writes = this.writesOf(node);
     const { position, writeCount, values } = this.place;
-    const before = writeCount !== undefined && values?.node === node && values.paths[0]?.join() === path.join() ? writes.slice(0, writeCount - 1) : writes;
+    const before =
+      writeCount !== undefined && values?.node === node && values.paths[0]?.join() === path.join()
+        ? writes.slice(0, writeCount - 1)
+        : writes;
     const elsewhere = before.filter(
       (write) => position === undefined || write.event !== this.row.upTo || write.position !== position,
     );
@@ -156,6 +169,13 @@ export class Session {
   }
 }
 
-function nearest(all: readonly number[], from: number, by: Direction, matches: (at: number) => boolean): number | undefined {
-  return by === 1 ? all.find((at) => at > from && matches(at)) : all.findLast((at) => at < from && matches(at));
+function nearest(
+  all: readonly number[],
+  from: number,
+  by: Direction,
+  matches: (at: number) => boolean,
+): number | undefined {
+  return by === 1
+    ? all.find((at) => at > from && matches(at))
+    : all.findLast((at) => at < from && matches(at));
 }
