@@ -19,6 +19,7 @@ import { buildModule, loadModule } from './course-module.ts';
 import { runSkeletonTests } from './skeleton-tests-job.ts';
 
 const hasGo = spawnSync('go', ['version']).status === 0;
+if (!hasGo) process.stderr.write("SKIPPED: a skeleton's tests need Go.\n");
 // The first build compiles Go's standard library.
 jest.setTimeout(600_000);
 

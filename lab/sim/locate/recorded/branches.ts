@@ -49,17 +49,29 @@ export function linesBelow(lines: Lines, { position, depth }: Line): Line[] {
 
 /** Leaves the functions that only carried out what their caller had decided. */
 export function decidingLine(code: Code, lines: Lines, action: Line): Line {
+  // A loop only repeats what was decided.
+  const decides = (each: Line): boolean =>
+    conditionsOf(code, lines, each).some((at) => !/^(?:while|for)\b/.test(code.statement(at)));
   let line = action;
-  for (let caller; conditionsOf(code, lines, line).length === 0 && (caller = frameOf(lines, line).caller);)
-    line = caller;
+  for (let caller; !decides(line) && (caller = frameOf(lines, line).caller);) line = caller;
   return line;
+}
+
+/** Whether a line only helps to compute a value for its caller, as that of a getter does. */
+export function isInAccessor(code: Code, lines: Lines, line: Line): boolean {
+  const { caller } = frameOf(lines, line);
+  if (caller === undefined || handlerEnd(lines)?.depth === line.depth) return false;
+  const text = code.statement(caller);
+  return (
+    caller.held !== undefined || !code.isOwnCall(caller) || !text.includes(`${code.functionName(line)}(`)
+  );
 }
 
 /** If a condition has left its outcome to a predicate without arguments, returns the last line of that. */
 export function predicateOf(code: Code, lines: Lines, condition: Line | undefined): Line | undefined {
   if (
     condition?.held === undefined ||
-    !/(?:\(|!|&& |\|\| |(?:if|not|and|or) )(?:this|self)\.#?\w+\(\)\)?$/.test(code.condition(condition))
+    !/(?:\(|!|&& |\|\| |(?:if|not|and|or) )(?:this|self)\.#?\w+(?:\(\))?\)?$/.test(code.condition(condition))
   )
     return undefined;
   const result = linesBelow(lines, condition).findLast(({ depth }) => depth === condition.depth + 1);

@@ -5,6 +5,7 @@ import {
   deadEnd,
   decidingLine,
   handlerEnd,
+  isInAccessor,
   lineAt,
   predicateOf,
   type Line,
@@ -47,17 +48,24 @@ function lacking(turn: Turn, code: Code, lacks: string | readonly string[] | Reg
   const reader = lines.findLast(
     (line) =>
       (line.held ?? assignments.includes(line)) &&
-      membersIn(code.condition(line)).some((name) => names.includes(name)),
+      membersIn(code.condition(line)).some((name) => names.includes(name)) &&
+      !isInAccessor(code, lines, line),
   );
+  const isTick = turn.input.kind === 'timer';
   // Progress is passed on from call to call. The role, the leader and the timer change together.
   const isProgress =
     typeof lacks === 'string' ? lacks.endsWith('Index') : lacks === calls.send || lacks === calls.respond;
   const stop = isProgress
-    ? deadEnd(code, lines, assignments.at(-1)?.position ?? Infinity)
+    ? deadEnd(code, lines, assignments.at(-1)?.position ?? (isTick ? 0 : Infinity))
     : lacks === 'term'
       ? undefined
       : amongMost(assignments, code);
-  return inVain ?? predicateOf(code, lines, condition) ?? condition ?? reader ?? stop;
+  return (
+    inVain ??
+    predicateOf(code, lines, condition) ??
+    condition ??
+    (isTick ? (stop ?? reader) : (reader ?? stop))
+  );
 }
 
 /** A missing assignment usually belongs beside others. Returns the last of them in the function that has the most. */

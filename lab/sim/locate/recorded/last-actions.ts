@@ -1,6 +1,6 @@
 /** Each finder returns the last time that a node did one kind of thing. */
 import { fieldsAfter } from '../../../formats/recording/fields.ts';
-import { conditionsOf, decidingLine, lineAt } from './branches.ts';
+import { conditionsOf, decidingLine, isInAccessor, lineAt } from './branches.ts';
 import { membersIn, type Code } from './code.ts';
 import {
   becomes,
@@ -189,7 +189,9 @@ export const waitingClient: Finder = (all, code) => {
   const [field = '', did] = [clientField(asked), `got ${describeInput(asked)}, and did not respond`];
   const lookedAt = last(({ lines }) => {
     const position = lines.findLastIndex(
-      (line) => membersIn(code.statement(line)).includes(field) && !/\breturn ./.test(code.statement(line)),
+      (line, at) =>
+        membersIn(code.statement(line)).includes(field) &&
+        !isInAccessor(code, lines, { ...line, position: at }),
     );
     return position >= 0 && { did, value: [field], focus: { computed: position } };
   });

@@ -108,7 +108,7 @@ const finders: readonly (readonly [readonly RaftRuleName[], readonly Finder[]])[
     [latestOf(newConfiguration, changeRequest)],
   ],
 ];
-const forStall = [lostInRestart, client, rejection];
+const forStall = [lostInRestart, stepDown, client, rejection];
 const forAny = [
   latestOf(
     request,
