@@ -47,9 +47,8 @@ function lacking(turn: Turn, code: Code, lacks: string | readonly string[] | Reg
   // The missing assignment belongs under a condition that read the field, or has a misspelled name.
   const reader = lines.findLast(
     (line) =>
-      (line.held ?? assignments.includes(line)) &&
-      membersIn(code.condition(line)).some((name) => names.includes(name)) &&
-      !isInAccessor(code, lines, line),
+      (assignments.includes(line) || (line.held === true && !isInAccessor(code, lines, line))) &&
+      membersIn(code.condition(line)).some((name) => names.includes(name)),
   );
   const isTick = turn.input.kind === 'timer';
   // Progress is passed on from call to call. The role, the leader and the timer change together.
