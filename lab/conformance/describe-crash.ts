@@ -10,7 +10,7 @@ export function describeCrash(node: string, output: string, when = ''): string |
 }
 
 export function describeStartCrash(error: unknown): string | undefined {
-  return error instanceof NodeStartError && error.reason === 'exited'
-    ? describeCrash(error.node, error.output, ' while it was starting')
-    : undefined;
+  if (!(error instanceof NodeStartError) || error.reason !== 'exited') return undefined;
+  const code = typeof error.exit?.code === 'number' ? ` with exit code ${error.exit.code}` : '';
+  return describeCrash(error.node, error.output, `${code} while it was starting`);
 }
