@@ -18,7 +18,7 @@ const EXACT_MAX: f64 = (1u64 << 53) as f64;
 /// A struct and an enum's variant are printed alike, but only the variant's name is part of the value.
 static STRUCTS: LazyLock<BTreeSet<&str>> = LazyLock::new(|| {
     let sources = [
-        include_str!("../../raft.rs"),
+        include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/src/raft.rs")),
         include_str!("../configuration.rs"),
         include_str!("../messages.rs"),
         include_str!("../registers.rs"),
