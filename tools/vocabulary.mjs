@@ -105,8 +105,14 @@ const listing = [
 const files = execFileSync('git', listing, { encoding: 'utf8' })
   .split('\0')
   .filter((file) => existsSync(file) && lstatSync(file).isFile() && !exempt.test(file));
+/** The bytes of a picture can spell a word by chance. */
+function linesOf(file) {
+  const text = readFileSync(file, 'utf8');
+  return text.includes('\0') ? [] : text.split('\n');
+}
+
 const problems = files.flatMap((file) =>
-  [file, ...readFileSync(file, 'utf8').split('\n')].flatMap((line, number) =>
+  [file, ...linesOf(file)].flatMap((line, number) =>
     check(line).map(({ word, use }) => `${file}:${number || 'name'}: "${word}" is retired. Use: ${use}.`),
   ),
 );
