@@ -18,7 +18,7 @@ inputs:
 
 outputs:
   exit-code:
-    description: The exit code of raft-lab (docs/results.md)
+    description: The exit code of raft-lab (docs/reference/results.md)
     value: ${{ steps.run.outputs.exit-code }}
   reports:
     description: The folder with the reports

@@ -5,8 +5,8 @@ import { describe, expect, test } from '@jest/globals';
 import { fencesIn, linksIn } from './testing/markdown.ts';
 
 const pages = [
-  'browser.md',
-  'students.md',
+  'learn/browser.md',
+  'learn/README.md',
   ...readdirSync(join(import.meta.dirname, 'course')).map((name) => `course/${name}`),
 ];
 

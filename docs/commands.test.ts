@@ -65,7 +65,9 @@ test("every flag is in its command's help", () => {
 });
 
 test('one table names every former command, and only flags that exist', () => {
-  const mapped = inlineCodeIn(formerCommands.exec(readPage('verify.md'))?.[0] ?? '').flatMap(callsIn);
+  const mapped = inlineCodeIn(formerCommands.exec(readPage('reference/verify.md'))?.[0] ?? '').flatMap(
+    callsIn,
+  );
   expect(mapped.map(({ name }) => name)).toEqual(expect.arrayContaining(hidden));
   expect(mapped.filter(({ name, flags }) => !flags.every((flag) => hasFlag(name, flag)))).toEqual([]);
 });

@@ -18,7 +18,7 @@ const nodeAtPort: Readonly<Record<string, string>> = { 8081: 'n1', 8082: 'n2', 8
  */
 const settledMs = 1_000;
 
-const consoles = fencesIn('contract.md').filter(({ language }) => language === 'console');
+const consoles = fencesIn('reference/contract.md').filter(({ language }) => language === 'console');
 const steps = consoles
   .filter(({ marks }) => marks.includes('run'))
   .flatMap(({ line, text }) => stepsIn(text).map((step) => ({ line, ...step })));
@@ -30,7 +30,7 @@ const measurements = consoles
   .filter(({ marks }) => !marks.includes('run'))
   .flatMap(({ text }) => stepsIn(text).map(({ command }) => command));
 
-describe('contract.md', () => {
+describe('reference/contract.md', () => {
   const cluster = new FaultyCluster();
   beforeAll(() => Promise.all(cluster.nodes.map((node) => cluster.start(node))));
   afterAll(() => cluster[Symbol.asyncDispose]());

@@ -4,13 +4,13 @@ import { describe, expect, test } from '@jest/globals';
 import { apiDocument, compileSchema } from './testing/api-document.ts';
 import { fencesIn } from './testing/markdown.ts';
 
-const page = readFileSync(new URL('contract.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('reference/contract.md', import.meta.url), 'utf8');
 
-const examples = fencesIn('contract.md').flatMap(({ line, text, marks }) =>
+const examples = fencesIn('reference/contract.md').flatMap(({ line, text, marks }) =>
   marks.filter((mark) => mark.startsWith('schema=')).map((mark) => ({ line, text, schema: mark.slice(7) })),
 );
 
-describe('contract.md', () => {
+describe('reference/contract.md', () => {
   test.each(examples)('line $line shows a valid $schema', ({ text, schema }) => {
     const validate = compileSchema({ $ref: `#/components/schemas/${schema}` });
     validate(JSON.parse(text));

@@ -82,7 +82,7 @@ describe('the scenarios of the playground', () => {
 
   test('are all listed in playground.md', () => {
     expect(
-      readPage('playground.md')
+      readPage('learn/playground.md')
         .match(/(?<=\| `)[\w-]+/g)
         ?.toSorted(),
     ).toEqual(names.toSorted());

@@ -8,8 +8,9 @@ import { rubricFileSchema } from '../lab/grade/rubric/rubric-file.ts';
 import { manifestSchema } from '../lab/formats/manifest.ts';
 import { fencesIn } from './testing/markdown.ts';
 
-const page = readFileSync(new URL('grading.md', import.meta.url), 'utf8');
-const fences = (language: string) => fencesIn('grading.md').filter((fence) => fence.language === language);
+const page = readFileSync(new URL('reference/grading.md', import.meta.url), 'utf8');
+const fences = (language: string) =>
+  fencesIn('reference/grading.md').filter((fence) => fence.language === language);
 
 test('the example raft-lab.json is valid, and every field is documented', () => {
   for (const { text } of fences('json'))

@@ -24,7 +24,7 @@ const sources = execFileSync('git', ['ls-files', '--cached', '--others', '--excl
 
 test('variables.md lists exactly the variables that the source code uses', () => {
   const names = (text: string) => unique(text.match(/\bRAFT_LAB_[A-Z_]+/g) ?? []);
-  expect(names(read('docs/variables.md'))).toEqual(names(sources));
+  expect(names(read('docs/reference/variables.md'))).toEqual(names(sources));
 });
 
 test('the index links to every page', () => {
@@ -35,7 +35,9 @@ test('the index links to every page', () => {
 test('the messages quoted in trouble.md occur in the source code', () => {
   /** Messages that come from the shell, make or the container engine, and not from the lab. */
   const others = /command not found|No such file|exec format error|bind source path/;
-  const quoted = [...read('docs/trouble.md').matchAll(/^\| `([^`]+)` /gm)].map(([, message = '']) => message);
+  const quoted = [...read('docs/reference/troubleshooting.md').matchAll(/^\| `([^`]+)` /gm)].map(
+    ([, message = '']) => message,
+  );
   expect(quoted.length).toBeGreaterThan(8);
   expect(quoted.filter((message) => !others.test(message) && !sources.includes(message))).toEqual([]);
 });

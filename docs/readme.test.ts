@@ -17,7 +17,7 @@ const numbersIn = (text = ''): string[] => (text.match(/\d+/g) ?? []).toSorted()
 
 test.each([
   ['../bench/results/rules-power.md', /\d+ of \d+/],
-  ['evidence.md', /\*\*\d+ of \d+/],
+  ['evidence/README.md', /\*\*\d+ of \d+/],
 ])('both READMEs quote the detection figure of %s', (page, figure) => {
   const measured = numbersIn(figure.exec(read(page))?.[0]);
   expect(measured).toHaveLength(2);

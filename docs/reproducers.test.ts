@@ -18,7 +18,7 @@ beforeAll(async () => {
 afterAll(() => rm(folder, { recursive: true }));
 
 test('each example reproduces its own violation and no other', async () => {
-  const page = await readFile(join(import.meta.dirname, 'reproducers.md'), 'utf8');
+  const page = await readFile(join(import.meta.dirname, 'reference/reproducers.md'), 'utf8');
   const files = [...page.matchAll(/^```json\n(.*?)^```/gms)].map(([, text]) => text);
   const found: string[] = [];
   for (const text of files) {

@@ -6,7 +6,7 @@ import { withQuietSteps } from '../lab/formats/plan/generate/quiet-steps.ts';
 import { renderResults } from '../lab/results/report/results.ts';
 import { judge, workloadPropertyNames } from '../lab/check/verdict.ts';
 
-const page = readFileSync(new URL('results.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('reference/results.md', import.meta.url), 'utf8');
 
 /** Returns the names in the first column of the table below a heading, without the header rows. */
 function firstColumnUnder(heading: string): string[] {

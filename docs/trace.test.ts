@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import { readFileSync } from 'node:fs';
 import { traceKinds, traceProblem } from '../lab/formats/history/trace.ts';
 
-const page = readFileSync(new URL('trace.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('reference/trace.md', import.meta.url), 'utf8');
 const lines = [...page.matchAll(/\{"raft":.*\}/g)].map(([line]) => line);
 
 test.each(lines)('%s', (line) => {

@@ -65,8 +65,8 @@ function npmTest(
   });
 }
 
-test('the example and the samples of docs/jest.md compile against the packed types', () => {
-  const samples = fencesIn('jest.md').filter(({ language }) => language === 'ts');
+test('the example and the samples of docs/test/jest.md compile against the packed types', () => {
+  const samples = fencesIn('test/jest.md').filter(({ language }) => language === 'ts');
   expect(samples.length).toBeGreaterThan(1);
   mkdirSync(join(project, 'samples'));
   for (const { line, text } of samples)

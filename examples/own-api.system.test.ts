@@ -9,8 +9,8 @@ import { retryIf, retryTest } from '../lab/support/testing/retry-test.ts';
 import { testWith } from '../lab/support/testing/test-with.ts';
 import { root, ownApi, store, attemptsMax, build, type StoredResult } from './testing/own-api-tests.ts';
 
-test('docs/adapter.md quotes the sample adapter exactly', () => {
-  const [shown] = fencesIn('adapter.md').filter(({ language }) => language === 'ts');
+test('docs/reference/adapter.md quotes the sample adapter exactly', () => {
+  const [shown] = fencesIn('reference/adapter.md').filter(({ language }) => language === 'ts');
   expect(`${shown?.text}\n`).toBe(readFileSync(join(ownApi, 'adapter.ts'), 'utf8'));
 });
 
@@ -62,7 +62,7 @@ function runSuite(
 testWith('go')('the reproducer in the docs shows a bug of hashicorp/raft', () => {
   const service = join(store, 'service');
   build(ownApi, service);
-  const page = readFileSync(join(root, 'docs/reproducers.md'), 'utf8');
+  const page = readFileSync(join(root, 'docs/reference/reproducers.md'), 'utf8');
   const [reproducer = ''] = /^{[^`]*"behind"[^`]*^}/m.exec(page) ?? [];
   const file = join(store, 'stuck.json');
   writeFileSync(file, reproducer);

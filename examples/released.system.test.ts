@@ -37,7 +37,7 @@ if (missing !== undefined)
       retryIf(status !== 0, `the bug was missed\n${stdout}`);
       expect({ status, stdout }).toMatchObject({
         status: 0,
-        stdout: expect.stringContaining(`docs/found.md#${quickest}`),
+        stdout: expect.stringContaining(`docs/evidence/bugs.md#${quickest}`),
       });
     }),
 );

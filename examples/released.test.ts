@@ -17,6 +17,6 @@ describe.each(releasedBugs.filter((bug) => 'plan' in bug))('$name', ({ plan }) =
   });
 });
 
-test.each(releasedBugs)('$name has a section in docs/found.md', ({ name }) =>
-  expect(anchorsIn('found.md')).toContain(name),
+test.each(releasedBugs)('$name has a section in docs/evidence/bugs.md', ({ name }) =>
+  expect(anchorsIn('evidence/bugs.md')).toContain(name),
 );

@@ -51,7 +51,7 @@ test.each(['one-vote', 'lagging-follower-brought-back', 'installed-state-survive
     }),
 );
 
-test('a forwarded write is applied twice, as docs/found.md says', () =>
+test('a forwarded write is applied twice, as docs/evidence/bugs.md says', () =>
   retryTest(attemptsMax, () => {
     const node = ['--adapter', './short-timeout.ts', '--cmd', 'rqlited'];
     const { status } = runLab('test', ...node, '--plan', 'late-responses.yaml', '--no-shrink');

@@ -8,7 +8,7 @@ import { waitForExit, TestCluster, until } from './testing/processes.ts';
 const test = inTurn.concurrent;
 
 const limitMs = 600_000;
-/** The peer protocols: the node's own binary frames, and the JSON RPCs of `docs/rpc.md`. */
+/** The peer protocols: the node's own binary frames, and the JSON RPCs of `docs/reference/rpc.md`. */
 const protocols = [
   ['binary frames', 'off'],
   ['JSON RPCs', 'on'],

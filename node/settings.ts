@@ -19,7 +19,7 @@ export interface Settings {
   readonly leaseReads: boolean;
   /** Whether the node prints its trace on standard output (`runtime/trace.ts`). */
   readonly trace: boolean;
-  /** Whether the peer protocol is the JSON RPC protocol of `docs/rpc.md` (`transport/rpc/`). */
+  /** Whether the peer protocol is the JSON RPC protocol of `docs/reference/rpc.md` (`transport/rpc/`). */
   readonly rpc: boolean;
   readonly token: string;
 }

@@ -1,6 +1,6 @@
 /**
  * Runs the reference node's membership and snapshot mutants through a YAML adapter, and natively without message
- * capture. Both sides get the same plan: a short workload, and then the rounds of docs/membership.md.
+ * capture. Both sides get the same plan: a short workload, and then the rounds of docs/reference/membership.md.
  *
  *     node --conditions=raft-lab:source bench/yaml-power/run.ts [OPTIONS]
  *

@@ -14,7 +14,7 @@ const groups: readonly (Readonly<Record<Language, string>> & { readonly pages: r
   {
     en: 'Guides',
     zh: '指南',
-    pages: ['README.md', 'docs/students.md', 'docs/instructors.md', 'docs/engineers.md'],
+    pages: ['README.md', 'docs/learn/README.md', 'docs/teach/README.md', 'docs/test/README.md'],
   },
   { en: 'Setup', zh: '安装', pages: ['docs/{systems,trouble,variables}.md', 'docker/README.md'] },
   {
@@ -27,28 +27,32 @@ const groups: readonly (Readonly<Record<Language, string>> & { readonly pages: r
     zh: '接入节点',
     pages: [
       'docs/{contract,rpc,trace}.md',
-      'docs/simulation-protocol.md',
-      'docs/stores.md',
-      'docs/membership.md',
+      'docs/reference/simulation-protocol.md',
+      'docs/reference/yaml-adapter.md',
+      'docs/reference/membership.md',
       'docs/{client-program,compose}.md',
-      'docs/adapter.md',
+      'docs/reference/adapter.md',
     ],
   },
   {
     en: 'Testing',
     zh: '测试',
     pages: [
-      'docs/verify.md',
-      'docs/rules.md',
+      'docs/reference/verify.md',
+      'docs/reference/conformance.md',
       'docs/{crash-points,scenarios,plan,damage,workloads}.md',
-      'docs/jest.md',
-      'docs/grading.md',
+      'docs/test/jest.md',
+      'docs/reference/grading.md',
     ],
   },
   {
     en: 'Results',
     zh: '结果',
-    pages: ['docs/results.md', 'docs/reproducers.md', 'docs/{expected-failures,history}.md'],
+    pages: [
+      'docs/reference/results.md',
+      'docs/reference/reproducers.md',
+      'docs/{expected-failures,history}.md',
+    ],
   },
   {
     en: 'What the lab finds',

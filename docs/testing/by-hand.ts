@@ -10,7 +10,7 @@ import { matches, stepsIn } from './console.ts';
 import { fencesIn } from './markdown.ts';
 
 export const byHandStep = '2.2';
-const page = 'course/2-replication.md';
+const page = 'learn/2-replication.md';
 const limitMs = 30_000;
 
 /** Moves the ports 700x and 808x into the range. Their last digit is the node's number, and has to stay. */

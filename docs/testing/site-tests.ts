@@ -141,7 +141,7 @@ export function describeSite(stride: number): void {
 
     test.each([
       ['', 1_280, 'light'],
-      ['docs/course/1-election.html', 390, 'dark'],
+      ['docs/learn/1-election.html', 390, 'dark'],
       ['docs/results.html', 390, 'light'],
       ['docs/openapi.yaml.html', 1_280, 'dark'],
     ] as const)(

@@ -1,4 +1,4 @@
-"""A client program for etcd's gRPC API (docs/client-program.md)."""
+"""A client program for etcd's gRPC API (docs/test/client-program.md)."""
 
 import json
 import sys

@@ -1,4 +1,4 @@
-# Bugs of hashicorp/raft 1.7.3 that this service cannot avoid. docs/expected-failures.md explains the format.
+# Bugs of hashicorp/raft 1.7.3 that this service cannot avoid. docs/reference/expected-failures.md explains the format.
 
 - case: late-snapshot-changes-nothing
   rule: installs-news
@@ -15,14 +15,14 @@
   flaky: true
 - case: deposed-leader-appends-nothing
   rule: entries-keep-term
-  reason: A deposed leader appends a write in the new term (docs/found.md, raft-two-values).
+  reason: A deposed leader appends a write in the new term (docs/evidence/bugs.md, raft-two-values).
   flaky: true
 
 # Races that any test case or cluster run can hit, mostly on a busy machine.
 
 - rule: entries-keep-term
-  reason: A deposed leader sends entries of a later term (docs/found.md, raft-later-entries).
+  reason: A deposed leader sends entries of a later term (docs/evidence/bugs.md, raft-later-entries).
   flaky: true
 - rule: terms-grow
-  reason: A heartbeat can overwrite a later term (docs/found.md, raft-term-goes-back).
+  reason: A heartbeat can overwrite a later term (docs/evidence/bugs.md, raft-term-goes-back).
   flaky: true

@@ -1,4 +1,4 @@
-"""Converts between the Raft core's messages and the JSON lines of docs/rpc.md.
+"""Converts between the Raft core's messages and the JSON lines of docs/reference/rpc.md.
 
 Both formats have the same fields, but encode entries and configurations differently. On the wire, a
 request also has an id, which the response repeats. The core can interpret a response only together

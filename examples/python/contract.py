@@ -1,4 +1,4 @@
-"""The HTTP API of the node contract (docs/contract.md): routes, validation and error responses."""
+"""The HTTP API of the node contract (docs/reference/contract.md): routes, validation and error responses."""
 
 import hmac
 import json

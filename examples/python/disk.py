@@ -1,4 +1,4 @@
-"""Writes the core's records to disk in order, and prints their trace events (docs/trace.md).
+"""Writes the core's records to disk in order, and prints their trace events (docs/reference/trace.md).
 
 New data is traced after it is flushed, and before any message that depends on it is sent. A log
 truncation is traced before it happens.

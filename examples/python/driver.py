@@ -84,7 +84,7 @@ class Driver:
         self.changes: dict[int, asyncio.Future] = {}
         self.change_number = 0
         self.logged_role = ("", 0)
-        # The last traced values (docs/trace.md), to avoid repeating lines.
+        # The last traced values (docs/reference/trace.md), to avoid repeating lines.
         self.traced_config: Any = None
         self.traced_match = (0, 0)  # (term, match index)
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A Raft node (docs/contract.md) that uses only Python's standard library. Start with README.md."""
+"""A Raft node (docs/reference/contract.md) that uses only Python's standard library. Start with README.md."""
 
 import asyncio
 import os

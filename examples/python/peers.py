@@ -1,4 +1,4 @@
-"""RPCs between nodes over TCP (docs/rpc.md). Each node dials every peer to send its requests, and
+"""RPCs between nodes over TCP (docs/reference/rpc.md). Each node dials every peer to send its requests, and
 receives the responses on the same connection.
 
 Raft tolerates message loss, so a request that cannot be sent is dropped. The core retries it.

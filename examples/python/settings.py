@@ -1,4 +1,4 @@
-"""Reads the node's settings from the environment (docs/contract.md). Errors name the invalid
+"""Reads the node's settings from the environment (docs/reference/contract.md). Errors name the invalid
 variable.
 """
 
@@ -28,7 +28,7 @@ class SettingsError(Exception):
 def required(name: str) -> str:
     value = os.environ.get(name)
     if not value:
-        raise SettingsError(f"{name} is not set; docs/contract.md lists the environment of a node")
+        raise SettingsError(f"{name} is not set; docs/reference/contract.md lists the environment of a node")
     return value
 
 

@@ -1,4 +1,4 @@
-"""Prints the trace (docs/trace.md) if RAFT_TRACE=on. The lab uses it to find which Raft rule was
+"""Prints the trace (docs/reference/trace.md) if RAFT_TRACE=on. The lab uses it to find which Raft rule was
 violated.
 """
 

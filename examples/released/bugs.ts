@@ -26,7 +26,7 @@ export interface Variant {
 }
 
 interface Bug {
-  /** The name for `make released NAME=`; its section in `docs/found.md` has the same name. */
+  /** The name for `make released NAME=`; its section in `docs/evidence/bugs.md` has the same name. */
   readonly name: string;
   readonly summary: string;
   readonly buggy: Variant;
@@ -38,7 +38,7 @@ export interface BugWithPlan extends Bug {
   /** The path of the plan, relative to this file. */
   readonly plan: string;
   /**
-   * The checked properties (`docs/results.md`) that the bug can violate. The bug counts as reproduced if at
+   * The checked properties (`docs/reference/results.md`) that the bug can violate. The bug counts as reproduced if at
    * least one of them fails.
    */
   readonly breaks: readonly string[];

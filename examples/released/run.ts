@@ -73,7 +73,9 @@ function show(bug: ReleasedBug, version: 'buggy' | 'fixed'): number {
     return 1;
   }
   print(`As expected, ${label} fails: ${bug.summary}.\n${evidence}`);
-  print(`Details: docs/found.md#${bug.name}\nFixed variant: make released NAME=${bug.name} VERSION=fixed`);
+  print(
+    `Details: docs/evidence/bugs.md#${bug.name}\nFixed variant: make released NAME=${bug.name} VERSION=fixed`,
+  );
   return 0;
 }
 

@@ -1,4 +1,4 @@
-# Bugs that rqlite 10.2.7 inherits from hashicorp/raft 1.7.3. The reasons name sections of docs/found.md.
+# Bugs that rqlite 10.2.7 inherits from hashicorp/raft 1.7.3. The reasons name sections of docs/evidence/bugs.md.
 
 - case: late-snapshot-changes-nothing
   rule: installs-news

@@ -1,5 +1,5 @@
 /**
- * Implements the HTTP API of `docs/contract.md` for a node that has a different API. Each request is
+ * Implements the HTTP API of `docs/reference/contract.md` for a node that has a different API. Each request is
  * translated into calls to the node's adapter.
  */
 import type { Feature } from '../formats/plan/features.ts';

@@ -1,6 +1,6 @@
 /**
  * The interface between the lab and a system under test: how to start a node and how to send it requests. The
- * lab always uses the HTTP API of the node contract, `docs/contract.md`. For a system with a different API,
+ * lab always uses the HTTP API of the node contract, `docs/reference/contract.md`. For a system with a different API,
  * an adapter translates the requests. Nodes that implement the contract need no adapter, and are launched by
  * `contract.ts`.
  */

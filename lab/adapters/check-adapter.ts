@@ -101,7 +101,7 @@ export function checkAdapter(adapter: Partial<Adapter> | undefined, name: string
   const missing = required.filter((field) => typeof adapter?.[field] !== 'function');
   if (missing.length > 0)
     throw usage(
-      `${name} does not provide a complete "adapter". Missing methods: ${missing.join(', ')}. docs/adapter.md has a template.`,
+      `${name} does not provide a complete "adapter". Missing methods: ${missing.join(', ')}. docs/reference/adapter.md has a template.`,
     );
   const wire = typeof adapter?.wire === 'object' ? protocolOptions : protocolName;
   const issues = optionalFields.extend({ wire: wire.optional() }).safeParse(adapter).error?.issues ?? [];
@@ -115,5 +115,7 @@ export function checkAdapter(adapter: Partial<Adapter> | undefined, name: string
     const shown = typeof found === 'string' ? JSON.stringify(found) : inspect(found, { depth: 0 });
     return `  ${path.join('.')}: expected ${message}, found ${shown}\n`;
   });
-  throw usage(`${name} is not a valid adapter:\n${lines.join('')}docs/adapter.md describes its fields.`);
+  throw usage(
+    `${name} is not a valid adapter:\n${lines.join('')}docs/reference/adapter.md describes its fields.`,
+  );
 }

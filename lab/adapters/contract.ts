@@ -1,5 +1,5 @@
 /**
- * Launches nodes that implement `docs/contract.md`. They get all their settings from environment variables.
+ * Launches nodes that implement `docs/reference/contract.md`. They get all their settings from environment variables.
  */
 import type { Launch, LaunchSettings } from './adapter.ts';
 

@@ -35,7 +35,7 @@ export async function initialDataOf(
     ];
   } catch (error) {
     throw usage(
-      `The adapter's prepareNode failed for ${settings.id}: ${messageOf(error)}. docs/adapter.md describes it.`,
+      `The adapter's prepareNode failed for ${settings.id}: ${messageOf(error)}. docs/reference/adapter.md describes it.`,
     );
   }
 }

@@ -55,7 +55,7 @@ export async function hasMaintenance(source: string | Adapter | undefined): Prom
 /** Returns the error for an adapter that names no peer protocol, which the fake peers need. */
 export function withoutPeerProtocol(source: string | Adapter): LabError {
   return usage(
-    `The conformance tests need the peer protocol, but the adapter${typeof source === 'string' ? ` ${source}` : ''} has no \`wire\` field. Set it to one of ${protocolNames.join(', ')} (docs/adapter.md, docs/rpc.md). "raft-lab test" works without it.`,
+    `The conformance tests need the peer protocol, but the adapter${typeof source === 'string' ? ` ${source}` : ''} has no \`wire\` field. Set it to one of ${protocolNames.join(', ')} (docs/reference/adapter.md, docs/reference/rpc.md). "raft-lab test" works without it.`,
   );
 }
 
@@ -75,7 +75,7 @@ export async function adapterFor(source: string | Adapter): Promise<Adapter> {
   }
   if (!/[./\\]/.test(source))
     throw usage(
-      `There is no built-in adapter "${source}". Choose one of ${adapterNames.join(', ')}, or give the path of your own adapter, such as ./${source}.ts (docs/adapter.md).`,
+      `There is no built-in adapter "${source}". Choose one of ${adapterNames.join(', ')}, or give the path of your own adapter, such as ./${source}.ts (docs/reference/adapter.md).`,
     );
   const file = resolve(source);
   const module = await (

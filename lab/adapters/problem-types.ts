@@ -1,4 +1,4 @@
-/** The error types of the node contract and their HTTP status codes. See `docs/contract.md#errors`. */
+/** The error types of the node contract and their HTTP status codes. See `docs/reference/contract.md#errors`. */
 export const statusOfProblem = {
   'bad-request': 400,
   unauthorized: 401,

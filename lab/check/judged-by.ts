@@ -58,7 +58,7 @@ export function selectResults(facts: Facts, all: readonly Result[], bypass: Evid
 }
 
 function nothingJudged(judgedBy: readonly string[]): PropertyResult {
-  const summary = `No property of judgedBy (${judgedBy.join(', ')}) had anything to check. List one that this plan tests (docs/results.md).`;
+  const summary = `No property of judgedBy (${judgedBy.join(', ')}) had anything to check. List one that this plan tests (docs/reference/results.md).`;
   return { name: 'judgedBy', verdict: 'undecided', concern: 'coverage', evidence: [{ summary, events: [] }] };
 }
 

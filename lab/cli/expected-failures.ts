@@ -16,7 +16,10 @@ const fileFlag = '--expected-failures';
 
 export function addExpectedFailuresOptions(command: Command): Command {
   return command
-    .option(`${fileFlag} <file>`, 'accept the failures that this file lists (docs/expected-failures.md)')
+    .option(
+      `${fileFlag} <file>`,
+      'accept the failures that this file lists (docs/reference/expected-failures.md)',
+    )
     .option(
       '--update-expected-failures',
       'write the failures of this run to that file, and keep its reasons',

@@ -73,7 +73,10 @@ const classOptions = [
 
 export function defineGrade(command: Command, finish: (exitCode: number) => void): void {
   command
-    .argument('[submissions]', 'the class as it was downloaded: a folder or an archive (docs/grading.md)')
+    .argument(
+      '[submissions]',
+      'the class as it was downloaded: a folder or an archive (docs/reference/grading.md)',
+    )
     .option('--list', "list the files selected as each student's submission, without grading")
     .addOption(
       new Option('--single', "the folder is one student's submission, as in an autograder").conflicts([
@@ -156,7 +159,7 @@ export function defineGrade(command: Command, finish: (exitCode: number) => void
 }
 
 function overridesOption(): Option {
-  return new Option('--overrides <file>', 'override points and settle reviews (docs/instructors.md)');
+  return new Option('--overrides <file>', 'override points and settle reviews (docs/teach/README.md)');
 }
 
 /** Lists the submissions without writing to `--out`. Returns exit code 0 unless one is unreadable or in doubt. */

@@ -13,7 +13,7 @@ export interface WorkerOptions {
 
 /**
  * The default number of parallel grading jobs. Each keeps about two thirds of a CPU core busy
- * (docs/grading.md).
+ * (docs/reference/grading.md).
  */
 export const defaultJobs = 2;
 export const jobsMax = 64;

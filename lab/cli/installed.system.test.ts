@@ -1,5 +1,5 @@
 /**
- * Installs Raft Lab from the tarball of `make pack` with the command in docs/jest.md, and the checker from its branch,
+ * Installs Raft Lab from the tarball of `make pack` with the command in docs/test/jest.md, and the checker from its branch,
  * and tests them with Node.js 20. The soak test adds Node.js 22 and 24, the branch `package`, and a git
  * URL that has to be built. Needs access to an npm registry.
  */

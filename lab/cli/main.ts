@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 /**
- * The entry point of the command line. Each command has its own file; docs/results.md defines the exit codes.
+ * The entry point of the command line. Each command has its own file; docs/reference/results.md defines the exit codes.
  */
 import { CommanderError } from 'commander';
 import { firstCause, LabError } from '../support/lab-error.ts';

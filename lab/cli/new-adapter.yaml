@@ -1,4 +1,4 @@
-# Tells Raft Lab how to start a key-value store, and how to call it. docs/stores.md describes every field.
+# Tells Raft Lab how to start a key-value store, and how to call it. docs/reference/yaml-adapter.md describes every field.
 
 # Starts one node, in its empty data directory {data}. Paths of files are relative to this file.
 # {id} is the node's name and host name (n1, n2, …), and {ip} its address. {n} counts from 1, and {n-1} from 0.

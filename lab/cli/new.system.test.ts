@@ -69,7 +69,7 @@ test('the workflow and the README use the lab that --lab names', () => {
     env: { LAB_REPOSITORY: 'school/lab', LAB_REF: '1234567' },
     jobs: { verify: { steps: expect.arrayContaining([action]) } },
   });
-  expect(read('pinned/README.md')).toContain('/school/lab/blob/1234567/docs/course/1-election.md)');
+  expect(read('pinned/README.md')).toContain('/school/lab/blob/1234567/docs/learn/1-election.md)');
   expect(read('pinned/README.md')).toContain('git checkout 1234567');
 });
 

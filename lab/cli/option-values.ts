@@ -73,7 +73,7 @@ export function environmentEntry(
   if (name === undefined || value === undefined) throw usage(`--env takes NAME=VALUE, not "${text}".`);
   if (name.startsWith('RAFT_') && !userVariables.includes(name))
     throw usage(
-      `--env cannot set ${name}. The only RAFT_ variables (docs/contract.md) that you can set are ${userVariables.join(' and ')}.`,
+      `--env cannot set ${name}. The only RAFT_ variables (docs/reference/contract.md) that you can set are ${userVariables.join(' and ')}.`,
     );
   return { ...before, [name]: value };
 }

@@ -41,7 +41,10 @@ export function addNodeOptions(command: Command, verb: string): Command {
       '--mutant <name>',
       `${verb} the reference node with this deliberate bug (bench/results/mutants.md)`,
     )
-    .option('--variant <names>', `${verb} the reference node with these legal behaviours (docs/variants.md)`)
+    .option(
+      '--variant <names>',
+      `${verb} the reference node with these legal behaviours (docs/evidence/variants.md)`,
+    )
     .option(
       '--env <name=value>',
       'an extra environment variable for every node; can be repeated',
@@ -54,7 +57,7 @@ export function addNodeOptions(command: Command, verb: string): Command {
 export function addAdapterOption(command: Command): Command {
   command.option(
     '--adapter <system>',
-    `for a node with its own API: ${adapterNames.join(', ')}, a YAML file (docs/stores.md), or a module (docs/adapter.md)`,
+    `for a node with its own API: ${adapterNames.join(', ')}, a YAML file (docs/reference/yaml-adapter.md), or a module (docs/reference/adapter.md)`,
   );
   command.option('--compose <file>', 'with --adapter: start the nodes from this Compose file');
   return addFlagAlias(command, '--adapter', '--speaks');
@@ -71,7 +74,7 @@ export function addRunOptions(command: Command): Command {
   return addOutOption(addAdapterOption(addNodeOptions(command, 'test')))
     .addOption(numberOption('--first-port <port>', 'process cluster: the first port to use', [1_024, 65_000]))
     .option('--keep-going', 'continue after a violation, or when the cluster has stopped serving', false)
-    .option('--no-shrink', 'do not shrink a failure to a reproducer (docs/reproducers.md)')
+    .option('--no-shrink', 'do not shrink a failure to a reproducer (docs/reference/reproducers.md)')
     .option('--open', 'watch the run live in a browser', false)
     .option('--json', 'print results.json on standard output, and progress on standard error', false);
 }

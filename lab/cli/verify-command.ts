@@ -125,7 +125,7 @@ async function show(
   if (context.expected?.isUpdating === true)
     for (const { name } of stages.filter((stage) => isUnmet(stage) && stage.comparison === undefined))
       logLine(
-        `${context.expected.file} cannot list the result of the stage ${name} (docs/expected-failures.md).`,
+        `${context.expected.file} cannot list the result of the stage ${name} (docs/reference/expected-failures.md).`,
       );
   return exitCode;
 }

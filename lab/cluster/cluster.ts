@@ -43,7 +43,7 @@ export interface ClusterOptions {
   /** The ID of the test run, unique on this machine. Everything that the run creates is labelled with it. */
   readonly runId: string;
   readonly source: NodeSource;
-  /** The adapter for a system with its own API. Without one, the nodes must implement `docs/contract.md`. */
+  /** The adapter for a system with its own API. Without one, the nodes must implement `docs/reference/contract.md`. */
   readonly adapter?: Adapter | undefined;
   /** Every node that may ever join (`RAFT_PEERS`), including nodes that are never started. */
   readonly nodes: readonly NodeId[];
@@ -68,18 +68,18 @@ export interface ClusterOptions {
   readonly electionMs: readonly [min: number, max: number];
   readonly snapshotEntries: number;
   /**
-   * How long a starting node may take to respond to `GET /status` with 200. `docs/contract.md` allows 10 s.
+   * How long a starting node may take to respond to `GET /status` with 200. `docs/reference/contract.md` allows 10 s.
    */
   readonly readyTimeoutMs: number;
   /**
    * The first port of the range to use, for process clusters only. By default, the lab finds a free range.
    */
   readonly firstPort?: number;
-  /** A node that stores more than this on its disk is killed. Defaults to the limit in `docs/contract.md`. */
+  /** A node that stores more than this on its disk is killed. Defaults to the limit in `docs/reference/contract.md`. */
   readonly diskBytesMax?: number;
   /**
    * If set, only this node really runs, and the lab simulates its peers (`playPeers`). The node uses the RPCs
-   * of `docs/rpc.md` (`RAFT_RPC`), and no network faults are injected into its links.
+   * of `docs/reference/rpc.md` (`RAFT_RPC`), and no network faults are injected into its links.
    */
   readonly alone?: NodeId;
   /** Whether to give the nodes disks that support power cuts, if the machine has such disks. */
@@ -90,7 +90,7 @@ export interface ClusterOptions {
   readonly isTrial?: boolean;
   /**
    * Whether to capture the messages between nodes, which allows faults that target a single message. The
-   * nodes must then use the peer protocol of `docs/rpc.md`.
+   * nodes must then use the peer protocol of `docs/reference/rpc.md`.
    */
   readonly strikesMessages?: boolean;
 }
@@ -108,7 +108,7 @@ export interface Clock {
 
 export interface PeerTraffic {
   readonly messages: readonly MessageLine[];
-  /** Describes the first message that is not one of `docs/rpc.md`. */
+  /** Describes the first message that is not one of `docs/reference/rpc.md`. */
   readonly malformed: string | undefined;
 }
 
@@ -148,7 +148,7 @@ export type DamageData = (data: StoredData) => Promise<Damage | string>;
 
 export interface Cluster extends AsyncDisposable {
   readonly kind: ClusterKind;
-  /** Whether the nodes run through an adapter, instead of implementing `docs/contract.md`. */
+  /** Whether the nodes run through an adapter, instead of implementing `docs/reference/contract.md`. */
   readonly hasAdapter?: boolean;
   /** Whether the adapter declares that the nodes keep no data across restarts. */
   readonly inMemory?: boolean;
@@ -281,7 +281,7 @@ export interface Cluster extends AsyncDisposable {
    */
   measureNodesCpu?(): (() => number) | undefined;
   /**
-   * Replaces all peers of `node` with fake peers, as described in `docs/rpc.md`. The real peers must not be
+   * Replaces all peers of `node` with fake peers, as described in `docs/reference/rpc.md`. The real peers must not be
    * running. A custom cluster may omit this function, but then cannot run the conformance tests.
    */
   readonly playPeers?: ((node: NodeId, events: PeerEvents) => Promise<PeerSimulator>) | undefined;

@@ -1,4 +1,4 @@
-/** Decides which exits of a node are crashes, and which are excused (docs/membership.md#exits). */
+/** Decides which exits of a node are crashes, and which are excused (docs/reference/membership.md#exits). */
 import { parseExitOutput } from '../formats/history/exit-output.ts';
 import type { ExitExcuse } from '../formats/history/history.ts';
 import type { NodeExit } from './cluster.ts';

@@ -22,7 +22,7 @@ export type Program =
   | ({ readonly kind: 'compose'; readonly file: string } & ComposeChoices)
   | ({ readonly kind: 'course'; readonly folder: string } & Optional<'hint' | 'image'>);
 
-/** What overrules the lab's guesses about a Compose file (docs/compose.md). Only a YAML adapter sets it. */
+/** What overrules the lab's guesses about a Compose file (docs/test/compose.md). Only a YAML adapter sets it. */
 export interface ComposeChoices {
   /** The services that are nodes, n1 first. */
   readonly services?: readonly string[] | undefined;
@@ -103,7 +103,7 @@ export function nodeSpec(options: NodeOptions, spell = asFlag, project?: Project
     );
   if (program.kind === 'compose' && adapter === undefined)
     throw usage(
-      `${spell('compose')} needs ${spell('adapter')}, which gives the client port and the requests (docs/stores.md).`,
+      `${spell('compose')} needs ${spell('adapter')}, which gives the client port and the requests (docs/reference/yaml-adapter.md).`,
     );
   if (program.kind === 'compose' && cluster === 'process')
     throw usage(`A Compose file needs containers. Omit ${spell('cluster')} process.`);

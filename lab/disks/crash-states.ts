@@ -1,5 +1,5 @@
 /**
- * The crash model (docs/crash-points.md): the directories that a power cut can leave after each operation of
+ * The crash model (docs/reference/crash-points.md): the directories that a power cut can leave after each operation of
  * a record. `crash-states.system.test.ts` compares the model with a real ext4.
  */
 import type { DirectoryState } from './record/directory-state.ts';

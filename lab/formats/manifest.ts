@@ -34,7 +34,7 @@ export const manifestSchema = z
     build: z.string().min(1).optional(),
     /** The container image for `build`, if submissions are built in containers. */
     buildImage: z.string().min(1).optional(),
-    /** Lets the node run in virtual time (docs/simulation-protocol.md). */
+    /** Lets the node run in virtual time (docs/reference/simulation-protocol.md). */
     simulation: z.strictObject({ command: commandLine, sources: z.array(z.string().min(1)) }).optional(),
     /** Marks a starter, in which `verify` follows the steps of the course. */
     steps: z.boolean().optional(),

@@ -73,7 +73,7 @@ export async function chooseCluster(
     placement.create({
       ...options,
       ...(adapter && { adapter }),
-      // The lab cannot parse the reference node's default protocol, so that node uses the one of `docs/rpc.md`.
+      // The lab cannot parse the reference node's default protocol, so that node uses the one of `docs/reference/rpc.md`.
       ...(program.kind === 'reference' && { strikesMessages: true }),
     });
   const name = typeof spec.adapter === 'string' ? parse(spec.adapter).name : shortName(program);
@@ -84,7 +84,7 @@ export async function chooseCluster(
 function requireComposeAdapter(adapter: Partial<Adapter>): void {
   if (adapter.ports === undefined)
     throw usage(
-      'With a Compose file, the adapter must give the client port inside the containers: "port" in YAML, or "ports" in TypeScript (docs/compose.md).',
+      'With a Compose file, the adapter must give the client port inside the containers: "port" in YAML, or "ports" in TypeScript (docs/test/compose.md).',
     );
   if (adapter.prepareNode !== undefined)
     throw usage(
@@ -122,7 +122,7 @@ async function inProcesses(
   if (process.platform === 'win32')
     throw new LabError(
       'environment',
-      'On Windows, nodes cannot run as processes. Run the lab in WSL 2, or use --cluster docker (docs/systems.md).',
+      'On Windows, nodes cannot run as processes. Run the lab in WSL 2, or use --cluster docker (docs/reference/systems.md).',
     );
   const base = { kind: 'process', create: createProcessCluster, whyProcesses } as const;
   if (program.kind === 'command')

@@ -41,7 +41,7 @@ export async function findNode(
   if (namesProgram(options)) return nodeSpec({ ...options, folder }, spell);
   if (isYamlAdapter(options.adapter))
     throw usage(
-      `${options.adapter} does not say how a node starts. Add the field command, image or compose (docs/stores.md).`,
+      `${options.adapter} does not say how a node starts. Add the field command, image or compose (docs/reference/yaml-adapter.md).`,
     );
   const isOptional = folder === undefined && !isRequired;
   // The lab's own folder is that of the reference node, whatever the user has created in it.

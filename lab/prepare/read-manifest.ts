@@ -16,7 +16,7 @@ export async function readManifest(
     return { problem: `${path} is a link, and links are not followed. Submit the file itself.` };
   if (bytes > manifestBytesMax)
     return {
-      problem: `${path} has ${bytes} bytes, but the limit is ${manifestBytesMax}. Its fields are described in docs/grading.md.`,
+      problem: `${path} has ${bytes} bytes, but the limit is ${manifestBytesMax}. Its fields are described in docs/reference/grading.md.`,
     };
   let text;
   try {

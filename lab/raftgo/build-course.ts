@@ -1,5 +1,5 @@
 /**
- * Builds a node (docs/contract.md) from a student's raft.go for MIT's course or for TinyKV, without changing
+ * Builds a node (docs/reference/contract.md) from a student's raft.go for MIT's course or for TinyKV, without changing
  * the student's folder.
  */
 import { chmod } from 'node:fs/promises';

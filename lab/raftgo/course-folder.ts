@@ -57,7 +57,7 @@ export async function readCourseFolder(named: string, top?: string): Promise<Cou
   if (labrpc === undefined && messages !== undefined) return readTinyKv(folder, files, messages, limit);
   if (labrpc === undefined)
     throw usage(
-      `${join(folder, 'raft.go')} imports neither labrpc nor eraftpb, so it is not based on the skeleton of MIT's course or TinyKV's. Implement the node contract (docs/contract.md), and pass the command with --cmd.`,
+      `${join(folder, 'raft.go')} imports neither labrpc nor eraftpb, so it is not based on the skeleton of MIT's course or TinyKV's. Implement the node contract (docs/reference/contract.md), and pass the command with --cmd.`,
     );
   const raft = files.find(({ path }) => basename(path) === 'raft.go')?.text ?? '';
   const course: CourseFolder = {

@@ -282,5 +282,7 @@ function parsed(fault: Fault): Fault {
   const read = faultSchema.safeParse(fault);
   if (read.success) return read.data;
   const [issue] = read.error.issues;
-  throw usage(`${fault.kind}: ${issue?.path.join('.') ?? ''} ${issue?.message ?? ''} (docs/plan.md)`);
+  throw usage(
+    `${fault.kind}: ${issue?.path.join('.') ?? ''} ${issue?.message ?? ''} (docs/reference/plan.md)`,
+  );
 }

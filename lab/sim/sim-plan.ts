@@ -32,7 +32,7 @@ export interface SimRunOptions {
   readonly isDefaultRun?: boolean | undefined;
   /** Whether a node keeps running after it violates an invariant. Violations then do not fail the run. */
   readonly keepGoing?: boolean | undefined;
-  /** Whether the nodes print trace lines, which are then checked too (`docs/trace.md`). */
+  /** Whether the nodes print trace lines, which are then checked too (`docs/reference/trace.md`). */
   readonly traced?: boolean | undefined;
   /**
    * Whether the messages between the nodes are captured and checked. Use it only with `blackBox`: the capture

@@ -21,7 +21,7 @@ export async function adapterAdditions(
     // Only a run shows whether a client program's status counts the installs.
     ...(seesInstalls({ history }) ? [] : installs(store)),
   ];
-  const heading = `To test more, adapt these lines to your store, and add them to ${basename(adapter)} (docs/stores.md):`;
+  const heading = `To test more, adapt these lines to your store, and add them to ${basename(adapter)} (docs/reference/yaml-adapter.md):`;
   return lines.length === 0 ? [] : [heading, '', ...lines];
 }
 
@@ -47,7 +47,7 @@ function* clientOperations(store: Store): Generator<string> {
   const changes = hasMembers ? [] : canJoin(store) ? ['remove'] : ['add', 'remove'];
   const all = new Set([...operations, ...changes, 'cas', 'status']);
   if (all.size === new Set(operations).size) return;
-  yield '# The client program must implement these (docs/client-program.md).';
+  yield '# The client program must implement these (docs/test/client-program.md).';
   yield `operations: [${[...all].join(', ')}]${store.operations === undefined ? '' : ' # replaces your list'}`;
 }
 

@@ -34,7 +34,7 @@ interface Omission extends Skip {
 
 const withoutMaintenance: Omit<Omission, 'remedy'> = {
   kinds: ['maintenance-kill'],
-  reason: 'it needs an adapter with the method maintain (docs/damage.md)',
+  reason: 'it needs an adapter with the method maintain (docs/reference/damage.md)',
 };
 
 export interface PlanRequest {

@@ -121,7 +121,7 @@ export function obstacleOf(error: unknown): CaseRun['obstacle'] {
   if (!(error instanceof NoPeerProtocol)) return undefined;
   return {
     reason: 'the node does not list the feature rpc',
-    remedy: 'Implement the peer protocol of docs/rpc.md, and list rpc in /status.',
+    remedy: 'Implement the peer protocol of docs/reference/rpc.md, and list rpc in /status.',
     error,
   };
 }

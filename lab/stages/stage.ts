@@ -40,7 +40,7 @@ export interface Stage {
   run(context: StageContext, seed?: number): Promise<StageResult>;
 }
 
-/** The limit of docs/contract.md. */
+/** The limit of docs/reference/contract.md. */
 const readyMs = 10_000;
 
 export function readyTimeoutMs({ limitFactor = 1 }: Pick<StageContext, 'limitFactor'>): number {

@@ -28,7 +28,7 @@ export const removedMutants: ReadonlySet<string> = new Set([
   'enters-configurations-late',
 ]);
 
-/** Maps the former name of a section of docs/contract.md to its current name. */
+/** Maps the former name of a section of docs/reference/contract.md to its current name. */
 export const formerSections: ReadonlyMap<string, string> = new Map([
   ['what-the-lab-believes', 'outcomes'],
   ['what-is-held-against-it', 'promises'],

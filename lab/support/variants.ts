@@ -31,7 +31,7 @@ export function variantsNamed(list: string): readonly string[] {
   const unknown = names.find((name) => !Object.hasOwn(listed, name));
   if (unknown === undefined) return names;
   throw usage(
-    `Unknown variant "${unknown}". Similar names: ${similarNames(unknown, variants).join(', ')}. Separate several names with commas. docs/variants.md lists all variants.`,
+    `Unknown variant "${unknown}". Similar names: ${similarNames(unknown, variants).join(', ')}. Separate several names with commas. docs/evidence/variants.md lists all variants.`,
   );
 }
 

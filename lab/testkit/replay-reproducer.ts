@@ -48,7 +48,7 @@ export class ReproducerResult {
 }
 
 /**
- * Replays a file from `replay --shrink` against the node, which must list the feature `rpc` (docs/rpc.md).
+ * Replays a file from `replay --shrink` against the node, which must list the feature `rpc` (docs/reference/rpc.md).
  * @throws LabError `usage` if the file is invalid or the node does not start
  */
 export async function replayReproducer(

@@ -22,7 +22,7 @@ import { outOfTime } from './test-time.ts';
 export interface ConformanceSettings extends Omit<NodeSettings, 'seed' | 'keepGoing'> {
   /** Runs only one section of the Raft paper ("5.4"), one Raft rule or one test case. By default, all run. */
   readonly only?: string;
-  /** Tries every crash point (docs/crash-points.md), instead of the few that are most likely to fail. */
+  /** Tries every crash point (docs/reference/crash-points.md), instead of the few that are most likely to fail. */
   readonly thorough?: boolean;
 }
 
@@ -60,7 +60,7 @@ export class ConformanceResults {
 }
 
 /**
- * Runs the conformance tests against the node, which must list the feature `rpc` (docs/rpc.md). The whole
+ * Runs the conformance tests against the node, which must list the feature `rpc` (docs/reference/rpc.md). The whole
  * suite takes about a minute.
  */
 export async function runConformanceTests({

@@ -68,7 +68,7 @@ export class RunHistory implements Run {
     return new RunHistory(this, this.judgement.remaining ?? this.judgement, this.info);
   }
 
-  /** Returns the result of one property by its name in docs/results.md, or undefined if it was skipped. */
+  /** Returns the result of one property by its name in docs/reference/results.md, or undefined if it was skipped. */
   property(name: string): PropertyResult | undefined {
     return this.judgement.properties.find((property) => property.name === name);
   }

@@ -23,7 +23,7 @@ const rateDefault = 200;
 const durationMsDefault = 10_000;
 
 /**
- * Runs a plan file (docs/plan.md), handwritten or stored by an earlier run. Resolves with the history even if
+ * Runs a plan file (docs/reference/plan.md), handwritten or stored by an earlier run. Resolves with the history even if
  * the cluster failed. Rejects with a `LabError` `usage` if the file is invalid or the test's timeout is too
  * short.
  */

@@ -32,7 +32,7 @@ export class ScenarioResult {
 /**
  * Starts a cluster, runs the scenario, and checks every property of the history. The scenario is skipped if the
  * node lacks a feature that it needs, and inconclusive if it throws a `PreconditionError` and no property failed.
- * @param scenario an object, or the path of a scenario file (docs/scenarios.md)
+ * @param scenario an object, or the path of a scenario file (docs/reference/scenario-files.md)
  */
 export async function runScenario(
   scenario: Scenario | string,

@@ -7,7 +7,7 @@ import type { TestCluster } from './test-cluster.ts';
 import { requireTime } from './test-time.ts';
 
 export interface WorkloadSettings {
-  /** `mixed` (the default), `registers`, the path of a module, or a workload (docs/workloads.md). */
+  /** `mixed` (the default), `registers`, the path of a module, or a workload (docs/reference/workloads.md). */
   readonly workload?: string | Workload;
   /**
    * How long the clients run, in milliseconds. If `during` is set, the clients also keep running until

@@ -45,7 +45,7 @@ export interface NodeSettings {
   readonly variant?: string;
   /**
    * For a node with its own client API: the name of a built-in adapter (`etcd`), the file of an adapter, or the
-   * adapter itself (docs/adapter.md).
+   * adapter itself (docs/reference/adapter.md).
    */
   readonly adapter?: string | Adapter;
   /** @deprecated Use `adapter`. */
@@ -60,7 +60,7 @@ export interface NodeSettings {
    * Whether the run continues after a violation. By default it heals all faults and stops.
    */
   readonly keepGoing?: boolean;
-  /** A file that lists accepted failures, which then fail no assertion (docs/expected-failures.md). */
+  /** A file that lists accepted failures, which then fail no assertion (docs/reference/expected-failures.md). */
   readonly expectedFailures?: string;
 }
 

@@ -19,7 +19,7 @@ import type { TestRun } from './test-run.ts';
 import { nextStatus, waitFor, type Condition, type WaitOptions } from './wait-for.ts';
 
 /**
- * The nodes that a fault targets: a selector from docs/plan.md, such as `leader`, `followers:1` or `n2`, or a
+ * The nodes that a fault targets: a selector from docs/reference/plan.md, such as `leader`, `followers:1` or `n2`, or a
  * list of node names.
  */
 export type Targets = string | readonly NodeId[];
@@ -161,14 +161,14 @@ export class TestCluster implements AsyncDisposable {
 
   /**
    * Kills the target with SIGKILL, and discards all data that it had not flushed. `restart` starts it again.
-   * Rejects with `LabError('environment')` if the machine cannot inject disk faults (docs/plan.md).
+   * Rejects with `LabError('environment')` if the machine cannot inject disk faults (docs/reference/plan.md).
    */
   cutPower(target: Targets): Promise<ActiveFault> {
     return this.#injectEach({ kind: 'power-cut', target: targetOf(target) });
   }
 
   /**
-   * Kills the target, and damages its files once the other nodes have served without it (docs/damage.md). `restart`
+   * Kills the target, and damages its files once the other nodes have served without it (docs/reference/damage.md). `restart`
    * starts it again, unless it refuses.
    */
   corrupt(target: Targets, { how = 'flip', ...where }: DamageOptions = {}): Promise<ActiveFault> {
@@ -206,7 +206,7 @@ export class TestCluster implements AsyncDisposable {
     );
   }
 
-  /** Injects any fault of docs/plan.md. Resolves when the fault is active. */
+  /** Injects any fault of docs/reference/plan.md. Resolves when the fault is active. */
   injectFault(fault: Fault): Promise<ActiveFault> {
     return this.#inject(fault);
   }

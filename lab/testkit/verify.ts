@@ -25,7 +25,7 @@ export interface VerifySettings extends Omit<NodeSettings, 'seed' | 'keepGoing'>
 
 /** The result of `verify`, for `assertPassed`. */
 export class VerifyResult {
-  /** The exit code that `raft-lab verify` would have (docs/results.md). */
+  /** The exit code that `raft-lab verify` would have (docs/reference/results.md). */
   readonly exitCode: Verdict['exitCode'];
   readonly outcome: 'passed' | 'failed' | 'inconclusive';
   /** The stages that ran to their end. */

@@ -67,7 +67,7 @@ export function parseSteps(text: string, file: string): Step[] {
   return parsed.data.labs.flatMap(({ page, steps }, labAt) =>
     steps.map((step, at) => {
       const id = `${labAt + 1}.${at + 1}`;
-      const link = `docs/course/${page}#${anchorOf(`Step ${id}: ${step.title}`)}`;
+      const link = `docs/learn/${page}#${anchorOf(`Step ${id}: ${step.title}`)}`;
       return {
         ...step,
         id,

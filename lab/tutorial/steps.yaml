@@ -1,4 +1,4 @@
-# The steps of the tutorial in docs/course, and their checkpoints. A checkpoint needs nothing from a later step.
+# The steps of the tutorial in docs/learn, and their checkpoints. A checkpoint needs nothing from a later step.
 # The previous step's solution fails one of its first checks, and the pages quote that failure.
 # A check is listed again at a later step if it also covers one of that step's lines.
 labs:

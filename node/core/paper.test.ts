@@ -1,7 +1,7 @@
 /**
  * One short test for each guarantee of the Raft paper and thesis, ordered by section. Longer scenarios are in
  * `testdata/`, and `golden.test.ts` runs them. `rules.test.ts` shows what happens when a rule is violated.
- * `docs/raft.md` maps each section to its code and tests.
+ * `docs/learn/reference-node.md` maps each section to its code and tests.
  */
 import { describe, expect, test } from '@jest/globals';
 import { ScriptedCluster } from '../testing/script.ts';

@@ -540,8 +540,8 @@ describe('the rules', () => {
     expect([...violated].sort()).toEqual(Object.keys(raftRules).sort());
   });
 
-  test('for applying configurations at commit, in docs/raft.md, refer to existing mutants', () => {
-    const page = readFileSync(join(import.meta.dirname, '../../docs/raft.md'), 'utf8');
+  test('for applying configurations at commit, in docs/learn/reference-node.md, refer to existing mutants', () => {
+    const page = readFileSync(join(import.meta.dirname, '../../docs/learn/reference-node.md'), 'utf8');
     const rows = [...page.matchAll(/^\| \d+ +\|.*\| ([^|]*) \|$/gm)].map(([, names = '']) => names);
     expect(rows).toHaveLength(11);
     const names = rows.flatMap((row) => [...row.matchAll(/`([\w-]+)`/g)].map(([, name = '']) => name));

@@ -1,5 +1,5 @@
 /**
- * The node's HTTP API (`docs/contract.md`). Every response states either a definite outcome or that the
+ * The node's HTTP API (`docs/reference/contract.md`). Every response states either a definite outcome or that the
  * outcome is unknown.
  */
 import { clusterRoutes, type ClusterServices } from './cluster-routes.ts';

@@ -1,4 +1,4 @@
-/** Mutants that replicate correctly, but give clients incorrect responses (docs/contract.md). */
+/** Mutants that replicate correctly, but give clients incorrect responses (docs/reference/contract.md). */
 import type { Effects, Input } from '../core/effects.ts';
 import type { Entry } from '../core/entry.ts';
 import { Raft } from '../core/raft.ts';

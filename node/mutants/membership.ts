@@ -1,5 +1,5 @@
 /**
- * Mutants of membership changes and leadership transfer. `docs/raft.md` lists the rules that they violate.
+ * Mutants of membership changes and leadership transfer. `docs/learn/reference-node.md` lists the rules that they violate.
  */
 import type { Configuration, Membership } from '../core/configuration.ts';
 import { isMember, isVoter, members, towards, votersOnly } from '../core/configuration.ts';

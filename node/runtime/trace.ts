@@ -1,5 +1,5 @@
 /**
- * Emits the node's trace (`docs/trace.md`): a stream of events from which the lab identifies violated Raft
+ * Emits the node's trace (`docs/reference/trace.md`): a stream of events from which the lab identifies violated Raft
  * rules. A state change is traced after it is durable and before any message reveals it. A log truncation is
  * traced before it happens.
  */
@@ -13,7 +13,7 @@ import { decodeCommand } from '../registers/command.ts';
 import type { Composition } from './composition.ts';
 import type { Core } from './driver.ts';
 
-/** One event of the trace. The field `raft` holds the event type, and `docs/trace.md` defines the others. */
+/** One event of the trace. The field `raft` holds the event type, and `docs/reference/trace.md` defines the others. */
 export interface TraceLine {
   readonly raft: string;
   readonly [field: string]: unknown;

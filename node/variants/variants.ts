@@ -1,4 +1,4 @@
-/** All variants. `docs/variants.md` lists them. */
+/** All variants. `docs/evidence/variants.md` lists them. */
 import type { Mutant } from '../mutants/mutant.ts';
 import { clients } from './clients.ts';
 import { delays } from './delays.ts';
@@ -29,7 +29,7 @@ export function withNeeded(names: readonly string[]): readonly string[] {
   const wanted = new Set(names);
   for (const name of wanted) {
     if (!Object.hasOwn(variants, name))
-      throw new Error(`Unknown variant "${name}". See docs/variants.md for the list.`);
+      throw new Error(`Unknown variant "${name}". See docs/evidence/variants.md for the list.`);
     for (const needed of variants[name]?.needs ?? []) wanted.add(needed);
   }
   return Object.keys(variants).filter((name) => wanted.has(name));

@@ -37,7 +37,7 @@ class Raft(Elections, Replication, Reads, Membership, Snapshots):
             self.tick_election()
 
     def receive(self, sender: str, message: Message) -> None:
-        """Handles a request or a response (docs/rpc.md). A response has its original request in the
+        """Handles a request or a response (docs/reference/rpc.md). A response has its original request in the
         field `request`.
         """
         request = message.get("request")

@@ -7,7 +7,7 @@ from .progress import Progress
 from .state import State
 
 # The maximum number of entries per AppendEntries. Even this many of the largest entries fit into
-# one message (docs/rpc.md).
+# one message (docs/reference/rpc.md).
 ENTRIES_IN_APPEND = 16
 # The maximum number of unacknowledged entries per peer.
 ENTRIES_IN_FLIGHT_MAX = 2048

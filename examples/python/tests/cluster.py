@@ -1,7 +1,7 @@
 """A small deterministic simulator: Raft cores, disks that lose unflushed writes, and a network that
 drops, delays and partitions.
 
-Messages are encoded as in docs/rpc.md. All randomness comes from one seed, so failures are
+Messages are encoded as in docs/reference/rpc.md. All randomness comes from one seed, so failures are
 reproducible. The properties of Figure 3 of the paper are asserted after every step.
 """
 

@@ -1,4 +1,4 @@
-"""Shows that etcd can lose an acknowledged write (docs/found.md#etcd-unflushed-entry).
+"""Shows that etcd can lose an acknowledged write (docs/evidence/bugs.md#etcd-unflushed-entry).
 
 Usage, as root: python3 unflushed_entry.py [--control] PATH_OF_ETCD
 

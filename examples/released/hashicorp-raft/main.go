@@ -1,4 +1,4 @@
-// A node that implements the contract (docs/contract.md) with github.com/hashicorp/raft.
+// A node that implements the contract (docs/reference/contract.md) with github.com/hashicorp/raft.
 package main
 
 import (

@@ -9,7 +9,7 @@ import (
 )
 
 // settings holds the node's environment variables. The lab passes the exported fields to every node
-// (docs/contract.md). The other fields are options that determine which bug appears.
+// (docs/reference/contract.md). The other fields are options that determine which bug appears.
 type settings struct {
 	ID              string
 	Peers           map[string]string // the address at which this node dials each peer, by name

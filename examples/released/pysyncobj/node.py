@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A node that implements the contract (docs/contract.md): examples/python with its Raft replaced by
+"""A node that implements the contract (docs/reference/contract.md): examples/python with its Raft replaced by
 PySyncObj.
 
 Every request goes through the library's log, including reads. Any node accepts requests, and the

@@ -149,7 +149,7 @@ export class ClientProcess {
     if (this.#ended !== undefined) return;
     void this.end();
     const lines = [
-      `The client program "${this.#options.argv.join(' ')}" ${problem}. ${fix} (docs/client-program.md).`,
+      `The client program "${this.#options.argv.join(' ')}" ${problem}. ${fix} (docs/test/client-program.md).`,
       ...(this.#pending ? [`Its last request: ${JSON.stringify(this.#pending.request)}`] : []),
       ...(this.output === '' ? [] : ['Its last output:', this.output]),
     ];

@@ -1,4 +1,4 @@
-/** Implements an adapter's operations with a program that reads and writes JSON lines (docs/client-program.md). */
+/** Implements an adapter's operations with a program that reads and writes JSON lines (docs/test/client-program.md). */
 import { randomUUID } from 'node:crypto';
 import { LabError, messageOf } from '../../support/lab-error.ts';
 import { Watchdog } from '../../os/watchdog/watchdog.ts';
@@ -179,7 +179,7 @@ class ClusterClients {
         else this.#fail(error);
       },
       onLate: ({ op }) => {
-        const message = `The client program did not respond to a ${op} request for ${id} in time, so the store may only seem unavailable. Make it give up after "timeoutMs" (docs/client-program.md).`;
+        const message = `The client program did not respond to a ${op} request for ${id} in time, so the store may only seem unavailable. Make it give up after "timeoutMs" (docs/test/client-program.md).`;
         clientListeners.get(this.#token)?.onStall({ node: id, message });
       },
     });

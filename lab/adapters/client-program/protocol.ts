@@ -1,4 +1,4 @@
-/** The lines that the lab and a client program exchange (docs/client-program.md). */
+/** The lines that the lab and a client program exchange (docs/test/client-program.md). */
 import * as z from 'zod';
 import { statusSchema, type NodeId } from '../../formats/history/history.ts';
 import { parseJson } from '../../support/parse-json.ts';

@@ -141,7 +141,7 @@ test('the RPCs after a compressed snapshot use a new connection, and stay in ord
   expect(connections).toEqual([['InstallSnapshot'], ['RequestVote', 'TimeoutNow']]);
 });
 
-test('a system with its own client API can use the protocol of docs/rpc.md', async () => {
+test('a system with its own client API can use the protocol of docs/reference/rpc.md', async () => {
   expect(await sendRpc('rpc', (_to, _call, respond) => respond(granted))).toMatchObject(granted);
 });
 

@@ -3,7 +3,7 @@ import { hashicorpRaft, type HashicorpRaft } from './hashicorp-raft/hashicorp-ra
 import { rpcLines } from './rpc-lines.ts';
 import type { PeerProtocol } from './peer-protocol.ts';
 
-/** The peer protocols that the lab supports. `rpc` is the protocol of `docs/rpc.md`. */
+/** The peer protocols that the lab supports. `rpc` is the protocol of `docs/reference/rpc.md`. */
 export type KnownProtocol = 'rpc' | 'etcd' | HashicorpRaft['library'] | HashicorpRaft;
 
 export const protocolNames: readonly string[] = ['rpc', 'etcd', 'hashicorp-raft'] satisfies KnownProtocol[];
@@ -24,7 +24,7 @@ export function isReadable(protocol: KnownProtocol | undefined): boolean {
 
 /**
  * Returns the settings that the message capture needs to parse a library's protocol. Returns undefined for
- * the protocol of `docs/rpc.md`, which needs no settings, and for TLS connections, which cannot be parsed.
+ * the protocol of `docs/reference/rpc.md`, which needs no settings, and for TLS connections, which cannot be parsed.
  */
 export function captureSettingsOf(
   protocol: KnownProtocol | undefined,

@@ -1,4 +1,4 @@
-/** The maximum line length that `docs/rpc.md` allows. */
+/** The maximum line length that `docs/reference/rpc.md` allows. */
 export const lineBytesMax = 2 ** 24;
 export const newline = '\n'.charCodeAt(0);
 /** The first byte of every line of the RPC protocol, because each line is a JSON object. */

@@ -8,7 +8,7 @@ test('a line may begin with spaces, as any JSON may', () => {
 });
 
 test('rejects another protocol at its first byte, without waiting for a newline', () => {
-  expect(() => read('hello')).toThrow('docs/rpc.md');
+  expect(() => read('hello')).toThrow('docs/reference/rpc.md');
 });
 
 test('a message that the node could not map is untranslatable, not malformed', () => {

@@ -1,4 +1,4 @@
-/** The peer protocol of `docs/rpc.md`: one JSON object per line. */
+/** The peer protocol of `docs/reference/rpc.md`: one JSON object per line. */
 import { readRpcLine, type RpcLine } from '../../formats/history/rpc.ts';
 import { brace, lineBytesMax, LineSplitter } from './line-splitter.ts';
 import { Untranslatable, type Ends, type PeerProtocol, type ConnectionCodec } from './peer-protocol.ts';
@@ -20,7 +20,7 @@ function lineReader(): (bytes: Buffer) => (RpcLine & { readonly bytes: Buffer })
   return (bytes) => {
     const first = bytes.find((byte) => byte > space) ?? brace;
     if (splitter.partialBytes === 0 && first !== brace)
-      throw new Error('the nodes do not use the protocol of docs/rpc.md');
+      throw new Error('the nodes do not use the protocol of docs/reference/rpc.md');
     const lines = splitter.push(bytes).map((line) => ({ ...readMapped(line.toString('utf8')), bytes: line }));
     if (splitter.partialBytes > lineBytesMax) throw new Error(`a line is longer than ${lineBytesMax} bytes`);
     return lines;

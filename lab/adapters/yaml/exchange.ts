@@ -44,7 +44,7 @@ export async function exchange(node: NodeHandle, call: Call, scope: Scope): Prom
     select: (selector) => select(response, filled(selector)),
     unrecognised: (advice) =>
       new Error(
-        `${response.describe()}, which the adapter does not recognise. ${response.status === 202 ? acceptedAdvice : advice} (docs/stores.md).`,
+        `${response.describe()}, which the adapter does not recognise. ${response.status === 202 ? acceptedAdvice : advice} (docs/reference/yaml-adapter.md).`,
       ),
   };
 }

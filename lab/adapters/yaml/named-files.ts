@@ -69,7 +69,7 @@ export async function requireUnchanged(
     const result = await node.exec?.(['sha256sum', join(data, path)]).catch(() => undefined);
     if (result?.code !== 0 || result.stdout.includes(sha256(content))) continue;
     const error = usage(
-      `${node.id} writes to ${original}, which already exists beside the adapter. Your file is unchanged.\nIf it is left from an earlier start, delete it, or write {data}/${basename(original)} in the command. If each node must start with it, list it under "files" (docs/stores.md).`,
+      `${node.id} writes to ${original}, which already exists beside the adapter. Your file is unchanged.\nIf it is left from an earlier start, delete it, or write {data}/${basename(original)} in the command. If each node must start with it, list it under "files" (docs/reference/yaml-adapter.md).`,
     );
     clientListeners.get(node.token)?.onFailure(error);
     throw error;

@@ -12,7 +12,7 @@ import { storeSchema, type Store } from './schema.ts';
 
 const mebibytesMax = 1;
 const valuesMax = 1_000;
-const advice = 'The fields of a YAML adapter are described in docs/stores.md.';
+const advice = 'The fields of a YAML adapter are described in docs/reference/yaml-adapter.md.';
 const quotingAdvice =
   "Put a text in 'single quotes' if it starts with {, has a colon before a space, or has a placeholder within { } or [ ].";
 

@@ -1,4 +1,4 @@
-/** The fields of a YAML adapter (docs/stores.md). `make golden` generates docs/adapter.schema.json from them. */
+/** The fields of a YAML adapter (docs/reference/yaml-adapter.md). `make golden` generates docs/adapter.schema.json from them. */
 import * as z from 'zod';
 import { intendedName } from '../../support/similar-names.ts';
 import type { TlsOptions } from '../endpoint.ts';

@@ -1,5 +1,5 @@
 /**
- * Expected failures are known failures that a user has accepted (docs/expected-failures.md). This file
+ * Expected failures are known failures that a user has accepted (docs/reference/expected-failures.md). This file
  * compares them with the failures of a run, of the API checks or of the conformance tests.
  */
 import type { ViolatedCheck } from '../invariants/violation.ts';

@@ -16,5 +16,5 @@ export function omittedData({ history, phases }: Facts): string | undefined {
   ];
   return parts.length === 0
     ? undefined
-    : `The workload left out ${parts.join('; and ')} (docs/workloads.md).`;
+    : `The workload left out ${parts.join('; and ')} (docs/reference/workloads.md).`;
 }

@@ -81,7 +81,7 @@ export function skippedDiskRequirements({ plan, skippedDiskFaults }: Facts): Ski
 
 const installsUnseen: Skip = {
   reason: 'the adapter does not say how to recognise a snapshot install',
-  remedy: 'Name the log line or the status field (docs/stores.md).',
+  remedy: 'Name the log line or the status field (docs/reference/yaml-adapter.md).',
 };
 
 const neverInstalled: Skip = {

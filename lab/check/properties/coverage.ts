@@ -56,7 +56,7 @@ export const coverage = property('coverage', 'coverage', (facts) => {
   if (counts.length === 0 && uninjected.length === 0)
     return notApplicable({
       reason: 'the plan has no coverage requirements',
-      remedy: 'List requirements under "coverage" in the plan (docs/plan.md).',
+      remedy: 'List requirements under "coverage" in the plan (docs/reference/plan.md).',
     });
   const unmet = counts.filter(isUnmet).map(({ name, needed, seen }) => {
     if (name === 'scenarios')

@@ -45,11 +45,11 @@ export const messages = property('messages', 'safety', (whole) => {
   const calls = captured.filter((line) => 'call' in line).length;
   const uncaptured = {
     reason: 'no messages between the nodes were captured',
-    remedy: 'Pass --env RAFT_RPC=on to turn on message capture (docs/rpc.md).',
+    remedy: 'Pass --env RAFT_RPC=on to turn on message capture (docs/reference/rpc.md).',
   };
   const unmatched = {
     reason: 'no captured log entry contains the value of a completed write',
-    remedy: 'Put the written value into the command as plain text (docs/rpc.md).',
+    remedy: 'Put the written value into the command as plain text (docs/reference/rpc.md).',
   };
   const checks = allOf(
     {
@@ -132,7 +132,8 @@ function outdatedVoters({ history }: Facts): VoterSets {
   return known.slice(1).map(([untilIndex], at) => ({ voters: known[at]?.[1] ?? [], untilIndex }));
 }
 
-const useRpc = 'Use the RPCs of docs/rpc.md between the nodes, or an adapter that names their peer protocol.';
+const useRpc =
+  'Use the RPCs of docs/reference/rpc.md between the nodes, or an adapter that names their peer protocol.';
 
 function findingOf(found: Violation): Finding {
   const { rule, atNs = 0, message, impact } = found;
@@ -159,7 +160,7 @@ function captureGap({ messages: lines = [] }: Facts): Skip | undefined {
       `the capture is incomplete from ${seconds(gap.time)} on (nodes/${messagesFile}, line ${at + 1}: ${gap.unheard}); ` +
       `${callsIn(lines.slice(0, at))} RPCs before that were checked in full, and ${callsIn(lines.slice(at))} after it only for direct contradictions`,
     remedy:
-      'Send only Raft RPCs to the peer port. If the message capture reached its size limit, shorten the run (docs/rpc.md).',
+      'Send only Raft RPCs to the peer port. If the message capture reached its size limit, shorten the run (docs/reference/rpc.md).',
   };
 }
 

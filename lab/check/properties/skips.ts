@@ -20,7 +20,7 @@ export const notBoundByContract: Skip = {
 
 export const withoutTerms: Skip = {
   reason: 'the adapter reports no status with a role and a term',
-  remedy: 'That is optional (docs/stores.md).',
+  remedy: 'That is optional (docs/reference/yaml-adapter.md).',
 };
 
 export const unknownProtocol: Skip = {
@@ -39,7 +39,7 @@ export function withoutFeature(feature: string, { hasAdapter }: Pick<Facts, 'has
     remedy:
       hasAdapter === true
         ? withoutTerms.remedy
-        : 'The feature is optional. A node that has it lists it in GET /status (docs/contract.md).',
+        : 'The feature is optional. A node that has it lists it in GET /status (docs/reference/contract.md).',
   };
 }
 
@@ -48,7 +48,7 @@ export function withoutStatusFields(fields: string, { hasAdapter }: Pick<Facts, 
     return { reason: `the adapter does not report ${fields}`, remedy: withoutTerms.remedy };
   return {
     reason: `the nodes do not report ${fields}`,
-    remedy: 'That is optional. A node can report it in GET /status (docs/contract.md).',
+    remedy: 'That is optional. A node can report it in GET /status (docs/reference/contract.md).',
   };
 }
 
@@ -75,7 +75,7 @@ export function withoutChanges(facts: Facts): Skip | undefined {
 export function withoutChange(
   facts: Facts,
   reason: string,
-  ofStore = 'A plan of your own can have such a change (docs/plan.md).',
+  ofStore = 'A plan of your own can have such a change (docs/reference/plan.md).',
 ): Skip {
   return (
     withoutChanges(facts) ?? {

@@ -51,7 +51,7 @@ export const clientRules = {
     tour: 'lost-acknowledgement',
   },
   'no-means-never': {
-    source: 'docs/contract.md',
+    source: 'docs/reference/contract.md',
     says: 'A node reports a write as failed only if that write can never be committed.',
     violation: {
       en: '{} reported a failure for a write that took effect.',
@@ -67,7 +67,7 @@ export const clientRules = {
     showsInResponses: true,
   },
   'clients-answered': {
-    source: 'docs/contract.md',
+    source: 'docs/reference/contract.md',
     says: 'Once a node knows the outcome of a request, it responds to the client, even if the node is no longer the leader.',
     violation: {
       en: '{} never responded to a client, although it knew the outcome.',

@@ -120,7 +120,7 @@ export const membershipRules = {
     showsInResponses: true,
   },
   'farewell-said': {
-    source: 'docs/raft.md',
+    source: 'docs/learn/reference-node.md',
     says: 'A leader notifies a removed node of its removal.',
     violation: {
       en: '{} did not notify a removed node of its removal.',
@@ -134,7 +134,7 @@ export const membershipRules = {
     part: 'membership',
   },
   'done-when-said': {
-    source: 'docs/contract.md',
+    source: 'docs/reference/contract.md',
     says: 'A node reports a membership change or leadership transfer as successful only after it has taken effect.',
     violation: {
       en: '{} reported success to an operator before the operation had taken effect.',

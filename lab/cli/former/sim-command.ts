@@ -18,7 +18,10 @@ export function defineSim(command: Command, finish: (exitCode: number) => void):
     .addOption(numberOption('--seed <number>', 'run only this seed, and write its report', [0, seedMax]))
     .option('--reference', "test the lab's reference node, even if this folder has a node")
     .option('--mutant <name>', 'test the reference node with this deliberate bug (bench/results/mutants.md)')
-    .option('--variant <names>', 'test the reference node with these legal behaviours (docs/variants.md)')
+    .option(
+      '--variant <names>',
+      'test the reference node with these legal behaviours (docs/evidence/variants.md)',
+    )
     .option(
       '--black-box',
       'search as verify does, without checking the internal state of the reference node; takes --for, --nemesis, --plan and --no-shrink',
@@ -31,7 +34,7 @@ export function defineSim(command: Command, finish: (exitCode: number) => void):
       false,
     )
     .option('--power', 'measure which mutants a default black-box run catches, with --seeds runs each', false)
-    .option('--rules', 'run the conformance tests in virtual time (docs/rules.md)', false)
+    .option('--rules', 'run the conformance tests in virtual time (docs/reference/conformance.md)', false)
     .option(
       '--variants',
       'run the conformance tests against --seeds random combinations of variants, or against --variant',

@@ -42,7 +42,7 @@ export const languages = Object.keys(buildOutput);
 export function requireLanguage(language: string): void {
   if (!languages.includes(language))
     throw usage(
-      `There is no starter for ${language}. Available: ${listed(languages)}. For another language, start from docs/contract.md.`,
+      `There is no starter for ${language}. Available: ${listed(languages)}. For another language, start from docs/reference/contract.md.`,
     );
 }
 

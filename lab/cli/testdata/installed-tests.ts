@@ -53,10 +53,10 @@ export function createCheckout(targets: string): void {
   });
 }
 
-/** Returns a code block of docs/jest.md, by its position among the blocks of that language. */
+/** Returns a code block of docs/test/jest.md, by its position among the blocks of that language. */
 function printed(language: string, position = 0): string {
-  const fence = fencesIn('jest.md').filter((each) => each.language === language)[position];
-  if (fence === undefined) throw new Error(`docs/jest.md has too few ${language} blocks.`);
+  const fence = fencesIn('test/jest.md').filter((each) => each.language === language)[position];
+  if (fence === undefined) throw new Error(`docs/test/jest.md has too few ${language} blocks.`);
   return `${fence.text}\n`;
 }
 
@@ -111,7 +111,7 @@ export function describeInstalled(selected: typeof sources, versions: typeof nod
     });
 
     test('the package has the course, its diagrams and its solutions', () => {
-      const files = succeed("git ls-files docs/course docs/zh/course 'docs/pictures/*.svg' examples/solved", {
+      const files = succeed("git ls-files docs/learn docs/zh/learn 'docs/pictures/*.svg' examples/solved", {
         cwd: checkout,
       })
         .trim()
@@ -220,7 +220,7 @@ export function describeInstalled(selected: typeof sources, versions: typeof nod
         expect(verify.status).toBe(3);
       });
 
-      /** Runs the first example of docs/jest.md, with a program of the reference node as `./my-node`. */
+      /** Runs the first example of docs/test/jest.md, with a program of the reference node as `./my-node`. */
       function runFirstExample(program: string): ReturnType<typeof run> {
         writeFileSync(join(project, 'jest.config.mjs'), printed('js'));
         writeFileSync(join(project, 'raft.test.ts'), printed('ts'));
@@ -229,13 +229,13 @@ export function describeInstalled(selected: typeof sources, versions: typeof nod
         return run(printed('sh', 1), user);
       }
 
-      test('the first example of docs/jest.md passes with the reference node', async () => {
+      test('the first example of docs/test/jest.md passes with the reference node', async () => {
         const result = await runConclusively(() => runFirstExample('main.js'));
         expect(result).toEqual({ status: 0, output: expect.stringContaining('1 passed, 1 total') });
         expect(result.output).not.toMatch(/TS151\d+/);
       });
 
-      test('the first example of docs/jest.md fails with stale reads', async () => {
+      test('the first example of docs/test/jest.md fails with stale reads', async () => {
         const result = await runUntilFailure(() => runFirstExample('mutants/run.js stale-reads'));
         expect(result).toEqual({ status: 1, output: expect.stringMatching(/store\/\S+\/report\.html/) });
         expect(failedPropertiesIn(project)).toContain('linearizable');

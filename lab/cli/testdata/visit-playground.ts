@@ -22,7 +22,7 @@ export async function expectPlayground(program: string, options: SpawnOptions): 
     const get = async (path: string): Promise<string> => (await fetch(new URL(path, link))).text();
     expect(link.hash).toBe('#scenario=figure-8');
     expect((await get('/')).includes('figure-8-held')).toBe(true);
-    for (const folder of ['course', 'zh/course'])
+    for (const folder of ['learn', 'zh/learn'])
       expect(await get(`${folder}/2-replication.md`)).toMatch(/^# /);
     const tutorial = await get('tutorial/');
     const [, worker = ''] = /"checkWorker":"([^"]+)"/.exec(tutorial) ?? [];

@@ -12,7 +12,7 @@ describe('the catalogue', () => {
   });
 
   test('links only to sections that exist in the contract', () => {
-    const anchors = anchorsIn('contract.md');
+    const anchors = anchorsIn('reference/contract.md');
     expect(catalogue.filter(({ section }) => !anchors.has(section)).map(({ name }) => name)).toEqual([]);
   });
 

@@ -42,7 +42,7 @@ export const catalogue: readonly Check[] = [
 /** The checks of these optional features help with debugging, but do not affect a student's grade. */
 const ungradedFeatures: readonly (Feature | undefined)[] = ['trace', 'rpc'];
 
-/** The sections of `docs/contract.md` that have at least one check that counts towards a grade. */
+/** The sections of `docs/reference/contract.md` that have at least one check that counts towards a grade. */
 export const contractSections: readonly string[] = [
   ...new Set(
     catalogue.filter(({ feature }) => !ungradedFeatures.includes(feature)).map(({ section }) => section),

@@ -9,7 +9,7 @@ export interface Check {
   readonly name: string;
   /** The requirement, in one sentence. */
   readonly says: string;
-  /** The anchor in `docs/contract.md`. */
+  /** The anchor in `docs/reference/contract.md`. */
   readonly section: string;
   /** The usual fix, shown when the check fails. */
   readonly hint: string;

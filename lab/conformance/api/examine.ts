@@ -38,7 +38,7 @@ const { nodes, voters, heartbeatMs, electionMs, snapshotEntries } = generatePlan
 /** The cluster options that are the same for every implementation. */
 export const examinedCluster = { nodes, voters, heartbeatMs, electionMs, snapshotEntries };
 /**
- * The environment variables that make a node use the RPCs of `docs/rpc.md`, if the node supports those RPCs.
+ * The environment variables that make a node use the RPCs of `docs/reference/rpc.md`, if the node supports those RPCs.
  */
 export const examinedEnvironment = { RAFT_RPC: 'on' };
 

@@ -32,7 +32,7 @@ export function failureOf({
   hasAdapter,
 }: FailedCheck): StoredApiFailure {
   return {
-    link: hasAdapter === true ? 'docs/stores.md' : link,
+    link: hasAdapter === true ? 'docs/reference/yaml-adapter.md' : link,
     expected,
     seen,
     calls: exchanges.flatMap(callsOf),

@@ -9,7 +9,7 @@ interface CheckInfo {
   readonly check: string;
   /** The requirement, in one sentence. */
   readonly says: string;
-  /** The path and anchor of the contract section, such as `docs/contract.md#values`. */
+  /** The path and anchor of the contract section, such as `docs/reference/contract.md#values`. */
   readonly link: string;
 }
 

@@ -8,7 +8,7 @@ import type { Exchange } from './exchange.ts';
 import type { CheckFinding } from './finding.ts';
 import { findingsToJson, renderFinding, renderSummary } from './render-findings.ts';
 
-const checkInfo = { says: 'A requirement of the contract.', link: 'docs/contract.md#values' };
+const checkInfo = { says: 'A requirement of the contract.', link: 'docs/reference/contract.md#values' };
 const exchange: Exchange = {
   node: 'n2',
   request: {

@@ -18,7 +18,7 @@ export async function runCheck(nodes: ExaminedNodes, check: Check): Promise<Chec
   const finding = await checkAndWatchNodes(nodes, nodes.hasAdapter ? wordedForStores(check) : check);
   if (nodes.hasAdapter && finding.outcome === 'failed') return { ...finding, hasAdapter: true };
   if (nodes.hasAdapter && finding.outcome === 'skipped' && ['feature', 'unreported'].includes(finding.cause))
-    return { ...finding, remedy: 'That is optional (docs/stores.md).' };
+    return { ...finding, remedy: 'That is optional (docs/reference/yaml-adapter.md).' };
   const design = finding.outcome === 'failed' ? unsupportedDesignIn(finding.output ?? '') : undefined;
   if (design === undefined) return finding;
   return { ...skippedFinding(check, new SkipError('unmapped', design.message)), remedy: design.remedy };
@@ -63,7 +63,7 @@ const remedies: Readonly<Record<CheckSkipCause, string>> = {
   'earlier-failure': 'Fix the earlier failure first, and run the checks again.',
   impossible: 'Run the nodes as processes (--cmd with --cluster process).',
   'no-evidence': 'There is nothing to fix if the other checks pass.',
-  unmapped: 'This is a limit of the lab (docs/course/mit.md).',
+  unmapped: 'This is a limit of the lab (docs/test/course-code.md).',
   lab: 'This is not a problem with the node. Run the checks again.',
 };
 
@@ -177,5 +177,5 @@ function failed(check: Check, { expected, seen, exchanges, overrides }: Mismatch
 const checkInfo = ({ name, says, section }: Check) => ({
   check: name,
   says,
-  link: `docs/contract.md#${section}`,
+  link: `docs/reference/contract.md#${section}`,
 });

@@ -1,4 +1,4 @@
-/** How a leader handles `nextOffset`, which is part of docs/rpc.md but not of the Raft paper. */
+/** How a leader handles `nextOffset`, which is part of docs/reference/rpc.md but not of the Raft paper. */
 import { once } from '../harness/delivery.ts';
 import * as must from '../harness/must.ts';
 import { notApplicable } from '../harness/outcome.ts';

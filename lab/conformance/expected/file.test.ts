@@ -45,7 +45,7 @@ test.each(['', '[]', '# None yet.\n', '---\n'])('%j has no entries, and can be u
 });
 
 test('the example in the docs is valid', () => {
-  const [example] = fencesIn('expected-failures.md').filter(({ language }) => language === 'yaml');
+  const [example] = fencesIn('reference/expected-failures.md').filter(({ language }) => language === 'yaml');
   expect(parseEntries(example?.text ?? '', 'docs')).toHaveLength(3);
 });
 

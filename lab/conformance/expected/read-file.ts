@@ -1,4 +1,4 @@
-/** Reads and validates a file of expected failures (docs/expected-failures.md). */
+/** Reads and validates a file of expected failures (docs/reference/expected-failures.md). */
 import { existsSync } from 'node:fs';
 import {
   describeId,
@@ -79,7 +79,7 @@ export function parseEntries(text: string, file: string): readonly ExpectedFailu
   if (text.split(/[\r\n]/).every((line) => /^\s*(#|---\s*$|$)/.test(line))) return [];
   const document = new LocatedDocument(text);
   const parsed = document.parse(fileSchema);
-  const advice = 'See docs/expected-failures.md for the format.';
+  const advice = 'See docs/reference/expected-failures.md for the format.';
   if ('problems' in parsed) throw new FileError(file, parsed.problems, advice);
   const ids = parsed.data.map(describeId);
   const repeated = ids.flatMap((id, at) =>

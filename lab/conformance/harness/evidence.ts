@@ -104,7 +104,7 @@ export class HarnessEvidence {
       { ...observed, ...(this.#messages + this.#responses > 0 && this.#faults) },
       {
         reason: 'the node sent no message and responded to no client',
-        remedy: 'Check that it exchanges messages with its peers as docs/rpc.md describes.',
+        remedy: 'Check that it exchanges messages with its peers as docs/reference/rpc.md describes.',
       },
     );
     return 'skipped' in outcome ? new Skipped('no-evidence', outcome.skipped) : outcome.examined;

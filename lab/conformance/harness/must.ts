@@ -328,7 +328,8 @@ export async function reportStatus(
   const endMs = time.nowMs + withinMs;
   for (;;) {
     const status = await client.status();
-    if (status === undefined) throw notApplicable('n1 does not report a status as in docs/contract.md');
+    if (status === undefined)
+      throw notApplicable('n1 does not report a status as in docs/reference/contract.md');
     const expected = expectedFor(status);
     const fields = Object.keys(expected) as (keyof Status)[];
     const reported = fields.filter((field) => status[field] !== undefined);

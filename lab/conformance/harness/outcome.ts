@@ -151,7 +151,8 @@ export class Skipped extends Error {
 export function withoutFeatures(missing: readonly string[]): Skip {
   return {
     reason: `the node does not list ${missing.join(', ')} among its features`,
-    remedy: 'These features are optional: implement them and list them in /status (docs/contract.md).',
+    remedy:
+      'These features are optional: implement them and list them in /status (docs/reference/contract.md).',
   };
 }
 
@@ -168,8 +169,8 @@ export function unmappedMessage(error: Error): Skipped {
     return new Skipped('unmapped', { reason: error.message, remedy: error.remedy });
   const remedy =
     error instanceof Undecodable
-      ? 'Compare the message with docs/rpc.md, or check the "wire" field of the adapter.'
-      : 'Describe the fields in a --hint file (docs/course/mit.md), or use "raft-lab test".';
+      ? 'Compare the message with docs/reference/rpc.md, or check the "wire" field of the adapter.'
+      : 'Describe the fields in a --hint file (docs/test/course-code.md), or use "raft-lab test".';
   return new Skipped('unmapped', { reason: error.message, remedy });
 }
 

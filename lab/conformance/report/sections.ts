@@ -20,7 +20,7 @@ const bySource: readonly (Section & { readonly source: RegExp })[] = [
   { name: 'snapshots', cites: 'Raft §7', source: /^Raft(, figure 13| §7)/ },
   { name: 'clients', cites: 'Raft §8, thesis §6', source: /^(Raft §8|thesis §6)/ },
   { name: 'leadership transfer', cites: 'thesis §3.10', source: /^thesis §3\.10/ },
-  { name: 'contract', cites: 'docs/contract.md', source: /^contract/ },
+  { name: 'contract', cites: 'docs/reference/contract.md', source: /^contract/ },
 ];
 
 /** Returns the sections that have results, in the order of the paper. */

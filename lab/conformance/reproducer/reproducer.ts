@@ -1,5 +1,5 @@
 /**
- * Reads and writes reproducer files (docs/reproducers.md). A reproducer is a short scenario that
+ * Reads and writes reproducer files (docs/reference/reproducers.md). A reproducer is a short scenario that
  * triggers a bug in a single node.
  */
 import * as z from 'zod';
@@ -55,7 +55,7 @@ export const reproducerSchema = z.strictObject({
 export type Reproducer = z.infer<typeof reproducerSchema>;
 
 const mebibytesMax = 1;
-const advice = 'The format of a reproducer is described in docs/reproducers.md.';
+const advice = 'The format of a reproducer is described in docs/reference/reproducers.md.';
 
 /** @throws LabError `usage` with the line and the cause, if the file is invalid or has a newer format */
 export async function readReproducer(path: string): Promise<Reproducer> {

@@ -208,7 +208,7 @@ async function readFeatures({ client }: Harness): Promise<readonly Feature[]> {
   if (features.includes('rpc')) return features;
   throw new NoPeerProtocol(
     'usage',
-    'the node cannot be tested with fake peers: its /status does not list the feature "rpc" (the peer protocol of docs/rpc.md). Test it in a cluster with "raft-lab test"',
+    'the node cannot be tested with fake peers: its /status does not list the feature "rpc" (the peer protocol of docs/reference/rpc.md). Test it in a cluster with "raft-lab test"',
   );
 }
 

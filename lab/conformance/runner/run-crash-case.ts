@@ -1,5 +1,5 @@
 /**
- * Runs a crash-point test case (docs/crash-points.md). The recording and each restart run as test cases of
+ * Runs a crash-point test case (docs/reference/crash-points.md). The recording and each restart run as test cases of
  * their own, so they are confirmed and protected from overload like any other.
  */
 import { nsPerMs } from '../../check/format.ts';

@@ -18,7 +18,7 @@ export type NoReproducer =
 
 const explanations: Readonly<Record<NoReproducer['reason'], string>> = {
   'not-failed': 'the run did not fail.',
-  'no-messages': 'the run has no captured messages between its nodes (docs/rpc.md).',
+  'no-messages': 'the run has no captured messages between its nodes (docs/reference/rpc.md).',
   'needs-cluster': 'the failed property concerns the whole cluster, and a reproducer runs a single node.',
   interrupted: 'the search was interrupted.',
   'time-limit': 'the time limit was reached. "shrink --time-limit 5m" searches for longer.',

@@ -1,5 +1,5 @@
 /**
- * Decides whether a reproducer shows the same bug as a failed run. docs/reproducers.md explains the criteria
+ * Decides whether a reproducer shows the same bug as a failed run. docs/reference/reproducers.md explains the criteria
  * for users.
  */
 import { isLinearizability, linearizableWrites } from '../../check/properties/linearizable-writes.ts';

@@ -26,7 +26,7 @@ const configuredMs = 5_000;
  */
 const leaderNotReady = 409;
 /**
- * How long to wait for a removed leader to step down: one second (docs/contract.md), plus a margin for
+ * How long to wait for a removed leader to step down: one second (docs/reference/contract.md), plus a margin for
  * heartbeats in flight.
  */
 const leavingMs = 1_200;

@@ -1,5 +1,5 @@
 /**
- * The steps of a reproducer (docs/reproducers.md). A step describes an input to one node. Steps contain
+ * The steps of a reproducer (docs/reference/reproducers.md). A step describes an input to one node. Steps contain
  * no terms, indices, commands or times, so they work with any implementation. `step-executor.ts` executes the
  * steps.
  */

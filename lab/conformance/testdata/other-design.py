@@ -51,7 +51,7 @@ BODY = 2 << 20
 
 
 class Problem(Exception):
-    """An error response. docs/contract.md lists the kinds."""
+    """An error response. docs/reference/contract.md lists the kinds."""
 
     def __init__(self, status, kind, **fields):
         self.status, self.body = status, {"type": kind, "status": status, **fields}

@@ -1,6 +1,6 @@
 /**
  * Finds the free-form lines in a node's log, such as debug output, as opposed to its trace lines
- * (`docs/trace.md`). Reports quote them, but they never affect a verdict.
+ * (`docs/reference/trace.md`). Reports quote them, but they never affect a verdict.
  */
 import type { NodeId } from './history.ts';
 import { incarnationMark } from './trace.ts';

@@ -1,6 +1,6 @@
 /**
  * The schema of a run's history: `history.jsonl` has one JSON object per line, in recording order, and uses
- * Jepsen's terms. `docs/history.md` documents it. Verdicts, reports and grades are pure functions of the
+ * Jepsen's terms. `docs/reference/history.md` documents it. Verdicts, reports and grades are pure functions of the
  * history and the plan.
  */
 import * as z from 'zod';

@@ -1,5 +1,5 @@
 /**
- * The format of `nodes/messages.jsonl`: the RPCs (`docs/rpc.md`) that the lab captured between nodes, one
+ * The format of `nodes/messages.jsonl`: the RPCs (`docs/reference/rpc.md`) that the lab captured between nodes, one
  * message per line. The lab records each message before it forwards it, so the file is in causal order.
  */
 import * as z from 'zod';

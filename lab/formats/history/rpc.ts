@@ -1,4 +1,4 @@
-/** Types and schemas for the RPCs between nodes (`docs/rpc.md`). The names follow the Raft paper. */
+/** Types and schemas for the RPCs between nodes (`docs/reference/rpc.md`). The names follow the Raft paper. */
 import * as z from 'zod';
 import { excerpt } from '../../support/excerpt.ts';
 
@@ -92,12 +92,12 @@ let compiled: ReturnType<typeof compile> | undefined;
 
 export type RpcLine =
   | { readonly kind: 'call'; readonly id: number; readonly from: string; readonly call: Call }
-  /** An implementation-specific RPC that `docs/rpc.md` does not define. */
+  /** An implementation-specific RPC that `docs/reference/rpc.md` does not define. */
   | { readonly kind: 'own-call' }
   | { readonly kind: 'answer'; readonly re: number; readonly answer: RpcResponse };
 
 /**
- * Parses one line of the peer protocol. If it violates `docs/rpc.md`, throws an error that names the field.
+ * Parses one line of the peer protocol. If it violates `docs/reference/rpc.md`, throws an error that names the field.
  */
 export function readRpcLine(text: string): RpcLine {
   compiled ??= compile();
@@ -114,7 +114,7 @@ export function readRpcLine(text: string): RpcLine {
   }
 }
 
-/** Names what keeps a message from being one of `docs/rpc.md`: 'a request without the field "type"'. */
+/** Names what keeps a message from being one of `docs/reference/rpc.md`: 'a request without the field "type"'. */
 export function describeMalformed(message: unknown): string {
   if (typeof message !== 'object' || message === null) return 'a message that is not an object';
   const isResponse = 're' in message;
@@ -139,7 +139,7 @@ export function parseRpcResponse(value: unknown): RpcResponse | undefined {
   return (compiled ??= compile()).response.safeParse(value).data;
 }
 
-/** Returns whether `docs/rpc.md` defines an RPC of this type. */
+/** Returns whether `docs/reference/rpc.md` defines an RPC of this type. */
 export function isCall(type: string): boolean {
   return type in calls;
 }

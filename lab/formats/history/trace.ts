@@ -1,5 +1,5 @@
 /**
- * Parses traces: the events that nodes report about themselves in their logs (`docs/trace.md`). Each node's
+ * Parses traces: the events that nodes report about themselves in their logs (`docs/reference/trace.md`). Each node's
  * events are ordered, but there is no common clock that orders events across nodes.
  */
 import { parseJson } from '../../support/parse-json.ts';
@@ -114,7 +114,7 @@ export const incarnationMark = '--- life ';
 /**
  * Extracts the trace events from a node's timestamped log. A line that was truncated by the node's exit is
  * ignored.
- * @param onProblem is called for each line that violates `docs/trace.md`
+ * @param onProblem is called for each line that violates `docs/reference/trace.md`
  */
 export function readTrace(log: string, onProblem?: (at: number, problem: string) => void): TraceEvent[] {
   const traceLines: TraceEvent[] = [];

@@ -52,7 +52,7 @@ const diskFailure = z.enum(['full', 'read-only']);
 export type DiskFailure = z.infer<typeof diskFailure>;
 
 /**
- * A fault that affects a single message between two nodes. `of` is the RPC type (`docs/rpc.md`). The fault
+ * A fault that affects a single message between two nodes. `of` is the RPC type (`docs/reference/rpc.md`). The fault
  * hits a request of that type or, if `answer` is set, a response. Pre-vote requests are never affected.
  */
 export const messageEffectSchema = z.strictObject({

@@ -24,7 +24,7 @@ type PlanFile = z.infer<typeof planFileSchema>;
 
 export class PlanError extends FileError {
   constructor(file: string, problems: readonly Problem[]) {
-    super(file, problems, 'The fields of a plan are described in docs/plan.md.');
+    super(file, problems, 'The fields of a plan are described in docs/reference/plan.md.');
   }
 }
 
@@ -93,7 +93,7 @@ export function requireValidPlan(plan: Plan): void {
   const [problem] = planSchema.safeParse(plan).error?.issues ?? contradictions(plan);
   if (problem !== undefined)
     throw usage(
-      `The plan is not valid, so the run was not started: ${problem.path.join('.')}: ${problem.message}. The fields of a plan are described in docs/plan.md.`,
+      `The plan is not valid, so the run was not started: ${problem.path.join('.')}: ${problem.message}. The fields of a plan are described in docs/reference/plan.md.`,
     );
 }
 

@@ -37,7 +37,7 @@ export interface Write extends Caused {
   readonly value?: Value;
 }
 
-/** `message` is an RPC of docs/rpc.md. A request's `id` is its response's `re`. */
+/** `message` is an RPC of docs/reference/rpc.md. A request's `id` is its response's `re`. */
 interface PeerMessage {
   readonly kind: 'request' | 'response';
   readonly peer: string;
@@ -49,7 +49,7 @@ export type Input =
   | { readonly kind: 'start'; readonly journal?: readonly Value[] }
   | { readonly kind: 'stop' | 'pause' | 'resume' | 'timer' }
   | PeerMessage
-  /** `operation` is `read`, `write`, `change`, `snapshot` or `timeout`, as in docs/simulation-protocol.md. */
+  /** `operation` is `read`, `write`, `change`, `snapshot` or `timeout`, as in docs/reference/simulation-protocol.md. */
   | {
       readonly kind: 'client';
       readonly client: number;

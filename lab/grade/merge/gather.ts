@@ -35,7 +35,7 @@ export async function readGradedFolder(
   });
   if (lines.length === 0 && foreign > 0)
     throw usage(
-      `${path} is signed with a different key. Merge as the same user and on the same machine that graded it, or use the same RAFT_LAB_JOURNAL_KEY for grading and merging (docs/grading.md).`,
+      `${path} is signed with a different key. Merge as the same user and on the same machine that graded it, or use the same RAFT_LAB_JOURNAL_KEY for grading and merging (docs/reference/grading.md).`,
     );
   if (foreign > 0)
     logLine(`${foreign} lines of ${path} are ignored, because they are not signed with this grader's key.`);

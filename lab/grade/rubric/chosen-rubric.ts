@@ -37,7 +37,7 @@ export async function chosenRubric(
 function withCourseTests(rubric: Rubric, { tests, digest }: Skeleton): Rubric {
   if (rubric.caps === undefined)
     throw usage(
-      '--skeleton needs a rubric with caps (docs/grading.md). Omit --rubric to use the built-in one.',
+      '--skeleton needs a rubric with caps (docs/reference/grading.md). Omit --rubric to use the built-in one.',
     );
   const parts = rubric.parts.flatMap((part) => {
     const letter = letterOf(part.name);

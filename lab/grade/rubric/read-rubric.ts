@@ -22,7 +22,7 @@ export function predecessorOf(builtIn: string, scoring: 'all-or-nothing' | 'dedu
   return join(dirname(builtIn), `${scoring}.yaml`);
 }
 
-const advice = 'The fields of a rubric are described in docs/grading.md.';
+const advice = 'The fields of a rubric are described in docs/reference/grading.md.';
 
 /** @throws LabError `usage` that lists every invalid line of the rubric or of one of its plans */
 export async function readRubric(file: string): Promise<Rubric> {

@@ -1,4 +1,4 @@
-/** The schema of a rubric's YAML file (docs/grading.md). */
+/** The schema of a rubric's YAML file (docs/reference/grading.md). */
 import * as z from 'zod';
 import { contractSections, features } from '../../conformance/api/doctor.ts';
 import { topics } from '../../formats/plan/scenario/clocked.ts';
@@ -95,21 +95,21 @@ const fileItemSchema = z
     ...descriptionFields,
     /** Features that a node must list in its status to be graded on this item, in addition to the part's. */
     needs,
-    /** A plan file (docs/plan.md), relative to the rubric. Its run must pass with every seed. */
+    /** A plan file (docs/reference/plan.md), relative to the rubric. Its run must pass with every seed. */
     plan: z.string().min(1).optional(),
     seeds: z.array(seed).min(1).max(100).optional(),
     /**
-     * Sections of docs/contract.md. The node must pass all checks of the stage `api` for these sections.
+     * Sections of docs/reference/contract.md. The node must pass all checks of the stage `api` for these sections.
      * `rest` means the sections that no other item names.
      */
     contract: z
       .union([z.literal('rest'), z.array(section).min(1)], {
-        error: 'must be rest, or a list of sections of docs/contract.md',
+        error: 'must be rest, or a list of sections of docs/reference/contract.md',
       })
       .optional(),
     /**
      * The conformance tests that the node must pass, selected by Raft rule, by section of the Raft paper, or
-     * by test case name (docs/rules.md). If the item also has a plan, nodes without the `rpc` feature run the
+     * by test case name (docs/reference/conformance.md). If the item also has a plan, nodes without the `rpc` feature run the
      * plan instead. `rest` means the test cases that the part covers and none of its other items selects.
      */
     rules: z

@@ -55,7 +55,7 @@ const rulesItemSchema = z.strictObject({
 });
 export type RulesItem = z.infer<typeof rulesItemSchema>;
 
-/** `sections` refers to sections of docs/contract.md, and `checks` to single API checks. */
+/** `sections` refers to sections of docs/reference/contract.md, and `checks` to single API checks. */
 const contractItemSchema = z.strictObject({
   kind: z.literal('contract'),
   ...aboutItem,

@@ -77,7 +77,7 @@ export async function layoutOf(
       `${directory} is read as one submission, because nothing in it has a ${manifestName} or a ${raftName}.`,
     );
   throw usage(
-    `${directory} contains no submissions: expected folders or archives, each with a ${manifestName} or a raft.go (docs/grading.md).`,
+    `${directory} contains no submissions: expected folders or archives, each with a ${manifestName} or a raft.go (docs/reference/grading.md).`,
   );
 }
 

@@ -86,7 +86,7 @@ describe('a class', () => {
   test('that is empty or missing is a usage error', async () => {
     await expect(findSubmissions(directory, '/elsewhere')).rejects.toMatchObject({
       code: 'usage',
-      message: expect.stringContaining('docs/grading.md'),
+      message: expect.stringContaining('docs/reference/grading.md'),
     });
     await expect(findSubmissions(join(directory, 'x'), '/elsewhere')).rejects.toMatchObject({
       code: 'usage',

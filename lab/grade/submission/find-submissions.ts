@@ -48,7 +48,7 @@ const whole: Share = { number: 1, of: 1 };
 const readAtOnceMax = 32;
 
 /**
- * Finds each student's submission in a folder or an archive (docs/grading.md).
+ * Finds each student's submission in a folder or an archive (docs/reference/grading.md).
  * @throws LabError `usage` if there is nothing to grade
  */
 export async function readClass(directory: string, options: ClassOptions): Promise<FoundClass> {

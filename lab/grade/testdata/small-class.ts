@@ -119,7 +119,7 @@ export function examined(
       const what = overrides[check];
       const about = { check, section, says: `It must ${check}.`, text: check };
       const failure = {
-        link: `docs/contract.md#${section}`,
+        link: `docs/reference/contract.md#${section}`,
         expected: 'this',
         seen: 'that',
         calls: [],

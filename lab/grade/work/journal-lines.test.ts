@@ -6,7 +6,9 @@ import { contentOf, type JobLine } from './journal-lines.ts';
 
 const point = { check: 'starts', section: 'readiness', says: 'It starts.', outcome: 'fail' } as const;
 const report = (...lines: string[]): string =>
-  ['FAIL starts', 'contract  It starts.', '          docs/contract.md#readiness', ...lines].join('\n     ');
+  ['FAIL starts', 'contract  It starts.', '          docs/reference/contract.md#readiness', ...lines].join(
+    '\n     ',
+  );
 const short = ['expected  200', 'seen      nothing', 'hint      Listen.'];
 /**
  * A failure report as earlier releases printed it. They did not indent the later lines of a node's response.
@@ -38,7 +40,7 @@ function read(line: string): JobLine {
 
 test('the failure text in a released journal is parsed into structured data', () => {
   const failure = {
-    link: 'docs/contract.md#readiness',
+    link: 'docs/reference/contract.md#readiness',
     expected: '200',
     seen: '500 <p>\nbroken</p>',
     calls: [
@@ -57,10 +59,10 @@ test.each([[short], [long]])('a grade shows every line of a failure from a relea
   const { outcome } = read(lineWith({ ...point, text: report(...lines) }));
   const grade = gradeOf(smallRubric, submission(), progress({ prepare: pass, contract: outcome }));
   const details = lines.flatMap((line) => line.replace('  asked  ', '  request').split('\n'));
-  const head = ['FAIL starts', 'contract  It starts.', '          docs/contract.md#readiness'];
+  const head = ['FAIL starts', 'contract  It starts.', '          docs/reference/contract.md#readiness'];
   expect(grade.blocker?.details).toEqual([...head, ...details]);
   expect(grade.parts[0]?.items[0]?.status).toMatchObject({
-    shown: [{ findings: [{ details: ['contract  docs/contract.md#readiness', ...details] }] }],
+    shown: [{ findings: [{ details: ['contract  docs/reference/contract.md#readiness', ...details] }] }],
   });
 });
 

@@ -116,7 +116,7 @@ export function projectOf(
   for (const service of [...nodes, ...setup]) {
     const problem = whyUnsupported(service.model);
     if (problem !== undefined)
-      throw usage(`The service ${service.name} of ${file} ${problem} (docs/compose.md).`);
+      throw usage(`The service ${service.name} of ${file} ${problem} (docs/test/compose.md).`);
   }
   const addressed = nodes.map((node) => ({
     ...node,

@@ -69,7 +69,9 @@ export async function mountsOf(
         mounts.push(await replace(project, name, { type: 'volume', target, read_only: false }));
     return mounts;
   } catch (error) {
-    throw usage(`The lab cannot give the service ${name} its files: ${messageOf(error)} (docs/compose.md).`);
+    throw usage(
+      `The lab cannot give the service ${name} its files: ${messageOf(error)} (docs/test/compose.md).`,
+    );
   }
 }
 

@@ -22,7 +22,7 @@ export async function processDisks(
   if (noLinux !== undefined)
     return noDisks(
       `they need Linux, and ${noLinux}`,
-      'Run the lab on Linux, or the nodes in containers (docs/systems.md).',
+      'Run the lab on Linux, or the nodes in containers (docs/reference/systems.md).',
     );
   const nodes = runningNodes(options);
   return mountDisks(options, {

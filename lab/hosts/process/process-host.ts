@@ -74,7 +74,7 @@ export function processHost(options: ProcessHostOptions): NodeHost {
     async wipe() {
       isEmpty = true;
       if (disk !== undefined) return disk.renew();
-      // Keep the directory itself, because `docs/contract.md` guarantees the node that `RAFT_DATA` exists.
+      // Keep the directory itself, because `docs/reference/contract.md` guarantees the node that `RAFT_DATA` exists.
       for (const name of await readdir(dataDirectory))
         await rm(join(dataDirectory, name), { recursive: true, force: true });
     },

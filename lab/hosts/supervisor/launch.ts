@@ -49,7 +49,7 @@ export function launchOf(
     // The later entries override the user's variables (`env`).
     ...env,
     ...own.environment,
-    // `RAFT_RPC` makes the node use the peer protocol of `docs/rpc.md`, so that the lab can parse its
+    // `RAFT_RPC` makes the node use the peer protocol of `docs/reference/rpc.md`, so that the lab can parse its
     // messages. Without it, the node may use any protocol.
     ...(usesRpc(options) && { RAFT_RPC: 'on' }),
   };
@@ -57,7 +57,7 @@ export function launchOf(
 }
 
 /**
- * Whether the nodes use the peer protocol of `docs/rpc.md`. A node with fake peers always does. Otherwise the
+ * Whether the nodes use the peer protocol of `docs/reference/rpc.md`. A node with fake peers always does. Otherwise the
  * user can choose by setting `RAFT_RPC`. If the user has not, the nodes use that protocol only if messages
  * are captured.
  */

@@ -8,7 +8,7 @@ import type { NodeExit } from '../../cluster/cluster.ts';
 import type { StoredFile } from '../../disks/file-damage.ts';
 import type { ProcessStat } from '../../os/proc.ts';
 
-/** How long a node may take to exit after SIGTERM before it gets SIGKILL, as `docs/contract.md` specifies. */
+/** How long a node may take to exit after SIGTERM before it gets SIGKILL, as `docs/reference/contract.md` specifies. */
 export const stopLimitMs = 5_000;
 
 /** How much of each output stream of `exec` is kept. */

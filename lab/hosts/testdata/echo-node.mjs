@@ -1,4 +1,4 @@
-// A node without consensus, for testing clusters. It starts as docs/contract.md requires. It sends a numbered
+// A node without consensus, for testing clusters. It starts as docs/reference/contract.md requires. It sends a numbered
 // `hello` message to every peer twenty times a second, responds to the peers' `hello` messages, and reports
 // over HTTP what it has received. It has no dependencies, so it runs as a process and in any image with
 // Node.js.

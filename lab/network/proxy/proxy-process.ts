@@ -28,7 +28,7 @@ const endTimeoutMs = 120_000;
 interface RecordOptions {
   readonly voters: readonly NodeId[];
   /**
-   * The adapter, whose `wire` field names the peer protocol. The default protocol is that of `docs/rpc.md`.
+   * The adapter, whose `wire` field names the peer protocol. The default protocol is that of `docs/reference/rpc.md`.
    */
   readonly adapter?: { readonly wire?: KnownProtocol } | undefined;
   /** The directory for `messages.jsonl`. */

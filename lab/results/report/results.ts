@@ -1,5 +1,5 @@
 /**
- * Builds `results.json`, the machine-readable verdict and statistics. `docs/results.md` documents the format.
+ * Builds `results.json`, the machine-readable verdict and statistics. `docs/reference/results.md` documents the format.
  */
 import { scenarioOutcomes } from '../../check/facts/scenarios.ts';
 import { powerEstimate } from '../../check/notes/power-estimate.ts';

@@ -12,7 +12,7 @@ const operationCounts = z.object({ ok: count, fail: count, info: count });
 const verdict = z.enum(['pass', 'fail', 'undecided', 'error']);
 const skip = z.object({ name: z.string(), reason: z.string(), remedy: z.string().default('') });
 
-/** The fields of `results.json` (docs/results.md) that the pages display. */
+/** The fields of `results.json` (docs/reference/results.md) that the pages display. */
 const resultsSchema = z.object({
   verdict,
   exitCode: z.literal([0, 1, 2, 3, 4]),

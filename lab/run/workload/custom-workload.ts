@@ -52,7 +52,7 @@ export function selectWorkload(
   if (name !== undefined) return { ...settings, name };
   if (existsSync(source)) return { ...settings, name: 'custom', file: resolve(source) };
   throw usage(
-    `There is no workload "${source}". Choose ${workloadNames.join(' or ')}, or give the path of your own module (docs/workloads.md).`,
+    `There is no workload "${source}". Choose ${workloadNames.join(' or ')}, or give the path of your own module (docs/reference/workloads.md).`,
   );
 }
 
@@ -107,7 +107,7 @@ function rejectIgnored(workload: string, run: WorkloadRun, holders: readonly obj
       const intended = intendedName(field, missing);
       if (intended !== undefined && hasCode(Reflect.get(holder, field)))
         throw usage(
-          `The workload "${workload}" has "${field}", which the lab would never call. Return it from start() as the method ${intended}, or give it another name. See docs/workloads.md.`,
+          `The workload "${workload}" has "${field}", which the lab would never call. Return it from start() as the method ${intended}, or give it another name. See docs/reference/workloads.md.`,
         );
     }
 }
@@ -144,5 +144,5 @@ function requireShape(schema: z.ZodType, given: unknown, subject: string): void 
   const issue = schema.safeParse(given).error?.issues[0];
   if (issue === undefined) return;
   const field = issue.path.length === 0 ? '' : ` at ${issue.path.join('.')}`;
-  throw usage(`${subject} is not valid${field}: ${issue.message}. See docs/workloads.md.`);
+  throw usage(`${subject} is not valid${field}: ${issue.message}. See docs/reference/workloads.md.`);
 }

@@ -1,4 +1,4 @@
-/** Runs the conformance tests and the search against many random combinations of variants (`docs/variants.md`). */
+/** Runs the conformance tests and the search against many random combinations of variants (`docs/evidence/variants.md`). */
 import { casesWithoutCrashPoints } from '../../conformance/cases/all-cases.ts';
 import { stepsCaseName } from '../../conformance/steps/steps-case.ts';
 import { usage } from '../../support/lab-error.ts';

@@ -5,7 +5,7 @@
 export const Frame = {
   /** To the node: there is no frame, but a timer is due. */
   none: 0,
-  /** A line of `docs/rpc.md`. The number is the receiver's position among the voters, or, to a node, an ID. */
+  /** A line of `docs/reference/rpc.md`. The number is the receiver's position among the voters, or, to a node, an ID. */
   peerRequest: 1,
   /** The number is the request's ID. A frame without data tells the node that no response will come. */
   peerResponse: 2,

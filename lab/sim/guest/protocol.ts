@@ -1,4 +1,4 @@
-/** The events and effects of `docs/simulation-protocol.md`. A _guest_ is a node that implements this protocol. */
+/** The events and effects of `docs/reference/simulation-protocol.md`. A _guest_ is a node that implements this protocol. */
 import * as z from 'zod';
 import type { EndpointRequest } from '../../adapters/endpoint.ts';
 import type { Fields, Value } from '../../formats/recording/recording.ts';

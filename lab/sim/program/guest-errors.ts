@@ -29,7 +29,7 @@ export function requireNoForbiddenCall(program: GuestProgram): void {
 
 const remedies: Readonly<Partial<Record<ExceededLimit['kind'], string>>> = {
   stuck: 'Look for a loop that never ends, or for a wait.',
-  protocol: 'See docs/simulation-protocol.md, and do not print the character U+001E.',
+  protocol: 'See docs/reference/simulation-protocol.md, and do not print the character U+001E.',
   messages: 'Make sure that each retry differs from the request that was rejected, or waits for a tick.',
 };
 

@@ -21,7 +21,7 @@ export const responseTimeoutMs = 2_200;
 /** As in the course's network, most calls whose request or response is lost fail sooner than that. */
 const earlyFailure = { chance: 0.7, withinMs: 100 };
 
-/** The fields that the bridge adds to a line of `docs/rpc.md`. */
+/** The fields that the bridge adds to a line of `docs/reference/rpc.md`. */
 interface BridgeFields {
   readonly id?: unknown;
   readonly method?: unknown;
@@ -30,7 +30,7 @@ interface BridgeFields {
 
 export class ProgramNetwork {
   readonly bytesSent = new Map<NodeId, number>();
-  /** Describes the first message that is not one of `docs/rpc.md`. */
+  /** Describes the first message that is not one of `docs/reference/rpc.md`. */
   malformed: string | undefined;
   readonly #context: ProgramContext;
   readonly #links: SimLinks;

@@ -8,8 +8,8 @@ test('variants.json lists every implemented variant', () => {
   expect(variants.map(({ name }) => name)).toEqual(Object.keys(implemented));
 });
 
-test('docs/variants.md has a row for every variant', () => {
-  const page = readFileSync(new URL('../../../docs/variants.md', import.meta.url), 'utf8');
+test('docs/evidence/variants.md has a row for every variant', () => {
+  const page = readFileSync(new URL('../../../docs/evidence/variants.md', import.meta.url), 'utf8');
   const rows = [...page.matchAll(/^\| `(.+?)` +\| (.+?) +\|$/gm)].map(([, name, does]) => [name, does]);
   expect(rows).toEqual(variants.map(({ name, does }) => [name, does]));
 });

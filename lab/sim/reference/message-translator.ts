@@ -1,5 +1,5 @@
 /**
- * Translates the messages of simulated nodes that use their own protocol into the RPCs of `docs/rpc.md`. The result is
+ * Translates the messages of simulated nodes that use their own protocol into the RPCs of `docs/reference/rpc.md`. The result is
  * exact only on a network that keeps their order. `world/rpc-connections.ts` has no such limit, but it changes what
  * the nodes receive, and so the run of each seed. This class only listens.
  */

@@ -46,9 +46,9 @@ export interface ReferenceClusterOptions extends Pick<
   readonly keepGoing?: boolean;
   /** Whether the invariants are checked after every step. Defaults to true. */
   readonly checksInvariants?: boolean;
-  /** Whether the nodes print their traces (`docs/trace.md`). */
+  /** Whether the nodes print their traces (`docs/reference/trace.md`). */
   readonly isTraced?: boolean;
-  /** Whether the nodes use the RPCs of `docs/rpc.md`. Triggered steps and `message` faults need that. */
+  /** Whether the nodes use the RPCs of `docs/reference/rpc.md`. Triggered steps and `message` faults need that. */
   readonly usesRpc?: boolean;
   readonly timingSkipped?: Cluster['timingSkipped'];
 }

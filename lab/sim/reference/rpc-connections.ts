@@ -1,5 +1,5 @@
 /**
- * Makes simulated nodes exchange the RPCs of `docs/rpc.md`, as real ones do with `RAFT_RPC=on`, and captures them. A
+ * Makes simulated nodes exchange the RPCs of `docs/reference/rpc.md`, as real ones do with `RAFT_RPC=on`, and captures them. A
  * node receives only what its codec decodes, so the capture is complete however the network delays or repeats them.
  */
 import type { Message } from '@raft-lab/node/core/messages.ts';

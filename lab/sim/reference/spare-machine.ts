@@ -1,6 +1,6 @@
 /**
  * An extra machine, not part of the test plan, that periodically loses its disk. It rejoins the cluster under
- * a new node name each time, as docs/contract.md requires: a node that has lost its votes and its log must
+ * a new node name each time, as docs/reference/contract.md requires: a node that has lost its votes and its log must
  * not keep its identity.
  */
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';

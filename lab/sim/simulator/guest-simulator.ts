@@ -1,4 +1,4 @@
-/** A starter, or any other node that implements docs/simulation-protocol.md, in virtual time. */
+/** A starter, or any other node that implements docs/reference/simulation-protocol.md, in virtual time. */
 import { kindsWhere } from '../../formats/plan/fault-traits.ts';
 import type { PlanLimits } from '../../formats/plan/generate/plan-shape.ts';
 import { findForbiddenCall } from '../guest/forbidden-calls.ts';

@@ -1,5 +1,5 @@
 /**
- * Checks an adapter's operations on a healthy cluster (docs/stores.md#the-adapter-check). Every step is repeated until it
+ * Checks an adapter's operations on a healthy cluster (docs/reference/yaml-adapter.md#the-adapter-check). Every step is repeated until it
  * succeeds, because a stale read or an occasional lost write is the store's bug, and is left to the run.
  */
 import { partialStatusSchema, type NodeId } from '../../formats/history/history.ts';

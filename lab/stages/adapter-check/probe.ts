@@ -17,7 +17,7 @@ export type ProbedCluster = Pick<
 
 export interface Call extends ShownCall {
   readonly isOk: boolean;
-  /** The adapter's result, as a response body of docs/contract.md. */
+  /** The adapter's result, as a response body of docs/reference/contract.md. */
   readonly body: Readonly<Record<string, unknown>>;
 }
 

@@ -110,7 +110,7 @@ export class SetupError extends LabError {
       `Set-up error: ${what}. There is no verdict on the store.`,
       ...describeCalls(calls),
       ...(printed ? [describeOutput(printed.node, redact(printed.output))] : []),
-      `${fix} See docs/stores.md#the-adapter-check.`,
+      `${fix} See docs/reference/yaml-adapter.md#the-adapter-check.`,
     ];
     super('usage', paragraphs.join('\n\n'));
     this.problem = problem;

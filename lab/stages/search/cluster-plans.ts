@@ -10,7 +10,7 @@ import { fixedSizeOf } from '../../hosts/cluster-size.ts';
 import { defaultRun, planRequest } from '../random-runs.ts';
 
 const adapterRemedy =
-  'Add it to the adapter. Snapshots also need snapshotIndex in its status (docs/adapter.md).';
+  'Add it to the adapter. Snapshots also need snapshotIndex in its status (docs/reference/adapter.md).';
 
 interface ClusterPlans {
   readonly limits: PlanLimits;
@@ -38,7 +38,10 @@ export async function clusterPlans(
     if (feature !== null && !probe.features.has(feature))
       skips.set(kind, {
         reason: `the node does not list the feature ${feature}`,
-        remedy: spec.adapter === undefined ? 'The feature is optional (docs/contract.md).' : adapterRemedy,
+        remedy:
+          spec.adapter === undefined
+            ? 'The feature is optional (docs/reference/contract.md).'
+            : adapterRemedy,
       });
   if (probe.captureSkipped !== undefined) skips.set('message', probe.captureSkipped);
   for (const { kinds, ...skip } of leftOut) for (const kind of kinds) skips.set(kind, skip);

@@ -17,7 +17,7 @@ import type * as guestSimulation from '../../sim/simulator/guest-simulator.ts';
 const notSimulated = (reason: string): Skip => ({ reason, remedy: searchRemedy });
 
 export const noSimulation = notSimulated(
-  "the simulator runs only a raft.go of MIT's course or TinyKV, or a node that implements docs/simulation-protocol.md",
+  "the simulator runs only a raft.go of MIT's course or TinyKV, or a node that implements docs/reference/simulation-protocol.md",
 );
 
 /** @throws LabError `usage` if the node does not build */

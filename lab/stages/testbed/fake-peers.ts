@@ -21,7 +21,7 @@ export async function whyNoFakePeers({ spec, unmapped }: BuiltNode): Promise<NoF
   if (spec.adapter === undefined || (await adapterFor(spec.adapter)).wire !== undefined) return undefined;
   return {
     reason: 'the adapter names no peer protocol',
-    remedy: `If the nodes use one that the lab knows (${protocolNames.join(', ')}), name it in the field "wire" (docs/adapter.md). Other stores cannot have these tests.`,
+    remedy: `If the nodes use one that the lab knows (${protocolNames.join(', ')}), name it in the field "wire" (docs/reference/adapter.md). Other stores cannot have these tests.`,
     error: withoutPeerProtocol(spec.adapter),
   };
 }

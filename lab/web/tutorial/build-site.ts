@@ -67,7 +67,7 @@ export async function buildSite(
       playgroundWorker: script('playground-worker'),
       typeWorker: script('type-worker'),
       playground: neighbours.playground,
-      help: { en: help('docs/browser.md'), zh: help('docs/zh/browser.md') },
+      help: { en: help('docs/learn/browser.md'), zh: help('docs/zh/learn/browser.md') },
     },
   };
   const pictures = [...en.pictures, ...zh.pictures].map(

@@ -26,7 +26,7 @@ export async function readChapters(
   locale: Locale,
   { docs, playground }: Neighbours,
 ): Promise<{ readonly sections: Section[]; readonly pictures: string[] }> {
-  const folder = locale === 'en' ? 'docs/course' : 'docs/zh/course';
+  const folder = locale === 'en' ? 'docs/learn' : 'docs/zh/learn';
   const pages = [
     ...new Set(steps.map(({ link }) => posix.join(folder, posix.basename(link.replace(/#.*/, ''))))),
   ];

@@ -108,7 +108,7 @@ describe('a request', () => {
 });
 
 describe('responses', () => {
-  test('need only the fields that docs/rpc.md requires', () => {
+  test('need only the fields that docs/reference/rpc.md requires', () => {
     const committed = nowhere;
     expect(decodeResponse(append, { term: 5, success: true })).toEqual([
       { kind: 'append-ack', term: 5, matched: 10 },

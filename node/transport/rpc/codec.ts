@@ -1,5 +1,5 @@
 /**
- * Translates between the core's messages and the requests and responses of `docs/rpc.md`. It does no I/O, so
+ * Translates between the core's messages and the requests and responses of `docs/reference/rpc.md`. It does no I/O, so
  * both the TCP transport and the simulator can use it.
  *
  * A core message is self-contained, but an RPC response has meaning only together with its request. The codec
@@ -35,7 +35,7 @@ export class RpcCodec {
 
   /**
    * Decodes a parsed line from the peer into core messages.
-   * @throws MalformedLine if the line does not conform to `docs/rpc.md`.
+   * @throws MalformedLine if the line does not conform to `docs/reference/rpc.md`.
    */
   incoming(line: unknown): readonly Message[] {
     const fields = new Fields(line);

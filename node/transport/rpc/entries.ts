@@ -1,4 +1,4 @@
-/** The JSON encoding of entries, commands and configurations in `docs/rpc.md`. */
+/** The JSON encoding of entries, commands and configurations in `docs/reference/rpc.md`. */
 import type { Configuration } from '../../core/configuration.ts';
 import type { Entry, Position } from '../../core/entry.ts';
 import type { Command, Operation } from '../../registers/command.ts';

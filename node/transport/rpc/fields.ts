@@ -1,7 +1,7 @@
 /** Reads and validates the fields of an untrusted JSON object from another node. */
 import { MalformedBytes, maxUint48 } from '../../encoding/bytes.ts';
 
-/** Thrown for a line that does not conform to `docs/rpc.md`. */
+/** Thrown for a line that does not conform to `docs/reference/rpc.md`. */
 export class MalformedLine extends MalformedBytes {
   override readonly name = 'MalformedLine';
 }

@@ -1,5 +1,5 @@
 /**
- * The JSON messages of `docs/rpc.md` as this node sends them, one per line. A comment that starts with
+ * The JSON messages of `docs/reference/rpc.md` as this node sends them, one per line. A comment that starts with
  * "Extension" marks a field or request that this node adds to the protocol.
  */
 import type { Position } from '../../core/entry.ts';
@@ -16,7 +16,7 @@ export interface RpcConfiguration {
   readonly voters: readonly NodeId[];
   readonly learners: readonly NodeId[];
   readonly joint: { readonly outgoing: readonly NodeId[] } | null;
-  /** Extension to `docs/rpc.md`: `learnersNext` and `removed` are explained in `core/configuration.ts`. */
+  /** Extension to `docs/reference/rpc.md`: `learnersNext` and `removed` are explained in `core/configuration.ts`. */
   readonly learnersNext?: readonly NodeId[];
   readonly removed?: readonly NodeId[];
 }
@@ -36,7 +36,7 @@ export type RpcRequest = RequestHead &
         readonly lastLogTerm: Term;
         readonly preVote?: boolean;
         readonly transfer?: boolean;
-        /** Extension to `docs/rpc.md`: the index and term of the candidate's last committed entry. */
+        /** Extension to `docs/reference/rpc.md`: the index and term of the candidate's last committed entry. */
         readonly committed?: Position;
       }
     | {
@@ -57,7 +57,7 @@ export type RpcRequest = RequestHead &
       }
     | { readonly type: 'TimeoutNow' | 'ReadIndex' }
     /**
-     * Extension to `docs/rpc.md`: forwards a client command to the leader. This request has no response. To
+     * Extension to `docs/reference/rpc.md`: forwards a client command to the leader. This request has no response. To
      * refuse it, the receiver sends a `ForwardRefused` request.
      */
     | {
@@ -85,10 +85,10 @@ export interface RpcResponse {
   readonly nextOffset?: number;
   readonly index?: LogIndex | null;
   /**
-   * Extension to `docs/rpc.md`: when AppendEntries is rejected, the last entry at which the logs could match.
+   * Extension to `docs/reference/rpc.md`: when AppendEntries is rejected, the last entry at which the logs could match.
    */
   readonly hint?: Position;
-  /** Extension to `docs/rpc.md`: in a RequestVote response, the voter's last committed entry. */
+  /** Extension to `docs/reference/rpc.md`: in a RequestVote response, the voter's last committed entry. */
   readonly committed?: Position;
 }
 

@@ -1,5 +1,5 @@
 /**
- * The connections to one peer in the protocol of `docs/rpc.md`. Each side dials its own connection for its
+ * The connections to one peer in the protocol of `docs/reference/rpc.md`. Each side dials its own connection for its
  * requests.
  */
 import type { Socket } from 'node:net';

@@ -1,4 +1,4 @@
-/** The transport for the peer protocol of `docs/rpc.md`: JSON lines over TCP. */
+/** The transport for the peer protocol of `docs/reference/rpc.md`: JSON lines over TCP. */
 import type { NodeId } from '../../core/ids.ts';
 import { type Accept, openPeers } from '../peers.ts';
 import type { Transport, TransportOptions } from '../transport.ts';

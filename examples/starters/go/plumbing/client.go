@@ -19,7 +19,7 @@ var statusOf = map[string]int{
 	"maybe":                  504,
 }
 
-// problem is the body of an error response (docs/contract.md).
+// problem is the body of an error response (docs/reference/contract.md).
 type problem object
 
 func newProblem(kind, title string) problem {

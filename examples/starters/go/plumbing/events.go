@@ -76,7 +76,7 @@ func Now() float64 {
 	return time.Since(startedAt).Seconds() * 1000
 }
 
-// Trace prints an optional trace line (docs/trace.md).
+// Trace prints an optional trace line (docs/reference/trace.md).
 func Trace(kind string, fields map[string]any) {
 	if isTracing {
 		fmt.Println(merge(object{"raft": kind}, fields))

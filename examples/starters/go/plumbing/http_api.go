@@ -1,6 +1,6 @@
 package plumbing
 
-// The HTTP API (docs/contract.md). It passes each valid request to Raft.
+// The HTTP API (docs/reference/contract.md). It passes each valid request to Raft.
 
 import (
 	"encoding/json"

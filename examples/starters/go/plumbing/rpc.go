@@ -1,6 +1,6 @@
 package plumbing
 
-// RPCs between nodes, as JSON lines over TCP (docs/rpc.md).
+// RPCs between nodes, as JSON lines over TCP (docs/reference/rpc.md).
 
 import (
 	"bufio"

@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// The settings that the lab passes in the environment (docs/contract.md).
+// The settings that the lab passes in the environment (docs/reference/contract.md).
 var (
 	Me = required("RAFT_ID")
 	// The initial voters, including this node. Empty for a node that waits to be added.

@@ -1,6 +1,6 @@
 package plumbing
 
-// With the argument "simulate", the node runs in the lab's virtual time (docs/simulation-protocol.md). It then reads
+// With the argument "simulate", the node runs in the lab's virtual time (docs/reference/simulation-protocol.md). It then reads
 // events from standard input, and prints their effects instead of using the network and the disk.
 
 import (

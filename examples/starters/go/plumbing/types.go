@@ -1,6 +1,6 @@
 package plumbing
 
-// The data that Raft sends (docs/rpc.md), stores and reports. You may add fields.
+// The data that Raft sends (docs/reference/rpc.md), stores and reports. You may add fields.
 
 type Role string
 

@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** A request that waits for its response (docs/contract.md). Only the first response counts. */
+/** A request that waits for its response (docs/reference/contract.md). Only the first response counts. */
 public final class Client {
   private static final int TIMEOUT_S = 10;
   private static final Response MAYBE =

@@ -43,7 +43,7 @@ public final class Events {
     return (System.nanoTime() - START) / 1e6;
   }
 
-  /** Prints an optional trace line (docs/trace.md): {@code trace("leader", "term", 8)}. */
+  /** Prints an optional trace line (docs/reference/trace.md): {@code trace("leader", "term", 8)}. */
   public static void trace(String kind, Object... namesAndValues) {
     if (!Settings.IS_TRACING) return;
     var line = Json.object("raft", kind);

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.regex.Pattern;
 
-/** The HTTP API (docs/contract.md). It passes each valid request to Raft. */
+/** The HTTP API (docs/reference/contract.md). It passes each valid request to Raft. */
 public final class HttpApi {
   private static final Pattern REGISTER = Pattern.compile("/registers/([^/]*)(/cas)?");
   private static final Pattern IDEMPOTENCY_KEY = Pattern.compile("(.+)/([0-9]{1,15})");

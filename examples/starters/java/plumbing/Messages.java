@@ -2,7 +2,7 @@ package plumbing;
 
 import java.util.List;
 
-/** The requests and responses between nodes (docs/rpc.md). Pass ME as {@code from}. */
+/** The requests and responses between nodes (docs/reference/rpc.md). Pass ME as {@code from}. */
 public final class Messages {
   /** A request whose response has the type R. */
   public sealed interface Request<R extends Record> {

@@ -17,7 +17,7 @@ import plumbing.Messages.InstallSnapshot;
 import plumbing.Messages.Request;
 import plumbing.Messages.RequestVote;
 
-/** RPCs between nodes, as JSON lines over TCP (docs/rpc.md). */
+/** RPCs between nodes, as JSON lines over TCP (docs/reference/rpc.md). */
 public final class Rpc {
   private static final int BATCH_BYTES = 16 * 1024;
   private static final Map<String, Peer> PEERS = new HashMap<>();

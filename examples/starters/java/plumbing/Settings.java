@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * The settings that the lab passes in the environment (docs/contract.md). Only read them. They are
+ * The settings that the lab passes in the environment (docs/reference/contract.md). Only read them. They are
  * not final, because in virtual time one JVM runs many nodes in turn.
  */
 public final class Settings {

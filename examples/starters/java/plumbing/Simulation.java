@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * One life of a node in the lab's virtual time (docs/simulation-protocol.md). It reads events from
+ * One life of a node in the lab's virtual time (docs/reference/simulation-protocol.md). It reads events from
  * standard input, and prints their effects instead of using the network and the disk.
  */
 public final class Simulation {

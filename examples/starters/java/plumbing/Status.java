@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** The response to GET /status (docs/contract.md). Labs 2 and 5 add fields by chaining calls. */
+/** The response to GET /status (docs/reference/contract.md). Labs 2 and 5 add fields by chaining calls. */
 public final class Status {
   private final Map<String, Object> fields;
 

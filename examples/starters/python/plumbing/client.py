@@ -1,4 +1,4 @@
-"""The responses that a client can get (docs/contract.md)."""
+"""The responses that a client can get (docs/reference/contract.md)."""
 
 import threading
 from typing import Any, Optional, Union

@@ -31,6 +31,6 @@ def now() -> float:
 
 
 def trace(kind: str, **fields: Any) -> None:
-    """Prints an optional trace line (docs/trace.md)."""
+    """Prints an optional trace line (docs/reference/trace.md)."""
     if IS_TRACING:
         print(json.dumps({"raft": kind, **fields}))

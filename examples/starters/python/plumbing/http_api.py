@@ -1,4 +1,4 @@
-"""The HTTP API (docs/contract.md). It validates each request, and passes it to Raft."""
+"""The HTTP API (docs/reference/contract.md). It validates each request, and passes it to Raft."""
 
 import hmac
 import json

@@ -1,4 +1,4 @@
-"""RPCs between nodes, as JSON lines over TCP (docs/rpc.md)."""
+"""RPCs between nodes, as JSON lines over TCP (docs/reference/rpc.md)."""
 
 import itertools
 import json

@@ -1,4 +1,4 @@
-"""The body of GET /status (docs/contract.md)."""
+"""The body of GET /status (docs/reference/contract.md)."""
 
 from typing import TYPE_CHECKING
 

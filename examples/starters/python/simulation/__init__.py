@@ -1,4 +1,4 @@
-"""Plumbing that does no I/O, for the lab's virtual time (docs/simulation-protocol.md). You need not change it."""
+"""Plumbing that does no I/O, for the lab's virtual time (docs/reference/simulation-protocol.md). You need not change it."""
 
 import os
 

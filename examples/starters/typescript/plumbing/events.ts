@@ -6,7 +6,7 @@ export function now(): number {
   return performance.now();
 }
 
-/** Prints an optional trace line (docs/trace.md). */
+/** Prints an optional trace line (docs/reference/trace.md). */
 export function trace(kind: string, fields: object): void {
   if (IS_TRACING) console.log(JSON.stringify({ raft: kind, ...fields }));
 }

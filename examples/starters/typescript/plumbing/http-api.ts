@@ -1,4 +1,4 @@
-/** The HTTP API (docs/contract.md). It passes each valid request to Raft. */
+/** The HTTP API (docs/reference/contract.md). It passes each valid request to Raft. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Raft } from '../raft.ts';
 import { Client, type Outcome, Problem } from './client.ts';

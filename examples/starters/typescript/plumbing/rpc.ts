@@ -1,4 +1,4 @@
-/** RPCs between nodes, as JSON lines over TCP (docs/rpc.md). */
+/** RPCs between nodes, as JSON lines over TCP (docs/reference/rpc.md). */
 import { connect, createServer, type Socket } from 'node:net';
 import { now } from './events.ts';
 import { responseTo } from './respond.ts';

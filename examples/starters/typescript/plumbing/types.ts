@@ -1,4 +1,4 @@
-/** The data that Raft sends (docs/rpc.md), stores and reports. You may add fields. */
+/** The data that Raft sends (docs/reference/rpc.md), stores and reports. You may add fields. */
 
 export type Role = 'follower' | 'candidate' | 'leader';
 

@@ -1,6 +1,6 @@
 /**
  * Your Raft with plumbing that does no I/O: the lab passes it one event at a time, and carries out the effects
- * (docs/simulation-protocol.md). You need not change this folder.
+ * (docs/reference/simulation-protocol.md). You need not change this folder.
  */
 import { batch } from '../plumbing/batch.ts';
 import { Client, Problem } from '../plumbing/client.ts';

@@ -1,5 +1,5 @@
 /**
- * Translates between the RPCs of `docs/rpc.md` and etcd's messages. etcd's messages have no request IDs, so a
+ * Translates between the RPCs of `docs/reference/rpc.md` and etcd's messages. etcd's messages have no request IDs, so a
  * response is matched to its RPC by message type, term and log index.
  */
 import type { RpcResponse, Call, InstallSnapshot, LogEntry } from '../../../formats/history/rpc.ts';

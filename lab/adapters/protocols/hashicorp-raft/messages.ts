@@ -1,5 +1,5 @@
 /**
- * Translates between the RPCs of `docs/rpc.md` and those of hashicorp/raft, protocol version 3 (`commands.go`
+ * Translates between the RPCs of `docs/reference/rpc.md` and those of hashicorp/raft, protocol version 3 (`commands.go`
  * and `net_transport.go` of the library). Some of the library's messages carry no term, so this module
  * remembers each node's latest term and fills it in.
  */

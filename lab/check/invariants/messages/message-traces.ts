@@ -1,5 +1,5 @@
 /**
- * Converts captured messages into the trace lines that the nodes could have printed (`docs/trace.md`). The result is good
+ * Converts captured messages into the trace lines that the nodes could have printed (`docs/reference/trace.md`). The result is good
  * enough to render votes and entries in a report, but too incomplete to check invariants.
  */
 import { MessageIndex } from './message-index.ts';

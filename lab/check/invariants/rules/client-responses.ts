@@ -1,4 +1,4 @@
-/** Invariants of the responses to clients and operators (Raft §8; thesis §6.3, §6.4; docs/contract.md). */
+/** Invariants of the responses to clients and operators (Raft §8; thesis §6.3, §6.4; docs/reference/contract.md). */
 import type { NodeId } from '../../../formats/history/history.ts';
 import { missingQuorum, type VoterConfig } from '../quorums.ts';
 import type { Position } from '../term-log.ts';

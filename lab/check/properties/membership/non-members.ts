@@ -86,7 +86,7 @@ function disruption(node: NodeId, interval: StableInterval, facts: Facts): Findi
   );
   if (witness === undefined) {
     const why =
-      'However, a member may have lost contact with the leader first. To tell, capture the messages (docs/rpc.md) on an idle machine.';
+      'However, a member may have lost contact with the leader first. To tell, capture the messages (docs/reference/rpc.md) on an idle machine.';
     const finding = delaysWithin(facts, interval) > 0 ? overloaded : inconclusive;
     return finding('liveness', `${seen} ${why}`, eventsOf(first, last));
   }

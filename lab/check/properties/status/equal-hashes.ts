@@ -36,7 +36,7 @@ export function differentDigests({ history, finalVoters, damaged }: Facts): Chec
   const failed = digests.findLast(({ status }) => status.error !== undefined);
   const uncompared = {
     reason: `the voters returned no digests of one appliedIndex${failed ? ` (${failed.node}: ${failed.status.error})` : ''}`,
-    remedy: "Check the adapter's digest (docs/damage.md), and run with two nodes or more.",
+    remedy: "Check the adapter's digest (docs/reference/damage.md), and run with two nodes or more.",
   };
   return {
     findings: mismatches(digests, () => 'equal-applied-hash'),

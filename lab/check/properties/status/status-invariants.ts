@@ -1,5 +1,5 @@
 /**
- * Checks the invariants that the node contract (docs/contract.md) specifies for responses to `GET /status`.
+ * Checks the invariants that the node contract (docs/reference/contract.md) specifies for responses to `GET /status`.
  */
 import {
   allOf,

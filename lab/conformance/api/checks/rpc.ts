@@ -1,5 +1,5 @@
 /**
- * Checks the RPCs of `docs/rpc.md`. The lab replaces a node's peers with fake peers, one of which acts as
+ * Checks the RPCs of `docs/reference/rpc.md`. The lab replaces a node's peers with fake peers, one of which acts as
  * leader and sends the node a heartbeat.
  */
 import { isUnmapped } from '../../../adapters/protocols/peer-protocol.ts';
@@ -11,7 +11,7 @@ const termsAhead = 10;
 
 export const rpcCheck: Check = {
   name: 'calls-are-answered',
-  says: 'Nodes communicate with the RPCs of docs/rpc.md, and respond to every request.',
+  says: 'Nodes communicate with the RPCs of docs/reference/rpc.md, and respond to every request.',
   section: 'calls-between-nodes',
   hint: 'Send each request and each response as one line. Send the response on the same connection, with the id of the request in "re".',
   feature: 'rpc',
@@ -29,7 +29,7 @@ export const rpcCheck: Check = {
           isUnmapped(error)
             ? new SkipError('impossible', problem)
             : new Mismatch(
-                'messages in the format of docs/rpc.md',
+                'messages in the format of docs/reference/rpc.md',
                 `an invalid message to ${to}: ${problem}`,
               ),
         ),

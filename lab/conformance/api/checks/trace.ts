@@ -1,5 +1,5 @@
 /**
- * Checks that a node prints the trace lines of `docs/trace.md`, and that these lines agree with the node's
+ * Checks that a node prints the trace lines of `docs/reference/trace.md`, and that these lines agree with the node's
  * persistent state.
  */
 import { incarnationMark, readTrace, type TraceLine } from '../../../formats/history/trace.ts';
@@ -25,13 +25,13 @@ async function traceOf(nodes: ExaminedNodes, node: NodeId): Promise<TraceLine[]>
   return readTrace(await nodes.cluster.log(node)).map(({ line }) => line);
 }
 
-/** Throws `Mismatch` for the first trace line that does not match the format in `docs/trace.md`. */
+/** Throws `Mismatch` for the first trace line that does not match the format in `docs/reference/trace.md`. */
 async function checkFormat(nodes: ExaminedNodes, node: NodeId): Promise<void> {
   const log = await nodes.cluster.log(node);
   readTrace(log, (at, problem) => {
     const line = log.split('\n')[at - 1]?.trim() ?? '';
     throw new Mismatch(
-      'lines in the format of docs/trace.md',
+      'lines in the format of docs/reference/trace.md',
       `an invalid line from ${node}: ${problem}`,
       [],
       {
@@ -102,8 +102,8 @@ const describe = ({ term, vote, last }: DiskState): string =>
 export const traceChecks = inSection({ section: 'trace', feature: 'trace' }, [
   {
     name: 'trace-tells',
-    says: 'With RAFT_TRACE=on, a node immediately prints a line for each event in docs/trace.md, with the fields listed there.',
-    hint: 'docs/trace.md lists the lines. Print each line with a single call and flush it, because buffered output is lost when the node is killed.',
+    says: 'With RAFT_TRACE=on, a node immediately prints a line for each event in docs/reference/trace.md, with the fields listed there.',
+    hint: 'docs/reference/trace.md lists the lines. Print each line with a single call and flush it, because buffered output is lost when the node is killed.',
     run: async (nodes) => {
       const before = new Map<NodeId, number>();
       for (const node of nodes.running) before.set(node, (await traceOf(nodes, node)).length);

@@ -1,4 +1,4 @@
-/** A compiled scenario (docs/scenarios.md), as a plan stores it. Its faults are the steps of one round. */
+/** A compiled scenario (docs/reference/scenario-files.md), as a plan stores it. Its faults are the steps of one round. */
 import * as z from 'zod';
 import { features } from '../features.ts';
 import { eventNames } from '../event-names.ts';

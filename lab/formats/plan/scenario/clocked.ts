@@ -1,5 +1,5 @@
 /**
- * A scenario in which each node has its own clock (docs/scenarios.md#separate-clocks). A clock runs, and a message
+ * A scenario in which each node has its own clock (docs/reference/scenario-files.md#separate-clocks). A clock runs, and a message
  * arrives, only if a line says so. The scenario thus chooses who leads and who has which entries, whatever the
  * nodes' timeouts and messages are.
  */

@@ -1,4 +1,4 @@
-/** Compiles the text of a scenario (docs/scenarios.md) into the steps of a round, and the actions around them. */
+/** Compiles the text of a scenario (docs/reference/scenario-files.md) into the steps of a round, and the actions around them. */
 import type { Feature } from '../features.ts';
 import { whyUnfit } from '../fits-cluster.ts';
 import {

@@ -42,7 +42,7 @@ const onMessages =
 
 const anyFault: Verb = (line) => {
   const fields: Record<string, unknown> = {
-    kind: line.oneOf(faultKinds, 'a kind of fault (docs/plan.md)'),
+    kind: line.oneOf(faultKinds, 'a kind of fault (docs/reference/plan.md)'),
     target: line.nodes(),
   };
   while (line.peek(1) === '=') {
@@ -95,7 +95,7 @@ export function readFault(verb: FaultVerb, line: Line): Fault {
   const read = faultSchema.safeParse(verbs[verb](line));
   if (!read.success) {
     const [issue] = read.error.issues;
-    throw new LineError(`${[...(issue?.path ?? []), issue?.message].join(': ')} (docs/plan.md)`);
+    throw new LineError(`${[...(issue?.path ?? []), issue?.message].join(': ')} (docs/reference/plan.md)`);
   }
   if (runsAlone(read.data))
     throw new LineError(`${read.data.kind} must run alone, so only a plan can have it`);

@@ -2,7 +2,7 @@
 import { FileError, type Problem } from '../located-document.ts';
 import { LineError } from './line.ts';
 
-const advice = 'The lines of a scenario are described in docs/scenarios.md.';
+const advice = 'The lines of a scenario are described in docs/reference/scenario-files.md.';
 
 export function hasSeparateClocks(text: string): boolean {
   return /^[^\S\r\n]*clocks\s/m.test(text);

@@ -1,5 +1,5 @@
 # The rubric for the four parts of the Raft lab of MIT's 6.5840 (formerly 6.824). It grades students'
-# unmodified raft.go files (see docs/grading.md).
+# unmodified raft.go files (see docs/reference/grading.md).
 # Every part has scenarios, so only the course's tests and counterexamples decide a score, and the items' test
 # cases are feedback. The items grade only code that runs in real time.
 # No part may test behaviour that students implement in a later part. The lab's own code serves reads, detects

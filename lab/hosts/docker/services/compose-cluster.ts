@@ -1,4 +1,4 @@
-/** The cluster whose nodes are the services of a Compose file (docs/compose.md). */
+/** The cluster whose nodes are the services of a Compose file (docs/test/compose.md). */
 import { isIP } from 'node:net';
 import type Docker from 'dockerode';
 import type { NodeId } from '../../../formats/history/history.ts';

@@ -87,7 +87,7 @@ function hasSucceeded({ end, service, log }: ServiceRunner): boolean {
   throw (
     end.failure ??
     usage(
-      `The service ${service.name} exited with code ${end.code}, so the cluster was not set up. docs/compose.md explains which services run. Its last output:\n${log.tail()}`,
+      `The service ${service.name} exited with code ${end.code}, so the cluster was not set up. docs/test/compose.md explains which services run. Its last output:\n${log.tail()}`,
     )
   );
 }

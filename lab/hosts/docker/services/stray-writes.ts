@@ -43,7 +43,7 @@ export async function requireDataOnDisk(
     ? 'It has written nothing there. Correct "dataFolders" in the adapter'
     : `If that file holds no data, add "dataFolders: [${listed}]" to the adapter. Otherwise list its folder too`;
   throw usage(
-    `The service ${name} writes to ${stray}, but power cuts hit only ${listed}. ${fix} (docs/compose.md).`,
+    `The service ${name} writes to ${stray}, but power cuts hit only ${listed}. ${fix} (docs/test/compose.md).`,
   );
 }
 

@@ -14,7 +14,7 @@ export const namespaceRemedy = [
   'On Ubuntu 23.10 and newer: "sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0".',
   'If user namespaces are disabled: "sudo sysctl user.max_user_namespaces=15000".',
   containerRemedy,
-  'If unshare is missing: install util-linux (docs/trouble.md).',
+  'If unshare is missing: install util-linux (docs/reference/troubleshooting.md).',
 ].join(' ');
 
 /** @throws LabError `environment` */

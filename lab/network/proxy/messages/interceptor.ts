@@ -75,7 +75,7 @@ export abstract class Interceptor implements Outlet {
     // Ignore connection errors, because the receiving node may be down by now.
     socket.on('error', () => undefined).once('close', () => clearTimeout(limit));
     // All duplicates of a connection share one parser, so their lines must not interleave. Only the protocol
-    // of docs/rpc.md has such a parser.
+    // of docs/reference/rpc.md has such a parser.
     const lines = new LineSplitter();
     socket.on('data', (bytes: Buffer) => {
       for (const line of lines.push(bytes)) this.options.connection.capture('repeat-response', line, true);

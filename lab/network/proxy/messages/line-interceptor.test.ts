@@ -180,7 +180,10 @@ describe('the line interceptor', () => {
   test('records a gap if only one connection uses an unknown protocol', () => {
     connection().requests.interceptor.write(Buffer.from('hello'));
     connection().requests.send(vote(1));
-    expect(recorded()).toMatchObject([{ unheard: expect.stringContaining('docs/rpc.md') }, { id: 1 }]);
+    expect(recorded()).toMatchObject([
+      { unheard: expect.stringContaining('docs/reference/rpc.md') },
+      { id: 1 },
+    ]);
   });
 
   test('still forwards if the capture file cannot be created', () => {

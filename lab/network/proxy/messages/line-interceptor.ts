@@ -4,14 +4,14 @@ import { faultOn } from './message-fault.ts';
 import { Interceptor } from './interceptor.ts';
 
 /**
- * Intercepts one direction of a connection that uses the protocol of `docs/rpc.md`, with one message per
+ * Intercepts one direction of a connection that uses the protocol of `docs/reference/rpc.md`, with one message per
  * line. Normally it captures all bytes and forwards them at once. While message faults are active, it waits
  * for whole lines, so that it can drop, hold or duplicate a single message.
  */
 export class LineInterceptor extends Interceptor {
   readonly #lines = new LineSplitter();
   /**
-   * Whether the connection uses a protocol other than `docs/rpc.md`. Undefined until the first byte arrives.
+   * Whether the connection uses a protocol other than `docs/reference/rpc.md`. Undefined until the first byte arrives.
    */
   #isForeign: boolean | undefined;
   /** Whether a message has been forwarded only in part. Faults do not apply to the rest of that message. */
@@ -32,7 +32,7 @@ export class LineInterceptor extends Interceptor {
     const begins = this.#isInsideLine ? bytes.indexOf(newline) + 1 || bytes.length : 0;
     this.forward(bytes.subarray(0, begins));
     for (const line of this.#lines.push(bytes.subarray(begins))) this.#pass(line);
-    // Stop buffering a line that exceeds the length limit of docs/rpc.md.
+    // Stop buffering a line that exceeds the length limit of docs/reference/rpc.md.
     if (this.#lines.partialBytes > lineBytesMax) this.forward(this.#lines.takePartial());
   }
 

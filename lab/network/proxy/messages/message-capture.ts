@@ -26,7 +26,7 @@ export const captureSchema = z.object({
   links: z.record(z.string(), z.object({ from: z.string(), to: z.string() })),
   /** The voters of the initial configuration, which cannot be derived from etcd's messages. */
   voters: z.array(z.string()).default([]),
-  /** The peer protocol. Defaults to that of `docs/rpc.md`. */
+  /** The peer protocol. Defaults to that of `docs/reference/rpc.md`. */
   wire: z
     .union([
       z.literal('etcd'),

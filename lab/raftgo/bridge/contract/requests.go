@@ -1,4 +1,4 @@
-// Package contract implements the HTTP API of docs/contract.md for any node written in Go.
+// Package contract implements the HTTP API of docs/reference/contract.md for any node written in Go.
 package contract
 
 import (

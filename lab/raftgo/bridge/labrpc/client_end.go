@@ -1,7 +1,7 @@
 // Package labrpc replaces the simulated network of MIT's course. It offers the same ClientEnd.Call, but over
 // TCP (tcp.go) or through the lab's simulator (simulated.go).
 //
-// Each message is a JSON line as in docs/rpc.md, so that the lab can read messages and act as a peer. The
+// Each message is a JSON line as in docs/reference/rpc.md, so that the lab can read messages and act as a peer. The
 // line also carries the student's own struct, encoded as gob. Student nodes read that struct instead of the
 // JSON fields.
 //

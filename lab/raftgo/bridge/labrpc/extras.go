@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// An extra says how the lab fills in a field of a request or entry that has no counterpart in docs/rpc.md.
+// An extra says how the lab fills in a field of a request or entry that has no counterpart in docs/reference/rpc.md.
 type extra struct {
 	// Meaning is the name of an entry in meanings, "flag", "ignored", or empty if it is unknown.
 	Meaning string

@@ -3,7 +3,7 @@ package labrpc
 import "reflect"
 
 // preVoteTerms says which terms a student's pre-votes carry, relative to the sender's current term. In
-// docs/rpc.md a pre-vote has the current term, but many students send the next one. The lab reads and responds to
+// docs/reference/rpc.md a pre-vote has the current term, but many students send the next one. The lab reads and responds to
 // a node's pre-votes, and sends none itself.
 type preVoteTerms struct{ Request, Grant int64 }
 

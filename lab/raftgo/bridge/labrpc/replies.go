@@ -5,7 +5,7 @@ import (
 	"reflect"
 )
 
-// A response is a peer's response in the format of docs/rpc.md.
+// A response is a peer's response in the format of docs/reference/rpc.md.
 type response struct {
 	Gob                  []byte
 	Term                 int64
@@ -62,7 +62,7 @@ func (s *Server) replyFor(m *method, args reflect.Value, to int, r response) (re
 	return actual.response, unknown
 }
 
-// outcomeName returns the field of docs/rpc.md that says whether the request was accepted.
+// outcomeName returns the field of docs/reference/rpc.md that says whether the request was accepted.
 func (m *method) outcomeName() string {
 	if m.call == "RequestVote" {
 		return "voteGranted"
@@ -91,7 +91,7 @@ func (m *method) outcomeOf(reply reflect.Value) (isAccepted, isKnown bool) {
 	return false, false
 }
 
-// encodeResponse converts a student's reply to the format of docs/rpc.md. That format requires the node's
+// encodeResponse converts a student's reply to the format of docs/reference/rpc.md. That format requires the node's
 // current term. Many student solutions reply with an outdated term or with none, so such a term is raised,
 // but never above own, the node's term after the request. A term that is in neither the request nor the reply is
 // marked as inferred, because the node may have reached it after its handler returned, and not yet persisted it.

@@ -14,7 +14,7 @@ type position struct{ Index, Term int64 }
 // Traits describe the conventions of a student's Raft, which are needed to translate its messages. Learn
 // finds them out.
 type Traits struct {
-	// The index and term that stand for "before the first log entry". docs/rpc.md uses index 0 and term 0.
+	// The index and term that stand for "before the first log entry". docs/reference/rpc.md uses index 0 and term 0.
 	// Some students use -1 instead, and some use different values in RequestVote and in AppendEntries.
 	Vote, Append position
 	// What to add to Append.Index to get the commit index of an empty log. A Raft whose first entry has index 0

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// A line is one JSON message in the format of docs/rpc.md. If Figure 2 does not define the RPC, its whole
+// A line is one JSON message in the format of docs/reference/rpc.md. If Figure 2 does not define the RPC, its whole
 // content is in the field "gob", which only other student nodes can decode.
 type line map[string]interface{}
 
@@ -212,7 +212,7 @@ func atLeastZero(number int64) int64 {
 	return number
 }
 
-// textOf encodes each byte as one character, as docs/rpc.md specifies.
+// textOf encodes each byte as one character, as docs/reference/rpc.md specifies.
 func textOf(bytes []byte) string {
 	text := make([]rune, len(bytes))
 	for i, b := range bytes {

@@ -1,4 +1,4 @@
-// Runs a student's Raft as a node of Raft Lab (docs/contract.md): as a process (main.go), or as a WebAssembly
+// Runs a student's Raft as a node of Raft Lab (docs/reference/contract.md): as a process (main.go), or as a WebAssembly
 // module in the simulator (simulated.go).
 package main
 

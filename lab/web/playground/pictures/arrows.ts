@@ -1,4 +1,4 @@
-/** Selects the arrows of a lab's diagram, and describes them with the field names of `docs/rpc.md`. */
+/** Selects the arrows of a lab's diagram, and describes them with the field names of `docs/reference/rpc.md`. */
 import type { Entry } from '@raft-lab/node/core/entry.ts';
 import type { Message } from '@raft-lab/node/core/messages.ts';
 import { isClientEvent } from '../../../formats/history/operations.ts';

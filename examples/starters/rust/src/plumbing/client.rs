@@ -1,4 +1,4 @@
-//! The responses that a client can get (docs/contract.md).
+//! The responses that a client can get (docs/reference/contract.md).
 
 use std::cell::Cell;
 use std::sync::mpsc::{self, Sender};

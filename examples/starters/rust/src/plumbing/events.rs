@@ -30,7 +30,7 @@ pub fn now() -> f64 {
     START.elapsed().as_secs_f64() * 1000.0
 }
 
-/// Prints an optional trace line (docs/trace.md): `trace("leader", json!({ "term": 8 }))`.
+/// Prints an optional trace line (docs/reference/trace.md): `trace("leader", json!({ "term": 8 }))`.
 pub fn trace(kind: &str, fields: Value) {
     if optional("RAFT_TRACE", "off") == "on" {
         let fields = fields.as_object().expect("the fields of a trace line must be an object");

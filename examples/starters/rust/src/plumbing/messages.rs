@@ -1,4 +1,4 @@
-//! The requests and responses between nodes (docs/rpc.md). Set `from` to `ME.clone()`.
+//! The requests and responses between nodes (docs/reference/rpc.md). Set `from` to `ME.clone()`.
 
 use serde::ser::SerializeMap;
 use serde::{Deserialize, Serialize, Serializer};

@@ -1,4 +1,4 @@
-//! The settings that the lab passes in the environment (docs/contract.md).
+//! The settings that the lab passes in the environment (docs/reference/contract.md).
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::env;

@@ -1,4 +1,4 @@
-//! The response to GET /status (docs/contract.md).
+//! The response to GET /status (docs/reference/contract.md).
 
 use serde::Serialize;
 use serde_json::{Value, json};

@@ -1,4 +1,4 @@
-/** The built-in scenarios are written in the language of scenario files (docs/scenarios.md). */
+/** The built-in scenarios are written in the language of scenario files (docs/reference/scenario-files.md). */
 
 /** What a cluster can do besides its kinds of fault. A node that implements the contract has all of these. */
 export interface Abilities {

@@ -1,4 +1,4 @@
-//! Runs one life of a node in the lab's virtual time (docs/simulation-protocol.md). It reads events from
+//! Runs one life of a node in the lab's virtual time (docs/reference/simulation-protocol.md). It reads events from
 //! standard input, and prints their effects instead of using the network and the disk.
 
 mod fields;
