@@ -1,4 +1,4 @@
-/** The import rules. `docs/architecture.test.ts` violates each of them once and expects it to be reported. */
+/** The import rules. `docs/__tests__/architecture.test.ts` violates each of them once and expects it to be reported. */
 
 /** The folders of `lab`, lowest first. Each may import only the ones before it. */
 const layers = [

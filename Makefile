@@ -158,11 +158,11 @@ go: ## run the tests of the Go bridge to course code # SEEDS= is accepted and ig
 
 .PHONY: java
 java: $(TOOLS) ## run the tutorial on the Java starter and its solution (needs a JDK, 17 or newer) # SEEDS= is accepted and ignored
-	@$(JEST) docs/course.system.test docs/course.soak.test -t 'in java'
+	@$(JEST) docs/__tests__/tutorial.system.test docs/__tests__/tutorial.soak.test -t 'in java'
 
 .PHONY: starters
 starters: $(TOOLS) ## run the whole tutorial on every starter and its solution (needs Go, Rust, a JDK, python3)
-	@$(JEST) docs/course.system.test docs/course.soak.test
+	@$(JEST) docs/__tests__/tutorial.system.test docs/__tests__/tutorial.soak.test
 
 .PHONY: grade-hostile
 grade-hostile: $(RUNTIME) ## grade the class in examples/hostile, whose submissions attack the grader, in containers; OUT=

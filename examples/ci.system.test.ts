@@ -8,7 +8,7 @@ import { once } from 'node:events';
 import { mkdirSync, readlinkSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { fencesIn } from '../docs/testing/markdown.ts';
+import { fencesIn } from '../docs/__tests__/testing/markdown.ts';
 import { succeed } from '../lab/cli/testdata/user-shell.ts';
 import { eventually } from '../lab/support/testing/eventually.ts';
 import { leftoversOf } from '../lab/hosts/testdata/leftovers.ts';

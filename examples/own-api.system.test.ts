@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { fencesIn } from '../docs/testing/markdown.ts';
+import { fencesIn } from '../docs/__tests__/testing/markdown.ts';
 import { selectDisks } from '../lab/hosts/testdata/select-disks.ts';
 import { retryIf, retryTest } from '../lab/support/testing/retry-test.ts';
 import { testWith } from '../lab/support/testing/test-with.ts';

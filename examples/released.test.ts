@@ -4,7 +4,7 @@
  */
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
-import { anchorsIn } from '../docs/testing/markdown.ts';
+import { anchorsIn } from '../docs/__tests__/testing/markdown.ts';
 import { generatePlan } from '../lab/formats/plan/generate/generate-plan.ts';
 import { faultKinds } from '../lab/formats/plan/plan.ts';
 import { readPlanFile } from '../lab/formats/plan/read-plan-file.ts';

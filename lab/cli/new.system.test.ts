@@ -1,5 +1,5 @@
 /**
- * Tests the files and the output of `raft-lab new`. `docs/course.system.test.ts` builds and runs the starters.
+ * Tests the files and the output of `raft-lab new`. `docs/__tests__/tutorial.system.test.ts` builds and runs the starters.
  * @background
  */
 import { spawnSync } from 'node:child_process';

@@ -1,4 +1,4 @@
-/** Tests `verify` in a starter. `docs/course.system.test.ts` runs the checkpoints on the solutions. */
+/** Tests `verify` in a starter. `docs/__tests__/tutorial.system.test.ts` runs the checkpoints on the solutions. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, jest, test } from '@jest/globals';

@@ -120,7 +120,7 @@ async function impossibleFaults(spec: NodeSpec): Promise<Omission[]> {
     ['transfer', 'transfer'],
   ] as const;
   const kinds = operations.filter(([, name]) => adapter?.[name] === undefined).map(([kind]) => kind);
-  const remedy = `That is optional (docs/${isYamlAdapter(spec.adapter) ? 'stores' : 'adapter'}.md).`;
+  const remedy = `That is optional (docs/reference/${isYamlAdapter(spec.adapter) ? 'yaml-adapter' : 'adapter'}.md).`;
   return kinds.length === 0 ? [] : [{ kinds, reason: 'the adapter has no such operation', remedy }];
 }
 

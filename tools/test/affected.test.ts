@@ -14,7 +14,7 @@ test.each([
   ['a folder of C', 'lab/hosts/docker/init/init.c', 'lab/hosts/docker/docker-cluster.system.test.ts'],
   ['a folder of Go', 'lab/raftgo/bridge/labrpc/figure2.go', 'examples/mit/mit.system.test.ts'],
   ['a program in Python', 'examples/python/raft/progress.py', 'examples/python/python.sim.test.ts'],
-  ['a page', 'docs/reference/damage.md', 'docs/readme.test.ts'],
+  ['a page', 'docs/reference/damage.md', 'docs/__tests__/readme.test.ts'],
 ])('a change reaches a test through %s', (_, changed, file) => {
   const affected = affectedBy([changed], scripts);
   expect(affected.has(file)).toBe(true);

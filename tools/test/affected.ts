@@ -70,6 +70,7 @@ function pathsIn(script: string, text: string): string[] {
   const isTest = /\.test\.ts$|\/test(?:data|ing)\//.test(script);
   const fromRoot = words.map((word) => join(word)).filter((path) => isTest || path.includes('/'));
   // The tests of pages and examples read them in many ways.
-  const subject = isTest && /^(?:docs|examples)\//.test(script) ? [dirname(script)] : [];
+  const subject =
+    isTest && /^(?:docs|examples)\//.test(script) ? [dirname(script).replace('/__tests__', '')] : [];
   return [...packages, ...beside, ...programs, ...fromRoot, ...subject];
 }

@@ -12,7 +12,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
-import { fencesIn } from '../../../docs/testing/markdown.ts';
+import { fencesIn } from '../../../docs/__tests__/testing/markdown.ts';
 import { labDigest, labVersion } from '../../support/lab-version.ts';
 import { retryIf, retryTest } from '../../support/testing/retry-test.ts';
 import { inconclusiveExitCode } from '../exit-codes.ts';

@@ -27,7 +27,7 @@ export async function expectPlayground(program: string, options: SpawnOptions): 
     const tutorial = await get('tutorial/');
     const [, worker = ''] = /"checkWorker":"([^"]+)"/.exec(tutorial) ?? [];
     expect((await get(`tutorial/${worker}`)).includes('old-votes-elect-nobody')).toBe(true);
-    expect(await get('browser.md')).toMatch(/^# /);
+    expect(await get('learn/browser.md')).toMatch(/^# /);
   } finally {
     child.kill('SIGTERM');
     await closed;

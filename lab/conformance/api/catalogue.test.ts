@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
-import { anchorsIn } from '../../../docs/testing/markdown.ts';
+import { anchorsIn } from '../../../docs/__tests__/testing/markdown.ts';
 import { catalogue } from './catalogue.ts';
 import { statusOfProblem } from '../../adapters/problem-types.ts';
 

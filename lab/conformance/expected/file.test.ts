@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
-import { fencesIn } from '../../../docs/testing/markdown.ts';
+import { fencesIn } from '../../../docs/__tests__/testing/markdown.ts';
 import type { Comparison } from '../../check/expected/expected-failures.ts';
 import { messageOf } from '../../support/lab-error.ts';
 import { expectGolden } from '../../support/testing/golden.ts';

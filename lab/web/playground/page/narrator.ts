@@ -39,7 +39,7 @@ function next(
   { language, translate, handlers }: ViewContext,
 ): Rendered {
   const following = scenarios[scenarios.findIndex((other) => other.name === name) + 1];
-  const page = pageOf(`${language === 'zh' ? 'zh/' : ''}course/${labs[lab]}`);
+  const page = pageOf(`${language === 'zh' ? 'zh/' : ''}learn/${labs[lab]}`);
   return html`<div class="next">
     <details lang=${language}>
       <summary>${exercise[language]}</summary>

@@ -25,7 +25,7 @@ test('every scenario that a failure report links to exists', () => {
 test('every course lab that a scenario links to exists in both languages', () => {
   for (const lab of Object.values(labs))
     for (const folder of ['', 'zh/'])
-      expect(existsSync(new URL(`../../../../docs/${folder}course/${lab}.md`, import.meta.url))).toBe(true);
+      expect(existsSync(new URL(`../../../../docs/${folder}learn/${lab}.md`, import.meta.url))).toBe(true);
 });
 
 test.each(scenarios)('$name', async (scenario) => {

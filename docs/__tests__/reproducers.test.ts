@@ -6,10 +6,10 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { mutantNamed } from '../lab/support/mutants.ts';
-import { simulatedSingleNode } from '../lab/sim/conformance.ts';
-import { readReproducer } from '../lab/conformance/reproducer/reproducer.ts';
-import { replayOn } from '../lab/conformance/reproducer/replay.ts';
+import { mutantNamed } from '../../lab/support/mutants.ts';
+import { simulatedSingleNode } from '../../lab/sim/conformance.ts';
+import { readReproducer } from '../../lab/conformance/reproducer/reproducer.ts';
+import { replayOn } from '../../lab/conformance/reproducer/replay.ts';
 
 let folder: string;
 beforeAll(async () => {
@@ -18,7 +18,7 @@ beforeAll(async () => {
 afterAll(() => rm(folder, { recursive: true }));
 
 test('each example reproduces its own violation and no other', async () => {
-  const page = await readFile(join(import.meta.dirname, 'reference/reproducers.md'), 'utf8');
+  const page = await readFile(join(import.meta.dirname, '../reference/reproducers.md'), 'utf8');
   const files = [...page.matchAll(/^```json\n(.*?)^```/gms)].map(([, text]) => text);
   const found: string[] = [];
   for (const text of files) {

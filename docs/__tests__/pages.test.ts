@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { linksIn } from './testing/markdown.ts';
 
-const home = join(import.meta.dirname, '..');
+const home = join(import.meta.dirname, '../..');
 const unique = (items: Iterable<string>): string[] => [...new Set(items)].toSorted();
 const read = (file: string) => readFileSync(join(home, file), 'utf8');
 
@@ -28,7 +28,9 @@ test('variables.md lists exactly the variables that the source code uses', () =>
 });
 
 test('the index links to every page', () => {
-  const pages = globSync('*.md', { cwd: import.meta.dirname }).filter((page) => page !== 'README.md');
+  const pages = globSync('*.md', { cwd: join(import.meta.dirname, '..') }).filter(
+    (page) => page !== 'README.md',
+  );
   expect(pages.filter((page) => !linksIn('README.md').includes(page))).toEqual([]);
 });
 

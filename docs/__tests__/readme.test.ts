@@ -1,18 +1,18 @@
 /** Checks the README's figures, transcript and adapter against the lab, and the Chinese README against the English. */
 import { readFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { parse } from 'yaml';
-import { suiteFailure } from '../lab/conformance/report/suite-failure.ts';
-import { caseNamed } from '../lab/conformance/reproducer/replay-case.ts';
-import { savedReproducerFile } from '../lab/stages/saved-failures.ts';
-import { renderFailure } from '../lab/results/report/render-failure.ts';
-import { runCasesInVirtualTime } from '../lab/sim/conformance.ts';
-import { mutantNamed } from '../lab/support/mutants.ts';
+import { suiteFailure } from '../../lab/conformance/report/suite-failure.ts';
+import { caseNamed } from '../../lab/conformance/reproducer/replay-case.ts';
+import { savedReproducerFile } from '../../lab/stages/saved-failures.ts';
+import { renderFailure } from '../../lab/results/report/render-failure.ts';
+import { runCasesInVirtualTime } from '../../lab/sim/conformance.ts';
+import { mutantNamed } from '../../lab/support/mutants.ts';
 import { stepsIn } from './testing/console.ts';
 import { commandCellsIn, commandsIn, fencesIn } from './testing/markdown.ts';
 
-const read = (page: string): string => readFileSync(join(import.meta.dirname, page), 'utf8');
+const read = (page: string): string => readFileSync(join(import.meta.dirname, '..', page), 'utf8');
 const numbersIn = (text = ''): string[] => (text.match(/\d+/g) ?? []).toSorted();
 
 test.each([
@@ -21,7 +21,7 @@ test.each([
 ])('both READMEs quote the detection figure of %s', (page, figure) => {
   const measured = numbersIn(figure.exec(read(page))?.[0]);
   expect(measured).toHaveLength(2);
-  const link = new RegExp(String.raw`\[([^\]]*\d[^\]]*)\]\([\w./]*/${basename(page)}[#)]`);
+  const link = new RegExp(String.raw`\[([^\]]*\d[^\]]*)\]\([\w./]*/${page.replace('../', '')}[#)]`);
   for (const readme of ['../README.md', 'zh/README.md'])
     expect(numbersIn(link.exec(read(readme))?.[1])).toEqual(measured);
 });

@@ -4,7 +4,7 @@ import { describe, expect, test } from '@jest/globals';
 import { apiDocument, compileSchema } from './testing/api-document.ts';
 import { fencesIn } from './testing/markdown.ts';
 
-const page = readFileSync(new URL('reference/contract.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../reference/contract.md', import.meta.url), 'utf8');
 
 const examples = fencesIn('reference/contract.md').flatMap(({ line, text, marks }) =>
   marks.filter((mark) => mark.startsWith('schema=')).map((mark) => ({ line, text, schema: mark.slice(7) })),

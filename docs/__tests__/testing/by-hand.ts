@@ -3,9 +3,9 @@ import { execFileSync, spawn } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from '@jest/globals';
-import { manifestSchema } from '../../lab/formats/manifest.ts';
-import { reservePorts, type PortRange } from '../../lab/hosts/process/ports.ts';
-import { eventually } from '../../lab/support/testing/eventually.ts';
+import { manifestSchema } from '../../../lab/formats/manifest.ts';
+import { reservePorts, type PortRange } from '../../../lab/hosts/process/ports.ts';
+import { eventually } from '../../../lab/support/testing/eventually.ts';
 import { matches, stepsIn } from './console.ts';
 import { fencesIn } from './markdown.ts';
 

@@ -3,12 +3,12 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { parse } from 'yaml';
-import { readRubric } from '../lab/grade/rubric/read-rubric.ts';
-import { rubricFileSchema } from '../lab/grade/rubric/rubric-file.ts';
-import { manifestSchema } from '../lab/formats/manifest.ts';
+import { readRubric } from '../../lab/grade/rubric/read-rubric.ts';
+import { rubricFileSchema } from '../../lab/grade/rubric/rubric-file.ts';
+import { manifestSchema } from '../../lab/formats/manifest.ts';
 import { fencesIn } from './testing/markdown.ts';
 
-const page = readFileSync(new URL('reference/grading.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../reference/grading.md', import.meta.url), 'utf8');
 const fences = (language: string) =>
   fencesIn('reference/grading.md').filter((fence) => fence.language === language);
 
@@ -23,7 +23,7 @@ test.each([0, 1])('example rubric %i is valid', (at) => {
 });
 
 test('the table of parts and points matches the default rubric', async () => {
-  const { parts } = await readRubric(join(import.meta.dirname, '../lab/grade/rubric/default/rubric.yaml'));
+  const { parts } = await readRubric(join(import.meta.dirname, '../../lab/grade/rubric/default/rubric.yaml'));
   const section = page.slice(page.indexOf('## The rubric that comes')).split('\n## ')[0] ?? '';
   const rows = [...section.matchAll(/^\| ([a-z-]+) +\| (\d+) +\|/gm)].map(([, name, points]) => [
     name,

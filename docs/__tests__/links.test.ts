@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from '@jest/globals';
 import { anchorsIn, everyPage, linksIn, pathsIn } from './testing/markdown.ts';
 
-const docs = fileURLToPath(new URL('.', import.meta.url));
+const docs = fileURLToPath(new URL('..', import.meta.url));
 
 const isExternal = (target: string): boolean => /^[a-z]+:/.test(target);
 

@@ -7,7 +7,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { FaultyCluster } from '../lab/conformance/api/testdata/faulty-cluster.ts';
+import { FaultyCluster } from '../../lab/conformance/api/testdata/faulty-cluster.ts';
 import { matches, parseCurl, printed, stepsIn } from './testing/console.ts';
 import { fencesIn } from './testing/markdown.ts';
 

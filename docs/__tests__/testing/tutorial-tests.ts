@@ -1,14 +1,14 @@
-/** Shared by `course.system.test.ts` and `course.soak.test.ts`. */
+/** Shared by `tutorial.system.test.ts` and `tutorial.soak.test.ts`. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { nodeOf } from '../../lab/cli/testdata/node-of.ts';
-import { readProgress } from '../../lab/stages/progress.ts';
-import { labRoot } from '../../lab/support/lab-root.ts';
-import { retryIf, retryTest } from '../../lab/support/testing/retry-test.ts';
-import { writeSolution } from '../../lab/tutorial/testing/solution.ts';
+import { nodeOf } from '../../../lab/cli/testdata/node-of.ts';
+import { readProgress } from '../../../lab/stages/progress.ts';
+import { labRoot } from '../../../lab/support/lab-root.ts';
+import { retryIf, retryTest } from '../../../lab/support/testing/retry-test.ts';
+import { writeSolution } from '../../../lab/tutorial/testing/solution.ts';
 import { byHandStep, runByHand } from './by-hand.ts';
 import {
   applyPatch,
@@ -19,7 +19,7 @@ import {
   patchesOf,
   stepCommand,
   steps,
-} from './course.ts';
+} from './tutorial.ts';
 import { firstMismatch, withoutLanguage } from './excerpt.ts';
 import { commandsIn, fencesIn } from './markdown.ts';
 

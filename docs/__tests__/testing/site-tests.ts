@@ -5,9 +5,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Browser, Page } from 'playwright-core';
-import { barriersOn, describeInBrowser, launchBrowser } from '../../lab/results/report/testdata/browser.ts';
-import type { Content } from '../../lab/web/tutorial/content.ts';
-import { pyodideFiles } from '../../lab/web/runtime/pyodide-files.ts';
+import {
+  barriersOn,
+  describeInBrowser,
+  launchBrowser,
+} from '../../../lab/results/report/testdata/browser.ts';
+import type { Content } from '../../../lab/web/tutorial/content.ts';
+import { pyodideFiles } from '../../../lab/web/runtime/pyodide-files.ts';
 
 const limitMs = 1_200_000;
 const playground = 'docs/playground/index.html';
@@ -25,7 +29,7 @@ export function describeSite(stride: number): void {
 
     beforeAll(async () => {
       execFileSync('make', ['site', `SITE=${folder}`], {
-        cwd: join(import.meta.dirname, '../..'),
+        cwd: join(import.meta.dirname, '../../..'),
         stdio: 'pipe',
       });
       pages = globSync('**/*.html', { cwd: folder }).filter(

@@ -4,10 +4,10 @@ import { chmodSync, cpSync, mkdtempSync, readdirSync, rmSync, symlinkSync, write
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, test } from '@jest/globals';
-import { writeSolution } from '../../examples/mit/write-solution.ts';
+import { writeSolution } from '../../../examples/mit/write-solution.ts';
 import { commandCellsIn, commandsIn, fencesIn } from './markdown.ts';
 
-export const home = join(import.meta.dirname, '../..');
+export const home = join(import.meta.dirname, '../../..');
 const finishWithinSeconds = 600;
 const killAfterSeconds = 60;
 
@@ -41,7 +41,7 @@ export const runElsewhere: Readonly<Record<string, RegExp>> = {
   'lab/cli/serve.system.test.ts': /raft-lab serve$/,
   'lab/cli/play.browser.system.test.ts': / --open$/,
   'lab/cli/shrink.system.test.ts': / --shrink$/,
-  'docs/course.system.test.ts': /^\.\.\/raft-lab verify/,
+  'docs/__tests__/tutorial.system.test.ts': /^\.\.\/raft-lab verify/,
   'lab/cli/slurm.system.test.ts': / --slurm /,
   'lab/grade/outputs/outputs.test.ts': /\/autograder\//,
   'lab/cli/command-in-image.system.test.ts': / --image /,

@@ -3,7 +3,7 @@
  * with `$ curl`, each followed by its expected output.
  */
 import { STATUS_CODES } from 'node:http';
-import type { EndpointResponse, EndpointRequest } from '../../lab/adapters/endpoint.ts';
+import type { EndpointResponse, EndpointRequest } from '../../../lab/adapters/endpoint.ts';
 
 /** One command in a console code block, and the output that is shown below it. */
 export interface Step {

@@ -1,7 +1,7 @@
 /** A minimal Markdown parser for the docs tests. It finds fenced code blocks, headings and links. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { anchorOf } from '../../lab/support/anchor.ts';
+import { anchorOf } from '../../../lab/support/anchor.ts';
 
 /**
  * A fenced code block. `marks` are the words that follow the language on its opening line, such as `run` or
@@ -16,12 +16,12 @@ export interface Fence {
 }
 
 export const readPage = (file: string): string =>
-  readFileSync(new URL(`../${file}`, import.meta.url), 'utf8');
+  readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8');
 
 /** Returns the repository's pages, except test data, as paths relative to `docs/`. */
 export function everyPage(): string[] {
   const listing = ['ls-files', '--cached', '--others', '--exclude-standard', '../*.md'];
-  return execFileSync('git', listing, { cwd: new URL('..', import.meta.url), encoding: 'utf8' })
+  return execFileSync('git', listing, { cwd: new URL('../..', import.meta.url), encoding: 'utf8' })
     .split('\n')
     .filter((page) => page !== '' && !page.includes('/testdata/'));
 }

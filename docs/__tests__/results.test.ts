@@ -1,12 +1,12 @@
 /** Checks that results.md lists every property, every field of results.json and every exit code. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
-import { generatePlan } from '../lab/formats/plan/generate/generate-plan.ts';
-import { withQuietSteps } from '../lab/formats/plan/generate/quiet-steps.ts';
-import { renderResults } from '../lab/results/report/results.ts';
-import { judge, workloadPropertyNames } from '../lab/check/verdict.ts';
+import { generatePlan } from '../../lab/formats/plan/generate/generate-plan.ts';
+import { withQuietSteps } from '../../lab/formats/plan/generate/quiet-steps.ts';
+import { renderResults } from '../../lab/results/report/results.ts';
+import { judge, workloadPropertyNames } from '../../lab/check/verdict.ts';
 
-const page = readFileSync(new URL('reference/results.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../reference/results.md', import.meta.url), 'utf8');
 
 /** Returns the names in the first column of the table below a heading, without the header rows. */
 function firstColumnUnder(heading: string): string[] {

@@ -8,8 +8,8 @@ import {
   historyEventSchema,
   observerEventSchema,
   operatorEventSchema,
-} from '../lab/formats/history/history.ts';
-import { faultKinds } from '../lab/formats/plan/plan.ts';
+} from '../../lab/formats/history/history.ts';
+import { faultKinds } from '../../lab/formats/plan/plan.ts';
 import { fencesIn } from './testing/markdown.ts';
 
 const lines = fencesIn('reference/history.md')
@@ -36,7 +36,7 @@ test('every kind of line has an example', () => {
 });
 
 test('plan.md lists every kind of fault', () => {
-  const page = readFileSync(new URL('reference/plan.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('../reference/plan.md', import.meta.url), 'utf8');
   const [table = ''] = page.slice(page.indexOf('\n| `kind` ')).split('\n\n');
   const firstColumn = table.split('\n').map((row) => row.split('|')[1] ?? '');
   const [, ...kinds] = [...firstColumn.join().matchAll(/`([\w-]+)`/g)].map(([, kind]) => kind);

@@ -3,11 +3,11 @@
  * simulator checks catches at least one mutant.
  */
 import { describe, expect, test } from '@jest/globals';
-import { mutantNamed } from '../lab/support/mutants.ts';
-import type { InvariantName } from '../lab/check/invariants/violation.ts';
-import { deciders, sourcesOf } from '../lab/check/invariants/testdata/deciders.ts';
-import { simDefaults } from '../lab/sim/sim-plan.ts';
-import { simulate } from '../lab/sim/sim-run.ts';
+import { mutantNamed } from '../../lab/support/mutants.ts';
+import type { InvariantName } from '../../lab/check/invariants/violation.ts';
+import { deciders, sourcesOf } from '../../lab/check/invariants/testdata/deciders.ts';
+import { simDefaults } from '../../lab/sim/sim-plan.ts';
+import { simulate } from '../../lab/sim/sim-run.ts';
 import { findable, checkThatCatches, rows, seedsMax } from './testing/mutants-page.ts';
 
 const checkers = ['sim/reference/invariants/turns/*.ts', 'check/invariants/full-view/*.ts'].flatMap(

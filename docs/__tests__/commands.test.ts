@@ -1,6 +1,6 @@
 /** Checks that the docs show only listed commands, and that their options and make targets exist. */
 import { expect, test } from '@jest/globals';
-import { commands, everyCommand } from '../lab/cli/commands.ts';
+import { commands, everyCommand } from '../../lab/cli/commands.ts';
 import { commandsIn, everyPage, fencesIn, inlineCodeIn, readPage } from './testing/markdown.ts';
 
 const program = await everyCommand();

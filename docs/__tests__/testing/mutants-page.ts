@@ -1,11 +1,11 @@
 /** Parses the rows of `bench/results/mutants.md`, and reruns their simulations. */
 import { readFileSync } from 'node:fs';
-import { mutantNamed } from '../../lab/support/mutants.ts';
-import { outOfReach } from '../../lab/measure/out-of-reach.ts';
-import { simDefaults } from '../../lab/sim/sim-plan.ts';
-import { simulate } from '../../lab/sim/sim-run.ts';
+import { mutantNamed } from '../../../lab/support/mutants.ts';
+import { outOfReach } from '../../../lab/measure/out-of-reach.ts';
+import { simDefaults } from '../../../lab/sim/sim-plan.ts';
+import { simulate } from '../../../lab/sim/sim-run.ts';
 
-const page = readFileSync(new URL('../../bench/results/mutants.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../../bench/results/mutants.md', import.meta.url), 'utf8');
 const [caught = '', missed = ''] = page.split('\n## ');
 
 export interface Catch {

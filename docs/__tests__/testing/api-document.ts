@@ -11,7 +11,7 @@ interface ApiDocument {
 }
 
 export const apiDocument = parse(
-  readFileSync(new URL('../openapi.yaml', import.meta.url), 'utf8'),
+  readFileSync(new URL('../../openapi.yaml', import.meta.url), 'utf8'),
 ) as ApiDocument;
 
 const documentId = 'https://raft-lab.invalid/openapi.yaml';

@@ -1,7 +1,7 @@
 /** Checks that openapi.yaml is well-formed, and that every example in it matches its schema. */
 import { describe, expect, test } from '@jest/globals';
 import * as z from 'zod';
-import { statusSchema } from '../lab/formats/history/history.ts';
+import { statusSchema } from '../../lab/formats/history/history.ts';
 import { apiDocument, compileSchema, pointersOf, resolvePointer } from './testing/api-document.ts';
 
 interface MediaType {

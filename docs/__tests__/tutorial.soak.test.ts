@@ -1,7 +1,7 @@
 /** Every step of the tutorial in every language, on the command line. */
 import { test } from '@jest/globals';
-import { retryTest } from '../lab/support/testing/retry-test.ts';
-import { bareStarter, languages, steps, stepwiseLanguages } from './testing/course.ts';
+import { retryTest } from '../../lab/support/testing/retry-test.ts';
+import { bareStarter, languages, steps, stepwiseLanguages } from './testing/tutorial.ts';
 import {
   attemptsMax,
   sampled,
@@ -10,7 +10,7 @@ import {
   walk,
   testStep,
   testByHand,
-} from './testing/course-tests.ts';
+} from './testing/tutorial-tests.ts';
 
 for (const language of languages)
   describeStarter(language, (applyUpTo) => {

@@ -1,7 +1,7 @@
 /**
  * Follows the course as a student does, on Node 20: creates a starter, applies each step's patch from
  * `examples/solved`, runs `verify`, and compares its output with the page. It also runs the cluster that a student
- * starts by hand. `course.soak.test.ts` has the other steps.
+ * starts by hand. `tutorial.soak.test.ts` has the other steps.
  *
  * The full output of each step is kept in `store/course/<language>/<step>.txt`. To run one step:
  *
@@ -9,9 +9,9 @@
  */
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { labRoot } from '../lab/support/lab-root.ts';
-import { languages } from './testing/course.ts';
-import { sampled, run, describeStarter, testStep, testByHand } from './testing/course-tests.ts';
+import { labRoot } from '../../lab/support/lab-root.ts';
+import { languages } from './testing/tutorial.ts';
+import { sampled, run, describeStarter, testStep, testByHand } from './testing/tutorial-tests.ts';
 
 for (const language of languages)
   describeStarter(language, (applyUpTo) => {

@@ -2,11 +2,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
-import { mutantNamed, mutants } from '../lab/support/mutants.ts';
-import { allCases as all } from '../lab/conformance/cases/all-cases.ts';
-import { runCasesInVirtualTime } from '../lab/sim/conformance.ts';
+import { mutantNamed, mutants } from '../../lab/support/mutants.ts';
+import { allCases as all } from '../../lab/conformance/cases/all-cases.ts';
+import { runCasesInVirtualTime } from '../../lab/sim/conformance.ts';
 
-const page = readFileSync(join(import.meta.dirname, '../bench/results/rules-power.md'), 'utf8');
+const page = readFileSync(join(import.meta.dirname, '../../bench/results/rules-power.md'), 'utf8');
 const cells = page
   .split('\n')
   .filter((line) => line.startsWith('| `'))

@@ -1,11 +1,11 @@
-/** Checks that the course's pages, steps and solutions agree. `course.system.test.ts` runs them. */
+/** Checks that the course's pages, steps and solutions agree. `tutorial.system.test.ts` runs them. */
 import { cpSync, globSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
-import { scenarios } from '../lab/web/playground/scenarios/scenarios.ts';
-import { labRoot } from '../lab/support/lab-root.ts';
-import { partsOf } from '../lab/tutorial/parts.ts';
+import { scenarios } from '../../lab/web/playground/scenarios/scenarios.ts';
+import { labRoot } from '../../lab/support/lab-root.ts';
+import { partsOf } from '../../lab/tutorial/parts.ts';
 import {
   applyPatch,
   bareStarter,
@@ -16,7 +16,7 @@ import {
   stepCommand,
   steps,
   stepwiseLanguages,
-} from './testing/course.ts';
+} from './testing/tutorial.ts';
 import { linksIn, readPage } from './testing/markdown.ts';
 
 describe.each(labPages.map((page, at) => ({ page, lab: at + 1 })))('lab $lab', ({ page, lab }) => {
@@ -73,7 +73,7 @@ describe('the scenarios of the playground', () => {
   const names = scenarios.map(({ name }) => name);
 
   test('exist if a page names them', () => {
-    const named = globSync('**/*.md', { cwd: import.meta.dirname }).flatMap(
+    const named = globSync('**/*.md', { cwd: join(import.meta.dirname, '..') }).flatMap(
       (page) => readPage(page).match(/(?<=raft-lab playground )(?!tutorial\b)\w[\w-]*/g) ?? [],
     );
     expect(named).toContain('figure-8');

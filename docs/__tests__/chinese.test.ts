@@ -1,17 +1,17 @@
 /** Checks that each Chinese page for students has the same structure, commands and links as the English page. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { fencesIn, linksIn } from './testing/markdown.ts';
 
 const pages = [
-  'learn/browser.md',
-  'learn/README.md',
-  ...readdirSync(join(import.meta.dirname, 'course')).map((name) => `course/${name}`),
+  ...globSync('learn/*.md', { cwd: join(import.meta.dirname, '../zh') }),
+  'test/course-code.md',
+  'reference/course-simulation.md',
 ];
 
 const partsOf = (page: string): string[] =>
-  readFileSync(join(import.meta.dirname, page), 'utf8')
+  readFileSync(join(import.meta.dirname, '..', page), 'utf8')
     .split('\n')
     .flatMap((line) => /^(?:#+|-|\||<details>)/.exec(line)?.[0] ?? []);
 
