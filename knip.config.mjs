@@ -34,6 +34,7 @@ export default {
         'examples/starters/typescript/{node,plumbing/index,simulation/main}.ts',
         'lab/cli/{start,start-command}.cjs',
         'lab/web/playground/page/node-events.ts',
+        'lab/results/report/page/theme-switch.ts',
         'lab/**/main.ts',
         'lab/web/tutorial/worker/*-worker.ts',
         'lab/web/runtime/worker/{node-built-ins,polyfills}.ts',

@@ -19,17 +19,17 @@ export const pageStyle = `
 [hidden] { display: none; }
 body { margin: 0; min-height: 100dvh; display: flex; flex-direction: column; background: var(--paper); color: var(--ink); font: 14px/1.5 system-ui, sans-serif; }
 header, #keys > p, footer { padding-inline: 12px; }
-header { padding-block: 14px 10px; }
-h1 { margin: 0; font-size: 20px; }
+header { padding-block: 12px; border-bottom: 1px solid var(--line); background: var(--surface); }
+h1 { margin: 0; font-size: 22px; }
 h2 { display: inline-block; margin: 0 12px 0 0; font-size: 16px; }
 p { margin: 4px 0; max-width: 110ch; overflow-wrap: anywhere; }
 code { font-family: ui-monospace, Menlo, Consolas, monospace; font-size: 0.93em; }
-.verdict { font-size: 14px; font-weight: 600; color: var(--undecided); }
-.verdict.linearizable { color: var(--linearizable); }
-.verdict.illegal { color: var(--illegal); }
+.verdict { padding: 2px 8px; border-radius: 5px; background: var(--undecided); color: var(--paper); font-size: 14px; font-weight: 700; }
+.verdict.linearizable { background: var(--linearizable); }
+.verdict.illegal { background: var(--illegal); }
 .soft { color: var(--soft); }
 nav { display: flex; flex-wrap: wrap; gap: 8px; align-items: center; margin-top: 8px; }
-button, input { padding: 4px 11px; border: 1px solid var(--line); border-radius: 6px; background: var(--surface); color: inherit; font: inherit; }
+button, input { padding: 4px 11px; border: 1px solid var(--line); border-radius: 7px; background: var(--paper); color: inherit; font: inherit; }
 input { width: 9em; }
 button:hover { border-color: var(--accent); }
 :focus-visible { outline: 2px solid var(--accent); outline-offset: -2px; }

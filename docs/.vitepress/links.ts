@@ -55,7 +55,7 @@ function linkOnSite(href: string, page: string): Link {
   return { href: `${path.replace(/\/$/, '')}.html`, target: '_self' };
 }
 
-const css = 'body{padding:1rem 2rem}pre{white-space:pre-wrap;overflow-wrap:anywhere}';
+const css = 'pre{white-space:pre-wrap;overflow-wrap:anywhere}';
 
 /** Writes an HTML page for each linked file or folder in `linkedPaths`. */
 export async function writeFilePages({ outDir }: SiteConfig): Promise<void> {
@@ -64,7 +64,15 @@ export async function writeFilePages({ outDir }: SiteConfig): Promise<void> {
     const isFolder = statSync(join(root, path)).isDirectory();
     const text = isFolder ? listFolder(path) : textOf(path);
     await mkdir(dirname(file), { recursive: true });
-    await writeFile(file, htmlPage(path, css, [markup`<main><h1>${path}</h1><pre>${text}</pre></main>`]));
+    await writeFile(
+      file,
+      htmlPage({
+        title: path,
+        heading: { headline: path },
+        css,
+        body: [markup`<main><pre>${text}</pre></main>`],
+      }),
+    );
   }
 }
 

@@ -85,7 +85,7 @@ describeInBrowser('a cluster that is controlled from its web page', () => {
       await page.locator('#outcome a').waitFor();
       expect(await exitCode).toBe(0);
       await page.locator('#outcome a').click();
-      expect(await page.locator('h1').textContent()).toBe('pass');
+      expect(await page.locator('header .badge').textContent()).toBe('pass');
       await page.goto(new URL('/', page.url()).href);
       expect(await page.locator('.run').count()).toBe(1);
       expect(complaints).toEqual([]);

@@ -10,12 +10,17 @@ import { countOf, type Finding } from './result.ts';
 
 /** @param folder the folder of the page, to which its links are relative */
 export function findingsPage(node: string, findings: readonly Finding[], folder: string): string {
-  return htmlPage(`Findings in ${node}`, findingCss, [
-    markup`<main><h1>${countOf(findings.length, 'finding')} in ${node}</h1>`,
-    markup`<p class="soft">The worst comes first. One bug can show in several ways, so test again after each fix.</p>`,
-    ...findings.map((finding, at) => section(finding, at + 1, folder)),
-    markup`</main>`,
-  ]);
+  return htmlPage({
+    title: `Findings in ${node}`,
+    heading: { headline: `${countOf(findings.length, 'finding')} in ${node}` },
+    css: findingCss,
+    body: [
+      markup`<main>`,
+      markup`<p class="soft">The worst comes first. One bug can show in several ways, so test again after each fix.</p>`,
+      ...findings.map((finding, at) => section(finding, at + 1, folder)),
+      markup`</main>`,
+    ],
+  });
 }
 
 function section(finding: Finding, number: number, folder: string): Markup {

@@ -13,7 +13,7 @@ import { replaceFile } from '../support/replace-file.ts';
 import { readSteps, type Step } from './steps.ts';
 import { teachingStep } from './teaching-step.ts';
 
-const css = 'main{max-width:62rem;margin:auto;padding:1rem}pre{font-size:14px;white-space:pre-wrap}';
+const css = 'pre{overflow-wrap:anywhere;font-size:14px;white-space:pre-wrap}';
 
 const titleOf = ({ id, title }: Step): string => `Step ${id}: ${title}`;
 const fileOf = ({ id }: Step): string => `step-${id}.html`;
@@ -42,8 +42,11 @@ async function stepPage(step: Step): Promise<string> {
   const heading = `${titleOf(step)}\n`;
   const sections = (await readFile(path, 'utf8')).split(/^## /m);
   const text = sections.find((section) => section.startsWith(heading))?.slice(heading.length) ?? '';
-  return htmlPage(titleOf(step), css, [
-    markup`<main><h1>${titleOf(step)}</h1><p class="soft">From <code>${path}</code></p>`,
-    markup`<pre>${text.replaceAll(/<\/?(?:details|summary)>/g, '').trim()}</pre></main>`,
-  ]);
+  return htmlPage({
+    title: titleOf(step),
+    toolbar: 'Tutorial',
+    heading: { headline: titleOf(step), below: [markup`<p class="soft">From <code>${path}</code></p>`] },
+    css,
+    body: [markup`<main><pre>${text.replaceAll(/<\/?(?:details|summary)>/g, '').trim()}</pre></main>`],
+  });
 }

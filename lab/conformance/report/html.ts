@@ -84,7 +84,11 @@ export function resultsPage(
       : [markup`<h2>Test cases by section</h2>`, ...caseSections(results, comparison)]),
     markup`</div>`,
   ];
-  return viewerPage({ headline, verdict }, content, { title: `Raft conformance tests: ${node}`, css });
+  return viewerPage({ headline, verdict }, content, {
+    title: `Raft conformance tests: ${node}`,
+    toolbar: 'Test cases',
+    css,
+  });
 }
 
 /** Whether the test case did not hold, although the node violated no rule. */

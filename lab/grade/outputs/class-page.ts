@@ -2,10 +2,9 @@
  * Renders the overview page for a class of students: the points of each submission, and the rubric items that
  * need the instructor's attention.
  */
-import { readFileSync } from 'node:fs';
 import { joined, markup, nothing, type Markup } from '../../support/escape.ts';
-import { htmlPage, moduleScript } from '../../results/report/html-page.ts';
-import { pageScript } from '../../results/report/page-script.ts';
+import { htmlPage, inlineScripts, moduleScript } from '../../results/report/html-page.ts';
+import { pageScript, styleSheet } from '../../results/report/page-script.ts';
 import { wholePart } from '../rubric/rubric.ts';
 import { ungradedPoints, type GradedStatus } from '../score/grade.ts';
 import {
@@ -23,9 +22,7 @@ import { progressSection } from './progress.ts';
 import { renderScore, isPending, scoreClass, formatEarned } from './points.ts';
 import { describeDecision, describeDoubts, describeReview, overridesTemplate } from './describe-review.ts';
 
-const css = ['./page.css', './page/class.css']
-  .map((file) => readFileSync(new URL(file, import.meta.url), 'utf8'))
-  .join('\n');
+const css = ['grade/outputs/page.css', 'grade/outputs/page/class.css'].map(styleSheet).join('\n');
 
 /** General information about the grading, shown above the grades. */
 export interface ClassInfo {
@@ -45,10 +42,6 @@ export function renderClassPage(grades: readonly ReviewedGrade[], info: ClassInf
     info.cluster === 'docker' ? 'in containers' : 'in processes',
   ];
   const body = [
-    markup`<header><div class="wide">`,
-    markup`<div class="headline"><h1>${info.title}</h1></div>`,
-    markup`<p class="soft">${facts.join(' · ')}</p>`,
-    markup`</div></header>`,
     markup`<main>`,
     ...reviewSection(grades.filter(needsReview)),
     markup`<div class="beside">`,
@@ -64,7 +57,8 @@ export function renderClassPage(grades: readonly ReviewedGrade[], info: ClassInf
     markup`</main>`,
     moduleScript(pageScript('grades')),
   ];
-  return htmlPage(info.title, css, body, 'scripts');
+  const heading = { headline: info.title, below: [markup`<p class="soft">${facts.join(' · ')}</p>`] };
+  return htmlPage({ title: info.title, toolbar: 'Grades', heading, css, body, allows: [inlineScripts] });
 }
 
 function reviewSection(marked: readonly ReviewedGrade[]): Markup[] {

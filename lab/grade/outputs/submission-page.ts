@@ -1,8 +1,8 @@
 /** Renders the HTML page of one submission: its score, the rubric items that it failed, and the evidence. */
-import { readFileSync } from 'node:fs';
 import { joined, markup, nothing, stacked, type Markup } from '../../support/escape.ts';
 import { excerptHtml } from '../../results/report/finding-html.ts';
-import { htmlPage, notationHelp } from '../../results/report/html-page.ts';
+import { htmlPage, notationHelp, type Heading } from '../../results/report/html-page.ts';
+import { styleSheet } from '../../results/report/page-script.ts';
 import type { JobFinding } from '../work/job.ts';
 import type { ItemEvidence, ItemFinding } from '../score/item-status.ts';
 import { isUngraded, ungradedPoints } from '../score/grade.ts';
@@ -38,14 +38,15 @@ import {
   type Loss,
 } from './feedback.ts';
 
-const css = readFileSync(new URL('./page.css', import.meta.url), 'utf8');
+const css = styleSheet('grade/outputs/page.css');
 
 export function renderSubmissionPage(grade: ReviewedGrade, info: ClassInfo): string {
-  return htmlPage(
-    `${grade.id}: ${formatEarned(grade)} of ${grade.maximum}${needsReview(grade) ? ', provisional' : ''}`,
+  return htmlPage({
+    title: `${grade.id}: ${formatEarned(grade)} of ${grade.maximum}${needsReview(grade) ? ', provisional' : ''}`,
+    toolbar: markup`<a href="../../index.html">${info.title}</a>`,
+    heading: pageHeading(grade, info),
     css,
-    [
-      pageHeader(grade, info),
+    body: [
       markup`<main>`,
       ...reviewSection(grade),
       ...lossesOf(grade).map(lossSection),
@@ -57,10 +58,10 @@ export function renderSubmissionPage(grade: ReviewedGrade, info: ClassInfo): str
       markup`<footer><p>${lines([...describeClock(grade), describeTimeLimits(grade.widening)].join('\n'))}</p><p>Points are earned by runs that pass. Items that were inconclusive because of the lab are neither awarded nor deducted.</p><p>${notationHelp}</p><p class="soft">submission ${grade.id}, content ${grade.digest}</p></footer>`,
       markup`</main>`,
     ],
-  );
+  });
 }
 
-function pageHeader(grade: ReviewedGrade, { title, cluster }: ClassInfo): Markup {
+function pageHeading(grade: ReviewedGrade, { cluster }: ClassInfo): Heading {
   const notGraded = ungradedPoints(grade);
   const facts = [
     ...(grade.name === grade.id ? [] : [grade.name]),
@@ -69,14 +70,14 @@ function pageHeader(grade: ReviewedGrade, { title, cluster }: ClassInfo): Markup
     ...(grade.finished ? [] : ['grading is not finished']),
     ...(notGraded > 0 ? [`${notGraded} points not graded`] : []),
   ];
-  return stacked([
-    markup`<header><div class="wide">`,
-    markup`<p class="soft"><a href="../../index.html">${title}</a></p>`,
-    markup`<div class="headline"><h1>${grade.id}</h1><p class="score ${scoreClass(grade)}">${renderScore(grade)}</p></div>`,
-    markup`<p class="soft">${facts.join(' · ')}</p>`,
-    markup`<nav class="strip">${grade.parts.map(segment)}</nav>`,
-    markup`</div></header>`,
-  ]);
+  return {
+    headline: grade.id,
+    beside: markup`<p class="score ${scoreClass(grade)}">${renderScore(grade)}</p>`,
+    below: [
+      markup`<p class="soft">${facts.join(' · ')}</p>`,
+      markup`<nav class="strip">${grade.parts.map(segment)}</nav>`,
+    ],
+  };
 }
 
 /**

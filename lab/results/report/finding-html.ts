@@ -5,8 +5,7 @@ import { describeLocation, excerptLines } from '../story/source-story.ts';
 import type { Row } from './failure-screen.ts';
 
 export const findingCss = [
-  'main{max-width:60rem;margin:auto;padding:1rem}',
-  'h1{font-size:1.5rem;overflow-wrap:anywhere}h2{font-size:1.1rem;margin:0}',
+  'h2{font-size:1.1rem;margin:0}',
   'section{border:1px solid var(--line);border-left:4px solid var(--failed);border-radius:6px;padding:1rem;margin:1rem 0;overflow-x:auto}',
   'section.harmless{border-left-color:var(--undecided)}',
   'dl{display:grid;grid-template-columns:max-content 1fr;gap:.2rem 1rem}dt{color:var(--soft)}dd{margin:0}',

@@ -1,44 +1,44 @@
-import { paletteCss } from '../diagram/palette.ts';
-import { markup, nothing, stacked, trusted, type Markup } from '../../support/escape.ts';
+/** The shell of every page that the lab writes or serves: the header, the width and the theme. */
+import { markup, nothing, stacked, trusted, type Content, type Markup } from '../../support/escape.ts';
 import type { Text } from '../story/text.ts';
+import { shellCss, themeScript, themeScriptHash } from './shell-assets.ts';
 
-/** The base styles of all pages. */
-export const baseCss = [
-  '*{box-sizing:border-box}',
-  'body{margin:0;background:var(--background);color:var(--text);font:15px/1.5 ui-sans-serif,system-ui,"Segoe UI",Roboto,"DejaVu Sans","Noto Sans CJK SC",sans-serif}',
-  'button,select,input[type=search]{max-width:100%;padding:4px 11px;border:1px solid var(--line);border-radius:7px;background:var(--background);color:var(--text);font:inherit;font-size:13px;cursor:pointer}',
-  'input[type=search]{border-color:var(--soft);cursor:auto}',
-  'button:hover,select:hover{border-color:var(--accent)}',
-  ':focus-visible{outline:2px solid var(--accent);outline-offset:1px}',
-  'header{border-bottom:1px solid var(--line);background:var(--surface)}',
-  'header h1{margin:0}',
-  'code,pre,.mono{font-family:ui-monospace,SFMono-Regular,Menlo,"DejaVu Sans Mono",monospace}',
-  'summary{cursor:pointer}',
-  'a{color:var(--accent)}',
-  '.soft{color:var(--soft)}',
-  // Each verdict has a CSS class, which sets the element's accent colour and background tint.
-  '.pass{--colour:var(--pass);--tint:var(--pass-soft)}',
-  '.fail{--colour:var(--failed);--tint:var(--failed-soft)}',
-  '.undecided{--colour:var(--undecided);--tint:var(--undecided-soft)}',
-  '.error{--colour:var(--error);--tint:var(--error-soft)}',
-].join('\n');
+export interface Heading {
+  readonly headline: Text | string;
+  /** Shown as a badge before the headline, and as the colour behind it. */
+  readonly verdict?: string;
+  readonly beside?: Markup;
+  readonly below?: readonly Markup[];
+}
 
-const policies = {
-  'no scripts': nothing,
-  scripts: markup`; script-src 'unsafe-inline'`,
-  /** Also allows scripts to connect to the server that served the page. */
-  'connected scripts': markup`; script-src 'unsafe-inline'; connect-src 'self'`,
-};
-export type Scripts = keyof typeof policies;
+export interface Page {
+  readonly title: string;
+  /** Follows "Raft Lab" in the header: the kind of page, or a link to the page above it. */
+  readonly toolbar?: Content;
+  /** Absent if the page's script renders its title and its controls into `#toolbar`. */
+  readonly heading?: Heading;
+  readonly css: string;
+  readonly head?: readonly Markup[];
+  readonly body: readonly Markup[];
+  /** Directives of the content security policy. By default, the page loads nothing, and runs only the theme switch. */
+  readonly allows?: readonly string[];
+}
 
-/** Returns a self-contained HTML page. Its content security policy forbids loading external resources. */
-export function htmlPage(
-  title: string,
-  css: string,
-  body: readonly Markup[],
-  scripts: Scripts = 'no scripts',
-): string {
-  const policy = markup`default-src 'none'; style-src 'unsafe-inline'${policies[scripts]}`;
+export const inlineScripts = "script-src 'unsafe-inline'";
+
+const logo = markup`<svg viewBox="0 0 20 20" aria-hidden="true"><circle cx="10" cy="4.5" r="4"/><circle cx="4" cy="15" r="3"/><circle cx="16" cy="15" r="3"/></svg>`;
+const themeLabel = 'Switch between light and dark';
+
+export function htmlPage({
+  title,
+  toolbar = nothing,
+  heading,
+  css,
+  head = [],
+  body,
+  allows = [`script-src ${themeScriptHash()}`],
+}: Page): string {
+  const policy = trusted(["default-src 'none'", "style-src 'unsafe-inline'", ...allows].join('; '));
   return stacked([
     markup`<!doctype html>`,
     markup`<html lang="en">`,
@@ -46,15 +46,36 @@ export function htmlPage(
     markup`<meta charset="utf-8">`,
     markup`<meta http-equiv="Content-Security-Policy" content="${policy}">`,
     markup`<meta name="viewport" content="width=device-width, initial-scale=1">`,
-    markup`<title>${title}</title>`,
-    markup`<style>${trusted([paletteCss, baseCss, css].join('\n'))}</style>`,
+    markup`<title>${title} · Raft Lab</title>`,
+    ...head,
+    markup`<style>${trusted([shellCss(), css].join('\n'))}</style>`,
+    markup`<script>${trusted(themeScript())}</script>`,
     markup`</head>`,
     markup`<body>`,
+    markup`<header>`,
+    markup`<div class="masthead"><b class="brand">${logo}Raft Lab</b><div id="toolbar">${toolbar}</div><button id="theme" aria-label="${themeLabel}" title="${themeLabel}">◐</button></div>`,
+    heading === undefined ? nothing : headingHtml(heading),
+    markup`</header>`,
     ...body,
     markup`</body>`,
     markup`</html>`,
     nothing,
   ]).text;
+}
+
+function headingHtml({ headline, verdict, beside = nothing, below = [] }: Heading): Markup {
+  const title = typeof headline === 'string' ? markup`<h1>${headline}</h1>` : bilingual('h1', headline);
+  return stacked([
+    markup`<div class="heading ${verdict ?? ''}">`,
+    markup`<div class="headline">${verdict === undefined ? nothing : badge(verdict)}${title}${beside}</div>`,
+    ...below,
+    markup`</div>`,
+  ]);
+}
+
+/** @param style the class that sets the colour, such as a verdict */
+export function badge(style: string, word = style): Markup {
+  return markup`<b class="badge ${style}">${word}</b>`;
 }
 
 /** Returns the element for one of the lab's own scripts. */

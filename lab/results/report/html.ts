@@ -9,7 +9,7 @@ import { joined, markup, stacked, type Markup } from '../../support/escape.ts';
 import { buildStory } from '../story/build-story.ts';
 import { comparisonCss, comparisonHtml } from './comparison.ts';
 import { headline, ruleViolationNote } from './headline.ts';
-import { bilingual, htmlPage, moduleScript, notationHelp } from './html-page.ts';
+import { bilingual, htmlPage, inlineScripts, moduleScript, notationHelp, type Heading } from './html-page.ts';
 import { packedData } from './packed-data.ts';
 import { pageScript } from './page-script.ts';
 import { propertyCards } from './property-cards.ts';
@@ -33,7 +33,6 @@ export function renderHtml(whole: Judgement, results: Results, info: RunInfo): s
   const story = buildStory(judgement);
   const view = story && runView(story, facts, info.source);
   const body = [
-    pageHeader(judgement, results, info, view),
     markup`<main>`,
     ...(story === undefined || view === undefined
       ? [markup`<div class="column">${compared}${cards.first}</div>`]
@@ -57,25 +56,23 @@ export function renderHtml(whole: Judgement, results: Results, info: RunInfo): s
     markup`<script type="text/plain" id="run-data">${packedData(timeline)}</script>`,
     moduleScript(pageScript('report')),
   ];
-  return htmlPage(`${judgement.verdict}: ${info.runId}`, `${viewerCss}\n${comparisonCss}`, body, 'scripts');
+  return htmlPage({
+    title: `${judgement.verdict}: ${info.runId}`,
+    toolbar: `Run ${info.runId}`,
+    heading: pageHeading(judgement, results, info, view),
+    css: `${viewerCss}\n${comparisonCss}`,
+    body,
+    allows: [inlineScripts],
+  });
 }
 
-/**
- * Renders the page header. For a failed run, it summarizes the failure in one sentence. For any other run, it
- * shows the verdict and the statistics.
- */
-function pageHeader(judgement: Judgement, results: Results, info: RunInfo, view: View | undefined): Markup {
-  const theme = markup`<button id="theme" title="switch between light and dark theme">◐</button>`;
+/** A failed run has only its headline here, so that the step-by-step view fits the window. */
+function pageHeading(judgement: Judgement, results: Results, info: RunInfo, view: View | undefined): Heading {
+  const { verdict } = judgement;
+  if (view !== undefined) return { verdict, headline: headlineOf(view) };
   const note = ruleViolationNote(judgement);
-  const top =
-    view === undefined
-      ? [
-          markup`<div class="row"><h1>${judgement.verdict}</h1>${bilingual('p', headline(judgement))}${theme}</div>`,
-          runFacts(results, info),
-          ...(note === undefined ? [] : [bilingual('p', note, markup`class="notes soft"`)]),
-        ]
-      : [markup`<div class="row">${bilingual('h1', headlineOf(view))}${theme}</div>`];
-  return stacked([markup`<header class="${judgement.verdict}"><div>`, ...top, markup`</div></header>`]);
+  const notes = note === undefined ? [] : [bilingual('p', note, markup`class="notes soft"`)];
+  return { verdict, headline: headline(judgement), below: [runFacts(results, info), ...notes] };
 }
 
 function runFacts(

@@ -1,5 +1,6 @@
 /** Reads the scripts and style sheets that are inlined into pages. */
 import { execFileSync } from 'node:child_process';
+import { hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
@@ -11,11 +12,20 @@ import { diagramCss } from '../diagram/colours.ts';
  * `lab`).
  */
 export function styleSheets(...paths: readonly string[]): string {
-  const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
-  return [diagramCss, ...['results/report/page/common.css', ...paths].map(read)].join('\n');
+  return [diagramCss, ...['results/report/page/common.css', ...paths].map(styleSheet)].join('\n');
+}
+
+export function styleSheet(path: string): string {
+  return readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
+}
+
+/** Returns the source expression with which a content security policy allows an inline script. */
+export function scriptHash(script: string): string {
+  return `'sha256-${hash('sha256', script, 'base64')}'`;
 }
 
 const entryPoints = {
+  theme: 'lab/results/report/page/theme-switch.ts',
   report: 'lab/results/report/page/main.ts',
   viewer: 'lab/results/report/page/viewer/main.ts',
   live: 'lab/results/serve/page/main.ts',

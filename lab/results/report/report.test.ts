@@ -347,14 +347,14 @@ describe('report.html', () => {
     });
     const html = renderHtml({ ...evilJudgement, facts }, results, { ...info, node: evil, notes: [evil] });
     expect(html).not.toContain(evil);
-    expect(html.match(/<script/g)).toHaveLength(2);
-    expect(html.match(/<\/script>/g)).toHaveLength(2);
+    expect(html.match(/<script/g)).toHaveLength(3);
+    expect(html.match(/<\/script>/g)).toHaveLength(3);
   });
 
   test('can be rendered for an empty history', () => {
     const run = { plan: bad.plan, history: [] };
     const none = judge(run);
-    expect(renderHtml(none, renderResults(none, info), info)).toContain('<h1>undecided</h1>');
+    expect(renderHtml(none, renderResults(none, info), info)).toContain('class="badge undecided"');
   });
 });
 

@@ -1,5 +1,5 @@
 /**
- * The style sheet and the script of the step-by-step view. This is the only module of the viewer that needs Node.
+ * The style sheet and the script of the step-by-step view.
  * A bundle for a browser replaces it with a module that contains the same two strings.
  */
 import { pageScript, styleSheets } from './page-script.ts';

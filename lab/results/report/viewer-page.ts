@@ -1,20 +1,21 @@
 import { markup, type Markup } from '../../support/escape.ts';
 import type { Text } from '../story/text.ts';
-import { bilingual, htmlPage, moduleScript } from './html-page.ts';
+import { htmlPage, inlineScripts, moduleScript } from './html-page.ts';
 import { viewerCss, viewerScript } from './viewer-assets.ts';
 
 /** Returns a self-contained page whose content has one or more step-by-step views. */
 export function viewerPage(
   { headline, verdict }: { readonly headline: Text; readonly verdict: 'pass' | 'fail' | 'undecided' },
   content: readonly Markup[],
-  { title = headline.en, css = '' } = {},
+  { title = headline.en, toolbar = 'Step by step', css = '' } = {},
 ): string {
-  const body = [
-    markup`<header class="${verdict} brief"><div>${bilingual('h1', headline)}</div></header>`,
-    markup`<main>`,
-    ...content,
-    markup`</main>`,
-    moduleScript(viewerScript()),
-  ];
-  return htmlPage(title, `${viewerCss}\n${css}`, body, 'scripts');
+  const body = [markup`<main>`, ...content, markup`</main>`, moduleScript(viewerScript())];
+  return htmlPage({
+    title,
+    toolbar,
+    heading: { headline, verdict },
+    css: `${viewerCss}\n${css}`,
+    body,
+    allows: [inlineScripts],
+  });
 }

@@ -1,8 +1,8 @@
 /** The page that compares the results of two runs side by side. */
 import { describeSkip } from '../../support/check-outcome.ts';
 import { markup, nothing, type Markup } from '../../support/escape.ts';
-import { badge } from './outcome.ts';
-import { servedPage } from './page-shell.ts';
+import { stateBadge } from './outcome.ts';
+import { servedPage } from './served-page.ts';
 import { skipsOf, type ResultsExcerpt } from './stored-runs.ts';
 
 export interface JudgedRun {
@@ -22,16 +22,18 @@ export function comparePage(first: JudgedRun, second: JudgedRun): string {
     some.length === 0
       ? nothing
       : markup`<h2>${caption}</h2><table class="compared"><thead><tr><td></td>${head(first)}${head(second)}</tr></thead><tbody>${some.map(renderRow)}</tbody></table>`;
-  return servedPage('Compare runs', [
-    markup`<header class="row"><h1>Compare runs</h1><a href="/">All runs</a></header>`,
-    markup`<main>`,
-    table(
-      'Differences',
-      rows.filter((row) => !isSame(row)),
-    ),
-    table('Same in both runs', rows.filter(isSame)),
-    markup`</main>`,
-  ]);
+  return servedPage({
+    title: 'Compare runs',
+    body: [
+      markup`<main>`,
+      table(
+        'Differences',
+        rows.filter((row) => !isSame(row)),
+      ),
+      table('Same in both runs', rows.filter(isSame)),
+      markup`</main>`,
+    ],
+  });
 }
 
 function rowsOf(first: ResultsExcerpt, second: ResultsExcerpt): Row[] {
@@ -46,7 +48,11 @@ function rowsOf(first: ResultsExcerpt, second: ResultsExcerpt): Row[] {
   const kinds = namesIn(first, second, ({ latencyMs }) => Object.keys(latencyMs));
   const faults = namesIn(first, second, ({ plan }) => Object.keys(plan.faults));
   return [
-    ['verdict', badge({ kind: 'judged', results: first }), badge({ kind: 'judged', results: second })],
+    [
+      'verdict',
+      stateBadge({ kind: 'judged', results: first }),
+      stateBadge({ kind: 'judged', results: second }),
+    ],
     ...properties.map((name): Row => [name, propertyOf(first, name), propertyOf(second, name)]),
     row('node', ({ node }) => node),
     row('cluster', ({ cluster, nodes }) => `${nodes} × ${cluster}`),

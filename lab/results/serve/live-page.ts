@@ -7,16 +7,16 @@ import type { Plan } from '../../formats/plan/plan.ts';
 import { markup, type Markup } from '../../support/escape.ts';
 import { pageScript } from '../report/page-script.ts';
 import { cardOf, panelOf } from './live-parts.ts';
-import { servedPage } from './page-shell.ts';
-import { moduleScript } from '../report/html-page.ts';
+import { servedPage } from './served-page.ts';
+import { inlineScripts, moduleScript } from '../report/html-page.ts';
 
 /** @param node a description of the node under test */
 export function livePage(id: string, node: string, plan: Plan, isDriven: boolean): string {
   const title = `${plan.voters.length} × ${node}`;
-  return servedPage(
+  return servedPage({
     title,
-    [
-      markup`<header class="row"><h1>${title}</h1><span class="soft">${id}, seed ${plan.seed}</span><a href="/">All runs</a></header>`,
+    heading: { headline: title, below: [markup`<p class="soft">${id}, seed ${plan.seed}</p>`] },
+    body: [
       markup`<main>`,
       markup`<div class="panel outcome" role="status" id="outcome"></div>`,
       markup`<p class="notice" role="alert" id="problem"></p>`,
@@ -35,8 +35,8 @@ export function livePage(id: string, node: string, plan: Plan, isDriven: boolean
       markup`</main>`,
       moduleScript(pageScript('live')),
     ],
-    'connected scripts',
-  );
+    allows: [inlineScripts, "connect-src 'self'"],
+  });
 }
 
 function panel(node: NodeId): Markup {

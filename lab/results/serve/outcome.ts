@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { labCommand } from '../../support/lab-command.ts';
 import { markup, nothing, type Markup } from '../../support/escape.ts';
 import { headline } from '../report/headline.ts';
+import { badge } from '../report/html-page.ts';
 import { skipLines } from '../report/skips.ts';
 import { shellWord } from '../../support/shell-word.ts';
 import { skipsOf, type RunState, type StoredRun } from './stored-runs.ts';
@@ -11,9 +12,9 @@ import { skipsOf, type RunState, type StoredRun } from './stored-runs.ts';
 /** Display names for run states. A state that is not listed is shown under its internal name. */
 export const stateNames: Readonly<Record<string, string>> = { 'broken-off': 'aborted' };
 
-export function badge(state: RunState): Markup {
+export function stateBadge(state: RunState): Markup {
   const name = state.kind === 'judged' ? state.results.verdict : state.kind;
-  return markup`<b class="badge ${name}">${stateNames[name] ?? name}</b>`;
+  return badge(name, stateNames[name]);
 }
 
 /**
@@ -56,5 +57,5 @@ export function outcomeOf(store: string, run: StoredRun | undefined): Markup {
   if (run === undefined) return markup`The folder of this run was removed.`;
   if (run.state.kind === 'running') return nothing;
   const report = run.state.kind === 'judged' ? markup` <a href="report.html">Open the report</a>` : '';
-  return markup`${badge(run.state)} ${finding(store, run)}${report}${skipsHtml(run.state)}`;
+  return markup`${stateBadge(run.state)} ${finding(store, run)}${report}${skipsHtml(run.state)}`;
 }

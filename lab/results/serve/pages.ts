@@ -10,7 +10,7 @@ import { comparePage, type JudgedRun } from './compare-page.ts';
 import { onlyLocalNames, onlyWith } from './guard.ts';
 import { livePage } from './live-page.ts';
 import { finding } from './outcome.ts';
-import { messagePage } from './page-shell.ts';
+import { messagePage } from './served-page.ts';
 import { runsPage } from './runs-page.ts';
 import { runOf, runsOf, type StoredRun } from './stored-runs.ts';
 import { watchRun, type Watch } from './watch.ts';

@@ -1,11 +1,9 @@
-/**
- * The page that lists all stored runs, with a filter and a form to compare two runs. It uses no JavaScript.
- */
+/** The page that lists all stored runs, with a filter and a form to compare two runs. */
 import { basename, resolve } from 'node:path';
 import { labCommand } from '../../support/lab-command.ts';
 import { joined, markup, type Markup } from '../../support/escape.ts';
-import { badge, finding, skipsHtml, stateNames } from './outcome.ts';
-import { servedPage } from './page-shell.ts';
+import { stateBadge, finding, skipsHtml, stateNames } from './outcome.ts';
+import { servedPage } from './served-page.ts';
 import type { StoredRun } from './stored-runs.ts';
 
 /** The maximum number of rows. Older runs can be found with the filter. */
@@ -21,14 +19,17 @@ export interface Filter {
 export function runsPage(store: string, runs: readonly StoredRun[], filter: Filter): string {
   const found = runs.filter((run) => isFound(store, run, filter));
   const name = basename(resolve(store));
-  return servedPage(`${name}: runs`, [
-    markup`<header class="row"><h1>Runs in ${name}</h1></header>`,
-    markup`<main>`,
-    ...(runs.length === 0
-      ? [markup`<p>There are no runs yet. To start one, run: <code>${labCommand} test</code></p>`]
-      : [filterForm(filter, found.length, runs.length), ...table(store, found)]),
-    markup`</main>`,
-  ]);
+  return servedPage({
+    title: `Runs in ${name}`,
+    toolbar: 'All runs',
+    body: [
+      markup`<main>`,
+      ...(runs.length === 0
+        ? [markup`<p>There are no runs yet. To start one, run: <code>${labCommand} test</code></p>`]
+        : [filterForm(filter, found.length, runs.length), ...table(store, found)]),
+      markup`</main>`,
+    ],
+  });
 }
 
 function isFound(store: string, run: StoredRun, { text, state }: Filter): boolean {
@@ -79,7 +80,7 @@ function row(store: string, run: StoredRun): Markup {
   ]);
   return joined([
     markup`<tbody class="run"><tr><td>${isJudged ? markup`<input type="checkbox" name="run" value="${id}" aria-label="compare ${id}">` : ''}</td>`,
-    markup`<td>${badge(state)}</td>`,
+    markup`<td>${stateBadge(state)}</td>`,
     markup`<td><a href="/runs/${encodeURIComponent(id)}/">${id}</a></td>`,
     ...facts(run).map((fact) => markup`<td>${fact}</td>`),
     markup`</tr>`,

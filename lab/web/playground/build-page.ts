@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { keyCss } from '../../results/diagram/key.ts';
-import { htmlPage, moduleScript } from '../../results/report/html-page.ts';
+import { htmlPage, inlineScripts, moduleScript } from '../../results/report/html-page.ts';
 import { styleSheets } from '../../results/report/page-script.ts';
 import { LabError, messageOf } from '../../support/lab-error.ts';
 import { labRoot } from '../../support/lab-root.ts';
@@ -49,5 +49,5 @@ export async function playgroundPage(docs = '*.md'): Promise<string> {
   const css = styleSheets('results/report/page/panels.css', 'web/playground/page/page.css') + keyCss;
   // Escape `</script`, which would close the script element even inside a string.
   const script = outputFiles.map(({ text }) => text.replaceAll('</script', '<\\/script')).join('');
-  return htmlPage('Raft playground', css, [moduleScript(script)], 'scripts');
+  return htmlPage({ title: 'Playground', css, body: [moduleScript(script)], allows: [inlineScripts] });
 }

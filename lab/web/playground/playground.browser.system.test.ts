@@ -96,7 +96,7 @@ describeInBrowser('the playground', () => {
         expect(await alerts.nth(at).getAttribute('class')).toContain(rule === undefined ? 'pass' : 'fail');
         if (rule !== undefined) expect(await alerts.nth(at).innerText()).toContain(alert?.message);
       }
-      await page.getByRole('button', { name: /^Next scenario/ }).click();
+      await page.getByRole('button', { name: /^Next tour/ }).click();
       await page.locator('.steps [aria-current=step]', { hasText: '1' }).waitFor();
       expect(await page.locator('.sentence').innerText()).not.toBe(steps.at(-1)?.sentence.en);
     },
@@ -201,6 +201,7 @@ describeInBrowser('the playground', () => {
   test.each([
     ['light', 1_280, 'en'],
     ['dark', 390, 'zh'],
+    ['light', 390, 'en'],
   ] as const)(
     'passes the accessibility check: %s, %i px, %s',
     async (colorScheme, width, language) => {

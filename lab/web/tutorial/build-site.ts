@@ -1,15 +1,15 @@
 /** Builds the files of the tutorial's page. All its URLs are relative, so it works under any path of a static host. */
-import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { basename, join, posix } from 'node:path';
 import { build } from 'esbuild';
 import { diagramCss } from '../../results/diagram/colours.ts';
-import { paletteCss } from '../../results/diagram/palette.ts';
-import { baseCss } from '../../results/report/html-page.ts';
+import { htmlPage } from '../../results/report/html-page.ts';
+import { scriptHash } from '../../results/report/page-script.ts';
+import { themeScriptHash } from '../../results/report/shell-assets.ts';
 import { viewerScript } from '../../results/report/viewer-assets.ts';
 import { browserBuild } from '../runtime/bundle.ts';
 import type { Language } from '../runtime/languages.ts';
-import { markup, stacked, trusted } from '../../support/escape.ts';
+import { markup, trusted } from '../../support/escape.ts';
 import { labRoot } from '../../support/lab-root.ts';
 import { partsOf } from '../../tutorial/parts.ts';
 import { readSteps } from '../../tutorial/steps.ts';
@@ -113,33 +113,23 @@ async function pyodideVersion(): Promise<string> {
 
 function indexPage(content: Content, script: string, css: string): string {
   // The viewer's frame and the workers inherit this policy. The student's code needs `eval`, and Pyodide blobs.
-  const policy = [
-    "default-src 'none'",
-    `script-src 'self' blob: 'unsafe-eval' 'sha256-${createHash('sha256').update(viewerScript()).digest('base64')}'`,
+  const allows = [
+    `script-src 'self' blob: 'unsafe-eval' ${themeScriptHash()} ${scriptHash(viewerScript())}`,
     "worker-src 'self' blob:",
-    "style-src 'unsafe-inline'",
     "img-src 'self' data:",
     "connect-src 'self'",
     "frame-src 'self'",
     "base-uri 'none'",
     "form-action 'none'",
-  ].join('; ');
-  return stacked([
-    markup`<!doctype html>`,
-    markup`<html lang="en">`,
-    markup`<head>`,
-    markup`<meta charset="utf-8">`,
-    markup`<meta http-equiv="Content-Security-Policy" content="${policy}">`,
-    markup`<meta name="viewport" content="width=device-width, initial-scale=1">`,
-    markup`<title>Raft Lab</title>`,
-    markup`<link rel="icon" href="data:,">`,
-    markup`<style>${trusted([paletteCss, baseCss, diagramCss, css].join('\n'))}</style>`,
-    markup`<script type="module" src="${script}"></script>`,
-    markup`</head>`,
-    markup`<body>`,
-    markup`<p id="waiting">Loading. This page needs JavaScript and a web server: it does not work as a local file.</p>`,
-    markup`<script type="application/json" id="content">${trusted(JSON.stringify(content).replaceAll('<', '\\u003c'))}</script>`,
-    markup`</body>`,
-    markup`</html>`,
-  ]).text;
+  ];
+  return htmlPage({
+    title: 'Tutorial',
+    css: `${diagramCss}\n${css}`,
+    allows,
+    head: [markup`<link rel="icon" href="data:,">`, markup`<script type="module" src="${script}"></script>`],
+    body: [
+      markup`<p id="waiting">Loading. This page needs JavaScript and a web server: it does not work as a local file.</p>`,
+      markup`<script type="application/json" id="content">${trusted(JSON.stringify(content).replaceAll('<', '\\u003c'))}</script>`,
+    ],
+  });
 }

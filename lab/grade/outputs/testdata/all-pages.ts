@@ -14,7 +14,7 @@ import { livePage } from '../../../results/serve/live-page.ts';
 import { frequentParts, perSecondParts } from '../../../results/serve/live-parts.ts';
 import { LiveRun } from '../../../results/serve/live-run.ts';
 import { outcomeOf } from '../../../results/serve/outcome.ts';
-import { messagePage } from '../../../results/serve/page-shell.ts';
+import { messagePage } from '../../../results/serve/served-page.ts';
 import { runsPage } from '../../../results/serve/runs-page.ts';
 import type { ResultsExcerpt } from '../../../results/serve/stored-runs.ts';
 import { casesJunit, runJunit } from '../../../stages/testdata/ci-reports.ts';

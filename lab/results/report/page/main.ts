@@ -189,12 +189,7 @@ for (const button of document.querySelectorAll<HTMLElement>('[data-step]'))
     view.show(from - (to - from) * 0.3, to + (to - from) * 0.3);
     byId('timeline-section').scrollIntoView({ behavior: 'smooth', block: 'start' });
   });
-byId('theme').addEventListener('click', () => {
-  const dark = getComputedStyle(document.documentElement).colorScheme === 'dark';
-  document.documentElement.dataset.theme = dark ? 'light' : 'dark';
-  redraw();
-});
-matchMedia('(prefers-color-scheme: dark)').addEventListener('change', redraw);
+addEventListener('themechange', redraw);
 
 const fit = (): void => {
   painter.resize();

@@ -17,7 +17,6 @@ import type { Handlers, PageState } from './view-context.ts';
 
 /** Set by `openPlayground` if the page is to run a student's node. */
 const ownNode = (window.frameElement as PlaygroundFrame | null)?.ownNode;
-if (ownNode?.theme !== undefined) document.documentElement.dataset.theme = ownNode.theme;
 
 const player = new Player(ownNode && new NodeWorker(ownNode));
 const state: PageState = {
@@ -31,7 +30,9 @@ const state: PageState = {
 
 const draw = (): void => {
   document.documentElement.lang = state.language;
-  render(view(state, handlers), document.body);
+  const { toolbar, content } = view(state, handlers);
+  render(toolbar, find('#toolbar', HTMLElement));
+  render(content, document.body);
 };
 
 /** How long a handler may take before the page says that it is working. */

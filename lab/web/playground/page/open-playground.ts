@@ -10,7 +10,6 @@ interface PlaygroundOptions extends OwnNode {
 export interface PlaygroundFrame extends HTMLIFrameElement {
   ownNode?: OwnNode & {
     readonly language: Language;
-    readonly theme: string | undefined;
     readonly close: (line?: number) => void;
   };
 }
@@ -31,7 +30,6 @@ export function openPlayground(url: string, { startWorker, showLine, ...ownNode 
   };
   frame.ownNode = {
     ...ownNode,
-    theme: document.documentElement.dataset.theme,
     startWorker() {
       const worker = startWorker();
       workers.push(worker);

@@ -4,12 +4,12 @@ import type { Language, Text } from '../../../results/story/text.ts';
 export const languages: Text = { en: 'English', zh: '中文' };
 
 const words = {
-  title: ['Raft playground', 'Raft 演示页'],
+  title: ['Playground', '演示页'],
   intro: [
-    'Five nodes of the reference implementation are running in this page. Choose a scenario, or select a node to send requests and inject faults.',
-    '这个页面里运行着参考实现的五个节点。请选择一个场景，或点击一个节点来发送请求、注入故障。',
+    'Five nodes of the reference implementation are running in this page. Choose a tour, or select a node to send requests and inject faults.',
+    '这个页面里运行着参考实现的五个节点。请选择一个导览，或点击一个节点来发送请求、注入故障。',
   ],
-  scenarios: ['Scenario', '场景'],
+  scenarios: ['Tour', '导览'],
   own: ['Free experiment', '自由实验'],
   testCase: ['Test case', '测试用例'],
   rule: ['A Raft rule was violated', '违反了 Raft 规则'],
@@ -72,17 +72,17 @@ const words = {
   ],
   follows: ['This run was generated from a seed and is read-only.', '这次运行完全由种子决定，只能观看。'],
   badLink: [
-    'The link is invalid and may have been truncated. Showing the first scenario instead.',
-    '链接无效，可能已被截断。现在显示第一个场景。',
+    'The link is invalid and may have been truncated. Showing the first tour instead.',
+    '链接无效，可能已被截断。现在显示第一个导览。',
   ],
   step: ['step', '步骤'],
   continue: ['Continue', '继续'],
   skip: ['Skip to the next step', '跳到下一步'],
   over: [
-    'End of the scenario. Select a node to experiment further, or continue:',
-    '场景到此为止。可以点一个节点接着试，或者继续：',
+    'End of the tour. Select a node to experiment further, or continue:',
+    '导览到此为止。可以点一个节点接着试，或者继续：',
   ],
-  nextScenario: ['Next scenario', '下一个场景'],
+  nextScenario: ['Next tour', '下一个导览'],
   lab: ['Course lab', '课程实验'],
   elections: ['Elections', '选举'],
   quorums: ['Quorums', '多数派'],

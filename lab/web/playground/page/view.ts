@@ -25,17 +25,17 @@ import type { EventOn, Handlers, PageState, Rendered, ViewContext } from './view
 const windowNs = 400e6;
 const rates = [0, 10, 50];
 
-export function view(state: PageState, handlers: Handlers): Rendered {
+export function view(state: PageState, handlers: Handlers): Record<'toolbar' | 'content', Rendered> {
   const translate = translatorFor(state.language);
   const context = { ...state, handlers, translate };
   const content = state.player.isLoading
     ? html`<main><p role="status">${translate('loading')}</p></main>`
     : main(context);
-  return html`${header(context)}${content}`;
+  return { toolbar: toolbar(context), content };
 }
 
-function header({ player: { isOwn, scenario }, language, translate, handlers }: ViewContext): Rendered {
-  const tours = html`<label
+function toolbar({ player: { isOwn, scenario }, language, translate, handlers }: ViewContext): Rendered {
+  const tours = html`<label class="tours"
     >${translate('scenarios')}
     <select
       id="scenario"
@@ -49,21 +49,20 @@ function header({ player: { isOwn, scenario }, language, translate, handlers }: 
     </select></label
   >`;
   return html`
-    <header class="row">
-      <h1>${translate(isOwn ? 'ownTitle' : 'title')}</h1>
-      ${isOwn ? nothing : tours}
-      <select
-        aria-label="language / 语言"
-        @change=${(event: EventOn<HTMLSelectElement>) => handlers.language(event.currentTarget.value as Language)}
-      >
-        ${Object.entries(languages).map(
-          ([name, label]) => html`<option value=${name} ?selected=${name === language}>${label}</option>`,
-        )}
-      </select>
-      <button @click=${() => (isOwn ? handlers.close() : handlers.link())}>
-        ${translate(isOwn ? 'toEditor' : 'link')}
-      </button>
-    </header>
+    <h1>${translate(isOwn ? 'ownTitle' : 'title')}</h1>
+    <span class="gap"></span>
+    ${isOwn ? nothing : tours}
+    <select
+      aria-label="language / 语言"
+      @change=${(event: EventOn<HTMLSelectElement>) => handlers.language(event.currentTarget.value as Language)}
+    >
+      ${Object.entries(languages).map(
+        ([name, label]) => html`<option value=${name} ?selected=${name === language}>${label}</option>`,
+      )}
+    </select>
+    <button @click=${() => (isOwn ? handlers.close() : handlers.link())}>
+      ${translate(isOwn ? 'toEditor' : 'link')}
+    </button>
   `;
 }
 

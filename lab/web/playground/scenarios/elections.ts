@@ -77,7 +77,7 @@ export const elections: readonly PlaygroundScenario[] = [
     script: async (driver) => {
       await driver.until(({ nodes }) => nodes.every(({ state }) => state === 'up'));
       await driver.narrate(
-        'In this scenario the election timeouts are nearly equal, so several nodes time out at almost the same time.',
+        'In this tour the election timeouts are nearly equal, so several nodes time out at almost the same time.',
         '这里各节点的超时几乎相同：弧线差不多同时走完。',
       );
       const { nodes, term } = await driver.splitVote();

@@ -1,16 +1,19 @@
 /** The entry point of the page. */
 import { render } from 'lit-html';
+import { find } from '../../../support/page/elements.ts';
 import type { Content } from '../content.ts';
 import { App } from './app.ts';
 import { LiveCluster } from './live-cluster.ts';
-import { applyTheme } from './theme.ts';
-import { view } from './view.ts';
+import { toolbar, view } from './view.ts';
 import { drawWithFocus, onViewerMessage } from './viewer-pane.ts';
 
 const content = JSON.parse(document.querySelector('#content')?.textContent ?? '') as Content;
 const app = new App(content, () => {
   document.documentElement.lang = app.locale;
   document.title = `${app.section.title} · Raft Lab`;
+  const theme = find('#theme', HTMLElement);
+  theme.title = theme.ariaLabel = app.texts.theme;
+  render(toolbar(app), find('#toolbar', HTMLElement));
   drawWithFocus(app, () => render(view(app, cluster.element), document.body));
   cluster.follow();
 });
@@ -38,6 +41,5 @@ addEventListener('keydown', (event) => {
 });
 
 document.querySelector('#waiting')?.remove();
-applyTheme(app.store);
 readLocation();
 app.check();

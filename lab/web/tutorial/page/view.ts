@@ -1,4 +1,4 @@
-/** The frame of the page: the header, the notices, the editor's pane, and the earlier versions. */
+/** The frame of the page: the toolbar, the notices, the editor's pane, and the earlier versions. */
 import { html, nothing, type TemplateResult } from 'lit-html';
 import { isLanguage, languages } from '../../runtime/languages.ts';
 import type { App } from './app.ts';
@@ -6,7 +6,6 @@ import { divider } from './divider.ts';
 import { download } from './files.ts';
 import { chapterView } from './chapter-view.ts';
 import { resultView } from './result-view.ts';
-import { switchTheme } from './theme.ts';
 import { viewerPane } from './viewer-pane.ts';
 
 const valueOf = ({ target }: Event): string => (target as HTMLSelectElement).value;
@@ -15,8 +14,7 @@ const versionsDialog = (): HTMLDialogElement | null => document.querySelector('d
 /** @param cluster the pane of the live cluster, which draws itself */
 export function view(app: App, cluster: HTMLElement): TemplateResult {
   const { texts, viewer, isResultCurrent, result } = app;
-  return html`${header(app)}
-    <main>
+  return html`<main>
       ${notices(app)}
       <div class="panes ${viewer === undefined ? '' : 'with-viewer'}">
         ${chapterView(app)} ${divider('left', texts.chapterWidth, 31)} ${editorPane(app)}
@@ -31,7 +29,7 @@ export function view(app: App, cluster: HTMLElement): TemplateResult {
     ${versions(app)}`;
 }
 
-function header(app: App): TemplateResult {
+export function toolbar(app: App): TemplateResult {
   const { texts, locale, sections, section, passed, content } = app;
   const labs = sections.filter(({ kind }) => kind === 'introduction');
   const option = ({ id, title, kind }: App['section']): TemplateResult =>
@@ -49,13 +47,9 @@ function header(app: App): TemplateResult {
   const chooseSection = (event: Event): void => {
     location.hash = valueOf(event);
   };
-  const changeTheme = (): void => {
-    switchTheme(app.store);
-    app.update({});
-  };
-  return html`<header>
+  return html`
     <button class="skip" @click=${() => app.editor.focus()}>${texts.skipToEditor}</button>
-    <h1>Raft Lab</h1>
+    <h1>${texts.title}</h1>
     <select id="sections" aria-label=${texts.contents} @change=${chooseSection}>
       ${labs.map(({ lab, title }) => html`<optgroup label=${title}>${sections.filter((each) => each.lab === lab).map(option)}</optgroup>`)}
     </select>
@@ -77,10 +71,9 @@ function header(app: App): TemplateResult {
     >
       ${locale === 'en' ? '中文' : 'English'}
     </button>
-    <button id="theme" aria-label=${texts.theme} title=${texts.theme} @click=${changeTheme}>◐</button>
     <a href=${content.urls.help[locale]} target="_blank">${texts.help}</a>
     <a href="licences.txt" target="_blank">${texts.licences}</a>
-  </header>`;
+  `;
 }
 
 function notices(app: App): TemplateResult {

@@ -21,9 +21,7 @@ export function viewerPane(app: App, page: string): TemplateResult {
     view?.addEventListener('keydown', onKey);
     if (document.activeElement?.id === 'viewer') view?.focus();
   };
-  const { theme = '' } = document.documentElement.dataset;
-  const settings = `data-language="${locale}" data-theme="${theme === 'dark' || theme === 'light' ? theme : ''}"`;
-  const source = page.replace('<html', `<html ${settings}`);
+  const source = page.replace('<html', `<html data-embedded data-language="${locale}"`);
   const isCurrent = result?.failure?.viewer === page;
   // A new frame for each page, because navigating one would add to the browser's history.
   return html`<section id="viewer" class="pane" tabindex="-1" aria-label=${texts.viewer} @keydown=${onKey}>
