@@ -62,6 +62,7 @@ export async function runAndPrint(
   // Remove the signal handlers, since nothing is left to clean up. Checking the history blocks the event
   // loop, so a handler could not run and Ctrl-C would seem to do nothing.
   interrupt[Symbol.dispose]();
+  if (process.stderr.isTTY) logLine('Checking the history…', 'progress');
   const checked = await run.finish(outcome, options.driver?.executedPlan());
   using shrinking = interruptSignal();
   const signal = AbortSignal.any([interrupt.signal, shrinking.signal]);

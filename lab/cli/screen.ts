@@ -49,6 +49,7 @@ export function frame(plan: Plan, title: string, progress: Progress, nowNs: numb
   const row = (name: string, value: string) => `  ${styleText('dim', name.padEnd(8))} ${value}`;
   return [
     styleText('bold', title),
+    ...outlook(plan),
     row('phase', `${phaseOf(plan, progress, nowNs)}${overdue(plan, progress, nowNs)}`),
     row('elapsed', `${Math.floor(nowNs / 1e9)} s`),
     row(
@@ -68,7 +69,7 @@ export function frame(plan: Plan, title: string, progress: Progress, nowNs: numb
 
 /** Prints a plain line at each new phase or scenario, and every five seconds, for logs and pipes. */
 function plainLines({ plan, title, progress, stream, nowNs }: ScreenOptions): Screen {
-  stream.write(`${title}\n`);
+  stream.write(`${[title, ...outlook(plan)].join('\n')}\n`);
   let printed = '';
   let printedAtMs = 0;
   const timer = setInterval(() => {
@@ -90,6 +91,15 @@ function plainLines({ plan, title, progress, stream, nowNs }: ScreenOptions): Sc
     );
   }, redrawEveryMs);
   return { close: () => clearInterval(timer) };
+}
+
+/** Announces a default plan, which takes much longer than its `--time`. */
+function outlook({ scenarios = [], durationMs }: Plan): string[] {
+  if (!scenarios.some(({ isCore }) => isCore)) return [];
+  return [
+    `Clients read and write during ${scenarios.length} scenarios of faults, and then all data is read back.`,
+    `The scenarios wait for the cluster, so the planned ${Math.round(durationMs / 1_000)} s often take twice as long.`,
+  ];
 }
 
 function phaseOf(plan: Plan, progress: Progress, nowNs: number): string {

@@ -11,11 +11,21 @@ export function headline({
   verdict,
   exitCode,
   comparison,
-}: Pick<Judgement, 'verdict' | 'exitCode' | 'comparison'>): Text {
+  properties,
+  cause,
+}: Pick<Judgement, 'verdict' | 'exitCode' | 'comparison'> & {
+  readonly properties: readonly { readonly name: string }[];
+  readonly cause?: unknown;
+}): Text {
   const hasExpected = comparison !== undefined && comparison.expected.length > 0;
   switch (verdict) {
     case 'pass':
       if (hasExpected) return { en: 'Only expected failures were found.', zh: '只发现了预期中的失败。' };
+      if (cause === undefined && properties.some(({ name }) => name === 'linearizable'))
+        return {
+          en: 'The checks found no stale read, no lost write and no other bug.',
+          zh: '各项检查没有发现过期读、丢失的写入或其他错误。',
+        };
       return { en: 'All checks that ran passed.', zh: '所有已执行的检查均已通过。' };
     case 'fail':
       return exitCode === 2

@@ -184,7 +184,7 @@ describe('the terminal summary', () => {
     ]);
     const alone = summaryOf(judge(smallRun({ stale: false })));
     expect(alone).toMatch(/^\nUNDECIDED /);
-    expect(alone).toMatch(/\? every-voter-counts\n +.*\bn1\b/);
+    expect(alone).toMatch(/\? .*\(every-voter-counts\)\n +.*\bn1\b/);
   });
 
   test.each([40, 60, 80, 120])('wraps everything except commands to %i columns', (columns) => {

@@ -64,3 +64,10 @@ export function checkCommand({ command, directory, expectedFailures }: RunInfo):
 export function testedOf({ tested, node }: RunInfo): string {
   return tested ?? (node === 'reference' ? 'the reference node' : node);
 }
+
+export function describeDuration({ durationsMs, cluster }: Pick<RunInfo, 'durationsMs' | 'cluster'>): string {
+  const [run, check] = [durationsMs.start + durationsMs.run, durationsMs.check].map((ms) =>
+    (ms / 1_000).toFixed(1),
+  );
+  return `${run} s${cluster === 'sim' ? ' of virtual time' : ''}, and ${check} s to check the history`;
+}

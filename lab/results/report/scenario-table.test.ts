@@ -2,7 +2,7 @@ import { test } from '@jest/globals';
 import { expectGolden } from '../../support/testing/golden.ts';
 import { scenarioLines } from './scenario-table.ts';
 
-test('the table counts the scenarios of each state, and names those that did not reach it', () => {
+test('counts the scenarios that reached their state, and names the others', () => {
   const outcomes = [
     { name: 'joined/kill', outcome: 'reached' },
     { name: 'joined/pause', outcome: 'missed', at: 'line 4 (add a)', reason: 'there is no leader' },

@@ -5,11 +5,13 @@ import { describeSurvived } from '../../check/survived.ts';
 import { untestedIn } from '../../check/untested.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import type { Language } from '../story/text.ts';
+import { titleOfCheck } from './check-titles.ts';
 import { comparisonLines } from './comparison.ts';
 import { headline, ruleViolationNote } from './headline.ts';
+import { heldGroups, type HeldGroup } from './held.ts';
 import { exceptionRows, runOutput } from './node-output.ts';
 import type { Results } from './results.ts';
-import { checkCommand, testedOf, type RunInfo } from './run-info.ts';
+import { checkCommand, describeDuration, testedOf, type RunInfo } from './run-info.ts';
 import { scenarioLines } from './scenario-table.ts';
 import { describeUnreached } from './search-info.ts';
 import { describeProxy, groupSkips } from './skips.ts';
@@ -24,6 +26,7 @@ interface SummaryOptions extends TerminalOptions {
 const evidenceShownMax = 2;
 /** The maximum number of terminal lines for the details of one property. */
 const detailLinesMax = 12;
+const skipTitlesMax = 2;
 const factWidth = 12;
 const unreachedShownMax = 30;
 
@@ -42,8 +45,6 @@ export function renderSummary(
   const command = (name: string, line: string): string => `${factHead(name)}${line}`;
   const having = (verdict: PropertyResult['verdict']): readonly PropertyResult[] =>
     judgement.properties.filter((property) => property.verdict === verdict);
-  const names = (properties: readonly PropertyResult[]): string =>
-    properties.map(({ name }) => name).join(', ');
   // The notes are printed directly below the verdict, because they may warn that the run was interrupted or
   // tested very little.
   const notes = [...(info.notes ?? []), ruleViolationNote(judgement)?.[language] ?? ''].flatMap((note) =>
@@ -87,23 +88,51 @@ export function renderSummary(
       ...propertyLines(property, style),
       '',
     ]),
-    ...wrapped(`  ${paint('green', '✓')} `, names(having('pass')), columns, 4),
-    ...groupSkips(judgement.skipped).flatMap(({ names: skippedNames, why }) =>
-      wrapped(`  ${paint('yellow', '– skipped')} `, `${skippedNames}: ${why}`, columns, factWidth),
+    // Without a pass, the room goes to the reasons for that.
+    ...(isPass
+      ? heldLines(heldGroups(judgement.properties), style)
+      : wrapped(
+          `  ${paint('green', '✓')} passed `,
+          having('pass')
+            .map(({ name }) => name)
+            .join(', '),
+          columns,
+          11,
+        )),
+    ...scenarioLines(results.scenarios ?? [], columns).map((line) => line.replace('✓', paint('green', '✓'))),
+    ...(judgement.skipped.length === 0 ? [] : [`  ${paint('bold', 'Not checked')}`]),
+    ...groupSkips(judgement.skipped, skipTitlesMax).flatMap(({ names, why }) =>
+      wrapped(`  ${paint('yellow', '–')} `, `skipped ${names}: ${why}`, columns, 4),
     ),
     '',
-    ...(results.scenarios === undefined ? [] : [...scenarioLines(results.scenarios, columns), '']),
     ...(compared.length === 0 ? [] : [...compared, '']),
     ...fact('node', testedOf(info)),
     ...fact('unreached', describeUnreached(info.search, unreachedShownMax)),
     ...fact('survived', isPass ? describeSurvived(results.survived) : ''),
     ...fact('requests', operationsLine(results)),
     ...fact('latency', latencyLine(results)),
+    ...fact('duration', describeDuration(results)),
     ...fact('proxy', results.proxy === null ? '' : describeProxy(results.proxy)),
     ...links,
     ...(isPass ? (info.additions ?? []) : []),
   ];
   return lines.join('\n');
+}
+
+/** The names form a column if the terminal has room for one. */
+function heldLines(groups: readonly HeldGroup[], { paint, columns }: TerminalStyle): string[] {
+  const all = groups.flatMap(({ checks }) => checks);
+  const width = Math.max(...all.map(({ sentence }) => sentence.length));
+  const tick = `  ${paint('green', '✓')} `;
+  const hasColumn = all.every(({ name }) => 4 + width + 2 + name.length <= columns);
+  return groups.flatMap(({ title, checks }) => [
+    `  ${paint('bold', title)}`,
+    ...checks.flatMap(({ name, sentence }) =>
+      hasColumn
+        ? `${tick}${sentence.padEnd(width)}  ${paint('dim', name)}`
+        : wrapped(tick, `${sentence} [${name}]`, columns, 4),
+    ),
+  ]);
 }
 
 function propertyLines(
@@ -115,7 +144,7 @@ function propertyLines(
   const hidden = evidence.length - evidenceShownMax;
   const sentence = (text: string): string[] => wrapped('    ', text, columns, 4);
   return [
-    `  ${mark} ${paint('bold', name)}`,
+    `  ${mark} ${paint('bold', titleOfCheck(name))}`,
     ...sentence(first?.summary ?? verdict),
     ...detailLines(first?.details ?? [], columns).map((line) => paint('dim', line)),
     ...others.flatMap(({ summary }) => sentence(summary)),
@@ -141,12 +170,13 @@ function detailLines(details: readonly string[], columns: number): string[] {
 }
 
 function operationsLine({ operations: { ok, fail, info }, okPerSecond }: Results): string {
-  return `${ok} ok (${okPerSecond}/s), ${fail} refused, ${info} unknown`;
+  const [succeeded, refused, unknown] = [ok, fail, info].map((count) => count.toLocaleString('en-US'));
+  return `${succeeded} succeeded (${okPerSecond}/s in the fault phase), ${refused} refused, ${unknown} with an unknown outcome`;
 }
 
 function latencyLine({ latencyMs }: Results): string {
   const kinds = Object.entries(latencyMs).map(
     ([f, { p50, p99 }]) => `${f} ${p50.toFixed(1)} / ${p99.toFixed(1)} ms`,
   );
-  return kinds.length === 0 ? 'no successful requests' : `${kinds.join(', ')} (median / 99 %)`;
+  return kinds.length === 0 ? 'no successful requests' : `${kinds.join(', ')} (median / p99)`;
 }
