@@ -52,7 +52,7 @@ const listed: readonly CommandEntry[] = [
   {
     name: 'new',
     usage: '<language> <folder> | adapter [file] | gradescope [file]',
-    summary: 'create a starter node, an adapter or an autograder',
+    summary: 'create a starter for the tutorial, an adapter or an autograder',
     description:
       'create a starter node that serves clients but has no consensus yet, a YAML adapter for an existing store, or an autograder for Gradescope',
     load: async () => (await import('./new-command.ts')).defineNew,
@@ -74,8 +74,9 @@ const listed: readonly CommandEntry[] = [
   {
     name: 'playground',
     usage: '[options] [tour]',
-    summary: 'watch a simulated Raft cluster in a browser',
-    description: 'open the playground, a simulated cluster with guided tours, in a browser',
+    summary: 'open the tutorial, or a simulated cluster, in a browser',
+    description:
+      'open a browser with the playground, a simulated cluster with guided tours, or with the tutorial',
     load: async () => (await import('./playground-command.ts')).definePlayground,
   },
 ];

@@ -159,7 +159,7 @@ export function defineGrade(command: Command, finish: (exitCode: number) => void
 }
 
 function overridesOption(): Option {
-  return new Option('--overrides <file>', 'override points and settle reviews (docs/teach/README.md)');
+  return new Option('--overrides <file>', 'override points and settle reviews (docs/teach/disputes.md)');
 }
 
 /** Lists the submissions without writing to `--out`. Returns exit code 0 unless one is unreadable or in doubt. */

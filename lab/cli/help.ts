@@ -4,7 +4,8 @@ import { labCommand } from '../support/lab-command.ts';
 
 type Example = readonly [title: string, args: string];
 
-const examples: Readonly<Record<string, readonly Example[]>> = {
+/** An example with an empty title continues the one before it. */
+export const examples: Readonly<Record<string, readonly Example[]>> = {
   verify: [
     ['Test the node in this folder, or in another one:', ''],
     ['', '~/6.5840'],

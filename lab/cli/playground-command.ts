@@ -18,16 +18,13 @@ interface PlaygroundOptions {
   readonly mutant?: string;
 }
 
-const scenarioList = scenarios.map(({ name, title }) => `  ${name.padEnd(22)}${title.en}`).join('\n');
+const tourList = scenarios.map(({ name, title }) => `  ${name.padEnd(22)}${title.en}`).join('\n');
 
 export function definePlayground(command: Command): void {
   command
-    .argument(
-      '[scenario]',
-      'the scenario to open, such as figure-8; or tutorial, to write a Raft in the browser',
-    )
+    .argument('[tour]', 'the tour to open, such as figure-8; or tutorial, to write a Raft in the browser')
     .addOption(
-      numberOption('--seed <seed>', 'open the run of sim with this seed instead', [
+      numberOption('--seed <seed>', 'instead of a tour, watch the simulated run with this seed', [
         0,
         Number.MAX_SAFE_INTEGER,
       ]),
@@ -43,8 +40,8 @@ export function definePlayground(command: Command): void {
     .action(playground);
 }
 
-async function playground(scenario: string | undefined, options: PlaygroundOptions): Promise<void> {
-  const path = pathFor(scenario, options);
+async function playground(tour: string | undefined, options: PlaygroundOptions): Promise<void> {
+  const path = pathFor(tour, options);
   const tutorial = { files: loadTutorialSite, pyodideFolder: findPyodide };
   await using server = await servePlayground(await loadPlaygroundPage(), tutorial, options.port);
   const stopped = untilStopped();
@@ -60,16 +57,15 @@ async function playground(scenario: string | undefined, options: PlaygroundOptio
   await stopped;
 }
 
-function pathFor(scenario: string | undefined, { seed, mutant }: PlaygroundOptions): string {
+function pathFor(tour: string | undefined, { seed, mutant }: PlaygroundOptions): string {
   if (seed !== undefined) {
-    if (scenario !== undefined)
-      throw usage('A scenario and --seed both select what to open. Use only one of them.');
+    if (tour !== undefined) throw usage('A tour and --seed both select what to open. Use only one of them.');
     return linkTo({ seed, ...(mutant !== undefined && { mutant: mutantNamed(mutant).name }) });
   }
   if (mutant !== undefined)
     throw usage('--mutant needs --seed. bench/results/mutants.md lists a seed for each mutant.');
-  if (scenario === undefined) return '';
-  if (scenario === 'tutorial') return tutorialPath;
-  if (scenarios.some(({ name }) => name === scenario)) return linkTo({ scenario });
-  throw usage(`Unknown scenario "${scenario}". The scenarios are:\n${scenarioList}`);
+  if (tour === undefined) return '';
+  if (tour === 'tutorial') return tutorialPath;
+  if (scenarios.some(({ name }) => name === tour)) return linkTo({ scenario: tour });
+  throw usage(`Unknown tour "${tour}". The tours are:\n${tourList}`);
 }

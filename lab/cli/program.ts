@@ -8,7 +8,8 @@ const exitCodes = `
 Exit codes: 0 pass, 1 violation, 2 no progress, 3 inconclusive,
 4 the lab or its environment failed, 64 usage error.
 
-Start in the folder of your Raft with: ${labCommand} verify`;
+Start in the folder of your Raft with: ${labCommand} verify
+To learn Raft, open the tutorial with: ${labCommand} playground tutorial`;
 
 /** Builds the program. Only the command that `argv` names gets its options and its action. */
 export async function buildProgram(

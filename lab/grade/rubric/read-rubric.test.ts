@@ -148,7 +148,7 @@ describe('a rubric', () => {
     [
       'a contract field that is neither a list nor "rest"',
       whole.replace('contract: rest', 'contract: Rest'),
-      expect.stringMatching(/^8: parts\[0\]\.items\[1\]\.contract: .*rest.*docs\/contract\.md/),
+      expect.stringMatching(/^8: parts\[0\]\.items\[1\]\.contract: .*rest.*docs\/reference\/contract\.md/),
     ],
     [
       'a rule that does not exist',

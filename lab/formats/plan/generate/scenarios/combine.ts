@@ -17,7 +17,7 @@ interface StateFault {
 const kill = { is: 'a kill', inject: 'kill a', recover: 'restart' };
 const powerCut = { is: 'a power cut', inject: 'power-cut a', recover: 'restart' };
 
-const faults = {
+export const faults = {
   kill,
   'power-cut': powerCut,
   'write-and-kill': { ...kill, is: 'a write and a kill', inject: 'kill a behind', followsWrite: true },

@@ -1,0 +1,52 @@
+import type { Command } from 'commander';
+import { commands } from '../../../../lab/cli/commands.ts';
+import { examples } from '../../../../lab/cli/help.ts';
+import { buildProgram } from '../../../../lab/cli/program.ts';
+import { markdownTable, type Block } from '../../../../lab/measure/markdown-table.ts';
+import { capitalized, code, prose } from './text.ts';
+
+export async function commandsPage(): Promise<Block[]> {
+  const listed = commands.filter(({ hidden }) => hidden !== true);
+  const blocks: Block[] = [
+    '# Commands',
+    'This page has the same options and examples as `--help`. In a clone of the lab, the program is `./raft-lab`. In a project that has [installed the package](../start/install.md), it is `npx raft-lab`. All commands use the same [exit codes](results.md).',
+    markdownTable(
+      ['command', 'use it to'],
+      listed.map(({ name, summary }) => [`[${code(name)}](#raft-lab-${name})`, summary]),
+    ),
+  ];
+  for (const { name } of listed) {
+    const program = await buildProgram([name], () => undefined);
+    for (const command of program.commands)
+      if (command.name() === name) blocks.push(...section(command, name));
+  }
+  return blocks;
+}
+
+function section(command: Command, name: string): Block[] {
+  const help = command.createHelp();
+  const options = help.visibleOptions(command).filter(({ long }) => long !== '--help');
+  const groups = Map.groupBy(options, ({ helpGroupHeading = 'Options:' }) => helpGroupHeading);
+  return [
+    `## raft-lab ${name}`,
+    `${capitalized(prose(command.description()))}.`,
+    ['```text', `raft-lab ${name} ${command.usage()}`, '```'],
+    help.visibleArguments(command).map((each) => `- ${code(each.name())}: ${prose(each.description)}.`),
+    exampleBlock(name),
+    ...[...groups].map(([heading, group]) =>
+      markdownTable(
+        [heading.replace(/:$/, '').toLowerCase(), 'meaning'],
+        group.map((option) => [code(option.flags), prose(help.optionDescription(option))]),
+      ),
+    ),
+    ...command.commands.flatMap((each) => section(each, `${name} ${each.name()}`)),
+  ];
+}
+
+function exampleBlock(name: string): Block {
+  const lines = (examples[name] ?? []).flatMap(([title, args]) => [
+    ...(title === '' ? [] : ['', `# ${title}`]),
+    `./raft-lab ${name} ${args}`.trimEnd(),
+  ]);
+  return lines.length === 0 ? [] : ['```sh', ...lines.slice(1), '```'];
+}

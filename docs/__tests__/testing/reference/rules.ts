@@ -1,0 +1,36 @@
+import { raftRuleNames, raftRules, type RaftRuleName } from '../../../../lab/check/rules/rules.ts';
+import { allCases } from '../../../../lab/conformance/cases/all-cases.ts';
+import { reportsInMarkdown, reportsOfRule } from '../../../../lab/conformance/report/bug-reports.ts';
+import type { Block } from '../../../../lab/measure/markdown-table.ts';
+import { steps } from '../tutorial.ts';
+import { factList, linksTo, partTitles, prose } from './text.ts';
+
+export function rulesPage(): Block[] {
+  return [
+    '# Rules',
+    `A rule is something that every correct Raft satisfies. When a report names one of these ${raftRuleNames.length} rules, look it up here to see what a correct node does, and why that matters. To run the [test cases](test-cases.md) of one rule, give its name to \`verify --only\`.`,
+    'In the sources, "Raft" is [the extended Raft paper](https://raft.github.io/raft.pdf), "thesis" is [Diego Ongaro\'s dissertation](https://github.com/ongardie/dissertation), and "contract" is [the lab\'s HTTP API](contract.md).',
+    ...Object.entries(partTitles).flatMap(([part, title]) => [
+      `## ${title}`,
+      ...raftRuleNames.filter((name) => raftRules[name].part === part).flatMap(section),
+    ]),
+  ];
+}
+
+function section(name: RaftRuleName): Block[] {
+  const { says, source, correct, impact, causes = [], step } = raftRules[name];
+  const lesson = steps.find(({ id }) => id === step);
+  const cases = allCases.filter(({ rule }) => rule === name).map((each) => each.name);
+  return [
+    `### ${name}`,
+    `${prose(says.slice(0, -1))} (${source}).`,
+    factList({
+      'What Raft does': prose(correct.en),
+      'If it is violated': impact.consequence,
+      'Possible causes': linksTo('', causes),
+      'Test cases': linksTo('test-cases.md', cases),
+      'In the tutorial': lesson && `[step ${lesson.id}](../../${lesson.link})`,
+      'Public bug reports': reportsInMarkdown(reportsOfRule(name)),
+    }),
+  ];
+}
