@@ -1,11 +1,17 @@
-/** Describes whether students' raft.go files were graded in virtual or in real time. */
+/** Describes whether students' raft.go files and starters were graded in virtual or in real time. */
 import type { GradeClock } from '../score/clock.ts';
 import type { Grade } from '../score/grade.ts';
 
 const listedNamesMax = 10;
 
 export function describeClock(grade: Grade): string[] {
-  const { clock } = grade;
+  const { clock, starterClock } = grade;
+  if (starterClock !== undefined) {
+    const { isSimulated, whyRealTime: why } = starterClock;
+    if (isSimulated === true)
+      return ['Graded in virtual time, except for the tests that only real nodes could decide.'];
+    return [`Graded in real time${why === undefined ? '' : `, because ${why}`}.`];
+  }
   if (clock === undefined) return [];
   const repeats =
     clock.simulatedWith.length === 0

@@ -1,11 +1,21 @@
 /** Works out from a submission's jobs whether it was graded in virtual or in real time. */
-import type { SubmissionProgress } from '../work/job.ts';
+import type { JobOutcome, SubmissionProgress } from '../work/job.ts';
 
 export interface GradeClock {
   /** The versions of Go that compiled the simulated code. Empty if everything ran in real time. */
   readonly simulatedWith: readonly string[];
   /** The jobs that should have run in virtual time but did not. If `prepare` is one of them, no job did. */
   readonly fallbacks: readonly { readonly job: string; readonly why: string }[];
+}
+
+/** The build decides the clock of a starter. Returns undefined unless it has passed. */
+export function starterClockOf(
+  progress: SubmissionProgress,
+): Pick<JobOutcome, 'isSimulated' | 'whyRealTime'> | undefined {
+  const build = progress.get('prepare')?.outcome;
+  return build?.verdict === 'pass'
+    ? { isSimulated: build.isSimulated, whyRealTime: build.whyRealTime }
+    : undefined;
 }
 
 /** Returns undefined if no plan or test case has run yet. The contract is always checked in real time. */

@@ -2,10 +2,17 @@
  * Computes a submission's points from the outcomes of its jobs. Pure: the same journal gives the same grade.
  */
 import { pointsOf, type Part, type Rubric } from '../rubric/rubric.ts';
-import { isAttempted, isCourse, isLabNode, nameOf, type SubmissionRecord } from '../submission/submission.ts';
+import {
+  isAttempted,
+  isCourse,
+  isSimulatedStarter,
+  isLabNode,
+  nameOf,
+  type SubmissionRecord,
+} from '../submission/submission.ts';
 import type { SubmissionProgress } from '../work/job.ts';
 import { findBlocker } from './blocker.ts';
-import { clockOf } from './clock.ts';
+import { clockOf, starterClockOf } from './clock.ts';
 import { missingFeatures, testFor } from './item-jobs.ts';
 import { type GradedStatus, isUngraded, type ItemGrade, rounded, unmapped } from './item-score.ts';
 import { itemGrades } from './legacy/item-grades.ts';
@@ -47,6 +54,8 @@ export function gradeOf(rubric: Rubric, submission: SubmissionRecord, progress: 
     isByHarm,
     /** Whether a student's raft.go ran in virtual or real time. Undefined for other nodes, and before any run. */
     clock: isCourse(submission) ? clockOf(progress) : undefined,
+    /** The same for a starter. */
+    starterClock: isSimulatedStarter(submission) ? starterClockOf(progress) : undefined,
     earned: sum(({ earned }) => earned),
     /** The maximum score, excluding the rubric items that could not be graded. */
     maximum: sum(({ maximum }) => maximum),
