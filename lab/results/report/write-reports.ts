@@ -5,6 +5,7 @@ import type { Judgement } from '../../check/verdict.ts';
 import { scenarioFileOf } from '../../formats/plan/scenario/scenario-file.ts';
 import { writeError } from '../../support/lab-error.ts';
 import { replaceFile } from '../../support/replace-file.ts';
+import { writeRecording } from '../run-store/stored-recording.ts';
 import { failedScenario, failedScenarioFile } from './failed-scenario.ts';
 import { renderHtml } from './html.ts';
 import { renderResults } from './results.ts';
@@ -27,6 +28,7 @@ export async function writeReports(
   const failed = failedScenario(reportedJudgement(judgement));
   try {
     await writeFile(join(directory, 'report.html'), page);
+    if (info.source?.recording !== undefined) await writeRecording(directory, info.source.recording);
     if (failed !== undefined)
       await writeFile(
         join(directory, failedScenarioFile),

@@ -39,7 +39,7 @@ export const sourceStory = z.object({
   stalls: z.string(),
 });
 export interface SourceStory extends Readonly<z.infer<typeof sourceStory>> {
-  /** Only the HTML report has it. Parsing with `sourceStory` removes it. */
+  /** It has a file of its own. Parsing with `sourceStory` removes it. */
   readonly recording?: Recording | undefined;
 }
 
