@@ -89,11 +89,13 @@ test('verify stores its files with the reports, and its summary has the failure'
   expect(exitCode).toBe(1);
   expect(summary).toMatch(/^ +FAIL /m);
   expect(readdirSync(outputs.reports ?? '').toSorted()).toEqual([
+    expect.stringMatching(/-verify$/),
     'api',
     'drill-mistakes',
     'junit.xml',
     'output.txt',
     'summary.md',
+    'verify.html',
   ]);
 });
 

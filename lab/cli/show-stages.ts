@@ -1,13 +1,14 @@
 /** Shows the stages of `verify` while they run, and then their verdict. */
+import { join } from 'node:path';
 import { describeNode } from '../cluster/node-spec.ts';
 import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
 import { withoutRepeating } from '../stages/findings.ts';
 import type { Finding } from '../stages/result.ts';
 import type { StageSource, Verdict } from '../stages/run-stages.ts';
 import { formatLine, notTestedLines, stageLine, verdictLines } from '../stages/stage-lines.ts';
-import { verdictToJson } from '../stages/stage-reports.ts';
+import { verdictToJson, verifyFile } from '../stages/stage-reports.ts';
 import type { Stage, StageContext } from '../stages/stage.ts';
-import { verifyStages, type Subject } from '../stages/verify.ts';
+import { verifyStages, withReportLink, type Subject } from '../stages/verify.ts';
 import { printerFor, printLine } from './log-line.ts';
 import { printFailure, terminalOptions } from './print-failure.ts';
 import { progressLine } from './progress-line.ts';
@@ -44,7 +45,10 @@ export async function showStages(
   const showEarly = (): void => {
     shown = screenSoFar?.();
     if (shown !== undefined)
-      printFailure(withCommands(shown, shown.verdict !== 'undecided', presentation), true);
+      printFailure(
+        withCommands(withReportLink(shown, context.out), shown.verdict !== 'undecided', presentation),
+        true,
+      );
   };
   const { verdict, explained } = await withProgress(built, groups, context, json, screenSoFar && showEarly);
   const { exitCode } = verdict;
@@ -59,7 +63,16 @@ export async function showStages(
       explained ? withoutRepeating(explained, screen, verdict.findings) : screen,
       title.includes(node),
     );
-  else print(['', ...verdictLines(node, verdict, terminalOptions()), ...afterPass].join('\n'));
+  else
+    print(
+      [
+        '',
+        ...verdictLines(node, verdict, terminalOptions()),
+        '',
+        `Report: ${join(context.out, verifyFile)}`,
+        ...afterPass,
+      ].join('\n'),
+    );
   return verdict;
 }
 

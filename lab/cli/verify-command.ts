@@ -8,6 +8,7 @@ import { withSavedReproducers } from '../stages/last-failure.ts';
 import { laterLabAdvice, laterLabStages } from '../stages/later-lab.ts';
 import { isUnmet } from '../stages/result.ts';
 import type { StageGroups } from '../stages/run-stages.ts';
+import { removeStageReports } from '../stages/stage-reports.ts';
 import type { StageContext } from '../stages/stage.ts';
 import { isExact, resolveStages, standardStages, type StageRequest } from '../stages/standard-stages.ts';
 import { buildTestbed, loadGuestModules } from '../stages/testbed/build-testbed.ts';
@@ -50,6 +51,8 @@ async function verify(options: VerifyOptions): Promise<number> {
     await rerunOnChange(sourceFolder(spec), out, signal);
     return 0;
   }
+  // The build may fail, and the last report must not be taken for that of this call.
+  await removeStageReports(out);
   const context = {
     out,
     expected,

@@ -62,7 +62,8 @@ export async function isPackage(folder: string): Promise<boolean> {
   return [...names, ...below.flat()].some((name) => sourceFile.test(name));
 }
 
-const labEntry = /^(?:\d{8}T\d{6}-.*|latest|drill-mistakes|drill\.json|steps\.json|junit\.xml|summary\.md)$/;
+const labEntry =
+  /^(?:\d{8}T\d{6}-.*|latest|drill-mistakes|drill\.json|steps\.json|junit\.xml|summary\.md|(?:verify|findings|failure)\.html)$/;
 /** A folder of reports has one of these files. */
 const labReports = ['rules.json', 'api.json', 'reproducer.json', 'journal.jsonl'];
 

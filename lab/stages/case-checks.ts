@@ -7,7 +7,7 @@ import { renderTranscript } from '../conformance/report/transcript-lines.ts';
 import { failsAsExpected } from '../conformance/runner/expected-results.ts';
 import type { CaseGroup } from '../conformance/runner/findings.ts';
 import type { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
-import { concernOf, failureOfCase } from '../conformance/runner/severity.ts';
+import { failureOfCase } from '../conformance/runner/severity.ts';
 import { statusOfCase } from '../conformance/runner/suite-result.ts';
 import { resultWithoutRun, type TestResult } from '../conformance/runner/test-result.ts';
 import type { BuiltNode } from '../hosts/choose-cluster.ts';
@@ -38,7 +38,7 @@ export function checkOfCase(
         : { name, outcome: 'passed', hint: headline };
     }
     case 'failed': {
-      const isExpected = failsAsExpected(expected, result);
+      const status = statusOfCase<'failed'>(result, failsAsExpected(expected, result));
       const { rule, seen, crash, transcript } = result;
       const details = [
         `${titleOf(result)} Expected ${result.expected}; ${seen}`,
@@ -51,17 +51,15 @@ export function checkOfCase(
         result.isCourseCode === true ? 'course' : 'general',
       );
       const impact = { severity, consequence };
-      return { name, outcome: 'failed', concern: concernOf(result), rule, seen, details, impact, isExpected };
+      return { name, ...status, rule, seen, details, impact };
     }
     case 'skipped': {
       const cause = skipCauses[result.skipCause];
       const skip = cause === 'feature' ? featureSkip(node, result.skipped) : result.skipped;
       return { name, outcome: 'skipped', cause, ...skip };
     }
-    case 'inconclusive': {
-      const cause = result.wasOverloaded ? 'overload' : 'node';
-      return { name, outcome: 'inconclusive', cause, reason: describeInconclusive(result) };
-    }
+    case 'inconclusive':
+      return { name, ...statusOfCase<'inconclusive'>(result), reason: describeInconclusive(result) };
   }
 }
 

@@ -84,7 +84,7 @@ export function runReport(stage: StageResult<CheckedRun>): readonly [Verdict, Ju
     node,
   };
   return [
-    verdictOf([{ notes, ...stage, checks, ms, name: `seed ${seed}` }]),
+    { ...verdictOf([{ notes, ...stage, checks, ms, name: `seed ${seed}` }]), headline: results.headline },
     { suite: 'raft-lab', properties },
   ];
 }

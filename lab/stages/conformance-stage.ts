@@ -1,6 +1,7 @@
 /** The stages `conformance` and `crash-points`: test cases, in which one real node runs among fake peers. */
 import type { TestCase } from '../conformance/harness/test-case.ts';
 import { findingScreen, suiteFailure } from '../conformance/report/suite-failure.ts';
+import { suiteHeadline } from '../conformance/report/suite-headline.ts';
 import { compareSuite, newFindings } from '../conformance/runner/expected-results.ts';
 import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
 import type { TestResult } from '../conformance/runner/test-result.ts';
@@ -79,17 +80,24 @@ export async function concludeCases(
   const expected = isDown ? undefined : context.expected;
   const comparison = compareSuite(expected, results);
   const outcome = { results, command, comparison, run };
-  const saved = await store.saveCases(options, { ...outcome, selected: cases.length, worst: failure });
+  const explain = (suite: ConformanceEvidence): StageResult['screen'] =>
+    notTestable !== undefined && failure === undefined
+      ? notTestableCases(node, notTestable, suite)
+      : (suiteFailure(suite) ?? (isCheckpoint ? unfinishedCase : inconclusiveCases)(suite));
+  const headline = explain(outcome)?.headline ?? suiteHeadline(results, comparison);
+  const saved = await store.saveCases(options, {
+    ...outcome,
+    headline,
+    selected: cases.length,
+    worst: failure,
+  });
   const evidence = withReplays({ ...outcome, ...saved }, options);
   const checks = [
     ...results.map((result) => checkOfCase(node, { expected }, result)),
     ...(obstacle && 'error' in obstacle ? skippedStage(stageName, 'feature', obstacle).checks : []),
     ...(!isCheckpoint && results.some(leftOutCrashPoints) ? [someCrashPoints] : []),
   ];
-  const screen =
-    notTestable !== undefined && failure === undefined
-      ? notTestableCases(node, notTestable, evidence)
-      : (suiteFailure(evidence) ?? (isCheckpoint ? unfinishedCase : inconclusiveCases)(evidence));
+  const screen = explain(evidence);
   const failed =
     isDown && failure === undefined ? 'starts' : (failure?.testCase.name ?? failedName({ checks }));
   const summary = isDown ? 'the node does not start' : summarize(checks, failed, results, run);
@@ -101,9 +109,10 @@ export async function concludeCases(
     findings,
     comparison,
     screen: screen && withNode(screen, node),
+    report: saved.report,
     evidence,
   };
-  await store.saveCaseVerdict(options, { ...stage, name: stageName, ms: run.ms });
+  await store.saveCaseVerdict(options, { ...stage, name: stageName, ms: run.ms }, headline);
   return stage;
 }
 

@@ -10,7 +10,7 @@ export function guestErrorStage(
   return {
     ...stage,
     summary: 'the node cannot run in virtual time',
-    screen: { verdict: 'unfinished', headline: problem, location, links: [] },
+    screen: { verdict: 'unfinished', headline: problem, location, isGuestError: true, links: [] },
     recording,
     blocks: true,
   };

@@ -7,7 +7,7 @@ import { caseViewerPage } from '../conformance/report/case-viewer.ts';
 import { severityRow } from '../conformance/report/describe-failure.ts';
 import { replayFailure } from '../conformance/report/render-reproducer.ts';
 import { caseNamed } from '../conformance/reproducer/replay-case.ts';
-import { replayReproducer, testCaseOf } from '../conformance/reproducer/replay.ts';
+import { testCaseOf } from '../conformance/reproducer/replay.ts';
 import { writeReproducer, type Reproducer } from '../conformance/reproducer/reproducer.ts';
 import { failsAsExpected } from '../conformance/runner/expected-results.ts';
 import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
@@ -21,9 +21,10 @@ import { explainNotTestable, startOutput } from './case-screens.ts';
 import type { CaseRun } from './evidence.ts';
 import { outcomeOf, type CheckResult, type StageResult } from './result.ts';
 import { obstacleOf, runCases } from './run-cases.ts';
-import { writeFailurePage, writeStageReports } from './stage-reports.ts';
-import { expectedFlag, toleratingCleanup, withNode, type StageContext } from './stage.ts';
-import { clockFor, type LocalTestbed } from './testbed/testbed.ts';
+import { verdictOf } from './run-stages.ts';
+import { writeCiReports, writeFailurePage } from './stage-reports.ts';
+import { expectedFlag, withNode, type StageContext } from './stage.ts';
+import { requireHost, type LocalTestbed } from './testbed/testbed.ts';
 
 interface ReplayOptions {
   readonly file: string;
@@ -80,9 +81,11 @@ export async function replayStage(
       : undefined;
   const facts = [...(explained.facts ?? []), ...(found ? [severityRow(found)] : [])];
   const screen = withNode({ ...explained, facts, replay: command.join(' ') }, node);
-  await writeStageReports(folder, describeNode(node.spec), [
-    { ...stage, screen, name: 'replay', ms: result.ms },
-  ]);
+  await writeCiReports(
+    folder,
+    describeNode(node.spec),
+    verdictOf([{ ...stage, screen, name: 'replay', ms: result.ms }]),
+  );
   const report = await writeFailurePage(folder, caseViewerPage(result));
   const linked: FailureScreen = { ...screen, report };
   return { ...stage, screen: linked, findings: found && [{ ...found, screen: linked }] };
@@ -93,31 +96,26 @@ async function replay(
   context: StageContext,
   { reproducer, times }: ReplayOptions,
 ): Promise<ReplayEvidence> {
-  const { signal, expected } = context;
   const [first] = reproducer.steps;
   const { node } = testbed;
   const named = first?.do === 'question' ? caseNamed(first.name) : undefined;
+  // A list of actions depends on the timing and the files of a real node.
+  const host = requireHost(
+    testbed,
+    named === undefined ? { kind: 'case', isEndToEnd: true } : { kind: 'case', testCase: named },
+  );
+  const testCase = testCaseOf(reproducer);
   let obstacle: CaseRun['obstacle'] = testbed.noFakePeers;
-  // A list of actions, and a crash point, depend on the timing and the files of a real node.
-  if (named !== undefined && clockFor(testbed, { kind: 'case', testCase: named }) === 'virtual') {
-    const run = await runCases(testbed, context, [named]);
-    if (run.obstacle === undefined) return { result: run.results[0] ?? interruptedResult(named) };
-    ({ obstacle } = run);
-  }
   try {
-    if (obstacle === undefined)
-      return {
-        result: await replayReproducer(reproducer, toleratingCleanup(node, context), {
-          signal,
-          expected,
-          ...(times && { times }),
-        }),
-      };
+    if (host.replay === undefined) {
+      const run = await runCases(testbed, context, named === undefined ? [] : [named]);
+      if (run.obstacle === undefined) return { result: run.results[0] ?? interruptedResult(testCase) };
+      ({ obstacle } = run);
+    } else if (obstacle === undefined) return { result: await host.replay(context, reproducer, times) };
   } catch (error) {
     obstacle = obstacleOf(error);
     if (obstacle === undefined) throw error;
   }
-  const testCase = testCaseOf(reproducer);
   if (obstacle instanceof NodeNotTestable)
     return { obstacle, result: resultNotRun(testCase, obstacle, failedToStart(node, obstacle)) };
   const skipped = { reason: obstacle.reason, remedy: obstacle.remedy };

@@ -7,6 +7,8 @@ import type { RaftRuleName } from '../check/rules/rules.ts';
 import type { Recording } from '../formats/recording/recording.ts';
 import type { SourceLocation } from '../formats/source-location.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
+import type { HeldGroup } from '../results/report/held.ts';
+import type { Results } from '../results/report/results.ts';
 import type { Skip } from '../support/check-outcome.ts';
 
 type Status<Name> = Extract<CheckStatus, { readonly outcome: Name }>;
@@ -67,6 +69,14 @@ export interface StageResult<Evidence = unknown> {
   readonly checks: readonly CheckResult[];
   /** The text of the stage's line. */
   readonly summary: string;
+  /** What a pass of the stage shows, as a plain sentence. */
+  readonly shows?: string | undefined;
+  /** The path of the stage's own page, which a later stage may overwrite. */
+  readonly report?: string | undefined;
+  /** What held in a run that passed. */
+  readonly held?: readonly HeldGroup[];
+  /** The results of the run, if the stage was one. */
+  readonly results?: Results;
   /** Explains a stage that failed or was inconclusive. */
   readonly screen?: FailureScreen | undefined;
   /** What the node's code did, if `screen` is about neither a test case nor a run, whose evidence has that. */

@@ -7,6 +7,7 @@ import type { Judgement } from '../check/verdict.ts';
 import { severityRow } from '../conformance/report/describe-failure.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 import { headline } from '../results/report/headline.ts';
+import { heldGroups } from '../results/report/held.ts';
 import { runOutput, withNodeOutput } from '../results/report/node-output.ts';
 import { renderResults, type Results } from '../results/report/results.ts';
 import { runFailure } from '../results/report/run-failure.ts';
@@ -54,11 +55,12 @@ export function runResult(
     ...skipped.map((skip): CheckResult => ({ ...skip, outcome: 'skipped', cause: 'no-evidence' })),
   ];
   const evidence = { whole, judgement, info, results };
+  const report = `${info.directory}/report.html`;
   if (verdict !== 'pass') {
     const screen = runScreen(judgement, info, language);
     const summary = verdict === 'fail' ? `the run with seed ${seed} failed` : screen.headline;
     const findings = verdict === 'fail' ? [{ ...findingOfRun(judgement, info), screen }] : [];
-    return { checks, summary, screen, findings, comparison, seed, evidence };
+    return { checks, summary, screen, findings, comparison, seed, report, results, evidence };
   }
   const faults = facts.steps.filter(({ last }) => last.value.stage === 'over').length;
   return {
@@ -69,11 +71,14 @@ export function runResult(
       `The cluster survived ${describeSurvived(results.survived)}.`,
       ...(info.notes ?? []),
     ],
+    held: heldGroups(properties),
     untested: {
       topics: untestedIn(facts, results.survived).map(({ en }) => en),
       additions: info.additions ?? [],
     },
     comparison,
+    report,
+    results,
     evidence,
   };
 }

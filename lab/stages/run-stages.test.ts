@@ -20,7 +20,7 @@ import {
 import { runStages, type Verdict } from './run-stages.ts';
 import { toJunit } from './stage-junit.ts';
 import { stageLine, verdictLines } from './stage-lines.ts';
-import { verdictToJson, writeStageReports } from './stage-reports.ts';
+import { verdictToJson, writeCiReports } from './stage-reports.ts';
 import { interrupted, type Stage } from './stage.ts';
 import { commandNode } from './testdata/nodes.ts';
 
@@ -107,7 +107,7 @@ test.each([
   };
   const verdict = await run([returning(passed)], [interrupting], [returning(passed)]);
   expect(verdict.exitCode).toBe(exitCode);
-  await writeStageReports(out, './mine', verdict.stages, verdict);
+  await writeCiReports(out, './mine', verdict);
   expect(await readFile(join(out, 'junit.xml'), 'utf8')).toMatch(/<(?:error|failure) /);
   expect(await readFile(join(out, 'summary.md'), 'utf8')).toMatch(/^## (?:UNDECIDED|FAIL): \.\/mine/);
 });

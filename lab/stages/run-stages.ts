@@ -43,6 +43,8 @@ export interface Verdict {
   readonly findings: readonly Finding[];
   /** Explains the exit code, unless that is due only to skipped checks. */
   readonly screen: FailureScreen | undefined;
+  /** The headline of a single run or suite, for a verdict without a screen. */
+  readonly headline?: string;
 }
 
 export async function runStages(

@@ -46,7 +46,7 @@ export function toJunit({ stages, exitCode, screen }: Verdict, format: JunitForm
   return junitXml(
     suite ?? 'raft-lab',
     ms,
-    isExplained ? suites : [...suites, { name: 'raft-lab', cases: [rest] }],
+    isExplained ? suites : [...suites, { name: 'raft-lab', properties, cases: [rest] }],
   );
 }
 

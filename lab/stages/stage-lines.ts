@@ -1,5 +1,6 @@
 /** Formats the line of a stage, and the end of a command in which no stage failed. */
 import { terminalStyle, type TerminalOptions } from '../results/report/terminal-style.ts';
+import { wrapped } from '../results/report/wrapped.ts';
 import { countExpected, countOf, outcomeOf, skippedChecks, type Outcome } from './result.ts';
 import type { EndedStage, Verdict } from './run-stages.ts';
 
@@ -20,11 +21,14 @@ const summaryMax = 77;
 
 type StageLine = Pick<EndedStage, 'name' | 'summary' | 'ms'>;
 
+export function stageWord(stage: EndedStage): Outcome | 'unfinished' {
+  return stage.screen?.verdict === 'unfinished' ? 'unfinished' : outcomeOf(stage);
+}
+
 export function stageLine(stage: EndedStage, options: TerminalOptions = {}): string {
   const outcome = outcomeOf(stage);
   const expected = countExpected(stage);
-  const word = stage.screen?.verdict === 'unfinished' ? 'unfinished' : outcome;
-  const prefix = outcome === 'skipped' || outcome === 'inconclusive' ? `${word}: ` : '';
+  const prefix = outcome === 'skipped' || outcome === 'inconclusive' ? `${stageWord(stage)}: ` : '';
   const suffix = expected === 0 ? '' : `, ${countOf(expected, 'expected failure')}`;
   const [first = ''] = stage.summary.split('\n');
   return formatLine({ ...stage, summary: prefix + first + suffix }, outcome, options);
@@ -42,20 +46,31 @@ export function formatLine(
   return `${paint(style, mark)} ${name.padEnd(nameWidth)}${paint('dim', time)}  ${shown}`.trimEnd();
 }
 
-/** Returns the lines that follow the stages if the verdict has no screen. */
-export function verdictLines(
-  node: string,
-  { exitCode, stages }: Verdict,
-  options: TerminalOptions = {},
-): string[] {
-  const { paint } = terminalStyle(options);
+/** Returns the headline that the terminal and all reports give a verdict. */
+export function verdictHeadline(node: string, { exitCode, stages, screen, headline }: Verdict): string {
   const expected = countExpected({ checks: stages.flatMap(({ checks }) => checks) });
   const besides = expected === 0 ? '' : ` besides ${countOf(expected, 'expected failure')}`;
   const but = exitCode === 0 ? '' : ', but some stages that you asked for were skipped';
+  return screen?.headline ?? headline ?? `No stage found a bug${besides} in ${node}${but}.`;
+}
+
+/** Returns what a stage has shown. Empty unless it has passed without expected failures. */
+export function shownBy(stage: EndedStage): string {
+  return outcomeOf(stage) === 'passed' && countExpected(stage) === 0 ? (stage.shows ?? '') : '';
+}
+
+/** Returns the lines that follow the stages if the verdict has no screen. */
+export function verdictLines(node: string, verdict: Verdict, options: TerminalOptions = {}): string[] {
+  const { exitCode, stages } = verdict;
+  const { paint, columns } = terminalStyle(options);
+  const shown = stages.flatMap((stage) =>
+    wrapped(`  ${stage.name.padEnd(nameWidth)} `, shownBy(stage), columns, nameWidth + 3),
+  );
   const { additions = [] } = untestedOf(stages) ?? {};
   const word = paint('bold', paint(exitCode === 0 ? 'green' : 'yellow', verdictWords[exitCode]));
   return [
-    `${word}  No stage found a bug${besides} in ${node}${but}. ${untestedSentence(stages)}`.trimEnd(),
+    `${word}  ${verdictHeadline(node, verdict)} ${untestedSentence(stages)}`.trimEnd(),
+    ...(shown.length === 0 ? [] : ['', ...shown]),
     ...notTestedLines(stages),
     ...stages.flatMap(({ notes = [] }) => notes).flatMap((note) => ['', note]),
     ...(additions.length === 0 ? [] : ['', ...additions]),
@@ -83,18 +98,21 @@ export function untestedSentence(stages: readonly EndedStage[]): string {
 const namesMax = 3;
 const reasonsMax = 2;
 
-/** Lists what was skipped. Everything in a stage that has the same remedy shares one entry. */
+/** Lists what a stage has skipped. Everything that has the same remedy shares one entry. */
+export function notTestedIn(stage: EndedStage): string[] {
+  return [...Map.groupBy(skippedChecks(stage), ({ remedy }) => remedy)].map(([remedy, group]) => {
+    const names = group.map(({ name }) => name).filter((name) => name !== stage.name);
+    const reasons = [...new Set(group.map(({ reason }) => reason.replace(/\.$/, '')))];
+    const named = names.length > namesMax ? `${names.length} tests` : names.join(', ');
+    const subject = named === '' ? '' : `${named}: `;
+    const more = reasons.length > reasonsMax ? '; and other reasons' : '';
+    return `${subject}${reasons.slice(0, reasonsMax).join('; ')}${more}. ${remedy}`;
+  });
+}
+
 export function notTestedLines(stages: readonly EndedStage[]): string[] {
   const entries = stages.flatMap((stage) =>
-    [...Map.groupBy(skippedChecks(stage), ({ remedy }) => remedy)].map(([remedy, group], at) => {
-      const names = group.map(({ name }) => name).filter((name) => name !== stage.name);
-      const reasons = [...new Set(group.map(({ reason }) => reason.replace(/\.$/, '')))];
-      const named = names.length > namesMax ? `${names.length} tests` : names.join(', ');
-      const subject = named === '' ? '' : `${named}: `;
-      const more = reasons.length > reasonsMax ? '; and other reasons' : '';
-      const label = (at === 0 ? stage.name : '').padEnd(nameWidth);
-      return `  ${label} ${subject}${reasons.slice(0, reasonsMax).join('; ')}${more}. ${remedy}`;
-    }),
+    notTestedIn(stage).map((entry, at) => `  ${(at === 0 ? stage.name : '').padEnd(nameWidth)} ${entry}`),
   );
   return entries.length === 0 ? [] : ['', 'Not tested:', ...entries];
 }

@@ -1,26 +1,28 @@
-/** Writes the reports of stages: `junit.xml` with every check, `summary.md` for a CI job, and `findings.html`. */
+/** Writes the reports of stages: `junit.xml` with every check, and `summary.md` for a CI job. */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { comparisonMarkdown } from '../results/report/comparison.ts';
 import { screenToJson } from '../results/report/failure-screen.ts';
+import { heldMarkdown } from '../results/report/held.ts';
 import { codeBlock, markdownDocument, markdownText } from '../results/report/markdown.ts';
 import { renderFailure } from '../results/report/render-failure.ts';
 import { storedStageName } from '../support/former-names.ts';
 import { replaceFile } from '../support/replace-file.ts';
-import { findingsPage } from './findings-page.ts';
 import { screenOf } from './findings.ts';
 import { countExpected, failedName, outcomeOf, skippedChecks, type Finding } from './result.ts';
-import { verdictOf, type EndedStage, type Verdict } from './run-stages.ts';
+import { type Verdict } from './run-stages.ts';
 import { failureLines, toJunit, type JunitFormat } from './stage-junit.ts';
-import { notTestedLines, untestedSentence, verdictWords } from './stage-lines.ts';
+import { notTestedLines, shownBy, untestedSentence, verdictHeadline, verdictWords } from './stage-lines.ts';
 
 export const [junitFile, summaryFile] = ['junit.xml', 'summary.md'];
+export const verifyFile = 'verify.html';
+/** The released name of `verifyFile`, for a call with findings. */
 export const findingsFile = 'findings.html';
 export const failureFile = 'failure.html';
 
 /** Keeps the reports of an earlier call from being mistaken for those of a call that ends with an error. */
 export async function removeStageReports(folder: string): Promise<void> {
-  for (const file of [junitFile, summaryFile, findingsFile, failureFile])
+  for (const file of [junitFile, summaryFile, verifyFile, findingsFile, failureFile])
     await rm(join(folder, file), { force: true });
 }
 
@@ -31,36 +33,31 @@ export async function writeFailurePage(folder: string, page: string): Promise<st
   return path;
 }
 
-/** @param node the description of the node under test */
-export async function writeStageReports(
-  folder: string,
-  node: string,
-  stages: readonly EndedStage[],
-  verdict = verdictOf(stages),
-): Promise<void> {
-  await writeCiReports(folder, node, verdict);
-  if (verdict.findings.length > 0)
-    await replaceFile(join(folder, findingsFile), findingsPage(node, verdict.findings, folder));
-}
-
-/** Writes `junit.xml` and `summary.md`. */
+/**
+ * Writes `junit.xml` and `summary.md`.
+ * @param node the description of the node under test
+ */
 export async function writeCiReports(
   folder: string,
   node: string,
   verdict: Verdict,
   format?: JunitFormat,
 ): Promise<void> {
-  await replaceFile(join(folder, junitFile), toJunit(verdict, { properties: { node }, ...format }));
+  const properties = { ...(format?.properties ?? { node }), headline: verdictHeadline(node, verdict) };
+  await replaceFile(join(folder, junitFile), toJunit(verdict, { ...format, properties }));
   await replaceFile(join(folder, summaryFile), toMarkdown(node, verdict));
 }
 
-export function toMarkdown(node: string, { stages, findings, exitCode, screen }: Verdict): string {
+export function toMarkdown(node: string, verdict: Verdict): string {
+  const { stages, findings, exitCode, screen } = verdict;
   const rows = stages.map(
-    (stage) => `| ${markdownText(stage.name)} | ${outcomeOf(stage)} | ${markdownText(stage.summary)} |`,
+    (stage) =>
+      `| ${markdownText(stage.name)} | ${outcomeOf(stage)} | ${markdownText(`${shownBy(stage)} ${stage.summary}`.trim())} |`,
   );
   const notTested = notTestedLines(stages).slice(1).join('\n');
   return markdownDocument([
     `## ${verdictWords[exitCode]}: ${markdownText(node)}`,
+    markdownText(verdictHeadline(node, verdict)),
     exitCode === 0 ? markdownText(untestedSentence(stages)) : '',
     rows.length === 0 ? '' : ['| stage | outcome | details |', '| --- | --- | --- |', ...rows].join('\n'),
     screen === undefined ? '' : codeBlock(renderFailure(screen, { lines: failureLines })),
@@ -71,6 +68,7 @@ export function toMarkdown(node: string, { stages, findings, exitCode, screen }:
         codeBlock(renderFailure(screenOf(finding), { lines: failureLines })),
       ]),
     ...stages.flatMap(({ comparison }) => comparisonMarkdown(comparison)),
+    ...stages.flatMap(({ held = [] }) => heldMarkdown(held)),
     ...stages.flatMap(({ notes = [] }) =>
       notes.map((note) => (note.startsWith(' ') ? codeBlock(note) : markdownText(note))),
     ),

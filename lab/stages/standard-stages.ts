@@ -34,6 +34,16 @@ export type StageName = (typeof stageNames)[number];
 /** `simulation` is the former name of `search`. */
 export type AcceptedStageName = StageName | 'simulation';
 
+/** The stage `cluster` has the headline of its run instead. */
+const passShows: Readonly<Record<Exclude<StageName, 'cluster'>, string>> = {
+  scenarios: 'Simulated clusters came to no harm in situations that often expose bugs.',
+  api: 'The nodes gave the expected responses to the requests of a client.',
+  conformance: 'One node among fake peers violated no rule of Raft in these test cases.',
+  'crash-points': 'One node kept what it had acknowledged at each crash point that was tried.',
+  search: 'Runs with random faults found no new failure.',
+  'course-tests': "None of the course's own tests failed.",
+};
+
 export function stageNamed(text: string): StageName {
   const name = text.trim() === 'simulation' ? 'search' : stageNames.find((known) => known === text.trim());
   if (name !== undefined) return name;
@@ -127,7 +137,8 @@ export async function standardStages(
         isVirtual: isVirtual && virtualStages.includes(name),
         async run(context, seed) {
           const result = await runs[name](context, request.seed ?? seed);
-          return isNamed ? asRequired(result) : result;
+          const shows = name === 'cluster' ? result.results?.headline : passShows[name];
+          return { ...(isNamed ? asRequired(result) : result), shows };
         },
       }));
     });

@@ -2,10 +2,12 @@
 import { join } from 'node:path';
 import { describeNode } from '../cluster/node-spec.ts';
 import type { BuiltNode } from '../hosts/choose-cluster.ts';
-import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
+import type { FailureScreen } from '../results/report/failure-screen.ts';
 import { screenViewerPage } from '../results/report/screen-viewer.ts';
+import { EvidenceCopies } from './report/evidence-copies.ts';
+import { writeVerifyReport } from './report/write-verify-report.ts';
 import { runStages, type StageObserver, type StageSource, type Verdict } from './run-stages.ts';
-import { findingsFile, removeStageReports, writeFailurePage, writeStageReports } from './stage-reports.ts';
+import { removeStageReports, verifyFile, writeCiReports, writeFailurePage } from './stage-reports.ts';
 import type { StageContext } from './stage.ts';
 
 /** What a verdict is about. A later lab of the course has no node that could be started. */
@@ -24,24 +26,34 @@ export async function verifyStages(
   context: StageContext,
   observer?: StageObserver,
 ): Promise<Verdict> {
-  await removeStageReports(context.out);
-
-  const ended = await runStages(groups, { stopsAtFailure: true, ...context }, observer);
-  const all: Row[] = ended.findings.length > 1 ? [['all findings', join(context.out, findingsFile)]] : [];
+  const { out } = context;
+  await removeStageReports(out);
+  const copies = new EvidenceCopies();
+  const ended = await runStages(
+    groups,
+    { stopsAtFailure: true, ...context },
+    {
+      ...observer,
+      onEnd(stage, result) {
+        if (result !== undefined) copies.add(result);
+        observer?.onEnd?.(stage, result);
+      },
+    },
+  );
   const shown = explain?.(ended) ?? ended.screen;
-  const screen = shown && { ...shown, node: description, links: [...shown.links, ...all] };
-  const verdict = { ...ended, screen: screen && (await withReport(screen, ended, context.out)) };
-  await writeStageReports(context.out, description, verdict.stages, verdict);
+  let screen = shown && withReportLink({ ...shown, node: description }, out);
+  // A guest's error blocks all later stages.
+  const last = ended.stages.at(-1);
+  if (screen?.isGuestError === true && last?.recording !== undefined) {
+    screen = { ...screen, report: await writeFailurePage(out, screenViewerPage(screen, last)) };
+    copies.add({ ...last, screen });
+  }
+  const verdict = { ...ended, screen };
+  await writeCiReports(out, description, verdict);
+  await writeVerifyReport(out, description, verdict, copies);
   return verdict;
 }
 
-/** A stage that the node's code has stopped, for example with an endless loop, has written no report of its own. */
-async function withReport(
-  screen: FailureScreen,
-  { stages }: Verdict,
-  folder: string,
-): Promise<FailureScreen> {
-  const stage = stages.findLast((each) => each.screen?.headline === screen.headline);
-  if (screen.report !== undefined || stage?.recording === undefined) return screen;
-  return { ...screen, report: await writeFailurePage(folder, screenViewerPage(screen, stage)) };
+export function withReportLink(screen: FailureScreen, out: string): FailureScreen {
+  return { ...screen, links: [['all stages', join(out, verifyFile)], ...screen.links] };
 }

@@ -40,6 +40,8 @@ export interface Supplement {
 }
 
 export interface PageOptions {
+  /** The headline that the terminal shows. */
+  readonly headline?: string | undefined;
   readonly comparison?: Comparison | undefined;
   /** How many of the selected test cases have no result. */
   readonly notRun?: number;
@@ -51,7 +53,7 @@ export interface PageOptions {
 export function resultsPage(
   results: readonly TestResult[],
   node: string,
-  { comparison, notRun = 0, supplement, linkOf }: PageOptions = {},
+  { comparison, notRun = 0, supplement, linkOf, headline: given }: PageOptions = {},
 ): string {
   const findings = newFindings(results, comparison).map((finding) => {
     const { rows } = describeFinding(finding, Infinity);
@@ -68,11 +70,13 @@ export function resultsPage(
     .slice(0, unmetShownMax)
     .map((result) => ({ result, rows: [] }));
   const stopped = notRun === 0 ? '' : ` The suite stopped early, and ${notRun} more did not run.`;
-  const headline = untranslated(supplement?.headline ?? suiteHeadline(results, comparison));
+  const headline = untranslated(supplement?.headline ?? given ?? suiteHeadline(results, comparison));
   const isPass = unmet.length === 0 && supplement === undefined && exitCodeOfCases(results) === 0;
   const verdict = findings.length > 0 ? 'fail' : isPass ? 'pass' : 'undecided';
   const content = [
-    ...[...findings, ...unmet].map(({ result, rows }) => caseSection(result, rows, linkOf?.(result))),
+    ...[...findings, ...unmet].map(({ result, rows }) =>
+      caseSection(result, rows, linkOf?.(result), headline.en),
+    ),
     markup`<div class="column results">`,
     markup`<p class="soft">${node}: one real node with simulated peers. Test cases: ${countResults(results, comparison)}.${stopped}</p>`,
     ...countCrashPoints(results).map((line) => markup`<p class="soft">${line}</p>`),
@@ -84,9 +88,10 @@ export function resultsPage(
       : [markup`<h2>Test cases by section</h2>`, ...caseSections(results, comparison)]),
     markup`</div>`,
   ];
+  const toolbar = `Test cases: ${countResults(results, comparison)}`;
   return viewerPage({ headline, verdict }, content, {
     title: `Raft conformance tests: ${node}`,
-    toolbar: 'Test cases',
+    toolbar,
     css,
   });
 }
@@ -100,13 +105,19 @@ function hasEvidence(result: TestResult): boolean {
   return result.transcript.length > 0 || ('recording' in result && result.recording !== undefined);
 }
 
-function caseSection(result: TestResult, rows: readonly Row[], link: ViewerLink | undefined): Markup {
+function caseSection(
+  result: TestResult,
+  rows: readonly Row[],
+  link: ViewerLink | undefined,
+  pageHeadline: string,
+): Markup {
   const { name } = result.testCase;
+  const { en: title } = caseHeadline(result);
   const file = outputFile('.', name);
   return caseViewer(result, {
     link,
     rows,
-    heading: markup`<h2 class="finding ${result.outcome === 'failed' ? 'fail' : 'undecided'}">${caseHeadline(result).en} <code>${name}</code></h2>`,
+    heading: markup`<h2 class="finding ${result.outcome === 'failed' ? 'fail' : 'undecided'}">${title === pageHeadline ? 'Test case' : title} <code>${name}</code></h2>`,
     output:
       result.output === undefined ? nothing : markup`<p>The node's output: <a href="${file}">${file}</a></p>`,
   });

@@ -20,6 +20,11 @@ export function failedCases(results: readonly TestResult[]): readonly FailedResu
 }
 
 /** Returns how a test case counts towards a verdict. */
+export function statusOfCase<Outcome extends CheckStatus['outcome']>(
+  result: TestResult<CheckName> & { readonly outcome: Outcome },
+  isExpected?: boolean,
+): Extract<CheckStatus, { readonly outcome: Outcome }>;
+export function statusOfCase(result: TestResult<CheckName>, isExpected?: boolean): CheckStatus;
 export function statusOfCase(result: TestResult<CheckName>, isExpected = false): CheckStatus {
   switch (result.outcome) {
     case 'passed':

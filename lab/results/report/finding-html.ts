@@ -4,17 +4,9 @@ import { joined, markup, nothing, stacked, type Markup } from '../../support/esc
 import { describeLocation, excerptLines } from '../story/source-story.ts';
 import type { Row } from './failure-screen.ts';
 
-export const findingCss = [
-  'h2{font-size:1.1rem;margin:0}',
-  'section{border:1px solid var(--line);border-left:4px solid var(--failed);border-radius:6px;padding:1rem;margin:1rem 0;overflow-x:auto}',
-  'section.harmless{border-left-color:var(--undecided)}',
-  'dl{display:grid;grid-template-columns:max-content 1fr;gap:.2rem 1rem}dt{color:var(--soft)}dd{margin:0}',
-  'pre{font-size:12px;overflow-x:auto}pre.code{border:1px solid var(--line);border-radius:6px;padding:.5rem}',
-  'mark{background:var(--failed-soft);color:inherit;font-weight:700}',
-].join('\n');
-
 export function definitions(rows: readonly Row[]): Markup {
   const shown = rows.filter(([, text]) => text !== '');
+  if (shown.length === 0) return nothing;
   return markup`<dl>${shown.map(([label, text]) => markup`<dt>${label}</dt><dd>${text}</dd>`)}</dl>`;
 }
 

@@ -1,7 +1,7 @@
-/**
- * A generic one-sentence summary of each verdict. The report of a failed run describes the specific failure
- * instead.
- */
+/** The headline of a run, which the terminal and all reports share. */
+import { buildStory } from '../story/build-story.ts';
+import type { SourceStory } from '../story/source-story.ts';
+import type { Story } from '../story/story.ts';
 import { describeViolationOf } from '../story/describe-rule.ts';
 import type { Text } from '../story/text.ts';
 import type { Judgement } from '../../check/verdict.ts';
@@ -45,6 +45,16 @@ export function headline({
         zh: 'Raft Lab 或其运行环境出错，与被测节点无关。',
       };
   }
+}
+
+/** @param judgement the verdict without the expected failures */
+export function runHeadline(judgement: Judgement, source: SourceStory | undefined): Text {
+  const story = buildStory(judgement);
+  return story === undefined ? headline(judgement) : storyHeadline(story, source);
+}
+
+export function storyHeadline({ headline: { en, zh } }: Story, source: SourceStory | undefined): Text {
+  return { en: source?.headline ?? en, zh };
 }
 
 /** Returns a warning if a node violated a Raft rule but the run did not fail. Otherwise returns undefined. */

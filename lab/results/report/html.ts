@@ -22,7 +22,7 @@ import { faultsSection, storySection } from './story-section.ts';
 import { coverageTable, faultTable, latencyTable, planDetails, scenarioTable } from './tables.ts';
 import { timelineData } from './timeline-data.ts';
 import { viewerCss } from './viewer-assets.ts';
-import { headlineOf, type View } from './viewer.ts';
+import { exceptionHeadline, type View } from './viewer.ts';
 
 export function renderHtml(whole: Judgement, results: Results, info: RunInfo): string {
   const judgement = reportedJudgement(whole);
@@ -69,7 +69,10 @@ export function renderHtml(whole: Judgement, results: Results, info: RunInfo): s
 /** A failed run has only its headline here, so that the step-by-step view fits the window. */
 function pageHeading(judgement: Judgement, results: Results, info: RunInfo, view: View | undefined): Heading {
   const { verdict } = judgement;
-  if (view !== undefined) return { verdict, headline: headlineOf(view) };
+  if (view !== undefined) {
+    const thrown = exceptionHeadline(view.recording);
+    return { verdict, headline: view.headline, below: thrown === undefined ? [] : [bilingual('p', thrown)] };
+  }
   const note = ruleViolationNote(judgement);
   const notes = note === undefined ? [] : [bilingual('p', note, markup`class="notes soft"`)];
   return { verdict, headline: headline(judgement), below: [runFacts(results, info), ...notes] };

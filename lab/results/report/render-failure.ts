@@ -19,7 +19,7 @@ export interface FailureOptions extends TerminalOptions {
 
 type Part = Exclude<
   keyof FailureScreen,
-  'verdict' | 'listsAll' | 'node' | 'outputPath' | 'replay' | 'report' | 'links'
+  'verdict' | 'listsAll' | 'isGuestError' | 'node' | 'outputPath' | 'replay' | 'report' | 'links'
 >;
 
 /** The parts from top to bottom. An empty line follows each paragraph, and the links come last. */

@@ -1,6 +1,7 @@
 /**
  * Builds `results.json`, the machine-readable verdict and statistics. `docs/reference/results.md` documents the format.
  */
+import { reportedJudgement } from '../../check/expected/compare-run.ts';
 import { scenarioOutcomes } from '../../check/facts/scenarios.ts';
 import { powerEstimate } from '../../check/notes/power-estimate.ts';
 import { responseTimesDuringFaults } from '../../check/starvation.ts';
@@ -9,6 +10,7 @@ import type { Judgement } from '../../check/verdict.ts';
 import { simViolationOf } from '../../check/violation-formats.ts';
 import type { Operation } from '../../formats/history/operations.ts';
 import { sourceStory } from '../story/source-story.ts';
+import { runHeadline } from './headline.ts';
 import type { RunInfo } from './run-info.ts';
 
 export type Results = ReturnType<typeof renderResults>;
@@ -28,6 +30,7 @@ export function renderResults(judgement: Judgement, info: RunInfo) {
     run: info.runId,
     verdict: judgement.verdict,
     exitCode: judgement.exitCode,
+    headline: runHeadline(reportedJudgement(judgement), info.source).en,
     seed: plan.seed,
     cluster: info.cluster,
     /**

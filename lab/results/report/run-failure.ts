@@ -13,6 +13,7 @@ import { exitIn, linesWithoutException } from './crash-lines.ts';
 import { describeFailedScenario } from './failed-scenario.ts';
 import { describeFailureFaults } from './failure-faults.ts';
 import type { FailureScreen, Row, ScreenStep } from './failure-screen.ts';
+import { storyHeadline } from './headline.ts';
 import { runOutput, withNodeOutput } from './node-output.ts';
 import { relatedTo } from './related-exceptions.ts';
 import { checkCommand, testedOf, type RunInfo } from './run-info.ts';
@@ -51,7 +52,7 @@ export function runFailure(
     : [];
   const scenario = describeFailedScenario(judgement, info);
   const screen: FailureScreen = {
-    headline: (language === 'en' ? source?.headline : undefined) ?? story.headline[language],
+    headline: storyHeadline(story, source)[language],
     steps,
     faults: describeFailureFaults(judgement),
     output: atExit === undefined ? details : linesWithoutException(atExit.output),

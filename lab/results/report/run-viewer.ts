@@ -14,6 +14,7 @@ import type { SourceStep, SourceStory } from '../story/source-story.ts';
 import { sidesOf } from '../story/story-lines.ts';
 import type { Story } from '../story/story.ts';
 import { untranslated } from '../story/text.ts';
+import { storyHeadline } from './headline.ts';
 import { bilingual } from './html-page.ts';
 import type { Landmark } from './view-data.ts';
 import { viewerPage } from './viewer-page.ts';
@@ -32,13 +33,13 @@ const texts = {
 } as const;
 
 export function runView(story: Story, facts: Facts, source: SourceStory | undefined): View {
-  const { recording, location, steps = [], headline = story.headline.en } = source ?? {};
+  const { recording, location, steps = [] } = source ?? {};
   const landmarks = [
     ...steps.map((step) => sourceLandmark(step, recording)),
     ...storyLandmarks(story, facts, recording !== undefined),
   ];
   return {
-    headline: { ...story.headline, en: headline },
+    headline: storyHeadline(story, source),
     landmarks: landmarks.toSorted((a, b) => (a.atNs ?? 0) - (b.atNs ?? 0)),
     recording,
     location,

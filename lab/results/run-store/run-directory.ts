@@ -19,13 +19,9 @@ export async function createRunDirectory(
   plan: Plan,
   node?: NodeRecord,
 ): Promise<RunDirectory> {
-  const stamp = new Date()
-    .toISOString()
-    .replaceAll(/[-:]/g, '')
-    .replace(/\.\d+Z$/, '');
   await openOutput(store);
   try {
-    const runId = await makeUnique(store, `${stamp}-${name}`);
+    const runId = await makeTimedFolder(store, name);
     const path = resolve(store, runId);
     await fillRunDirectory(path, plan, node);
     // Replace the symlink atomically by renaming, so that `latest` is never missing.
@@ -54,9 +50,14 @@ export async function writePlanFile(path: string, plan: Plan): Promise<void> {
 /** The maximum number of runs that one process can start in the same second. */
 const sameSecondMax = 100;
 
-async function makeUnique(store: string, wanted: string): Promise<string> {
+/** Creates `<store>/<time>-<suffix>/`, and returns its name. */
+export async function makeTimedFolder(store: string, suffix: string): Promise<string> {
+  const stamp = new Date()
+    .toISOString()
+    .replaceAll(/[-:]/g, '')
+    .replace(/\.\d+Z$/, '');
   for (let n = 0; ; n += 1) {
-    const name = [wanted, ...(n > 0 ? [process.pid] : []), ...(n > 1 ? [n] : [])].join('-');
+    const name = [stamp, suffix, ...(n > 0 ? [process.pid] : []), ...(n > 1 ? [n] : [])].join('-');
     try {
       await mkdir(join(store, name));
       return name;

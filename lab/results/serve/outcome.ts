@@ -3,22 +3,26 @@ import { isSubCheck } from '../../check/property.ts';
 import { join } from 'node:path';
 import { labCommand } from '../../support/lab-command.ts';
 import { markup, nothing, type Markup } from '../../support/escape.ts';
-import { headline } from '../report/headline.ts';
 import { badge } from '../report/html-page.ts';
 import { skipLines } from '../report/skips.ts';
 import { shellWord } from '../../support/shell-word.ts';
-import { skipsOf, type RunState, type StoredRun } from './stored-runs.ts';
+import { skipsOf, type ResultsExcerpt, type RunState, type StoredRun } from './stored-runs.ts';
 
 /** Display names for run states. A state that is not listed is shown under its internal name. */
 export const stateNames: Readonly<Record<string, string>> = { 'broken-off': 'aborted' };
 
+export function stateName(state: RunState): string {
+  if (state.kind === 'verify') return state.record?.verdict ?? 'damaged';
+  return state.kind === 'judged' ? state.results.verdict : state.kind;
+}
+
 export function stateBadge(state: RunState): Markup {
-  const name = state.kind === 'judged' ? state.results.verdict : state.kind;
+  const name = stateName(state);
   return badge(name, stateNames[name]);
 }
 
 /**
- * Returns a run's most important result, such as its first failed property. If `results.json` is missing or
+ * Returns a run's headline. If `results.json` is missing or
  * damaged, returns the command that regenerates it. Returns an empty string for a run in progress.
  */
 export function finding(store: string, { id, state }: StoredRun): string {
@@ -30,15 +34,19 @@ export function finding(store: string, { id, state }: StoredRun): string {
       return `The run was never checked. To check it, run: ${judgeAgain}`;
     case 'damaged':
       return `Its results.json is damaged (${state.problem}). To regenerate it, run: ${judgeAgain}`;
-    case 'judged': {
-      const { properties } = state.results;
-      const worst =
-        properties.find(({ verdict }) => verdict === 'fail') ??
-        properties.find(({ verdict }) => verdict !== 'pass');
-      const [first] = worst?.evidence ?? [];
-      return first === undefined ? headline(state.results).en : `${worst?.name ?? ''}: ${first.summary}`;
-    }
+    case 'verify':
+      return state.record?.headline ?? 'Its verify.json is damaged.';
+    case 'judged':
+      return state.results.headline ?? worstProperty(state.results);
   }
+}
+
+/** Stands in for the headline, which earlier releases did not store. */
+function worstProperty({ properties }: ResultsExcerpt): string {
+  const worst =
+    properties.find(({ verdict }) => verdict === 'fail') ??
+    properties.find(({ verdict }) => verdict !== 'pass');
+  return worst === undefined ? '' : `${worst.name}: ${worst.evidence[0]?.summary ?? worst.verdict}`;
 }
 
 /** Renders a run's skipped checks, with their reasons and remedies in a collapsed section. */

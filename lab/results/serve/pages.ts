@@ -1,5 +1,5 @@
 /** The routes of the server. */
-import { lstat } from 'node:fs/promises';
+import { realpath, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import express, { type ErrorRequestHandler, type Express, type Response } from 'express';
 import { messageOf } from '../../support/lab-error.ts';
@@ -56,7 +56,7 @@ export function pagesOf(store: string, token: string, driven: DrivenRun | undefi
   app.get('/runs/:run/', async ({ params: { run: id } }, response) => {
     const run = await runOf(store, id);
     if (run === undefined) sendUnknownRun(response, id);
-    else if (run.state.kind === 'judged') response.redirect('report.html');
+    else if (run.state.kind === 'judged' || run.state.kind === 'verify') response.redirect('report.html');
     else if (run.state.kind === 'damaged') sendMessage(response, 500, id, finding(store, run));
     else {
       const folder = join(store, id);
@@ -77,12 +77,15 @@ export function pagesOf(store: string, token: string, driven: DrivenRun | undefi
     const leave = watch((changed) => response.write(`data: ${JSON.stringify(changed)}\n\n`));
     response.once('close', leave);
   });
-  app.get('/runs/:run/report.html', async ({ params: { run: id } }, response) => {
+  app.get('/runs/:run/*path', async ({ params: { run: id, path } }, response, next) => {
     const run = await runOf(store, id);
-    // Use lstat to reject symlinks, which could point outside the store.
-    const found = run && (await lstat(join(store, id, 'report.html')).catch(() => undefined));
-    if (found?.isFile() === true) response.sendFile('report.html', { root: join(store, id) });
-    else if (run === undefined) sendUnknownRun(response, id);
+    const [root, file] = [join(store, id), path.join('/')];
+    // The folder of a call of verify has only what its report refers to.
+    const isShown = file === 'report.html' || run?.state.kind === 'verify';
+    if (run === undefined) sendUnknownRun(response, id);
+    else if (isShown && (await isFileIn(root, file)))
+      response.type(file.endsWith('.html') ? 'html' : 'text').sendFile(file, { root });
+    else if (file !== 'report.html' || run.state.kind === 'verify') next();
     else
       sendMessage(
         response,
@@ -113,6 +116,12 @@ export function pagesOf(store: string, token: string, driven: DrivenRun | undefi
   );
   app.use(handleError);
   return app;
+}
+
+/** Rejects symlinks and `..`, which could lead out of the store. */
+async function isFileIn(folder: string, file: string): Promise<boolean> {
+  const real = await realpath(join(folder, file)).catch(() => undefined);
+  return real === `${await realpath(folder)}/${file}` && (await stat(real)).isFile();
 }
 
 const handleError: ErrorRequestHandler = (error: unknown, _request, response, _next) => {

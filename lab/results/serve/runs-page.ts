@@ -2,13 +2,22 @@
 import { basename, resolve } from 'node:path';
 import { labCommand } from '../../support/lab-command.ts';
 import { joined, markup, type Markup } from '../../support/escape.ts';
-import { stateBadge, finding, skipsHtml, stateNames } from './outcome.ts';
+import { stateBadge, finding, skipsHtml, stateName, stateNames } from './outcome.ts';
 import { servedPage } from './served-page.ts';
 import type { StoredRun } from './stored-runs.ts';
 
 /** The maximum number of rows. Older runs can be found with the filter. */
 const shownMax = 500;
-const states = ['pass', 'fail', 'undecided', 'error', 'running', 'broken-off', 'damaged'] as const;
+const states = [
+  'pass',
+  'fail',
+  'undecided',
+  'unfinished',
+  'error',
+  'running',
+  'broken-off',
+  'damaged',
+] as const;
 
 export interface Filter {
   /** Space-separated words, all of which must occur in a run's row. */
@@ -33,14 +42,22 @@ export function runsPage(store: string, runs: readonly StoredRun[], filter: Filt
 }
 
 function isFound(store: string, run: StoredRun, { text, state }: Filter): boolean {
-  const { kind } = run.state;
-  if (state !== '' && state !== (run.state.kind === 'judged' ? run.state.results.verdict : kind))
-    return false;
-  const row = [run.id, ...facts(run), finding(store, run)].join(' ').toLowerCase();
+  if (state !== '' && state !== stateName(run.state)) return false;
+  const row = [run.id, ...facts(run), finding(store, run), ...failedIn(run)].join(' ').toLowerCase();
   return text
     .toLowerCase()
     .split(/\s+/)
     .every((word) => row.includes(word));
+}
+
+/** Returns the names of the properties or stages that failed. */
+function failedIn({ state }: StoredRun): string[] {
+  const stages = state.kind === 'verify' ? (state.record?.stages ?? []) : [];
+  const properties = state.kind === 'judged' ? state.results.properties : [];
+  return [
+    ...stages.filter(({ outcome }) => outcome === 'failed'),
+    ...properties.filter(({ verdict }) => verdict === 'fail'),
+  ].map(({ name }) => name);
 }
 
 function filterForm({ text, state }: Filter, found: number, all: number): Markup {
@@ -73,23 +90,23 @@ function table(store: string, runs: readonly StoredRun[]): Markup[] {
 function row(store: string, run: StoredRun): Markup {
   const { id, state } = run;
   const isJudged = state.kind === 'judged';
-  // For a passed run, the badge is enough, so the summary sentence is omitted.
-  const remarks = joined([
-    isJudged && state.results.verdict === 'pass' ? '' : finding(store, run),
-    skipsHtml(state),
-  ]);
+  const remarks = joined([finding(store, run), skipsHtml(state)]);
   return joined([
     markup`<tbody class="run"><tr><td>${isJudged ? markup`<input type="checkbox" name="run" value="${id}" aria-label="compare ${id}">` : ''}</td>`,
     markup`<td>${stateBadge(state)}</td>`,
     markup`<td><a href="/runs/${encodeURIComponent(id)}/">${id}</a></td>`,
     ...facts(run).map((fact) => markup`<td>${fact}</td>`),
     markup`</tr>`,
-    remarks.text === '' ? '' : markup`<tr class="finding soft"><td></td><td colspan="6">${remarks}</td></tr>`,
+    remarks.text === '' ? '' : markup`<tr class="finding"><td></td><td colspan="6">${remarks}</td></tr>`,
     markup`</tbody>`,
   ]);
 }
 
 function facts({ state }: StoredRun): string[] {
+  if (state.kind === 'verify' && state.record !== undefined) {
+    const { node, stages } = state.record;
+    return [node, stages.length === 1 ? '1 stage' : `${stages.length} stages`, '', ''];
+  }
   if (state.kind !== 'judged') return ['', '', '', ''];
   const { node, nodes, cluster, seed, okPerSecond } = state.results;
   return [node, `${nodes} × ${cluster}`, String(seed), String(okPerSecond)];

@@ -1,11 +1,14 @@
-/** Lists the runs in a store (the `--out` folder), and derives the state of each run from its files. */
+/** Lists the runs and the calls of `verify` in a store, and derives the state of each from its files. */
+import { existsSync } from 'node:fs';
 import { lstat, readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { labCommand } from '../../support/lab-command.ts';
 import { messageOf, usage } from '../../support/lab-error.ts';
+import { parseJson } from '../../support/parse-json.ts';
 import { shellWord } from '../../support/shell-word.ts';
 import { ifPresent } from '../run-store/if-present.ts';
+import { verifyRecord, verifyRecordFile, type VerifyRecord } from '../run-store/stored-verify.ts';
 
 const count = z.int().min(0);
 const operationCounts = z.object({ ok: count, fail: count, info: count });
@@ -16,6 +19,8 @@ const skip = z.object({ name: z.string(), reason: z.string(), remedy: z.string()
 const resultsSchema = z.object({
   verdict,
   exitCode: z.literal([0, 1, 2, 3, 4]),
+  /** Absent in files from earlier releases. */
+  headline: z.string().optional(),
   seed: z.int(),
   cluster: z.string(),
   nodes: z.int(),
@@ -44,6 +49,8 @@ export function skipsOf({ skipped, notJudged }: ResultsExcerpt): ResultsExcerpt[
 
 export type RunState =
   | { readonly kind: 'judged'; readonly results: ResultsExcerpt }
+  /** A call of `verify`. It has no record if that file is damaged. */
+  | { readonly kind: 'verify'; readonly record: VerifyRecord | undefined }
   | { readonly kind: 'running' }
   /** The run has no results, and its history has not changed for `silentMsMax`. */
   | { readonly kind: 'broken-off' }
@@ -68,7 +75,7 @@ export async function requireStore(store: string): Promise<void> {
     throw usage(
       `There is no store at ${store}. Pass the folder that you gave to --out, or create one with: ${labCommand} test --out ${shellWord(store)}`,
     );
-  if (await isRun(store))
+  if ((await isRun(store)) || existsSync(join(store, verifyRecordFile)))
     throw usage(
       `${store} is a single run, not a store. Serve its parent folder instead: ${labCommand} serve ${shellWord(join(store, '..'))}`,
     );
@@ -89,8 +96,12 @@ export async function runOf(store: string, id: string): Promise<StoredRun | unde
   if (!/^[^./\\][^/\\]*$/.test(id)) return undefined;
   const folder = join(store, id);
   const found = await lstat(folder).catch(() => undefined);
-  if (found?.isDirectory() !== true || !(await isRun(folder))) return undefined;
-  return { id, state: await stateOf(folder) };
+  if (found?.isDirectory() !== true) return undefined;
+  if (await isRun(folder)) return { id, state: await stateOf(folder) };
+  const text = await readFile(join(folder, verifyRecordFile), 'utf8').catch(() => undefined);
+  return text === undefined
+    ? undefined
+    : { id, state: { kind: 'verify', record: verifyRecord.safeParse(parseJson(text)).data } };
 }
 
 async function isRun(folder: string): Promise<boolean> {

@@ -40,7 +40,7 @@ export async function planStage(
     cause: 'no-evidence',
   }));
   const failed = ended.outcome === 'failed' ? ended.properties[0]?.name : undefined;
-  return { ...result, checks: [asOneCheck(checkName, result.checks), ...gaps], failed, notes: [] };
+  return { ...result, checks: [asOneCheck(checkName, result.checks), ...gaps], failed, notes: [], held: [] };
 }
 
 async function decide(

@@ -22,7 +22,7 @@ import { exitCodeOf, type StageResult } from '../result.ts';
 import type { CheckedRun } from '../run-result.ts';
 import { verdictOf } from '../run-stages.ts';
 import { casesFormat } from '../stage-junit.ts';
-import { removeStageReports, writeCiReports, writeFailurePage, writeStageReports } from '../stage-reports.ts';
+import { removeStageReports, writeCiReports, writeFailurePage } from '../stage-reports.ts';
 import { expectedFlag, type StageContext } from '../stage.ts';
 import type { CaseFiles, SavedCases, SimulatedInfo, Store } from './store.ts';
 import type { TestedNode } from './testbed.ts';
@@ -45,7 +45,7 @@ export function fileStore(node: TestedNode): Store {
       const folder = join(out, 'api');
       await replaceFile(join(folder, 'api.json'), findingsToJson(stage.evidence.findings, exitCodeOf(stage)));
       await removeStageReports(folder);
-      await writeStageReports(folder, description, [stage]);
+      await writeCiReports(folder, description, verdictOf([stage]));
       return stage.screen && writeFailurePage(folder, screenViewerPage(stage.screen, stage));
     },
     async saveCases(files, cases) {
@@ -56,8 +56,8 @@ export function fileStore(node: TestedNode): Store {
       const report = await writeSuiteReports(folder, { ...cases, linkOf, record: nodeRecord(node) });
       return { report, replays: await saveReproducers(node, files, cases) };
     },
-    saveCaseVerdict: ({ folder }, stage) =>
-      writeCiReports(folder, description, verdictOf([stage]), casesFormat),
+    saveCaseVerdict: ({ folder }, stage, headline) =>
+      writeCiReports(folder, description, { ...verdictOf([stage]), headline }, casesFormat),
     saveRun: (...args) => saveRun(node, ...args),
   };
 }

@@ -1,7 +1,9 @@
 /** A host runs tests on one node: in processes or containers, or in virtual time. */
 import type { Check } from '../../conformance/api/check.ts';
 import type { CheckFinding } from '../../conformance/api/finding.ts';
+import type { CheckName } from '../../conformance/harness/outcome.ts';
 import type { TestCase } from '../../conformance/harness/test-case.ts';
+import type { Reproducer } from '../../conformance/reproducer/reproducer.ts';
 import type { Starter } from '../../conformance/runner/node-profiles.ts';
 import type { TestResult } from '../../conformance/runner/test-result.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
@@ -40,6 +42,11 @@ export interface Host {
   ): Promise<ApiEvidence & { readonly wasOverloaded?: true }>;
   /** @throws NodeNotTestable if the node does not start or respond */
   testCases(context: StageContext, cases: readonly TestCase[], starter?: Starter): AsyncIterable<TestResult>;
+  /**
+   * Replays a reproducer, `times` times in parallel. Absent if the host repeats a test case exactly anyway.
+   * @throws NodeNotTestable if the node does not start or respond
+   */
+  replay?(context: StageContext, reproducer: Reproducer, times?: number): Promise<TestResult<CheckName>>;
   /**
    * Resolves with the reason if the run shows that the plan needs another host.
    * @param reproducerFile where a failure is saved as a reproducer, if the run cannot be replayed exactly

@@ -1,4 +1,5 @@
 /** The host that runs a node in processes or containers, in real time. */
+import { replayReproducer } from '../../conformance/reproducer/replay.ts';
 import { testNode } from '../../conformance/runner/test-node.ts';
 import { isClientEvent } from '../../formats/history/operations.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
@@ -29,6 +30,12 @@ export function realHost(node: BuiltNode): Host {
         cases,
         starter,
         readyTimeoutMs: readyTimeoutMs(context),
+      }),
+    replay: (context, reproducer, times) =>
+      replayReproducer(reproducer, toleratingCleanup(node, context), {
+        signal: context.signal,
+        expected: context.expected,
+        ...(times && { times }),
       }),
     runPlan: (...args) => runPlan(node, ...args),
     openSearch: (context, search) => clusterSearcher(node, context, search),

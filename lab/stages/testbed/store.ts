@@ -26,6 +26,7 @@ export interface CaseFiles {
 export interface SavedCases extends ConformanceEvidence {
   /** How many test cases were selected. */
   readonly selected: number;
+  readonly headline: string;
   readonly worst: FailedResult | undefined;
 }
 
@@ -43,6 +44,6 @@ export interface Store {
   saveApi(context: StageContext, stage: EndedStage & StageResult<ApiEvidence>): Promise<string | undefined>;
   /** Resolves with what the screens of the test cases refer to. */
   saveCases(files: CaseFiles, cases: SavedCases): Promise<Pick<SuiteOutcome, 'report' | 'replays'>>;
-  saveCaseVerdict(files: CaseFiles, stage: EndedStage): Promise<void>;
+  saveCaseVerdict(files: CaseFiles, stage: EndedStage, headline: string): Promise<void>;
   saveRun(context: StageContext, run: SimulatedRun, info: SimulatedInfo): Promise<StageResult<CheckedRun>>;
 }

@@ -1,0 +1,49 @@
+/** Writes the report of a call of `verify` into a folder of its own, and as the latest one into the store. */
+import { join } from 'node:path';
+import {
+  createVerifyFolder,
+  verifyRecordFile,
+  type VerifyRecord,
+} from '../../results/run-store/stored-verify.ts';
+import { replaceFile } from '../../support/replace-file.ts';
+import { outcomeOf } from '../result.ts';
+import type { Verdict } from '../run-stages.ts';
+import { verdictHeadline } from '../stage-lines.ts';
+import { findingsFile, verifyFile } from '../stage-reports.ts';
+import type { EvidenceCopies } from './evidence-copies.ts';
+import { verifyPage } from './verify-page.ts';
+
+/** By exit code. */
+const verdicts = ['pass', 'fail', 'fail', 'undecided', 'error'] as const;
+
+export async function writeVerifyReport(
+  store: string,
+  node: string,
+  verdict: Verdict,
+  copies: EvidenceCopies,
+): Promise<void> {
+  const { exitCode, screen, stages, findings } = verdict;
+  const record: VerifyRecord = {
+    verdict: screen?.verdict ?? verdicts[exitCode],
+    exitCode,
+    node,
+    headline: verdictHeadline(node, verdict),
+    stages: stages.map((stage) => ({ name: stage.name, outcome: outcomeOf(stage) })),
+  };
+  const id = await createVerifyFolder(store);
+  const folder = join(store, id);
+  const pageWith = (prefix: string): string => {
+    const page = verifyPage(id, record, verdict, (file, stage) => {
+      const path = copies.pathOf(file, stage);
+      return path === undefined ? undefined : prefix + path;
+    });
+    return copies.withCopiedReplays(page, folder);
+  };
+  await copies.writeTo(folder);
+  await replaceFile(join(folder, 'report.html'), pageWith(''));
+  // `serve` lists the folder as soon as this file exists.
+  await replaceFile(join(folder, verifyRecordFile), `${JSON.stringify(record, undefined, 2)}\n`);
+  const latest = pageWith(`${id}/`);
+  await replaceFile(join(store, verifyFile), latest);
+  if (findings.length > 0) await replaceFile(join(store, findingsFile), latest);
+}
