@@ -62,17 +62,26 @@ test.each([
 );
 
 test.each([
-  ['an earlier release', pass, 'real'],
-  ['this release', { ...pass, isSimulated: true }, 'virtual'],
-  ['this release, with edited plumbing', { ...pass, whyRealTime: 'it differs' }, 'virtual'],
-] as const)('a late starter gets the clock of those that %s has graded', async (_, build, clock) => {
-  const starter = submission(
-    { steps: true, simulation: { command: 'simulate', sources: ['raft.py'] } },
-    'sam',
-  );
-  const out = await graded('grades', 'virtual', starter, build);
-  expect(await classClock(undefined, { out, submissions: [starter], logLine })).toBe(clock);
-});
+  ['an earlier release', pass, 'real', /real time\./],
+  ['this release', { ...pass, isSimulated: true }, 'virtual', /virtual time/],
+  [
+    'this release, with edited plumbing',
+    { ...pass, whyRealTime: 'it differs' },
+    'virtual',
+    /real time.*it differs/,
+  ],
+] as const)(
+  'a late starter gets the clock of those that %s has graded, and a grade names its own',
+  async (_, build, clock, named) => {
+    const starter = submission(
+      { steps: true, simulation: { command: 'simulate', sources: ['raft.py'] } },
+      'sam',
+    );
+    const out = await graded('grades', 'virtual', starter, build);
+    expect(await classClock(undefined, { out, submissions: [starter], logLine })).toBe(clock);
+    expect(describeClock(gradeOf(smallRubric, starter, progress({ prepare: build }))).join()).toMatch(named);
+  },
+);
 
 test('shares with different clocks are merged only if one of them has no raft.go', async () => {
   const virtual = await graded('virtual', 'virtual');

@@ -88,7 +88,7 @@ export function resultsPage(
       : [markup`<h2>Test cases by section</h2>`, ...caseSections(results, comparison)]),
     markup`</div>`,
   ];
-  const toolbar = `Test cases: ${countResults(results, comparison)}`;
+  const toolbar = findings.length > 1 ? `Test cases, ${findings.length} findings` : 'Test cases';
   return viewerPage({ headline, verdict }, content, {
     title: `Raft conformance tests: ${node}`,
     toolbar,
