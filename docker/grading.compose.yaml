@@ -1,4 +1,4 @@
-# Grades a class on one machine with Redis, a grader and any number of workers. See docs/reference/grading.md.
+# Grades a class on one machine with Redis, a grader and any number of workers. See docs/teach/large-classes.md.
 #
 #   export RAFT_LAB_REDIS_PASSWORD=$(openssl rand -hex 16) CLASS=/path/to/submissions GRADES=/path/to/grades
 #   docker compose --file docker/grading.compose.yaml up --scale worker=4 --exit-code-from grader

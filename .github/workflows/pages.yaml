@@ -1,4 +1,4 @@
-# Publishes the site, with the tutorial's page, to GitHub Pages. docs/learn/browser.md says how to turn it on.
+# Publishes the site, with the tutorial's page, to GitHub Pages. docs/teach/hand-out.md says how to turn it on.
 name: pages
 on:
   push: { branches: [main] }

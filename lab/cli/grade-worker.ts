@@ -13,7 +13,7 @@ export interface WorkerOptions {
 
 /**
  * The default number of parallel grading jobs. Each keeps about two thirds of a CPU core busy
- * (docs/reference/grading.md).
+ * (docs/teach/large-classes.md).
  */
 export const defaultJobs = 2;
 export const jobsMax = 64;

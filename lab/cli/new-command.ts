@@ -70,7 +70,7 @@ async function createAdapter(path = '.'): Promise<string> {
 async function createAutograder(options: AutograderOptions, path = '.'): Promise<string> {
   const file = path.endsWith('.zip') ? path : join(path, 'autograder.zip');
   await createFile(file, await packAutograder(options));
-  return `Created ${file}. Upload it under "Configure Autograder" in Gradescope, and test it with your own solution (docs/teach/README.md).`;
+  return `Created ${file}. Upload it under "Configure Autograder" in Gradescope, and test it with your own solution (docs/teach/platforms.md).`;
 }
 
 async function createProject(

@@ -36,7 +36,7 @@ export const sampled: Readonly<Record<string, readonly string[]>> = {
 
 /** The commands of the student guide that create a node and test it for the first time. */
 const [create = '', changeFolder = '', firstRun = ''] =
-  fencesIn('learn/README.md')
+  fencesIn('learn/terminal.md')
     .filter(({ language }) => language === 'sh')
     .map(commandsIn)
     .find(([first]) => first?.includes(' new ')) ?? [];

@@ -1,4 +1,4 @@
-/** Reads the file in which an instructor overrides items and settles reviews (docs/teach/README.md). */
+/** Reads the file in which an instructor overrides items and settles reviews (docs/teach/disputes.md). */
 import { realpath } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import * as z from 'zod';
@@ -18,7 +18,7 @@ import type { FoundClass } from '../submission/find-submissions.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
 import type { Decision, Overrides } from './decision.ts';
 
-const advice = 'The overrides file is described in docs/teach/README.md.';
+const advice = 'The overrides file is described in docs/teach/disputes.md.';
 
 const needsComment = 'write a comment that gives the student the reason';
 /** `review: false` must not settle a review. */
