@@ -11,19 +11,27 @@ import { runCasesInVirtualTime } from '../../lab/sim/conformance.ts';
 import { mutantNamed } from '../../lab/support/mutants.ts';
 import { stepsIn } from './testing/console.ts';
 import { commandCellsIn, commandsIn, fencesIn } from './testing/markdown.ts';
+import { anchorOf } from '../../lab/support/anchor.ts';
 
 const read = (page: string): string => readFileSync(join(import.meta.dirname, '..', page), 'utf8');
-const numbersIn = (text = ''): string[] => (text.match(/\d+/g) ?? []).toSorted();
 
-test.each([
-  ['../bench/results/rules-power.md', /\d+ of \d+/],
-  ['evidence/README.md', /\*\*\d+ of \d+/],
-])('both READMEs quote the detection figure of %s', (page, figure) => {
-  const measured = numbersIn(figure.exec(read(page))?.[0]);
-  expect(measured).toHaveLength(2);
-  const link = new RegExp(String.raw`\[([^\]]*\d[^\]]*)\]\([\w./]*/${page.replace('../', '')}[#)]`);
-  for (const readme of ['../README.md', 'zh/README.md'])
-    expect(numbersIn(link.exec(read(readme))?.[1])).toEqual(measured);
+/** Returns the figures in links to the page of evidence, each with the anchor of its section. */
+const figuresIn = (page: string) =>
+  [...read(page).matchAll(/\[([^\]]+)\]\([\w./]*evidence\/README\.md#([\w-]+)\)/g)].flatMap(
+    ([, text = '', anchor]) =>
+      [...text.matchAll(/(\d+)(?: of |\/)(\d+)/g)].map(([, some, all]) => ({
+        anchor,
+        figure: `**${some} of ${all}**`,
+      })),
+  );
+
+test('both READMEs quote their figures from the sections that they link to', () => {
+  const sections = read('evidence/README.md').split('\n## ');
+  const figures = figuresIn('../README.md');
+  expect(figures).not.toEqual([]);
+  for (const { anchor, figure } of figures)
+    expect(sections.find((text) => anchorOf(text.slice(0, text.indexOf('\n'))) === anchor)).toContain(figure);
+  expect(figuresIn('zh/README.md')).toEqual(figures);
 });
 
 const withoutTimes = (text: string): string => text.replaceAll(/^ +[\d.]+ s /gm, '');
