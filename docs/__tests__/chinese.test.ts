@@ -1,14 +1,10 @@
-/** Checks that each Chinese page for students has the same structure, commands and links as the English page. */
+/** Checks that each Chinese page has the same structure, commands and links as the English page. */
 import { globSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { fencesIn, linksIn } from './testing/markdown.ts';
 
-const pages = [
-  ...globSync('learn/*.md', { cwd: join(import.meta.dirname, '../zh') }),
-  'test/course-code.md',
-  'reference/course-simulation.md',
-];
+const pages = globSync('*/*.md', { cwd: join(import.meta.dirname, '../zh') });
 
 const partsOf = (page: string): string[] =>
   readFileSync(join(import.meta.dirname, '..', page), 'utf8')
