@@ -41,8 +41,8 @@ export function survivedIn(facts: Facts): Survived {
   };
 }
 
-/** Returns the counts as a phrase. It includes those that are zero, since they show what was not tested. */
-export function describeSurvived(survived: Survived): string {
+/** Includes the counts that are zero, since they show what was not tested. An undefined one could not be observed. */
+export function survivedCounts(survived: Survived): [count: number | undefined, noun: string][] {
   const counts = [
     [survived.partitions, 'partition', 'partitions'],
     [survived.crashes, 'crash', 'crashes'],
@@ -55,8 +55,13 @@ export function describeSurvived(survived: Survived): string {
     .filter(([, one]) => one !== 'election' || survived.lacksTerms !== true)
     .map(([count, one, many]) =>
       one === 'snapshot install' && survived.installsUnseen === true
-        ? `${many} not observed`
-        : `${count} ${count === 1 ? one : many}`,
-    )
+        ? [undefined, many]
+        : [count, count === 1 ? one : many],
+    );
+}
+
+export function describeSurvived(survived: Survived): string {
+  return survivedCounts(survived)
+    .map(([count, noun]) => (count === undefined ? `${noun} not observed` : `${count} ${noun}`))
     .join(', ');
 }

@@ -2,10 +2,9 @@
 import type { Facts } from './facts/facts.ts';
 import type { Survived } from './survived.ts';
 
-export function untestedIn(
-  { operations }: Facts,
-  survived: Survived,
-): { readonly en: string; readonly zh: string }[] {
+type Bilingual = Readonly<Record<'en' | 'zh', string>>;
+
+export function untestedIn({ operations }: Facts, survived: Survived): Bilingual[] {
   const installs =
     survived.installsUnseen === true
       ? { en: 'snapshot installs (not observed)', zh: '快照安装（无法观测）' }
@@ -20,4 +19,14 @@ export function untestedIn(
     [swaps.length, { en: 'compare-and-set', zh: '比较并交换' }],
   ] as const;
   return counts.flatMap(([count, name]) => (count === 0 ? name : []));
+}
+
+/** Returns the sentence that follows the headline, or undefined if the run tested everything. */
+export function untestedNote(facts: Facts, survived: Survived): Bilingual | undefined {
+  const topics = untestedIn(facts, survived);
+  if (topics.length === 0) return undefined;
+  return {
+    en: `Not tested: ${topics.map(({ en }) => en).join(', ')}.`,
+    zh: `未测试：${topics.map(({ zh }) => zh).join('、')}。`,
+  };
 }

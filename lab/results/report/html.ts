@@ -3,24 +3,25 @@
  * the evidence and the statistics.
  */
 import { reportedJudgement } from '../../check/expected/compare-run.ts';
-import { describeSurvived } from '../../check/survived.ts';
+import { untestedNote } from '../../check/untested.ts';
 import type { Judgement } from '../../check/verdict.ts';
-import { joined, markup, stacked, type Markup } from '../../support/escape.ts';
+import { joined, markup, type Markup } from '../../support/escape.ts';
 import { buildStory } from '../story/build-story.ts';
 import { comparisonCss, comparisonHtml } from './comparison.ts';
 import { headline, ruleViolationNote } from './headline.ts';
-import { bilingual, htmlPage, inlineScripts, moduleScript, notationHelp, type Heading } from './html-page.ts';
+import { bilingual, htmlPage, inlineScripts, moduleScript, type Heading } from './html-page.ts';
 import { packedData } from './packed-data.ts';
 import { pageScript } from './page-script.ts';
 import { propertyCards } from './property-cards.ts';
 import type { Results } from './results.ts';
-import { checkCommand, type RunInfo } from './run-info.ts';
+import { passFigures, runFacts } from './run-facts.ts';
+import { checkCommand, testedOf, type RunInfo } from './run-info.ts';
 import { runView } from './run-viewer.ts';
 import { describeUnreached } from './search-info.ts';
-import { describeProxy } from './skips.ts';
 import { faultsSection, storySection } from './story-section.ts';
 import { coverageTable, faultTable, latencyTable, planDetails, scenarioTable } from './tables.ts';
 import { timelineData } from './timeline-data.ts';
+import { timelineSection } from './timeline-section.ts';
 import { viewerCss } from './viewer-assets.ts';
 import { exceptionHeadline, type View } from './viewer.ts';
 
@@ -37,16 +38,16 @@ export function renderHtml(whole: Judgement, results: Results, info: RunInfo): s
     ...(story === undefined || view === undefined
       ? [markup`<div class="column">${compared}${cards.first}</div>`]
       : [storySection(story, view, info), ...faultsSection(judgement)]),
-    timelineSection,
+    timelineSection(timeline),
     markup`<div class="column">`,
     ...(story === undefined ? [] : [cards.first, compared]),
     cards.rest,
-    ...(story === undefined ? [] : [runFacts(results, info)]),
+    scenarioTable(results, timeline.scenarios),
+    ...(story === undefined ? [] : runNotes(info)),
     markup`<div class="tables tiles">`,
-    latencyTable(results),
+    markup`<div>${runFacts(results, info)}${latencyTable(results)}</div>`,
     coverageTable(results),
     markup`</div>`,
-    scenarioTable(results),
     faultTable(timeline),
     planDetails(facts.plan),
     footer(info),
@@ -58,7 +59,7 @@ export function renderHtml(whole: Judgement, results: Results, info: RunInfo): s
   ];
   return htmlPage({
     title: `${judgement.verdict}: ${info.runId}`,
-    toolbar: `Run ${info.runId}`,
+    toolbar: `Run of ${testedOf(info)}, seed ${results.seed}`,
     heading: pageHeading(judgement, results, info, view),
     css: `${viewerCss}\n${comparisonCss}`,
     body,
@@ -73,72 +74,25 @@ function pageHeading(judgement: Judgement, results: Results, info: RunInfo, view
     const thrown = exceptionHeadline(view.recording);
     return { verdict, headline: view.headline, below: thrown === undefined ? [] : [bilingual('p', thrown)] };
   }
-  const note = ruleViolationNote(judgement);
-  const notes = note === undefined ? [] : [bilingual('p', note, markup`class="notes soft"`)];
-  return { verdict, headline: headline(judgement), below: [runFacts(results, info), ...notes] };
-}
-
-function runFacts(
-  { operations, okPerSecond, cluster, proxy, seed, nodes, node, durationsMs, verdict, survived }: Results,
-  info: RunInfo,
-): Markup {
-  const facts: [string, string][] = [
-    [
-      'cluster',
-      `${nodes} nodes in ${cluster === 'docker' ? 'containers' : cluster === 'sim' ? 'the simulator' : 'processes'}`,
-    ],
-    ...(proxy === null ? [] : [['proxy', describeProxy(proxy)] satisfies [string, string]]),
-    ['node', node],
-    ['seed', String(seed)],
-    ['operations', `${operations.ok} ok, ${operations.fail} refused, ${operations.info} unknown`],
-    ['throughput', `${okPerSecond} ok/s`],
-    ['duration', `${(durationsMs.run / 1_000).toFixed(1)} s, checked in ${durationsMs.check} ms`],
-  ];
-  const unreached = describeUnreached(info.search);
+  const isPass = verdict === 'pass';
   const notes = [
-    ...(verdict === 'pass' ? [`Survived ${describeSurvived(survived)}.`] : []),
-    ...(info.notes ?? []),
-    ...(unreached === '' ? [] : [`Unreached: ${unreached}`]),
+    isPass ? untestedNote(judgement.facts, results.survived) : undefined,
+    ruleViolationNote(judgement),
   ];
-  return stacked([
-    markup`<ul class="facts row">${facts.map(([name, value]) => markup`<li><span class="soft">${name}</span><b>${value}</b></li>`)}</ul>`,
-    ...notes.map((note) => markup`<p class="notes soft">${note}</p>`),
-  ]);
+  const below = [
+    ...(isPass ? [passFigures(judgement, results)] : []),
+    ...notes.flatMap((note) => (note === undefined ? [] : bilingual('p', note))),
+    ...runNotes(info),
+  ];
+  return { verdict, headline: headline(judgement), below };
 }
 
-const swatches: readonly (readonly [name: string, colour: string])[] = [
-  ['read', 'read'],
-  ['write', 'write'],
-  ['compare-and-set', 'cas'],
-  ['refused', 'fail'],
-  ['unknown', 'info'],
-  ['fault', 'fault'],
-  ['candidate', 'candidate'],
-  ['node down', 'down'],
-  ['paused', 'paused'],
-  ['test runner stalled', 'lag-veil'],
-];
-
-const timelineSection = stacked([
-  markup`<section id="timeline-section">`,
-  markup`<h2>Timeline</h2>`,
-  markup`<p class="small">${notationHelp}</p>`,
-  markup`<div class="row buttons">`,
-  markup`<button id="zoom-in" title="zoom in (+)">+</button><button id="zoom-out" title="zoom out (−)">−</button><button id="zoom-all" title="the whole run (0)">whole run</button>`,
-  markup`<select id="key" aria-label="highlight one key"><option value="">all keys</option></select>`,
-  markup`<button id="forget" hidden>clear highlight</button>`,
-  markup`<span id="span" class="mono"></span>`,
-  markup`<span class="hint small">drag to pan · Ctrl + wheel to zoom · drag the overview to select · keys: + − 0 ← →, Shift + ← →</span>`,
-  markup`</div>`,
-  markup`<div class="stage"><canvas id="overview" aria-label="overview of the run"></canvas><canvas id="timeline" tabindex="0" aria-label="timeline of the run"></canvas>`,
-  markup`<div id="cursor"></div>`,
-  markup`<details id="nodes" open><summary>Last reported node status at <b></b></summary><div class="scroll" tabindex="0"><table></table></div></details>`,
-  markup`</div>`,
-  markup`<div class="legend row small">`,
-  ...swatches.map(([name, colour]) => markup`<span><i style="--swatch:var(--${colour})"></i>${name}</span>`),
-  markup`</div>`,
-  markup`</section>`,
-]);
+function runNotes({ notes = [], search }: RunInfo): Markup[] {
+  const unreached = describeUnreached(search);
+  return [...notes, ...(unreached === '' ? [] : [`Unreached: ${unreached}`])].map(
+    (note) => markup`<p class="notes small">${note}</p>`,
+  );
+}
 
 function footer(info: RunInfo): Markup {
   const commands = [

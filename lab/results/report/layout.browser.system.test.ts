@@ -104,14 +104,17 @@ describeInBrowser('the layout of report.html', () => {
     expect(found[2]).toBeLessThan(800);
   });
 
-  test('a passed run lists its properties in one line that can be expanded', async () => {
+  test('a passed run opens with the timeline and its legend, and unfolds the clients and each check on a click', async () => {
     const page = await opened('passing', 1_280, 800);
-    expect(await page.locator('.line.pass > summary').innerText()).toContain(
-      '✓ linearizable ✓ quorum ✓ alive',
-    );
-    expect(await page.locator('#linearizable').isVisible()).toBe(false);
-    await page.click('.line.pass > summary');
-    expect(await page.locator('#linearizable').isVisible()).toBe(true);
+    const [legend, before = 0] = await tops(page, '.legend > :last-child', '#overview');
+    expect(legend).toBeLessThan(before);
+    expect(before).toBeLessThan(800);
+    await page.click('#clients');
+    expect(await tops(page, '#overview')).toEqual([before + 4 * 16]);
+    const definition = page.locator('#linearizable p').first();
+    expect(await definition.isVisible()).toBe(false);
+    await page.click('#linearizable summary');
+    expect(await definition.isVisible()).toBe(true);
   });
 
   test.each(Object.keys(pages))('%s: fits a phone screen, collapsed or expanded', async (name) => {

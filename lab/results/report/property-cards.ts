@@ -1,6 +1,6 @@
 /**
  * Renders the checked properties in `report.html`. Each failed or inconclusive property gets a card with its
- * evidence. Passed and skipped checks are grouped in collapsible sections.
+ * evidence. A passed one gets a sentence.
  */
 import { describeExamined } from '../../support/check-outcome.ts';
 import { joined, markup, nothing, stacked, type Markup } from '../../support/escape.ts';
@@ -9,6 +9,7 @@ import type { Facts } from '../../check/facts/facts.ts';
 import type { Evidence, PropertyResult } from '../../check/property.ts';
 import { describeProperty, type Judgement } from '../../check/verdict.ts';
 import { listed, seconds } from '../../check/format.ts';
+import { heldGroups, type HeldGroup } from './held.ts';
 import { groupSkips } from './skips.ts';
 
 const words: Readonly<Record<PropertyResult['verdict'], string>> = {
@@ -18,8 +19,7 @@ const words: Readonly<Record<PropertyResult['verdict'], string>> = {
 };
 
 /**
- * Returns two HTML fragments: `first` has the most important results, and `rest` has the remaining results in
- * collapsible groups.
+ * Returns two HTML fragments: `first` has the results that kept the run from passing, and `rest` has the others.
  */
 export function propertyCards({ facts, properties, skipped }: Judgement, hasLogs: boolean) {
   const having = (verdict: PropertyResult['verdict']): readonly PropertyResult[] =>
@@ -39,9 +39,13 @@ export function propertyCards({ facts, properties, skipped }: Judgement, hasLogs
         : markup`<details><summary>${others.length} more</summary>${stacked(others)}</details>`;
     return section(verdict, name, words[verdict], describeProperty(name), markup`${first}\n${more}`);
   };
-  const ticks = passed.map(({ name }) => markup`<span><b>✓</b> ${name}</span>`);
+  const held = markup`<div class="held">${heldGroups(passed).map((group) => heldGroup(group, passed))}</div>`;
+  const heldSection =
+    failed.length > 0
+      ? markup`<details class="line pass"><summary><b>✓</b> Checks that passed: ${passed.length}</summary>${held}</details>`
+      : markup`<h2 id="held">What held</h2>${held}`;
   const rest = stacked([
-    ...(passed.length === 0 ? [] : [line('pass', joined(ticks, ' '), passed.map(compactCard))]),
+    ...(passed.length === 0 ? [] : [heldSection]),
     ...(skipped.length === 0 ? [] : [skipList(skipped, failed.length === 0)]),
   ]);
   if (failed.length > 0) {
@@ -60,7 +64,7 @@ export function propertyCards({ facts, properties, skipped }: Judgement, hasLogs
     };
   }
   return undecided.length === 0
-    ? { first: rest, rest: nothing }
+    ? { first: nothing, rest }
     : { first: markup`<h2>Inconclusive checks</h2>${stacked(undecided.map(card))}`, rest };
 }
 
@@ -69,18 +73,30 @@ function skipList(skipped: Judgement['skipped'], isOpen: boolean): Markup {
     ({ names, why }) => markup`<li><b>${names}</b><br><span class="soft">${why}</span></li>`,
   );
   const count = skipped.length === 1 ? '1 check' : `${skipped.length} checks`;
-  return markup`<details class="line skipped"${isOpen ? ' open' : ''}><summary><b>–</b> ${count} skipped</summary><ul class="skips">${items}</ul></details>`;
+  return markup`<details id="skipped" class="line skipped"${isOpen ? ' open' : ''}><summary><b>–</b> ${count} skipped</summary><ul class="skips">${items}</ul></details>`;
 }
 
-function compactCard(result: PropertyResult): Markup {
-  const { name, verdict, evidence } = result;
-  const summaries = stacked(
+/** Each sentence unfolds to the definition of its property, and all that was examined. */
+function heldGroup({ title, checks }: HeldGroup, passed: readonly PropertyResult[]): Markup {
+  const items = checks.map(({ name, sentence }) => {
+    const more = passed.filter((result) => result.name === name).map(summariesOf);
+    return markup`<details id="${name}"><summary><span>${sentence}</span> <code>${name}</code></summary><p class="small">${describeProperty(name)}</p>${more}</details>`;
+  });
+  return markup`<section><h3>${title}</h3>${stacked(items)}</section>`;
+}
+
+function summariesOf(result: PropertyResult): Markup {
+  return stacked(
     [
-      ...evidence.map(({ summary }) => summary),
+      ...result.evidence.map(({ summary }) => summary),
       ...(result.verdict === 'pass' ? [`Examined ${describeExamined(result.examined)}.`] : []),
     ].map((text) => markup`<p class="small">${text}</p>`),
   );
-  return section(verdict, name, words[verdict], describeProperty(name), summaries);
+}
+
+function compactCard(result: PropertyResult): Markup {
+  const { name, verdict } = result;
+  return section(verdict, name, words[verdict], describeProperty(name), summariesOf(result));
 }
 
 function line(kind: string, summary: Markup, cards: readonly Markup[]): Markup {

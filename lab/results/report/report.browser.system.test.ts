@@ -97,6 +97,7 @@ describeInBrowser('the report in a browser', () => {
   });
 
   test('dragging over the overview selects the visible range', async () => {
+    await page.locator('#overview').scrollIntoViewIfNeeded();
     const box = await page.locator('#overview').boundingBox();
     if (box === null) throw new Error('expected the overview to be on the page');
     await page.mouse.move(box.x + 300, box.y + 20);
@@ -115,7 +116,7 @@ describeInBrowser('the report in a browser', () => {
     const box = await page.locator('#timeline').boundingBox();
     if (box === null) throw new Error('expected the timeline to be on the page');
     const plotPx = box.width - 92 - 12;
-    const lanesTop = box.height - 8 - 4 * 16;
+    const lanesTop = box.height - 4 * 16;
     for (let right = 0; right < 140; right += 2) {
       await page.locator('#timeline').hover({ position: { x: 92 + plotPx - right, y: lanesTop + 16 + 8 } });
       const text = await page.locator('#tip').innerText();
@@ -134,6 +135,7 @@ describeInBrowser('the report in a browser', () => {
 
   test('the node table shows the time under the pointer, and keeps it when the pointer leaves', async () => {
     await page.click('#zoom-all');
+    await page.click('#nodes summary');
     // Point at 0.5 s of the two-second run. By then n2 is the leader.
     const box = await page.locator('#timeline').boundingBox();
     if (box === null) throw new Error('expected the timeline to be on the page');
@@ -156,7 +158,7 @@ describeInBrowser('the report in a browser', () => {
     expect((await rows())[2]).toBe('n3 leader 3');
   });
 
-  test('each step of the story shows the messages that preceded it', async () => {
+  test('each event of the story shows the messages that preceded it', async () => {
     const arrows = () => page.locator('#story figure line > title').allTextContents();
     const fourthEntry = expect.stringMatching(/^n2 → n1: \D*4$/);
     expect(await arrows()).toContainEqual(fourthEntry);

@@ -2,7 +2,7 @@
 import { reportedJudgement } from '../../check/expected/compare-run.ts';
 import type { PropertyResult } from '../../check/property.ts';
 import { describeSurvived } from '../../check/survived.ts';
-import { untestedIn } from '../../check/untested.ts';
+import { untestedNote } from '../../check/untested.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import type { Language } from '../story/text.ts';
 import { titleOfCheck } from './check-titles.ts';
@@ -57,11 +57,8 @@ export function renderSummary(
   const output = judgement.verdict === 'undecided' ? runOutput(judgement, info) : undefined;
   const exception = output === undefined ? [] : exceptionRows(output);
   const isPass = judgement.verdict === 'pass';
-  const untested = isPass
-    ? untestedIn(judgement.facts, results.survived).map((topic) => topic[language])
-    : [];
-  const gaps = { en: ` Not tested: ${untested.join(', ')}.`, zh: `未测试：${untested.join('、')}。` };
-  const title = headline(judgement)[language] + (untested.length === 0 ? '' : gaps[language]);
+  const untested = isPass ? untestedNote(judgement.facts, results.survived) : undefined;
+  const title = [headline(judgement), untested].flatMap((text) => text?.[language] ?? []).join(' ');
   const verdict = badge(judgement.verdict);
   const head = [
     '',

@@ -28,17 +28,25 @@ export function coverageTable({ coverage }: Results): Markup {
   return markup`<section><h2>Coverage required for a pass</h2>${table(head, rows)}</section>`;
 }
 
-export function scenarioTable({ scenarios }: Results): Markup {
+/** @param bars the scenarios on the page's timeline, if it has one */
+export function scenarioTable({ scenarios }: Results, bars: TimelineData['scenarios'] = []): Markup {
   if (scenarios === undefined) return nothing;
+  const nameOf = (name: string): Markup => {
+    const bar = bars.find((each) => each.name === name);
+    return bar === undefined
+      ? markup`<code>${name}</code>`
+      : markup`<button data-scenario="${name}" title="Show on the timeline">${name}</button> ${bar.title === name ? '' : bar.title}`;
+  };
   const rows = scenarios.map(({ name, isCore, outcome, at, reason = '' }) => [
-    cell(markup`<code>${name}</code>`),
+    cell(nameOf(name)),
     cell(isCore ? 'yes' : 'no'),
     cell(outcomeWords[outcome]),
     cell(at === undefined ? reason : `${at}: ${reason}`),
   ]);
   const head = markup`<th>scenario</th><th>core</th><th>state</th><th>reason</th>`;
   const reached = scenarios.filter(({ outcome }) => outcome === 'reached').length;
-  return markup`<details><summary>Scenarios: ${reached} of ${scenarios.length} reached their state</summary><div class="scroll" tabindex="0">${table(head, rows)}</div></details>`;
+  const leftOut = scenarios.filter(({ outcome }) => outcome === 'skipped').length;
+  return markup`<details><summary>Scenarios: ${reached} of ${scenarios.length - leftOut} reached their state${leftOut === 0 ? '' : `, ${leftOut} left out`}</summary><div class="scroll" tabindex="0">${table(head, rows)}</div></details>`;
 }
 
 export function faultTable({ faults }: TimelineData): Markup {
@@ -49,7 +57,7 @@ export function faultTable({ faults }: TimelineData): Markup {
     ...[activeUs, endsUs].map((us) => number(seconds(us * 1_000))),
     cell(markup`<button data-step="${step}">Show</button>`),
   ]);
-  const head = markup`<th>step</th><th>fault</th>${numberHead('active from')}${numberHead('to')}<th>timeline</th>`;
+  const head = markup`<th>id</th><th>fault</th>${numberHead('active from')}${numberHead('to')}<th>timeline</th>`;
   const count = faults.length === 1 ? '1 fault' : `${faults.length} faults`;
   return markup`<details><summary>${count}, with target nodes</summary><div class="scroll" tabindex="0">${table(head, rows)}</div></details>`;
 }

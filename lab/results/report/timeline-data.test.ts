@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import { termColour } from '../diagram/colours.ts';
 import { RunBuilder } from '../../check/testdata/run-builder.ts';
 import { judge } from '../../check/verdict.ts';
+import { scenarioPlan } from '../../formats/plan/scenario/scenario-file.ts';
 import { smallRun } from './testdata/small-run.ts';
 import { timelineData } from './timeline-data.ts';
 
@@ -35,6 +36,29 @@ test('a fault has its resolved target, and the times of injection, activation, r
     { label: expect.stringMatching(/^isolate n1\b/), times: [300_000, 310_000, 700_000, 710_000] },
     { label: 'kill n2', times: [900_000, 910_000, 1_200_000, 1_210_000] },
   ]);
+});
+
+test('each family of faults that occurred has its own row', () => {
+  expect(data.faults.map(({ row }) => row)).toEqual(['partition', 'crash']);
+  expect(data.faultRows.map(([name]) => name)).toEqual(['partition', 'crash']);
+});
+
+test('a scenario lasts from its first line to its outcome, or to the end of a run that stopped in it', () => {
+  const plan = scenarioPlan('# one node dies\nkill n1', 'a.scenario', run.plan);
+  const name = plan.scenarios?.[0]?.name ?? '';
+  const barsAfter = (stage: 'runs' | 'reached') =>
+    timelineData(
+      new RunBuilder(plan)
+        .observe(10, { f: 'scenario', value: { name, stage: 'runs', line: 2 } })
+        .observe(30, { f: 'scenario', value: { name, stage } })
+        .status(50, 'n2', {})
+        .build(),
+      [],
+    ).scenarios;
+  expect(barsAfter('reached')).toMatchObject([
+    { name, title: 'one node dies', isReached: true, from: 10_000, to: 30_000 },
+  ]);
+  expect(barsAfter('runs')).toMatchObject([{ isReached: false, to: 50_000 }]);
 });
 
 test('a node has a band for each role, and for the time it was down', () => {

@@ -9,7 +9,11 @@ import { attemptsOf, callOf, nodeOf } from '../../check/describe-operation.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import type { Poll } from '../../check/facts/polls.ts';
 import type { PropertyResult } from '../../check/property.ts';
+import { scenarioOutcomes } from '../../check/facts/scenarios.ts';
+import { titleOf } from '../../formats/plan/scenario/actions.ts';
+import { faultHues, faultRowOf } from './fault-rows.ts';
 import { nodeBands } from './node-bands.ts';
+import { outcomeWords } from './scenario-table.ts';
 
 export type TimelineData = ReturnType<typeof timelineData>;
 
@@ -29,7 +33,9 @@ export function timelineData(facts: Facts, properties: readonly PropertyResult[]
       ([phase, { fromNs, toNs }]) => [phase, microseconds(fromNs), microseconds(toNs)] as const,
     ),
     faults,
-    faultRows: Math.max(0, ...faults.map(({ row }) => row + 1)),
+    /** The name and the hue of each row that has a fault. */
+    faultRows: Object.entries(faultHues).filter(([name]) => faults.some(({ row }) => row === name)),
+    scenarios: scenarioBars(facts),
     /** For each node in `nodes`, the time intervals in which its role and term were constant. */
     bands: plan.nodes.map((node) =>
       (bands.get(node) ?? []).map(
@@ -146,8 +152,7 @@ function columnsOf({ plan, operations, endNs }: Facts, lanes: ReadonlyMap<number
 
 function faultBars({ steps }: Facts) {
   const bars = steps.filter(({ last }) => last.value.stage !== 'skipped');
-  const rows = packRows(bars.map(({ times: [from, , , to] }) => ({ from, to })));
-  return bars.map(({ step, fault, nodes, times: [begins, active, ends, over], last }, at) => ({
+  return bars.map(({ step, fault, nodes, times: [begins, active, ends, over], last }) => ({
     step,
     /** The short label, used if the bar is too narrow for `label`. */
     name: nameFault(fault),
@@ -157,8 +162,33 @@ function faultBars({ steps }: Facts) {
      * of healing.
      */
     times: [microseconds(begins), microseconds(active), microseconds(ends), microseconds(over)] as const,
-    row: rows[at] ?? 0,
+    row: faultRowOf(fault),
   }));
+}
+
+function scenarioBars(facts: Facts) {
+  const { history, plan, phases, endNs } = facts;
+  const progress = Map.groupBy(
+    history.filter((event) => event.f === 'scenario'),
+    ({ value }) => value.name,
+  );
+  return scenarioOutcomes(facts)
+    .flatMap(({ name, outcome }) => {
+      const [first, last] = [progress.get(name)?.[0], progress.get(name)?.at(-1)];
+      const planned = plan.scenarios?.find((scenario) => scenario.name === name);
+      if (first === undefined || last === undefined || planned === undefined || outcome === 'skipped')
+        return [];
+      const isCut = outcome === 'unfinished';
+      return {
+        name,
+        title: titleOf(planned),
+        isReached: outcome === 'reached',
+        outcome: isCut ? 'not finished' : outcomeWords[outcome],
+        from: microseconds(first.time),
+        to: microseconds(isCut ? (phases.get('faults')?.toNs ?? endNs) : last.time),
+      };
+    })
+    .toSorted((a, b) => a.from - b.from);
 }
 
 function marksOf({ history }: Facts, properties: readonly PropertyResult[]): [line: number, us: number][] {

@@ -9,12 +9,13 @@ export interface TrackBox {
 export type Layout = ReturnType<typeof createLayout>;
 
 export const gutter = 92;
-export const nodeHeight = 22;
+export const nodeHeight = 17;
+export const faultHeight = 13;
 const laneHeightMax = 16;
 const laneHeightMin = 5;
 const lanesHeightMax = 620;
 
-export function createLayout(data: TimelineData) {
+export function createLayout(data: TimelineData, showsClients: boolean) {
   const laneHeight = Math.max(
     laneHeightMin,
     Math.min(laneHeightMax, Math.floor(lanesHeightMax / Math.max(1, data.lanes))),
@@ -26,13 +27,15 @@ export function createLayout(data: TimelineData) {
     return { top, height, bottom: top + height };
   };
   const tracks = {
-    ruler: add(26, 4),
-    phases: add(16, 8),
-    faults: add(Math.max(1, data.faultRows) * 20),
-    nodes: add(data.nodes.length * nodeHeight),
-    rate: add(54),
-    latency: add(92),
-    lanes: add(Math.max(1, data.lanes) * laneHeight, 8),
+    names: add(data.scenarios.length === 0 ? 0 : 92, 0),
+    phases: add(14, 8),
+    // The least heights are those of the legend's parts.
+    faults: add(data.faults.length === 0 ? 0 : Math.max(3, data.faultRows.length) * faultHeight, 10),
+    nodes: add(Math.max(3.5, data.nodes.length) * nodeHeight, 16),
+    rate: add(62, 14),
+    latency: add(108, 0),
+    ruler: add(24, 0),
+    lanes: add(showsClients ? Math.max(1, data.lanes) * laneHeight : 0, 0),
   };
   return { ...tracks, laneHeight, height: y };
 }

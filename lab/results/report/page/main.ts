@@ -6,13 +6,14 @@ import { find } from '../../../support/page/elements.ts';
 import { clusterTracks } from './cluster-tracks.ts';
 import { indexOperations } from './index-operations.ts';
 import { translate } from './language.ts';
-import { createLayout, gutter, nodeHeight, type TrackBox } from './layout.ts';
+import { createLayout, faultHeight, gutter, nodeHeight, type TrackBox } from './layout.ts';
 import { bandAt, showNodes } from './nodes.ts';
 import { numberTracks } from './number-tracks.ts';
 import { operationTracks } from './operation-tracks.ts';
 import { createOverview } from './overview.ts';
 import { createPainter } from './painter.ts';
 import { watchKeys, watchPointer } from './pointer-and-keys.ts';
+import { scenarioTrack } from './scenario-track.ts';
 import { currentColours } from './theme.ts';
 import type { Timeline, TimelineState } from './timeline.ts';
 import { unpackedData } from './unpack.ts';
@@ -28,7 +29,7 @@ const keyChoice = find('#key', HTMLSelectElement);
 const data = await unpackedData(byId('run-data').textContent);
 const { operations } = data;
 const index = indexOperations(operations, data.lanes);
-const layout = createLayout(data);
+const layout = createLayout(data, false);
 const state: TimelineState = {
   highlighted: new Set(),
   lines: new Set(),
@@ -46,7 +47,12 @@ const isFaint = (at: number): boolean =>
 const view = createView(data.endUs, redraw);
 const painter = createPainter(canvas, layout, view);
 const parts: Timeline = { painter, data, layout, index, view, state, isFaint };
-const tracks = [...clusterTracks(parts), ...numberTracks(parts), ...operationTracks(parts)];
+const tracks = [
+  ...clusterTracks(parts),
+  ...scenarioTrack(parts),
+  ...numberTracks(parts),
+  ...operationTracks(parts),
+];
 const overview = createOverview(find('#overview', HTMLCanvasElement), parts);
 
 let frame: number | undefined;
@@ -58,7 +64,8 @@ function redraw(): void {
     for (const track of tracks) track(colours);
     overview.draw(colours);
     const span = view.to - view.from;
-    byId('span').textContent = `${timeText(span, span / 30)} of ${timeText(view.whole, 1e5)}`;
+    byId('span').textContent =
+      `${span < view.whole ? `${timeText(span, span / 30)} of ` : ''}${timeText(view.whole, 1e5)}`;
     moveCursorTo(state.cursor);
   });
 }
@@ -91,27 +98,33 @@ function describe(x: number, y: number): string[] | undefined {
     return operation === undefined ? undefined : describeOperation(operation);
   }
   if (within(layout.faults)) {
-    const row = Math.floor((y - layout.faults.top) / 20);
-    const fault = data.faults.find(
-      ({ row: faultRow, times }) => faultRow === row && us >= times[0] && us <= times[3],
-    );
-    return (
-      fault && [
-        fault.label,
-        `step ${fault.step}`,
-        `active from ${moment(fault.times[1])} to ${moment(fault.times[2])}`,
-      ]
-    );
+    const [name] = data.faultRows[Math.floor((y - layout.faults.top) / faultHeight)] ?? [];
+    const slackUs = painter.usPerPixel() * 2;
+    const lines = data.faults
+      .filter(({ row, times }) => row === name && us >= times[0] - slackUs && us <= times[3] + slackUs)
+      .flatMap(({ label, step, times }) => [
+        label,
+        `${step}: active from ${moment(times[1])} to ${moment(times[2])}`,
+      ]);
+    return lines.length === 0 ? undefined : lines;
   }
   if (within(layout.nodes)) {
     const node = Math.floor((y - layout.nodes.top) / nodeHeight);
-    const name = data.nodes[node] ?? '';
+    const name = data.nodes[node];
+    if (name === undefined) return undefined;
     const band = bandAt(data, node, us);
     if (band === undefined) return [name, 'no response'];
     const [role, term, from, to] = band;
     return [`${name}: ${role}`, ...(term > 0 ? [`term ${term}`] : []), `${moment(from)} to ${moment(to)}`];
   }
   if (within(layout.phases)) {
+    const scenario = data.scenarios.find(({ from, to }) => us >= from && us <= to);
+    if (scenario !== undefined)
+      return [
+        scenario.name,
+        scenario.title,
+        `${scenario.outcome}, ${moment(scenario.from)} to ${moment(scenario.to)}`,
+      ];
     const phase = data.phases.find(([, from, to]) => us >= from && us <= to);
     return phase && [`phase ${phase[0]}`, `${moment(phase[1])} to ${moment(phase[2])}`];
   }
@@ -147,6 +160,7 @@ function showEvidence(button: HTMLElement): void {
   if (times.length === 0) return;
   const [least, most] = [Math.min(...times), Math.max(...times)];
   const margin = Math.max(2_000, (most - least) * 0.12);
+  if (state.highlighted.size > 0) showClients(true);
   chooseKey('');
   view.show(least - margin, most + margin);
   byId('forget').hidden = false;
@@ -155,7 +169,25 @@ function showEvidence(button: HTMLElement): void {
 function chooseKey(value: string): void {
   keyChoice.value = value;
   state.key = value === '' ? undefined : Number(value);
+  if (state.key !== undefined) showClients(true);
   redraw();
+}
+
+function showClients(isShown: boolean): void {
+  byId('clients').ariaPressed = String(isShown);
+  Object.assign(layout, createLayout(data, isShown));
+  fit();
+}
+
+function fit(): void {
+  painter.resize();
+  overview.resize();
+  redraw();
+}
+
+function zoomTo(from: number, to: number): void {
+  view.show(from - (to - from) * 0.3, to + (to - from) * 0.3);
+  byId('timeline-section').scrollIntoView({ behavior: 'smooth', block: 'start' });
 }
 
 const onPoint = (x: number): void => moveCursorTo(painter.us(x));
@@ -165,6 +197,7 @@ const actions = watchKeys(canvas, view, moveCursor);
 byId('zoom-in').addEventListener('click', actions.in);
 byId('zoom-out').addEventListener('click', actions.out);
 byId('zoom-all').addEventListener('click', actions.all);
+byId('clients').addEventListener('click', () => showClients(layout.lanes.height === 0));
 keyChoice.addEventListener('change', () => chooseKey(keyChoice.value));
 byId('forget').addEventListener('click', () => {
   state.highlighted = new Set();
@@ -185,17 +218,19 @@ for (const button of document.querySelectorAll<HTMLElement>('[data-step]'))
     if (fault === undefined) return;
     state.fault = fault.step;
     byId('forget').hidden = false;
-    const [from, , , to] = fault.times;
-    view.show(from - (to - from) * 0.3, to + (to - from) * 0.3);
-    byId('timeline-section').scrollIntoView({ behavior: 'smooth', block: 'start' });
+    zoomTo(fault.times[0], fault.times[3]);
+  });
+for (const button of document.querySelectorAll<HTMLElement>('[data-scenario]'))
+  button.addEventListener('click', () => {
+    const scenario = data.scenarios.find(({ name }) => name === button.dataset.scenario);
+    if (scenario !== undefined) zoomTo(scenario.from, scenario.to);
   });
 addEventListener('themechange', redraw);
 
-const fit = (): void => {
-  painter.resize();
-  overview.resize();
-  redraw();
-};
+for (const track of ['names', 'faults', 'nodes', 'rate', 'latency'] as const)
+  document
+    .querySelector<HTMLElement>(`.legend [data-track=${track}]`)
+    ?.style.setProperty('top', `${layout[track].top}px`);
 addEventListener('resize', fit);
 fit();
 // For a failed run, the timeline initially shows the first piece of evidence.

@@ -1,6 +1,7 @@
 /** The middle tracks of the timeline: throughput and latency. */
 import { gutter } from './layout.ts';
 import { createRaster, pixelColour } from './raster.ts';
+import { rateScale } from './rate-scale.ts';
 import type { Colours } from './theme.ts';
 import type { DrawTrack, Timeline } from './timeline.ts';
 
@@ -24,23 +25,29 @@ export function numberTracks({ painter, data, layout, index, view, isFaint }: Ti
     const { top, height, bottom } = layout.rate;
     const buckets = Math.max(1, Math.ceil(painter.plotWidth() / bucketPx));
     const counts = [0, 1, 2].map((outcome) => index.endsIn(outcome, view.from, view.to, buckets));
-    const bucketUs = (view.to - view.from) / buckets;
-    const totals = Array.from({ length: buckets }, (_, at) =>
-      counts.reduce((sum, ends) => sum + (ends[at] ?? 0), 0),
+    const perSecond = (1_000_000 * buckets) / (view.to - view.from);
+    const rates = Array.from({ length: buckets }, (_, at) =>
+      counts.reduce((sum, ends) => sum + (ends[at] ?? 0) * perSecond, 0),
     );
-    const most = Math.max(1, ...totals);
+    const scale = rateScale(rates, view, data.phases);
+    context.strokeStyle = colours.line;
+    for (const y of [top, bottom]) painter.line(gutter, y + 0.5, painter.right, y + 0.5);
     for (let bucket = 0; bucket < buckets; bucket += 1) {
       let y = bottom;
       for (const [outcome, colour] of [colours.ok, colours.fail, colours.info].entries()) {
-        const tall = ((counts[outcome]?.[bucket] ?? 0) / most) * height;
+        const tall = Math.min(y - top, (((counts[outcome]?.[bucket] ?? 0) * perSecond) / scale) * height);
         context.fillStyle = colour;
         context.fillRect(gutter + bucket * bucketPx, y - tall, bucketPx - 1, tall);
         y -= tall;
       }
     }
+    const rateText = (rate: number): string => `${Math.round(rate).toLocaleString('en-US')}/s`;
+    const peak = Math.max(...rates);
     context.fillStyle = colours.soft;
     context.textAlign = 'right';
-    context.fillText(`${Math.round((most / bucketUs) * 1_000_000)} /s`, gutter - 8, top + 24);
+    context.fillText(rateText(scale), gutter - 8, top + 3);
+    context.fillText('0', gutter - 8, bottom - 2);
+    if (peak > scale) context.fillText(`↑ final reads, up to ${rateText(peak)}`, painter.right, top - 6);
     context.textAlign = 'left';
   }
 

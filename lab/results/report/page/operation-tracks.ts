@@ -19,6 +19,7 @@ export function operationTracks({
   const { operations } = data;
 
   function drawLanes(colours: Colours): void {
+    if (layout.lanes.height === 0) return;
     const { laneHeight } = layout;
     const styles = colours.styles.map(pixelColour);
     const pixelUs = painter.usPerPixel();
@@ -93,11 +94,11 @@ export function operationTracks({
     for (const [line, at] of data.marks) {
       if (!state.lines.has(line) || at < view.from || at > view.to) continue;
       const position = painter.x(at);
-      painter.line(position, layout.ruler.bottom, position, layout.height);
+      painter.line(position, layout.faults.top, position, layout.height);
       context.beginPath();
-      context.moveTo(position - 5, layout.ruler.bottom - 8);
-      context.lineTo(position + 5, layout.ruler.bottom - 8);
-      context.lineTo(position, layout.ruler.bottom);
+      context.moveTo(position - 5, layout.faults.top - 8);
+      context.lineTo(position + 5, layout.faults.top - 8);
+      context.lineTo(position, layout.faults.top);
       context.fill();
     }
   }

@@ -1,13 +1,14 @@
 /**
- * The overview strip above the timeline. It shows the whole run, and dragging over it selects the visible
+ * The overview strip below the timeline. It shows the whole run, and dragging over it selects the visible
  * range.
  */
 import { gutter } from './layout.ts';
 import { createPainter } from './painter.ts';
+import { rateScale } from './rate-scale.ts';
 import type { Colours } from './theme.ts';
 import type { Timeline } from './timeline.ts';
 
-const height = 46;
+const height = 30;
 
 export function createOverview(canvas: HTMLCanvasElement, { data, index, view, state }: Timeline) {
   const { operations } = data;
@@ -17,14 +18,16 @@ export function createOverview(canvas: HTMLCanvasElement, { data, index, view, s
 
   function draw(colours: Colours): void {
     painter.clear();
+    context.fillStyle = colours.text;
+    context.fillText('overview', 10, height / 2);
     context.fillStyle = colours.phase;
     context.fillRect(gutter, 0, plotWidth(), height);
     const buckets = Math.max(1, Math.floor(plotWidth() / 2));
     const counts = index.endsIn(0, 0, view.whole, buckets);
-    const most = Math.max(1, ...counts);
+    const most = rateScale([...counts], { from: 0, to: view.whole }, data.phases);
     context.fillStyle = colours.ok;
     counts.forEach((count, at) => {
-      const tall = (count / most) * (height - 12);
+      const tall = Math.min(1, count / most) * (height - 9);
       context.fillRect(gutter + at * 2, height - tall, 2, tall);
     });
     context.fillStyle = colours.fault;
@@ -35,7 +38,7 @@ export function createOverview(canvas: HTMLCanvasElement, { data, index, view, s
     context.fillStyle = colours.shade;
     context.fillRect(gutter, 0, x(view.from) - gutter, height);
     context.fillRect(x(view.to), 0, x(view.whole) - x(view.to), height);
-    context.strokeStyle = colours.text;
+    context.strokeStyle = colours.soft;
     context.strokeRect(x(view.from) + 0.5, 0.5, Math.max(2, x(view.to) - x(view.from) - 1), height - 1);
   }
 

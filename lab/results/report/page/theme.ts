@@ -4,6 +4,7 @@ import type { TimelineData } from '../timeline-data.ts';
 export interface Colours extends Readonly<Record<ColourName, string>> {
   /** The colours of operations, by their `style`. */
   readonly styles: readonly string[];
+  readonly ofHue: (hue: number, alpha: number) => string;
   readonly term: (term: number, alpha: number) => string;
 }
 
@@ -13,9 +14,12 @@ export function currentColours(hues: TimelineData['hues']): Colours {
   const colours = Object.fromEntries(
     colourNames.map((name) => [name, style.getPropertyValue(`--${name}`).trim()]),
   ) as Record<ColourName, string>;
+  const ofHue = (hue: number, alpha: number): string =>
+    `hsl(${hue} 62% ${colours['node-lightness']} / ${alpha})`;
   return {
     ...colours,
     styles: [colours.read, colours.write, colours.cas, colours.fail, colours.info],
-    term: (term, alpha) => `hsl(${hues[term]} 62% ${colours['node-lightness']} / ${alpha})`,
+    ofHue,
+    term: (term, alpha) => ofHue(hues[term] ?? 0, alpha),
   };
 }
