@@ -55,7 +55,12 @@ export function partStages(testbed: Testbed, rubric: Rubric, options: PartOption
   const run = selectionStage(testbed);
   const fileName = (part: Part, item: Item): string => itemFileName(rubric.parts, part.name, item.name);
 
-  async function runItem(context: StageContext, part: Part, item: Item): Promise<StageResult> {
+  async function runItem(
+    context: StageContext,
+    part: Part,
+    item: Item,
+    folder: string,
+  ): Promise<StageResult> {
     const [{ name }, key] = [item, keyOf(part, item)];
     const wasSkipped = only === undefined && progress?.outcomes.get(key) === 'skipped';
     const result =
@@ -63,6 +68,7 @@ export function partStages(testbed: Testbed, rubric: Rubric, options: PartOption
         ? skippedStage(name, 'machine', noDiskFaults)
         : await run(context, itemSelection(part, item), {
             name,
+            folder,
             isCoursework: true,
             attempts: jobAttemptsMax,
             reproducerFile: savedReproducerFile(context.out, fileName(part, item)),
@@ -82,7 +88,7 @@ export function partStages(testbed: Testbed, rubric: Rubric, options: PartOption
     {
       name: part.name,
       savedAs: part.items.map((item) => fileName(part, item)),
-      run: (context) => runPart(context, part, (inner, item) => runItem(inner, part, item)),
+      run: (context) => runPart(context, part, (inner, item, folder) => runItem(inner, part, item, folder)),
     },
   ]);
 }
@@ -102,14 +108,16 @@ function checkOfItem(name: string, result: StageResult, isSelected: boolean): Ch
 async function runPart(
   context: StageContext,
   { items }: Part,
-  runItem: (context: StageContext, item: Item) => Promise<StageResult>,
+  runItem: (context: StageContext, item: Item, folder: string) => Promise<StageResult>,
 ): Promise<StageResult> {
   const checks: CheckResult[] = [];
   let open: StageResult | undefined;
   for (const item of items.toSorted((a, b) => Number(b.kind === 'rules') - Number(a.kind === 'rules'))) {
     const summary = `${item.name}: ${item.says}`;
     context.onProgress?.(summary);
-    const result = await runItem({ ...context, onProgress: undefined }, item);
+    // The report of an inconclusive item must stay.
+    const folder = open === undefined ? 'conformance' : 'later-items';
+    const result = await runItem({ ...context, onProgress: undefined }, item, folder);
     checks.push(...result.checks);
     if (!isUnmet(result)) continue;
     if (exitCodeOf(result) !== 3) return { ...result, checks, summary, blocks: true };

@@ -94,6 +94,25 @@ describeInBrowser('the pages of a store', () => {
     },
   );
 
+  test("share their theme with each other and the site, and take over the tutorial's former choice", async () => {
+    const key = 'vitepress-theme-appearance';
+    const theme = () =>
+      page.evaluate(`[getComputedStyle(document.documentElement).colorScheme, localStorage['${key}']]`);
+    await page.emulateMedia({ colorScheme: 'light' });
+    await page.goto(server.url);
+    await page.evaluate(
+      `localStorage['${key}'] = 'auto'; localStorage['raft-lab:tutorial:theme'] = '"dark"'`,
+    );
+    await page.reload();
+    expect(await theme()).toEqual(['dark', 'dark']);
+    await page.click('#theme');
+    await page.goto(`${server.url}runs/1-calm/`);
+    expect(await theme()).toEqual(['light', 'auto']);
+    await page.click('#theme');
+    await page.goto(server.url);
+    expect(await theme()).toEqual(['dark', 'dark']);
+  });
+
   test('log no errors to the console', () => {
     // Ignore the expected 404 from the earlier test that requests `runs/none/`.
     expect(consoleOutput.filter((line) => !line.includes('404'))).toEqual([]);
