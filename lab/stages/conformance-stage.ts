@@ -84,10 +84,9 @@ export async function concludeCases(
     notTestable !== undefined && failure === undefined
       ? notTestableCases(node, notTestable, suite)
       : (suiteFailure(suite) ?? (isCheckpoint ? unfinishedCase : inconclusiveCases)(suite));
-  const headline = explain(outcome)?.headline ?? suiteHeadline(results, comparison);
   const saved = await store.saveCases(options, {
     ...outcome,
-    headline,
+    screen: explain(outcome),
     selected: cases.length,
     worst: failure,
   });
@@ -112,7 +111,11 @@ export async function concludeCases(
     report: saved.report,
     evidence,
   };
-  await store.saveCaseVerdict(options, { ...stage, name: stageName, ms: run.ms }, headline);
+  await store.saveCaseVerdict(
+    options,
+    { ...stage, name: stageName, ms: run.ms },
+    suiteHeadline(results, comparison),
+  );
   return stage;
 }
 

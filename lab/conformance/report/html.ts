@@ -1,7 +1,7 @@
 /** Renders the conformance results as an HTML page. The findings come first, and then the test cases by section. */
 import type { Comparison } from '../../check/expected/expected-failures.ts';
 import { comparisonCss, comparisonHtml } from '../../results/report/comparison.ts';
-import type { Row } from '../../results/report/failure-screen.ts';
+import type { FailureScreen, Row } from '../../results/report/failure-screen.ts';
 import { definitions } from '../../results/report/finding-html.ts';
 import { viewerPage } from '../../results/report/viewer-page.ts';
 import type { ViewerLink } from '../../results/report/viewer.ts';
@@ -40,8 +40,8 @@ export interface Supplement {
 }
 
 export interface PageOptions {
-  /** The headline that the terminal shows. */
-  readonly headline?: string | undefined;
+  /** What the terminal shows, unless the test cases have passed. */
+  readonly screen?: FailureScreen | undefined;
   readonly comparison?: Comparison | undefined;
   /** How many of the selected test cases have no result. */
   readonly notRun?: number;
@@ -53,7 +53,7 @@ export interface PageOptions {
 export function resultsPage(
   results: readonly TestResult[],
   node: string,
-  { comparison, notRun = 0, supplement, linkOf, headline: given }: PageOptions = {},
+  { comparison, notRun = 0, supplement, linkOf, screen }: PageOptions = {},
 ): string {
   const findings = newFindings(results, comparison).map((finding) => {
     const { rows } = describeFinding(finding, Infinity);
@@ -70,14 +70,16 @@ export function resultsPage(
     .slice(0, unmetShownMax)
     .map((result) => ({ result, rows: [] }));
   const stopped = notRun === 0 ? '' : ` The suite stopped early, and ${notRun} more did not run.`;
-  const headline = untranslated(supplement?.headline ?? given ?? suiteHeadline(results, comparison));
-  const isPass = unmet.length === 0 && supplement === undefined && exitCodeOfCases(results) === 0;
-  const verdict = findings.length > 0 ? 'fail' : isPass ? 'pass' : 'undecided';
+  const headline = untranslated(
+    supplement?.headline ?? screen?.headline ?? suiteHeadline(results, comparison),
+  );
+  const isPass = supplement === undefined && exitCodeOfCases(results, () => true) === 0;
+  const verdict = screen?.verdict ?? (findings.length > 0 ? 'fail' : isPass ? 'pass' : 'undecided');
   const content = [
     ...[...findings, ...unmet].map(({ result, rows }) =>
       caseSection(result, rows, linkOf?.(result), headline.en),
     ),
-    markup`<div class="column results">`,
+    markup`<div class="results">`,
     markup`<p class="soft">${node}: one real node with simulated peers. Test cases: ${countResults(results, comparison)}.${stopped}</p>`,
     ...countCrashPoints(results).map((line) => markup`<p class="soft">${line}</p>`),
     supplement?.body ?? nothing,

@@ -9,7 +9,7 @@ import { outputFile, saveOutput } from './case-output.ts';
 import { resultsPage, type PageOptions, type Supplement } from './html.ts';
 import { suiteToJson } from './render-results.ts';
 
-interface SuiteRun extends Pick<PageOptions, 'linkOf' | 'headline'> {
+interface SuiteRun extends Pick<PageOptions, 'linkOf' | 'screen'> {
   readonly results: readonly TestResult[];
   /** How many test cases were selected. It exceeds the number of results if the suite stopped at a failure. */
   readonly selected?: number | undefined;
@@ -21,7 +21,7 @@ interface SuiteRun extends Pick<PageOptions, 'linkOf' | 'headline'> {
 /** @returns the path of the page */
 export async function writeSuiteReports(
   folder: string,
-  { results, selected = results.length, record, supplement, comparison, linkOf, headline }: SuiteRun,
+  { results, selected = results.length, record, supplement, comparison, linkOf, screen }: SuiteRun,
 ): Promise<string> {
   const node = testedNode(record);
   const files = {
@@ -30,7 +30,7 @@ export async function writeSuiteReports(
       notRun: selected - results.length,
       supplement,
       linkOf,
-      headline,
+      screen,
     }),
     'rules.json': suiteToJson(results, record, comparison, supplement?.fields),
   };

@@ -36,7 +36,7 @@ export function screenViewerPage(screen: FailureScreen, { recording, positions }
     definitions([...facts.filter(([label]) => !headings.has(label)), ['replay', replay]]),
     folded('What the node printed', output.join('\n')),
   ];
-  return viewerPage({ headline: headlineOf(view), verdict: verdict === 'fail' ? 'fail' : 'undecided' }, [
+  return viewerPage({ headline: headlineOf(view), verdict }, [
     renderViewer('story', view, { heading: definitions(recording === undefined ? exception : []), below }),
   ]);
 }

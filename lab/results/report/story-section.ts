@@ -36,7 +36,7 @@ export function storySection(story: Story, view: View, info: RunInfo): Markup {
 export function faultsSection(judgement: Judgement): Markup[] {
   const items = describeFailureFaults(judgement).map((line) => markup`<li>${line}</li>`);
   if (items.length === 0) return [];
-  return [markup`<section class="column">${bilingual('h2', texts.faults)}<ul>${items}</ul></section>`];
+  return [markup`<section>${bilingual('h2', texts.faults)}<ul>${items}</ul></section>`];
 }
 
 /** Renders the reproducer's steps and its replay command. */

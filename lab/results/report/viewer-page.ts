@@ -5,7 +5,7 @@ import { viewerCss, viewerScript } from './viewer-assets.ts';
 
 /** Returns a self-contained page whose content has one or more step-by-step views. */
 export function viewerPage(
-  { headline, verdict }: { readonly headline: Text; readonly verdict: 'pass' | 'fail' | 'undecided' },
+  { headline, verdict }: { readonly headline: Text; readonly verdict: string },
   content: readonly Markup[],
   { title = headline.en, toolbar = 'Step by step', css = '' } = {},
 ): string {

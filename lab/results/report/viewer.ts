@@ -75,7 +75,7 @@ export function renderViewer(
   const hasEvents = landmarks.length > 0 || (recording?.events.length ?? 0) > 0;
   const packed = packedJson(hasEvents ? data : { ...data, landmarks: [{ sentence: headline }] });
   return stacked([
-    markup`<section class="column story" id="${id}">`,
+    markup`<section class="story" id="${id}">`,
     heading,
     markup`<div class="viewer${recording === undefined ? '' : ' recorded'}" data-view="${packed}"></div>`,
     link === undefined

@@ -43,15 +43,17 @@ export function verifyPage(
   const sheets = ['page', 'story', 'verify'].map((name) => `results/report/page/${name}.css`);
   return htmlPage({
     title: `${verdict}: ${id}`,
-    toolbar: `Report ${id}`,
+    toolbar: id,
     heading: { verdict, headline, below: paragraphs(remarks) },
     css: `${styleSheets(...sheets)}\n${comparisonCss}`,
     body: [
       markup`<main>`,
-      section(
-        'Stages',
-        stages.map((stage) => stageRow(stage, urlOf)),
-      ),
+      section('Stages', [
+        ...stages.map((stage) => stageRow(stage, urlOf)),
+        screen === undefined
+          ? nothing
+          : markup`<p class="small">A stage that is not listed did not run to its end.</p>`,
+      ]),
       section(
         'What happened',
         screen === undefined || isFinding
@@ -66,12 +68,7 @@ export function verifyPage(
           findingCard(finding, at + 1, urlOf(finding.screen.report, stageOf(finding))),
         ),
       ]),
-      ...stages.map(({ name, results }) =>
-        section(
-          `Scenarios of the stage ${name}`,
-          results?.scenarios === undefined ? [] : [scenarioTable(results)],
-        ),
-      ),
+      ...stages.map(runSection),
       ...stages.map(({ comparison }) => comparisonHtml(comparison)),
       section('Not tested', notTested(stages)),
       // An indented note is the terminal's table of scenarios.
@@ -90,6 +87,18 @@ function section(title: string, content: readonly Markup[]): Markup {
 
 function paragraphs(texts: readonly string[]): Markup[] {
   return texts.filter((text) => text !== '').map((text) => markup`<p>${text}</p>`);
+}
+
+/** Renders what held in a stage's run, and the table of its scenarios. */
+function runSection({ name, held = [], results }: EndedStage): Markup {
+  const groups = held.map(
+    ({ title, checks }) =>
+      markup`<div><h3>${title}</h3><ul class="checks">${checks.map(({ sentence }) => markup`<li><b class="pass">✓</b> ${sentence}</li>`)}</ul></div>`,
+  );
+  return section(`The run of the stage ${name}`, [
+    ...(groups.length === 0 ? [] : [markup`<div class="tiles">${groups}</div>`]),
+    ...(results?.scenarios === undefined ? [] : [scenarioTable(results)]),
+  ]);
 }
 
 function notTested(stages: readonly EndedStage[]): Markup[] {

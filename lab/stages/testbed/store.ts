@@ -26,7 +26,7 @@ export interface CaseFiles {
 export interface SavedCases extends ConformanceEvidence {
   /** How many test cases were selected. */
   readonly selected: number;
-  readonly headline: string;
+  readonly screen: PageOptions['screen'];
   readonly worst: FailedResult | undefined;
 }
 
