@@ -1,6 +1,7 @@
 /** Finds durable state that a restart has changed: at the write that did not reach the disk, or else in the recovery. */
 import { fieldsAfter, lastWrite, writesBetween } from '../../../formats/recording/fields.ts';
 import type { FieldPath, Value } from '../../../formats/recording/recording.ts';
+import { formatPath } from '../../../results/report/values.ts';
 import { blockingCondition } from './branches.ts';
 import type { Code } from './code.ts';
 import { calls, voteIn, type Suspect, type Turn } from './turns.ts';
@@ -19,7 +20,7 @@ export function lostInRestart(turns: readonly Turn[], code: Code): Suspect | und
       );
       if (difference !== undefined) {
         const { path } = difference;
-        const did = `restarted with another value of ${nameOf(path)} than it had before`;
+        const did = `restarted with another value of ${formatPath(path)} than it had before`;
         const suspect = unsavedWrite(path, life, turn.input.journal ?? [], code) ?? {
           turn,
           did,
@@ -33,8 +34,6 @@ export function lostInRestart(turns: readonly Turn[], code: Code): Suspect | und
   }
   return undefined;
 }
-
-const nameOf = ([name = '', ...keys]: FieldPath): string => name + keys.map((key) => `[${key}]`).join('');
 
 /** Finds the field, or its first item, that differs. */
 function firstDifference(before: Value, after: Value, name: string): { path: FieldPath }[] {
@@ -52,7 +51,7 @@ function unsavedWrite(
   const turn = life.findLast(({ writes }) => lastWrite(writes, path));
   if (turn === undefined || turn.input.kind === 'start') return undefined;
   const { position = 0, value = {} } = lastWrite(turn.writes, path) ?? {};
-  const did = `made a change to ${nameOf(path)} that the next restart lost`;
+  const did = `made a change to ${formatPath(path)} that the next restart lost`;
   // A cut needs a record of its own.
   const skipped = turn.writes.some((write) => write.value === undefined && write.path[0] === path[0])
     ? blockingCondition(code, turn.lines, calls.save, Infinity)
