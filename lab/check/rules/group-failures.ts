@@ -2,20 +2,16 @@
  * Groups failures into findings. Rule names cannot tell which failures share a cause, so failures are merged only on
  * evidence, and one bug may give several findings. The rules' `causes` decide only which comes first.
  */
+import { isSameLine, type SourceLine } from '../../formats/recording/recording.ts';
 import { worstFirst, type Impact } from './impacts.ts';
 import { causesOf, type RaftRuleName } from './rules.ts';
-
-interface Line {
-  readonly file: string;
-  readonly line: number;
-}
 
 export interface RatedFailure extends Impact {
   /** The violated rule, if the evidence names one. A crash does not. */
   readonly symptom?: RaftRuleName | 'crash' | undefined;
   /** What the failure needed besides elections and replication, such as a restart. */
   readonly conditions?: readonly string[];
-  readonly location?: (Line & { readonly helper?: Line | undefined }) | undefined;
+  readonly location?: (SourceLine & { readonly helper?: SourceLine | undefined }) | undefined;
 }
 
 /**
@@ -35,10 +31,6 @@ export function groupFailures<F extends RatedFailure>(failures: readonly F[]): (
     return lines.size === 1 && symptom !== 'crash' ? [...lines][0] : symptom;
   };
   return [...Map.groupBy(ordered, keyOf).values()] as [F, ...F[]][];
-}
-
-export function isSameLine(a: Line | undefined, b: Line | undefined): boolean {
-  return a !== undefined && a.file === b?.file && a.line === b.line;
 }
 
 /** The course's tests name only the innermost line of a panic, which may be in a helper. */

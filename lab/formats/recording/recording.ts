@@ -99,3 +99,7 @@ export interface Recording {
   readonly events: readonly RecordedEvent[];
   readonly mark?: Mark | undefined;
 }
+
+export function isSameLine(a: SourceLine | undefined, b: SourceLine | undefined): boolean {
+  return a !== undefined && a.file === b?.file && a.line === b.line;
+}

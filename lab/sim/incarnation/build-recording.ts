@@ -1,6 +1,13 @@
 /** Turns the events of a replay into a recording that fits in a report. */
 import { fieldsAfter, lastWrite, writesUntil } from '../../formats/recording/fields.ts';
-import type { Mark, RecordedEvent, Recording, SourceLine, Write } from '../../formats/recording/recording.ts';
+import {
+  isSameLine,
+  type Mark,
+  type RecordedEvent,
+  type Recording,
+  type SourceLine,
+  type Write,
+} from '../../formats/recording/recording.ts';
 import type { SourceFile } from '../../raftgo/course-folder.ts';
 import { sourcesOf } from './source-lines.ts';
 
@@ -52,12 +59,10 @@ export function markAtLine(
   where: SourceLine | undefined,
 ): Mark | undefined {
   const at = where && { file: where.file, line: where.line };
-  const isLine = (other: SourceLine | undefined): boolean =>
-    at !== undefined && other?.line === at.line && other.file === at.file;
   const tests: ((event: RecordedEvent) => boolean)[] = [
     ({ exception }) => exception !== undefined,
-    ({ writes, outputs }) => [...writes, ...outputs].some((each) => isLine(each.at)),
-    ({ lines }) => lines.some(isLine),
+    ({ writes, outputs }) => [...writes, ...outputs].some((each) => isSameLine(each.at, at)),
+    ({ lines }) => lines.some((line) => isSameLine(line, at)),
     ({ outputs }) => outputs.length > 0,
     ({ input }) => input.kind !== 'stop',
   ];
