@@ -33,14 +33,20 @@ const remedies: Readonly<Partial<Record<ExceededLimit['kind'], string>>> = {
   messages: 'Make sure that each retry differs from the request that was rejected, or waits for a tick.',
 };
 
-/**
- * For course code, a limit only makes one test inconclusive.
- * @throws GuestError
- */
-export function requireWithinLimits(program: SimulatedProgram, limit: ExceededLimit | undefined): void {
-  if (limit === undefined || !isGuest(program)) return;
+/** Returns undefined for course code, where a limit only makes one test inconclusive. */
+export function limitError(
+  program: SimulatedProgram,
+  limit: ExceededLimit | undefined,
+): GuestError | undefined {
+  if (limit === undefined || !isGuest(program)) return undefined;
   const problem = [limit.message, remedies[limit.kind] ?? []].flat().join(' ');
-  throw errorAt(program, problem, limit.at, `${limit.node} was here when the lab stopped it`);
+  return errorAt(program, problem, limit.at, `${limit.node} was here when the lab stopped it`);
+}
+
+/** @throws GuestError if a guest has exceeded a limit */
+export function requireWithinLimits(program: SimulatedProgram, limit: ExceededLimit | undefined): void {
+  const error = limitError(program, limit);
+  if (error !== undefined) throw error;
 }
 
 /** @param trace repeats the test whose two results have differed, and returns what the nodes did */

@@ -2,7 +2,7 @@ import type { RecordedEvent } from '../../formats/recording/recording.ts';
 import { GuestError } from '../guest/guest.ts';
 import type { ExceededLimit } from '../incarnation/program-run.ts';
 import { locate } from '../locate/locate.ts';
-import { requireWithinLimits } from '../program/guest-errors.ts';
+import { limitError } from '../program/guest-errors.ts';
 import type { SimulatedProgram } from '../program/simulated-program.ts';
 
 /**
@@ -15,27 +15,22 @@ export async function requireWithinLimitsOrRecord(
   limit: ExceededLimit | undefined,
   replay: () => Promise<readonly RecordedEvent[]>,
 ): Promise<void> {
-  try {
-    requireWithinLimits(program, limit);
-  } catch (error) {
-    if (!(error instanceof GuestError) || (limit?.kind !== 'stuck' && limit?.kind !== 'messages'))
-      throw error;
-    const all = await replay();
-    // This exception is the tracer's way to end the loop, and not the node's.
-    const stopped =
-      limit.kind === 'stuck'
-        ? all.find(({ node, exception }) => node === limit.node && exception)
-        : undefined;
-    const events =
-      stopped === undefined
-        ? all
-        : [...all.slice(0, all.indexOf(stopped)), { ...stopped, exception: undefined }];
-    const { location, recording } = locate(
-      program,
-      { events },
-      { node: limit.node, limit },
-      () => error.location,
-    );
-    throw new GuestError(error.problem, error.location ?? location, recording);
-  }
+  const error = limitError(program, limit);
+  if (error === undefined) return;
+  if (limit?.kind !== 'stuck' && limit?.kind !== 'messages') throw error;
+  const all = await replay();
+  // This exception is the tracer's way to end the loop, and not the node's.
+  const stopped =
+    limit.kind === 'stuck' ? all.find(({ node, exception }) => node === limit.node && exception) : undefined;
+  const events =
+    stopped === undefined
+      ? all
+      : [...all.slice(0, all.indexOf(stopped)), { ...stopped, exception: undefined }];
+  const { location, recording } = locate(
+    program,
+    { events },
+    { node: limit.node, limit },
+    () => error.location,
+  );
+  throw new GuestError(error.problem, error.location ?? location, recording);
 }
