@@ -13,6 +13,9 @@ import {
 import { anyChange, changeOf, membersIn, type Code } from './code.ts';
 import { calls, writeTo, type Suspect, type Turn } from './turns.ts';
 
+/** A value of `GET /status`, the names of fields, or a call. */
+type Lack = Extract<Suspect['focus'], { lacks: unknown }>['lacks'];
+
 export function focusLine({ turn, focus }: Suspect, code: Code): Line | undefined {
   const line =
     'lacks' in focus
@@ -29,11 +32,10 @@ function decision({ lines }: Turn, code: Code, position: number | undefined): Li
   return line && (predicateOf(code, lines, conditionsOf(code, lines, line)[0]) ?? line);
 }
 
-function lacking(turn: Turn, code: Code, lacks: string | readonly string[] | RegExp): Line | undefined {
+function lacking(turn: Turn, code: Code, lacks: Lack): Line | undefined {
   const names = lacks instanceof RegExp ? [] : typeof lacks === 'string' ? code.behindStatus(lacks) : lacks;
   const wanted = lacks instanceof RegExp ? lacks : changeOf(names);
   const lines = turn.lines.map((line, position) => ({ ...line, position }));
-  const statements = lines.filter(({ held }) => held === undefined);
   // A start gives every field a first value, which says nothing about its recovery.
   if (turn.input.kind === 'start')
     return blockingCondition(code, lines, wanted, 0) ?? lines.findLast(({ held }) => held !== undefined);
@@ -41,30 +43,41 @@ function lacking(turn: Turn, code: Code, lacks: string | readonly string[] | Reg
   // A new term clears the leader, before the node should learn the next one.
   const written = lineAt(lines, write?.value === null ? undefined : write?.position);
   if (written !== undefined) return decidingLine(code, lines, written);
+  const statements = lines.filter(({ held }) => held === undefined);
   const inVain = statements.findLast((line) => wanted.test(code.statement(line)));
+  if (inVain !== undefined) return inVain;
   const assignments = statements.filter((line) => anyChange.test(code.statement(line)));
   const condition = blockingCondition(code, lines, wanted, assignments.at(-1)?.position ?? 0);
-  // The missing assignment belongs under a condition that read the field, or has a misspelled name.
-  const reader = lines.findLast(
+  if (condition !== undefined) return predicateOf(code, lines, condition) ?? condition;
+  const ran = { lines, assignments };
+  return turn.input.kind === 'timer'
+    ? (stoppedAt(code, ran, lacks, 0) ?? lastReader(code, ran, names))
+    : (lastReader(code, ran, names) ?? stoppedAt(code, ran, lacks, Infinity));
+}
+
+interface Ran {
+  readonly lines: readonly Line[];
+  readonly assignments: readonly Line[];
+}
+
+/** The missing assignment belongs under a condition that read the field, or has a misspelled name. */
+function lastReader(code: Code, { lines, assignments }: Ran, names: readonly string[]): Line | undefined {
+  return lines.findLast(
     (line) =>
       (assignments.includes(line) || (line.held === true && !isInAccessor(code, lines, line))) &&
       membersIn(code.condition(line)).some((name) => names.includes(name)),
   );
-  const isTick = turn.input.kind === 'timer';
-  // Progress is passed on from call to call. The role, the leader and the timer change together.
+}
+
+/**
+ * Progress is passed on from call to call. The role, the leader and the timer change together.
+ * @param from where the search for a dead end starts, if the turn has assigned nothing
+ */
+function stoppedAt(code: Code, { lines, assignments }: Ran, lacks: Lack, from: number): Line | undefined {
   const isProgress =
     typeof lacks === 'string' ? lacks.endsWith('Index') : lacks === calls.send || lacks === calls.respond;
-  const stop = isProgress
-    ? deadEnd(code, lines, assignments.at(-1)?.position ?? (isTick ? 0 : Infinity))
-    : lacks === 'term'
-      ? undefined
-      : amongMost(assignments, code);
-  return (
-    inVain ??
-    predicateOf(code, lines, condition) ??
-    condition ??
-    (isTick ? (stop ?? reader) : (reader ?? stop))
-  );
+  if (isProgress) return deadEnd(code, lines, assignments.at(-1)?.position ?? from);
+  return lacks === 'term' ? undefined : amongMost(assignments, code);
 }
 
 /** A missing assignment usually belongs beside others. Returns the last of them in the function that has the most. */
