@@ -21,6 +21,8 @@ export class GuestObserver {
   readonly #seenStacks = new Set<string>();
   readonly #reached = new Set<string>();
   #sources: Sources | undefined;
+  /** Once a guest has named the statement of a write, its recording gives the line, and nothing reads the steps. */
+  #hasOrderedLines = false;
 
   constructor(program: GuestProgram, host: IncarnationHost) {
     this.#program = program;
@@ -35,6 +37,8 @@ export class GuestObserver {
   see(event: GuestEvent, { effects, trace }: GuestResponse): void {
     const { id: node, context } = this.#host;
     if (context.recordsStacks !== true) return;
+    this.#hasOrderedLines ||= trace?.statements?.[trace.writes?.[0]?.position ?? -1] !== undefined;
+    if (this.#hasOrderedLines) return;
     const asked = clientRequests.has(event.event) ? { kind: event.event, client: event.client } : undefined;
     if (asked !== undefined) this.#asked.set(asked.client, asked.kind);
     if (!eventsWithoutProgress.has(event.event))

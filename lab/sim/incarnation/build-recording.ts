@@ -30,12 +30,16 @@ export function buildRecording(files: readonly SourceFile[], all: readonly Recor
     events.add(event);
     latest.set(node, event);
   }
-  const isOrdered = all.some(({ writes, exception }) => (writes[0] ?? exception)?.position !== undefined);
   return {
     sources: [...sourcesOf(files)].map(([file, lines]) => ({ file, text: lines.join('\n') })),
-    lines: isOrdered ? 'ordered' : 'unordered',
+    lines: hasOrderedLines(all) ? 'ordered' : 'unordered',
     events: [...events],
   };
+}
+
+/** Whether the node has reported its statements in the order in which they ran. */
+export function hasOrderedLines(events: readonly RecordedEvent[]): boolean {
+  return events.some(({ writes, exception }) => (writes[0] ?? exception)?.position !== undefined);
 }
 
 function hasNoEffect({ writes, exception }: RecordedEvent): boolean {

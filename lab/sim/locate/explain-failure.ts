@@ -2,6 +2,7 @@
 import { nsPerMs } from '../../check/format.ts';
 import { quotedLine } from '../../formats/history/free-form-lines.ts';
 import type { SourceStep, SourceStory } from '../../results/story/source-story.ts';
+import { hasOrderedLines } from '../incarnation/build-recording.ts';
 import type { ProgramRunOptions, SourceStack, Print, Stall } from '../incarnation/program-run.ts';
 import { simulateProgram } from '../program/simulate-program.ts';
 import type { SimulatedProgram } from '../program/simulated-program.ts';
@@ -9,7 +10,7 @@ import { excerptOf, nameOf, sourcesOf, type Sources } from '../incarnation/sourc
 import { locationOf, type Action } from './action.ts';
 import { identifyFailure, type IdentifiedFailure, type JudgedRun } from './identify-failure.ts';
 import { locateFailure } from './locate-failure.ts';
-import { locate } from './locate.ts';
+import { locate, type Located } from './locate.ts';
 import { shrinkStalls, type ShrunkStalls } from './shrink-stalls.ts';
 
 export interface ExplainOptions extends Pick<ProgramRunOptions, 'signal' | 'ignoredRules'> {
@@ -28,10 +29,39 @@ const toleranceNs = 1e9;
 export async function explainFailure(
   program: SimulatedProgram,
   run: JudgedRun,
-  { ignoredRules, shrinks, signal }: ExplainOptions,
+  options: ExplainOptions,
 ): Promise<SourceStory | undefined> {
   const failure = identifyFailure(run);
   if (failure === undefined) return undefined;
+  const events = run.events.filter(({ atNs }) => atNs <= failure.atNs);
+  const symptom = {
+    node: failure.node,
+    rule: failure.kind === 'violation' ? failure.rule : undefined,
+  };
+  if (hasOrderedLines(events) && failure.kind !== 'crash')
+    return storyOfMark(locate(program, { events }, symptom, () => undefined));
+  const story = await storyOfStacks(program, run, failure, options);
+  return { ...story, recording: locate(program, { events }, symptom, () => story.location).recording };
+}
+
+/** The mark is only a suggestion, so it is no headline. */
+function storyOfMark({ location, recording }: Located): SourceStory {
+  const { node = '', atNs = 0, prints = [] } = recording?.events[recording.mark?.event ?? -1] ?? {};
+  const steps = [location ?? []].flat().map(({ file, line, excerpt, action }) => ({
+    ...{ node, atNs, file, line, excerpt },
+    kind: 'failure' as const,
+    sentence: `At ${nameOf({ file, line })} ${action}.`,
+    printed: prints.slice(-printsMax).flatMap((text) => quotedLine(text)),
+  }));
+  return { location, steps, stalls: '', recording };
+}
+
+async function storyOfStacks(
+  program: SimulatedProgram,
+  run: JudgedRun,
+  failure: IdentifiedFailure,
+  { ignoredRules, shrinks, signal }: ExplainOptions,
+): Promise<SourceStory> {
   const sources = sourcesOf(program.sources ?? []);
   const actions = locateFailure(failure, run, sources);
   // A violation or a crash is visible at once. The other failures need the rest of the run as evidence.
@@ -49,23 +79,7 @@ export async function explainFailure(
   };
   const moment = { atNs: failure.atNs, node: failure.node, goroutine: actions[0]?.stack?.goroutine };
   const shrunk = shrinks ? await shrinkStalls(run.stalls, moment, stillFails, signal) : undefined;
-  const story = sourceStoryOf(failure, actions, shrunk, run, sources);
-  const events = run.events.filter(({ atNs }) => atNs <= failure.atNs);
-  const symptom = {
-    node: failure.node,
-    rule: failure.kind === 'violation' ? failure.rule : undefined,
-  };
-  const { location, recording } = locate(program, { events }, symptom, () => story.location);
-  if (recording?.lines !== 'ordered' || failure.kind === 'crash') return { ...story, recording };
-  // The mark is only a suggestion, so it is no headline.
-  const { node = '', atNs = 0, prints = [] } = recording.events[recording.mark?.event ?? -1] ?? {};
-  const steps = [location ?? []].flat().map(({ file, line, excerpt, action }) => ({
-    ...{ node, atNs, file, line, excerpt },
-    kind: 'failure' as const,
-    sentence: `At ${nameOf({ file, line })} ${action}.`,
-    printed: prints.slice(-printsMax).flatMap((text) => quotedLine(text)),
-  }));
-  return { location, steps, stalls: '', recording };
+  return sourceStoryOf(failure, actions, shrunk, run, sources);
 }
 
 function isSame(one: IdentifiedFailure, other: IdentifiedFailure): boolean {
