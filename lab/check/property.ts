@@ -10,8 +10,9 @@ import {
   type Examined,
   type Skip,
 } from '../support/check-outcome.ts';
-import { exceededLimit, spinningMs } from '../formats/history/delays.ts';
-import type { Facts } from './facts/facts.ts';
+import { exceededLimit, spinningMs, wasOverloadedByOthers } from '../formats/history/delays.ts';
+import { longLimit } from '../support/overload.ts';
+import { recoveryLimitMs, type Facts } from './facts/facts.ts';
 import type { Span } from './facts/periods.ts';
 import type { Impact } from './rules/impacts.ts';
 import type { RaftRuleName } from './rules/rules.ts';
@@ -249,6 +250,22 @@ export function late(facts: Facts, measured: Span, limitNs: number, evidence: Ev
   const why =
     `However, the machine was overloaded during these ${seconds(measured.toNs - measured.fromNs)} (the lab stalled, or processes waited for a CPU), ` +
     `so the node may not have had its full ${seconds(limitNs)}. Run the test again on a machine with less load.`;
+  return overloaded('liveness', `${evidence.summary} ${why}`, evidence.events);
+}
+
+/**
+ * Like `late`, but any overload excuses nodes that have only a short time to recover. Few CI machines are idle for a
+ * minute, so load only extends a long limit.
+ */
+export function lateUnlessOverloaded(
+  facts: Facts,
+  measured: Span,
+  limitNs: number,
+  evidence: Evidence,
+): Finding {
+  const isExcused = recoveryLimitMs(facts) < longLimit.msMin && wasOverloadedByOthers(facts, measured);
+  if (!isExcused) return late(facts, measured, limitNs, evidence);
+  const why = 'However, the machine was overloaded. Run again with less load on it.';
   return overloaded('liveness', `${evidence.summary} ${why}`, evidence.events);
 }
 

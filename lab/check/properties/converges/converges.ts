@@ -5,11 +5,10 @@
 import { QuietPhases, type Convergence } from '../../../formats/history/convergence.ts';
 import { wasOverloadedByOthers } from '../../../formats/history/delays.ts';
 import { conclude, type Skip } from '../../../support/check-outcome.ts';
-import { longLimit } from '../../../support/overload.ts';
 import { recoveryLimitMs, type Facts } from '../../facts/facts.ts';
 import { servingMajority } from '../../facts/majorities.ts';
 import { nsPerMs, seconds } from '../../format.ts';
-import { late, overloaded, property, type Finding } from '../../property.ts';
+import { lateUnlessOverloaded, overloaded, property, type Finding } from '../../property.ts';
 import { runToTheEnd } from '../skips.ts';
 import { explainNoLeader, needlessPreVotes, unstableLeader } from './elections.ts';
 import { evidenceOf, viewOf, type PhaseView } from './phase-view.ts';
@@ -81,12 +80,7 @@ function checkPhase(view: PhaseView): Finding | Skip | undefined {
     return unfinished(view);
   if (phase.isUnstable) return unstableLeader(view, limitNs);
   const explanation = phase.goal === 'leader' ? explainNoLeader(view) : explainStall(view);
-  const evidence = evidenceOf(view, explanation);
-  // Few CI machines are idle for a minute, so load only extends such a limit, as it does for `available`.
-  const isLong = recoveryLimitMs(facts) >= longLimit.msMin;
-  if (isLong || !wasOverloadedByOthers(facts, waited)) return late(facts, waited, limitNs, evidence);
-  const why = 'However, the machine was overloaded. Run again with less load on it.';
-  return overloaded('liveness', `${evidence.summary} ${why}`, evidence.events);
+  return lateUnlessOverloaded(facts, waited, limitNs, evidenceOf(view, explanation));
 }
 
 /** Raft sets no limit for slow progress. */
