@@ -18,13 +18,21 @@ import { testbedOf } from '../../stages/testbed/build-testbed.ts';
 import type { LocalTestbed } from '../../stages/testbed/testbed.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { LabError } from '../../support/lab-error.ts';
+import { isCourse, isLabNode } from '../submission/submission.ts';
 import { loadModule } from './course-module.ts';
 import type { Task } from './task.ts';
 
-export const noModule: Skip = {
+const noModule: Skip = {
   reason: 'the submission was rebuilt on a machine that cannot build it for WebAssembly',
   remedy: 'Grade it on one machine.',
 };
+
+export interface GradedTestbed extends LocalTestbed {
+  /** Set if the task was meant for virtual time, but this worker cannot simulate the submission. */
+  readonly whyRealTime: string | undefined;
+  /** Whether `verify` prefers virtual time for the submission, even if this task does not use it. */
+  readonly isVirtualInReplay: boolean;
+}
 
 /** @param cleanup receives what ends the submission's simulated processes */
 export async function gradedTestbed(
@@ -32,13 +40,19 @@ export async function gradedTestbed(
   node: BuiltNode,
   task: Task,
   copy: string,
-): Promise<LocalTestbed> {
-  const { manifest } = task.submission;
+): Promise<GradedTestbed> {
+  const { submission } = task;
+  const { manifest } = submission;
   // The API checks also test the node's HTTP server.
   const simulator = task.kind === 'contract' ? undefined : await gradedSimulator(cleanup, node, task, copy);
   // The other cores grade other submissions.
   const testbed = await testbedOf(node, simulator, { hasThreads: false });
-  return { ...testbed, isStarter: 'steps' in manifest && manifest.steps === true };
+  return {
+    ...testbed,
+    isStarter: 'steps' in manifest && manifest.steps === true,
+    whyRealTime: simulator !== undefined && 'reason' in simulator ? simulator.reason : undefined,
+    isVirtualInReplay: 'simulation' in manifest || isCourse(submission) || isLabNode(submission),
+  };
 }
 
 async function gradedSimulator(
