@@ -46,7 +46,7 @@ export class ClockedNetwork {
     const complete = (response?: Buffer): void => {
       if (isComplete) return;
       isComplete = true;
-      caller.process.complete(starts, Number(id), response);
+      caller.process.complete(starts, Number(id), callee.process.id, response);
     };
     this.#sent.push({ what: 'requests', caller, callee, line: Buffer.from(line), complete });
   }

@@ -11,7 +11,7 @@ import { InputQueue, type InputOrder } from '../world/input-queue.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
 import type { SourceLine } from '../incarnation/program-run.ts';
 import { GuestObserver } from './guest-observer.ts';
-import { GuestRecorder } from './guest-recorder.ts';
+import { GuestRecorder, type PeerRequest } from './guest-recorder.ts';
 import type { Incarnation, IncarnationHost, NodeInput } from '../incarnation/incarnation.ts';
 import { ProgramExit } from '../incarnation/program-exit.ts';
 import { LimitExceeded } from '../incarnation/limits.ts';
@@ -23,6 +23,12 @@ const clientTimeoutNs = 10_000 * nsPerMs;
 const journalPath = `${dataFolder}/journal`;
 const problemStatus = { unsupported: 501, 'precondition-required': 428 };
 
+interface Queued {
+  readonly event: GuestEvent;
+  /** The sender, if the event is a message. */
+  readonly peer?: string;
+}
+
 export class GuestIncarnation implements Incarnation {
   wakeNs = 0;
   readonly #program: GuestProgram;
@@ -32,13 +38,10 @@ export class GuestIncarnation implements Incarnation {
   readonly #recorder: GuestRecorder | undefined;
   readonly #journal: DiskFile;
   /** The events and the effects that wait while the node is in a flush to a stalled disk. */
-  readonly #events: InputQueue<GuestEvent>;
+  readonly #events: InputQueue<Queued>;
   #effects: (Effect | 'ready')[] = [];
   readonly #clients = new Map<number, { readonly path: string; dueNs: number }>();
-  /** The guest gets the simulator's ID of each peer's request. This has the peer's own. */
-  readonly #peerIds = new Map<number, unknown>();
-  /** The receiver of each of the node's open requests. */
-  readonly #receivers = new Map<unknown, string>();
+  readonly #requests = new Map<number, PeerRequest>();
   readonly #isOrdered: boolean;
   /** Undefined once the guest has got it. */
   #start: GuestEvent | undefined;
@@ -54,7 +57,7 @@ export class GuestIncarnation implements Incarnation {
     this.#program = program;
     this.#host = host;
     this.#observer = new GuestObserver(program, host);
-    this.#recorder = host.recorder && new GuestRecorder(host.recorder, program.sources);
+    this.#recorder = host.recorder && new GuestRecorder(host.recorder, program.sources, this.#requests);
     this.#journal = disk.files.get(journalPath) ?? { data: new Uint8Array(), flushed: new Uint8Array() };
     disk.files.set(journalPath, this.#journal);
     const records = Buffer.from(this.#journal.data).toString().split('\n').slice(0, -1);
@@ -77,7 +80,7 @@ export class GuestIncarnation implements Incarnation {
   step(input: NodeInput): void {
     const [nowNs, start] = [this.#host.context.time.nowNs(), this.#start];
     this.#start = undefined;
-    if (start !== undefined) this.#handle(start);
+    if (start !== undefined) this.#handle({ event: start });
     // To be ordered, all inputs of an instant must be queued first. A timer of the same instant comes behind them.
     const gathers = this.#isOrdered && (input.kind !== 'timer' || nowNs >= this.#nextTickNs);
     if (input.kind === 'timer') this.#tick();
@@ -86,10 +89,10 @@ export class GuestIncarnation implements Incarnation {
     this.wakeNs = gathers ? nowNs : this.#nextTickNs;
     if (gathers) return;
     for (
-      let event;
-      this.#carryOutEffects() && nowNs >= this.#busyUntilNs && (event = this.#events.take()) !== undefined;
+      let next;
+      this.#carryOutEffects() && nowNs >= this.#busyUntilNs && (next = this.#events.take()) !== undefined;
     )
-      this.#handle(event);
+      this.#handle(next);
   }
 
   dumpStacks(): string {
@@ -128,21 +131,21 @@ export class GuestIncarnation implements Incarnation {
     for (const [client, waiting] of this.#clients) {
       if (waiting.dueNs > nowNs) continue;
       waiting.dueNs = Infinity;
-      this.#events.add({ event: 'timeout', client }, 'client', client);
+      this.#events.add({ event: { event: 'timeout', client } }, 'client', client);
     }
-    this.#events.add({ event: 'tick' }, 'tick');
+    this.#events.add({ event: { event: 'tick' } }, 'tick');
   }
 
-  #receive({ kind, id, line }: Extract<NodeInput, { kind: 'request' | 'response' }>): void {
-    const receiver = this.#receivers.get(id);
-    if (kind === 'response') this.#receivers.delete(id);
+  #receive(input: Extract<NodeInput, { kind: 'request' | 'response' }>): void {
+    const { kind, id, line } = input;
     if (line === undefined) return;
-    const message = JSON.parse(Buffer.from(line).toString()) as { id?: unknown; from?: unknown };
+    const message = JSON.parse(Buffer.from(line).toString()) as { id: PeerRequest['id']; from: string };
+    const peer = kind === 'request' ? message.from : input.peer;
     if (kind === 'request') {
-      this.#peerIds.set(id, message.id);
+      this.#requests.set(id, { peer, id: message.id });
       message.id = id;
     }
-    this.#events.add({ event: kind, message }, kind, kind === 'request' ? message.from : receiver);
+    this.#events.add({ event: { event: kind, message }, peer }, kind, peer);
   }
 
   #serve(client: number, request: EndpointRequest): void {
@@ -151,13 +154,14 @@ export class GuestIncarnation implements Incarnation {
       path: request.path,
       dueNs: this.#host.context.time.nowNs() + clientTimeoutNs,
     });
-    if (typeof event === 'object') this.#events.add(Object.assign(event, { client }), 'client', client);
+    if (typeof event === 'object')
+      this.#events.add({ event: Object.assign(event, { client }) }, 'client', client);
     else
       this.#reply(client, problemStatus[event], { type: event, title: event, status: problemStatus[event] });
   }
 
-  #handle(event: GuestEvent): void {
-    this.#recorder?.begin(event, this.#peerIds);
+  #handle({ event, peer }: Queued): void {
+    this.#recorder?.begin(event, peer);
     const response = parseResponse(this.#exchange(event));
     if (typeof response === 'string')
       throw new LimitExceeded(
@@ -209,14 +213,13 @@ export class GuestIncarnation implements Incarnation {
       case 'send': {
         const stack = this.#observer.stackOf(effect.stack);
         this.#lastLine = stack?.frames[0];
-        if (this.#isOrdered) this.#receivers.set(effect.message.id, effect.to);
         host.send(effect.to, linesOf([effect.message]), stack);
         break;
       }
       case 'respond': {
         const id = Number(effect.message?.re);
-        const re = this.#peerIds.get(id);
-        if (this.#peerIds.delete(id)) host.respond(id, linesOf([{ ...effect.message, re }]));
+        const re = this.#requests.get(id)?.id;
+        if (this.#requests.delete(id)) host.respond(id, linesOf([{ ...effect.message, re }]));
         break;
       }
       case 'reply':

@@ -14,27 +14,36 @@ import { linesIn } from './stack-lines.ts';
 
 const recordsMax = 100;
 
+/** The guest gets the simulator's ID of a peer's request. This has the peer's own. */
+export interface PeerRequest {
+  readonly peer: string;
+  readonly id: Value | undefined;
+}
+
 export class GuestRecorder {
   readonly #recorder: Recorder;
   readonly #sources: readonly SourceFile[];
-  /** The receiver of each request of the node, by its ID. */
-  readonly #receivers = new Map<unknown, string>();
-  /** Each peer's request, by the ID that the guest has got. */
-  readonly #requests = new Map<unknown, { readonly peer: string; readonly id: Value }>();
+  readonly #requests: ReadonlyMap<unknown, PeerRequest>;
   /** The same few statements run again and again. */
   readonly #statements = new Map<string, ExecutedLine>();
   #lines: readonly ExecutedLine[] = [];
   #returnedAt: number | undefined;
   #threwAt: number | undefined;
 
-  constructor(recorder: Recorder, sources: readonly SourceFile[]) {
+  /** @param requests the open requests of peers, by the ID that the guest gets */
+  constructor(
+    recorder: Recorder,
+    sources: readonly SourceFile[],
+    requests: ReadonlyMap<unknown, PeerRequest>,
+  ) {
     this.#recorder = recorder;
     this.#sources = sources;
+    this.#requests = requests;
   }
 
-  /** @param peerIds the ID that a peer gave its request, by the ID that the guest gets */
-  begin(event: GuestEvent, peerIds: ReadonlyMap<unknown, unknown>): void {
-    this.#recorder.begin(this.#inputOf(event, peerIds));
+  /** @param peer the sender, if the event is a message */
+  begin(event: GuestEvent, peer = ''): void {
+    this.#recorder.begin(this.#inputOf(event, peer));
   }
 
   see({ trace }: GuestResponse): void {
@@ -57,7 +66,6 @@ export class GuestRecorder {
     const position = effect.position ?? (effect.effect === 'respond' ? this.#returnedAt : undefined);
     const [recorder, cause] = [this.#recorder, this.#cause({ ...effect, position })];
     if (effect.effect === 'send') {
-      this.#receivers.set(effect.message.id, effect.to);
       recorder.output({ kind: 'request', peer: effect.to, message: effect.message, ...cause });
     } else if (effect.effect === 'respond') {
       const { peer, id: re = null } = this.#requests.get(effect.message?.re) ?? {};
@@ -79,15 +87,14 @@ export class GuestRecorder {
     this.#recorder.describe({ exception: { message, ...cause, at: at ?? cause.at } });
   }
 
-  #inputOf({ event: kind, client, ...details }: GuestEvent, peerIds: ReadonlyMap<unknown, unknown>): Input {
-    const message = details.message as Fields & { readonly from: string };
+  #inputOf({ event: kind, client, ...details }: GuestEvent, peer: string): Input {
+    const message = details.message as Fields;
     if (kind === 'start') return { kind, journal: (details.journal as Value[]).slice(-recordsMax) };
     if (kind === 'tick') return { kind: 'timer' };
-    if (kind === 'response') return { kind, peer: this.#receivers.get(message.re) ?? '', message };
+    if (kind === 'response') return { kind, peer, message };
     if (kind !== 'request')
       return { kind: 'client', client: Number(client), operation: kind, details: details as Fields };
-    const [peer, id] = [message.from, (peerIds.get(message.id) ?? null) as Value];
-    this.#requests.set(message.id, { peer, id });
+    const id = this.#requests.get(message.id)?.id ?? null;
     return { kind, peer, message: { ...message, id } };
   }
 

@@ -12,7 +12,12 @@ import type { Recorder } from './recorder.ts';
 export type NodeInput =
   | { readonly kind: 'timer' }
   | { readonly kind: 'request'; readonly id: number; readonly line: Uint8Array }
-  | { readonly kind: 'response'; readonly id: number; readonly line: Uint8Array | undefined }
+  | {
+      readonly kind: 'response';
+      readonly id: number;
+      readonly peer: NodeId;
+      readonly line: Uint8Array | undefined;
+    }
   | { readonly kind: 'client'; readonly id: number; readonly request: EndpointRequest };
 
 /** Any method may throw to stop the incarnation for good. A line is valid only during the call. */

@@ -66,7 +66,7 @@ export class ProgramNetwork {
     const complete = (response?: Uint8Array): void => {
       if (isComplete) return;
       [isComplete, timeout.run] = [true, null];
-      from.complete(start, Number(request.id), response);
+      from.complete(start, Number(request.id), to.id, response);
     };
     let isComplete = false;
     const timeout = time.after(responseTimeoutMs * nsPerMs, complete);

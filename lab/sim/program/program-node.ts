@@ -137,8 +137,8 @@ export class ProgramNode {
   }
 
   /** Ends a call that the incarnation number `start` made, with the peer's response or without one. */
-  complete(start: number, id: number, line?: Uint8Array): void {
-    this.#step(start, { kind: 'response', id, line });
+  complete(start: number, id: number, peer: NodeId, line?: Uint8Array): void {
+    this.#step(start, { kind: 'response', id, peer, line });
   }
 
   serve(request: EndpointRequest, reply: (reply: HttpReply) => void): void {

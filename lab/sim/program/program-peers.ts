@@ -38,7 +38,7 @@ export class ProgramPeers extends VirtualPeers<NodeCalls> {
     const [copy, start, calls] = [Buffer.from(line), this.#node.starts, this.connectionOf(to).nodeEnd];
     const { id } = (parseJson(copy.toString()) ?? {}) as { readonly id?: unknown };
     const end = (response?: Buffer): void => {
-      if (calls.open.delete(end)) this.transmit(() => this.#node.complete(start, Number(id), response));
+      if (calls.open.delete(end)) this.transmit(() => this.#node.complete(start, Number(id), to, response));
     };
     calls.open.add(end);
     const { responses } = calls;
