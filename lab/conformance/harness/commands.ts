@@ -4,7 +4,7 @@
  * these recordings.
  */
 import type { InstallSnapshot, LogEntry } from '../../formats/history/rpc.ts';
-import { Inconclusive } from './outcome.ts';
+import { BlockedByProbe, Inconclusive } from './outcome.ts';
 
 export interface LearnedWrite {
   readonly key: string;
@@ -58,10 +58,10 @@ export function entryFor(
     (write) => write.key === key && write.value === value && write.request === request,
   );
   if (found !== undefined) return { ...found.entry, term };
-  throw new Inconclusive(
-    `the lab has learned the command of n1 that writes ${key} = ${value.slice(0, valueShown)}`,
-    obstacle?.message ?? 'this write was not probed',
-  );
+  const precondition = `the lab has learned the command of n1 that writes ${key} = ${value.slice(0, valueShown)}`;
+  throw obstacle === undefined
+    ? new Inconclusive(precondition, 'this write was not probed')
+    : new BlockedByProbe(precondition, obstacle.message);
 }
 
 const contents = new WeakMap<LogEntry, string>();

@@ -118,6 +118,9 @@ export class Inconclusive extends Error {
   }
 }
 
+/** The test case lacks a command or a snapshot, because the node went wrong in the probe that was to record it. */
+export class BlockedByProbe extends Inconclusive {}
+
 export function describeInconclusive({
   precondition,
   seen,

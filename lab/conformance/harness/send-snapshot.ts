@@ -5,7 +5,7 @@
 import type { RpcResponse, InstallSnapshot } from '../../formats/history/rpc.ts';
 import type { LearnedSnapshot } from './commands.ts';
 import * as must from './must.ts';
-import { Inconclusive, notApplicable, type Skipped } from './outcome.ts';
+import { BlockedByProbe, Inconclusive, notApplicable, type Skipped } from './outcome.ts';
 import type { FakeLeader } from './fake-leader.ts';
 import { FakeLog } from './fake-log.ts';
 import type { Harness } from './harness.ts';
@@ -21,10 +21,10 @@ export function sendsNoSnapshot(): Skipped {
 export function learnedSnapshot({ commands }: Harness): LearnedSnapshot {
   if (commands.keepsEntries === true) throw sendsNoSnapshot();
   if (commands.snapshot !== undefined) return commands.snapshot;
-  const unmet = new Inconclusive(
-    'the lab has learned a snapshot of n1',
-    commands.whyNoSnapshot ?? commands.obstacle?.message ?? 'the trial run recorded none',
-  );
+  const precondition = 'the lab has learned a snapshot of n1';
+  const why = commands.whyNoSnapshot ?? commands.obstacle?.message;
+  if (why === undefined) throw new Inconclusive(precondition, 'the trial run recorded none');
+  const unmet = new BlockedByProbe(precondition, why);
   unmet.exit = commands.snapshotExit;
   throw unmet;
 }

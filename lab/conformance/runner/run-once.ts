@@ -8,6 +8,7 @@ import { describeStartCrash } from '../describe-crash.ts';
 import { compareWithLog, mayContradictLog } from '../harness/compare-with-log.ts';
 import { Harness, type HarnessOptions } from '../harness/harness.ts';
 import {
+  BlockedByProbe,
   CaseViolation,
   ignoreNoResponse,
   ignoreTestEnd,
@@ -173,10 +174,8 @@ function isExcused({ rule, isAdvice, excusesExit }: TestCase<CheckName>, error: 
   return violated === 'runs-on' ? excusesExit === true : error instanceof CaseViolation && violated === rule;
 }
 
-function inconclusive(
-  { time }: Harness,
-  { precondition, seen, requiredBy, timeout, exit }: Inconclusive,
-): TestOutcome<never> {
+function inconclusive({ time }: Harness, unmet: Inconclusive): TestOutcome<never> {
+  const { precondition, seen, requiredBy, timeout, exit } = unmet;
   const wasOverloaded = loadCouldExplain({ kind: 'no-progress', load: time.load() });
   return {
     outcome: 'inconclusive',
@@ -186,6 +185,7 @@ function inconclusive(
     wasOverloaded,
     ...(exit !== undefined && { exit }),
     ...(timeout && { isTimeout: true }),
+    ...(unmet instanceof BlockedByProbe && { isBlockedByProbe: true }),
   };
 }
 

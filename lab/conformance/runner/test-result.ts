@@ -83,6 +83,8 @@ interface PreconditionNotMet {
   readonly wasOverloaded: boolean;
   /** Set if the attempt saw a violation, which was discarded because the lab stalled. */
   readonly wasSpoiledByStall?: true;
+  /** Set if the node went wrong in the probe, so that the transcript of the test case does not show the cause. */
+  readonly isBlockedByProbe?: true;
   /** Set if the test case waited for the whole liveness timeout. */
   readonly isTimeout?: true;
   /** The Raft rule, if any, that requires a correct node to make `precondition` happen. */

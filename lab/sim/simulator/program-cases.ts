@@ -78,19 +78,14 @@ export async function* testProgram(
     if (result === undefined || byNames === undefined) return result;
     if (result.outcome !== 'inconclusive' || isGuest(program)) {
       if (!isShown(result, starter)) return result;
-      const { obstacle, whyNoSnapshot } = profile.commands;
-      // The test case lacks a command or a snapshot, because the node went wrong in the probe.
-      const isBlocked = [obstacle?.message, whyNoSnapshot].some(
-        (why) => why !== undefined && result.seen.includes(why),
-      );
-      if (isRunnable && isBlocked)
+      if (result.outcome === 'inconclusive' && result.isBlockedByProbe === true)
         return {
           ...result,
           transcript: [],
           ...locateCase(
             program,
             { ...result, transcript: [] },
-            await probeTrace(obstacle === undefined),
+            await probeTrace(profile.commands.obstacle === undefined),
             byNames,
           ),
         };
