@@ -1,7 +1,6 @@
 /** Runs one test case, or one probe, on clusters of its own. */
 import type { TestCase } from '../../conformance/harness/test-case.ts';
 import type { ProbedProfile, Starter } from '../../conformance/runner/node-profiles.ts';
-import { runSuite } from '../../conformance/runner/run-suite.ts';
 import type { TestResult } from '../../conformance/runner/test-result.ts';
 import { TestRunner } from '../../conformance/runner/test-runner.ts';
 import { isGuest } from '../guest/guest.ts';
@@ -9,6 +8,7 @@ import type { ExceededLimit, SourceTrace } from '../incarnation/program-run.ts';
 import { programSingleNode, type ProgramCluster } from '../program/program-cluster.ts';
 import type { SimulatedProgram } from '../program/simulated-program.ts';
 import { requireWithinLimitsOrRecord } from './recorded-limit.ts';
+import { runWithProfile } from './separate-cases.ts';
 import { beyondLimit } from './stuck-cases.ts';
 import type { SuiteWork } from './suite-work.ts';
 
@@ -33,18 +33,11 @@ export async function runAlone(
   testCase: TestCase,
   signal: AbortSignal,
 ): ReturnType<RunCase> {
-  const end = await withNewRunner(options, async (runner) => {
-    runner.profiles.adoptStandard(profile);
-    for await (const result of runSuite(runner, [testCase], { signal })) return result;
-    return undefined;
-  });
+  const end = await withNewRunner(options, (runner) => runWithProfile(runner, profile, testCase, { signal }));
   return 'limit' in end ? beyondLimit(options.program, testCase, end.limit) : end.result;
 }
 
-/**
- * A shared runner would reuse its clusters, whose clocks and random numbers depend on earlier test cases.
- * @returns the result of `use`, or the limit of the simulator that the node exceeded
- */
+/** Returns the result of `use`, or the limit of the simulator that the node exceeded. */
 export async function withNewRunner<Result>(
   { program, starter, work, traced }: RunnerOptions,
   use: (runner: TestRunner) => Promise<Result>,

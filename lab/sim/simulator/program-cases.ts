@@ -11,9 +11,9 @@ import type { SourceTrace } from '../incarnation/program-run.ts';
 import { locate } from '../locate/locate.ts';
 import { requireNoForbiddenCall } from '../program/guest-errors.ts';
 import type { SimulatedProgram } from '../program/simulated-program.ts';
-import { nextTurn } from '../world/virtual-time.ts';
 import { runAlone, withNewRunner, type Ended, type RunCase } from './case-runner.ts';
 import { locateCase, located, traceOf, traceOfProbe, type Locate } from './replay-case.ts';
+import { runInTurn } from './separate-cases.ts';
 import { beyondLimit, failIfHung, prolonged } from './stuck-cases.ts';
 import { SuiteWork } from './suite-work.ts';
 
@@ -52,16 +52,10 @@ export async function* testProgram(
     profiles.set(withSnapshot, profile);
     return profile;
   };
-  for (const testCase of cases) {
-    // Lets the process handle Ctrl-C.
-    await nextTurn();
-    if (signal.aborted) return;
+  yield* runInTurn(cases, signal, async (testCase) => {
     const probe = await profileFor(testCase).catch(throwWithReplay);
-    const result =
-      'limit' in probe ? beyondLimit(program, testCase, probe.limit) : await resultOf(testCase, probe.result);
-    if (result === undefined) return;
-    yield result;
-  }
+    return 'limit' in probe ? beyondLimit(program, testCase, probe.limit) : resultOf(testCase, probe.result);
+  });
 
   async function throwWithReplay(error: unknown): Promise<never> {
     if (error instanceof NodeNotTestable && byNames !== undefined)

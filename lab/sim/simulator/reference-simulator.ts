@@ -2,7 +2,6 @@
 import { features } from '@raft-lab/node/runtime/node-status.ts';
 import { forkSeed, seededRandom } from '@raft-lab/workloads';
 import { withExpectedFailures } from '../../check/expected/compare-run.ts';
-import { runSuite } from '../../conformance/runner/run-suite.ts';
 import { TestRunner } from '../../conformance/runner/test-runner.ts';
 import type { PlanLimits } from '../../formats/plan/generate/plan-shape.ts';
 import type { UnjudgedInfo } from '../../results/run-store/stored-run.ts';
@@ -13,7 +12,7 @@ import { MessageTranslator } from '../reference/message-translator.ts';
 import { generateSimRun, searchSetup, simDefaults } from '../sim-plan.ts';
 import { simulateReference, type SimOutcome } from '../sim-run.ts';
 import { generateConditions } from '../world/conditions.ts';
-import { nextTurn } from '../world/virtual-time.ts';
+import { runInTurn, runWithProfile } from './separate-cases.ts';
 import type { Reference, SimulationRequest, Simulator } from './simulator.ts';
 
 /** @throws LabError `usage` for an unknown mutant or variant */
@@ -36,14 +35,10 @@ export function referenceSimulator(program: Reference): Simulator {
     async *testCases(cases, options) {
       await using probing = new TestRunner({ open });
       const profile = await probing.profiles.standard(true);
-      for (const testCase of cases) {
-        // Lets the process handle Ctrl-C.
-        await nextTurn();
-        // A shared runner would reuse its clusters, whose clocks and random numbers depend on earlier test cases.
+      yield* runInTurn(cases, options.signal, async (testCase) => {
         await using runner = new TestRunner({ open });
-        runner.profiles.adoptStandard(profile);
-        yield* runSuite(runner, [testCase], options);
-      }
+        return await runWithProfile(runner, profile, testCase, options);
+      });
     },
   };
 }
