@@ -1,6 +1,12 @@
 /** Scenarios that test client requests under late messages and bad links. */
 import { scenarioSource, type ScenarioSource } from './source.ts';
 
+const shortLoss = `
+  inject lost-answers leader cut=black-hole
+  sleep 25ms
+  heal leader
+  sleep 75ms`;
+
 export const duplicates = scenarioSource(
   'clients/duplicates',
   `# requests and messages arrive twice
@@ -8,22 +14,7 @@ export const duplicates = scenarioSource(
   let other = follower
   try repeat 8 AppendEntries entries as copies
   # In each short loss, enough clients remain to see what those requests did.
-  inject lost-answers leader cut=black-hole
-  sleep 25ms
-  heal leader
-  sleep 75ms
-  inject lost-answers leader cut=black-hole
-  sleep 25ms
-  heal leader
-  sleep 75ms
-  inject lost-answers leader cut=black-hole
-  sleep 25ms
-  heal leader
-  sleep 75ms
-  inject lost-answers leader cut=black-hole
-  sleep 25ms
-  heal leader
-  sleep 75ms
+  ${shortLoss.repeat(4).trim()}
   inject slicer one averageBytes=128 variationBytes=64 delayUs=100
   end copies
   inject reset other afterMs=100
