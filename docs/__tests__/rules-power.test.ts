@@ -1,33 +1,28 @@
-/** Verifies rules-power.md: each mutant listed as found still fails the test case in its row. */
+/** Verifies bench/results/rules-power.json: each mutant still fails the test case that is recorded for it. */
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { mutantNamed, mutants } from '../../lab/support/mutants.ts';
 import { allCases as all } from '../../lab/conformance/cases/all-cases.ts';
+import { whyMissed, type ConformancePower } from '../../lab/measure/conformance-power.ts';
 import { runCasesInVirtualTime } from '../../lab/sim/conformance.ts';
 
-const page = readFileSync(join(import.meta.dirname, '../../bench/results/rules-power.md'), 'utf8');
-const cells = page
-  .split('\n')
-  .filter((line) => line.startsWith('| `'))
-  .map((line) => line.split('|').map((cell) => cell.trim().replaceAll('`', '')));
-const [found, missed] = [cells.filter(({ length }) => length > 5), cells.filter(({ length }) => length <= 5)];
+const file = new URL('../../bench/results/rules-power.json', import.meta.url);
+const recorded = JSON.parse(readFileSync(file, 'utf8')) as ConformancePower['cases'];
+const rows = Object.entries(recorded).map(([mutant, testCase]) => ({ mutant, testCase }));
 
-describe('rules-power.md', () => {
+describe('rules-power.json', () => {
   test('lists every mutant once, and gives a reason for each undetected one', () => {
-    const named = cells.map(([, mutant]) => mutant).toSorted();
+    const named = Object.keys(recorded).toSorted();
     expect(named).toEqual(mutants.map(({ name }) => name).toSorted());
-    expect(missed.filter((row) => row.some((cell) => cell.startsWith('unknown')))).toEqual([]);
+    expect(rows.filter(({ mutant, testCase }) => (testCase ?? whyMissed(mutant)) === undefined)).toEqual([]);
   });
 
-  test.each(
-    found.map(([, mutant = '', , , , testCase = '']) => ({
-      mutant,
-      testCase,
-    })),
-  )('$mutant fails $testCase', async ({ mutant, testCase }) => {
-    const cases = all.filter(({ name }) => name === testCase);
-    const results = await runCasesInVirtualTime({ seed: 1, mutant: mutantNamed(mutant), cases });
-    expect(results.map(({ outcome }) => outcome)).toEqual(['failed']);
-  });
+  test.each(rows.filter(({ testCase }) => testCase !== null))(
+    '$mutant fails $testCase',
+    async ({ mutant, testCase }) => {
+      const cases = all.filter(({ name }) => name === testCase);
+      const results = await runCasesInVirtualTime({ seed: 1, mutant: mutantNamed(mutant), cases });
+      expect(results.map(({ outcome }) => outcome)).toEqual(['failed']);
+    },
+  );
 });

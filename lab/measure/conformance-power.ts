@@ -64,13 +64,20 @@ const missedButSafe: Readonly<Record<string, string>> = {
   'ignores-who-came-back': 'the other nodes elect a leader without its vote',
 };
 
+export function whyMissed(mutant: string): string | undefined {
+  return unobservableMutants[mutant] ?? missedAndUnsafe[mutant] ?? missedButSafe[mutant];
+}
+
 type Row = Awaited<ReturnType<typeof testMutant>>;
 
-/**
- * Runs the conformance suite against each mutant, and returns the results as a Markdown page. Returns
- * undefined if the run was interrupted.
- */
-export async function conformancePower(runs: CampaignOptions): Promise<string | undefined> {
+export interface ConformancePower {
+  readonly page: string;
+  /** The content of bench/results/rules-power.json: the first test case that each mutant fails, or null. */
+  readonly cases: Record<string, string | null>;
+}
+
+/** Runs the conformance suite against each mutant. Returns undefined if the run was interrupted. */
+export async function conformancePower(runs: CampaignOptions): Promise<ConformancePower | undefined> {
   const rows: Row[] = [];
   for (const mutant of mutantsOf(runs)) {
     if (runs.signal.aborted) return undefined;
@@ -83,7 +90,10 @@ export async function conformancePower(runs: CampaignOptions): Promise<string | 
       first === undefined ? 'not found' : `${first.rule} (${first.testCase.name})`,
     );
   }
-  return pageOf(rows);
+  const cases = rows.map(
+    ({ mutant, failures }) => [mutant.name, failures[0]?.testCase.name ?? null] as const,
+  );
+  return { page: pageOf(rows), cases: Object.fromEntries(cases) };
 }
 
 async function testMutant(mutant: NamedMutant) {
@@ -143,7 +153,7 @@ function pageOf(rows: readonly Row[]): string {
       missed.map(({ mutant: { name, does }, hints }) => [
         `\`${name}\``,
         does,
-        `${unobservableMutants[name] ?? missedAndUnsafe[name] ?? missedButSafe[name] ?? 'unknown'}${hints.length > 0 ? `; reported as a hint by: ${hints.join(', ')}` : ''}`,
+        `${whyMissed(name) ?? 'unknown'}${hints.length > 0 ? `; reported as a hint by: ${hints.join(', ')}` : ''}`,
       ]),
     ),
     ...reportsTable(),

@@ -48,6 +48,15 @@ export function mutantTable(
   );
 }
 
+/** The content of bench/results/mutants.json, from which the tests rerun each mutant. Null means not caught. */
+export type CatchingSeeds = Record<string, { readonly property: string; readonly seed: number } | null>;
+
+export function catchingSeeds({ mutants }: MutantBank): CatchingSeeds {
+  return Object.fromEntries(
+    mutants.map(({ mutant, caught }) => [mutant, caught && { property: caught.property, seed: caught.seed }]),
+  );
+}
+
 function describeControl({ caught, runs }: NonNullable<MutantBank['reference']>): string {
   return caught === null
     ? `The unmodified reference node passes with every seed from 1 to ${runs}.`

@@ -1,12 +1,13 @@
-/** Parses the rows of `bench/results/mutants.md`, and reruns their simulations. */
+/** Reads the seeds that `make sim-mutants` has recorded, and reruns their simulations. */
 import { readFileSync } from 'node:fs';
 import { mutantNamed } from '../../../lab/support/mutants.ts';
+import type { CatchingSeeds } from '../../../lab/measure/mutant-table.ts';
 import { outOfReach } from '../../../lab/measure/out-of-reach.ts';
 import { simDefaults } from '../../../lab/sim/sim-plan.ts';
 import { simulate } from '../../../lab/sim/sim-run.ts';
 
-const page = readFileSync(new URL('../../../bench/results/mutants.md', import.meta.url), 'utf8');
-const [caught = '', missed = ''] = page.split('\n## ');
+const file = new URL('../../../bench/results/mutants.json', import.meta.url);
+const recorded = Object.entries(JSON.parse(readFileSync(file, 'utf8')) as CatchingSeeds);
 
 export interface Catch {
   readonly mutant: string;
@@ -14,10 +15,10 @@ export interface Catch {
   readonly seed: number;
 }
 
-export const rows = [...caught.matchAll(/^\| `([\w-]+)` .*\| ([\w-]+) +\| (\d+) +\| [\d.]+ +\|$/gm)].map(
-  ([, mutant = '', property = '', seed = '']): Catch => ({ mutant, property, seed: Number(seed) }),
+export const rows = recorded.flatMap(([mutant, caught]): Catch[] =>
+  caught === null ? [] : [{ mutant, ...caught }],
 );
-export const misses = [...missed.matchAll(/^\| `([\w-]+)` /gm)].map(([, mutant = '']) => mutant);
+export const misses = recorded.flatMap(([mutant, caught]) => (caught === null ? [mutant] : []));
 
 /**
  * The mutants that the simulator must still catch when the tests rerun it. This excludes mutants that it

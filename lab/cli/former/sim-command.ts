@@ -54,7 +54,7 @@ export function defineSim(command: Command, finish: (exitCode: number) => void):
       false,
     )
     .option('--table <file>', 'write the results of --mutants, --power or --rules as a Markdown page')
-    .option('--figures <file>', 'write the results of --power as JSON')
+    .option('--figures <file>', 'write the results of --mutants, --power or --rules as JSON')
     .addOption(numberOption('--nodes <count>', 'number of nodes', [1, 9], simDefaults.nodes))
     .addOption(
       numberOption(

@@ -9,7 +9,7 @@ import { replaceFile } from '../../support/replace-file.ts';
 import { changedNode } from '../../sim/reference/changed-node.ts';
 import { minePlans, type MinedPlan } from '../../measure/mine.ts';
 import { runMutantBank, type MutantBank } from '../../measure/mutant-bank.ts';
-import { mutantTable } from '../../measure/mutant-table.ts';
+import { catchingSeeds, mutantTable } from '../../measure/mutant-table.ts';
 import { measureDiagnosis } from '../../measure/diagnosis-accuracy.ts';
 import { outOfReach } from '../../measure/out-of-reach.ts';
 import { findingsOf, measurePower, powerFigures, powerTable, type PowerRun } from '../../measure/power.ts';
@@ -53,9 +53,10 @@ export async function measure(options: SimCommandOptions): Promise<number> {
  * undetected.
  */
 async function mutantBank(runs: CampaignOptions, options: SimCommandOptions): Promise<number> {
-  const { json, table } = options;
+  const { json, table, figures } = options;
   const file = await resultFile<MutantBank>(options, 'sim-mutants.json', { mutants: [], reference: null });
   const bank = await runMutantBank(runs, file);
+  if (figures !== undefined) await replaceFile(figures, jsonOf(catchingSeeds(bank)));
   if (table !== undefined) await replaceFile(table, mutantTable(mutants, bank, await measureDiagnosis(runs)));
   const missed = bank.mutants.filter(({ caught }) => caught === null).map(({ mutant }) => mutant);
   process.stdout.write(json ? jsonOf(bank) : `${bankSummary(bank, missed)}\n`);
@@ -87,10 +88,11 @@ async function power(runs: CampaignOptions, options: SimCommandOptions): Promise
   return powers.some((run) => run.mutant === null && findingsOf(run).length > 0) ? 1 : 0;
 }
 
-async function rules(runs: CampaignOptions, { table }: SimCommandOptions): Promise<number> {
-  const page = await conformancePower(runs);
-  if (page === undefined) return 3;
-  await showPage(page, table);
+async function rules(runs: CampaignOptions, { table, figures }: SimCommandOptions): Promise<number> {
+  const measured = await conformancePower(runs);
+  if (measured === undefined) return 3;
+  if (figures !== undefined) await replaceFile(figures, jsonOf(measured.cases));
+  await showPage(measured.page, table);
   return 0;
 }
 
