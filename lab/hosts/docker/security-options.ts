@@ -1,8 +1,14 @@
 import type Docker from 'dockerode';
 
+const known = new WeakMap<Docker, readonly string[]>();
+
 export async function securityOptionsOf(engine: Docker): Promise<readonly string[]> {
-  const { SecurityOptions: options } = (await engine.info()) as { SecurityOptions?: readonly string[] };
-  return options ?? [];
+  const options =
+    known.get(engine) ??
+    ((await engine.info()) as { SecurityOptions?: readonly string[] }).SecurityOptions ??
+    [];
+  known.set(engine, options);
+  return options;
 }
 
 /** @param engineOptions the `SecurityOptions` of the container engine's `/info` response */
