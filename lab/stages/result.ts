@@ -53,6 +53,8 @@ export interface Finding extends RatedFailure {
   readonly name: string;
   /** Set if a run of only the node's own code shows the harm. Such findings come first. */
   readonly isCounterexample?: true;
+  /** Set if the rule in `symptom` is only the likely cause, because no violation of it was seen. */
+  readonly isInferred?: true;
   /** All test cases that show it. */
   readonly cases?: readonly string[];
   /** A rule that simulated runs will violate because of this finding, without harm. The search goes on past it. */

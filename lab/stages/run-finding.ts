@@ -8,6 +8,7 @@ import { exitIn } from '../results/report/crash-lines.ts';
 import { exitLocation } from '../results/report/node-output.ts';
 import type { RunInfo } from '../results/report/run-info.ts';
 import { failureToExplain } from '../results/story/build-story.ts';
+import { isObserved } from '../results/story/select-finding.ts';
 import type { Finding } from './result.ts';
 
 const inconsistent: Impact = {
@@ -39,7 +40,12 @@ export function findingOfRun(
     .filter(({ verdict, concern }) => verdict === 'fail' && (concern === 'safety' || concern === 'liveness'))
     .flatMap((property) => impactsOf(property, cause && raftRules[cause.rule].impact));
   const [worst = stuck] = impacts.toSorted(worstFirst);
-  return { ...common, ...worst, symptom: cause?.rule ?? evidence?.rule ?? (exit && 'crash') };
+  return {
+    ...common,
+    ...worst,
+    symptom: cause?.rule ?? evidence?.rule ?? (exit && 'crash'),
+    ...(cause && !isObserved(cause) && { isInferred: true }),
+  };
 }
 
 /** @param diagnosed may describe the consequence more exactly, but never changes the severity */

@@ -1,9 +1,13 @@
 import { expect, test } from '@jest/globals';
-import { propertyNames } from '../check/verdict.ts';
+import { judge, propertyNames } from '../check/verdict.ts';
+import { formatCause } from '../check/violation-formats.ts';
 import { catalogue } from '../conformance/api/catalogue.ts';
 import { knownCases } from '../conformance/cases/all-cases.ts';
+import { smallRun, smallRunInfo } from '../results/report/testdata/small-run.ts';
+import { findingOfRun } from '../stages/run-finding.ts';
+import { checkOfProperty } from '../stages/run-result.ts';
 import { readSteps } from './steps.ts';
-import { teachingStep } from './teaching-step.ts';
+import { failureOf, teachingStep } from './teaching-step.ts';
 
 const steps = await readSteps();
 
@@ -24,4 +28,14 @@ test.each([
   ['repeated-write', undefined, '5.1'],
 ])('a failure of %s under the rule %s links to step %s', (name, rule, id) => {
   expect(teachingStep(steps, { name, rule })?.id).toBe(id);
+});
+
+test.each([
+  ['observed', '2.5', { node: 'n1', atNs: 0, says: '' }],
+  ['only inferred', '4.3', undefined],
+])('a stale read whose cause is %s links to step %s', (_, id, details) => {
+  const judgement = { ...judge(smallRun({ stale: true })), cause: formatCause('commits-own-term', details) };
+  const findings = [{ ...findingOfRun(judgement, smallRunInfo), screen: { headline: '', links: [] } }];
+  const stage = { summary: '', checks: judgement.properties.map(checkOfProperty), findings };
+  expect(teachingStep(steps, failureOf(stage))?.id).toBe(id);
 });

@@ -11,6 +11,7 @@ import type { Step } from './steps.ts';
 interface Failure {
   /** An API check, a test case or a property. */
   readonly name: string | undefined;
+  /** Set only if a violation of it was seen. */
   readonly rule?: string | undefined;
 }
 
@@ -36,10 +37,10 @@ const usualRules: Readonly<Partial<Record<string, RaftRuleName>>> = {
 };
 
 export function failureOf(stage: StageResult): Failure {
-  const symptom = stage.findings?.[0]?.symptom;
+  const { symptom, isInferred } = stage.findings?.[0] ?? {};
   return {
     name: failedName(stage) ?? stage.checks.find(({ outcome }) => outcome === 'inconclusive')?.name,
-    rule: symptom === 'crash' ? undefined : symptom,
+    rule: symptom === 'crash' || isInferred === true ? undefined : symptom,
   };
 }
 

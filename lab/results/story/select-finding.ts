@@ -43,7 +43,7 @@ export function selectFinding(failed: PropertyResult, judgement: Judgement): Sel
 }
 
 /** Traces, captured messages and the simulator show a violation itself. Statuses and responses show only a few. */
-function isObserved(cause: Cause): boolean {
+export function isObserved(cause: Cause): boolean {
   const { showsInOwnStatuses, showsInResponses } = raftRules[cause.rule];
   return detailsOf(cause) !== undefined || showsInOwnStatuses === true || showsInResponses === true;
 }
