@@ -6,6 +6,7 @@ import { htmlPage, inlineScripts, moduleScript } from '../../results/report/html
 import { styleSheets } from '../../results/report/page-script.ts';
 import { LabError, messageOf } from '../../support/lab-error.ts';
 import { labRoot } from '../../support/lab-root.ts';
+import { plainBuild } from '../runtime/bundle.ts';
 
 const sources = join(labRoot, 'lab/web/playground/page');
 /** Written by `tools/build.mjs`. The package has neither the page's sources nor a bundler. */
@@ -32,19 +33,10 @@ export async function loadPlaygroundPage(): Promise<string> {
 export async function playgroundPage(docs = '*.md'): Promise<string> {
   const { build } = await import('esbuild');
   const { outputFiles } = await build({
+    ...plainBuild,
     entryPoints: [join(sources, 'main.ts')],
-    bundle: true,
-    write: false,
-    minify: true,
-    charset: 'utf8',
-    legalComments: 'eof',
-    platform: 'browser',
     alias: { 'node:events': join(sources, 'node-events.ts') },
     define: { DOCS_URL: JSON.stringify(docs) },
-    conditions: ['raft-lab:source'],
-    format: 'esm',
-    target: 'es2022',
-    logLevel: 'silent',
   });
   const css = styleSheets('results/report/page/panels.css', 'web/playground/page/page.css') + keyCss;
   // Escape `</script`, which would close the script element even inside a string.

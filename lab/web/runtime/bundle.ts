@@ -54,8 +54,8 @@ const assets: Plugin = {
   },
 };
 
-export const browserBuild = {
-  absWorkingDir: labRoot,
+/** For code that needs no replacements for Node's functions. */
+export const plainBuild = {
   bundle: true,
   write: false,
   minify: true,
@@ -66,6 +66,11 @@ export const browserBuild = {
   format: 'esm',
   target: 'es2022',
   logLevel: 'silent',
+} satisfies BuildOptions;
+
+export const browserBuild = {
+  ...plainBuild,
+  absWorkingDir: labRoot,
   inject: [join(lab, 'web/runtime/worker/polyfills.ts')],
   plugins: [nodeBuiltIns, assets],
 } satisfies BuildOptions;
