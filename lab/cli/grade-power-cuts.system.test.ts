@@ -55,7 +55,8 @@ const announced = /persistence\/vote \(2[^]*persistence\/dark \(3/;
 
 test('grade awards no points for persistence, and a second call runs nothing', async () => {
   const { status, stderr } = lab('grade', 'class', '-j', '1');
-  expect(announced.test(stderr.split('Calibrating')[0] ?? '')).toBe(!hasDisks);
+  // The test case runs in virtual time, so only the plan needs a disk.
+  expect(stderr.split('Calibrating')[0]?.includes('persistence/dark (3')).toBe(!hasDisks);
   expect(parse(await readFile(join(directory, 'grades/grades.csv')), { columns: true })).toMatchObject([
     hasDisks ? { score: '1', maximum: '6', persistence: '0' } : { score: '1', maximum: '1', persistence: '' },
   ]);

@@ -4,12 +4,12 @@ import { diskFaultItems, diskFaultNotice } from '../grade/disk-fault-items.ts';
 import { gradedStages } from '../grade/rubric/graded-stages.ts';
 import { partsLeft, partStages, rubricFor } from '../grade/rubric/part-stages.ts';
 import { partsNamed, type Part } from '../grade/rubric/rubric.ts';
-import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { withSavedReproducers } from '../stages/last-failure.ts';
 import { probeDisks } from '../stages/probe-disks.ts';
 import { readRubricProgress, type Progress } from '../stages/progress.ts';
 import type { StageContext } from '../stages/stage.ts';
 import { buildTestbed } from '../stages/testbed/build-testbed.ts';
+import { clockFor, type LocalTestbed } from '../stages/testbed/testbed.ts';
 import type { Subject } from '../stages/verify.ts';
 import type { Skip } from '../support/check-outcome.ts';
 import { flag } from '../support/lab-command.ts';
@@ -39,7 +39,7 @@ export async function verifyRubric(
   const progress = await progressOf(spec, context.out, options);
   const isResuming = only === undefined && progress?.outcomes.size !== 0;
   const testbed = await buildTestbed(spec, { ...context, prefersContainers });
-  const noDiskFaults = await announceSkips(partsLeft(rubric, { only, progress }), testbed.node, json);
+  const noDiskFaults = await announceSkips(partsLeft(rubric, { only, progress }), testbed, json);
   const parts = partStages(testbed, rubric, { only, progress, noDiskFaults });
   const ofItems = fromStart ? parts : await withSavedReproducers(testbed, context.out, parts);
   const groups = await gradedStages(testbed, rubric, only, ofItems);
@@ -80,10 +80,15 @@ async function progressOf(
 /** If this machine cannot inject disk faults, prints the items that need them, and returns the reason. */
 async function announceSkips(
   parts: readonly Part[],
-  node: BuiltNode,
+  testbed: LocalTestbed,
   json: boolean,
 ): Promise<Skip | undefined> {
-  const items = diskFaultItems(parts, node.labSyncsWrites === true);
+  const { node } = testbed;
+  const items = diskFaultItems(
+    parts,
+    node.labSyncsWrites === true,
+    (test) => clockFor(testbed, test) === 'virtual',
+  );
   const skip = items.length === 0 ? undefined : await probeDisks(node);
   if (skip !== undefined) printerFor(json)(diskFaultNotice(items, skip));
   return skip;

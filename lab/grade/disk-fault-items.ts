@@ -5,24 +5,41 @@
 import { allCases } from '../conformance/cases/all-cases.ts';
 import { needsDiskFaults } from '../conformance/harness/test-case.ts';
 import { affectsDisks, type Plan } from '../formats/plan/plan.ts';
+import type { Test } from '../stages/testbed/host.ts';
 import { describeSkip, type Skip } from '../support/check-outcome.ts';
 import type { Item, Part, RulesItem } from './rubric/rubric.ts';
 import { isCourse } from './submission/submission.ts';
 import type { Task } from './work/task.ts';
 
+/** A test in virtual time has a simulated disk, so it runs on any machine. */
+export type IsSimulated = (test: Extract<Test, { kind: 'case' | 'plan' }>) => boolean;
+
+const inRealTime: IsSimulated = () => false;
+
 function planNeedsDiskFaults({ schedule }: Plan): boolean {
   return schedule.some(({ fault }) => affectsDisks(fault));
 }
 
-function casesNeedDiskFaults(names: readonly string[], labSyncsWrites: boolean): boolean {
+function casesNeedDiskFaults(
+  names: readonly string[],
+  labSyncsWrites: boolean,
+  isSimulated = inRealTime,
+): boolean {
   return allCases.some(
-    (testCase) => names.includes(testCase.name) && needsDiskFaults(testCase, labSyncsWrites),
+    (testCase) =>
+      names.includes(testCase.name) &&
+      needsDiskFaults(testCase, labSyncsWrites) &&
+      !isSimulated({ kind: 'case', testCase }),
   );
 }
 
 /** With caps or deductions, an item is graded if most of its test cases can run. */
-function isSkippedWithoutDisks({ questions, isWeighted }: RulesItem, labSyncsWrites: boolean): boolean {
-  const { length } = questions.filter((name) => casesNeedDiskFaults([name], labSyncsWrites));
+function isSkippedWithoutDisks(
+  { questions, isWeighted }: RulesItem,
+  labSyncsWrites: boolean,
+  isSimulated: IsSimulated,
+): boolean {
+  const { length } = questions.filter((name) => casesNeedDiskFaults([name], labSyncsWrites, isSimulated));
   return length > 0 && (isWeighted !== true || 2 * length >= questions.length);
 }
 
@@ -43,12 +60,16 @@ export interface DiskFaultItem {
   readonly onlyFor: 'nodes with rpc' | 'nodes without rpc' | undefined;
 }
 
-export function diskFaultItems(parts: readonly Part[], labSyncsWrites: boolean): DiskFaultItem[] {
+export function diskFaultItems(
+  parts: readonly Part[],
+  labSyncsWrites: boolean,
+  isSimulated = inRealTime,
+): DiskFaultItem[] {
   const itemOf = (part: Part, item: Item): DiskFaultItem[] => {
     if (item.kind === 'contract') return [];
     const plan = item.kind === 'plan' ? item.plan : item.otherwise?.plan;
-    const byPlan = plan !== undefined && planNeedsDiskFaults(plan);
-    const byCases = item.kind === 'rules' && isSkippedWithoutDisks(item, labSyncsWrites);
+    const byPlan = plan !== undefined && planNeedsDiskFaults(plan) && !isSimulated({ kind: 'plan', plan });
+    const byCases = item.kind === 'rules' && isSkippedWithoutDisks(item, labSyncsWrites, isSimulated);
     if (!byPlan && !byCases) return [];
     const isPartial = item.kind === 'rules' && plan !== undefined && byPlan !== byCases;
     const onlyFor = byCases ? 'nodes with rpc' : 'nodes without rpc';

@@ -54,7 +54,7 @@ export async function grade(options: GradeOptions): Promise<readonly ReviewedGra
   const isResubmission = (submission: Submission): number => Number(journal.wasGradedBefore(submission));
   const waiting = [...submissions.toSorted((a, b) => isResubmission(a) - isResubmission(b)).entries()];
   await write();
-  const hasDiskFaults = await announceSkips({ cluster, rubric, submissions }, grades(), pool, logLine);
+  const hasDiskFaults = await announceSkips({ cluster, clock, rubric, submissions }, grades(), pool, logLine);
   using progress = new ClassProgress(submissions.length, logLine);
   const grading = {
     ...options,

@@ -6,6 +6,7 @@ import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { allCases } from '../conformance/cases/all-cases.ts';
 import { announceSkips } from './announce-skips.ts';
 import { gradeSubmission } from './grade-submission.ts';
 import type { Item, PlanItem, Rubric } from './rubric/rubric.ts';
@@ -122,6 +123,30 @@ test('without disk faults, the items that need them are announced, run once, and
   expect(grade).toMatchObject({ earned: 3.5, maximum: 3.5, points: 7 });
   expect((await gradeOn({ hasDisks: false })).done).toEqual([]);
 });
+
+test.each([
+  ['a starter', { steps: true }, 'virtual', 'process', ['p/torn']],
+  ['a starter', { steps: true }, 'real', 'process', ['p/dark', 'p/saved', 'p/torn']],
+  ['a starter', { steps: true, image: 'python' }, 'virtual', 'docker', ['p/dark', 'p/saved', 'p/torn']],
+  ['a mutant', { mutant: 'votes-twice' }, 'virtual', 'process', ['p/dark', 'p/torn']],
+  ['another node', {}, 'virtual', 'process', ['p/dark', 'p/saved', 'p/torn']],
+] as const)(
+  'only what needs a real disk is announced for %s %j in %s time',
+  async (_, manifest, clock, cluster, names) => {
+    const questions = allCases.flatMap(({ name, crashPlan }) => (crashPlan === undefined ? [] : name));
+    const torn: Item = { kind: 'rules', name: 'torn', ...about, questions };
+    const longer = { ...rubric, parts: rubric.parts.map((part) => ({ ...part, items: [...items, torn] })) };
+    const node = submission(manifest);
+    const notices: string[] = [];
+    await announceSkips(
+      { rubric: longer, cluster, clock, submissions: [node] },
+      [gradeOf(longer, node, new Map())],
+      { whyNoDiskFaults: () => Promise.resolve(noDisks) },
+      (line) => notices.push(line),
+    );
+    expect(notices.join().match(/p\/\w+/g)).toEqual(names);
+  },
+);
 
 test('a machine with disk faults later grades only the skipped items', async () => {
   await gradeOn({ hasDisks: false });

@@ -117,3 +117,10 @@ export function restartsNodes({ kind }: Fault): boolean {
 export function isRequest({ kind }: Fault): boolean {
   return faultTraits[kind].feature !== null && kind !== 'message';
 }
+
+/** Unlike a raft.go, a starter decides itself when to flush, and serves administrative requests. */
+export const simulatedStarterFaults: readonly FaultKind[] = [
+  ...kindsWhere(({ simulation, affects }) => simulation === 'exact' || affects === 'disks'),
+  'membership',
+  'snapshot',
+];

@@ -1,5 +1,5 @@
 /** A starter, or any other node that implements docs/reference/simulation-protocol.md, in virtual time. */
-import { kindsWhere } from '../../formats/plan/fault-traits.ts';
+import { simulatedStarterFaults } from '../../formats/plan/fault-traits.ts';
 import type { PlanLimits } from '../../formats/plan/generate/plan-shape.ts';
 import { findForbiddenCall } from '../guest/forbidden-calls.ts';
 import type { GuestProgram } from '../guest/guest.ts';
@@ -20,13 +20,6 @@ export const guestPlanLimits: PlanLimits = {
   duplicates: false,
 };
 
-/** Unlike a raft.go, a guest decides itself when to flush, and serves administrative requests. */
-const planFaults = [
-  ...kindsWhere(({ simulation, affects }) => simulation === 'exact' || affects === 'disks'),
-  'membership',
-  'snapshot',
-] as const;
-
 /** @param findsLines whether a failed test case is repeated with stacks, to find its source line */
 export function guestSimulator(
   program: GuestProgram,
@@ -38,7 +31,7 @@ export function guestSimulator(
   return {
     program,
     forbiddenCall: call && `${call.file}:${call.line}: ${call.problem}`,
-    ...(isStarter && { planFaults }),
+    ...(isStarter && { planFaults: simulatedStarterFaults }),
     shrinkRunsMax: 50,
     planLimits: () => guestPlanLimits,
     run: (request) => traceableRun(program, request),
