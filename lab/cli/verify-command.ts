@@ -11,7 +11,7 @@ import type { StageGroups } from '../stages/run-stages.ts';
 import { removeStageReports } from '../stages/stage-reports.ts';
 import type { StageContext } from '../stages/stage.ts';
 import { isExact, resolveStages, standardStages, type StageRequest } from '../stages/standard-stages.ts';
-import { buildTestbed, loadGuestModules } from '../stages/testbed/build-testbed.ts';
+import { buildRealTestbed, buildTestbed, loadGuestModules } from '../stages/testbed/build-testbed.ts';
 import type { Subject } from '../stages/verify.ts';
 import { flag } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
@@ -84,8 +84,9 @@ async function nodeStages(
   { out }: VerifyOptions,
 ): Promise<Planned> {
   // A wrong name is reported before the build.
-  resolveStages(spec, request);
-  const testbed = await buildTestbed(spec, context);
+  const { names } = resolveStages(spec, request);
+  const build = names.every((name) => name === 'api') ? buildRealTestbed : buildTestbed;
+  const testbed = await build(spec, context);
   const groups = await standardStages(testbed, context.out, request);
   const firstPart = `--part ${spec.program.kind === 'course' ? '3a' : 'election'}`;
   const mayBeUnfinished =

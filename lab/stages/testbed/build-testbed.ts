@@ -34,6 +34,11 @@ export async function buildTestbed(spec: NodeSpec, options: BuildOptions): Promi
   return testbedOf(node.value, simulator.value);
 }
 
+/** For tests that never run in virtual time. It saves course code its second build. */
+export async function buildRealTestbed(spec: NodeSpec, options: BuildOptions): Promise<LocalTestbed> {
+  return testbedOf(await buildNode(spec, options), notSimulated('the node was built only for real time'));
+}
+
 /** @param hasThreads whether a search may use all cores */
 export async function testbedOf(
   node: BuiltNode,
