@@ -133,8 +133,8 @@ test.each([
 ] as const)(
   'only what needs a real disk is announced for %s %j in %s time',
   async (_, manifest, clock, cluster, names) => {
-    const questions = allCases.flatMap(({ name, crashPlan }) => (crashPlan === undefined ? [] : name));
-    const torn: Item = { kind: 'rules', name: 'torn', ...about, questions };
+    const crashPoints = allCases.flatMap(({ name, crashPlan }) => (crashPlan === undefined ? [] : name));
+    const torn: Item = { kind: 'rules', name: 'torn', ...about, questions: crashPoints };
     const longer = { ...rubric, parts: rubric.parts.map((part) => ({ ...part, items: [...items, torn] })) };
     const node = submission(manifest);
     const notices: string[] = [];

@@ -36,6 +36,11 @@ test.each([
 ])('a stale read whose cause is %s links to step %s', (_, id, details) => {
   const judgement = { ...judge(smallRun({ stale: true })), cause: formatCause('commits-own-term', details) };
   const findings = [{ ...findingOfRun(judgement, smallRunInfo), screen: { headline: '', links: [] } }];
-  const stage = { summary: '', checks: judgement.properties.map(checkOfProperty), findings };
+  const stage = {
+    summary: '',
+    checks: judgement.properties.map(checkOfProperty),
+    findings,
+    evidence: undefined,
+  };
   expect(teachingStep(steps, failureOf(stage))?.id).toBe(id);
 });
