@@ -319,8 +319,8 @@ site: $(TOOLS) ## build the documentation as a static site in store/site; SITE= 
 	@vitepress build docs --outDir $(or $(SITE),store/site)
 
 .PHONY: pictures
-pictures: $(TOOLS) ## render the tutorial's diagrams, and retake the README's screenshots (needs Chromium)
-	@node --conditions=raft-lab:source docs/pictures/make-pictures.ts
+pictures: $(TOOLS) ## render the tutorial's diagrams, and retake the screenshots (needs Chromium); ONLY=run,class selects some, RESUME=1 reuses their runs
+	@node --conditions=raft-lab:source docs/pictures/make-pictures.ts $(if $(ONLY),--only '$(ONLY)') $(if $(RESUME),--resume)
 
 .PHONY: build
 build: $(BROWSER) ## compile the published packages into dist/

@@ -1,18 +1,18 @@
 /** The documentation site, which `make site` builds from the repository's Markdown files. */
 import { defineConfig, type DefaultTheme } from 'vitepress';
+import { colourVariables } from '../../lab/results/diagram/palette.ts';
 import { anchorOf } from '../../lab/support/anchor.ts';
 import { anyPrefix, base, withRuntimeBase } from './any-prefix.ts';
+import { formerPages } from './former-pages.ts';
 import { rewriteRepositoryLinks, writeFilePages } from './links.ts';
-import { sidebar } from './navigation.ts';
+import { chineseNavigation, englishNavigation } from './navigation.ts';
+import { pageOnSite, playground, tutorial } from './paths.ts';
+import { writeRedirects } from './redirects.ts';
+import { search } from './search.ts';
+import { themePictures } from './themed-pictures.ts';
 
 const zh: DefaultTheme.Config = {
-  nav: [
-    { text: '学生', link: '/docs/zh/students' },
-    { text: '教师', link: '/docs/zh/instructors' },
-    { text: '在线教程', link: '/docs/tutorial/index.html', target: '_self' },
-    { text: '模拟器', link: '/docs/playground/index.html', target: '_self' },
-  ],
-  sidebar: sidebar('zh'),
+  ...chineseNavigation,
   outline: { label: '本页目录' },
   docFooter: { prev: '上一页', next: '下一页' },
   darkModeSwitchLabel: '外观',
@@ -20,18 +20,16 @@ const zh: DefaultTheme.Config = {
   returnToTopLabel: '回到顶部',
 };
 
-/** Splits text into words for the search index. Handles Chinese, which has no spaces between words. */
-const wordsOf = (text: string): string[] =>
-  Array.from(new Intl.Segmenter('zh', { granularity: 'word' }).segment(text))
-    .filter(({ isWordLike }) => isWordLike)
-    .map(({ segment }) => segment);
-
-/**
- * Two accessibility fixes. The first raises the contrast of the language labels on code blocks. The second
- * hides the keyboard shortcut on the search button, because the button's accessible name does not include it.
- */
-const css =
-  'html:root{--vp-code-lang-color:var(--vp-c-text-2)}.DocSearch-Button-Keys{display:none!important}';
+/** What the site adds to some pages. GitHub would show it as a table if it were in their front matter. */
+const pageSettings: readonly (readonly [RegExp, object])[] = [
+  // The pseudocode and the output in the labs have 100 columns, which do not fit beside the outline.
+  [/learn\/\d/, { aside: false }],
+  [/^docs\/learn\/(?:index|browser)/, { opens: { text: 'Open the tutorial', href: `/${tutorial}` } }],
+  [/^docs\/zh\/learn\/(?:index|browser)/, { opens: { text: '打开教程', href: `/${tutorial}` } }],
+  [/^docs\/learn\/playground/, { opens: { text: 'Open the playground', href: `/${playground}` } }],
+  [/^docs\/zh\/learn\/playground/, { opens: { text: '打开模拟器', href: `/${playground}` } }],
+  [/^docs\/index/, { sidebar: false, next: false }],
+];
 
 const config = defineConfig({
   title: 'Raft Lab',
@@ -40,46 +38,41 @@ const config = defineConfig({
   head: [
     // An empty icon prevents the browser from requesting a favicon.
     ['link', { rel: 'icon', href: 'data:,' }],
-    ['style', {}, css],
+    ['style', {}, `:root{${colourVariables(0)}}:root.dark{${colourVariables(1)}}`],
   ],
   srcDir: '..',
-  srcExclude: ['{store,coverage}/**', 'examples/class/*/**'],
-  rewrites: (page) => page.replace(/README\.md$/, 'index.md'),
+  srcExclude: [
+    '{store,coverage}/**',
+    'examples/class/*/**',
+    '**/testdata/**',
+    ...Object.keys(formerPages).map((page) => `docs/${page}`),
+  ],
+  rewrites: pageOnSite,
   cacheDir: '../.cache/vitepress',
   vite: { ...anyPrefix, publicDir: '.cache/site/files', build: { target: 'es2022' } },
   markdown: {
     theme: { light: 'github-light-high-contrast', dark: 'github-dark-high-contrast' },
     languageAlias: { jsonlines: 'jsonl' },
     anchor: { slugify: anchorOf },
-    config: rewriteRepositoryLinks,
+    config: (md) => void md.use(rewriteRepositoryLinks).use(themePictures),
   },
-  // The pseudocode and the output in the labs have 100 columns, which do not fit beside the outline.
-  transformPageData: ({ relativePath, frontmatter }) =>
-    /course\/\d/.test(relativePath) ? { frontmatter: { ...frontmatter, aside: false } } : undefined,
+  transformPageData: ({ relativePath, frontmatter }) => ({
+    frontmatter: { ...frontmatter, ...pageSettings.find(([pages]) => pages.test(relativePath))?.[1] },
+  }),
   transformHtml: (html, file, { siteConfig }) => withRuntimeBase(html, file, siteConfig),
-  buildEnd: writeFilePages,
+  async buildEnd(site) {
+    await writeFilePages(site);
+    await writeRedirects(site);
+  },
   locales: {
     root: { label: 'English', lang: 'en' },
     'docs/zh': { label: '中文', lang: 'zh', themeConfig: zh },
   },
   themeConfig: {
-    search: {
-      provider: 'local',
-      options: {
-        miniSearch: { options: { tokenize: wordsOf } },
-      },
-    },
+    search: { provider: 'local', options: search },
     // Switching the language opens that language's home page, because not every page is translated.
     i18nRouting: false,
-    nav: [
-      { text: 'Students', link: '/docs/students' },
-      { text: 'Instructors', link: '/docs/instructors' },
-      { text: 'Engineers', link: '/docs/engineers' },
-      { text: 'Reference', link: '/docs/' },
-      { text: 'Tutorial', link: '/docs/tutorial/index.html', target: '_self' },
-      { text: 'Playground', link: '/docs/playground/index.html', target: '_self' },
-    ],
-    sidebar: sidebar('en'),
+    ...englishNavigation,
   },
 });
 export { config as default };

@@ -5,13 +5,18 @@
  */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
-import { basename, dirname, join, resolve } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import type { MarkdownRenderer, SiteConfig } from 'vitepress';
 import { joined, markup, type Markup } from '../../lab/support/escape.ts';
 import { htmlPage } from '../../lab/results/report/html-page.ts';
+import { pageOnSite, root, tutorial } from './paths.ts';
 import { isWithheld } from './solutions.ts';
 
-const root = resolve(import.meta.dirname, '../..');
+/** A link with one of these titles opens the program itself. Outside the site, it leads to a page about it. */
+const programs: Readonly<Record<string, string>> = {
+  'Open the tutorial': tutorial,
+  打开教程: tutorial,
+};
 
 interface Link {
   readonly href: string;
@@ -34,7 +39,11 @@ export function rewriteRepositoryLinks(md: MarkdownRenderer): void {
     for (const token of tokens.flatMap(({ children }) => children ?? [])) {
       const href = token.attrGet('href');
       if (token.type !== 'link_open' || href === null || token.attrGet('target') !== null) continue;
-      const link = linkOnSite(href, env.relativePath);
+      const program = programs[token.attrGet('title') ?? ''];
+      const link: Link =
+        program === undefined
+          ? linkOnSite(href, env.relativePath)
+          : { href: relative(dirname(env.relativePath), program), target: '_self' };
       token.attrSet('href', link.href);
       if (link.target !== undefined) token.attrSet('target', link.target);
     }
@@ -46,9 +55,8 @@ function linkOnSite(href: string, page: string): Link {
   if (path === '' || /^[a-z]+:/.test(href)) return { href };
   const hash = anchor === undefined ? '' : `#${anchor}`;
   const target = join(dirname(page), path).replace(/\/$/, '');
-  if (existsSync(join(root, target, 'README.md')))
-    return { href: `${path.replace(/\/$/, '')}/index.md${hash}` };
-  if (path.endsWith('.md')) return { href: href.replace('README.md', 'index.md') };
+  const file = existsSync(join(root, target, 'README.md')) ? join(target, 'README.md') : target;
+  if (file.endsWith('.md')) return { href: relative(dirname(page), pageOnSite(file)) + hash };
   if (!existsSync(join(root, target)))
     throw new Error(`${page}: the target of the link ${href} does not exist`);
   linkedPaths.add(target);

@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 import { tutorialSite, writeSite } from '../../lab/cli/handout/tutorial-site.ts';
 import { findPyodide, pyodideFiles } from '../../lab/web/runtime/pyodide-files.ts';
 import { mutantNamed } from '../../lab/support/mutants.ts';
-import { playgroundPage } from '../../lab/web/playground/build-page.ts';
+import { demoPage, playgroundPage } from '../../lab/web/playground/build-page.ts';
 import { sampleReport } from './sample-report.ts';
 import { hasSolutions } from './solutions.ts';
 
@@ -31,7 +31,7 @@ async function writeReport(name: string): Promise<string> {
   const mutant = mutantNamed(name);
   const { html, headline, correctBehaviour } = await sampleReport(name);
   await write(`files/docs/reports/${name}.html`, html);
-  const link = `[A node that ${mutant.does}](reports/${name}.html){target="_self"}`;
+  const link = `[A node that ${mutant.does}](../reports/${name}.html){target="_self"}`;
   return [`- ${link} (${mutant.source})`, headline, correctBehaviour].join('\\\n  ');
 }
 
@@ -45,6 +45,7 @@ async function writeTutorial(target: string): Promise<void> {
 
 await writeTutorial(join(folder, 'files/docs/tutorial'));
 await write('files/docs/playground/index.html', await playgroundPage('../*.html'));
+await write('files/docs/playground/demo.html', await demoPage());
 const items: string[] = [];
 for (const name of knownBugs) items.push(await writeReport(name));
 await write('reports.md', `${items.join('\n')}\n`);

@@ -1,101 +1,118 @@
 /**
- * The site's sidebar: the guides, and then the reference by topic, as in docs/README.md. Each page is listed
- * under the text of its main heading. The Chinese sidebar lists only translated pages.
+ * The navigation bar, and a sidebar for each section. The lists in docs/README.md and docs/reference/README.md give
+ * the pages and their order. A Chinese sidebar links to the English page where there is no translation.
  */
-import { globSync, readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { existsSync, globSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import type { DefaultTheme } from 'vitepress';
+import { pageOnSite, playground, root, tutorial } from './paths.ts';
 
-export type Language = 'en' | 'zh';
+interface Group {
+  readonly text: string;
+  readonly entries: readonly { readonly text: string; readonly page: string }[];
+  readonly collapsed?: true;
+}
 
-const root = resolve(import.meta.dirname, '../..');
+const read = (page: string): string => readFileSync(join(root, page), 'utf8');
+const linkTo = (page: string): string => `/${pageOnSite(page).replace(/(index)?\.md$/, '')}`;
+const titleOf = (page: string): string => (/^# (.*)$/m.exec(read(page))?.[1] ?? page).replaceAll('`', '');
 
-const groups: readonly (Readonly<Record<Language, string>> & { readonly pages: readonly string[] })[] = [
-  {
-    en: 'Guides',
-    zh: '指南',
-    pages: ['README.md', 'docs/learn/README.md', 'docs/teach/README.md', 'docs/test/README.md'],
-  },
-  { en: 'Setup', zh: '安装', pages: ['docs/{systems,trouble,variables}.md', 'docker/README.md'] },
-  {
-    en: 'Learning Raft',
-    zh: '学习 Raft',
-    pages: ['docs/course/*.md', 'docs/{browser,playground,raft}.md'],
-  },
-  {
-    en: 'Connecting a node',
-    zh: '接入节点',
-    pages: [
-      'docs/{contract,rpc,trace}.md',
-      'docs/reference/simulation-protocol.md',
-      'docs/reference/yaml-adapter.md',
-      'docs/reference/membership.md',
-      'docs/{client-program,compose}.md',
-      'docs/reference/adapter.md',
-    ],
-  },
-  {
-    en: 'Testing',
-    zh: '测试',
-    pages: [
-      'docs/reference/verify.md',
-      'docs/reference/conformance.md',
-      'docs/{crash-points,scenarios,plan,damage,workloads}.md',
-      'docs/test/jest.md',
-      'docs/reference/grading.md',
-    ],
-  },
-  {
-    en: 'Results',
-    zh: '结果',
-    pages: [
-      'docs/reference/results.md',
-      'docs/reference/reproducers.md',
-      'docs/{expected-failures,history}.md',
-    ],
-  },
-  {
-    en: 'What the lab finds',
-    zh: '检测能力',
-    pages: [
-      'docs/{evidence,found,variants}.md',
-      'bench/results/{mutants,power,rules-power}.md',
-      'bench/mutation/README.md',
-      'bench/tutorial-mutation/README.md',
-    ],
-  },
-  {
-    en: 'Examples',
-    zh: '示例',
-    pages: ['examples/*/README.md', 'examples/starters/*/README.md'],
-  },
-  {
-    en: 'The checker',
-    zh: '检查器',
-    pages: ['checker/README.md', 'checker/docs/*.md', 'bench/results/checker.md'],
-  },
-  {
-    en: 'The project',
-    zh: '项目',
-    pages: ['{ARCHITECTURE,CONTRIBUTING,CHANGELOG}.md', 'docs/adr/*.md', 'node/mutants/README.md'],
-  },
-];
-
-/** Returns the path of a page's translation, which has the same name under `docs/zh`. */
-const translated = (page: string): string => `docs/zh/${page.replace(/^docs\//, '')}`;
-
-export function sidebar(language: Language): DefaultTheme.SidebarItem[] {
-  const sections = groups.map(({ [language]: text, pages }) => ({
-    text,
-    items: pages
-      .map((page) => (language === 'en' ? page : translated(page)))
-      .flatMap((pattern) => globSync(pattern, { cwd: root }).sort())
-      .map((page) => ({ text: titleOf(page), link: `/${page.replace(/(README)?\.md$/, '')}` })),
+/** Returns a group for each heading of a table of contents. */
+function groupsIn(contents: string): Group[] {
+  const [, ...parts] = read(contents).split(/^## /m);
+  return parts.map((part) => ({
+    text: part.slice(0, part.indexOf('\n')),
+    entries: [...part.matchAll(/^- \[(.*?)\]\((.*?)\)/gm)].map(([, text = '', path = '']) => ({
+      text,
+      page: join(dirname(contents), path),
+    })),
   }));
-  return sections.filter(({ items }) => items.length > 0);
 }
 
-function titleOf(page: string): string {
-  const [, title = page] = /^# (.*)$/m.exec(readFileSync(join(root, page), 'utf8')) ?? [];
-  return title.replaceAll('`', '');
+function folded(text: string, ...patterns: string[]): Group {
+  const pages = patterns.flatMap((pattern) => globSync(pattern, { cwd: root }).sort());
+  return { text, collapsed: true, entries: pages.map((page) => ({ text: titleOf(page), page })) };
 }
+
+/** `more` follows the section's own list. `alsoAt` has the other folders that show its sidebar. */
+const sections = [
+  { en: 'Start', zh: '入门' },
+  {
+    en: 'Learn',
+    zh: '学习',
+    more: [folded('Starters', 'examples/starters/*/README.md')],
+    alsoAt: ['/examples/starters/'],
+  },
+  { en: 'Test', zh: '测试', more: [folded('Examples', 'examples/*/README.md')], alsoAt: ['/examples/'] },
+  { en: 'Teach', zh: '教学' },
+  { en: 'Reference', zh: '参考', more: groupsIn('docs/reference/README.md') },
+  {
+    en: 'Evidence',
+    zh: '证据',
+    more: [folded('Benchmarks', 'bench/results/*.md', 'bench/*/README.md')],
+    alsoAt: ['/bench/'],
+  },
+  {
+    en: 'Project',
+    zh: '项目',
+    more: [folded('The checker', 'checker/docs/*.md'), folded('Design decisions', 'docs/adr/0*.md')],
+    alsoAt: ['/'],
+  },
+].map(({ en, zh, more = [], alsoAt = [] }) => {
+  const own = groupsIn('docs/README.md').filter(({ text, entries }) => text === en && entries.length > 0);
+  return { en, zh, folder: en.toLowerCase(), groups: [...own, ...more], alsoAt };
+});
+
+function translationOf(page: string): string | undefined {
+  const path = join('docs/zh', page.replace(/^docs\//, ''));
+  return existsSync(join(root, path)) ? path : undefined;
+}
+
+const apps = (text: string, tutorialText: string, playgroundText: string): DefaultTheme.NavItem => ({
+  text,
+  items: [
+    { text: tutorialText, link: `/${tutorial}`, target: '_self' },
+    { text: playgroundText, link: `/${playground}`, target: '_self' },
+  ],
+});
+
+export const englishNavigation: DefaultTheme.Config = {
+  nav: [
+    ...sections.map(({ en, folder }) => ({
+      text: en,
+      link: `/docs/${folder}/`,
+      activeMatch: `^/docs/${folder}/`,
+    })),
+    apps('Try it', 'Tutorial', 'Playground'),
+  ],
+  sidebar: Object.fromEntries(
+    sections.flatMap(({ folder, groups, alsoAt }) => {
+      const sidebar = groups.map(({ entries, ...group }) => ({
+        ...group,
+        items: entries.map(({ text, page }) => ({ text, link: linkTo(page) })),
+      }));
+      return [`/docs/${folder}/`, ...alsoAt].map((path) => [path, sidebar]);
+    }),
+  ),
+};
+
+const chineseSections = sections.map(({ zh, folder, groups }) => {
+  const entries = groups.flatMap((group) => (group.collapsed === true ? [] : group.entries));
+  const index = `docs/${folder}/README.md`;
+  const items = entries.map(({ text, page }) => {
+    const translation = translationOf(page);
+    return {
+      text: translation === undefined ? text : titleOf(translation),
+      link: linkTo(translation ?? page),
+    };
+  });
+  return { text: zh, path: `/docs/zh/${folder}/`, link: linkTo(translationOf(index) ?? index), items };
+});
+
+export const chineseNavigation: DefaultTheme.Config = {
+  nav: [
+    ...chineseSections.map(({ text, path, link }) => ({ text, link, activeMatch: `^${path}` })),
+    apps('试一试', '在线教程', '模拟器'),
+  ],
+  sidebar: Object.fromEntries(chineseSections.map(({ text, path, items }) => [path, [{ text, items }]])),
+};

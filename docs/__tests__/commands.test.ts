@@ -1,20 +1,27 @@
 /** Checks that the docs show only listed commands, and that their options and make targets exist. */
 import { expect, test } from '@jest/globals';
+import { CommanderError } from 'commander';
 import { commands, everyCommand } from '../../lab/cli/commands.ts';
+import { buildProgram } from '../../lab/cli/program.ts';
+import { messageOf } from '../../lab/support/lab-error.ts';
 import { commandsIn, everyPage, fencesIn, inlineCodeIn, readPage } from './testing/markdown.ts';
 
 const program = await everyCommand();
 const names = commands.map(({ name }) => name);
 const hidden = commands.filter((command) => command.hidden).map(({ name }) => name);
 
-/** The changelog describes earlier versions, and the checker has its own command line. */
-const pages = everyPage().filter((page) => !/^\.\.\/(?:CHANGELOG|checker\/)/.test(page));
+/** The changelog and the upgrade steps describe earlier versions, and the checker has its own command line. */
+const pages = everyPage().filter((page) => !/^\.\.\/(?:CHANGELOG|checker\/)|^project\/upgrading/.test(page));
 const formerCommands = /^## Former commands\n(?:(?!#).*\n)*/m;
 
 const fenced = pages
   .flatMap(fencesIn)
   .filter(({ language }) => ['sh', 'console', 'yaml'].includes(language))
-  .flatMap((fence) => commandsIn(fence).map((code) => ({ page: fence.file, code })));
+  .flatMap((fence) =>
+    commandsIn(fence)
+      .filter((line) => fence.language !== 'console' || line.startsWith('$ '))
+      .map((code) => ({ page: fence.file, code })),
+  );
 const inline = pages.flatMap((page) =>
   inlineCodeIn(readPage(page).replace(formerCommands, '')).map((code) => ({ page, code })),
 );
@@ -64,6 +71,50 @@ test("every flag is in its command's help", () => {
   expect(calls.filter(({ name, flags }) => !flags.every((flag) => hasFlag(name, flag)))).toEqual([]);
 });
 
+/** Returns the arguments of each call of the lab in a line of shell. A variable stands for the number 1. */
+function argumentsIn(line: string): string[][] {
+  const found = line.matchAll(
+    /(?:^(?:\$ |(?:- )?run: )?|&& )(?:\w+=\S+ )*(?:\S*\/|npx )raft-lab ((?:'[^']*'|"[^"]*"|[^|;&>])*)/g,
+  );
+  return Array.from(found, ([, rest = '']) =>
+    (rest.replaceAll(/\$\{\{.*?\}\}|\$\w+/g, '1').match(/(?:'[^']*'|"[^"]*"|\S)+/g) ?? []).map((word) =>
+      word.replaceAll(/['"]/g, ''),
+    ),
+  );
+}
+
+/** Parses the arguments as the lab does, without running the command. */
+async function usageError(args: readonly string[]): Promise<string | undefined> {
+  const parser = await buildProgram(args, () => undefined);
+  const ignore = (): void => undefined;
+  const subcommands = parser.commands.flatMap((command) => [command, ...command.commands]);
+  for (const command of subcommands) command.action(ignore);
+  for (const command of [parser, ...subcommands])
+    command.configureOutput({ writeOut: ignore, writeErr: ignore });
+  return parser.parseAsync(args, { from: 'user' }).then(
+    () => undefined,
+    (error: unknown) =>
+      error instanceof CommanderError && error.exitCode === 0 ? undefined : messageOf(error),
+  );
+}
+
+test('the command line accepts every call in a code block', async () => {
+  const shown = fenced.flatMap(({ page, code }) => argumentsIn(code).map((args) => ({ page, args })));
+  expect(shown.length).toBeGreaterThan(100);
+  const parsed = await Promise.all(
+    shown.map(async (call) => ({ ...call, error: await usageError(call.args) })),
+  );
+  expect(parsed.filter(({ error }) => error !== undefined)).toEqual([]);
+});
+
+test.each(['test --nemesis gremlins', 'test --nodes 0', 'replay', 'serve a b'])(
+  'a call like "%s" would be noticed',
+  async (call) => {
+    const [args = ['--help']] = argumentsIn(`$ ./raft-lab ${call}`);
+    expect(await usageError(args)).toBeDefined();
+  },
+);
+
 test('one table names every former command, and only flags that exist', () => {
   const mapped = inlineCodeIn(formerCommands.exec(readPage('reference/verify.md'))?.[0] ?? '').flatMap(
     callsIn,
@@ -75,7 +126,7 @@ test('one table names every former command, and only flags that exist', () => {
 test('every make target exists', () => {
   const makefile = readPage('../Makefile');
   const targets = [...fenced, ...inline].flatMap(
-    ({ code }) => /^make ([a-z-]+)/.exec(code.replace('bench NAME=', 'bench-'))?.[1] ?? [],
+    ({ code }) => /^(?:\$ )?make ([a-z-]+)/.exec(code.replace('bench NAME=', 'bench-'))?.[1] ?? [],
   );
   expect(targets).toContain('jepsen');
   expect(

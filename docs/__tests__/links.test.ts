@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from '@jest/globals';
-import { anchorsIn, everyPage, linksIn, pathsIn } from './testing/markdown.ts';
+import { everyPage, isCurrent, linksIn, pathsIn } from './testing/markdown.ts';
 
 const docs = fileURLToPath(new URL('..', import.meta.url));
 
@@ -13,12 +13,9 @@ describe.each(everyPage())('%s', (page) => {
   const links = linksIn(page).filter((target) => !isExternal(target));
 
   test('has no broken links', () => {
-    const broken = links.filter((target) => {
-      const [path = '', anchor] = target.split('#');
-      const file = path === '' ? page : join(dirname(page), path);
-      if (!existsSync(join(docs, file))) return true;
-      return anchor !== undefined && !anchorsIn(file).has(anchor);
-    });
+    const broken = links.filter(
+      (link) => !isCurrent(link.startsWith('#') ? page + link : join(dirname(page), link)),
+    );
     expect(broken).toEqual([]);
   });
 

@@ -3,7 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { linksIn } from './testing/markdown.ts';
+import { formerPages } from '../.vitepress/former-pages.ts';
+import { isCurrent, linksIn } from './testing/markdown.ts';
 
 const home = join(import.meta.dirname, '../..');
 const unique = (items: Iterable<string>): string[] => [...new Set(items)].toSorted();
@@ -17,7 +18,8 @@ const sources = execFileSync('git', ['ls-files', '--cached', '--others', '--excl
   .split('\n')
   .filter(
     (file) =>
-      /(?:\.(?:ts|mjs|sh|yaml)|Makefile|raft-lab|\.ci\/run)$/.test(file) && !file.endsWith('.test.ts'),
+      /(?:\.(?:ts|mjs|sh|yaml)|Makefile|raft-lab|\.ci\/run)$/.test(file) &&
+      !/\.test\.ts$|^compat\/testdata\/|^docs\/\.vitepress\//.test(file),
   )
   .map(read)
   .join('\n');
@@ -27,14 +29,24 @@ test('variables.md lists exactly the variables that the source code uses', () =>
   expect(names(read('docs/reference/variables.md'))).toEqual(names(sources));
 });
 
-test('the index links to every page', () => {
-  const pages = globSync('*.md', { cwd: join(import.meta.dirname, '..') }).filter(
-    (page) => page !== 'README.md',
+test('the tables of contents, and so the sidebars, list every page', () => {
+  const listed = [
+    ...linksIn('README.md'),
+    ...linksIn('reference/README.md').map((link) => join('reference', link)),
+  ];
+  const pages = globSync('**/*.md', { cwd: join(home, 'docs') }).filter(
+    (page) => !/^(?:zh\/|adr\/|README|home)/.test(page) && !(page in formerPages),
   );
-  expect(pages.filter((page) => !linksIn('README.md').includes(page))).toEqual([]);
+  expect(pages.filter((page) => !listed.includes(page))).toEqual([]);
 });
 
-test('the messages quoted in trouble.md occur in the source code', () => {
+test('the source code names only current pages and headings', () => {
+  const named = unique(sources.match(/(?<=(?<!checker\/)\bdocs\/)[\w/-]+\.md(?:#[\w-]+)?/g) ?? []);
+  expect(named).toContain('reference/contract.md');
+  expect(named.filter((link) => !isCurrent(link))).toEqual([]);
+});
+
+test('the messages quoted in troubleshooting.md occur in the source code', () => {
   /** Messages that come from the shell, make or the container engine, and not from the lab. */
   const others = /command not found|No such file|exec format error|bind source path/;
   const quoted = [...read('docs/reference/troubleshooting.md').matchAll(/^\| `([^`]+)` /gm)].map(

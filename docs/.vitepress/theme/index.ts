@@ -1,5 +1,7 @@
-/**
- * The default VitePress theme without its web fonts. The site thus uses system fonts, like the lab's HTML
- * reports.
- */
-export { default } from 'vitepress/theme-without-fonts';
+/** The default VitePress theme with system fonts, like the lab's reports, and with a running cluster on the home page. */
+import type { Theme } from 'vitepress';
+import defaultTheme from 'vitepress/theme-without-fonts';
+import Layout from './layout.vue';
+
+const theme: Theme = { extends: defaultTheme, Layout };
+export { theme as default };

@@ -1,7 +1,8 @@
 /** A minimal Markdown parser for the docs tests. It finds fenced code blocks, headings and links. */
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { anchorOf } from '../../../lab/support/anchor.ts';
+import { formerPages } from '../../.vitepress/former-pages.ts';
 
 /**
  * A fenced code block. `marks` are the words that follow the language on its opening line, such as `run` or
@@ -62,7 +63,7 @@ export function commandCellsIn(file: string): Fence[] {
 /** Returns the commands in a shell code block, with continuation lines joined and comments removed. */
 export function commandsIn({ text }: Fence): string[] {
   const lines = text.replaceAll('\\\n', ' ').split('\n');
-  return lines.map((line) => line.replace(/\s+#.*/, '').trim());
+  return lines.map((line) => line.replace(/(?:^|\s+)#.*/, '').trim()).filter((line) => line !== '');
 }
 
 const withoutFences = (page: string): string => page.replaceAll(/^```[^]*?^```/gm, '');
@@ -71,10 +72,17 @@ const withoutFences = (page: string): string => page.replaceAll(/^```[^]*?^```/g
 export const inlineCodeIn = (text: string): string[] =>
   [...withoutFences(text).matchAll(/`([^`\n]+)`/g)].map(([, code = '']) => code);
 
-/** The anchors of the headings of a page. */
-export function anchorsIn(file: string): ReadonlySet<string> {
-  const headings = withoutFences(readPage(file)).matchAll(/^#{1,6} +(.*)$/gm);
-  return new Set([...headings].map(([, heading = '']) => anchorOf(heading)));
+export const headingsIn = (file: string): string[] =>
+  withoutFences(readPage(file)).match(/(?<=^#{1,6} ).*/gm) ?? [];
+
+export const anchorsIn = (file: string): ReadonlySet<string> => new Set(headingsIn(file).map(anchorOf));
+
+/** Returns whether a link, relative to `docs/`, leads to a file and heading without being forwarded. */
+export function isCurrent(link: string): boolean {
+  const [file = '', anchor] = link.split('#');
+  if (file.replace('../docs/', '') in formerPages || !existsSync(new URL(`../../${file}`, import.meta.url)))
+    return false;
+  return anchor === undefined || anchorsIn(file).has(anchor);
 }
 
 /** Returns the repository paths that a page mentions in inline code, such as `lab/run/run.ts`. */
@@ -87,6 +95,6 @@ export function pathsIn(file: string): string[] {
 /** Returns the targets of a page's links and pictures, ignoring code blocks and inline code. */
 export function linksIn(file: string): string[] {
   const prose = withoutFences(readPage(file)).replaceAll(/`[^`\n]*`/g, '');
-  const links = prose.matchAll(/\]\(([^)\s]+)\)| src(?:set)?="([^"]+)"/g);
+  const links = prose.matchAll(/\]\(([^)\s]+)(?: "[^"]*")?\)| src(?:set)?="([^"]+)"/g);
   return [...links].map(([, link, picture = '']) => link ?? picture);
 }

@@ -33,7 +33,7 @@ export function describeSite(stride: number): void {
         stdio: 'pipe',
       });
       pages = globSync('**/*.html', { cwd: folder }).filter(
-        (file) => file !== '404.html' && file !== playground,
+        (file) => file !== '404.html' && !file.startsWith('docs/playground/'),
       );
       browser = await launchBrowser();
       page = await browser.newPage({ viewport: { width: 1_280, height: 900 } });
@@ -73,7 +73,7 @@ export function describeSite(stride: number): void {
           const hasAnchor =
             hash === '' ||
             target === playground ||
-            textOf(target).includes(` id="${decodeURIComponent(hash.slice(1))}"`);
+            (exists && textOf(target).includes(` id="${decodeURIComponent(hash.slice(1))}"`));
           return exists && hasAnchor ? [] : [`${file}: ${href}`];
         }),
       );
@@ -94,15 +94,62 @@ export function describeSite(stride: number): void {
       limitMs,
     );
 
+    test.each([
+      ['', 'install', 'start/install.html'],
+      ['', 'getting started', 'start/'],
+      ['', 'make jepsen', 'start/'],
+      ['', 'grade a class', 'teach/'],
+      ['', 'regression test', 'test/ci.html'],
+      ['', 'one-vote-a-term', 'reference/rules.html'],
+      ['docs/zh/', '安装', 'zh/start/install.html'],
+    ])(
+      'a search on /%s for "%s" finds %s first',
+      async (path, query, expected) => {
+        await open(`${home}${path}about.html`);
+        await page.evaluate('sessionStorage.clear()');
+        await page.keyboard.press('Control+k');
+        await page.getByRole('searchbox').fill(query);
+        await page.locator('.result').first().click();
+        await page.waitForURL(/#/);
+        expect(page.url().replace(/#.*/, '')).toBe(`${home}docs/${expected}`);
+      },
+      limitMs,
+    );
+
+    test.each([
+      ['contract.html#reading', 'reference/contract.html#reading'],
+      ['evidence.html#survivors', 'evidence/limits.html#mutants-that-survived'],
+      ['zh/course/', 'zh/learn/'],
+    ])(
+      'the former address %s leads to %s',
+      async (former, expected) => {
+        await page.goto(`${home}docs/${former}`, { waitUntil: 'commit' });
+        await page.locator('.vp-doc').waitFor();
+        expect(page.url().replace('index.html', '')).toBe(`${home}docs/${expected}`);
+      },
+      limitMs,
+    );
+
     test(
-      'search finds a page, and the playground opens from that page',
+      'the cluster on the home page elects a leader, and a click crashes a node',
       async () => {
         await open(home);
-        await page.keyboard.press('Control+k');
-        await page.getByRole('searchbox').fill('linearizability');
-        await page.locator('.result').first().click();
-        await page.waitForURL((url) => url.href !== home);
-        await page.getByRole('link', { name: 'Playground', exact: true }).first().click();
+        const cluster = page.frameLocator('iframe');
+        await cluster.locator('.leader').waitFor({ state: 'attached' });
+        await cluster.getByRole('button', { name: 'pause' }).click();
+        const node = cluster.locator('[data-node].follower:not(.down)').first();
+        const name = await node.getAttribute('data-node');
+        await node.click();
+        await cluster.locator(`[data-node=${name}].down`).waitFor({ state: 'attached' });
+      },
+      limitMs,
+    );
+
+    test(
+      'the playground opens from its page',
+      async () => {
+        await open(`${home}docs/learn/playground.html`);
+        await page.getByRole('link', { name: 'Open the playground' }).first().click();
         await page.locator('.ring svg').waitFor();
       },
       limitMs,
@@ -112,7 +159,7 @@ export function describeSite(stride: number): void {
       "the tutorial's page is linked, has Python, and its links lead to pages of the site",
       async () => {
         await open(home);
-        await page.getByRole('link', { name: 'Tutorial', exact: true }).first().click();
+        await page.getByRole('link', { name: 'Open the tutorial' }).first().click();
         await page.locator('#chapter-text').waitFor();
         const { sections, urls } = JSON.parse((await page.textContent('#content')) ?? '') as Content;
         const links = Object.values(sections)
@@ -134,7 +181,7 @@ export function describeSite(stride: number): void {
     test(
       'a report on a known bug opens',
       async () => {
-        await open(`${home}docs/results.html`);
+        await open(`${home}docs/reference/results.html`);
         await page.locator('main li a[href*="reports/"]').first().click();
         await page.getByText('What Raft does').waitFor();
         await page.locator('.sentence').waitFor();
@@ -146,7 +193,7 @@ export function describeSite(stride: number): void {
     test.each([
       ['', 1_280, 'light'],
       ['docs/learn/1-election.html', 390, 'dark'],
-      ['docs/results.html', 390, 'light'],
+      ['docs/reference/results.html', 390, 'light'],
       ['docs/openapi.yaml.html', 1_280, 'dark'],
     ] as const)(
       'has no accessibility violations: /%s, %i px, %s',

@@ -39,7 +39,7 @@ const palette = {
 export type ColourName = keyof typeof palette;
 export const colourNames = Object.keys(palette) as readonly ColourName[];
 
-function variables(theme: 0 | 1): string {
+export function colourVariables(theme: 0 | 1): string {
   const lines = Object.entries(palette).map(([name, colours]) => `--${name}:${colours[theme]}`);
   return [`color-scheme:${theme === 0 ? 'light' : 'dark'}`, ...lines].join(';');
 }
@@ -49,7 +49,7 @@ function variables(theme: 0 | 1): string {
  * it.
  */
 export const paletteCss = [
-  `:root{${variables(0)}}`,
-  `@media (prefers-color-scheme:dark){:root:not([data-theme=light]){${variables(1)}}}`,
-  `:root[data-theme=dark]{${variables(1)}}`,
+  `:root{${colourVariables(0)}}`,
+  `@media (prefers-color-scheme:dark){:root:not([data-theme=light]){${colourVariables(1)}}}`,
+  `:root[data-theme=dark]{${colourVariables(1)}}`,
 ].join('\n');

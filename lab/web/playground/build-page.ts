@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { keyCss } from '../../results/diagram/key.ts';
 import { htmlPage, inlineScripts, moduleScript } from '../../results/report/html-page.ts';
 import { styleSheets } from '../../results/report/page-script.ts';
+import { markup, type Markup } from '../../support/escape.ts';
 import { LabError, messageOf } from '../../support/lab-error.ts';
 import { labRoot } from '../../support/lab-root.ts';
 import { plainBuild } from '../runtime/bundle.ts';
@@ -31,15 +32,27 @@ export async function loadPlaygroundPage(): Promise<string> {
  * path
  */
 export async function playgroundPage(docs = '*.md'): Promise<string> {
+  const css = styleSheets('results/report/page/panels.css', 'web/playground/page/page.css') + keyCss;
+  const script = await bundle('main.ts', { DOCS_URL: JSON.stringify(docs) });
+  return htmlPage({ title: 'Playground', css, body: [script], allows: [inlineScripts] });
+}
+
+/** Returns a page with only a running cluster, which the site's home page shows in a frame. */
+export async function demoPage(): Promise<string> {
+  const css = styleSheets('web/playground/page/demo/page.css');
+  const body = [markup`<section id="demo" aria-label="Raft"></section>`, await bundle('demo/main.ts')];
+  return htmlPage({ title: 'A running cluster', css, body, allows: [inlineScripts] });
+}
+
+async function bundle(entry: string, define: Record<string, string> = {}): Promise<Markup> {
   const { build } = await import('esbuild');
   const { outputFiles } = await build({
     ...plainBuild,
-    entryPoints: [join(sources, 'main.ts')],
+    entryPoints: [join(sources, entry)],
     alias: { 'node:events': join(sources, 'node-events.ts') },
-    define: { DOCS_URL: JSON.stringify(docs) },
+    define,
   });
-  const css = styleSheets('results/report/page/panels.css', 'web/playground/page/page.css') + keyCss;
   // Escape `</script`, which would close the script element even inside a string.
   const script = outputFiles.map(({ text }) => text.replaceAll('</script', '<\\/script')).join('');
-  return htmlPage({ title: 'Playground', css, body: [moduleScript(script)], allows: [inlineScripts] });
+  return moduleScript(script);
 }

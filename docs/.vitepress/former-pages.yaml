@@ -1,0 +1,256 @@
+# The pages that earlier releases had in docs/. The site redirects each of them, and keeps the anchor.
+#   to        the page that replaces it
+#   moved     the sections that now have another anchor or page
+#   forwards  only for a path that released starters, templates or reports contain: the anchors that they use.
+#             `make golden` writes a forwarding page there, for readers of the repository and of the package.
+adapter-check.md:
+  to: reference/yaml-adapter.md
+adapter.md:
+  to: reference/adapter.md
+  forwards: []
+adr/0008-the-package-contains-its-libraries.md:
+  to: adr/0008-a-conventional-npm-package.md
+browser.md:
+  to: learn/browser.md
+ci.md:
+  to: test/ci.md
+client-program.md:
+  to: test/client-program.md
+  forwards: []
+compose.md:
+  to: test/compose.md
+  forwards: []
+contract.md:
+  to: reference/contract.md
+  moved:
+    what-else-a-run-asks-for: reference/contract.md#the-cluster-as-a-whole
+    what-is-held-against-it: reference/contract.md#promises
+    what-the-lab-believes: reference/contract.md#outcomes
+  forwards:
+    - asking-a-node-that-does-not-lead
+    - calls-between-nodes
+    - calls-that-change-the-cluster
+    - compare-and-set
+    - connections
+    - ends
+    - errors
+    - exactly-once
+    - keys
+    - leadership-transfer
+    - membership
+    - outcomes
+    - promises
+    - readiness
+    - reading
+    - registers
+    - snapshots
+    - status
+    - the-cluster-as-a-whole
+    - trace
+    - values
+    - what-else-a-run-asks-for
+    - what-is-held-against-it
+    - what-the-lab-believes
+course/1-election.md:
+  to: learn/1-election.md
+  forwards:
+    - step-11-elect-a-leader
+    - step-12-vote-once-per-term
+    - step-13-reject-old-terms
+    - step-14-ignore-late-responses
+course/2-replication.md:
+  to: learn/2-replication.md
+  forwards:
+    - step-21-commit-a-write
+    - step-22-store-entries-on-the-followers
+    - step-23-repair-a-follower
+    - step-24-elect-only-complete-logs
+    - step-25-commit-inherited-entries
+    - step-26-report-unknown-outcomes
+course/3-persistence.md:
+  to: learn/3-persistence.md
+  forwards:
+    - step-31-survive-a-restart
+    - step-32-survive-a-power-cut
+    - step-33-remember-your-vote
+    - step-34-recover-an-overwritten-log
+course/4-reads.md:
+  to: learn/4-reads.md
+  forwards:
+    - step-41-read-only-at-the-leader
+    - step-42-step-down-without-a-quorum
+    - step-43-confirm-your-leadership
+    - step-44-ignore-old-confirmations
+course/5-retries-and-snapshots.md:
+  to: learn/5-retries-and-snapshots.md
+  forwards:
+    - step-51-apply-each-request-once
+    - step-52-compact-the-log
+    - step-53-send-a-snapshot
+    - step-54-install-a-snapshot
+    - step-55-handle-late-snapshots
+course/6-membership.md:
+  to: learn/6-membership.md
+  forwards:
+    - step-61-read-the-configuration-from-the-log
+    - step-62-change-one-server-at-a-time
+    - step-63-let-a-new-server-catch-up
+    - step-64-remove-a-server
+    - step-65-use-joint-consensus
+course/README.md:
+  to: learn/README.md
+course/instructor.md:
+  to: teach/hand-out.md
+course/mit.md:
+  to: test/course-code.md
+  forwards: []
+course/simulation.md:
+  to: reference/course-simulation.md
+crash-points.md:
+  to: reference/crash-points.md
+  forwards:
+    - limits
+damage.md:
+  to: reference/damage.md
+  forwards: []
+engineers.md:
+  to: test/README.md
+evidence.md:
+  to: evidence/README.md
+  moved:
+    survivors: evidence/limits.md#mutants-that-survived
+    the-tutorials-page: evidence/README.md#speed
+    file-damage-and-maintenance: reference/damage.md#file-damage-and-maintenance
+expected-failures.md:
+  to: reference/expected-failures.md
+found.md:
+  to: evidence/bugs.md
+grading-machines.md:
+  to: teach/large-classes.md
+grading-reference.md:
+  to: reference/grading.md
+grading.md:
+  to: reference/grading.md
+  moved:
+    untrusted-code: teach/large-classes.md#untrusted-code
+    several-machines: teach/large-classes.md#several-machines
+    shares: teach/large-classes.md#shares
+    a-queue: teach/large-classes.md#a-queue
+  forwards: []
+hashicorp-raft.md:
+  to: ../examples/released/hashicorp-raft/README.md
+history.md:
+  to: reference/history.md
+instructors.md:
+  to: teach/README.md
+  moved:
+    setting-up-offline: teach/hand-out.md#setting-up-offline
+jest.md:
+  to: test/jest.md
+  forwards: []
+links.md:
+  to: reference/systems.md
+membership.md:
+  to: reference/membership.md
+mutants.md:
+  to: ../bench/results/mutants.md
+mutation.md:
+  to: ../bench/mutation/README.md
+plan.md:
+  to: reference/plan.md
+  forwards: []
+playground.md:
+  to: learn/playground.md
+power.md:
+  to: ../bench/results/power.md
+  forwards: []
+raft.md:
+  to: learn/reference-node.md
+  forwards: []
+reports.md:
+  to: reference/results.md
+reproducers.md:
+  to: reference/reproducers.md
+results-reference.md:
+  to: reference/results.md
+results.md:
+  to: reference/results.md
+rpc.md:
+  to: reference/rpc.md
+  forwards: []
+rules-power.md:
+  to: ../bench/results/rules-power.md
+rules.md:
+  to: reference/conformance.md
+scenarios.md:
+  to: reference/scenario-files.md
+serve.md:
+  to: reference/results.md
+simulation-protocol.md:
+  to: reference/simulation-protocol.md
+  moved:
+    source-lines: reference/simulation-protocol.md#tracing
+  forwards: []
+small-test-examples.md:
+  to: reference/reproducers.md
+small-test-file.md:
+  to: reference/reproducers.md
+  forwards: []
+small-tests.md:
+  to: reference/reproducers.md
+stores.md:
+  to: reference/yaml-adapter.md
+  forwards:
+    - the-adapter-check
+students.md:
+  to: learn/README.md
+  moved:
+    read-the-result: learn/stuck.md#read-the-result
+  forwards:
+    - write-a-raft-in-six-labs
+systems.md:
+  to: reference/systems.md
+  forwards: []
+trace.md:
+  to: reference/trace.md
+  forwards: []
+trouble.md:
+  to: reference/troubleshooting.md
+variables.md:
+  to: reference/variables.md
+variants.md:
+  to: evidence/variants.md
+verify.md:
+  to: reference/verify.md
+workloads.md:
+  to: reference/workloads.md
+zh/browser.md:
+  to: zh/learn/browser.md
+zh/course/1-election.md:
+  to: zh/learn/1-election.md
+zh/course/2-replication.md:
+  to: zh/learn/2-replication.md
+zh/course/3-persistence.md:
+  to: zh/learn/3-persistence.md
+zh/course/4-reads.md:
+  to: zh/learn/4-reads.md
+zh/course/5-retries-and-snapshots.md:
+  to: zh/learn/5-retries-and-snapshots.md
+zh/course/6-membership.md:
+  to: zh/learn/6-membership.md
+zh/course/README.md:
+  to: zh/learn/README.md
+zh/course/instructor.md:
+  to: zh/teach/README.md
+zh/course/mit.md:
+  to: zh/test/course-code.md
+zh/course/simulation.md:
+  to: zh/reference/course-simulation.md
+zh/instructors.md:
+  to: zh/teach/README.md
+  moved:
+    没有互联网时的准备: zh/teach/hand-out.md#没有互联网时的准备
+zh/students.md:
+  to: zh/learn/README.md
+  moved:
+    读懂结果: zh/learn/stuck.md#读懂结果
