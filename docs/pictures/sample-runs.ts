@@ -39,12 +39,12 @@ export const passingRun = (): string => reportIn(runOnce('test', 'test --seed 1'
 
 export const failedVerify = (): string => reportIn(runOnce('verify', 'verify --mutant votes-twice', 1));
 
-/** Grades a class whose students have reached different steps of the tutorial, and returns the output folder. */
+/** Grades the sample class of docs/teach/README.md, and returns the output folder. */
 export async function gradedClass(): Promise<string> {
-  const submissions = join(runsFolder, 'submissions');
+  const submissions = join(runsFolder, 'class');
   rmSync(submissions, { recursive: true, force: true });
-  for (const [at, step] of ['2.6', '2.2', '1.3'].entries())
-    await writeSolution('typescript', join(submissions, `student-${at + 1}`), step);
-  runOnce('grade', 'grade submissions --step 1,2', 0);
+  for (const [name, step] of Object.entries({ ada: '1.4', ben: '1.3', cleo: '1.1' }))
+    await writeSolution('python', join(submissions, name), step);
+  runOnce('grade', 'grade class --step 1', 0);
   return join(runsFolder, 'grades');
 }

@@ -53,8 +53,8 @@ export const screenshots: Readonly<Record<string, Screenshot>> = {
   grade: {
     async open(context) {
       const page = await openFile(context, await gradedClass(), 'index.html');
-      await page.getByRole('link', { name: 'student-2' }).first().click();
-      await page.waitForURL(/student-2/);
+      await page.getByRole('link', { name: 'ben' }).first().click();
+      await page.waitForURL(/ben/);
       return page;
     },
   },
