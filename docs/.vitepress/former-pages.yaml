@@ -133,9 +133,11 @@ grading.md:
   to: reference/grading.md
   moved:
     untrusted-code: teach/large-classes.md#untrusted-code
+    gradescope-prairielearn-and-autolab: teach/platforms.md
     several-machines: teach/large-classes.md#several-machines
     shares: teach/large-classes.md#shares
     a-queue: teach/large-classes.md#a-queue
+    slurm: teach/large-classes.md#slurm
   forwards: []
 hashicorp-raft.md:
   to: ../examples/released/hashicorp-raft/README.md
@@ -144,6 +146,15 @@ history.md:
 instructors.md:
   to: teach/README.md
   moved:
+    1-try-it: teach/README.md#1-make-a-class-of-three
+    2-choose-the-assignment: teach/hand-out.md
+    3-check-the-download: teach/README.md#4-grade-your-own-class
+    4-grade: teach/README.md#4-grade-your-own-class
+    5-hand-out-the-results: teach/README.md#3-read-the-results
+    6-review-and-override: teach/disputes.md
+    handing-out-a-starter: teach/hand-out.md#a-starter
+    a-gradescope-autograder: teach/platforms.md#gradescope
+    large-classes: teach/large-classes.md
     setting-up-offline: teach/hand-out.md#setting-up-offline
 jest.md:
   to: test/jest.md
@@ -205,6 +216,7 @@ stores.md:
 students.md:
   to: learn/README.md
   moved:
+    test-your-courses-raft: test/course-code.md
     read-the-result: learn/stuck.md#read-the-result
   forwards:
     - write-a-raft-in-six-labs
@@ -249,8 +261,18 @@ zh/course/simulation.md:
 zh/instructors.md:
   to: zh/teach/README.md
   moved:
+    1-试用: zh/teach/README.md#1-创建一个三人班级
+    2-选择作业: zh/teach/hand-out.md
+    3-检查下载的文件: zh/teach/README.md#4-给自己的班级评分
+    4-评分: zh/teach/README.md#4-给自己的班级评分
+    5-发放结果: zh/teach/README.md#3-查看结果
+    6-复核与改分: zh/teach/disputes.md
+    发放起始项目: zh/teach/hand-out.md#起始项目
+    gradescope-自动评分器: zh/teach/platforms.md#gradescope
+    大班级: zh/teach/large-classes.md
     没有互联网时的准备: zh/teach/hand-out.md#没有互联网时的准备
 zh/students.md:
   to: zh/learn/README.md
   moved:
+    测试课程里的-raft: zh/test/course-code.md
     读懂结果: zh/learn/stuck.md#读懂结果
