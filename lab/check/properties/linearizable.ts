@@ -10,6 +10,7 @@ import { ruleOfResponses } from '../diagnosis/non-linearizable.ts';
 import { attemptsOf, describeOperation, lastLineOf, nodeOf } from '../describe-operation.ts';
 import type { Facts } from '../facts/facts.ts';
 import { escapeInvisible, legible } from '../format.ts';
+import { withValueNames } from '../value-names.ts';
 import { operationTimes, type TimeText } from '../operation-times.ts';
 import {
   evidenceMax,
@@ -152,7 +153,7 @@ function violationEvidence(
   const rule = facts && ruleOfResponses(facts, core, isAborted);
   return [
     {
-      summary: [explanation, ...sent].join(' '),
+      summary: [withValueNames(explanation, core), ...sent].join(' '),
       ...(rule === undefined ? {} : { rule }),
       anomaly: found.anomaly,
       events: core

@@ -4,7 +4,7 @@ import type { TerminalStyle } from './terminal-style.ts';
 import { truncated, wrapped } from './wrapped.ts';
 
 export interface Layout extends TerminalStyle {
-  /** Describes what was left out, such as "… 5 more steps in the report". */
+  /** Describes what was left out, such as "… 5 more events in the report". */
   readonly omitted: (count: number, noun: string) => string;
 }
 
@@ -67,7 +67,7 @@ function stepLines(
   const gaps = [...steps.keys()].filter((at) => isOmitted[at] === true && isOmitted[at - 1] !== true);
   const indent = ' '.repeat(width + 4);
   const note = (suffix = ''): string =>
-    paint('dim', truncated(indent + omitted(steps.length - kept.size, 'step') + suffix, columns));
+    paint('dim', truncated(indent + omitted(steps.length - kept.size, 'event') + suffix, columns));
   const lines = steps.flatMap((step, at) => {
     if (!kept.has(step)) return gaps.length === 1 && gaps[0] === at ? [note()] : [];
     const margin = gaps.length > 1 && isOmitted[at - 1] === true ? paint('dim', gapMark) : ' ';

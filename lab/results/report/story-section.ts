@@ -12,7 +12,7 @@ const texts = {
   play: { en: 'To watch this run:', zh: '观看这次运行：' },
   correct: { en: 'See the correct behaviour in the playground:', zh: '在演示页中观看正确的做法：' },
   reproducer: { en: 'Minimal reproducer (single node)', zh: '最小复现用例（单节点）' },
-  faults: { en: 'Steps of the plan before the failure', zh: '失败之前的计划步骤' },
+  faults: { en: 'Faults before the failure', zh: '失败之前的故障' },
   replay: { en: 'To replay it:', zh: '重放：' },
   known: { en: 'The same bug in other projects:', zh: '其他项目中的同类缺陷：' },
   afterFix: { en: 'After fixing the bug, run:', zh: '修复之后，运行：' },

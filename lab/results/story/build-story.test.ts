@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { join } from 'node:path';
+import { randomText, seededRandom } from '@raft-lab/workloads';
 import type { Status } from '../../formats/history/history.ts';
 import type { Fault } from '../../formats/plan/plan.ts';
 import { expectGolden } from '../../support/testing/golden.ts';
@@ -239,3 +240,40 @@ test('the probable cause of a stale read names a role only if the node certainly
   );
   expectGolden(texts.join('\n'), join(import.meta.dirname, 'testdata/stale-read-roles.txt'));
 });
+
+const effect = { kind: 'message', of: 'AppendEntries', how: 'hold' } as const;
+const held = { ...effect, target } as const;
+const slow = { kind: 'latency', target, latencyMs: 90, jitterMs: 0 } as const;
+
+test.each([
+  [held, 580, ['n3'], /holds back one AppendEntries/],
+  [held, 200, ['n3'], undefined],
+  [slow, 900, ['n3'], /delays .* n3/],
+  [slow, 900, ['n2'], undefined],
+  [slow, 900, ['n1', 'n2', 'n3'], undefined],
+  [{ kind: 'pause', target }, 550, ['n3'], /pauses n3.* resumes n3/],
+] as const)('a stale read at n3 after %j until %i ms at %j shows %s', (fault, toMs, nodes, shown) => {
+  const rules = fault === held ? [{ flow: { from: 'n3', to: 'n1' }, effect }] : [];
+  const run = started()
+    .write('old', { process: 0, from: 10, to: 20 })
+    .step(100, toMs, 'fault', fault, { nodes, rules })
+    .write('new', { process: 0, from: 500, to: 510 })
+    .read('old', { process: 1, from: 600, to: 610, node: 'n3' });
+  const faults = sentencesOf(storyOf(run)?.steps).filter((sentence) => sentence.startsWith('The lab'));
+  expect(faults.join(' ')).toMatch(shown ?? /^$/);
+});
+
+test.each([16, 60, 1_024])(
+  'a random value of %i characters gets a name, unless a read returns a damaged copy',
+  (length) => {
+    const value = randomText(seededRandom(1), length);
+    const textsAfter = (found: string | null): (string | undefined)[] => {
+      const run = started().write(value, { process: 0, from: 10, to: 20 });
+      const story = storyOf(run.read(found, { process: 1, from: 30, to: 40 }));
+      return [sentencesOf(story?.steps).join(' '), story?.symptom.en];
+    };
+    for (const text of textsAfter(null))
+      expect(text).toMatch(new RegExp(` A \\(${length} characters\\) (to|\\(ended)`));
+    for (const text of textsAfter(`${value}x`)) expect(text).toContain(value.slice(0, 12));
+  },
+);

@@ -14,6 +14,7 @@ import { stallsIn } from '../../check/stalled-nodes.ts';
 import { lastWord } from '../../check/invariants/traces/applied-writes.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { causingFaults } from './causing-faults.ts';
+import { concurrentFaults, resumptions, transferTo } from './concurrent-faults.ts';
 import { decisiveEvents } from './decisive-events.ts';
 import { describeViolationOf, describeProbableCause, describeCorrectBehaviour } from './describe-rule.ts';
 import {
@@ -34,7 +35,7 @@ import { watchedCluster } from './watched-cluster.ts';
  * The maximum number of steps in the explanation of a failure. A longer explanation is too hard to follow.
  */
 const stepsMax = 8;
-/** Crashes, pauses and installs of the nodes that are involved may add this many. */
+/** Faults and installs of the nodes that are involved may add this many. */
 const decisiveMax = 4;
 const operationsMax = 4;
 const linesMax = 2;
@@ -193,7 +194,7 @@ function requiredEvents(
   const final = operations.toSorted((a, b) => momentOf(a) - momentOf(b)).at(-1);
   const responses = operations.map((operation): StoryEvent => ({
     atNs: momentOf(operation),
-    describe: () => wording.response(operation),
+    describe: () => wording.response(operation, core),
     operation,
     ...(operation === violation?.operation
       ? { mark: 'violation' }
@@ -309,10 +310,13 @@ function withContext(
     if (leader !== undefined) leaders.add(leader);
   }
   if (own !== undefined) leaders.delete(own);
-  const causes = new Set<Disruption>();
+  const causes = new Set<StoryEvent>();
   for (const election of [...(own ? [own] : []), ...leaders]) {
     const predecessor = elections.findLast(({ atNs }) => atNs < election.atNs);
-    const reason = predecessor && reasonBetween(predecessor, election, disruptions);
+    const reason =
+      predecessor &&
+      (transferTo(election.node, { fromNs: predecessor.atNs, toNs: election.atNs }, facts) ??
+        reasonBetween(predecessor, election, disruptions));
     if (reason !== undefined) causes.add(reason);
   }
   // For a liveness failure, include the last time that a fault was healed.
@@ -326,11 +330,16 @@ function withContext(
   const decisive = new Set<StoryEvent>([
     ...faults,
     ...decisiveEvents(needed, disruptions, { ...facts, traces }),
+    ...concurrentFaults(needed, violation, disruptions, facts),
   ]);
   const added = [...decisive.difference(new Set(context))]
     .filter(({ atNs }) => atNs !== violation?.atNs)
     .slice(0, decisiveMax);
-  const others = [...context, ...added].map((event) => ({ ...event, isDecisive: decisive.has(event) }));
+  const resumed = resumptions(events, new Set([...context, ...added]), disruptions);
+  const others = [...new Set([...context, ...added, ...resumed])].map((event) => ({
+    ...event,
+    isDecisive: decisive.has(event),
+  }));
   return [...events, ...(own ? [{ ...own, mark: 'violation' as const }] : []), ...others].toSorted(
     (a, b) => a.atNs - b.atNs,
   );

@@ -55,9 +55,11 @@ function crashBeforeViolation(
   crashes: readonly Disruption[],
 ): Disruption | undefined {
   if (violation?.node === undefined || violation.atNs === undefined) return undefined;
-  const followsRestart =
-    violation.details?.line?.raft === 'start' || raftRules[violation.rule].needsRestart === true;
-  return followsRestart ? lastCrashOf(violation.node, violation.atNs, crashes) : undefined;
+  return followsRestart(violation) ? lastCrashOf(violation.node, violation.atNs, crashes) : undefined;
+}
+
+export function followsRestart({ details, rule }: LocatedViolation): boolean {
+  return details?.line?.raft === 'start' || raftRules[rule].needsRestart === true;
 }
 
 /** Returns the crash from which a node did not recover. Lost writes can make it exit at any later time. */

@@ -6,6 +6,7 @@ import { valueToWrite, type Operation } from '../../formats/history/operations.t
 import type { TraceLine } from '../../formats/history/trace.ts';
 import { describeResult, nodeOf } from '../../check/describe-operation.ts';
 import { legible } from '../../check/format.ts';
+import { withValueNames } from '../../check/value-names.ts';
 import { names, type Text } from './text.ts';
 
 export interface StepText {
@@ -131,8 +132,13 @@ export function nodeChange(change: NodeStateChange, nodes: readonly NodeId[]): S
   return bilingualStep(sentence.replace('{}', who.en), sentenceZh.replace('{}', who.zh));
 }
 
-export function response(operation: Operation): StepText {
-  return { ...responseText(operation), node: nodeOf(operation) };
+/** @param evidence the operations whose long values have names */
+export function response(operation: Operation, evidence: readonly Operation[] = []): StepText {
+  const { en, zh } = responseText(operation).sentence;
+  return {
+    ...bilingualStep(withValueNames(en, evidence), withValueNames(zh, evidence)),
+    node: nodeOf(operation),
+  };
 }
 
 function responseText(operation: Operation): StepText {

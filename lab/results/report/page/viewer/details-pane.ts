@@ -23,12 +23,7 @@ export function detailsPane(context: PaneContext): Markup {
   const { session, texts, language } = context;
   const { event, landmarks } = session.row;
   const { recording } = session.data;
-  const printed = [(event?.prints ?? landmarks[0]?.printed ?? []).join('\n')]
-    .filter((text) => text !== '')
-    .map((content): Item => ({
-      label: 'print',
-      content,
-    }));
+  const printed = printItems(event?.prints ?? landmarks[0]?.printed ?? [], event === undefined, texts);
   if (event === undefined || recording === undefined)
     return markup`<p class="note">${landmarks[0]?.sentence[language] ?? ''}</p>${list(context, printed)}`;
   const { exception, outputs, input } = event;
@@ -47,6 +42,17 @@ export function detailsPane(context: PaneContext): Markup {
   ];
   const isIgnored = effects.length === 0 && !['stop', 'pause', 'resume'].includes(input.kind);
   return joined([list(context, items), isIgnored ? markup`<p class="note">${texts.noEffect}</p>` : nothing]);
+}
+
+/** A structured log is folded, unless it is what a recorded event printed. */
+function printItems(lines: readonly string[], mayFold: boolean, texts: Texts): Item[] {
+  const text = lines.join('\n');
+  if (text === '') return [];
+  const content =
+    mayFold && /^\S+: \{"/m.test(text)
+      ? markup`<details><summary>${texts.jsonLines(lines.length)}</summary>${text}</details>`
+      : text;
+  return [{ label: 'print', content }];
 }
 
 function list({ session, texts, on }: PaneContext, items: readonly Item[]): Markup {

@@ -57,6 +57,7 @@ const en = {
   client: 'client',
   line: (line: number) => `line ${line}`,
   afterLine: (line: number, at: number, of: number) => `after line ${line} (${at} of ${of})`,
+  jsonLines: (count: number) => `${count} log ${count === 1 ? 'line' : 'lines'} with JSON`,
   moreEvents: (count: number) => `${count} more ${count === 1 ? 'event' : 'events'}`,
 };
 
@@ -118,6 +119,7 @@ const zh: Texts = {
   client: '客户端',
   line: (line) => `第 ${line} 行`,
   afterLine: (line, at, of) => `第 ${line} 行之后（${at}/${of}）`,
+  jsonLines: (count) => `${count} 行含 JSON 的日志`,
   moreEvents: (count) => `另有 ${count} 个事件`,
 };
 
