@@ -16,6 +16,7 @@ import { classListing } from '../grade/submission/class-listing.ts';
 import { parseShare, type Share } from '../grade/submission/share.ts';
 import { isCourse } from '../grade/submission/submission.ts';
 import { clocks, type GradingClock } from '../grade/work/task.ts';
+import { countOf } from '../stages/result.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
 import { shellWord } from '../support/shell-word.ts';
@@ -187,7 +188,7 @@ async function gradeClass(directory: string, options: GradeCommandOptions): Prom
   const jobs = options.jobs ?? (options.queue === undefined ? defaultJobs : defaultQueued);
   const workers = Math.min(jobs, submissions.length);
   logLine(
-    `${rubric.title}: ${rubricPoints(rubric)} points, ${submissions.length} submissions, ${workers} at a time${options.slurm === undefined ? '' : ' in each job'}, into ${options.out}`,
+    `${rubric.title}: ${rubricPoints(rubric)} points, ${countOf(submissions.length, 'submission')}, ${workers} at a time${options.slurm === undefined ? '' : ' in each job'}, into ${options.out}`,
   );
   if ((options.rubric ?? options.part ?? skeleton) === undefined && submissions.some(isCourse))
     logLine(

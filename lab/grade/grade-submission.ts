@@ -3,6 +3,7 @@
  * journal.
  */
 import { join } from 'node:path';
+import { countOf } from '../stages/result.ts';
 import { jobAttemptsMax } from '../support/overload.ts';
 import { describeSkip } from '../support/check-outcome.ts';
 import { taskOf, type TaskSettings } from './job-task.ts';
@@ -149,7 +150,7 @@ function describeOutcome(outcome: JobOutcome): string {
     case 'examined': {
       const failed = outcome.checks.filter((check) => check.outcome === 'fail').length;
       const open = outcome.checks.filter(isOpen).length;
-      const found = failed === 0 ? 'no check failed' : `${failed} checks failed`;
+      const found = failed === 0 ? 'no check failed' : `${countOf(failed, 'check')} failed`;
       return open === 0 ? found : `${found}, ${open} skipped or inconclusive`;
     }
     case 'fail':
