@@ -1,6 +1,6 @@
 /** Checks that each Chinese page has the same structure, commands and links as the English page. */
 import { globSync, readFileSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { fencesIn, linksIn } from './testing/markdown.ts';
 
@@ -17,6 +17,7 @@ const partsOf = (page: string): string[] =>
  */
 function linksFrom(page: string, home: string): string[] {
   return linksIn(page)
+    .map((link) => (link.startsWith('#') ? basename(page) + link : link))
     .map((link) => (/^[a-z]+:/.test(link) ? link : relative(home, join(dirname(page), link))))
     .map((link) => pages.find((translated) => link.startsWith(`${translated}#`)) ?? link)
     .filter((link) => !link.endsWith(page.startsWith('zh/') ? page.slice(3) : `zh/${page}`))
