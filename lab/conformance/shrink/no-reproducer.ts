@@ -21,7 +21,7 @@ const explanations: Readonly<Record<NoReproducer['reason'], string>> = {
   'no-messages': 'the run has no captured messages between its nodes (docs/reference/rpc.md).',
   'needs-cluster': 'the failed property concerns the whole cluster, and a reproducer runs a single node.',
   interrupted: 'the search was interrupted.',
-  'time-limit': 'the time limit was reached. "shrink --time-limit 5m" searches for longer.',
+  'time-limit': 'the time limit was reached. "replay --shrink --for 5m" searches for longer.',
   'not-reproduced': 'no test case and no part of the run reliably shows the same violation on a single node.',
 };
 
