@@ -21,9 +21,9 @@ test('the JSON Schema is up to date, and rejects an unknown field', () => {
 });
 
 test.each([
-  ...fencesIn('reference/yaml-adapter.md').flatMap(({ language, text }) =>
-    language === 'yaml' ? [text] : [],
-  ),
+  ...['reference/yaml-adapter.md', 'test/store.md', 'test/client-program.md']
+    .flatMap(fencesIn)
+    .flatMap(({ language, text }) => (language === 'yaml' ? [text] : [])),
   read('../examples/consul/consul.yaml'),
   template,
   template.replaceAll(/^( *)# (?=[a-z]\w+: )/gm, '$1'),
