@@ -20,7 +20,7 @@ function linksFrom(page: string, home: string): string[] {
     .map((link) => (link.startsWith('#') ? basename(page) + link : link))
     .map((link) => (/^[a-z]+:/.test(link) ? link : relative(home, join(dirname(page), link))))
     .map((link) => pages.find((translated) => link.startsWith(`${translated}#`)) ?? link)
-    .filter((link) => !link.endsWith(page.startsWith('zh/') ? page.slice(3) : `zh/${page}`))
+    .filter((link) => link !== (page.startsWith('zh/') ? `../${page.slice(3)}` : `zh/${page}`))
     .toSorted();
 }
 
