@@ -1,4 +1,5 @@
-/** The commands of all pages, with each kind of course code. */
-import { isQuick, distinct, isInReadme, testCommands } from './testing/shell-tests.ts';
+/** Follows every page, with its real clusters, graded classes and course code. */
+import { testCommands } from './testing/shell-tests.ts';
+import { walkthroughs } from './testing/walkthroughs.ts';
 
-testCommands(distinct.filter((block) => !isInReadme(block) || !block.commands.every(isQuick)));
+testCommands(walkthroughs(() => true));

@@ -1,15 +1,18 @@
 /**
- * Runs the shell commands in the docs as a reader would, in a copy of the checkout. Each command runs to
+ * Runs the quick commands in the docs as a reader would, in a copy of the checkout. Each command runs to
  * its end, and must give the result that its page describes.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { home, runElsewhere, isQuick, distinct, isInReadme, testCommands } from './testing/shell-tests.ts';
+import { home, testCommands } from './testing/shell-tests.ts';
+import { runElsewhere, walkthroughs } from './testing/walkthroughs.ts';
 
-testCommands(
-  distinct.filter(isInReadme).map((block) => ({ ...block, commands: block.commands.filter(isQuick) })),
-);
+const firstPages = /^(?:\.\.\/README|start\/|teach\/(?:README|hand-out))/;
+/** These start real nodes, build course code or grade a class. `shell.soak.test.ts` runs them. */
+const slow = /^make |raft-lab test | --cmd |~\/| grade (?!.*--list)/;
+
+testCommands(walkthroughs((command, page) => firstPages.test(page) && !slow.test(command)));
 
 test('the test files that cover the skipped commands exist', () => {
   for (const file of Object.keys(runElsewhere))

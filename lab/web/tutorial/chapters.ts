@@ -52,7 +52,7 @@ export async function readChapters(
 
 export function docsUrl(docs: string, path: string, anchor = ''): string | undefined {
   const [, page] = /^docs\/(.*)\.md$/.exec(path) ?? [];
-  return page && docs.replace('*', page) + (anchor && `#${anchor}`);
+  return page && docs.replace('*', page).replace(/README\.html$/, 'index.html') + (anchor && `#${anchor}`);
 }
 
 /** Another heading belongs to the section before it, unless it follows the lab's last step. */

@@ -1,0 +1,92 @@
+/**
+ * What a reader does on each page: saves the blocks marked `file=NAME`, and runs the commands of the `sh` blocks. In
+ * Start and Test, a command of a `console` block runs too if its output shows a verdict, which it must then reach.
+ */
+import { stepsIn } from './console.ts';
+import { commandCellsIn, commandsIn, everyPage, fencesIn, type Fence } from './markdown.ts';
+
+export interface ShellCommand {
+  readonly command: string;
+  readonly status: number;
+  readonly output: RegExp;
+}
+
+type Action = ShellCommand | { readonly file: string; readonly text: string };
+
+export interface Walkthrough {
+  readonly page: string;
+  readonly actions: readonly Action[];
+}
+
+const passes = { status: 0, output: /^PASS /m };
+const fails = { status: 1, output: /^FAIL /m };
+
+/** The first match applies. Every other command of an `sh` block must exit with 0. */
+const results: readonly (readonly [RegExp, Omit<ShellCommand, 'command'>])[] = [
+  [/ new .* verify /, { status: 3, output: /^\? part 1\.1a /m }],
+  [/ --expected-failures /, { status: 0, output: /^PASS .* 1 expected failure/m }],
+  [/ --mutant /, fails],
+  [/raft-lab (?:verify|test) /, passes],
+  [/ grade class --step 1$/, { status: 0, output: /^ada +20 of 20\s+ben +15 of 20.*\ncleo +5 of 20/m }],
+  [/ grade dana /, { status: 0, output: /\b24 of 30\b/ }],
+  [/ grade merge /, { status: 0, output: /\b7 of 7\b/ }],
+];
+
+/**
+ * Patterns of the commands that this test skips, keyed by the file that runs them instead. Some of these
+ * commands need extra infrastructure, such as Slurm or a container engine.
+ */
+export const runElsewhere: Readonly<Record<string, RegExp>> = {
+  '.ci/run': /^make test$/,
+  'examples/released.system.test.ts': /^make released /,
+  'examples/own-api.system.test.ts': / --adapter |^go build /,
+  'lab/cli/installed.system.test.ts': /^npm install --save-dev "\$LAB" |^npx jest$|raft-lab playground\b/,
+  'lab/cli/former/go-test.sim.test.ts': / --stage course-tests /,
+  'lab/cli/ordinary-user-jepsen.system.test.ts': /^make jepsen$/,
+  'lab/cli/queue.system.test.ts': / --queue |_REDIS_PASSWORD=/,
+  'lab/cli/serve.system.test.ts': /raft-lab serve$/,
+  'lab/cli/play.browser.system.test.ts': / --open$/,
+  'lab/cli/shrink.system.test.ts': / --shrink$/,
+  'docs/__tests__/tutorial.system.test.ts': /^\.\.\/raft-lab verify/,
+  'lab/cli/slurm.system.test.ts': / --slurm /,
+  'lab/grade/outputs/outputs.test.ts': /\/autograder\//,
+  'lab/cli/command-in-image.system.test.ts': / --image /,
+};
+
+function actionsIn(fence: Fence): Action[] {
+  const { language, marks, text } = fence;
+  const file = marks.find((mark) => mark.startsWith('file='))?.slice('file='.length);
+  if (file !== undefined) return [{ file, text }];
+  if (language === 'sh')
+    return commandsIn(fence).map((command) => ({
+      command,
+      ...(results.find(([pattern]) => pattern.test(command))?.[1] ?? { status: 0, output: /^/ }),
+    }));
+  if (language !== 'console' || !/^(?:start|test)\//.test(fence.file)) return [];
+  return stepsIn(text).flatMap(({ command, output }) =>
+    [passes, fails].filter((result) => result.output.test(output)).map((result) => ({ command, ...result })),
+  );
+}
+
+/** The Chinese pages have the same commands. The examples of `--help` are only parsed, by `commands.test.ts`. */
+const pages = [
+  '../README.md',
+  ...everyPage().filter((page) => !/^(?:\.\.\/|zh\/|reference\/commands)/.test(page)),
+];
+
+/** Returns the pages that have a wanted command, with only those commands. */
+export function walkthroughs(isWanted: (command: string, page: string) => boolean): Walkthrough[] {
+  return pages.flatMap((page) => {
+    const all = [...fencesIn(page), ...(page === '../README.md' ? commandCellsIn(page) : [])].flatMap(
+      actionsIn,
+    );
+    const usesSavedFile = (command: string): boolean =>
+      all.some((each) => 'file' in each && command.includes(` ${each.file}`));
+    const runsHere = (command: string): boolean =>
+      usesSavedFile(command) || !Object.values(runElsewhere).some((pattern) => pattern.test(command));
+    const actions = all.filter(
+      (each) => 'file' in each || (runsHere(each.command) && isWanted(each.command, page)),
+    );
+    return actions.some((each) => 'command' in each) ? { page, actions } : [];
+  });
+}
