@@ -36,6 +36,7 @@ const unmetShownMax = 3;
 export interface Supplement {
   /** Replaces the verdict of the test cases. */
   readonly headline: string | undefined;
+  readonly verdict: string;
   readonly body: Markup;
 }
 
@@ -73,8 +74,9 @@ export function resultsPage(
   const headline = untranslated(
     supplement?.headline ?? screen?.headline ?? suiteHeadline(results, comparison),
   );
-  const isPass = supplement === undefined && exitCodeOfCases(results, () => true) === 0;
-  const verdict = screen?.verdict ?? (findings.length > 0 ? 'fail' : isPass ? 'pass' : 'undecided');
+  const isPass = exitCodeOfCases(results, () => true) === 0;
+  const verdict =
+    supplement?.verdict ?? screen?.verdict ?? (findings.length > 0 ? 'fail' : isPass ? 'pass' : 'undecided');
   const content = [
     ...[...findings, ...unmet].map(({ result, rows }) =>
       caseSection(result, rows, linkOf?.(result), headline.en),

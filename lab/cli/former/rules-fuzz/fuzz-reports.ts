@@ -143,12 +143,9 @@ export function fuzzSupplement(
   // The stored exit code ignores the file of expected failures.
   const exitCode = exitCodeOf({ checks: stage.checks.map((check) => ({ ...check, isExpected: false })) });
   const fields = { exitCode, conversations: toStoredFuzzSummary(fuzz) };
+  const verdict = verdictWords[exitCodeOf(stage)].toLowerCase();
   if (fuzz.failure === undefined)
-    return {
-      fields,
-      headline: `${verdictWords[exitCodeOf(stage)]}: ${stage.summary}`,
-      body: markup`<pre>${renderFuzzResult(fuzz)}</pre>`,
-    };
+    return { fields, verdict, headline: stage.summary, body: markup`<pre>${renderFuzzResult(fuzz)}</pre>` };
   const { screen, expected, seen, steps, run } = fuzz.failure;
   const report = `${fuzzRunsFolder}/${run}/report.html`;
   const body = stacked([
@@ -157,5 +154,5 @@ export function fuzzSupplement(
     markup`<ol>${steps.map((step) => markup`<li>${step}</li>`)}</ol>`,
     markup`<p>The run's report: <a href="${report}">${report}</a></p></section>`,
   ]);
-  return { fields, headline: 'Fuzzing found a violation', body };
+  return { fields, verdict, headline: 'Fuzzing found a violation', body };
 }
