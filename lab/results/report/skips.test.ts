@@ -8,6 +8,7 @@ import { describeSkip } from '../../support/check-outcome.ts';
 import { RunBuilder } from '../../check/testdata/run-builder.ts';
 import { judge } from '../../check/verdict.ts';
 import { renderHtml } from './html.ts';
+import { screenLines } from './render-failure.ts';
 import { renderResults } from './results.ts';
 import { renderSummary } from './summary.ts';
 import { smallRunInfo as info } from './testdata/small-run.ts';
@@ -62,4 +63,17 @@ describe.each([
 
 test('junit.xml has a skipped test case for every skip', () => {
   expect(junit.match(/<skipped /g)).toHaveLength(results.skipped.length);
+});
+
+test('a pass with many skips fits one screen, and keeps each reason', () => {
+  const skipped = Array.from({ length: 12 }, (_, at) => ({
+    name: `fault:${at}`,
+    reason: `reason ${at};`,
+    remedy: 'Do this. '.repeat(30),
+  }));
+  const properties = judgement.properties.filter(({ verdict }) => verdict === 'pass');
+  const text = renderSummary({ ...judgement, verdict: 'pass', properties, skipped }, results, info, {});
+  expect(text.split('\n').length).toBeLessThanOrEqual(screenLines);
+  for (const { reason } of skipped) expect(text).toContain(reason);
+  expect(text).toMatch(/✓ .*statuses .* status-promises$/m);
 });

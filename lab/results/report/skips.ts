@@ -15,14 +15,16 @@ interface SkipGroup {
 
 /**
  * Groups the checks that were skipped for the same reason.
- * @param titlesMax a larger group only counts its further sub-checks
+ * @param isBrief whether to leave out the remedies, and only count the further sub-checks of a group
  */
-export function groupSkips(skipped: readonly SkippedCheck[], titlesMax = Infinity): SkipGroup[] {
-  return [...Map.groupBy(skipped, describeSkip)].map(([why, checks]) => {
-    const named = checks.filter((check, at) => at < titlesMax || !isSubCheck(check));
-    const more = named.length < checks.length ? ` and ${checks.length - named.length} more` : '';
-    return { names: named.map(({ name }) => titleOfCheck(name)).join(', ') + more, why };
-  });
+export function groupSkips(skipped: readonly SkippedCheck[], isBrief = false): SkipGroup[] {
+  return [...Map.groupBy(skipped, (skip) => (isBrief ? skip.reason : describeSkip(skip)))].map(
+    ([why, checks]) => {
+      const named = checks.filter((check, at) => !isBrief || at === 0 || !isSubCheck(check));
+      const more = named.length < checks.length ? ` and ${checks.length - named.length} more` : '';
+      return { names: named.map(({ name }) => titleOfCheck(name)).join(', ') + more, why };
+    },
+  );
 }
 
 /** Returns one line per skip reason. */

@@ -10,6 +10,7 @@ import { comparisonLines } from './comparison.ts';
 import { headline, ruleViolationNote } from './headline.ts';
 import { heldGroups, type HeldGroup } from './held.ts';
 import { exceptionRows, runOutput } from './node-output.ts';
+import { screenLines } from './render-failure.ts';
 import type { Results } from './results.ts';
 import { checkCommand, describeDuration, testedOf, type RunInfo } from './run-info.ts';
 import { scenarioLines } from './scenario-table.ts';
@@ -26,7 +27,6 @@ interface SummaryOptions extends TerminalOptions {
 const evidenceShownMax = 2;
 /** The maximum number of terminal lines for the details of one property. */
 const detailLinesMax = 12;
-const skipTitlesMax = 2;
 const factWidth = 12;
 const unreachedShownMax = 30;
 
@@ -77,7 +77,7 @@ export function renderSummary(
     const failures = having('fail').filter(({ concern }) => concern === 'lab');
     return [...head, '', ...failures.flatMap((each) => propertyLines(each, style)), '', ...links].join('\n');
   }
-  const lines = [
+  const lines = (isBrief: boolean): string[] => [
     ...head,
     ...exception.flatMap(([name, text]) => fact(name, text)),
     '',
@@ -87,7 +87,7 @@ export function renderSummary(
     ]),
     // Without a pass, the room goes to the reasons for that.
     ...(isPass
-      ? heldLines(heldGroups(judgement.properties), style)
+      ? heldLines(heldGroups(judgement.properties), isBrief, style)
       : wrapped(
           `  ${paint('green', '✓')} passed `,
           having('pass')
@@ -97,33 +97,50 @@ export function renderSummary(
           11,
         )),
     ...scenarioLines(results.scenarios ?? [], columns).map((line) => line.replace('✓', paint('green', '✓'))),
-    ...(judgement.skipped.length === 0 ? [] : [`  ${paint('bold', 'Not checked')}`]),
-    ...groupSkips(judgement.skipped, skipTitlesMax).flatMap(({ names, why }) =>
-      wrapped(`  ${paint('yellow', '–')} `, `skipped ${names}: ${why}`, columns, 4),
-    ),
+    ...notCheckedLines(judgement.skipped, isBrief, style),
     '',
     ...(compared.length === 0 ? [] : [...compared, '']),
     ...fact('node', testedOf(info)),
     ...fact('unreached', describeUnreached(info.search, unreachedShownMax)),
     ...fact('survived', isPass ? describeSurvived(results.survived) : ''),
     ...fact('requests', operationsLine(results)),
-    ...fact('latency', latencyLine(results)),
-    ...fact('duration', describeDuration(results)),
+    ...(isBrief
+      ? []
+      : [...fact('latency', latencyLine(results)), ...fact('duration', describeDuration(results))]),
     ...fact('proxy', results.proxy === null ? '' : describeProxy(results.proxy)),
     ...links,
     ...(isPass ? (info.additions ?? []) : []),
   ];
-  return lines.join('\n');
+  // A pass that exceeds one screen leaves its remedies and its times to the report.
+  return lines(isPass && lines(false).length > screenLines).join('\n');
+}
+
+function notCheckedLines(
+  skipped: Judgement['skipped'],
+  isBrief: boolean,
+  { paint, columns }: TerminalStyle,
+): string[] {
+  if (skipped.length === 0) return [];
+  return [
+    `  ${paint('bold', 'Not checked')}${isBrief ? ' (remedies in the report)' : ''}`,
+    ...groupSkips(skipped, isBrief).flatMap(({ names, why }) =>
+      wrapped(`  ${paint('yellow', '–')} `, `${isBrief ? '' : 'skipped '}${names}: ${why}`, columns, 4),
+    ),
+  ];
 }
 
 /** The names form a column if the terminal has room for one. */
-function heldLines(groups: readonly HeldGroup[], { paint, columns }: TerminalStyle): string[] {
+function heldLines(
+  groups: readonly HeldGroup[],
+  isBrief: boolean,
+  { paint, columns }: TerminalStyle,
+): string[] {
   const all = groups.flatMap(({ checks }) => checks);
   const width = Math.max(...all.map(({ sentence }) => sentence.length));
   const tick = `  ${paint('green', '✓')} `;
   const hasColumn = all.every(({ name }) => 4 + width + 2 + name.length <= columns);
   return groups.flatMap(({ title, checks }) => [
-    `  ${paint('bold', title)}`,
+    ...(isBrief ? [] : [`  ${paint('bold', title)}`]),
     ...checks.flatMap(({ name, sentence }) =>
       hasColumn
         ? `${tick}${sentence.padEnd(width)}  ${paint('dim', name)}`

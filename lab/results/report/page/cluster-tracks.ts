@@ -24,7 +24,7 @@ const bandPx = 14;
 const hatchPx = 4;
 /** More faults than this would shade the whole plot. */
 const shadedMax = 30;
-/** More terms than this cannot be told apart by colour, so they all get `plainHue`. */
+/** More terms than this cannot be told apart by colour, so they all get `plainHue`, as do nodes without terms. */
 const colouredTermsMax = 12;
 const plainHue = 215;
 /** Followers and candidates get a thinner bar. This is the padding above and below that bar, in pixels. */
@@ -99,7 +99,9 @@ export function clusterTracks({ painter, data, layout, view, state }: Timeline):
       data.bands.flat().flatMap(([, term, from, to]) => (painter.isVisible(from, to) ? term : [])),
     );
     const termColour: Colours['term'] =
-      terms.size > colouredTermsMax ? (_, alpha) => colours.ofHue(plainHue, alpha) : colours.term;
+      terms.size > colouredTermsMax || Math.max(...terms) === 0
+        ? (_, alpha) => colours.ofHue(plainHue, alpha)
+        : colours.term;
     data.bands.forEach((bands, node) => {
       const top = layout.nodes.top + node * nodeHeight;
       for (const [role, term, from, to] of bands) {

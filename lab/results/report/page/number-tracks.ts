@@ -6,6 +6,8 @@ import type { Colours } from './theme.ts';
 import type { DrawTrack, Timeline } from './timeline.ts';
 
 const bucketPx = 4;
+/** Up to this many operations get bold dots at every zoom level. */
+const sparseMax = 2_000;
 /** The range of the latency axis, in microseconds. */
 const latencyUs = [500, 5_000_000] as const;
 const [leastLog, mostLog] = [Math.log10(latencyUs[0]), Math.log10(latencyUs[1])];
@@ -64,8 +66,9 @@ export function numberTracks({ painter, data, layout, index, view, isFaint }: Ti
       context.fillText(ms < 1_000 ? `${ms} ms` : '1 s', gutter - 8, position);
     }
     context.textAlign = 'left';
-    const size = view.to - view.from < 2_000_000 ? 3 : 2;
-    const alpha = view.to - view.from < 5_000_000 ? 0.9 : 0.45;
+    const isSparse = operations.to.length <= sparseMax;
+    const size = isSparse || view.to - view.from < 2_000_000 ? 3 : 2;
+    const alpha = isSparse || view.to - view.from < 5_000_000 ? 0.9 : 0.45;
     const styles = colours.styles.map(pixelColour);
     const dotUs = size * painter.usPerPixel();
     const columns = Math.ceil(painter.plotWidth() / size) + 1;
