@@ -1,7 +1,7 @@
 /** Gives the long random values of a failure short names, because their characters tell a reader nothing. */
 import { valueToWrite, type Operation } from '../formats/history/operations.ts';
 
-const randomValue = /^[a-z\d]{16,}$/i;
+export const randomValue = /^[a-z\d]{16,}$/i;
 /** Every excerpt of a value begins with this many of its characters. */
 const headLength = 12;
 /** Values that share this many characters at either end may be damaged copies, so their characters matter. */
@@ -24,7 +24,7 @@ export function withValueNames(text: string, operations: readonly Operation[]): 
     .reduce(
       (named, value, at) =>
         named.replaceAll(
-          new RegExp(String.raw`\b${value.slice(0, headLength)}[\w…]*(?: \(\d+ characters\))?`, 'g'),
+          new RegExp(String.raw`"?\b${value.slice(0, headLength)}[\w…]*"?(?: \(\d+ characters\))?`, 'g'),
           `${letters.charAt(at)} (${value.length} characters)`,
         ),
       text,

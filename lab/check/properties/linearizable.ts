@@ -145,7 +145,9 @@ function violationEvidence(
   if (found === undefined) return [];
   const core = found.core.flatMap((id) => operations.get(id) ?? []);
   const timeText = operationTimes(core);
-  const explanation = `${capital(found.anomaly)} on key ${legible(key)}: ${escapeInvisible(found.explain(wordingOf(operations, timeText)))}`;
+  // The explanation of `no order` begins with these words itself.
+  const title = found.anomaly === 'no order' ? '' : `${capital(found.anomaly)} on key ${legible(key)}: `;
+  const explanation = `${title}${escapeInvisible(found.explain(wordingOf(operations, timeText)))}`;
   // In an "aborted read", a write took effect although its response said that it had not. This usually
   // involves a retry, so list the attempts of the operations.
   const isAborted = found.anomaly === 'aborted read';

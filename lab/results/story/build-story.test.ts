@@ -277,3 +277,8 @@ test.each([16, 60, 1_024])(
     for (const text of textsAfter(`${value}x`)) expect(text).toContain(value.slice(0, 12));
   },
 );
+
+test('a leader that served a stale read as a follower is shown to step down', () => {
+  const run = staleRead('follower', 'follower').status(5, 'n3', { role: 'leader' });
+  expect(sentencesOf(storyOf(run)?.steps).at(-2)).toMatch(/^n3 .* follower/);
+});

@@ -336,13 +336,35 @@ function withContext(
     .filter(({ atNs }) => atNs !== violation?.atNs)
     .slice(0, decisiveMax);
   const resumed = resumptions(events, new Set([...context, ...added]), disruptions);
-  const others = [...new Set([...context, ...added, ...resumed])].map((event) => ({
+  const others = [
+    ...new Set([...context, ...added, ...resumed, ...steppedDown(violation, leaders, facts)]),
+  ].map((event) => ({
     ...event,
     isDecisive: decisive.has(event),
   }));
   return [...events, ...(own ? [{ ...own, mark: 'violation' as const }] : []), ...others].toSorted(
     (a, b) => a.atNs - b.atNs,
   );
+}
+
+/** Shows when a former leader gave up its role, if the violation names it as a follower or a candidate. */
+function steppedDown(
+  violation: LocatedViolation | undefined,
+  leaders: ReadonlySet<Election>,
+  { pollsByNode }: Facts,
+): StoryEvent[] {
+  const { node, role = 'leader', operation } = violation ?? {};
+  const election = [...leaders].find((leader) => leader.node === node);
+  if (election === undefined || operation === undefined || role === 'leader') return [];
+  const poll = pollsByNode
+    .get(election.node)
+    ?.find(
+      ({ askedNs, answeredNs, status }) =>
+        askedNs > election.atNs && answeredNs < operation.endNs && status.role !== 'leader',
+    );
+  return poll === undefined
+    ? []
+    : [{ atNs: poll.answeredNs, describe: () => wording.status(poll.node, poll.status) }];
 }
 
 /**

@@ -1,5 +1,7 @@
 /** Invariants of the responses to clients and operators (Raft §8; thesis §6.3, §6.4; docs/reference/contract.md). */
 import type { NodeId } from '../../../formats/history/history.ts';
+import { legible } from '../../format.ts';
+import { randomValue } from '../../value-names.ts';
 import { missingQuorum, type VoterConfig } from '../quorums.ts';
 import type { Position } from '../term-log.ts';
 import type { Violation } from '../violation.ts';
@@ -13,7 +15,8 @@ interface Write {
 }
 
 function describeWrite({ value, key }: Write): string {
-  return key === undefined ? `the write of ${value}` : `the write of ${value} to ${key}`;
+  const write = `the write of ${randomValue.test(value) ? 'a long value' : legible(value)}`;
+  return key === undefined ? write : `${write} to ${legible(key)}`;
 }
 
 interface AcknowledgedWrite extends Write {
