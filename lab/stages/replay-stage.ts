@@ -110,7 +110,7 @@ async function replay(
     if (host.replay === undefined) {
       const run = await runCases(testbed, context, named === undefined ? [] : [named]);
       if (run.obstacle === undefined) return { result: run.results[0] ?? interruptedResult(testCase) };
-      ({ obstacle } = run);
+      obstacle = run.obstacle;
     } else if (obstacle === undefined) return { result: await host.replay(context, reproducer, times) };
   } catch (error) {
     obstacle = obstacleOf(error);

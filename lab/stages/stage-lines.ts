@@ -66,10 +66,10 @@ export function verdictLines(node: string, verdict: Verdict, options: TerminalOp
   const shown = stages.flatMap((stage) =>
     wrapped(`  ${stage.name.padEnd(nameWidth)} `, shownBy(stage), columns, nameWidth + 3),
   );
-  const { additions = [] } = untestedOf(stages) ?? {};
+  const { additions = [] } = untestedOf(verdict) ?? {};
   const word = paint('bold', paint(exitCode === 0 ? 'green' : 'yellow', verdictWords[exitCode]));
   return [
-    `${word}  ${verdictHeadline(node, verdict)} ${untestedSentence(stages)}`.trimEnd(),
+    `${word}  ${verdictHeadline(node, verdict)} ${untestedSentence(verdict)}`.trimEnd(),
     ...(shown.length === 0 ? [] : ['', ...shown]),
     ...notTestedLines(stages),
     ...stages.flatMap(({ notes = [] }) => notes).flatMap((note) => ['', note]),
@@ -78,16 +78,17 @@ export function verdictLines(node: string, verdict: Verdict, options: TerminalOp
 }
 
 /** The plans of other stages, such as the steps of the tutorial, leave faults out on purpose. */
-function untestedOf(stages: readonly EndedStage[]): EndedStage['untested'] {
-  return stages.find(({ name }) => name === 'cluster')?.untested;
+function untestedOf({ stages, headline }: Verdict): EndedStage['untested'] {
+  const isSingle = headline !== undefined;
+  return stages.find(({ name }) => isSingle || name === 'cluster')?.untested;
 }
 
 /** Names the large gaps of a pass. Empty if it has none. */
-export function untestedSentence(stages: readonly EndedStage[]): string {
-  const conformance = stages.find(({ name }) => name === 'conformance');
+export function untestedSentence(verdict: Verdict): string {
+  const conformance = verdict.stages.find(({ name }) => name === 'conformance');
   const isSkipped = conformance !== undefined && outcomeOf(conformance) === 'skipped';
   const topics = [
-    ...(untestedOf(stages)?.topics ?? []),
+    ...(untestedOf(verdict)?.topics ?? []),
     ...(isSkipped ? ['conformance (which finds most bugs)'] : []),
   ];
   // The conformance tests may have covered the same topics with one node.

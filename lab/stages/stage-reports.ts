@@ -6,6 +6,7 @@ import { screenToJson } from '../results/report/failure-screen.ts';
 import { heldMarkdown } from '../results/report/held.ts';
 import { codeBlock, markdownDocument, markdownText } from '../results/report/markdown.ts';
 import { renderFailure } from '../results/report/render-failure.ts';
+import { skipLines } from '../results/report/skips.ts';
 import { storedStageName } from '../support/former-names.ts';
 import { replaceFile } from '../support/replace-file.ts';
 import { screenOf } from './findings.ts';
@@ -54,11 +55,15 @@ export function toMarkdown(node: string, verdict: Verdict): string {
     (stage) =>
       `| ${markdownText(stage.name)} | ${outcomeOf(stage)} | ${markdownText(`${shownBy(stage)} ${stage.summary}`.trim())} |`,
   );
-  const notTested = notTestedLines(stages).slice(1).join('\n');
+  const passedRuns = stages.filter(({ held = [] }) => held.length > 0);
+  const skips = skipLines(passedRuns.flatMap(skippedChecks)).map((line) => `- ${markdownText(line)}`);
+  const notTested = notTestedLines(stages.filter((stage) => !passedRuns.includes(stage)))
+    .slice(1)
+    .join('\n');
   return markdownDocument([
     `## ${verdictWords[exitCode]}: ${markdownText(node)}`,
     markdownText(verdictHeadline(node, verdict)),
-    exitCode === 0 ? markdownText(untestedSentence(stages)) : '',
+    exitCode === 0 ? markdownText(untestedSentence(verdict)) : '',
     rows.length === 0 ? '' : ['| stage | outcome | details |', '| --- | --- | --- |', ...rows].join('\n'),
     screen === undefined ? '' : codeBlock(renderFailure(screen, { lines: failureLines })),
     ...findings
@@ -72,7 +77,9 @@ export function toMarkdown(node: string, verdict: Verdict): string {
     ...stages.flatMap(({ notes = [] }) =>
       notes.map((note) => (note.startsWith(' ') ? codeBlock(note) : markdownText(note))),
     ),
+    skips.length === 0 && notTested === '' ? '' : '### Not tested',
     notTested === '' ? '' : codeBlock(notTested),
+    skips.join('\n'),
   ]);
 }
 

@@ -77,15 +77,10 @@ export function pagesOf(store: string, token: string, driven: DrivenRun | undefi
     const leave = watch((changed) => response.write(`data: ${JSON.stringify(changed)}\n\n`));
     response.once('close', leave);
   });
-  app.get('/runs/:run/*path', async ({ params: { run: id, path } }, response, next) => {
-    const run = await runOf(store, id);
-    const [root, file] = [join(store, id), path.join('/')];
-    // The folder of a call of verify has only what its report refers to.
-    const isShown = file === 'report.html' || run?.state.kind === 'verify';
-    if (run === undefined) sendUnknownRun(response, id);
-    else if (isShown && (await isFileIn(root, file)))
-      response.type(file.endsWith('.html') ? 'html' : 'text').sendFile(file, { root });
-    else if (file !== 'report.html' || run.state.kind === 'verify') next();
+  app.get('/runs/:run/report.html', async ({ params: { run: id } }, response) => {
+    const root = join(store, id);
+    if ((await runOf(store, id)) === undefined) sendUnknownRun(response, id);
+    else if (await isFileIn(root, 'report.html')) response.sendFile('report.html', { root });
     else
       sendMessage(
         response,
@@ -93,6 +88,13 @@ export function pagesOf(store: string, token: string, driven: DrivenRun | undefi
         id,
         'This run has no report. Run raft-lab check to generate it from the history.',
       );
+  });
+  // The folder of a call of verify has only what its report refers to.
+  app.get('/runs/:run/*path', async ({ params: { run: id, path } }, response, next) => {
+    const [root, file] = [join(store, id), path.join('/')];
+    if ((await runOf(store, id))?.state.kind === 'verify' && (await isFileIn(root, file)))
+      response.type(file.endsWith('.html') ? 'html' : 'text').sendFile(file, { root });
+    else next();
   });
   app.post('/runs/:run/acts', onlyWith(token), express.json(), async ({ params, body }, response) => {
     const action = actionSchema.safeParse(body);

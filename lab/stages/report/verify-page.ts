@@ -29,13 +29,14 @@ const styles: Readonly<Record<Outcome, string>> = {
 export function verifyPage(
   id: string,
   { verdict, headline, node }: VerifyRecord,
-  { stages, findings, screen, exitCode }: Verdict,
+  ended: Verdict,
   urlOf: UrlOf,
 ): string {
+  const { stages, findings, screen, exitCode } = ended;
   const isFinding = findings.some((finding) => finding.screen.headline === headline);
   const remarks = [
     headline.includes(node) ? '' : `Node: ${node}`,
-    exitCode === 0 ? untestedSentence(stages) : '',
+    exitCode === 0 ? untestedSentence(ended) : '',
     ...(screen?.links ?? []).map(([label, text]) => (label === 'next step' ? `Next: step ${text}` : '')),
   ];
   const stageOf = (finding: Finding): EndedStage | undefined =>

@@ -120,6 +120,7 @@ test.each(['pass', 'fail', 'undecided'])('a run with the verdict %s has one head
       ? renderFailure(screen)
       : renderSummary(judgement, evidence.results, info, {});
   await expectHeadline(terminal, 'run', 'report.html');
+  if (verdict === 'pass') expect(await read('run/summary.md')).toMatch(/^Not tested: .*power cuts/m);
 });
 
 /** Follows all links, and returns the texts of the files at their ends. */
@@ -131,7 +132,7 @@ async function evidenceAt(url: URL): Promise<string[]> {
 
 test('a report keeps its evidence after later stages and calls, in a moved store and in serve', async () => {
   await verify(passing('first'), failing('second'));
-  const [{ id = '' } = {}] = await runsOf(out);
+  const id = (await runsOf(out))[0]?.id ?? '';
   await verify(failing('later'));
   const [reproducer = ''] = new RegExp(`${id}/[^/]+/saved.json`).exec(await read(id, 'report.html')) ?? [];
   expect(await read(reproducer)).toBe('second');

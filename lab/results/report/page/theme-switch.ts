@@ -1,4 +1,4 @@
-/** Applies the chosen theme before a page is drawn, and handles its theme button. Each change fires `themechange`. */
+/** Applies the chosen theme before a page is shown, and handles its theme button. Each change fires `themechange`. */
 
 /** The key of VitePress, so that the documentation site agrees. Its values are `light`, `dark` and `auto`. */
 const key = 'vitepress-theme-appearance';
