@@ -112,11 +112,11 @@ describeInBrowser('the report in a browser', () => {
     await page.click('#linearizable [data-lines]');
     await visibleSeconds((seconds) => seconds > 0.5 && seconds < 1);
     expect(await page.locator('#forget').isVisible()).toBe(true);
-    // The stale read is near the right end of the timeline, in the second row of client operations.
+    // The stale read is near the right end of the timeline, in the second of the two rows that the evidence unfolds.
     const box = await page.locator('#timeline').boundingBox();
     if (box === null) throw new Error('expected the timeline to be on the page');
     const plotPx = box.width - 92 - 12;
-    const lanesTop = box.height - 4 * 16;
+    const lanesTop = box.height - 2 * 16;
     for (let right = 0; right < 140; right += 2) {
       await page.locator('#timeline').hover({ position: { x: 92 + plotPx - right, y: lanesTop + 16 + 8 } });
       const text = await page.locator('#tip').innerText();

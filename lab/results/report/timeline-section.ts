@@ -32,7 +32,7 @@ function legend({ faults, lags, scenarios }: TimelineData): Markup[] {
             ['reached its state', 'accent', 'faint'],
             ...(scenarios.every(({ isReached }) => isReached)
               ? []
-              : [['? did not', 'undecided', 'faint'] as const]),
+              : [['? not seen to reach it', 'undecided', 'faint'] as const]),
           ]),
         ]),
     ...(faults.length === 0

@@ -1,6 +1,6 @@
 /** Formats and compares recorded values. */
 import { isContainer } from '../../formats/recording/fields.ts';
-import type { FieldPath, SourceLine, Value } from '../../formats/recording/recording.ts';
+import type { FieldPath, Value } from '../../formats/recording/recording.ts';
 
 export const isList: (value: Value | undefined) => value is readonly Value[] = Array.isArray;
 
@@ -41,8 +41,4 @@ export function isEqual(a: Value | undefined, b: Value | undefined): boolean {
   if (!isContainer(a) || !isContainer(b)) return JSON.stringify(a) === JSON.stringify(b);
   const [own, others] = [entriesOf(a), new Map(entriesOf(b))];
   return own.length === others.size && own.every(([key, part]) => isEqual(part, others.get(key)));
-}
-
-export function isSameLine(a: SourceLine | undefined, b: SourceLine): boolean {
-  return a?.line === b.line && a.file === b.file;
 }

@@ -15,10 +15,11 @@ const laneHeightMax = 16;
 const laneHeightMin = 5;
 const lanesHeightMax = 620;
 
-export function createLayout(data: TimelineData, showsClients: boolean) {
+/** @param shownLanes the clients' lanes that are unfolded */
+export function createLayout(data: TimelineData, shownLanes: readonly number[]) {
   const laneHeight = Math.max(
     laneHeightMin,
-    Math.min(laneHeightMax, Math.floor(lanesHeightMax / Math.max(1, data.lanes))),
+    Math.min(laneHeightMax, Math.floor(lanesHeightMax / Math.max(1, shownLanes.length))),
   );
   let y = 0;
   const add = (height: number, gap = 12): TrackBox => {
@@ -35,7 +36,7 @@ export function createLayout(data: TimelineData, showsClients: boolean) {
     rate: add(62, 14),
     latency: add(108, 0),
     ruler: add(24, 0),
-    lanes: add(showsClients ? Math.max(1, data.lanes) * laneHeight : 0, 0),
+    lanes: add(shownLanes.length * laneHeight, 0),
   };
-  return { ...tracks, laneHeight, height: y };
+  return { ...tracks, shownLanes, laneHeight, height: y };
 }

@@ -29,7 +29,7 @@ const keyChoice = find('#key', HTMLSelectElement);
 const data = await unpackedData(byId('run-data').textContent);
 const { operations } = data;
 const index = indexOperations(operations, data.lanes);
-const layout = createLayout(data, false);
+const layout = createLayout(data, []);
 const state: TimelineState = {
   highlighted: new Set(),
   lines: new Set(),
@@ -93,7 +93,7 @@ function describe(x: number, y: number): string[] | undefined {
   if (x < gutter) return undefined;
   const within = (track: TrackBox): boolean => y >= track.top && y < track.bottom;
   if (within(layout.lanes)) {
-    const lane = Math.floor((y - layout.lanes.top) / layout.laneHeight);
+    const lane = layout.shownLanes[Math.floor((y - layout.lanes.top) / layout.laneHeight)] ?? -1;
     const operation = index.nearest(lane, us, painter.usPerPixel() * 4);
     return operation === undefined ? undefined : describeOperation(operation);
   }
@@ -160,7 +160,7 @@ function showEvidence(button: HTMLElement): void {
   if (times.length === 0) return;
   const [least, most] = [Math.min(...times), Math.max(...times)];
   const margin = Math.max(2_000, (most - least) * 0.12);
-  if (state.highlighted.size > 0) showClients(true);
+  showClients(false);
   chooseKey('');
   view.show(least - margin, most + margin);
   byId('forget').hidden = false;
@@ -173,9 +173,18 @@ function chooseKey(value: string): void {
   redraw();
 }
 
-function showClients(isShown: boolean): void {
-  byId('clients').ariaPressed = String(isShown);
-  Object.assign(layout, createLayout(data, isShown));
+/** The lanes of highlighted operations are always shown. */
+function showClients(showsAll: boolean): void {
+  const needed = new Set([...state.highlighted].map((at) => operations.lane[at]));
+  const lanes = Array.from({ length: data.lanes }, (_, lane) => lane);
+  byId('clients').ariaPressed = String(showsAll);
+  Object.assign(
+    layout,
+    createLayout(
+      data,
+      lanes.filter((lane) => showsAll || needed.has(lane)),
+    ),
+  );
   fit();
 }
 
@@ -197,14 +206,14 @@ const actions = watchKeys(canvas, view, moveCursor);
 byId('zoom-in').addEventListener('click', actions.in);
 byId('zoom-out').addEventListener('click', actions.out);
 byId('zoom-all').addEventListener('click', actions.all);
-byId('clients').addEventListener('click', () => showClients(layout.lanes.height === 0));
+byId('clients').addEventListener('click', () => showClients(byId('clients').ariaPressed !== 'true'));
 keyChoice.addEventListener('change', () => chooseKey(keyChoice.value));
 byId('forget').addEventListener('click', () => {
   state.highlighted = new Set();
   state.lines = new Set();
   state.fault = undefined;
   byId('forget').hidden = true;
-  redraw();
+  showClients(byId('clients').ariaPressed === 'true');
 });
 for (const [at, key] of data.keys.entries()) keyChoice.append(new Option(`key ${key}`, String(at)));
 for (const button of document.querySelectorAll<HTMLElement>('[data-lines]'))

@@ -20,14 +20,14 @@ export function operationTracks({
 
   function drawLanes(colours: Colours): void {
     if (layout.lanes.height === 0) return;
-    const { laneHeight } = layout;
+    const { laneHeight, shownLanes } = layout;
     const styles = colours.styles.map(pixelColour);
     const pixelUs = painter.usPerPixel();
-    const narrow = createRaster(painter.plotWidth() + 1, Math.max(1, data.lanes));
+    const narrow = createRaster(painter.plotWidth() + 1, shownLanes.length);
     const { from, to, length, outcome, style } = operations;
     const { from: fromUs, to: toUs } = view;
-    for (let lane = 0; lane < data.lanes; lane += 1) {
-      const top = layout.lanes.top + lane * laneHeight;
+    for (const [row, lane] of shownLanes.entries()) {
+      const top = layout.lanes.top + row * laneHeight;
       let painted = -1;
       let paintedWeight = -1;
       for (const at of index.inLane(lane, fromUs, toUs)) {
@@ -44,7 +44,7 @@ export function operationTracks({
         if (pixel === painted && weight <= paintedWeight) continue;
         painted = pixel;
         paintedWeight = weight;
-        narrow.put(pixel, lane, styles[style[at] ?? 0] ?? 0, isDimmed ? faintAlpha : 1);
+        narrow.put(pixel, row, styles[style[at] ?? 0] ?? 0, isDimmed ? faintAlpha : 1);
       }
     }
     const { top } = layout.lanes;
@@ -52,7 +52,7 @@ export function operationTracks({
     narrow.drawOn(context, { left: gutter, top, wide, tall: laneHeight - 2, step: laneHeight });
     for (const at of state.highlighted) {
       if (!painter.isVisible(from[at] ?? 0, to[at] ?? 0)) continue;
-      const top = layout.lanes.top + (operations.lane[at] ?? 0) * laneHeight;
+      const top = layout.lanes.top + shownLanes.indexOf(operations.lane[at] ?? 0) * laneHeight;
       const [left, right] = painter.extent(from[at] ?? 0, to[at] ?? 0);
       drawOperation(colours, at, left, right, top, laneHeight);
       context.strokeStyle = colours.mark;

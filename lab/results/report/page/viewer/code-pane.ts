@@ -1,11 +1,16 @@
 /** Renders the source, with the lines that ran in the selected event. */
-import type { Caused, RecordedEvent, SourceLine } from '../../../../formats/recording/recording.ts';
+import {
+  isSameLine,
+  type Caused,
+  type RecordedEvent,
+  type SourceLine,
+} from '../../../../formats/recording/recording.ts';
 import { joined, markup, nothing, trusted, type Markup } from '../../../../support/escape.ts';
 import type { Quote } from '../../view-data.ts';
 import { subjectOf } from './describe-event.ts';
 import { classes, runsOf, type PaneContext } from './pane.ts';
 import type { Session } from './session.ts';
-import { formatPath, formatValue, isSameLine } from '../../values.ts';
+import { formatPath, formatValue } from '../../values.ts';
 
 type Listing = Pick<Quote, 'file' | 'excerpt'>;
 

@@ -71,10 +71,10 @@ export class Viewer {
     const { session, id } = this.#context;
     this.#actions.clear();
     find('.sentence', HTMLElement, this.root).innerHTML = sentenceOf(this.#context).text;
-    for (const pane of this.root.querySelectorAll<HTMLElement>('[data-pane]')) {
-      replaceContent(pane, panes[pane.dataset.pane as PaneName](this.#context));
-      if (scrolls) scrollToSelection(pane);
-    }
+    const shown = this.root.querySelectorAll<HTMLElement>('[data-pane]');
+    for (const pane of shown) replaceContent(pane, panes[pane.dataset.pane as PaneName](this.#context));
+    // The width of a pane depends on the content of the others.
+    if (scrolls) shown.forEach(scrollToSelection);
     find('[role=listbox]', HTMLElement, this.root).setAttribute(
       'aria-activedescendant',
       `${id}-${session.place.row}`,
