@@ -73,7 +73,9 @@ function actsLater({ fault }: StepTimes): boolean {
 
 function actsOn({ fault, nodes, rules }: StepTimes, node: NodeId, voters: readonly NodeId[]): boolean {
   if (fault.kind === 'membership') return true;
-  if (fault.kind === 'message') return rules.some(({ flow }) => flow.from === node || flow.to === node);
+  // A duplicate concerns only its receiver.
+  if (fault.kind === 'message')
+    return rules.some(({ flow }) => flow.to === node || (flow.from === node && fault.how !== 'repeat'));
   const { affects, targets } = faultTraits[fault.kind];
   // A network that is equally slow for all nodes is only the background of a run.
   const isBackground = affects === 'peer-links' && targets === 'running' && nodes.length >= voters.length;
