@@ -10,7 +10,8 @@ export function rateScale(
   { from, to }: { readonly from: number; readonly to: number },
   phases: TimelineData['phases'],
 ): number {
-  const finalUs = phases.find(([name]) => name === 'final-reads')?.[1] ?? Infinity;
+  // A run that stops at a violation has no phase for its last reads.
+  const finalUs = phases.findLast(([name]) => name === 'final-reads' || name === 'heal')?.[1] ?? Infinity;
   const others = rates.filter((_, at) => from + ((at + 1) / rates.length) * (to - from) <= finalUs);
   const isZoomedIn = others.length < rates.length / 10 || others.every((rate) => rate === 0);
   const most = Math.max(1, ...(isZoomedIn ? rates : others));
