@@ -1,18 +1,3 @@
-/** Runs the mutants of "Your first failure" in virtual time, and compares their output with the page. */
-import { expect, test } from '@jest/globals';
-import { folder, raftLab } from '../../lab/cli/testdata/command-line.ts';
-import { stepsIn } from './testing/console.ts';
-import { firstMismatch } from './testing/excerpt.ts';
-import { fencesIn } from './testing/markdown.ts';
+import { testTranscripts } from './testing/first-failure-tests.ts';
 
-const transcripts = fencesIn('start/first-failure.md')
-  .filter(({ language }) => language === 'console')
-  .flatMap(({ text }) => stepsIn(text))
-  .filter(({ output }) => output !== '');
-
-test.each(transcripts)('$command', async ({ command, output }) => {
-  const { exitCode, stdout } = await raftLab(command.split(' ').slice(1), await folder());
-  const mismatch = firstMismatch(output, stdout);
-  if (mismatch !== undefined) throw new Error(`The output lacks the line "${mismatch}":\n${stdout}`);
-  expect(exitCode).toBe(1);
-});
+testTranscripts((command) => !command.includes('--stage search'));
