@@ -8,7 +8,7 @@ import type { HistoryEvent } from '../formats/history/history.ts';
 import type { Row } from '../results/report/failure-screen.ts';
 import { renderSummary } from '../results/report/summary.ts';
 import { readNodeRecord, testedNode } from '../results/run-store/node-record.ts';
-import { readRecording } from '../results/run-store/stored-recording.ts';
+import { readRecording } from '../results/report/stored-recording.ts';
 import { readStoredResults } from '../results/run-store/stored-results.ts';
 import type { UnjudgedInfo } from '../results/run-store/stored-run.ts';
 import { hasReplayableFaults, pinsOf } from '../run/nemesis/pins.ts';

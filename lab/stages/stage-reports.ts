@@ -58,7 +58,7 @@ export function toMarkdown(node: string, verdict: Verdict): string {
   const passedRuns = stages.filter(({ held = [] }) => held.length > 0);
   const skips = skipLines(passedRuns.flatMap(skippedChecks)).map((line) => `- ${markdownText(line)}`);
   const notTested = notTestedLines(stages.filter((stage) => !passedRuns.includes(stage)))
-    .slice(1)
+    .slice(2)
     .join('\n');
   return markdownDocument([
     `## ${verdictWords[exitCode]}: ${markdownText(node)}`,

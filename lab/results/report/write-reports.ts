@@ -5,11 +5,11 @@ import type { Judgement } from '../../check/verdict.ts';
 import { scenarioFileOf } from '../../formats/plan/scenario/scenario-file.ts';
 import { writeError } from '../../support/lab-error.ts';
 import { replaceFile } from '../../support/replace-file.ts';
-import { writeRecording } from '../run-store/stored-recording.ts';
 import { failedScenario, failedScenarioFile } from './failed-scenario.ts';
 import { renderHtml } from './html.ts';
 import { renderResults } from './results.ts';
 import type { RunInfo } from './run-info.ts';
+import { writeRecording } from './stored-recording.ts';
 
 const advice = 'Free some disk space, then run "raft-lab check" to regenerate it from the history.';
 
