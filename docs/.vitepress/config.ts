@@ -44,7 +44,7 @@ const config = defineConfig({
   srcExclude: [
     '{store,coverage}/**',
     'examples/class/*/**',
-    '**/testdata/**',
+    'compat/testdata/**',
     ...Object.keys(formerPages).map((page) => `docs/${page}`),
   ],
   rewrites: pageOnSite,

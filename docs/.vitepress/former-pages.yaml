@@ -115,6 +115,11 @@ damage.md:
   forwards: []
 engineers.md:
   to: test/README.md
+  moved:
+    fix-a-failure: test/failures.md
+    in-ci: test/ci.md
+    github-actions: test/ci.md#github-actions
+    gitlab-and-jenkins: test/ci.md
 evidence.md:
   to: evidence/README.md
   moved:
@@ -158,6 +163,18 @@ instructors.md:
     setting-up-offline: teach/hand-out.md#setting-up-offline
 jest.md:
   to: test/jest.md
+  moved:
+    ready-made-scenarios: reference/testkit.md#ready-made-scenarios
+    a-cluster: reference/testkit.md#a-cluster
+    operations: reference/testkit.md#operations
+    faults: reference/testkit.md#faults
+    observing-and-waiting: reference/testkit.md#observing-and-waiting
+    a-history: reference/testkit.md#a-history
+    every-stage-of-verify: reference/testkit.md#every-stage-of-verify
+    expectations: reference/testkit.md#expectations
+    when-a-test-fails: reference/testkit.md#when-a-test-fails
+    invalid-arguments: reference/testkit.md#invalid-arguments
+    fake-timers: reference/testkit.md#fake-timers
   forwards: []
 links.md:
   to: reference/systems.md

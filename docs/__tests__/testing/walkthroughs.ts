@@ -74,6 +74,12 @@ const pages = [
   ...everyPage().filter((page) => !/^(?:\.\.\/|zh\/|reference\/commands)/.test(page)),
 ];
 
+/** A page may use a file that the reader has saved on another page. */
+const savedFiles = pages
+  .flatMap(fencesIn)
+  .flatMap(actionsIn)
+  .filter((each) => 'file' in each);
+
 /** Returns the pages that have a wanted command, with only those commands. */
 export function walkthroughs(isWanted: (command: string, page: string) => boolean): Walkthrough[] {
   return pages.flatMap((page) => {
@@ -87,6 +93,6 @@ export function walkthroughs(isWanted: (command: string, page: string) => boolea
     const actions = all.filter(
       (each) => 'file' in each || (runsHere(each.command) && isWanted(each.command, page)),
     );
-    return actions.some((each) => 'command' in each) ? { page, actions } : [];
+    return actions.some((each) => 'command' in each) ? { page, actions: [...savedFiles, ...actions] } : [];
   });
 }
