@@ -1,6 +1,7 @@
 /** The documentation site, which `make site` builds from the repository's Markdown files. */
 import { defineConfig, type DefaultTheme } from 'vitepress';
 import { colourVariables } from '../../lab/results/diagram/palette.ts';
+import { logo } from '../../lab/results/report/html-page.ts';
 import { anchorOf } from '../../lab/support/anchor.ts';
 import { anyPrefix, base, withRuntimeBase } from './any-prefix.ts';
 import { formerPages } from './former-pages.ts';
@@ -69,6 +70,7 @@ const config = defineConfig({
     'docs/zh': { label: '中文', lang: 'zh', themeConfig: zh },
   },
   themeConfig: {
+    siteTitle: `${logo.text}Raft Lab`,
     search: { provider: 'local', options: search },
     // Switching the language opens that language's home page, because not every page is translated.
     i18nRouting: false,

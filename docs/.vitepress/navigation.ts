@@ -10,7 +10,6 @@ import { pageOnSite, playground, root, tutorial } from './paths.ts';
 interface Group {
   readonly text: string;
   readonly entries: readonly { readonly text: string; readonly page: string }[];
-  readonly collapsed?: true;
 }
 
 const read = (page: string): string => readFileSync(join(root, page), 'utf8');
@@ -29,38 +28,55 @@ function groupsIn(contents: string): Group[] {
   }));
 }
 
-function folded(text: string, ...patterns: string[]): Group {
+function groupOf(text: string, ...patterns: string[]): Group {
   const pages = patterns.flatMap((pattern) => globSync(pattern, { cwd: root }).sort());
-  return { text, collapsed: true, entries: pages.map((page) => ({ text: titleOf(page), page })) };
+  return { text, entries: pages.map((page) => ({ text: titleOf(page), page })) };
 }
 
-/** `more` follows the section's own list. `alsoAt` has the other folders that show its sidebar. */
-const sections = [
+interface Section {
+  readonly en: string;
+  readonly zh: string;
+  /** The other folders that show the section's sidebar, and what each adds to it. */
+  readonly alsoAt?: Readonly<Record<string, readonly Group[]>>;
+}
+
+const table: readonly Section[] = [
   { en: 'Start', zh: '入门' },
   {
     en: 'Learn',
     zh: '学习',
-    more: [folded('Starters', 'examples/starters/*/README.md')],
-    alsoAt: ['/examples/starters/'],
+    alsoAt: { '/examples/starters/': [groupOf('Starters', 'examples/starters/*/README.md')] },
   },
-  { en: 'Test', zh: '测试', more: [folded('Examples', 'examples/*/README.md')], alsoAt: ['/examples/'] },
+  { en: 'Test', zh: '测试', alsoAt: { '/examples/': [groupOf('Examples', 'examples/*/README.md')] } },
   { en: 'Teach', zh: '教学' },
-  { en: 'Reference', zh: '参考', more: groupsIn('docs/reference/README.md') },
+  { en: 'Reference', zh: '参考' },
   {
     en: 'Evidence',
     zh: '证据',
-    more: [folded('Benchmarks', 'bench/results/*.md', 'bench/*/README.md')],
-    alsoAt: ['/bench/'],
+    alsoAt: { '/bench/': [groupOf('Benchmarks', 'bench/results/*.md', 'bench/*/README.md')] },
   },
   {
     en: 'Project',
     zh: '项目',
-    more: [folded('The checker', 'checker/docs/*.md'), folded('Design decisions', 'docs/adr/0*.md')],
-    alsoAt: ['/'],
+    alsoAt: {
+      '/checker/': [groupOf('The checker', 'checker/docs/*.md')],
+      '/docs/adr/': [groupOf('Decisions', 'docs/adr/0*.md')],
+      '/': [],
+    },
   },
-].map(({ en, zh, more = [], alsoAt = [] }) => {
-  const own = groupsIn('docs/README.md').filter(({ text, entries }) => text === en && entries.length > 0);
-  return { en, zh, folder: en.toLowerCase(), groups: [...own, ...more], alsoAt };
+];
+
+const sections = table.map((section) => {
+  const folder = section.en.toLowerCase();
+  const listed = groupsIn('docs/README.md').filter(
+    ({ text, entries }) => text === section.en && entries.length > 0,
+  );
+  return { ...section, folder, groups: listed.length > 0 ? listed : groupsIn(`docs/${folder}/README.md`) };
+});
+
+const sidebarGroup = (group: Group): DefaultTheme.SidebarItem => ({
+  text: group.text,
+  items: group.entries.map(({ text, page }) => ({ text, link: linkTo(page) })),
 });
 
 function translationOf(page: string): string | undefined {
@@ -86,18 +102,17 @@ export const englishNavigation: DefaultTheme.Config = {
     apps('Try it', 'Tutorial', 'Playground'),
   ],
   sidebar: Object.fromEntries(
-    sections.flatMap(({ folder, groups, alsoAt }) => {
-      const sidebar = groups.map(({ entries, ...group }) => ({
-        ...group,
-        items: entries.map(({ text, page }) => ({ text, link: linkTo(page) })),
-      }));
-      return [`/docs/${folder}/`, ...alsoAt].map((path) => [path, sidebar]);
-    }),
+    sections.flatMap(({ folder, groups, alsoAt }) =>
+      Object.entries({ [`/docs/${folder}/`]: [], ...alsoAt }).map(([path, more]) => [
+        path,
+        [...groups, ...more].map(sidebarGroup),
+      ]),
+    ),
   ),
 };
 
 const chineseSections = sections.map(({ zh, folder, groups }) => {
-  const entries = groups.flatMap((group) => (group.collapsed === true ? [] : group.entries));
+  const entries = groups.flatMap((group) => group.entries);
   const index = `docs/${folder}/README.md`;
   const items = entries.map(({ text, page }) => {
     const translation = translationOf(page);

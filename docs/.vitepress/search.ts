@@ -10,11 +10,11 @@ const tokenize = (text: string): string[] =>
     .filter(({ isWordLike }) => isWordLike)
     .map(({ segment }) => segment);
 
-/** Drops the words that say nothing about a topic, and the ending of a plural. */
+/** Drops the words that say nothing about a topic, and common endings, so that "grading" finds "grades". */
 function processTerm(word: string): string | null {
   const term = word.toLowerCase();
   if (/^(?:an?|the|of|to|in|is|do|i|my|your|and|with|what)$/.test(term)) return null;
-  return term.replace(/(?<=\w{2}[^su])s$/, '');
+  return term.replace(/(?<=\w{2}[^su])s$/, '').replace(/(?<=\w{4})(?:ation|ing|ed?)$/, '');
 }
 
 /** A guide ranks above the reference, that above the rest of the repository, and a page's title above its sections. */

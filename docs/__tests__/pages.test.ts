@@ -41,7 +41,10 @@ test('the tables of contents, and so the sidebars, list every page', () => {
 });
 
 test('the source code names only current pages and headings', () => {
-  const named = unique(sources.match(/(?<=(?<!checker\/)\bdocs\/)[\w/-]+\.md(?:#[\w-]+)?/g) ?? []);
+  // Other paths are in the `docs` of another package.
+  const named = unique(sources.match(/(?<=\bdocs\/)[\w/-]+\.md(?:#[\w-]+)?/g) ?? []).filter(
+    (link) => link.includes('/') || link.replace(/#.*/, '') in formerPages,
+  );
   expect(named).toContain('reference/contract.md');
   expect(named.filter((link) => !isCurrent(link))).toEqual([]);
 });

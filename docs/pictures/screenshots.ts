@@ -30,7 +30,15 @@ const openFile = (context: BrowserContext, ...path: string[]): Promise<Page> =>
 const tutorial = { files: loadTutorialSite, pyodideFolder: () => undefined };
 
 export const screenshots: Readonly<Record<string, Screenshot>> = {
-  run: { open: (context) => openFile(context, passingRun()), endsWith: '#timeline[width]' },
+  run: {
+    async open(context) {
+      const page = await openFile(context, passingRun());
+      await page.locator('#span', { hasText: /\d/ }).waitFor();
+      return page;
+    },
+    endsWith: '#timeline-section',
+    viewport: { width: 1_280, height: 900 },
+  },
   report: {
     async open(context) {
       const page = await context.newPage();

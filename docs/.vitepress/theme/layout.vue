@@ -5,10 +5,13 @@ import './site.css';
 
 const { Layout } = defaultTheme;
 const { frontmatter, lang } = useData();
+/** The home layout has no main landmark for screen readers. */
+const markMain = (child) => child?.parentElement?.setAttribute('role', 'main');
 </script>
 
 <template>
   <Layout>
+    <template #home-hero-before><span :ref="markMain" hidden /></template>
     <template #home-hero-image>
       <iframe
         :key="lang"

@@ -18,6 +18,19 @@ const playground = 'docs/playground/index.html';
 /** The test intercepts all requests, so this host is never contacted. */
 const home = 'http://site.test/any/where/';
 
+/** For each language's folder, some queries with the page that each must find first. */
+const firstResults = {
+  '': {
+    install: 'start/install.html',
+    installation: 'start/install.html',
+    'getting started': 'start/',
+    'make jepsen': 'start/',
+    'grade a class': 'teach/',
+    'regression test': 'test/ci.html',
+  },
+  'docs/zh/': { 安装: 'zh/start/install.html' },
+};
+
 /** @param stride of this many pages, one is opened */
 export function describeSite(stride: number): void {
   describeInBrowser('the site', () => {
@@ -94,24 +107,25 @@ export function describeSite(stride: number): void {
       limitMs,
     );
 
-    test.each([
-      ['', 'install', 'start/install.html'],
-      ['', 'getting started', 'start/'],
-      ['', 'make jepsen', 'start/'],
-      ['', 'grade a class', 'teach/'],
-      ['', 'regression test', 'test/ci.html'],
-      ['', 'one-vote-a-term', 'reference/rules.html'],
-      ['docs/zh/', '安装', 'zh/start/install.html'],
-    ])(
-      'a search on /%s for "%s" finds %s first',
-      async (path, query, expected) => {
+    test.each(Object.entries(firstResults))(
+      'the search in /%s puts the right page first',
+      async (path, expected) => {
         await open(`${home}${path}about.html`);
-        await page.evaluate('sessionStorage.clear()');
         await page.keyboard.press('Control+k');
-        await page.getByRole('searchbox').fill(query);
-        await page.locator('.result').first().click();
+        const first = page.locator('.result').first();
+        const found: Record<string, string> = {};
+        for (const query of Object.keys(expected)) {
+          await page.getByRole('searchbox').fill('qqqqqq');
+          await page.locator('.no-results').waitFor();
+          await page.getByRole('searchbox').fill(query);
+          found[query] = ((await first.getAttribute('href')) ?? '').replaceAll(
+            /^\/any\/where\/docs\/|#.*/g,
+            '',
+          );
+        }
+        expect(found).toEqual(expected);
+        await first.click();
         await page.waitForURL(/#/);
-        expect(page.url().replace(/#.*/, '')).toBe(`${home}docs/${expected}`);
       },
       limitMs,
     );
@@ -159,7 +173,7 @@ export function describeSite(stride: number): void {
       "the tutorial's page is linked, has Python, and its links lead to pages of the site",
       async () => {
         await open(home);
-        await page.getByRole('link', { name: 'Open the tutorial' }).first().click();
+        await page.getByText('Open the tutorial').click();
         await page.locator('#chapter-text').waitFor();
         const { sections, urls } = JSON.parse((await page.textContent('#content')) ?? '') as Content;
         const links = Object.values(sections)

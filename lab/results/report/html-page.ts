@@ -26,7 +26,7 @@ export interface Page {
 
 export const inlineScripts = "script-src 'unsafe-inline'";
 
-const logo = markup`<svg viewBox="0 0 20 20" aria-hidden="true"><circle cx="10" cy="4.5" r="4"/><circle cx="4" cy="15" r="3"/><circle cx="16" cy="15" r="3"/></svg>`;
+export const logo: Markup = markup`<svg viewBox="0 0 20 20" aria-hidden="true"><circle cx="10" cy="4.5" r="4"/><circle cx="4" cy="15" r="3"/><circle cx="16" cy="15" r="3"/></svg>`;
 const themeLabel = 'Switch between light and dark';
 
 export function htmlPage({

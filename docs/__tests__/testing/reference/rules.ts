@@ -19,7 +19,7 @@ export function rulesPage(): Block[] {
 
 function section(name: RaftRuleName): Block[] {
   const { says, source, correct, impact, causes = [], step } = raftRules[name];
-  const lesson = steps.find(({ id }) => id === step);
+  const taughtIn = steps.find(({ id }) => id === step);
   const cases = allCases.filter(({ rule }) => rule === name).map((each) => each.name);
   return [
     `### ${name}`,
@@ -29,7 +29,7 @@ function section(name: RaftRuleName): Block[] {
       'If it is violated': impact.consequence,
       'Possible causes': linksTo('', causes),
       'Test cases': linksTo('test-cases.md', cases),
-      'In the tutorial': lesson && `[step ${lesson.id}](../../${lesson.link})`,
+      'In the tutorial': taughtIn && `[step ${taughtIn.id}](../../${taughtIn.link})`,
       'Public bug reports': reportsInMarkdown(reportsOfRule(name)),
     }),
   ];
