@@ -119,7 +119,7 @@ engineers.md:
     fix-a-failure: test/failures.md
     in-ci: test/ci.md
     github-actions: test/ci.md#github-actions
-    gitlab-and-jenkins: test/ci.md
+    gitlab-and-jenkins: test/ci.md#gitlab
 evidence.md:
   to: evidence/README.md
   moved:
@@ -223,7 +223,6 @@ small-test-examples.md:
   to: reference/reproducers.md
 small-test-file.md:
   to: reference/reproducers.md
-  forwards: []
 small-tests.md:
   to: reference/reproducers.md
 stores.md:
