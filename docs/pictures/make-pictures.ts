@@ -8,7 +8,7 @@ import { renderPictures } from '../../lab/web/playground/pictures/pictures.ts';
 import { runsFolder } from './sample-runs.ts';
 import { screenshots, type Screenshot } from './screenshots.ts';
 
-const marginPx = 12;
+const marginPx = 8;
 const waitMsMax = 120_000;
 
 async function take(browser: Browser, name: string, screenshot: Screenshot): Promise<void> {

@@ -1,4 +1,5 @@
 /** What each screenshot shows. */
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { BrowserContext, Page } from 'playwright-core';
@@ -36,7 +37,7 @@ export const screenshots: Readonly<Record<string, Screenshot>> = {
       await page.locator('#span', { hasText: /\d/ }).waitFor();
       return page;
     },
-    endsWith: '#timeline-section',
+    endsWith: '#overview',
     viewport: { width: 1_280, height: 900 },
   },
   report: {
@@ -60,9 +61,10 @@ export const screenshots: Readonly<Record<string, Screenshot>> = {
   class: { open: async (context) => openFile(context, await gradedClass(), 'index.html') },
   grade: {
     async open(context) {
-      const page = await openFile(context, await gradedClass(), 'index.html');
-      await page.getByRole('link', { name: 'ben' }).first().click();
-      await page.waitForURL(/ben/);
+      const html = await readFile(join(await gradedClass(), 'submissions/ben/index.html'), 'utf8');
+      const page = await context.newPage();
+      // The replay command has an absolute path, which means nothing on another machine.
+      await page.setContent(html.replaceAll(`${runsFolder}/`, ''));
       return page;
     },
   },
