@@ -92,7 +92,7 @@ check-oxlint:
 	oxlint --type-aware
 check-eslint:
 	$(ESLINT) .
-# TypeScript 7 is much faster, but ESLint and the build need version 6. Both call their program `tsc`, so use its path.
+# TypeScript 7 is much faster, but ESLint and the tutorial's editor need version 6. Both call their program `tsc`, so use its path.
 check-types:
 	node node_modules/typescript-native/bin/tsc -p tsconfig.node.json --incremental --tsBuildInfoFile .cache/check/types
 	node node_modules/typescript-native/bin/tsc -p tsconfig.pages.json --incremental --tsBuildInfoFile .cache/check/page-types
@@ -370,11 +370,9 @@ $(BROWSER): $(RUNTIME)
 	@touch $@
 	@rm -f $(INSTALLING)
 
-# npm links `tsc` to whichever TypeScript it installed last. It must be version 6, which the build uses.
 $(TOOLS): $(MANIFESTS)
 	@echo $$PPID > $(INSTALLING)
 	$(NPM_INSTALL) --include=dev
-	@ln -sf ../typescript/bin/tsc node_modules/.bin/tsc
 	@node tools/install-node.mjs
 	@touch $(RUNTIME) $(BROWSER) $@
 	@rm -f $(INSTALLING)

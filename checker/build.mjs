@@ -13,7 +13,7 @@ import { build } from 'esbuild';
 const home = fileURLToPath(new URL('.', import.meta.url));
 const [out = join(home, 'dist'), ...compilerFlags] = process.argv.slice(2);
 
-const compiler = createRequire(import.meta.url).resolve('typescript/bin/tsc');
+const compiler = join(createRequire(import.meta.url).resolve('typescript-native/package.json'), '../bin/tsc');
 const argv = [compiler, '-p', join(home, 'tsconfig.build.json'), '--outDir', out, ...compilerFlags];
 const { status } = spawnSync(process.execPath, argv, { stdio: 'inherit' });
 if (status !== 0) process.exit(status ?? 1);

@@ -11,7 +11,7 @@ import { buildCommonJs } from './build/commonjs.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const dist = join(root, 'dist');
-const compiler = createRequire(import.meta.url).resolve('typescript/bin/tsc');
+const compiler = join(createRequire(import.meta.url).resolve('typescript-native/package.json'), '../bin/tsc');
 const packages = { checker: 'porcupine-ts', workloads: '@raft-lab/workloads', node: '@raft-lab/node' };
 /** Data files that the lab reads at run time. The compiler does not copy them. */
 const dataFiles = [
@@ -42,15 +42,11 @@ function run(...argv) {
   if (status !== 0) process.exit(status ?? 1);
 }
 
-/** Makes a compiled module load the polyfills first, and corrects its dynamic imports. */
-function finishModule(path) {
+/** Makes a compiled module load the polyfills first. */
+function importPolyfills(path) {
   const polyfills = relative(dirname(path), join(dist, 'support/polyfills.cjs'));
-  const code = readFileSync(path, 'utf8')
-    // The import adds no line, and follows a shebang.
-    .replace(/^(#!.*\n)?/, `$1import './${polyfills}';`)
-    // tsc does not rewrite `.ts` to `.js` in a dynamic import inside a function that has a `using` declaration.
-    .replaceAll(/(\bimport\('\.[^']+)\.ts'\)/g, "$1.js')");
-  writeFileSync(path, code);
+  // The import adds no line, and follows a shebang.
+  writeFileSync(path, readFileSync(path, 'utf8').replace(/^(#!.*\n)?/, `$1import './${polyfills}';`));
 }
 
 // The compiler would leave the output of deleted sources behind.
@@ -71,7 +67,7 @@ for (const [folder, name] of Object.entries(packages))
     });
 for (const file of readdirSync(dist, { recursive: true, encoding: 'utf8' }))
   if (file.endsWith('.js') && !/^(starters|node_modules\/porcupine-ts)\//.test(file))
-    finishModule(join(dist, file));
+    importPolyfills(join(dist, file));
 const { digestOfSources } = await import(new URL('../dist/support/lab-version.js', import.meta.url).href);
 writeFileSync(join(dist, 'digest.txt'), digestOfSources(root));
 const { bundleScript, packagedScript, scriptNames } = await import(
