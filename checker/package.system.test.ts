@@ -13,7 +13,7 @@ import { formatMessage } from 'publint/utils';
 import { nodes } from '../lab/cli/testdata/nodes.ts';
 
 const home = import.meta.dirname;
-const compiler = join(home, '..', 'node_modules', 'typescript', 'bin', 'tsc');
+const compiler = join(home, '..', 'node_modules', 'typescript-native', 'bin', 'tsc');
 
 let directory: string;
 let project: string;

@@ -78,7 +78,7 @@ test('the example and the samples of docs/test/jest.md compile against the packe
     include: ['tests', 'samples'],
   };
   writeFileSync(join(project, 'tsconfig.json'), JSON.stringify(tsconfig));
-  succeed(`node '${join(root, 'node_modules/typescript/bin/tsc')}'`, { cwd: project });
+  succeed(`node '${join(root, 'node_modules/typescript-native/bin/tsc')}'`, { cwd: project });
 });
 
 test("the example's tests pass with the reference node", async () => {

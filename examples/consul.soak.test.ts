@@ -3,7 +3,14 @@ import { expect } from '@jest/globals';
 import { retryTest } from '../lab/support/testing/retry-test.ts';
 import { test, attemptsMax, runWith } from './testing/consul-tests.ts';
 
-test('Consul passes a partition and a kill of its leader', () =>
+test('Consul passes membership changes and a snapshot install', () =>
   retryTest(attemptsMax, async () => {
-    expect(await runWith('consistent')).toMatchObject({ linearizable: 'pass', coverage: 'pass' });
+    const results = await runWith('consistent', ['--nemesis', 'membership,fall-behind', '--time', '1']);
+    expect(results).toMatchObject({
+      linearizable: 'pass',
+      membership: 'pass',
+      'all-data': 'pass',
+    });
+    expect(results.survived.membershipChanges).toBeGreaterThanOrEqual(4);
+    expect(results.survived.snapshotInstalls).toBeGreaterThan(0);
   }));

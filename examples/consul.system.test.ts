@@ -3,16 +3,9 @@ import { expect } from '@jest/globals';
 import { retryTest } from '../lab/support/testing/retry-test.ts';
 import { test, attemptsMax, runWith } from './testing/consul-tests.ts';
 
-test('Consul passes membership changes and a snapshot install', () =>
+test('Consul passes a partition and a kill of its leader', () =>
   retryTest(attemptsMax, async () => {
-    const results = await runWith('consistent', ['--nemesis', 'membership,fall-behind', '--time', '1']);
-    expect(results).toMatchObject({
-      linearizable: 'pass',
-      membership: 'pass',
-      'all-data': 'pass',
-    });
-    expect(results.survived.membershipChanges).toBeGreaterThanOrEqual(4);
-    expect(results.survived.snapshotInstalls).toBeGreaterThan(0);
+    expect(await runWith('consistent')).toMatchObject({ linearizable: 'pass', coverage: 'pass' });
   }));
 
 test('Consul is not linearizable with ?stale', () =>

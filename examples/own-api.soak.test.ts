@@ -6,7 +6,15 @@ import { expect } from '@jest/globals';
 import type { Comparison } from '../lab/check/expected/expected-failures.ts';
 import { retryIf, retryTest } from '../lab/support/testing/retry-test.ts';
 import { testWith } from '../lab/support/testing/test-with.ts';
-import { root, ownApi, store, attemptsMax, build, type StoredResult } from './testing/own-api-tests.ts';
+import {
+  root,
+  ownApi,
+  store,
+  attemptsMax,
+  build,
+  testEtcdConformance,
+  type StoredResult,
+} from './testing/own-api-tests.ts';
 
 function runLab(...args: readonly string[]) {
   return spawnSync(join(root, 'raft-lab'), ['test', '--cluster', 'process', '--out', store, ...args], {
@@ -156,3 +164,5 @@ testWith('etcd')('the serializable reads of etcd are stale', () => {
   expect({ status, stdout }).toMatchObject({ status: 1 });
   expect(propertiesWith('fail', stdout)).toContain('linearizable');
 });
+
+testEtcdConformance([], 100);

@@ -77,7 +77,7 @@ describe('the code samples in the docs', () => {
   });
 
   test('compile', () => {
-    expect(runIn([join(home, '..', 'node_modules', 'typescript', 'bin', 'tsc'), '-p', '.'])).toBe('');
+    expect(runIn([join(home, '..', 'node_modules', 'typescript-native', 'bin', 'tsc'), '-p', '.'])).toBe('');
   });
 
   test.each(samples)('$name prints its documented output', ({ name, output }) => {

@@ -21,7 +21,7 @@ for (const language of languages)
       test('the solution type-checks', () => {
         applyUpTo(Infinity);
         const modules = join(labRoot, 'node_modules');
-        const check = `node '${modules}/typescript/bin/tsc' --noEmit --typeRoots '${modules}/@types'`;
+        const check = `node '${modules}/typescript-native/bin/tsc' --noEmit --typeRoots '${modules}/@types'`;
         expect(run(check)).toEqual({ status: 0, output: '' });
       });
   });

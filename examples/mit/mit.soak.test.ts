@@ -11,6 +11,8 @@ import {
   runSuite,
   testSkeleton,
   type BugName,
+  describeBugs,
+  foundBySuite,
   foundByRun,
 } from '../testing/mit-tests.ts';
 
@@ -71,3 +73,5 @@ testWithGo('applying entries twice is only a note in a year whose tester ignores
   const exit = await runUntil(0, '--course', folder, '--nemesis', 'snapshot', '--time', '5');
   expect(exit).toMatchObject({ code: 0, stdout: expect.stringMatching(/applyCh\s+delivered\s+entry/) });
 });
+
+describeBugs(Object.keys(foundBySuite));

@@ -1,4 +1,7 @@
-/** Tests `raft-lab verify` on a course repository: it finds a bug, tries that first, and sees the fix. */
+/**
+ * Tests `raft-lab verify` on a course repository: it finds a bug, tries that first, and sees the fix.
+ * @background
+ */
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -3,7 +3,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { afterAll, expect, test } from '@jest/globals';
+import { afterAll, describe, expect, test } from '@jest/globals';
 import { retryIf, retryTest } from '../../lab/support/testing/retry-test.ts';
 import type { bugs } from '../mit/bugs.ts';
 import { writeSolution, type skeletonYears } from '../mit/write-solution.ts';
@@ -110,3 +110,30 @@ export const foundByRun: Partial<Record<BugName, readonly [faults: string, code:
       new RegExp(String.raw`\[chan send(?:, \d+ minutes)?\] raft1/raft\.go:${sendLine}\b`),
     ],
   };
+
+/** For each bug, the conformance test case that fails and the rule that it reports. */
+export const foundBySuite: Partial<
+  Record<BugName, readonly [testCase: string, rule: string, exitCode?: number]>
+> = {
+  'vote-not-saved': ['vote-survives-restart', 'votes-remembered'],
+  'acknowledges-own-log': ['acknowledges-what-came', 'acknowledges-the-leaders'],
+  'late-append-cuts': ['late-append-deletes-nothing', 'truncates-conflicts-only'],
+  'snapshot-deletes-what-follows': ['entries-behind-snapshot-stay', 'truncates-conflicts-only'],
+  'catches-up-with-next-write': ['lagging-follower-brought-back', 'snapshot-sent', 2],
+  'snapshot-is-a-number': ['snapshot-brings-state', 'snapshots-are-whole'],
+};
+
+export function describeBugs(names: readonly string[]): void {
+  describe.each(Object.entries(foundBySuite).filter(([name]) => names.includes(name)))(
+    '%s',
+    (name, [testCase, rule, code = 1]) => {
+      testWithGo('is reported by the conformance tests', async () => {
+        const folder = await writeSolution(join(directory, name), { bug: name as BugName });
+        expect(await runSuite(folder, '--only', testCase)).toMatchObject({
+          code,
+          results: [{ outcome: 'broken', rule }],
+        });
+      });
+    },
+  );
+}

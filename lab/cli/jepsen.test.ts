@@ -4,11 +4,8 @@
  */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { expect, jest, test as inTurn } from '@jest/globals';
+import { expect, test as inTurn } from '@jest/globals';
 import { caught, decided, showsLostWrite, troubles } from './testdata/jepsen-run.ts';
-
-// A run takes up to two minutes on a busy machine, and may be attempted three times.
-jest.setTimeout(600_000);
 
 /**
  * The tests run concurrently, because a run spends most of its time waiting. Each has its own output folder.

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { describe, expect, test as inTurn } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { rangeWithTakenPort } from '../hosts/testdata/taken-port.ts';
 import type { Phase } from '../formats/history/history.ts';
 import { readHistory } from '../formats/history/read-history.ts';
@@ -18,9 +18,7 @@ import {
   main,
   raftLab,
 } from './testdata/command-line.ts';
-
-/** The tests run concurrently. Each run has its own folder. */
-const test = inTurn.concurrent;
+import { rejected } from './testdata/rejected.ts';
 
 const classes = join(import.meta.dirname, '../../examples/class');
 /**
@@ -71,7 +69,7 @@ describe('usage', () => {
     ['an unknown stage', ['verify', '--stage', 'election'], /"election".*api, conformance, .*--part/],
     ['a missing program', ['doctor', '--cmd', './nowhere'], /"\.\/nowhere"/],
   ])('%s is rejected with exit code 64', async (_name, args, data) => {
-    const { exitCode, stderr } = await raftLab(args);
+    const { exitCode, stderr } = await rejected(args, directory);
     expect(stderr).toMatch(data);
     expect(exitCode).toBe(64);
   });

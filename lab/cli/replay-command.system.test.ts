@@ -1,12 +1,14 @@
 /**
  * Tests how `replay` decides whether its arguments are a stored run or reproducer files.
  * `replay.system.test.ts` replays real runs.
+ * @background
  */
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
 import { createReproducer, writeReproducer } from '../conformance/reproducer/reproducer.ts';
 import { directory, raftLab } from './testdata/command-line.ts';
+import { rejected } from './testdata/rejected.ts';
 
 beforeAll(async () => {
   await mkdir(join(directory, 'a-run'));
@@ -34,7 +36,7 @@ test.each([
   [['a-run', '--junit', 'junit.xml'], /--junit.*a-run/],
   [['bug.json', 'a-run'], /a-run.*reproducer/],
 ])('replay %j is a usage error', async (args, data) => {
-  expect(await raftLab(['replay', ...args])).toMatchObject({
+  expect(await rejected(['replay', ...args], directory)).toMatchObject({
     exitCode: 64,
     stderr: expect.stringMatching(data),
   });
@@ -43,9 +45,9 @@ test.each([
 test.each(['missing.json', 'empty.json', 'bug.json'])(
   'replay and again reject %s without a node in the same way',
   async (file) => {
-    const replay = await raftLab(['replay', file]);
+    const replay = await rejected(['replay', file], directory);
     expect(replay).toMatchObject({ exitCode: 64, stderr: expect.stringContaining(file) });
-    expect(await raftLab(['again', file])).toEqual(replay);
+    expect(await rejected(['again', file], directory)).toEqual(replay);
   },
 );
 

@@ -1,4 +1,7 @@
-/** Replays reproducers from the command line, against real processes. */
+/**
+ * Replays reproducers from the command line, against real processes.
+ * @background
+ */
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test as jestTest } from '@jest/globals';

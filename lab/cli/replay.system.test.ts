@@ -3,13 +3,11 @@ import { spawn } from 'node:child_process';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test as inTurn } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { readHistory } from '../formats/history/read-history.ts';
 import { pinsOf, type Pins } from '../run/nemesis/pins.ts';
 import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
-
-/** The tests in this file run concurrently. */
-const test = inTurn.concurrent;
+import { rejected } from './testdata/rejected.ts';
 
 const main = join(import.meta.dirname, 'main.ts');
 
@@ -132,7 +130,7 @@ describe('a run that cannot be replayed exits with 64, or with 4 if its history 
     const run = files === undefined ? 'gone' : await mkdtemp(join(directory, 'run-'));
     if (files !== undefined) await mkdir(run, { recursive: true });
     for (const [name, text] of Object.entries(files ?? {})) await writeFile(join(run, name), text);
-    const { stderr, exitCode } = await raftLab('replay', run);
+    const { stderr, exitCode } = await rejected(['replay', run], directory);
     expect(stderr).toMatch(data);
     expect(exitCode).toBe(expected);
   });
@@ -155,7 +153,7 @@ describe('a run that cannot be replayed exits with 64, or with 4 if its history 
     });
     await writeFile(join(run, 'plan.json'), plan);
     await writeFile(join(run, 'history.jsonl'), `${start}${stepped}\n`);
-    const { stderr, exitCode } = await raftLab('replay', run);
+    const { stderr, exitCode } = await rejected(['replay', run], directory);
     expect(stderr).toMatch(nodeFlags);
     expect(exitCode).toBe(64);
   });

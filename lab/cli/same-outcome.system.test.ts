@@ -1,198 +1,98 @@
 /** Every entry point gives a node the same outcome and source line, and the replay of each lost point fails. */
-import { globSync } from 'node:fs';
-import { appendFile, readFile } from 'node:fs/promises';
+import { appendFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { writeSolution } from '../../examples/mit/write-solution.ts';
-import { programOnPath } from '../grade/submission/work-folder.ts';
-import { runConformanceTests } from '../testkit/index.ts';
 import { readSteps, stepsNamed } from '../tutorial/steps.ts';
 import { firstUnmet } from '../tutorial/testing/first-unmet.ts';
 import { buildGuest } from '../tutorial/testing/solution.ts';
 import { raftLab } from './testdata/command-line.ts';
 import { LabFixture, outcomeIn } from './testdata/lab-fixture.ts';
+import { expectSameOutcome, gradedCases, lineOf, rubric } from './testdata/same-outcome-tests.ts';
 
-const limitMs = 600_000;
-const twoVotes = { testCase: 'one-vote', rule: 'one-vote-a-term' };
-const rubricFor = ({ testCase }: typeof twoVotes) => {
-  const items = [{ name: 'votes', points: 1, says: 'Votes correctly.', rules: [testCase] }];
-  return { version: 1, title: 'Votes', parts: [{ name: 'raft', says: 'Raft.', items }] };
-};
-const rubric = rubricFor(twoVotes);
-const gradedCases = 'graded/submissions/node/rules';
-
-const hasGo = programOnPath('go') !== undefined;
-if (!hasGo) process.stderr.write('SKIPPED: the entry points on course code need Go.\n');
-
-/** Runs a test case on a node that fails it. @param more further commands that apply to this kind of node */
-async function expectSameOutcome(
-  lab: LabFixture,
-  node: { folder: string } | { mutant: string },
-  line: number | undefined,
-  more: string[][] = [],
-  { testCase, rule } = twoVotes,
-): Promise<void> {
-  const expected = { exitCode: 1, rule, severity: 'data', line };
-  const naming = 'folder' in node ? [node.folder] : ['--mutant', node.mutant];
-  const commands = [
-    ['verify', '--only', testCase],
-    ['rules', '--only', testCase],
-    ['verify', '--rubric', 'rubric.yaml'],
-    ...more,
-  ];
-  for (const command of commands)
-    expect([command, await lab.run(...command, ...naming)]).toEqual([command, expected]);
-
-  const replayed = await raftLab(['replay', 'store/drill-mistakes/conformance.json'], lab.cwd);
-  expect(replayed).toMatchObject({
-    exitCode: 1,
-    stdout: expect.stringContaining(line === undefined ? 'FAIL' : `:${line}`),
-  });
-
-  expect((await runConformanceTests({ ...node, only: testCase, out: join(lab.cwd, 'kit') })).outcome).toBe(
-    'failed',
+test('a starter', async () => {
+  const lab = await LabFixture.create({ 'rubric.yaml': rubric });
+  await lab.writeStarter('1.4', 'self.voted_for not in (None, request["from"])', 'False');
+  const line = lineOf(await lab.read('node/raft.py'), 'self.voted_for = request["from"]');
+  await expectSameOutcome(lab, { folder: lab.node }, line, [
+    ['verify', '--step', '1.2'],
+    ['sim', '--rules', '--only', 'one-vote'],
+    ['drill', '--rubric', 'rubric.yaml', '--from-start'],
+  ]);
+  // The tutorial's page has the same testbed as this.
+  const onPage = await firstUnmet(
+    (await buildGuest(lab.node)).program,
+    stepsNamed('1.2', await readSteps()),
+    undefined,
+    { findsLines: true },
   );
-  expect(outcomeIn(await lab.read(globSync('kit/*/rules.json', { cwd: lab.cwd }).join()))).toEqual(expected);
+  expect(onPage).toMatchObject({ rule: 'one-vote-a-term', line });
+});
 
-  const graded = await lab.grade('--rubric', 'rubric.yaml');
-  expect(graded).toMatchObject({ score: 0, replays: [1] });
-  expect(/shows at: \S+:(\d+)/.exec(graded.feedback)?.[1]).toBe(line?.toString());
-  expect(outcomeIn(await lab.read(`${gradedCases}/rules.json`))).toEqual(expected);
-}
+test('the reference node runs in real time only if a cluster is named', async () => {
+  const lab = await LabFixture.create({ 'node/raft-lab.json': { name: 'Reference', reference: true } });
+  const printed = async (...flags: string[]) =>
+    (await raftLab(['verify', 'node', '--only', 'own-vote-elects-nobody', ...flags], lab.cwd)).stdout;
+  expect(await printed()).toContain('virtual time');
+  expect(await printed('--cluster', 'process')).toMatch(/1 test case passed$/m);
+});
 
-const lineOf = (source: string, text: string): number =>
-  source.split('\n').findIndex((line) => line.includes(text)) + 1;
+test('an advisory test case does not excuse a leader without a majority', async () => {
+  const lab = await LabFixture.create();
+  await lab.writeStarter(
+    '1.4',
+    'self.voted_for = None\n            self.become_follower()',
+    'self.voted_for = None',
+  );
+  const outcome = await lab.run('verify', 'node', '--only', 'deposed-leader-waits');
+  expect(outcome).toMatchObject({ exitCode: 1, rule: 'elected-by-quorum', severity: 'data' });
+  expect(await lab.grade('--step', '1.3')).toMatchObject({
+    score: 0,
+    replays: [1],
+    feedback: expect.not.stringContaining('cap: no failure'),
+  });
+  expect(outcomeIn(await lab.read(`${gradedCases}/rules.json`))).toEqual(outcome);
+});
 
-test(
-  'a starter',
-  async () => {
-    const lab = await LabFixture.create({ 'rubric.yaml': rubric });
-    await lab.writeStarter('1.4', 'self.voted_for not in (None, request["from"])', 'False');
-    const line = lineOf(await lab.read('node/raft.py'), 'self.voted_for = request["from"]');
-    await expectSameOutcome(lab, { folder: lab.node }, line, [
-      ['verify', '--step', '1.2'],
-      ['sim', '--rules', '--only', 'one-vote'],
-      ['drill', '--rubric', 'rubric.yaml', '--from-start'],
-    ]);
-    // The tutorial's page has the same testbed as this.
-    const onPage = await firstUnmet(
-      (await buildGuest(lab.node)).program,
-      stepsNamed('1.2', await readSteps()),
-      undefined,
-      { findsLines: true },
-    );
-    expect(onPage).toMatchObject({ rule: 'one-vote-a-term', line });
-  },
-  limitMs,
-);
+test('a step that loses points for advice, or for a missing feature, has evidence that is no pass', async () => {
+  const lab = await LabFixture.create();
+  await lab.writeStarter('4.1');
+  expect(await lab.grade('--step', '4.2,6.1')).toMatchObject({ score: 0, replays: [3, 3] });
+  expect(await lab.read(`${gradedCases}/summary.md`)).toMatch(/^## UNDECIDED/);
+  expect(await lab.read(`${gradedCases}/rules.html`)).toContain('leader-without-majority-steps-down');
+  expect(outcomeIn(await lab.read(`${gradedCases}/rules.json`)).exitCode).toBe(3);
+});
 
-(hasGo ? test : test.skip)(
-  'course code',
-  async () => {
-    const lab = await LabFixture.create({ 'rubric.yaml': rubric });
-    const changes = [[' || rf.votedFor != nobody && rf.votedFor != args.CandidateId', '']] as const;
-    const folder = await writeSolution(lab.node, { patches: [{ file: 'election.go', changes }] });
-    await expectSameOutcome(
-      lab,
-      { folder },
-      lineOf(await readFile(join(folder, 'election.go'), 'utf8'), 'rf.votedFor = args.CandidateId'),
-    );
-  },
-  limitMs,
-);
+test("a starter's plan is simulated in the lab's plumbing, and a loss after a replaced edit is marked", async () => {
+  const plan = join(import.meta.dirname, '../grade/rubric/default/power-cut.yaml');
+  const part = {
+    name: 'raft',
+    says: 'Raft.',
+    items: [{ name: 'cut', points: 1, says: 'Flushes.', plan, seeds: [1] }],
+  };
+  const lab = await LabFixture.create({ 'rubric.yaml': { ...rubric, parts: [part] } });
+  await lab.writeStarter(
+    '4.4',
+    'self.journal = Journal()',
+    'self.journal = Journal()\n        self.journal.flush = lambda: None',
+  );
+  await appendFile(join(lab.node, 'simulation/node.py'), 'del SimulatedJournal.append\n');
+  expect(await lab.grade('--rubric', 'rubric.yaml')).toMatchObject({ score: 0, replays: [1] });
+  expect(JSON.parse(await lab.read('graded/submissions/node/runs/raft-cut-1/node.json'))).toHaveProperty(
+    'simulated',
+  );
+  expect(await lab.read('graded/grades.csv')).toMatch(/,needed,.*simulation\/node\.py/);
+});
 
-test(
-  'the reference node, which runs in real time only if a cluster is named',
-  async () => {
-    // Grading starts a real cluster first. There, a node that votes twice sometimes elects two leaders.
-    const mutant = 'compares-logs-by-length';
-    const bug = { testCase: 'newer-last-term-wins', rule: 'votes-for-newer-logs' };
-    const lab = await LabFixture.create({
-      'rubric.yaml': rubricFor(bug),
-      'node/raft-lab.json': { name: 'Mutant', mutant },
-    });
-    const printed = async (...flags: string[]) =>
-      (await raftLab(['verify', 'node', '--only', 'own-vote-elects-nobody', ...flags], lab.cwd)).stdout;
-    expect(await printed()).toContain('virtual time');
-    expect(await printed('--cluster', 'process')).toMatch(/1 test case passed$/m);
-    await expectSameOutcome(lab, { mutant }, undefined, [], bug);
-  },
-  limitMs,
-);
-
-test(
-  'an advisory test case does not excuse a leader without a majority',
-  async () => {
-    const lab = await LabFixture.create();
-    await lab.writeStarter(
-      '1.4',
-      'self.voted_for = None\n            self.become_follower()',
-      'self.voted_for = None',
-    );
-    const outcome = await lab.run('verify', 'node', '--only', 'deposed-leader-waits');
-    expect(outcome).toMatchObject({ exitCode: 1, rule: 'elected-by-quorum', severity: 'data' });
-    expect(await lab.grade('--step', '1.3')).toMatchObject({
-      score: 0,
-      replays: [1],
-      feedback: expect.not.stringContaining('cap: no failure'),
-    });
-    expect(outcomeIn(await lab.read(`${gradedCases}/rules.json`))).toEqual(outcome);
-  },
-  limitMs,
-);
-
-test(
-  'a step that loses points for advice, or for a missing feature, has evidence that is no pass',
-  async () => {
-    const lab = await LabFixture.create();
-    await lab.writeStarter('4.1');
-    expect(await lab.grade('--step', '4.2,6.1')).toMatchObject({ score: 0, replays: [3, 3] });
-    expect(await lab.read(`${gradedCases}/summary.md`)).toMatch(/^## UNDECIDED/);
-    expect(await lab.read(`${gradedCases}/rules.html`)).toContain('leader-without-majority-steps-down');
-    expect(outcomeIn(await lab.read(`${gradedCases}/rules.json`)).exitCode).toBe(3);
-  },
-  limitMs,
-);
-
-test(
-  "a starter's plan is simulated in the lab's plumbing, and a loss after a replaced edit is marked",
-  async () => {
-    const plan = join(import.meta.dirname, '../grade/rubric/default/power-cut.yaml');
-    const part = {
-      name: 'raft',
-      says: 'Raft.',
-      items: [{ name: 'cut', points: 1, says: 'Flushes.', plan, seeds: [1] }],
-    };
-    const lab = await LabFixture.create({ 'rubric.yaml': { ...rubric, parts: [part] } });
-    await lab.writeStarter(
-      '4.4',
-      'self.journal = Journal()',
-      'self.journal = Journal()\n        self.journal.flush = lambda: None',
-    );
-    await appendFile(join(lab.node, 'simulation/node.py'), 'del SimulatedJournal.append\n');
-    expect(await lab.grade('--rubric', 'rubric.yaml')).toMatchObject({ score: 0, replays: [1] });
-    expect(JSON.parse(await lab.read('graded/submissions/node/runs/raft-cut-1/node.json'))).toHaveProperty(
-      'simulated',
-    );
-    expect(await lab.read('graded/grades.csv')).toMatch(/,needed,.*simulation\/node\.py/);
-  },
-  limitMs,
-);
-
-test(
-  'grading a lab runs its search',
-  async () => {
-    const lab = await LabFixture.create();
-    // Only the search runs n2 for several terms.
-    await lab.writeStarter('1.4', '"""Called every 10 ms."""', 'assert ME != "n2" or self.current_term < 5');
-    const line = lineOf(await lab.read('node/raft.py'), 'assert ME');
-    const { score, feedback, replays } = await lab.grade('--step', '1.4');
-    expect(score).toBeLessThan(5);
-    expect(feedback).toContain(`raft.py:${line}`);
-    expect(replays).toEqual([1]);
-    expect((await raftLab(['sim', 'node', '--seeds', '1', '--no-shrink'], lab.cwd)).stdout).toContain(
-      `raft.py:${line}`,
-    );
-  },
-  limitMs,
-);
+test('grading a lab runs its search', async () => {
+  const lab = await LabFixture.create();
+  // Only the search runs n2 for several terms.
+  await lab.writeStarter('1.4', '"""Called every 10 ms."""', 'assert ME != "n2" or self.current_term < 5');
+  const line = lineOf(await lab.read('node/raft.py'), 'assert ME');
+  const { score, feedback, replays } = await lab.grade('--step', '1.4');
+  expect(score).toBeLessThan(5);
+  expect(feedback).toContain(`raft.py:${line}`);
+  expect(replays).toEqual([1]);
+  expect((await raftLab(['sim', 'node', '--seeds', '1', '--no-shrink'], lab.cwd)).stdout).toContain(
+    `raft.py:${line}`,
+  );
+});

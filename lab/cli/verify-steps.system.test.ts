@@ -1,12 +1,13 @@
-/** Tests `verify` in a starter. `docs/__tests__/tutorial.system.test.ts` runs the checkpoints on the solutions. */
+/**
+ * Tests `verify` in a starter. `docs/__tests__/tutorial.system.test.ts` runs the checkpoints on the solutions.
+ * @background
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, jest, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { readProgress } from '../stages/progress.ts';
 import { edited, writePythonSolution } from '../tutorial/testing/solution.ts';
 import { folder, raftLab } from './testdata/command-line.ts';
-
-jest.setTimeout(120_000);
 
 test('--watch survives a build error, and a save cancels the current run', async () => {
   const cwd = await folder();

@@ -5,4 +5,9 @@
 import { casesWithoutCrashPoints } from './cases/all-cases.ts';
 import { testVariants } from './testdata/other-design-tests.ts';
 
-testVariants(['', casesWithoutCrashPoints]);
+/** The soak test runs them all. */
+const oneOfEachRule = Map.groupBy(casesWithoutCrashPoints, ({ rule }) => rule)
+  .values()
+  .flatMap((cases) => cases.slice(0, 1));
+
+testVariants(['', [...oneOfEachRule]]);

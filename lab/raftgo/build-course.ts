@@ -50,7 +50,7 @@ export async function buildCourse(
     goWithOverlay(
       course,
       overlay,
-      ['build', ...flags, ...(cgo === '1' ? withC : []), '-o', resolve(out), program],
+      ['build', ...flags, ...(cgo === '1' ? withC : ['-ldflags=-w']), '-o', resolve(out), program],
       { env: { ...env, CGO_ENABLED: cgo }, signal },
     );
   await build('0').catch(async (error: unknown) => {

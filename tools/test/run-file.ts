@@ -1,6 +1,6 @@
 /**
  * Jest's `testRunner`. In Jest's sandbox, each test file loads and compiles the lab again, which takes longer than
- * most tests. So the short and the simulation tier use Node's own loader, and a worker loads each module once.
+ * most tests. So test files use Node's own loader, and a worker loads each module once.
  */
 import { readFileSync } from 'node:fs';
 import { createRequire, registerHooks } from 'node:module';
@@ -11,7 +11,7 @@ import { createEmptyTestResult, type AssertionResult, type TestResult } from '@j
 import * as circus from 'jest-circus';
 import { formatResultsErrors } from 'jest-message-util';
 import type { Config } from 'jest-runner';
-import { hasTag, tierOf } from './tiers.ts';
+import { hasTag } from './tiers.ts';
 
 type Arguments = [
   Config.GlobalConfig,
@@ -37,7 +37,7 @@ function needsSandbox(file: string): boolean {
   const usesJest = /^import (?:[^;']*\bjest\b[^;']*'@jest\/globals'|[^;]*'raft-lab\/jest')/m.test(
     readFileSync(file, 'utf8'),
   );
-  return usesJest || !['short', 'sim'].includes(tierOf(file)) || hasTag(file, '@isolated');
+  return usesJest || hasTag(file, '@isolated');
 }
 
 async function runShared(

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { nodeOf } from '../../../lab/cli/testdata/node-of.ts';
 import { readProgress } from '../../../lab/stages/progress.ts';
 import { labRoot } from '../../../lab/support/lab-root.ts';
@@ -25,7 +25,6 @@ import { commandsIn, fencesIn } from './markdown.ts';
 
 /** One command may run the whole course. */
 const timeoutMs = 1_800_000;
-jest.setTimeout(timeoutMs);
 export const attemptsMax = 3;
 
 /** The steps that CI runs. */

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { cp, readdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { beforeAll, describe, expect, test } from '@jest/globals';
 import { writeSolution } from '../../../examples/mit/write-solution.ts';
 import { livingProcesses } from '../../os/proc.ts';
 import { eventually } from '../../support/testing/eventually.ts';
@@ -18,8 +18,6 @@ import { folder, raftLab } from '../testdata/command-line.ts';
 
 const hasGo = spawnSync('go', ['version']).status === 0;
 if (!hasGo) process.stderr.write('\nSKIPPED: the tests of --go-test did not run. They need Go.\n\n');
-// The first build compiles Go's standard library.
-jest.setTimeout(600_000);
 
 const course = join(import.meta.dirname, '../../raftgo');
 

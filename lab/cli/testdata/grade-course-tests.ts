@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { beforeAll, expect, jest } from '@jest/globals';
+import { beforeAll, expect } from '@jest/globals';
 import { parse } from 'csv-parse/sync';
 import { bugs } from '../../../examples/mit/bugs.ts';
 import { writeSolution } from '../../../examples/mit/write-solution.ts';
@@ -13,7 +13,6 @@ import { directory, raftLab } from './command-line.ts';
 export const hasGo = spawnSync('go', ['version']).status === 0;
 if (!hasGo)
   process.stderr.write('\nSKIPPED: the tests of grading course code did not run. They need Go.\n\n');
-jest.setTimeout(900_000);
 
 const rubric = `version: 1
 title: Small course

@@ -1,5 +1,5 @@
 /** Shared by `installed.system.test.ts` and `installed.soak.test.ts`. */
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import {
   cpSync,
   existsSync,
@@ -26,9 +26,6 @@ import {
   userEnvironment,
 } from './user-shell.ts';
 import { expectPlayground } from './visit-playground.ts';
-
-// Installing takes a minute, and several on a busy machine.
-jest.setTimeout(1_800_000);
 
 const attemptsMax = 3;
 

@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import { retryTest } from '../../support/testing/retry-test.ts';
 import { correct, attemptsMax, rules, bugs, testBugs } from './testdata/crash-tests.ts';
 
-testBugs(bugs.toSpliced(1, 2));
+testBugs(bugs.toSpliced(2, 1));
 
 test('--thorough tries every crash state', () =>
   retryTest(attemptsMax, async () => {

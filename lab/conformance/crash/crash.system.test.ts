@@ -7,7 +7,7 @@ import { raftLab } from '../../cli/testdata/command-line.ts';
 import { retryIf, retryTest } from '../../support/testing/retry-test.ts';
 import { withBug, correct, attemptsMax, rules, bugs, testBugs } from './testdata/crash-tests.ts';
 
-testBugs(bugs.slice(1, 3));
+testBugs(bugs.slice(2, 3));
 
 test('a failure is shown with its calls, and its reproducer fails until the bug is fixed', () =>
   retryTest(attemptsMax, async () => {

@@ -11,11 +11,8 @@ import { testNode } from '../runner/test-node.ts';
 import { renderSuiteResult } from '../report/render-results.ts';
 
 const limitMs = 600_000;
-/**
- * More than this many test cases must pass. Not all of them can: some need a feature that this node
- * does not have.
- */
-const passedMin = 95;
+/** More than this share of the test cases must pass. The others need a feature that this node does not have. */
+const passedShareMin = 0.425;
 const canRun = process.platform === 'linux' && spawnSync('python3', ['--version']).status === 0;
 if (!canRun)
   process.stderr.write(
@@ -31,7 +28,9 @@ export function testVariants(...rows: [variant: string, cases: typeof allCases][
       const results: TestResult[] = [];
       for await (const result of testNode(node, { cases })) results.push(result);
       expect(failedCases(results).map((result) => renderSuiteResult([result], 'raft-lab'))).toEqual([]);
-      expect(results.filter(({ outcome }) => outcome === 'passed').length).toBeGreaterThan(passedMin);
+      expect(results.filter(({ outcome }) => outcome === 'passed').length).toBeGreaterThan(
+        passedShareMin * cases.length,
+      );
     },
     limitMs,
   );

@@ -7,6 +7,7 @@ import { cp, mkdir, mkdtemp, readFile, rm, stat, symlink, writeFile } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import { ownTemporaryFolder } from '../../os/work-folder.ts';
 import { courseProgram } from '../../raftgo/write-bridge.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { readFolder } from '../../support/read-folder.ts';
@@ -109,6 +110,12 @@ const installations: [string, NodeJS.ProcessEnv, Record<string, string>][] = [
 testWithGo.each(installations)(
   'a Go installation %s',
   async (_, variables, expected) => {
+    // Filling the lab's temporary cache would take a minute, so it is a link to the usual one.
+    const caches = await ownTemporaryFolder(`raft-lab-go-${process.getuid?.()}`);
+    await using undo = new AsyncDisposableStack();
+    const cache = undo.adopt(join(caches, 'gocache'), (link) => rm(link));
+    await rm(cache, { recursive: true, force: true });
+    await symlink(String(spawnSync('go', ['env', 'GOCACHE']).stdout).trim(), cache);
     const replaced = jest.replaceProperty(process, 'env', { ...process.env, ...variables });
     try {
       // The worker turns a LabError into an inconclusive outcome, so the test does the same.

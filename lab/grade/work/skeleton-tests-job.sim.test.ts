@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { appendFile, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { beforeAll, describe, expect, test } from '@jest/globals';
 import { folder } from '../../cli/testdata/command-line.ts';
 import { searchPlan } from '../../formats/plan/generate/plan-shape.ts';
 import { buildLimits } from '../../hosts/build-watch.ts';
@@ -20,8 +20,6 @@ import { runSkeletonTests } from './skeleton-tests-job.ts';
 
 const hasGo = spawnSync('go', ['version']).status === 0;
 if (!hasGo) process.stderr.write("SKIPPED: a skeleton's tests need Go.\n");
-// The first build compiles Go's standard library.
-jest.setTimeout(600_000);
 
 const tests = `package raft
 import ("math/rand"; "testing"; "time")

@@ -1,14 +1,9 @@
-/** Installs the package into projects that already have Jest. Needs access to an npm registry. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { nodeOf } from './testdata/node-of.ts';
-import { testBesideJest } from './testdata/installed-beside-jest-tests.ts';
 
 test('the package accepts any version of its peers, because npm enforces even an optional range', () => {
   const manifest = readFileSync(join(import.meta.dirname, '../../package.json'), 'utf8');
   const { peerDependencies } = JSON.parse(manifest) as { peerDependencies: Record<string, string> };
   expect(new Set(Object.values(peerDependencies))).toEqual(new Set(['*']));
 });
-
-testBesideJest([28], nodeOf(20));

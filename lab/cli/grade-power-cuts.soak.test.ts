@@ -1,6 +1,6 @@
 /**
  * A node that never flushes must lose the points of the rubric items with power cuts. If the machine cannot
- * inject power cuts, those items must be skipped.
+ * inject power cuts, those items must be skipped. In CI, `ordinary-user.system.test.ts` tests both without root.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';

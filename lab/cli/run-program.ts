@@ -1,0 +1,31 @@
+import { CommanderError } from 'commander';
+import { firstCause, LabError } from '../support/lab-error.ts';
+import { commandLineWith } from '../support/lab-command.ts';
+import { logLine } from './log-line.ts';
+import { buildProgram } from './program.ts';
+
+const usageExitCode = 64;
+const labExitCode = 4;
+
+/** Runs a command, prints its error if it has one, and returns the exit code. */
+export async function runProgram(argv: readonly string[]): Promise<number> {
+  let exitCode = 0;
+  try {
+    const program = await buildProgram(argv, (code) => (exitCode = code));
+    await program.parseAsync([...argv], { from: 'user' });
+    return exitCode;
+  } catch (thrown) {
+    const error = firstCause(thrown);
+    // Commander has already printed the message. It also throws for --help and --version, with exit code 0.
+    if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : usageExitCode;
+    if (error instanceof LabError) {
+      logLine(`raft-lab: ${error.message}`);
+      if (Object.keys(error.fixedBy).length > 0) logLine(`\n  ${commandLineWith(error.fixedBy)}\n`);
+      return error.code === 'usage' ? usageExitCode : labExitCode;
+    }
+    logLine(
+      `raft-lab: internal error; please report this.\n${error instanceof Error ? (error.stack ?? error.message) : String(error)}`,
+    );
+    return labExitCode;
+  }
+}
