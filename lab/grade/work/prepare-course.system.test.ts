@@ -3,10 +3,21 @@
  * @background
  */
 import { spawnSync } from 'node:child_process';
-import { cp, mkdir, mkdtemp, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
+import {
+  chmod,
+  cp,
+  mkdir,
+  mkdtemp,
+  mkdtempDisposable,
+  readFile,
+  rm,
+  stat,
+  symlink,
+  writeFile,
+} from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { ownTemporaryFolder } from '../../os/work-folder.ts';
 import { courseProgram } from '../../raftgo/write-bridge.ts';
 import { LabError } from '../../support/lab-error.ts';
@@ -16,6 +27,7 @@ import { submissionLimits } from '../submission/submission.ts';
 import { inconclusiveOutcome } from './job.ts';
 import { prepare } from './prepare.ts';
 import type { Task } from './task.ts';
+import { withVariables } from '../../support/testing/with-variables.ts';
 
 const hasGo = spawnSync('go', ['version']).status === 0;
 if (!hasGo) process.stderr.write('SKIPPED: the course build tests, because Go is not installed.\n');
@@ -110,23 +122,18 @@ const installations: [string, NodeJS.ProcessEnv, Record<string, string>][] = [
 testWithGo.each(installations)(
   'a Go installation %s',
   async (_, variables, expected) => {
+    await using temporary = await mkdtempDisposable(join(tmpdir(), 'raft-lab-tmp-'));
+    await chmod(temporary.path, 0o755);
+    const usualCache = String(spawnSync('go', ['env', 'GOCACHE']).stdout).trim();
+    using _variables = withVariables({ TMPDIR: temporary.path, ...variables });
     // Filling the lab's temporary cache would take a minute, so it is a link to the usual one.
-    const caches = await ownTemporaryFolder(`raft-lab-go-${process.getuid?.()}`);
-    await using undo = new AsyncDisposableStack();
-    const cache = undo.adopt(join(caches, 'gocache'), (link) => rm(link));
-    await rm(cache, { recursive: true, force: true });
-    await symlink(String(spawnSync('go', ['env', 'GOCACHE']).stdout).trim(), cache);
-    const replaced = jest.replaceProperty(process, 'env', { ...process.env, ...variables });
-    try {
-      // The worker turns a LabError into an inconclusive outcome, so the test does the same.
-      const outcome = await prepared().catch((error: unknown) => {
-        if (!(error instanceof LabError)) throw error;
-        return inconclusiveOutcome('lab', error.message);
-      });
-      expect(outcome).toMatchObject(expected);
-    } finally {
-      replaced.restore();
-    }
+    await symlink(usualCache, join(await ownTemporaryFolder(`raft-lab-go-${process.getuid?.()}`), 'gocache'));
+    // The worker turns a LabError into an inconclusive outcome, so the test does the same.
+    const outcome = await prepared().catch((error: unknown) => {
+      if (!(error instanceof LabError)) throw error;
+      return inconclusiveOutcome('lab', error.message);
+    });
+    expect(outcome).toMatchObject(expected);
   },
   600_000,
 );

@@ -1,4 +1,4 @@
-/** Tests the loading of raft.ts. `lab/web/tutorial/tutorial.browser.system.test.ts` runs whole nodes in a browser. */
+/** Tests the loading of raft.ts. `lab/web/tutorial/checks.browser.system.test.ts` runs whole nodes in a browser. */
 import { crc32 as nodeCrc32 } from 'node:zlib';
 import { expect, test } from '@jest/globals';
 import { GuestEnded } from '../../../sim/guest/guest.ts';

@@ -4,9 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { BrowserContext, Page } from 'playwright-core';
 import type { Language } from '../../runtime/languages.ts';
-import { writeSolution } from '../../../tutorial/testing/solution.ts';
+import { edited, writeSolution } from '../../../tutorial/testing/solution.ts';
 
 export const laptop = { width: 1_366, height: 768 };
+
+/** Selects the result once it shows its failure, which may be before the check has ended. */
+export const explained = '[data-status=stopped], [data-status=done]';
 
 export interface Shown {
   /** The step to work on. Undefined if all have passed, and empty if the file cannot run. */
@@ -23,6 +26,9 @@ export async function solutionOf(language: Language, step: string): Promise<stri
   await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-solution-'));
   return (await writeSolution(language, folder.path, step)).source;
 }
+
+export const inTick = (source: string, code: string): string =>
+  edited(source, 'tick(): void {', `tick(): void {\n${code}\n`);
 
 export class TutorialPage {
   readonly page: Page;
@@ -42,6 +48,12 @@ export class TutorialPage {
   async choose(language: Language): Promise<Shown> {
     await this.page.selectOption('#language', language);
     return this.result();
+  }
+
+  async startFrom(step: string): Promise<void> {
+    await this.page.selectOption('#sections', step);
+    await this.page.locator('#chapter-text h2', { hasText: step }).waitFor();
+    await this.page.click('#start-here');
   }
 
   /** Replaces the editor's text, as if it had been pasted. */
