@@ -2,6 +2,8 @@
 /**
  * The entry point of the command line. Each command has its own file; docs/reference/results.md defines the exit codes.
  */
+import { registerHooks } from 'node:module';
+import { resolveOwnModules } from './resolve-own-modules.ts';
 import { runProgram } from './run-program.ts';
 
 const exitGraceMs = 2_000;
@@ -12,6 +14,8 @@ for (const stream of [process.stdout, process.stderr])
   stream.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code !== 'EPIPE') throw error;
   });
+
+if (import.meta.url.endsWith('.ts')) registerHooks({ resolve: resolveOwnModules });
 
 process.exitCode = await runProgram(process.argv.slice(2));
 // Force the exit after a grace period. Otherwise a pending request to a busy container engine could keep this
