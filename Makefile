@@ -193,7 +193,7 @@ sim: $(RUNTIME) ## test the reference core in the simulator; SEEDS= FIRST_SEED= 
 
 .PHONY: sim-mutants
 sim-mutants: $(RUNTIME) ## run each mutant in the simulator until it is caught, and write bench/results/mutants.md; MUTANT_SEEDS= RESUME=1
-	@$(RAFT_LAB) sim --mutants --seeds $(MUTANT_SEEDS) --table bench/results/mutants.md $(if $(RESUME),--resume)
+	@$(RAFT_LAB) sim --mutants --seeds $(MUTANT_SEEDS) --table bench/results/mutants.md --figures bench/results/mutants.json $(if $(RESUME),--resume)
 
 .PHONY: power
 power: $(RUNTIME) ## measure which mutants a default black-box run catches, and write bench/results/power.md; POWER_SEEDS= FIRST_SEED= RESUME=1
@@ -201,7 +201,7 @@ power: $(RUNTIME) ## measure which mutants a default black-box run catches, and 
 
 .PHONY: rules-power
 rules-power: $(RUNTIME) ## run the conformance tests against every mutant, and write bench/results/rules-power.md
-	@$(RAFT_LAB) sim --rules --table bench/results/rules-power.md
+	@$(RAFT_LAB) sim --rules --table bench/results/rules-power.md --figures bench/results/rules-power.json
 
 .PHONY: variants
 variants: $(RUNTIME) ## check in virtual time that the conformance tests and the search fail no combination of variants; COMBINATIONS= SAMPLE= FIRST_SEED= RESUME=1
