@@ -4,16 +4,18 @@ import { runProgram } from '../run-program.ts';
 export async function rejected(
   args: readonly string[],
   cwd: string,
-): Promise<{ exitCode: number; stderr: string }> {
+): Promise<{ exitCode: number; stdout: string; stderr: string }> {
   using undo = new DisposableStack();
   undo.adopt(process.cwd(), (before) => process.chdir(before));
-  undo.adopt(process.stderr.write.bind(process.stderr), (before) => void (process.stderr.write = before));
-  let stderr = '';
-  process.stderr.write = (text: string | Uint8Array) => {
-    stderr += String(text);
-    return true;
-  };
+  const output = { stdout: '', stderr: '' };
+  for (const name of ['stdout', 'stderr'] as const) {
+    const stream = process[name];
+    undo.adopt(stream.write.bind(stream), (before) => void (stream.write = before));
+    stream.write = (text: string | Uint8Array) => {
+      output[name] += String(text);
+      return true;
+    };
+  }
   process.chdir(cwd);
-  const exitCode = await runProgram(args);
-  return { exitCode, stderr };
+  return { exitCode: await runProgram(args), ...output };
 }
