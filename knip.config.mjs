@@ -12,8 +12,8 @@ const tests = '**/*.{test,conformance}.ts';
 /** @type {import('knip').KnipConfig} */
 export default {
   // The development tools and the links to our own packages are declared once, in tools/. Every workspace
-  // may use them.
-  ignoreDependencies: Object.keys(shared).filter(
+  // may use them. The scripts start the compiler by its path.
+  ignoreDependencies: [...Object.keys(shared), 'typescript-native'].filter(
     (name) => !['knip', 'typescript', '@types/node'].includes(name) && !/^@?jest[/-]/.test(name),
   ),
   workspaces: {

@@ -7,7 +7,13 @@ import { screenViewerPage } from '../results/report/screen-viewer.ts';
 import { EvidenceCopies } from './report/evidence-copies.ts';
 import { writeVerifyReport } from './report/write-verify-report.ts';
 import { runStages, type StageObserver, type StageSource, type Verdict } from './run-stages.ts';
-import { removeStageReports, verifyFile, writeCiReports, writeFailurePage } from './stage-reports.ts';
+import {
+  findingsFile,
+  removeStageReports,
+  verifyFile,
+  writeCiReports,
+  writeFailurePage,
+} from './stage-reports.ts';
 import type { StageContext } from './stage.ts';
 
 /** What a verdict is about. A later lab of the course has no node that could be started. */
@@ -41,7 +47,7 @@ export async function verifyStages(
     },
   );
   const shown = explain?.(ended) ?? ended.screen;
-  let screen = shown && withReportLink({ ...shown, node: description }, out);
+  let screen = shown && withReportLink({ ...shown, node: description }, out, ended.findings.length);
   // A guest's error blocks all later stages.
   const last = ended.stages.at(-1);
   if (screen?.isGuestError === true && last?.recording !== undefined) {
@@ -54,6 +60,8 @@ export async function verifyStages(
   return verdict;
 }
 
-export function withReportLink(screen: FailureScreen, out: string): FailureScreen {
-  return { ...screen, links: [['all stages', join(out, verifyFile)], ...screen.links] };
+/** Both files have the same page. */
+export function withReportLink(screen: FailureScreen, out: string, findings = 1): FailureScreen {
+  const [label, file] = findings > 1 ? ['all findings', findingsFile] : ['all stages', verifyFile];
+  return { ...screen, links: [[label, join(out, file)], ...screen.links] };
 }

@@ -9,7 +9,7 @@ import { folder, raftLab } from '../../cli/testdata/command-line.ts';
 import { describeInBrowser } from '../../results/report/testdata/browser.ts';
 import { readSteps } from '../../tutorial/steps.ts';
 import { explained, solutionOf } from './testing/tutorial-page.ts';
-import { serveSite } from './testing/served-site.ts';
+import { serveSite } from './testdata/served-site.ts';
 
 const steps = await readSteps();
 

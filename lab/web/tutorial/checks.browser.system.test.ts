@@ -14,7 +14,7 @@ import { seedResult } from '../../sim/simulator/seed-result.ts';
 import { readSteps } from '../../tutorial/steps.ts';
 import { buildGuest, edited, writeSolution } from '../../tutorial/testing/solution.ts';
 import { explained, inTick, solutionOf, TutorialPage } from './testing/tutorial-page.ts';
-import { serveSite } from './testing/served-site.ts';
+import { serveSite } from './testdata/served-site.ts';
 
 const steps = await readSteps();
 const lineOf = (source: string, text: string): number =>

@@ -15,7 +15,7 @@ import { listen } from '../../results/serve/listen.ts';
 import { readSteps } from '../../tutorial/steps.ts';
 import { edited } from '../../tutorial/testing/solution.ts';
 import { inTick, solutionOf, TutorialPage } from './testing/tutorial-page.ts';
-import { base, serveSite } from './testing/served-site.ts';
+import { base, serveSite } from './testdata/served-site.ts';
 
 const steps = await readSteps();
 

@@ -9,7 +9,7 @@ import { launchBrowser } from '../../../results/report/testdata/browser.ts';
 import { listen, type LocalServer } from '../../../results/serve/listen.ts';
 import { findPyodide } from '../../runtime/pyodide-files.ts';
 import { playgroundPage } from '../../playground/build-page.ts';
-import { laptop, TutorialPage } from './tutorial-page.ts';
+import { laptop, TutorialPage } from '../testing/tutorial-page.ts';
 import express from 'express';
 
 export const base = 'any/where/';
