@@ -1,6 +1,6 @@
 /**
  * Rejects retired words in file names, identifiers, comments, messages and docs (`make check`). The glossary is in
- * CONTRIBUTING.md. Released names (`compat/*.txt`) keep their spelling and are accepted.
+ * docs/reference. Released names (`compat/*.txt`) keep their spelling and are accepted.
  *
  *     node tools/vocabulary.mjs [FILE or FOLDER ...]
  */

@@ -66,12 +66,12 @@ test('a stored transcript has no states, and is shown without any', async () => 
   expect(caseViewerPage({ ...result, transcript })).toContain('n1 → n3  term 20, vote granted');
 });
 
-test('apart from its script and style sheet, the viewer can be bundled for a browser', async () => {
+test('apart from its scripts and style sheets, the viewer can be bundled for a browser', async () => {
   const { errors } = await build({
     entryPoints: ['../conformance/report/case-viewer.ts', '../results/report/run-viewer.ts'].map((path) =>
       fileURLToPath(new URL(path, import.meta.url)),
     ),
-    external: ['*/viewer-assets.ts'],
+    external: ['*-assets.ts'],
     bundle: true,
     platform: 'browser',
     format: 'esm',

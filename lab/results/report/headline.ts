@@ -13,14 +13,15 @@ export function headline({
   comparison,
   properties,
   cause,
-}: Pick<Judgement, 'verdict' | 'exitCode' | 'comparison'> & {
-  readonly properties: readonly { readonly name: string }[];
-  readonly cause?: unknown;
-}): Text {
+  ignored = [],
+}: Pick<Judgement, 'verdict' | 'exitCode' | 'comparison' | 'properties' | 'cause'> &
+  Partial<Pick<Judgement, 'ignored'>>): Text {
   const hasExpected = comparison !== undefined && comparison.expected.length > 0;
   switch (verdict) {
     case 'pass':
       if (hasExpected) return { en: 'Only expected failures were found.', zh: '只发现了预期中的失败。' };
+      if (ignored.length > 0)
+        return { en: 'All checks that count passed.', zh: '所有计入结果的检查均已通过。' };
       if (cause === undefined && properties.some(({ name }) => name === 'linearizable'))
         return {
           en: 'The checks found no stale read, no lost write and no other bug.',
