@@ -86,7 +86,6 @@ check: $(TOOLS) ## check types, lint, formatting, import rules and unused code (
 
 CHECKS := check-oxlint check-languages check-eslint check-others check-format check-types
 ESLINT := eslint --cache --cache-strategy content --cache-location .cache/check/eslint
-PRETTIER := prettier --cache --cache-location .cache/check/prettier --log-level warn
 .PHONY: $(CHECKS)
 check-oxlint:
 	oxlint --type-aware
@@ -99,7 +98,7 @@ check-types:
 check-languages:
 	tools/lint.sh
 check-format:
-	$(PRETTIER) --check .
+	oxfmt --check .
 check-others:
 	depcruise checker workloads node lab --config .dependency-cruiser.cjs
 	knip --config knip.config.mjs --cache --cache-location .cache/check/knip
@@ -109,7 +108,7 @@ check-others:
 fmt: $(TOOLS) ## format, and apply the linters' fixes (needs python3 and Go)
 	$(ESLINT) --fix .
 	oxlint --type-aware --fix
-	$(PRETTIER) --write .
+	oxfmt --write .
 	tools/lint.sh --fix
 
 .PHONY: test-long

@@ -70,7 +70,12 @@ export function withoutEnd<Input, Output>(operation: Operation<Input, Output>): 
 }
 
 export type HistoryErrorCode =
-  'bad-position' | 'repeated-id' | 'bad-outcome' | 'bad-output' | 'bad-input' | 'bad-format';
+  | 'bad-position'
+  | 'repeated-id'
+  | 'bad-outcome'
+  | 'bad-output'
+  | 'bad-input'
+  | 'bad-format';
 
 /** The history is malformed, and the caller must fix it. */
 export class HistoryError extends Error {

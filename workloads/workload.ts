@@ -39,7 +39,8 @@ export interface WorkloadRun {
 
 /** `fail` had no effect, and the outcome of `info` is unknown. `value` is the register's value after the operation. */
 export type Completion =
-  { readonly type: 'ok'; readonly value: string | null } | { readonly type: 'fail' | 'info' };
+  | { readonly type: 'ok'; readonly value: string | null }
+  | { readonly type: 'fail' | 'info' };
 
 export interface WorkloadViolation {
   readonly message: string;
@@ -59,7 +60,8 @@ export type RegisterRequest =
  * using the node that served its last request, until that node rejects one.
  */
 export type Route =
-  { readonly kind: 'pinned'; readonly node: string } | { readonly kind: 'leader'; readonly isLoyal: boolean };
+  | { readonly kind: 'pinned'; readonly node: string }
+  | { readonly kind: 'leader'; readonly isLoyal: boolean };
 
 /** The behaviour of one client in a run. */
 export interface ClientRole {

@@ -5,7 +5,12 @@ export interface Edit {
   /** The name of the enclosing function. */
   readonly scope: string;
   readonly operator:
-    'flip-comparison' | 'drop-one' | 'delete-statement' | 'drop-guard' | 'drop-conjunct' | 'wrong-value';
+    | 'flip-comparison'
+    | 'drop-one'
+    | 'delete-statement'
+    | 'drop-guard'
+    | 'drop-conjunct'
+    | 'wrong-value';
   /** Offsets in UTF-16 code units. */
   readonly start: number;
   readonly end: number;

@@ -199,7 +199,7 @@ export function overall(
 ): Pick<Judgement, 'verdict' | 'exitCode'> {
   const exitCode = worstExitCode(
     results.map(
-      ({ verdict, concern }) => (({ pass: 0, undecided: 3, fail: failureCodes[concern] }) as const)[verdict],
+      ({ verdict, concern }) => ({ pass: 0, undecided: 3, fail: failureCodes[concern] } as const)[verdict],
     ),
   );
   return { verdict: verdicts[exitCode], exitCode };

@@ -57,7 +57,8 @@ export interface HasSimViolation {
   readonly simViolation?: SimViolation | undefined;
   /** The former name and format of `simViolation`. */
   readonly brokenLaw?:
-    (Omit<SimViolation, 'invariant'> & { readonly law: SimViolation['invariant'] }) | undefined;
+    | (Omit<SimViolation, 'invariant'> & { readonly law: SimViolation['invariant'] })
+    | undefined;
 }
 
 export function simViolationOf({

@@ -28,16 +28,14 @@ test.concurrent('--thorough goes on with consecutive seeds until Ctrl-C', () =>
     expect(isStopped).toBe(true);
     expect(resultsIn(stdout).slice(0, 2)).toMatchObject([1, 2].map((seed) => ({ seed, verdict: 'pass' })));
     expect(resultsIn(stdout).length).toBeLessThanOrEqual(3);
-  }),
-);
+  }));
 
 test.concurrent('no run starts after the time of --for', () =>
   retryTest(3, async () => {
     const { exitCode, stdout } = await raftLab([...search, '--for', '1s'], await folder());
     retryIf(exitCode === inconclusiveExitCode, stdout);
     expect([exitCode, resultsIn(stdout).length]).toEqual([0, 1]);
-  }),
-);
+  }));
 
 test.each([
   [['--manual', '--time', '5'], /--time.*--manual/],

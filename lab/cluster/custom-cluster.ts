@@ -7,7 +7,13 @@ import type { Cluster, ClusterOptions, AccessPath } from './cluster.ts';
 import type { Endpoint } from '../adapters/endpoint.ts';
 
 type AddedMembers =
-  'endpoint' | 'diskFaultsSkipped' | 'cutPower' | 'stallDisk' | 'resumeDisk' | 'failDisk' | 'log';
+  | 'endpoint'
+  | 'diskFaultsSkipped'
+  | 'cutPower'
+  | 'stallDisk'
+  | 'resumeDisk'
+  | 'failDisk'
+  | 'log';
 
 type DeprecatedEndpointMethod = (node: string, via: AccessPath) => Endpoint;
 

@@ -27,7 +27,7 @@ export type CallFault = {
      * write fail, as a disk does that fills up during a write. `block` holds the call.
      */
     { readonly call: 'write'; readonly effect: 'fail' | 'shorten' | 'shorten-then-fail' | 'block' }
-    /** `fail` returns EIO, and the file's unflushed writes stay unflushed until it is written again. */
+  /** `fail` returns EIO, and the file's unflushed writes stay unflushed until it is written again. */
   | { readonly call: 'flush'; readonly effect: 'fail' | 'block' }
 );
 

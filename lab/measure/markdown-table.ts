@@ -4,7 +4,7 @@ type Row = readonly (string | number | undefined)[];
 /** A heading, paragraph or table, given as one line or a list of lines. */
 export type Block = string | readonly string[];
 
-/** Returns the lines of a Markdown table, with the columns aligned as Prettier aligns them. */
+/** Returns the lines of a Markdown table, with the columns aligned as the formatter aligns them. */
 export function markdownTable(head: Row, rows: readonly Row[]): string[] {
   const cells = [head, ...rows].map((row) => row.map((cell) => String(cell ?? '').replaceAll('|', '\\|')));
   const widths = head.map((_, column) => Math.max(3, ...cells.map((row) => (row[column] ?? '').length)));

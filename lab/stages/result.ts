@@ -89,7 +89,8 @@ export interface StageResult<Evidence = unknown> {
   readonly notes?: readonly string[] | undefined;
   /** For a run that passed: what it did not test, and the lines that show how a YAML adapter can add it. */
   readonly untested?:
-    { readonly topics: readonly string[]; readonly additions: readonly string[] } | undefined;
+    | { readonly topics: readonly string[]; readonly additions: readonly string[] }
+    | undefined;
   /** What failed, if that is more specific than the name of the failed check. */
   readonly failed?: string | undefined;
   /** Set if the user gave a file of expected failures. */

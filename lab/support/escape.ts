@@ -1,6 +1,6 @@
 /**
  * Builds HTML, SVG and XML. Everything that is interpolated into a `markup` template is escaped, unless it is
- * `Markup` already. The tag is not named `html`, because Prettier would then reformat the templates.
+ * `Markup` already. The tag is not named `html`, because the formatter would then reformat the templates.
  */
 
 /** A fragment that is safe to insert into a document. Only this file creates one. */

@@ -4,7 +4,14 @@
  * be started or finished (exit code 4).
  */
 export type LabErrorCode =
-  'usage' | 'engine' | 'image' | 'port' | 'store' | 'links' | 'environment' | 'interrupted';
+  | 'usage'
+  | 'engine'
+  | 'image'
+  | 'port'
+  | 'store'
+  | 'links'
+  | 'environment'
+  | 'interrupted';
 
 /** `mendedBy` is the deprecated spelling of `fixedBy`. */
 type LabErrorOptions = ErrorOptions & Partial<Record<'fixedBy' | 'mendedBy', LabError['fixedBy']>>;

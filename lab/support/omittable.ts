@@ -3,4 +3,5 @@
  * This is for exported types with a field that is required in one release, and optional or missing in another.
  */
 export type Omittable<Name extends string, Value> =
-  Readonly<Record<Name, Value>> | Readonly<Record<`${Name}${string}`, Value>>;
+  | Readonly<Record<Name, Value>>
+  | Readonly<Record<`${Name}${string}`, Value>>;

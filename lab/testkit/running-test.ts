@@ -86,7 +86,8 @@ interface VitestTask {
 
 function vitestTest(): RunningTest | undefined {
   const worker = Reflect.get(globalThis, '__vitest_worker__') as
-    { readonly current?: VitestTask } | undefined;
+    | { readonly current?: VitestTask }
+    | undefined;
   const test = worker?.current;
   if (test?.type !== 'test') return undefined;
   return { id: test, name: test.fullTestName ?? test.name, onFailure: test.context?.onTestFailed };

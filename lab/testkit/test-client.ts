@@ -21,7 +21,8 @@ export type ReadResult = { readonly outcome: 'ok'; readonly value: string | null
 export type WriteResult = { readonly outcome: 'ok' } | Unsuccessful;
 /** If the comparison did not match, `value` is the register's value, provided that the node reports it. */
 export type CasResult =
-  { readonly outcome: 'ok'; readonly swapped: boolean; readonly value?: string | null } | Unsuccessful;
+  | { readonly outcome: 'ok'; readonly swapped: boolean; readonly value?: string | null }
+  | Unsuccessful;
 
 /**
  * Sends operations to one node, and records them in the history. Each operation is sent once, without retries

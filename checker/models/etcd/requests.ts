@@ -28,7 +28,8 @@ export interface EtcdDelete {
  * 0 for an absent key.
  */
 export type EtcdCondition =
-  { readonly key: string; readonly version: number } | { readonly key: string; readonly modRevision: number };
+  | { readonly key: string; readonly version: number }
+  | { readonly key: string; readonly modRevision: number };
 
 export type EtcdAction = EtcdRange | EtcdPut | EtcdDelete;
 

@@ -24,7 +24,13 @@ export interface Rule {
   readonly impact: Impact;
   /** The part of the default rubric. A test case of the rule belongs to a later part if it needs more of Raft. */
   readonly part:
-    'election' | 'replication' | 'persistence' | 'reads' | 'exactly-once' | 'snapshots' | 'membership';
+    | 'election'
+    | 'replication'
+    | 'persistence'
+    | 'reads'
+    | 'exactly-once'
+    | 'snapshots'
+    | 'membership';
   /** The step of the tutorial that teaches the rule, if any does. */
   readonly step?: `${number}.${number}`;
   /** The rules whose violation can lead to a violation of this one, likeliest first. */

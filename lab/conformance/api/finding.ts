@@ -51,7 +51,13 @@ export interface FailedCheck extends CheckInfo {
  * - `lab`: an error occurred in the lab itself.
  */
 export type CheckSkipCause =
-  'feature' | 'unreported' | 'earlier-failure' | 'impossible' | 'no-evidence' | 'unmapped' | 'lab';
+  | 'feature'
+  | 'unreported'
+  | 'earlier-failure'
+  | 'impossible'
+  | 'no-evidence'
+  | 'unmapped'
+  | 'lab';
 
 export interface SkippedCheck extends CheckInfo {
   readonly outcome: 'skipped';

@@ -13,7 +13,11 @@ interface CrashStep {
 
 /** A fault that affects a single call of the node. */
 export type FaultKind =
-  'kill-before-flush' | 'failed-write' | 'short-write' | 'partial-write' | 'failed-flush';
+  | 'kill-before-flush'
+  | 'failed-write'
+  | 'short-write'
+  | 'partial-write'
+  | 'failed-flush';
 
 export interface CrashPlan {
   /** They run in this order on one node. Without scripts, the test case interrupts the node's first start. */

@@ -44,7 +44,8 @@ export interface Command {
   readonly entry?: readonly string[] | undefined;
   /** If set, the command runs under this recorder, which records the changes to `directory`. */
   readonly recorder?:
-    { readonly program: string; readonly directory: string; readonly channel: Channel } | undefined;
+    | { readonly program: string; readonly directory: string; readonly channel: Channel }
+    | undefined;
   /** The named pipe that becomes the command's standard output and standard error. By default they are sockets. */
   readonly outputPipe?: string | undefined;
   readonly onOutput?: (chunk: Buffer, isStderr: boolean) => void;

@@ -36,7 +36,8 @@ export interface RunOptions {
   readonly output?: NodeJS.WritableStream | undefined;
   /** Runs a shell command in isolation. By default, the test is a child process with the user's rights. */
   readonly sandbox?:
-    ((line: string, directory: string, signal?: AbortSignal) => Promise<BuildEnd>) | undefined;
+    | ((line: string, directory: string, signal?: AbortSignal) => Promise<BuildEnd>)
+    | undefined;
 }
 
 /** Resolves with undefined if `signal` aborted the test. */

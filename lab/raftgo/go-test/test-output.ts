@@ -24,7 +24,7 @@ export type TestEnd =
   /** The test reached a limit of the lab, so it has no result. */
   | {
       readonly outcome: 'inconclusive';
-      readonly reason: string; /** Set if another attempt may have one. */
+      readonly reason: string /** Set if another attempt may have one. */;
       readonly isTransient?: true;
     };
 

@@ -25,7 +25,8 @@ export interface ServerTask {
  * user requested on the page.
  */
 export type ServerMessage =
-  { readonly link: string } | { readonly number: number; readonly action: ButtonAction };
+  | { readonly link: string }
+  | { readonly number: number; readonly action: ButtonAction };
 
 /** The reply to an action request. `problem` is absent on success. */
 export interface ActionReply {

@@ -61,7 +61,8 @@ export interface NodeControl {
 
 /** The outcome of an administrative request, including its retries. */
 export type RequestOutcome =
-  { readonly kind: 'done' } | { readonly kind: 'given-up'; readonly reason: string };
+  | { readonly kind: 'done' }
+  | { readonly kind: 'given-up'; readonly reason: string };
 
 /** Sends administrative requests to the cluster, and records them in the history. */
 export interface ClusterOperator {

@@ -20,7 +20,8 @@ export interface CaseFiles {
   readonly reproducerFile?: string | undefined;
   /** Saves further pages into the folder, and returns the links from the test cases to them. */
   readonly saveLinked?:
-    ((folder: string, results: readonly TestResult[]) => Promise<PageOptions['linkOf']>) | undefined;
+    | ((folder: string, results: readonly TestResult[]) => Promise<PageOptions['linkOf']>)
+    | undefined;
 }
 
 export interface SavedCases extends ConformanceEvidence {

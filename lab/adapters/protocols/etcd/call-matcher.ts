@@ -15,7 +15,8 @@ interface SentCall {
 }
 
 export type CallOrResponse =
-  { readonly id: number; readonly call: Call } | { readonly re: number; readonly response: RpcResponse };
+  | { readonly id: number; readonly call: Call }
+  | { readonly re: number; readonly response: RpcResponse };
 
 /** How many RPCs to remember per link. This is more than a leader sends before it waits for responses. */
 const sentMax = 4_096;

@@ -37,7 +37,8 @@ export class TracedNode {
     | undefined;
   /** The latest configuration entry in the log. */
   loggedConfig:
-    { readonly index: number; readonly voterConfig: VoterConfig; readonly event: TraceEvent } | undefined;
+    | { readonly index: number; readonly voterConfig: VoterConfig; readonly event: TraceEvent }
+    | undefined;
   /**
    * Set while a restarted node is printing the entries that it recovered. `previousLog` is its log before the
    * restart.
@@ -45,7 +46,8 @@ export class TracedNode {
   recovery: { readonly previousLog: TermLog; readonly lastIndex: number } | undefined;
   /** The latest truncation in the current term. */
   truncation:
-    { readonly previousLog: TermLog; readonly fromIndex: number; readonly event: TraceEvent } | undefined;
+    | { readonly previousLog: TermLog; readonly fromIndex: number; readonly event: TraceEvent }
+    | undefined;
 
   constructor(node: NodeId, initialConfig: VoterConfig) {
     this.node = node;

@@ -2,7 +2,8 @@ import * as modules from 'node:module';
 
 /** Node 20 lacks the function. */
 const stripTypeScriptTypes = Reflect.get(modules, 'stripTypeScriptTypes') as
-  ((source: string) => string) | undefined;
+  | ((source: string) => string)
+  | undefined;
 
 /** Uses the function that the process would use. Its warning that it is experimental means nothing to the user. */
 export function stripTypes(source: string): string {
