@@ -19,8 +19,11 @@ const {
 const leaseMs = 300;
 
 const file = new DatabaseSync(join(RAFT_DATA, '../..', 'shared.sqlite'));
+// The lock blocks the other nodes, so its holder must not wait for the disk: nothing is flushed.
 file.exec(`
   PRAGMA busy_timeout = 60000;
+  PRAGMA synchronous = OFF;
+  PRAGMA journal_mode = PERSIST;
   CREATE TABLE IF NOT EXISTS registers (key TEXT PRIMARY KEY, value TEXT);
   CREATE TABLE IF NOT EXISTS responses (client TEXT PRIMARY KEY, number INTEGER, body TEXT);
   CREATE TABLE IF NOT EXISTS leader (one INTEGER PRIMARY KEY, id TEXT, term INTEGER, seen INTEGER);
