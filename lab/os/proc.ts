@@ -92,9 +92,16 @@ export function isAlive({ state, threads }: ProcessStat): boolean {
  */
 export function isStopped({ pid, state }: ProcessStat): boolean {
   if ('RS'.includes(state)) return false;
-  return idsIn(`${pid}/task`).every((id) =>
-    'TtDZX'.includes(statFields(`${pid}/task/${id}/stat`)?.[0] ?? 'X'),
-  );
+  return threadStates(pid).every((each) => 'TtDZX'.includes(each));
+}
+
+/** Whether a thread of the process is running, or waits for a CPU or a disk. */
+export function isBusy({ pid }: ProcessStat): boolean {
+  return threadStates(pid).some((state) => 'RD'.includes(state));
+}
+
+function threadStates(pid: number): string[] {
+  return idsIn(`${pid}/task`).map((id) => statFields(`${pid}/task/${id}/stat`)?.[0] ?? 'X');
 }
 
 /** Returns all processes except zombies. */

@@ -145,6 +145,14 @@ export function extendedLimitMs(limitMs: number, cpuWaitMs: number): number {
   return Math.min(limitMs + cpuWaitMs, limitMs * limitFactorMax);
 }
 
+/** A busy guest is charged at least this share of real time, so that its limit ends even if it never gets a CPU. */
+const chargedShareMin = 1 / 20;
+
+/** Returns how much of an interval counts against the time limit of a guest that was busy, and got `cpuMs` in it. */
+export function chargedMs(cpuMs: number, ms: number): number {
+  return Math.min(ms, Math.max(cpuMs, chargedShareMin * ms));
+}
+
 /**
  * Returns the factor by which to multiply all time limits on a machine that is `slowdown` times slower than
  * the reference machine. It is rounded up to a multiple of 0.5, so that measurement noise rarely changes it.

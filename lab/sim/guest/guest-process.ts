@@ -11,7 +11,7 @@ import { StringDecoder } from 'node:string_decoder';
 import { LabError, messageOf } from '../../support/lab-error.ts';
 import { GuestEnded, type Guest, type GuestCommand } from './guest.ts';
 import { responseMark } from './protocol.ts';
-import { StuckTimer } from './stuck-timer.ts';
+import { StuckTimer } from './stuck-timer/stuck-timer.ts';
 
 const limitMs = { start: 10_000, event: 3_000 };
 /** A process is replaced after this many nodes, because a runtime may never free the code that it has loaded. */
