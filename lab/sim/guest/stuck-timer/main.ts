@@ -45,6 +45,7 @@ for (;;) {
   if (Atomics.compareExchange(shared, slot.wait, wait, fired) !== wait) continue;
   for (const [signal, limitMs] of signals) {
     if (!signalTo(-group, signal)) break;
-    allow(group, limitMs, () => !signalTo(-group, 0));
+    // The lab stops the timer once it has read the stack, and may then need it for the next guest.
+    allow(group, limitMs, () => Atomics.load(shared, slot.wait) !== fired);
   }
 }
