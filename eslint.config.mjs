@@ -21,6 +21,13 @@ const sentenceInMatcher = {
   message: 'Assert a rule, node, code or value. Golden files cover the wording.',
 };
 
+/** Matches the last argument of a test or a hook. */
+const ownTimeout = {
+  selector:
+    'CallExpression:matches([callee.name=/^(test|before|after)(With.*|On.*|All|Each)?$/], [callee.property.name="concurrent"], [callee.callee.property.name="each"]) > :function + :matches(Literal, Identifier, BinaryExpression)',
+  message: 'Use the timeout of jest.config.mjs: a test must not fail because the machine is busy.',
+};
+
 export default tseslint.config(
   { ignores: ['**/dist/', '**/node_modules/', 'store/', '.cache/', 'examples/runners/', 'compat/testdata/'] },
   ...tseslint.configs.strict,
@@ -76,8 +83,17 @@ export default tseslint.config(
   {
     files: ['**/*.test.ts', '**/*.conformance.ts', '**/{testdata,testing}/*-tests.ts'],
     rules: {
-      'no-restricted-syntax': ['error', ...restrictedSyntax, sentenceInMatcher],
+      'no-restricted-syntax': ['error', ...restrictedSyntax, sentenceInMatcher, ownTimeout],
     },
+  },
+  {
+    // These test a timeout, rely on one to detect quadratic work, or belong to a project with Jest's default.
+    files: [
+      'lab/jest/cluster.system.test.ts',
+      'lab/**/large-{logs,traces}.test.ts',
+      'examples/own-api/*.test.ts',
+    ],
+    rules: { 'no-restricted-syntax': ['error', ...restrictedSyntax, sentenceInMatcher] },
   },
   {
     // Students fill in the empty handlers.

@@ -38,7 +38,7 @@ export default {
   ],
   modulePathIgnorePatterns: ['/dist/', '<rootDir>/store/', '<rootDir>/compat/testdata/'],
   // Only there to stop a hung test: a test must not time out because the machine is busy.
-  testTimeout: 1_200_000,
+  testTimeout: 1_800_000,
   // A worker with a low priority needs more than the default half second to exit. `environment.mjs` finds
   // real leaks.
   workerGracefulExitTimeout: 10_000,

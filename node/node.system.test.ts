@@ -7,7 +7,6 @@ import { waitForExit, TestCluster, until } from './testing/processes.ts';
 /** The tests mostly wait, so they run concurrently. Each cluster has its own ports. */
 const test = inTurn.concurrent;
 
-const limitMs = 600_000;
 /** The peer protocols: the node's own binary frames, and the JSON RPCs of `docs/reference/rpc.md`. */
 const protocols = [
   ['binary frames', 'off'],
@@ -49,26 +48,21 @@ describe('three nodes', () => {
         return new Set(statuses.map((status) => `${status?.appliedIndex} ${status?.appliedHash}`)).size === 1;
       });
     },
-    limitMs,
   );
 
-  test(
-    'keep acknowledged writes when all are killed, unlike the mutant forgets-log',
-    async () => {
-      const killAll = async (mutant?: string): Promise<unknown> => {
-        await using cluster = await TestCluster.start(3, { mutant });
-        await cluster.write('n1', 'x', 'kept');
-        const { term = 0 } = (await cluster.status('n1')) ?? {};
-        await Promise.all(cluster.ids.map((id) => cluster.signal(id, 'SIGKILL')));
-        await Promise.all(cluster.ids.map((id) => cluster.start(id)));
-        expect((await cluster.status('n1'))?.term).toBeGreaterThanOrEqual(term);
-        return await cluster.read('n2', 'x');
-      };
-      expect(await killAll()).toBe('kept');
-      expect(await killAll('forgets-log')).toBeNull();
-    },
-    limitMs,
-  );
+  test('keep acknowledged writes when all are killed, unlike the mutant forgets-log', async () => {
+    const killAll = async (mutant?: string): Promise<unknown> => {
+      await using cluster = await TestCluster.start(3, { mutant });
+      await cluster.write('n1', 'x', 'kept');
+      const { term = 0 } = (await cluster.status('n1')) ?? {};
+      await Promise.all(cluster.ids.map((id) => cluster.signal(id, 'SIGKILL')));
+      await Promise.all(cluster.ids.map((id) => cluster.start(id)));
+      expect((await cluster.status('n1'))?.term).toBeGreaterThanOrEqual(term);
+      return await cluster.read('n2', 'x');
+    };
+    expect(await killAll()).toBe('kept');
+    expect(await killAll('forgets-log')).toBeNull();
+  });
 
   test.each(protocols)(
     'using %s compact their logs, and a lagging node catches up from a snapshot that includes client sessions',
@@ -104,7 +98,6 @@ describe('three nodes', () => {
         async () => ((await cluster.status('n1'))?.snapshotIndex ?? 0) > before,
       );
     },
-    limitMs,
   );
 
   test.each(protocols)(
@@ -143,32 +136,27 @@ describe('three nodes', () => {
       expect(await cluster.leader(old)).toBe(to);
       expect(await cluster.read(leader, 'x')).toBe('after');
     },
-    limitMs,
   );
 
-  test(
-    'transfer leadership on SIGTERM, without waiting for an election timeout',
-    async () => {
-      // The election timeout is longer than the time a request waits for a leader, so the write below
-      // succeeds only if leadership was transferred.
-      await using cluster = await TestCluster.start(3, { environment: { RAFT_ELECTION_MS: '3000-4000' } });
-      const leader = await cluster.leader();
-      const other = cluster.ids.find((id) => id !== leader) ?? '';
-      await cluster.write(other, 'x', 'before');
-      expect(await cluster.signal(leader, 'SIGTERM')).toBe(0);
-      const write = await cluster.call(other, 'PUT', '/registers/x', { value: 'after' });
-      expect(write.status).toBe(200);
+  test('transfer leadership on SIGTERM, without waiting for an election timeout', async () => {
+    // The election timeout is longer than the time a request waits for a leader, so the write below
+    // succeeds only if leadership was transferred.
+    await using cluster = await TestCluster.start(3, { environment: { RAFT_ELECTION_MS: '3000-4000' } });
+    const leader = await cluster.leader();
+    const other = cluster.ids.find((id) => id !== leader) ?? '';
+    await cluster.write(other, 'x', 'before');
+    expect(await cluster.signal(leader, 'SIGTERM')).toBe(0);
+    const write = await cluster.call(other, 'PUT', '/registers/x', { value: 'after' });
+    expect(write.status).toBe(200);
 
-      // A killed leader cannot transfer leadership, so the same write now fails.
-      await cluster.start(leader);
-      const next = await cluster.leader();
-      await cluster.signal(next, 'SIGKILL');
-      const witness = cluster.ids.find((id) => id !== next) ?? '';
-      const late = await cluster.call(witness, 'PUT', '/registers/x', { value: 'late' });
-      expect(late.status).not.toBe(200);
-    },
-    limitMs,
-  );
+    // A killed leader cannot transfer leadership, so the same write now fails.
+    await cluster.start(leader);
+    const next = await cluster.leader();
+    await cluster.signal(next, 'SIGKILL');
+    const witness = cluster.ids.find((id) => id !== next) ?? '';
+    const late = await cluster.call(witness, 'PUT', '/registers/x', { value: 'late' });
+    expect(late.status).not.toBe(200);
+  });
 
   test.each(['off', 'on'])(
     'serve no stale read from a leader that was paused, with leases %s',
@@ -187,75 +175,56 @@ describe('three nodes', () => {
         expect([status, body.value]).toEqual(status === 200 ? [200, 'new'] : [503, undefined]);
       }
     },
-    limitMs,
   );
 
-  test(
-    'complete no read or write without a quorum, unlike the mutants stale-reads and early-ack',
-    async () => {
-      const alone = async (mutant?: string): Promise<{ read: number; write: number }> => {
-        await using cluster = await TestCluster.start(3, { mutant });
-        await cluster.write('n1', 'x', 'before');
-        const leader = await cluster.leader();
-        for (const id of cluster.ids) if (id !== leader) await cluster.signal(id, 'SIGSTOP');
-        const [read, write] = await Promise.all([
-          cluster.call(leader, 'GET', '/registers/x'),
-          cluster.call(leader, 'PUT', '/registers/x', { value: 'lonely' }),
-        ]);
-        return { read: read.status, write: write.status };
-      };
-      expect(await alone()).toEqual({ read: 503, write: 504 });
-      expect(await alone('stale-reads')).toEqual({ read: 200, write: 504 });
-      expect(await alone('early-ack')).toEqual({ read: 503, write: 200 });
-    },
-    limitMs,
-  );
+  test('complete no read or write without a quorum, unlike the mutants stale-reads and early-ack', async () => {
+    const alone = async (mutant?: string): Promise<{ read: number; write: number }> => {
+      await using cluster = await TestCluster.start(3, { mutant });
+      await cluster.write('n1', 'x', 'before');
+      const leader = await cluster.leader();
+      for (const id of cluster.ids) if (id !== leader) await cluster.signal(id, 'SIGSTOP');
+      const [read, write] = await Promise.all([
+        cluster.call(leader, 'GET', '/registers/x'),
+        cluster.call(leader, 'PUT', '/registers/x', { value: 'lonely' }),
+      ]);
+      return { read: read.status, write: write.status };
+    };
+    expect(await alone()).toEqual({ read: 503, write: 504 });
+    expect(await alone('stale-reads')).toEqual({ read: 200, write: 504 });
+    expect(await alone('early-ack')).toEqual({ read: 503, write: 200 });
+  });
 });
 
 describe('one node', () => {
-  test(
-    'exits cleanly on SIGTERM and recovers its state on restart',
-    async () => {
-      await using cluster = await TestCluster.start(1);
-      await cluster.write('n1', 'x', 'kept');
-      expect(await cluster.signal('n1', 'SIGTERM')).toBe(0);
-      await cluster.start('n1');
-      expect(await cluster.read('n1', 'x')).toBe('kept');
-    },
-    limitMs,
-  );
+  test('exits cleanly on SIGTERM and recovers its state on restart', async () => {
+    await using cluster = await TestCluster.start(1);
+    await cluster.write('n1', 'x', 'kept');
+    expect(await cluster.signal('n1', 'SIGTERM')).toBe(0);
+    await cluster.start('n1');
+    expect(await cluster.read('n1', 'x')).toBe('kept');
+  });
 
-  test(
-    'refuses to start in a data directory that another node uses',
-    async () => {
-      await using cluster = await TestCluster.start(2, { voters: ['n1'] });
-      expect(await waitForExit(await cluster.spawn('n2', { RAFT_DATA: cluster.dataDirectory('n1') }))).toBe(
-        1,
-      );
-      expect(cluster.output('n2')).toContain('"code":"in-use"');
-      expect(cluster.output('n2')).toContain(cluster.dataDirectory('n1'));
-      await cluster.write('n1', 'x', 'unaffected');
-    },
-    limitMs,
-  );
+  test('refuses to start in a data directory that another node uses', async () => {
+    await using cluster = await TestCluster.start(2, { voters: ['n1'] });
+    expect(await waitForExit(await cluster.spawn('n2', { RAFT_DATA: cluster.dataDirectory('n1') }))).toBe(1);
+    expect(cluster.output('n2')).toContain('"code":"in-use"');
+    expect(cluster.output('n2')).toContain(cluster.dataDirectory('n1'));
+    await cluster.write('n1', 'x', 'unaffected');
+  });
 
-  test(
-    'refuses to start with a corrupt log or invalid settings',
-    async () => {
-      await using cluster = await TestCluster.start(1);
-      await cluster.write('n1', 'x', 'acknowledged');
-      await cluster.signal('n1', 'SIGKILL');
-      const file = join(cluster.dataDirectory('n1'), 'log', '0000000001.log');
-      const bytes = await readFile(file);
-      const damaged = Buffer.from(bytes);
-      damaged.writeUInt8(damaged.readUInt8(bytes.length - 40) ^ 1, bytes.length - 40);
-      await writeFile(file, damaged);
-      expect(await waitForExit(await cluster.spawn('n1'))).toBe(1);
-      expect(cluster.output('n1')).toMatch(/0000000001\.log, offset \d+:.*checksum/);
+  test('refuses to start with a corrupt log or invalid settings', async () => {
+    await using cluster = await TestCluster.start(1);
+    await cluster.write('n1', 'x', 'acknowledged');
+    await cluster.signal('n1', 'SIGKILL');
+    const file = join(cluster.dataDirectory('n1'), 'log', '0000000001.log');
+    const bytes = await readFile(file);
+    const damaged = Buffer.from(bytes);
+    damaged.writeUInt8(damaged.readUInt8(bytes.length - 40) ^ 1, bytes.length - 40);
+    await writeFile(file, damaged);
+    expect(await waitForExit(await cluster.spawn('n1'))).toBe(1);
+    expect(cluster.output('n1')).toMatch(/0000000001\.log, offset \d+:.*checksum/);
 
-      expect(await waitForExit(await cluster.spawn('n1', { RAFT_HEARTBEAT_MS: 'soon' }))).toBe(64);
-      expect(cluster.output('n1')).toMatch(/RAFT_HEARTBEAT_MS:.*"soon"/);
-    },
-    limitMs,
-  );
+    expect(await waitForExit(await cluster.spawn('n1', { RAFT_HEARTBEAT_MS: 'soon' }))).toBe(64);
+    expect(cluster.output('n1')).toMatch(/RAFT_HEARTBEAT_MS:.*"soon"/);
+  });
 });

@@ -38,8 +38,6 @@ const later: Partial<Record<InvariantName, string>> = {
 /** For a rule that few runs violate, a seed that does. The search starts there. */
 const knownSeeds: Partial<Record<InvariantName, number>> = { 'one-change-at-a-time': 35 };
 
-const limitMs = 600_000;
-
 /**
  * Returns whether the mutant violates `rule` with any of `seedsMax` seeds. The runs do not stop at
  * violations of other rules.
@@ -59,23 +57,15 @@ async function isViolated(rule: InvariantName, mutant: string): Promise<boolean>
 
 describe('the page of mutants', () => {
   const finders = new Set<string | undefined>();
-  test.each(findable)(
-    '$mutant is caught',
-    async (row) => {
-      const finder = await checkThatCatches(row);
-      expect(finder).toBeDefined();
-      finders.add(finder);
-    },
-    limitMs,
-  );
+  test.each(findable)('$mutant is caught', async (row) => {
+    const finder = await checkThatCatches(row);
+    expect(finder).toBeDefined();
+    finders.add(finder);
+  });
 
-  test.each(checkedRules)(
-    '%s catches a mutant',
-    async (rule) => {
-      const mutant = later[rule] ?? rows.find(({ property }) => property === rule)?.mutant;
-      const finds = finders.has(rule) || (mutant !== undefined && (await isViolated(rule, mutant)));
-      expect(finds).toBe(true);
-    },
-    limitMs,
-  );
+  test.each(checkedRules)('%s catches a mutant', async (rule) => {
+    const mutant = later[rule] ?? rows.find(({ property }) => property === rule)?.mutant;
+    const finds = finders.has(rule) || (mutant !== undefined && (await isViolated(rule, mutant)));
+    expect(finds).toBe(true);
+  });
 });

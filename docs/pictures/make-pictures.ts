@@ -9,7 +9,6 @@ import { runsFolder } from './sample-runs.ts';
 import { screenshots, type Screenshot } from './screenshots.ts';
 
 const marginPx = 8;
-const waitMsMax = 120_000;
 
 async function take(browser: Browser, name: string, screenshot: Screenshot): Promise<void> {
   const {
@@ -19,7 +18,6 @@ async function take(browser: Browser, name: string, screenshot: Screenshot): Pro
   } = screenshot;
   await using servers = new AsyncDisposableStack();
   await using context = await browser.newContext({ viewport, deviceScaleFactor: 1.5, locale: 'en' });
-  context.setDefaultTimeout(waitMsMax);
   const page = await open(context, servers);
   for (const colorScheme of ['light', 'dark'] as const) {
     await page.emulateMedia({ colorScheme });

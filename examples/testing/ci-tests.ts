@@ -18,7 +18,6 @@ const runners = ['jest-esm', 'ts-jest', 'vitest', 'node-test'];
 /** The parent folder of all examples. They share one installation here, which saves time. */
 export const directory = mkdtempSync(join(tmpdir(), 'raft-lab-example-'));
 export const project = join(directory, 'ci');
-const installTimeoutMs = 1_800_000;
 
 beforeAll(() => {
   const filter = (path: string): boolean => !/node_modules|store/.test(path.slice(root.length));
@@ -35,7 +34,7 @@ beforeAll(() => {
     // Saves compiling the optional native code.
     env: { NODE_GYP_FORCE_PYTHON: 'false' },
   });
-}, installTimeoutMs);
+});
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 export function describeRunners(selected: readonly string[]): void {

@@ -12,7 +12,6 @@ import { eventually } from '../../lab/support/testing/eventually.ts';
 
 const describeContainers = await describeWithEngine();
 const examples = join(import.meta.dirname, '..');
-const limitMs = 1_800_000;
 
 /** What each submission's result page must show: the limit that stopped it, or its own last output. */
 const expectedOnPage: Readonly<Record<string, RegExp>> = {
@@ -57,7 +56,7 @@ export function describeHostileClass(leftOut: readonly string[]): void {
       clearInterval(watch);
       const gradebook = await readFile(join(directory, 'out/grades.csv'), 'utf8');
       rows = parse<Record<string, string>>(gradebook, { columns: true });
-    }, limitMs);
+    });
 
     afterAll(async () => {
       for (const { digest } of rows)

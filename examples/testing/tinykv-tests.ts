@@ -14,7 +14,6 @@ export const hasSimulator = canSimulate(Number(goMinor));
 if (!hasSimulator)
   process.stderr.write('\nSKIPPED: examples/tinykv was not simulated. That needs Go 1.24.\n\n');
 export const course = join(import.meta.dirname, '../tinykv');
-export const timeoutMs = 5 * 60_000;
 
 export let out: string;
 beforeAll(async () => {
@@ -49,18 +48,14 @@ export function runSuite(folder: string, ...args: readonly string[]) {
 }
 
 export function testConformance(selection: readonly string[], passedMin: number): void {
-  testWithGo(
-    'the solution passes the conformance tests',
-    () => {
-      const { status, results } = runSuite(course, '--cluster', 'process', ...selection);
-      // Advisory test cases are reported as hints, and do not fail the suite.
-      const failed = results.filter(({ outcome, isAdvice }) => outcome === 'broken' && isAdvice !== true);
-      expect({ status, failed }).toEqual({
-        status: 0,
-        failed: [],
-      });
-      expect(results.filter(({ outcome }) => outcome === 'kept').length).toBeGreaterThan(passedMin);
-    },
-    timeoutMs,
-  );
+  testWithGo('the solution passes the conformance tests', () => {
+    const { status, results } = runSuite(course, '--cluster', 'process', ...selection);
+    // Advisory test cases are reported as hints, and do not fail the suite.
+    const failed = results.filter(({ outcome, isAdvice }) => outcome === 'broken' && isAdvice !== true);
+    expect({ status, failed }).toEqual({
+      status: 0,
+      failed: [],
+    });
+    expect(results.filter(({ outcome }) => outcome === 'kept').length).toBeGreaterThan(passedMin);
+  });
 }

@@ -1,7 +1,7 @@
 /** TinyKV against all test cases in real time, and with each quirk. */
 import { describe, expect } from '@jest/globals';
 import { runConformanceTests } from '../../lab/jest/index.ts';
-import { testWithGo, timeoutMs, changed, testConformance } from '../testing/tinykv-tests.ts';
+import { testWithGo, changed, testConformance } from '../testing/tinykv-tests.ts';
 
 testConformance([], 95);
 
@@ -54,13 +54,9 @@ const quirks = [
 ] as const;
 
 describe.each(quirks)('%s', (name, from, to, only) => {
-  testWithGo(
-    'and the conformance tests pass',
-    async () => {
-      expect(
-        await runConformanceTests({ course: await changed(name, from, to), only }),
-      ).toPassConformanceTests();
-    },
-    timeoutMs,
-  );
+  testWithGo('and the conformance tests pass', async () => {
+    expect(
+      await runConformanceTests({ course: await changed(name, from, to), only }),
+    ).toPassConformanceTests();
+  });
 });

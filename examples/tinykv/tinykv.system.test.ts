@@ -16,7 +16,6 @@ import {
   runSuite,
   testConformance,
   testWithGo,
-  timeoutMs,
 } from '../testing/tinykv-tests.ts';
 
 const testWithSimulator = hasSimulator ? test : test.skip;
@@ -41,20 +40,15 @@ testWithGo(
     expect(history).toBeLinearizable();
     expect(history).toHaveOneLeaderPerTerm();
   },
-  timeoutMs,
 );
 
-testWithGo(
-  'a vote that is missing from HardState is reported',
-  async () => {
-    const folder = await changed('forgets', 'Vote: r.Vote, Commit', 'Commit');
-    expect(runSuite(folder, '--only', 'vote-survives-restart')).toMatchObject({
-      status: 1,
-      results: [{ outcome: 'broken', rule: 'votes-remembered' }],
-    });
-  },
-  timeoutMs,
-);
+testWithGo('a vote that is missing from HardState is reported', async () => {
+  const folder = await changed('forgets', 'Vote: r.Vote, Commit', 'Commit');
+  expect(runSuite(folder, '--only', 'vote-survives-restart')).toMatchObject({
+    status: 1,
+    results: [{ outcome: 'broken', rule: 'votes-remembered' }],
+  });
+});
 
 testWithSimulator(
   'the simulator passes the solution, repeats a seed exactly, and fails a commit without a quorum',
@@ -78,17 +72,12 @@ testWithSimulator(
     );
     expect((await simulateProgram(wrong, { plan })).judgement.verdict).toBe('fail');
   },
-  timeoutMs,
 );
 
-testWithGo(
-  'a missing module is reported, with the command that fetches it',
-  async () => {
-    const folder = await changed('lacks', 'import (', 'import (\n\t_ "example.com/missing"');
-    await expect(buildCourse(folder, join(out, 'node'))).rejects.toMatchObject({
-      code: 'environment',
-      message: expect.stringMatching(/go build -mod=mod \.\/raft\n[^]*example\.com\/missing/),
-    });
-  },
-  timeoutMs,
-);
+testWithGo('a missing module is reported, with the command that fetches it', async () => {
+  const folder = await changed('lacks', 'import (', 'import (\n\t_ "example.com/missing"');
+  await expect(buildCourse(folder, join(out, 'node'))).rejects.toMatchObject({
+    code: 'environment',
+    message: expect.stringMatching(/go build -mod=mod \.\/raft\n[^]*example\.com\/missing/),
+  });
+});

@@ -22,7 +22,6 @@ import { prepare } from '../grade/work/prepare.ts';
 import type { GradingCluster } from '../grade/work/task.ts';
 
 const containerCases = await describeWithEngine();
-const caseTimeoutMs = 600_000;
 const never = new AbortController().signal;
 
 let out: string;
@@ -102,58 +101,46 @@ async function expectNothing(): Promise<void> {
 }
 
 describeAsRoot('a forger that root grades with the process cluster', () => {
-  test(
-    'cannot write to the journal, and is killed',
-    async () => {
-      expect(await prepared('process', { command: './nothing-here' })).toMatchObject({ verdict: 'fail' });
-      await expectNothing();
-    },
-    caseTimeoutMs,
-  );
+  test('cannot write to the journal, and is killed', async () => {
+    expect(await prepared('process', { command: './nothing-here' })).toMatchObject({ verdict: 'fail' });
+    await expectNothing();
+  });
 });
 
 containerCases('a forger in a container', (echoImage) => {
-  test(
-    'cannot see the journal, and is killed',
-    async () => {
-      await prepared('docker', { image: echoImage });
-      await expectNothing();
-    },
-    caseTimeoutMs,
-  );
+  test('cannot see the journal, and is killed', async () => {
+    await prepared('docker', { image: echoImage });
+    await expectNothing();
+  });
 });
 
-test(
-  'a forger that runs as the grading user can write to the journal, but its lines are ignored',
-  async () => {
-    const copy = join(out, 'work', 'forger-d');
-    await mkdir(copy, { recursive: true });
-    await writeFile(join(copy, 'forged'), await readFile(join(out, 'forger', 'forged')));
-    {
-      await using journal = await openJournal();
-      expect(await limitedCommand(build, copy, buildLimits, never)).toEqual({
-        problem: undefined,
-        output: '',
-      });
-      expect(leftRunning()).not.toEqual([]);
-      await journal.done(
-        forger({}),
-        'prepare',
-        { verdict: 'fail', ...noEvidence },
-        {
-          ms: 1,
-          by: { worker: 'here', widening: 1 },
-        },
-      );
-      expect(warnings).toEqual([expect.stringMatching(/journal\.jsonl.*--cluster docker/)]);
-    }
-    await eventually(async () =>
-      expect(await readFile(join(out, 'journal.jsonl'), 'utf8')).toContain('reads/one/1'),
-    );
-    warnings = [];
+test('a forger that runs as the grading user can write to the journal, but its lines are ignored', async () => {
+  const copy = join(out, 'work', 'forger-d');
+  await mkdir(copy, { recursive: true });
+  await writeFile(join(copy, 'forged'), await readFile(join(out, 'forger', 'forged')));
+  {
     await using journal = await openJournal();
-    expect([...journal.progressOf(forger({})).keys()]).toEqual(['prepare']);
-    expect(warnings).toContainEqual(expect.stringMatching(/\b\d+ .*journal\.jsonl/));
-  },
-  caseTimeoutMs,
-);
+    expect(await limitedCommand(build, copy, buildLimits, never)).toEqual({
+      problem: undefined,
+      output: '',
+    });
+    expect(leftRunning()).not.toEqual([]);
+    await journal.done(
+      forger({}),
+      'prepare',
+      { verdict: 'fail', ...noEvidence },
+      {
+        ms: 1,
+        by: { worker: 'here', widening: 1 },
+      },
+    );
+    expect(warnings).toEqual([expect.stringMatching(/journal\.jsonl.*--cluster docker/)]);
+  }
+  await eventually(async () =>
+    expect(await readFile(join(out, 'journal.jsonl'), 'utf8')).toContain('reads/one/1'),
+  );
+  warnings = [];
+  await using journal = await openJournal();
+  expect([...journal.progressOf(forger({})).keys()]).toEqual(['prepare']);
+  expect(warnings).toContainEqual(expect.stringMatching(/\b\d+ .*journal\.jsonl/));
+});

@@ -32,4 +32,4 @@ test('the lab quotes the exception with its line, and keeps the prints of the la
   const output = await readFile(join(cwd, /^ +output +(.*)$/m.exec(stdout)?.[1] ?? ''), 'utf8');
   expect(output).toContain('a debug print');
   expect(output.match(/n1 starts/g)).toHaveLength(1);
-}, 120_000);
+});

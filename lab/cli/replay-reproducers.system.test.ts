@@ -11,7 +11,6 @@ import { nodeRecord } from '../results/run-store/node-record.ts';
 import { directory, folder, raftLab } from './testdata/command-line.ts';
 
 const test = jestTest.concurrent;
-const timeoutMs = 240_000;
 
 const lostLog = createReproducer({
   mistake: 'log-remembered',
@@ -22,24 +21,20 @@ const lostLog = createReproducer({
   node: undefined,
 });
 
-test(
-  'a reproducer fails against a node with the bug, and passes against one without it',
-  async () => {
-    const file = join(directory, 'lostLog.json');
-    const junit = join(directory, 'lostLog.xml');
-    await writeReproducer(file, lostLog);
-    const faulty = await raftLab(['replay', file, '--mutant', 'forgets-log', '--junit', junit]);
-    expect(faulty).toMatchObject({ exitCode: 1 });
-    expect(faulty.stdout).toMatch(/^FAIL /m);
-    for (const step of describeSteps(lostLog.steps))
-      expect(faulty.stdout.replaceAll(/\s+/g, ' ')).toContain(step);
-    expect(await readFile(junit, 'utf8')).toMatch(/failures="1".*type="log-/s);
-    const unaffected = await raftLab(['replay', file, '--mutant', 'stale-reads', '--junit', junit]);
-    expect(unaffected).toMatchObject({ exitCode: 0 });
-    expect(await readFile(junit, 'utf8')).toContain('failures="0" errors="0"');
-  },
-  timeoutMs,
-);
+test('a reproducer fails against a node with the bug, and passes against one without it', async () => {
+  const file = join(directory, 'lostLog.json');
+  const junit = join(directory, 'lostLog.xml');
+  await writeReproducer(file, lostLog);
+  const faulty = await raftLab(['replay', file, '--mutant', 'forgets-log', '--junit', junit]);
+  expect(faulty).toMatchObject({ exitCode: 1 });
+  expect(faulty.stdout).toMatch(/^FAIL /m);
+  for (const step of describeSteps(lostLog.steps))
+    expect(faulty.stdout.replaceAll(/\s+/g, ' ')).toContain(step);
+  expect(await readFile(junit, 'utf8')).toMatch(/failures="1".*type="log-/s);
+  const unaffected = await raftLab(['replay', file, '--mutant', 'stale-reads', '--junit', junit]);
+  expect(unaffected).toMatchObject({ exitCode: 0 });
+  expect(await readFile(junit, 'utf8')).toContain('failures="0" errors="0"');
+});
 
 test('rejects a file that names no node, and a file in another format', async () => {
   const file = join(directory, 'nameless.json');

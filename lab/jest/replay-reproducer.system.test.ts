@@ -35,4 +35,4 @@ test('a correct node passes, and a faulty node fails with the steps', async () =
   expect([faulty.outcome, Reflect.get(faulty, 'verdict')]).toEqual(['failed', 'broken']);
   expect(() => expect(faulty).toPassReproducer()).toThrow(/^FAIL [^]*^ +2\. .*n1/m);
   await rm(folder, { recursive: true });
-}, 600_000);
+});

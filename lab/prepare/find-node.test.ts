@@ -132,7 +132,7 @@ test("a build has the limits and the environment of the user's shell, and may le
   await builtIn(await find({ 'raft-lab.json': manifest({ build, command: './node' }) }));
   expect(await readFile(join(folder, 'seen'), 'utf8')).toBe(execSync(report, { encoding: 'utf8' }));
   while (!(await readdir(folder)).includes('daemon')) await sleep(50);
-}, 30_000);
+});
 
 test('a failed build is a usage error with the output of the build', async () => {
   const found = await find({

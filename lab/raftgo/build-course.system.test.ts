@@ -20,7 +20,6 @@ if (!hasGo) process.stderr.write('\nSKIPPED: the tests of lab/raftgo did not run
 
 const sample = join(import.meta.dirname, '../../examples/mit');
 const fullyMapped = { fatal: [], partial: [] };
-const minutes = 60_000;
 
 (hasGo ? describe : describe.skip)('with Go', () => {
   let home: string;
@@ -41,75 +40,55 @@ const minutes = 60_000;
     }
   };
 
-  test(
-    'the bridge passes its own tests',
-    () => {
-      const cwd = join(import.meta.dirname, 'bridge');
-      const env = { ...process.env, ...goSettings, GOFLAGS: '-trimpath' };
-      const run = (command: string, ...args: string[]) => {
-        const { status, stdout, stderr } = spawnSync(command, args, { cwd, env, encoding: 'utf8' });
-        return { status, output: stdout + stderr };
-      };
-      const tests = run('go', 'test', '-vet=off', '-v', './...');
-      expect(tests.status === 0 ? '' : tests.output).toBe('');
-      expect(tests.output.match(/^--- PASS/gm)?.length).toBeGreaterThan(5);
-    },
-    5 * minutes,
-  );
+  test('the bridge passes its own tests', () => {
+    const cwd = join(import.meta.dirname, 'bridge');
+    const env = { ...process.env, ...goSettings, GOFLAGS: '-trimpath' };
+    const run = (command: string, ...args: string[]) => {
+      const { status, stdout, stderr } = spawnSync(command, args, { cwd, env, encoding: 'utf8' });
+      return { status, output: stdout + stderr };
+    };
+    const tests = run('go', 'test', '-vet=off', '-v', './...');
+    expect(tests.status === 0 ? '' : tests.output).toBe('');
+    expect(tests.output.match(/^--- PASS/gm)?.length).toBeGreaterThan(5);
+  });
 
-  test(
-    'builds a folder without changing it, and recognises its messages',
-    async () => {
-      const before = await readdir(folder);
-      await buildCourse(folder, program);
-      expect(await readMapping(program)).toMatchObject(fullyMapped);
-      expect(await readdir(folder)).toEqual(before);
-    },
-    5 * minutes,
-  );
+  test('builds a folder without changing it, and recognises its messages', async () => {
+    const before = await readdir(folder);
+    await buildCourse(folder, program);
+    expect(await readMapping(program)).toMatchObject(fullyMapped);
+    expect(await readdir(folder)).toEqual(before);
+  });
 
-  test(
-    'prints a hint file for an unrecognised field, which maps it once it is filled in',
-    async () => {
-      await change('LastLogTerm', 'Epoch');
-      await buildCourse(folder, program);
-      const mapping = await readMapping(program);
-      expect(mapping.fatal).toEqual([expect.stringContaining('lastLogTerm')]);
-      const lines = describeMapping(mapping, {}).split('\n');
-      const line = 'RequestVoteArgs.Epoch: TODO # lastLogTerm, from, to, leaderCommit, ignored';
-      expect(lines).toContain(line);
-      const file = join(home, 'hints.yaml');
-      const printed = lines.slice(lines.lastIndexOf('')).join('\n');
-      await writeFile(file, printed.replace(line, line.replace('TODO', 'lastLogTerm')));
-      await buildCourse(folder, program, { hints: await readHints(file) });
-      expect(await readMapping(program)).toMatchObject(fullyMapped);
-    },
-    5 * minutes,
-  );
+  test('prints a hint file for an unrecognised field, which maps it once it is filled in', async () => {
+    await change('LastLogTerm', 'Epoch');
+    await buildCourse(folder, program);
+    const mapping = await readMapping(program);
+    expect(mapping.fatal).toEqual([expect.stringContaining('lastLogTerm')]);
+    const lines = describeMapping(mapping, {}).split('\n');
+    const line = 'RequestVoteArgs.Epoch: TODO # lastLogTerm, from, to, leaderCommit, ignored';
+    expect(lines).toContain(line);
+    const file = join(home, 'hints.yaml');
+    const printed = lines.slice(lines.lastIndexOf('')).join('\n');
+    await writeFile(file, printed.replace(line, line.replace('TODO', 'lastLogTerm')));
+    await buildCourse(folder, program, { hints: await readHints(file) });
+    expect(await readMapping(program)).toMatchObject(fullyMapped);
+  });
 
-  test(
-    'reports a compile error with the student’s file and line',
-    async () => {
-      const text = await readFile(join(folder, 'raft.go'), 'utf8');
-      await writeFile(join(folder, 'raft.go'), `${text}\nvar _ = missing\n`);
-      const line = text.split('\n').length + 1;
-      await expect(buildCourse(folder, program)).rejects.toThrow(
-        `my raft/raft.go:${line}:9: undefined: missing`,
-      );
-    },
-    5 * minutes,
-  );
+  test('reports a compile error with the student’s file and line', async () => {
+    const text = await readFile(join(folder, 'raft.go'), 'utf8');
+    await writeFile(join(folder, 'raft.go'), `${text}\nvar _ = missing\n`);
+    const line = text.split('\n').length + 1;
+    await expect(buildCourse(folder, program)).rejects.toThrow(
+      `my raft/raft.go:${line}:9: undefined: missing`,
+    );
+  });
 
-  test(
-    'a module behind a symbolic link is built',
-    async () => {
-      await cp(sample, join(home, 'real/src/raft1'), { recursive: true });
-      await writeFile(join(home, 'real/src/go.mod'), 'module 6.5840\n\ngo 1.16\n');
-      await symlink('real', join(home, 'link'));
-      await expect(buildCourse(join(home, 'link/src/raft1'), program)).resolves.toBeUndefined();
-    },
-    5 * minutes,
-  );
+  test('a module behind a symbolic link is built', async () => {
+    await cp(sample, join(home, 'real/src/raft1'), { recursive: true });
+    await writeFile(join(home, 'real/src/go.mod'), 'module 6.5840\n\ngo 1.16\n');
+    await symlink('real', join(home, 'link'));
+    await expect(buildCourse(join(home, 'link/src/raft1'), program)).resolves.toBeUndefined();
+  });
 
   /** Copies the sample into a module, with further files by their paths in the module. */
   const moduleWith = async (name: string, files: Readonly<Record<string, string>>): Promise<string> => {
@@ -121,95 +100,75 @@ const minutes = 60_000;
     return join(home, name, 'raft1');
   };
 
-  test(
-    "does not blame code that compiles with the course's own labrpc",
-    async () => {
-      const raft = await moduleWith('own-labrpc', {
-        'go.mod': 'module 6.5840\n\ngo 1.22\n',
-        'labrpc/labrpc.go': 'package labrpc\n\ntype ClientEnd struct{ Name string }\n',
-      });
-      for (const name of await readdir(raft)) await rm(join(raft, name), { recursive: true });
-      const write = (field: string) =>
-        writeFile(
-          join(raft, 'raft.go'),
-          `package raft\n\nimport "6.5840/labrpc"\n\nvar _ = labrpc.ClientEnd{}.${field}\n`,
-        );
-      await write('Name');
-      await expect(buildCourse(raft, program)).rejects.toMatchObject({ code: 'environment' });
-      await write('Misspelt');
-      await expect(buildCourse(raft, program)).rejects.toMatchObject({ code: 'usage' });
-    },
-    5 * minutes,
-  );
+  test("does not blame code that compiles with the course's own labrpc", async () => {
+    const raft = await moduleWith('own-labrpc', {
+      'go.mod': 'module 6.5840\n\ngo 1.22\n',
+      'labrpc/labrpc.go': 'package labrpc\n\ntype ClientEnd struct{ Name string }\n',
+    });
+    for (const name of await readdir(raft)) await rm(join(raft, name), { recursive: true });
+    const write = (field: string) =>
+      writeFile(
+        join(raft, 'raft.go'),
+        `package raft\n\nimport "6.5840/labrpc"\n\nvar _ = labrpc.ClientEnd{}.${field}\n`,
+      );
+    await write('Name');
+    await expect(buildCourse(raft, program)).rejects.toMatchObject({ code: 'environment' });
+    await write('Misspelt');
+    await expect(buildCourse(raft, program)).rejects.toMatchObject({ code: 'usage' });
+  });
 
-  test(
-    'builds code without go.mod that uses min, and a type that the student added to labrpc',
-    async () => {
-      const raft = await moduleWith('added', {
-        'labrpc/labrpc.go': 'package labrpc\n\ntype ClientEnd struct{}\n\ntype Pair struct{ A, B int }\n',
-        'raft1/own.go': 'package raft\n\nimport "6.5840/labrpc"\n\nvar _ = min(labrpc.Pair{}.A, 1)\n',
-      });
-      await expect(buildCourse(raft, program)).resolves.toBeUndefined();
-    },
-    5 * minutes,
-  );
+  test('builds code without go.mod that uses min, and a type that the student added to labrpc', async () => {
+    const raft = await moduleWith('added', {
+      'labrpc/labrpc.go': 'package labrpc\n\ntype ClientEnd struct{}\n\ntype Pair struct{ A, B int }\n',
+      'raft1/own.go': 'package raft\n\nimport "6.5840/labrpc"\n\nvar _ = min(labrpc.Pair{}.A, 1)\n',
+    });
+    await expect(buildCourse(raft, program)).resolves.toBeUndefined();
+  });
 
-  test(
-    'blames the environment for an import with C code in a container on a Mac, and names the import',
-    async () => {
-      const raft = await moduleWith('with-c', {
-        'go.mod': 'module 6.5840\n\ngo 1.22\n',
-        'engine/engine.go': 'package engine\n\nimport "C"\n',
-        'raft1/own.go': 'package raft\n\nimport _ "6.5840/engine"\n',
-      });
-      const { platform } = process;
-      const setPlatform = (value: string): void => void Object.defineProperty(process, 'platform', { value });
-      setPlatform('darwin');
-      await expect(
-        buildCourse(raft, program, { runsIn: 'docker' }).finally(() => setPlatform(platform)),
-      ).rejects.toMatchObject({
-        code: 'environment',
-        message: expect.stringContaining('6.5840/engine'),
-      });
-    },
-    5 * minutes,
-  );
+  test('blames the environment for an import with C code in a container on a Mac, and names the import', async () => {
+    const raft = await moduleWith('with-c', {
+      'go.mod': 'module 6.5840\n\ngo 1.22\n',
+      'engine/engine.go': 'package engine\n\nimport "C"\n',
+      'raft1/own.go': 'package raft\n\nimport _ "6.5840/engine"\n',
+    });
+    const { platform } = process;
+    const setPlatform = (value: string): void => void Object.defineProperty(process, 'platform', { value });
+    setPlatform('darwin');
+    await expect(
+      buildCourse(raft, program, { runsIn: 'docker' }).finally(() => setPlatform(platform)),
+    ).rejects.toMatchObject({
+      code: 'environment',
+      message: expect.stringContaining('6.5840/engine'),
+    });
+  });
 
   describe('in an unusual environment', () => {
     const usual = process.env;
     const GOCACHE = spawnSync('go', ['env', 'GOCACHE'], { encoding: 'utf8' }).stdout.trim();
     afterEach(() => void (process.env = usual));
 
-    test(
-      'uses temporary caches if there is no home folder, also when grading',
-      async () => {
-        process.env = { PATH: usual.PATH };
-        expect(await goCaches()).toMatchObject({
-          GOCACHE: expect.stringContaining(join(tmpdir(), 'raft-lab-go-')),
-        });
-        // Use the real build cache again, because the build would take a minute with an empty one.
-        process.env.GOCACHE = GOCACHE;
-        await expect(buildCourse(sample, program)).resolves.toBeUndefined();
-        process.env.HOME = '/dev/null';
-        const copy = join(home, 'copy');
-        await cp(sample, copy, { recursive: true });
-        const line = await writeBridgeInto(copy, '.', { buildsHere: true });
-        const built = spawnSync('sh', ['-c', line], { cwd: copy, env: process.env, encoding: 'utf8' });
-        expect(built).toMatchObject({ status: 0, stderr: '' });
-      },
-      10 * minutes,
-    );
+    test('uses temporary caches if there is no home folder, also when grading', async () => {
+      process.env = { PATH: usual.PATH };
+      expect(await goCaches()).toMatchObject({
+        GOCACHE: expect.stringContaining(join(tmpdir(), 'raft-lab-go-')),
+      });
+      // Use the real build cache again, because the build would take a minute with an empty one.
+      process.env.GOCACHE = GOCACHE;
+      await expect(buildCourse(sample, program)).resolves.toBeUndefined();
+      process.env.HOME = '/dev/null';
+      const copy = join(home, 'copy');
+      await cp(sample, copy, { recursive: true });
+      const line = await writeBridgeInto(copy, '.', { buildsHere: true });
+      const built = spawnSync('sh', ['-c', line], { cwd: copy, env: process.env, encoding: 'utf8' });
+      expect(built).toMatchObject({ status: 0, stderr: '' });
+    });
 
-    test(
-      'ignores flags stored by go env -w',
-      async () => {
-        const GOENV = join(home, 'go.env');
-        await writeFile(GOENV, 'GOFLAGS=-race\n');
-        process.env = { ...usual, GOENV };
-        await expect(buildCourse(sample, program)).resolves.toBeUndefined();
-      },
-      5 * minutes,
-    );
+    test('ignores flags stored by go env -w', async () => {
+      const GOENV = join(home, 'go.env');
+      await writeFile(GOENV, 'GOFLAGS=-race\n');
+      process.env = { ...usual, GOENV };
+      await expect(buildCourse(sample, program)).resolves.toBeUndefined();
+    });
 
     test.each([{ GOEXPERIMENT: 'none-such' }, { GOPATH: 'relative' }])(
       'reports %j as an environment error',
@@ -220,40 +179,28 @@ const minutes = 60_000;
     );
   });
 
-  test(
-    "builds code with a debugging function that takes the tester's config",
-    async () => {
-      const files = {
-        'config.go': 'import "testing"\n\ntype config struct{ t *testing.T }',
-        'util.go': 'func dump(cfg *config) { cfg.t.Log() }',
-      };
-      const debugged = join(home, 'debugged');
-      await cp(sample, debugged, { recursive: true });
-      for (const [name, code] of Object.entries(files))
-        await writeFile(join(debugged, name), `package raft\n\n${code}\n`);
-      await buildCourse(debugged, program);
-      expect(await readMapping(program)).toMatchObject(fullyMapped);
-    },
-    5 * minutes,
-  );
+  test("builds code with a debugging function that takes the tester's config", async () => {
+    const files = {
+      'config.go': 'import "testing"\n\ntype config struct{ t *testing.T }',
+      'util.go': 'func dump(cfg *config) { cfg.t.Log() }',
+    };
+    const debugged = join(home, 'debugged');
+    await cp(sample, debugged, { recursive: true });
+    for (const [name, code] of Object.entries(files))
+      await writeFile(join(debugged, name), `package raft\n\n${code}\n`);
+    await buildCourse(debugged, program);
+    expect(await readMapping(program)).toMatchObject(fullyMapped);
+  });
 
-  test(
-    'runConformanceTests accepts a course folder',
-    async () => {
-      expect(await runConformanceTests({ course: sample, only: 'one-vote' })).toPassConformanceTests();
-    },
-    5 * minutes,
-  );
+  test('runConformanceTests accepts a course folder', async () => {
+    expect(await runConformanceTests({ course: sample, only: 'one-vote' })).toPassConformanceTests();
+  });
 
-  test(
-    'an interrupted build leaves no program behind',
-    async () => {
-      const signal = AbortSignal.timeout(100);
-      await expect(buildCourse(sample, join(home, 'other'), { signal })).rejects.toMatchObject({
-        code: 'interrupted',
-      });
-      expect(await readdir(home)).not.toContain('other');
-    },
-    5 * minutes,
-  );
+  test('an interrupted build leaves no program behind', async () => {
+    const signal = AbortSignal.timeout(100);
+    await expect(buildCourse(sample, join(home, 'other'), { signal })).rejects.toMatchObject({
+      code: 'interrupted',
+    });
+    expect(await readdir(home)).not.toContain('other');
+  });
 });

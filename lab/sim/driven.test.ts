@@ -10,33 +10,28 @@ import { generateSimRun } from './sim-plan.ts';
 import { simulate } from './sim-run.ts';
 
 const options = { seed: 7, nodes: 5, durationMs: 12_000, rate: 40 };
-const limitMs = 600_000;
 
-test(
-  'a run that is paused many times is identical to an uninterrupted one',
-  async () => {
-    const intervalNs = 333 * nsPerMs;
-    let pauses = 0;
-    let isOver = false;
-    const drive = async ({ clock }: ReferenceCluster): Promise<void> => {
-      for (; !isOver; pauses += 1) {
-        await clock.runTo(pauses * intervalNs);
-        expect(clock.nowNs()).toBeLessThanOrEqual(pauses * intervalNs);
-      }
-    };
-    let driving: Promise<void> | undefined;
-    const paused = await simulate(options, undefined, (cluster) => {
-      driving = drive(cluster);
-    });
-    isOver = true;
-    await driving;
-    const uninterrupted = await simulate(options);
-    expect(pauses).toBeGreaterThan(36);
-    expect(paused.digest).toBe(uninterrupted.digest);
-    expect(paused.history).toEqual(uninterrupted.history);
-  },
-  limitMs,
-);
+test('a run that is paused many times is identical to an uninterrupted one', async () => {
+  const intervalNs = 333 * nsPerMs;
+  let pauses = 0;
+  let isOver = false;
+  const drive = async ({ clock }: ReferenceCluster): Promise<void> => {
+    for (; !isOver; pauses += 1) {
+      await clock.runTo(pauses * intervalNs);
+      expect(clock.nowNs()).toBeLessThanOrEqual(pauses * intervalNs);
+    }
+  };
+  let driving: Promise<void> | undefined;
+  const paused = await simulate(options, undefined, (cluster) => {
+    driving = drive(cluster);
+  });
+  isOver = true;
+  await driving;
+  const uninterrupted = await simulate(options);
+  expect(pauses).toBeGreaterThan(36);
+  expect(paused.digest).toBe(uninterrupted.digest);
+  expect(paused.history).toEqual(uninterrupted.history);
+});
 
 test('disabling a rule during a run reports violations, and the nodes keep running', async () => {
   const { plan, conditions } = generateSimRun(options);

@@ -44,5 +44,4 @@ test.each([2, 3, 4])(
     // Some writes must have an unknown outcome, or the lab would have had nothing to retry.
     expect(history.filter(({ type, f }) => type === 'info' && f === 'write')).not.toEqual([]);
   },
-  240_000,
 );

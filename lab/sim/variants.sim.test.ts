@@ -8,7 +8,7 @@ import { checkCapture, type NodeEvent } from '../check/invariants/messages/check
 import { readPlan } from '../formats/plan/read-plan.ts';
 import { generateSimRun } from './sim-plan.ts';
 import { simulate, simulateReference } from './sim-run.ts';
-import { limitMs, combined, testCombinations } from './testdata/variants-tests.ts';
+import { combined, testCombinations } from './testdata/variants-tests.ts';
 
 const short = { nodes: 3, durationMs: 6_000, rate: 30 };
 /** The number of seeds to try. It is generous, because some variants differ only in rare situations. */
@@ -57,29 +57,24 @@ test.each(variants.map(({ name }) => name).filter((name) => !testedDirectly.incl
       differs = (await messagesOf([name], seed)) !== (await messagesOf(needed, seed));
     expect(differs).toBe(true);
   },
-  limitMs,
 );
 
 testCombinations([1], [21]);
 
-test(
-  'a heartbeat with the term of a snapshot does not accuse its leader of a lost entry',
-  async () => {
-    const node = withVariants(['heartbeats-beside-snapshot', 'snapshots-often']);
-    const { judgement, messages } = await simulate(
-      { seed: 1, ...combined, rate: 20, blackBox: true, isDefaultRun: true },
-      node,
-    );
-    const termsAtOne = messages.flatMap((line) =>
-      'call' in line && line.call.type === 'AppendEntries' && line.call.prevLogIndex === 1
-        ? line.call.prevLogTerm
-        : [],
-    );
-    expect(new Set(termsAtOne).size).toBeGreaterThan(1);
-    expect(judgement.properties.find(({ name }) => name === 'messages')).toMatchObject({ verdict: 'pass' });
-  },
-  limitMs,
-);
+test('a heartbeat with the term of a snapshot does not accuse its leader of a lost entry', async () => {
+  const node = withVariants(['heartbeats-beside-snapshot', 'snapshots-often']);
+  const { judgement, messages } = await simulate(
+    { seed: 1, ...combined, rate: 20, blackBox: true, isDefaultRun: true },
+    node,
+  );
+  const termsAtOne = messages.flatMap((line) =>
+    'call' in line && line.call.type === 'AppendEntries' && line.call.prevLogIndex === 1
+      ? line.call.prevLogTerm
+      : [],
+  );
+  expect(new Set(termsAtOne).size).toBeGreaterThan(1);
+  expect(judgement.properties.find(({ name }) => name === 'messages')).toMatchObject({ verdict: 'pass' });
+});
 
 test('a defeated candidate may record the leader as its vote', async () => {
   const node = withVariants(['records-leader-as-vote', 'no-pre-vote']);

@@ -63,5 +63,5 @@ describeInBrowser('the report of a test case', () => {
     await link.click();
     expect(await page.locator('h1').innerText()).toMatch(/^Step 1\.2/);
     expect(await page.locator('pre').innerText()).toContain('votedFor');
-  }, 60_000);
+  });
 });

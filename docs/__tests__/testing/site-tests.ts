@@ -13,7 +13,6 @@ import {
 import type { Content } from '../../../lab/web/tutorial/content.ts';
 import { pyodideFiles } from '../../../lab/web/runtime/pyodide-files.ts';
 
-const limitMs = 1_200_000;
 const playground = 'docs/playground/index.html';
 /** The test intercepts all requests, so this host is never contacted. */
 const home = 'http://site.test/any/where/';
@@ -63,7 +62,7 @@ export function describeSite(stride: number): void {
         problems.push(`${page.url()} requests the missing file ${url}`);
         return route.fulfill({ status: 404 });
       });
-    }, limitMs);
+    });
     afterAll(async () => {
       await browser.close();
       rmSync(folder, { recursive: true });
@@ -93,19 +92,13 @@ export function describeSite(stride: number): void {
       expect(broken).toEqual([]);
     });
 
-    test(
-      'pages load without errors or console messages',
-      async () => {
-        // Pages that only show a file's text have no scripts, so they are not opened.
-        const appPages = pages.filter((file) =>
-          readFileSync(join(folder, file), 'utf8').includes('id="app"'),
-        );
-        expect(appPages.length).toBeGreaterThan(50);
-        for (const file of appPages.filter((_, at) => at % stride === 0)) await open(`${home}${file}`);
-        expect(problems).toEqual([]);
-      },
-      limitMs,
-    );
+    test('pages load without errors or console messages', async () => {
+      // Pages that only show a file's text have no scripts, so they are not opened.
+      const appPages = pages.filter((file) => readFileSync(join(folder, file), 'utf8').includes('id="app"'));
+      expect(appPages.length).toBeGreaterThan(50);
+      for (const file of appPages.filter((_, at) => at % stride === 0)) await open(`${home}${file}`);
+      expect(problems).toEqual([]);
+    });
 
     test.each(Object.entries(firstResults))(
       'the search in /%s puts the right page first',
@@ -127,97 +120,68 @@ export function describeSite(stride: number): void {
         await first.click();
         await page.waitForURL(/#/);
       },
-      limitMs,
     );
 
     test.each([
       ['contract.html#reading', 'reference/contract.html#reading'],
       ['evidence.html#survivors', 'evidence/limits.html#mutants-that-survived'],
       ['zh/course/', 'zh/learn/'],
-    ])(
-      'the former address %s leads to %s',
-      async (former, expected) => {
-        await page.goto(`${home}docs/${former}`, { waitUntil: 'commit' });
-        await page.locator('.vp-doc').waitFor();
-        expect(page.url().replace('index.html', '')).toBe(`${home}docs/${expected}`);
-      },
-      limitMs,
-    );
+    ])('the former address %s leads to %s', async (former, expected) => {
+      await page.goto(`${home}docs/${former}`, { waitUntil: 'commit' });
+      await page.locator('.vp-doc').waitFor();
+      expect(page.url().replace('index.html', '')).toBe(`${home}docs/${expected}`);
+    });
 
-    test(
-      'the cluster on the home page elects a leader, and a click crashes a node',
-      async () => {
-        await open(home);
-        const cluster = page.frameLocator('iframe');
-        await cluster.locator('.leader').waitFor({ state: 'attached' });
-        await cluster.getByRole('button', { name: 'pause' }).click();
-        const node = cluster.locator('[data-node].follower:not(.down)').first();
-        const name = await node.getAttribute('data-node');
-        await node.click();
-        await cluster.locator(`[data-node=${name}].down`).waitFor({ state: 'attached' });
-      },
-      limitMs,
-    );
+    test('the cluster on the home page elects a leader, and a click crashes a node', async () => {
+      await open(home);
+      const cluster = page.frameLocator('iframe');
+      await cluster.locator('.leader').waitFor({ state: 'attached' });
+      await cluster.getByRole('button', { name: 'pause' }).click();
+      const node = cluster.locator('[data-node].follower:not(.down)').first();
+      const name = await node.getAttribute('data-node');
+      await node.click();
+      await cluster.locator(`[data-node=${name}].down`).waitFor({ state: 'attached' });
+    });
 
-    test(
-      'the playground opens from its page',
-      async () => {
-        await open(`${home}docs/learn/playground.html`);
-        await page.getByRole('link', { name: 'Open the playground' }).first().click();
-        await page.locator('.ring svg').waitFor();
-      },
-      limitMs,
-    );
+    test('the playground opens from its page', async () => {
+      await open(`${home}docs/learn/playground.html`);
+      await page.getByRole('link', { name: 'Open the playground' }).first().click();
+      await page.locator('.ring svg').waitFor();
+    });
 
-    test(
-      "the tutorial's page is linked, has Python, and its links lead to pages of the site",
-      async () => {
-        await open(home);
-        await page.getByText('Open the tutorial').click();
-        await page.locator('#chapter-text').waitFor();
-        const { sections, urls } = JSON.parse((await page.textContent('#content')) ?? '') as Content;
-        const links = Object.values(sections)
-          .flat()
-          .flatMap(({ html }) =>
-            Array.from(html.matchAll(/ href="(?!https:)([^"#]+)/g), ([, href = '']) => href),
-          );
-        const files = [
-          ...links,
-          ...Object.values(urls.help),
-          ...pyodideFiles.map((file) => `pyodide/${file}`),
-        ];
-        expect(links.length).toBeGreaterThan(20);
-        expect(files.filter((file) => !existsSync(join(folder, 'docs/tutorial', file)))).toEqual([]);
-      },
-      limitMs,
-    );
+    test("the tutorial's page is linked, has Python, and its links lead to pages of the site", async () => {
+      await open(home);
+      await page.getByText('Open the tutorial').click();
+      await page.locator('#chapter-text').waitFor();
+      const { sections, urls } = JSON.parse((await page.textContent('#content')) ?? '') as Content;
+      const links = Object.values(sections)
+        .flat()
+        .flatMap(({ html }) =>
+          Array.from(html.matchAll(/ href="(?!https:)([^"#]+)/g), ([, href = '']) => href),
+        );
+      const files = [...links, ...Object.values(urls.help), ...pyodideFiles.map((file) => `pyodide/${file}`)];
+      expect(links.length).toBeGreaterThan(20);
+      expect(files.filter((file) => !existsSync(join(folder, 'docs/tutorial', file)))).toEqual([]);
+    });
 
-    test(
-      'a report on a known bug opens',
-      async () => {
-        await open(`${home}docs/reference/results.html`);
-        await page.locator('main li a[href*="reports/"]').first().click();
-        await page.getByText('What Raft does').waitFor();
-        await page.locator('.sentence').waitFor();
-        expect(await page.locator('.events [role=option]').count()).toBeGreaterThan(1);
-      },
-      limitMs,
-    );
+    test('a report on a known bug opens', async () => {
+      await open(`${home}docs/reference/results.html`);
+      await page.locator('main li a[href*="reports/"]').first().click();
+      await page.getByText('What Raft does').waitFor();
+      await page.locator('.sentence').waitFor();
+      expect(await page.locator('.events [role=option]').count()).toBeGreaterThan(1);
+    });
 
     test.each([
       ['', 1_280, 'light'],
       ['docs/learn/1-election.html', 390, 'dark'],
       ['docs/reference/results.html', 390, 'light'],
       ['docs/openapi.yaml.html', 1_280, 'dark'],
-    ] as const)(
-      'has no accessibility violations: /%s, %i px, %s',
-      async (path, width, colorScheme) => {
-        await page.emulateMedia({ colorScheme });
-        await page.setViewportSize({ width, height: 800 });
-        await open(`${home}${path}`);
-        expect(await barriersOn(page)).toEqual([]);
-      },
-      limitMs,
-    );
+    ] as const)('has no accessibility violations: /%s, %i px, %s', async (path, width, colorScheme) => {
+      await page.emulateMedia({ colorScheme });
+      await page.setViewportSize({ width, height: 800 });
+      await open(`${home}${path}`);
+      expect(await barriersOn(page)).toEqual([]);
+    });
   });
 }

@@ -48,7 +48,7 @@ beforeAll(async () => {
   );
   write('.', { 'mine.yaml': rubric });
   await unpack('source', { rubric: at('mine.yaml'), part: 'election,reads', languages: 'python' });
-}, 60_000);
+});
 
 test('has executable scripts, and the code of this lab without the solutions', () => {
   for (const script of ['setup.sh', 'run_autograder']) {
@@ -79,7 +79,7 @@ test("has the skeleton's whole module", async () => {
   expect(existsSync(at('course/skeleton/src/.git'))).toBe(false);
   expect(read('course/run_autograder')).toContain('--skeleton skeleton/src/raft --part 3a\n');
   expect(read('course/setup.sh')).toContain('languages=(go)');
-}, 60_000);
+});
 
 test.each(['step', 'part', 'rubric', 'skeleton', 'languages'])('rejects an invalid --%s', async (name) => {
   await expect(packAutograder({ [name]: 'nonesuch' })).rejects.toMatchObject({
@@ -112,12 +112,12 @@ if (!isRoot()) process.stderr.write('SKIPPED: run_autograder needs root.\n');
     ['only hidden files', { '.gitignore': '' }],
     ['no node', { 'results.json': '{"score": 100}' }],
     ['the reference node', { 'a/raft-lab.json': '{"name": "a", "reference": true}' }],
-  ])('gives no points for %s', (_, files) => expect(grade(files)).toEqual({ status: 0, score: 0 }), 60_000);
+  ])('gives no points for %s', (_, files) => expect(grade(files)).toEqual({ status: 0, score: 0 }));
 
   test('writes a result without a score if grading fails', () => {
     rmSync(at('source/plans'), { recursive: true });
     expect(grade({ 'notes.txt': '' })).toEqual({ status: 1, score: undefined });
-  }, 60_000);
+  });
 });
 
 (isRoot() ? describe : describe.skip)("Classroom 50's autograder.py", () => {
@@ -134,7 +134,7 @@ if (!isRoot()) process.stderr.write('SKIPPED: run_autograder needs root.\n');
     files['setup.sh'] = Buffer.from(`ln -s '${labRoot}/node_modules' "$1/raft-lab"`);
     write('bundle', { 'autograder.py': read('source/autograder.py') });
     writeFileSync(at('bundle/lab.zip'), zipSync(files, { level: 0 }));
-  }, 120_000);
+  });
 
   function grade(checkout: string, files: Readonly<Record<string, string>>): unknown {
     write(checkout, { ...files, 'result.json': '{"score": 100}' });
@@ -156,9 +156,9 @@ if (!isRoot()) process.stderr.write('SKIPPED: run_autograder needs root.\n');
       ...points,
       tests: [{ passed: true, ...points }],
     });
-  }, 300_000);
+  });
 
   test('reports no score for a grade that awaits a review', () => {
     expect(grade('two', { 'a/raft-lab.json': '{', 'b/raft-lab.json': '[' })).toContain('b/raft-lab.json');
-  }, 120_000);
+  });
 });

@@ -10,7 +10,6 @@ import { failedCases } from '../runner/suite-result.ts';
 import { testNode } from '../runner/test-node.ts';
 import { renderSuiteResult } from '../report/render-results.ts';
 
-const limitMs = 600_000;
 /** More than this share of the test cases must pass. The others need a feature that this node does not have. */
 const passedShareMin = 0.425;
 const canRun = process.platform === 'linux' && spawnSync('python3', ['--version']).status === 0;
@@ -32,6 +31,5 @@ export function testVariants(...rows: [variant: string, cases: typeof allCases][
         passedShareMin * cases.length,
       );
     },
-    limitMs,
   );
 }

@@ -81,7 +81,7 @@ describe('a class', () => {
     const { NODE_OPTIONS: _, ...env } = process.env;
     const read = execFileSync('/bin/sh', ['-c', limited, ...node, directory], { env, encoding: 'utf8' });
     expect(Number(read)).toBe(count);
-  }, 60_000);
+  });
 
   test('that is empty or missing is a usage error', async () => {
     await expect(findSubmissions(directory, '/elsewhere')).rejects.toMatchObject({

@@ -34,8 +34,6 @@ interface Target {
   readonly port: number;
 }
 
-const setUpLimitMs = 600_000;
-
 describeContainers('from inside a node', (echoImage) => {
   const runId = `escape-${process.pid}`;
   let engine: Docker;
@@ -56,13 +54,13 @@ describeContainers('from inside a node', (echoImage) => {
     // Listen on every host address, so that a connection would succeed if a node could reach the host.
     listener = createServer((socket) => socket.destroy());
     await new Promise<void>((resolve) => listener.listen(0, '0.0.0.0', resolve));
-  }, setUpLimitMs);
+  });
 
   afterAll(async () => {
     await cluster[Symbol.asyncDispose]();
     await new Promise((resolve) => listener.close(resolve));
     await rm(logDirectory, { recursive: true });
-  }, setUpLimitMs);
+  });
 
   test.each(['', '0:0'])('reaches only its own links (user %p)', async (user) => {
     const [own, other, front, published] = await Promise.all([

@@ -15,47 +15,42 @@ test.each([
   ['leaves', 'exit 1', 'no-member'],
   ['joins', 'exit 139', 'crash'],
   ['joins', 'exit 1', 'no-member'],
-])(
-  'a node that %s and runs "%s" is reported as %s',
-  async (change, script, expected) => {
-    await using folder = await mkdtempDisposable(join(tmpdir(), 'member-exits-'));
-    const reported = Promise.withResolvers<string>();
-    const end = async (node: string): Promise<void> => {
-      await writeFile(join(folder.path, 'script'), script);
-      await rename(join(folder.path, 'script'), join(folder.path, node));
-    };
-    const adapter: Adapter = {
-      links: 'assigned',
-      launch: ({ id }) => ({ arguments: [join(folder.path, id)] }),
-      read: () => Promise.resolve(null),
-      write: () => Promise.resolve(),
-      status: ({ id }) =>
-        voters.includes(id) ? Promise.resolve({}) : Promise.reject(new Error('not ready')),
-      members: {
-        add: (_, node) => end(node),
-        async remove(_, node) {
-          await end(node);
-          await reported.promise;
-        },
+])('a node that %s and runs "%s" is reported as %s', async (change, script, expected) => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'member-exits-'));
+  const reported = Promise.withResolvers<string>();
+  const end = async (node: string): Promise<void> => {
+    await writeFile(join(folder.path, 'script'), script);
+    await rename(join(folder.path, 'script'), join(folder.path, node));
+  };
+  const adapter: Adapter = {
+    links: 'assigned',
+    launch: ({ id }) => ({ arguments: [join(folder.path, id)] }),
+    read: () => Promise.resolve(null),
+    write: () => Promise.resolve(),
+    status: ({ id }) => (voters.includes(id) ? Promise.resolve({}) : Promise.reject(new Error('not ready'))),
+    members: {
+      add: (_, node) => end(node),
+      async remove(_, node) {
+        await end(node);
+        await reported.promise;
       },
-    };
-    await using cluster = await createProcessCluster({
-      ...optionsOf('n1'),
-      nodes: [...voters, 'n3'],
-      voters,
-      adapter,
-      runId: basename(folder.path),
-      source: { kind: 'command', argv },
-      logDirectory: folder.path,
-    });
-    cluster.onExit(() => reported.resolve('crash'));
-    cluster.onExcusedExit((_, excuse) => reported.resolve(excuse));
-    for (const node of cluster.nodes) await cluster.start(node);
-    const body = JSON.stringify({ voters: change === 'joins' ? cluster.nodes : ['n1'], learners: [] });
-    await Promise.allSettled([
-      cluster.endpoint('n1', 'clients').send({ method: 'PUT', path: '/membership', body, timeoutMs: 1_000 }),
-    ]);
-    expect(await reported.promise).toBe(expected);
-  },
-  30_000,
-);
+    },
+  };
+  await using cluster = await createProcessCluster({
+    ...optionsOf('n1'),
+    nodes: [...voters, 'n3'],
+    voters,
+    adapter,
+    runId: basename(folder.path),
+    source: { kind: 'command', argv },
+    logDirectory: folder.path,
+  });
+  cluster.onExit(() => reported.resolve('crash'));
+  cluster.onExcusedExit((_, excuse) => reported.resolve(excuse));
+  for (const node of cluster.nodes) await cluster.start(node);
+  const body = JSON.stringify({ voters: change === 'joins' ? cluster.nodes : ['n1'], learners: [] });
+  await Promise.allSettled([
+    cluster.endpoint('n1', 'clients').send({ method: 'PUT', path: '/membership', body, timeoutMs: 1_000 }),
+  ]);
+  expect(await reported.promise).toBe(expected);
+});

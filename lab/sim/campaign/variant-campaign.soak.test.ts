@@ -8,4 +8,4 @@ import { campaign } from './testdata/variant-campaign-tests.ts';
 test('among many combinations, each test case has one that it passes', async () => {
   const { byCase } = await campaign(45);
   expect(Object.keys(byCase).filter((name) => byCase[name]?.passed === 0)).toEqual([]);
-}, 900_000);
+});

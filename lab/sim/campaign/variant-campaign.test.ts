@@ -36,7 +36,7 @@ test('an accusation is reduced to the variants that cause it, and is reported on
   ).toEqual([]);
   expect(tally.accusedSeeds).toEqual([1, 2]);
   expect(exitCodeOfTally(tally, { firstSeed: 1, seeds: 2 })).toBe(1);
-}, 60_000);
+});
 
 test('a campaign is inconclusive if it was interrupted, or checked nothing on a combination', () => {
   const tally = emptyTally({});

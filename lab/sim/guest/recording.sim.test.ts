@@ -119,11 +119,11 @@ describe.each(Object.entries(nodes))('in %s', (language, { text, fields, crash, 
     expect(
       lines.filter((line) => labelOf(recording, line) === 'guard').flatMap(({ held }) => held ?? []),
     ).toEqual([true, false]);
-  }, 60_000);
+  });
 
   test('shows an endless loop, without an exception of its own', async () => {
     const recording = await recordingWith(loop);
     expect(labelOf(recording, recording?.mark?.at)).toBe('loop');
     expect(recording?.events.filter(({ exception }) => exception)).toEqual([]);
-  }, 60_000);
+  });
 });

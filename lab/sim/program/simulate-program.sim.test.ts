@@ -22,7 +22,6 @@ import { addPrints } from '../go/testdata/with-prints.ts';
 const hasGo = spawnSync('go', ['version']).status === 0;
 if (!hasGo) process.stderr.write('\nSKIPPED: the tests of lab/sim/go did not run. They need Go.\n\n');
 
-const timeoutMs = 300_000;
 /** A lost request would make a storm pause. The rate is not zero, so that no time limits are checked. */
 const conditions = { ...realConditions, network: { ...realConditions.network, lost: 1e-9 } };
 const seeds = [1, 2];
@@ -50,7 +49,7 @@ const seeds = [1, 2];
     await writeFile(join(home, 'host-file'), '');
     folder = await writeSample('sample');
     program = loadGoProgram(await buildCourseWasm(folder));
-  }, timeoutMs);
+  });
   afterAll(() => rm(home, { recursive: true, force: true }));
 
   const runSeed = (seed: number, options: Partial<ProgramRunOptions> = {}, built = program) =>
@@ -66,148 +65,108 @@ const seeds = [1, 2];
     return { file, line: 1 + lines.findIndex((line) => line.includes(text)) };
   }
 
-  test(
-    'a seed gives one run, whether or not stacks are recorded',
-    async () => {
-      const digests = new Set<string>();
-      for (const seed of seeds) {
-        const { judgement, digest, stalls } = await runSeed(seed);
-        expect(judgement.verdict).toBe('pass');
-        expect((await runSeed(seed, { recordsStacks: true })).digest).toBe(digest);
-        expect((await runSeed(seed, { stalls: stalls.map(({ id }) => id) })).digest).toBe(digest);
-        digests.add(digest);
-      }
-      expect(digests.size).toBe(seeds.length);
-    },
-    timeoutMs,
-  );
+  test('a seed gives one run, whether or not stacks are recorded', async () => {
+    const digests = new Set<string>();
+    for (const seed of seeds) {
+      const { judgement, digest, stalls } = await runSeed(seed);
+      expect(judgement.verdict).toBe('pass');
+      expect((await runSeed(seed, { recordsStacks: true })).digest).toBe(digest);
+      expect((await runSeed(seed, { stalls: stalls.map(({ id }) => id) })).digest).toBe(digest);
+      digests.add(digest);
+    }
+    expect(digests.size).toBe(seeds.length);
+  });
 
-  test(
-    'leaving out the later stalls keeps the earlier ones',
-    async () => {
-      const all = await runSeed(1);
-      const kept = all.stalls.slice(0, 20);
-      const some = await runSeed(1, { stalls: kept.map(({ id }) => id) });
-      expect(some.stalls).toEqual(kept);
-      expect(some.digest).not.toBe(all.digest);
-    },
-    timeoutMs,
-  );
+  test('leaving out the later stalls keeps the earlier ones', async () => {
+    const all = await runSeed(1);
+    const kept = all.stalls.slice(0, 20);
+    const some = await runSeed(1, { stalls: kept.map(({ id }) => id) });
+    expect(some.stalls).toEqual(kept);
+    expect(some.digest).not.toBe(all.digest);
+  });
 
-  test(
-    'added prints do not change a run, and neither does building with the shell command',
-    async () => {
-      await addPrints(await writeSample('printing'));
-      const copy = join(home, 'printing');
-      const command = await writeBridgeInto(copy, 'src/raft1', { buildsHere: true, target: 'wasm' });
-      await promisify(execFile)('sh', ['-c', command], { cwd: copy });
-      const printing = loadGoProgram(await readFile(join(copy, courseProgram)));
-      expect([program.isPrintSafe, printing.isPrintSafe]).toEqual([true, true]);
-      for (const seed of seeds) {
-        const { digest, prints } = await runSeed(seed, {}, printing);
-        expect(prints.length).toBeGreaterThan(100);
-        expect(digest).toBe((await runSeed(seed)).digest);
-      }
-    },
-    timeoutMs,
-  );
+  test('added prints do not change a run, and neither does building with the shell command', async () => {
+    await addPrints(await writeSample('printing'));
+    const copy = join(home, 'printing');
+    const command = await writeBridgeInto(copy, 'src/raft1', { buildsHere: true, target: 'wasm' });
+    await promisify(execFile)('sh', ['-c', command], { cwd: copy });
+    const printing = loadGoProgram(await readFile(join(copy, courseProgram)));
+    expect([program.isPrintSafe, printing.isPrintSafe]).toEqual([true, true]);
+    for (const seed of seeds) {
+      const { digest, prints } = await runSeed(seed, {}, printing);
+      expect(prints.length).toBeGreaterThan(100);
+      expect(digest).toBe((await runSeed(seed)).digest);
+    }
+  });
 
-  test(
-    'requests, deliveries, stalls and blocks have the lines of the source',
-    async () => {
-      const { sent, applied, stalls, blockCounts } = await runSeed(1, { recordsStacks: true });
-      const append = sent.find(({ method }) => method === 'AppendEntries');
-      expect(append?.stack.frames[0]).toEqual(await lineWith('replication.go', '"Raft.AppendEntries"'));
-      expect(applied[0]?.stack?.frames).toEqual([await lineWith('raft.go', 'applyCh <- message')]);
-      const atLocks = stalls.filter(({ kind }) => kind === 'lock');
-      expect(atLocks.length).toBeGreaterThan(0);
-      expect(atLocks.map(({ stack }) => stack?.frames[0])).toEqual(atLocks.map(({ at }) => at));
-      const countAt = ({ file, line }: SourceLine) =>
-        blockCounts[
-          program.blocks.findIndex(
-            (block) => block.file === file && block.line <= line && line <= block.endLine,
-          )
-        ];
-      expect(countAt(await lineWith('raft.go', 'applyCh <- message'))).toBeGreaterThanOrEqual(applied.length);
-      expect(countAt(await lineWith('misbehave.go', '// panics'))).toBe(0);
-    },
-    timeoutMs,
-  );
+  test('requests, deliveries, stalls and blocks have the lines of the source', async () => {
+    const { sent, applied, stalls, blockCounts } = await runSeed(1, { recordsStacks: true });
+    const append = sent.find(({ method }) => method === 'AppendEntries');
+    expect(append?.stack.frames[0]).toEqual(await lineWith('replication.go', '"Raft.AppendEntries"'));
+    expect(applied[0]?.stack?.frames).toEqual([await lineWith('raft.go', 'applyCh <- message')]);
+    const atLocks = stalls.filter(({ kind }) => kind === 'lock');
+    expect(atLocks.length).toBeGreaterThan(0);
+    expect(atLocks.map(({ stack }) => stack?.frames[0])).toEqual(atLocks.map(({ at }) => at));
+    const countAt = ({ file, line }: SourceLine) =>
+      blockCounts[
+        program.blocks.findIndex(
+          (block) => block.file === file && block.line <= line && line <= block.endLine,
+        )
+      ];
+    expect(countAt(await lineWith('raft.go', 'applyCh <- message'))).toBeGreaterThanOrEqual(applied.length);
+    expect(countAt(await lineWith('misbehave.go', '// panics'))).toBe(0);
+  });
 
-  test(
-    'a busy loop that holds no lock does no harm',
-    async () => {
-      expect((await misbehave(1001)).judgement.verdict).toBe('pass');
-    },
-    timeoutMs,
-  );
+  test('a busy loop that holds no lock does no harm', async () => {
+    expect((await misbehave(1001)).judgement.verdict).toBe('pass');
+  });
 
-  test(
-    'a busy loop that holds the lock fails the run, and is named as its holder',
-    async () => {
-      const { judgement, deadlocks } = await misbehave(1002, true);
-      expect(judgement.verdict).toBe('fail');
-      const lockedAt = await lineWith('misbehave.go', '// locks before spinning');
-      const frames = [await lineWith('misbehave.go', '// spins with the lock')];
-      expect(deadlocks).toMatchObject([{ node: 'n1', lockedAt, holder: { frames } }]);
-      expect(deadlocks[0]?.waiters.length).toBeGreaterThan(0);
-    },
-    timeoutMs,
-  );
+  test('a busy loop that holds the lock fails the run, and is named as its holder', async () => {
+    const { judgement, deadlocks } = await misbehave(1002, true);
+    expect(judgement.verdict).toBe('fail');
+    const lockedAt = await lineWith('misbehave.go', '// locks before spinning');
+    const frames = [await lineWith('misbehave.go', '// spins with the lock')];
+    expect(deadlocks).toMatchObject([{ node: 'n1', lockedAt, holder: { frames } }]);
+    expect(deadlocks[0]?.waiters.length).toBeGreaterThan(0);
+  });
 
-  test(
-    'a lock whose holder has returned is named',
-    async () => {
-      const lockedAt = await lineWith('misbehave.go', '// never unlocks');
-      expect((await misbehave(1008, true)).deadlocks).toMatchObject([
-        { node: 'n1', lockedAt, holder: 'exited' },
-      ]);
-    },
-    timeoutMs,
-  );
+  test('a lock whose holder has returned is named', async () => {
+    const lockedAt = await lineWith('misbehave.go', '// never unlocks');
+    expect((await misbehave(1008, true)).deadlocks).toMatchObject([
+      { node: 'n1', lockedAt, holder: 'exited' },
+    ]);
+  });
 
   test.each([
     ['a loop that cannot be made to sleep', 1003, 'step-work'],
     ['a storm of requests', 1004, 'messages'],
     ['growing memory', 1005, 'memory'],
     ['an endless recursion', 1006, 'memory'],
-  ])(
-    '%s makes the run inconclusive, also once it is stored',
-    async (_, behaviour, kind) => {
-      const run = await misbehave(behaviour);
-      expect(run.limit).toMatchObject({ kind });
-      expect(run.judgement.verdict).toBe('undecided');
-      const directory = join(home, `run-${behaviour}`);
-      await writeSimulatedRun(directory, run);
-      const { properties, skipped } = await judgeStored({ plan: run.plan, history: run.history }, directory);
-      expect({ properties, skipped }).toEqual({
-        properties: run.judgement.properties,
-        skipped: run.judgement.skipped,
-      });
-    },
-    timeoutMs,
-  );
+  ])('%s makes the run inconclusive, also once it is stored', async (_, behaviour, kind) => {
+    const run = await misbehave(behaviour);
+    expect(run.limit).toMatchObject({ kind });
+    expect(run.judgement.verdict).toBe('undecided');
+    const directory = join(home, `run-${behaviour}`);
+    await writeSimulatedRun(directory, run);
+    const { properties, skipped } = await judgeStored({ plan: run.plan, history: run.history }, directory);
+    expect({ properties, skipped }).toEqual({
+      properties: run.judgement.properties,
+      skipped: run.judgement.skipped,
+    });
+  });
 
-  test(
-    'a panic fails the run, with its line',
-    async () => {
-      const { judgement, crashes, prints } = await misbehave(1007);
-      expect(prints.filter(({ text }) => /^(?:panic|fatal error):/.test(text))).toHaveLength(1);
-      expect(judgement.exitCode).toBe(1);
-      expect(crashes).toMatchObject([
-        { node: 'n1', stack: { frames: [await lineWith('misbehave.go', '// panics')] } },
-      ]);
-    },
-    timeoutMs,
-  );
+  test('a panic fails the run, with its line', async () => {
+    const { judgement, crashes, prints } = await misbehave(1007);
+    expect(prints.filter(({ text }) => /^(?:panic|fatal error):/.test(text))).toHaveLength(1);
+    expect(judgement.exitCode).toBe(1);
+    expect(crashes).toMatchObject([
+      { node: 'n1', stack: { frames: [await lineWith('misbehave.go', '// panics')] } },
+    ]);
+  });
 
-  test(
-    "a node sees neither the machine's files nor its environment, and its log file counts as printed",
-    async () => {
-      expect((await misbehave(1009)).prints).toMatchObject([{ node: 'n1', text: 'true true' }]);
-    },
-    timeoutMs,
-  );
+  test("a node sees neither the machine's files nor its environment, and its log file counts as printed", async () => {
+    expect((await misbehave(1009)).prints).toMatchObject([{ node: 'n1', text: 'true true' }]);
+  });
 
   test('an edit that does not fit the runtime leaves the runtime as it is', async () => {
     expect(
@@ -218,18 +177,14 @@ const seeds = [1, 2];
   test.each([
     ['compiles only natively', 'syscall.Mlockall', 'environment'],
     ['compiles nowhere', 'syscall.NoSuchCall', 'usage'],
-  ])(
-    'code that %s uses %s, and is an error of kind %s',
-    async (_, call, code) => {
-      const raft = await writeSolution(join(home, code));
-      await writeFile(join(raft, 'util.go'), `package raft\nimport "syscall"\nvar _ = ${call}\n`);
-      await expect(buildCourseWasm(raft)).rejects.toMatchObject({
-        code,
-        message: expect.stringContaining(call),
-      });
-    },
-    timeoutMs,
-  );
+  ])('code that %s uses %s, and is an error of kind %s', async (_, call, code) => {
+    const raft = await writeSolution(join(home, code));
+    await writeFile(join(raft, 'util.go'), `package raft\nimport "syscall"\nvar _ = ${call}\n`);
+    await expect(buildCourseWasm(raft)).rejects.toMatchObject({
+      code,
+      message: expect.stringContaining(call),
+    });
+  });
 
   test('an older Go is an error of the environment', async () => {
     const { PATH } = process.env;

@@ -4,8 +4,6 @@ import { randomVariants } from '../../support/variants.ts';
 import { withVariants } from '../reference/changed-node.ts';
 import { simulate } from '../sim-run.ts';
 
-export const limitMs = 300_000;
-
 export const combined = { nodes: 5, durationMs: 12_000, rate: 30 };
 
 export function testCombinations(seeds: readonly number[], blackBoxSeeds: readonly number[]): void {
@@ -15,7 +13,6 @@ export function testCombinations(seeds: readonly number[], blackBoxSeeds: readon
       const { finding } = await simulate({ seed, ...combined }, withVariants(randomVariants(seed)));
       expect(finding).toBeUndefined();
     },
-    limitMs,
   );
 
   test.each(blackBoxSeeds)(
@@ -30,6 +27,5 @@ export function testCombinations(seeds: readonly number[], blackBoxSeeds: readon
         expect.arrayContaining(['linearizable', 'messages']),
       );
     },
-    limitMs,
   );
 }

@@ -11,7 +11,6 @@ import { campaignStage } from './campaign-stage.ts';
 import { searchStage } from './search-stage.ts';
 import { addRun, concludeSearch, emptyTally, type SearchResult } from './tally.ts';
 
-const limitMs = 600_000;
 const out = mkdtempSync(join(tmpdir(), 'raft-lab-search-'));
 afterAll(() => rmSync(out, { recursive: true }));
 const context: StageContext = { out, signal: new AbortController().signal };
@@ -36,48 +35,36 @@ describe('inconclusive runs', () => {
   });
 });
 
-test(
-  'the reference node is searched in virtual time, and an interrupted search is no pass',
-  async () => {
-    const node = await buildTestbed(nodeSpec({}), {});
-    const result = await searchStage(node, context, { ms: 0 });
-    expect([exitCodeOf(result), result.evidence.examined]).toEqual([0, { simulatedRuns: 1 }]);
-    await expect(searchStage(node, { out, signal: AbortSignal.abort() }, {})).rejects.toMatchObject({
-      code: 'interrupted',
-    });
-  },
-  limitMs,
-);
+test('the reference node is searched in virtual time, and an interrupted search is no pass', async () => {
+  const node = await buildTestbed(nodeSpec({}), {});
+  const result = await searchStage(node, context, { ms: 0 });
+  expect([exitCodeOf(result), result.evidence.examined]).toEqual([0, { simulatedRuns: 1 }]);
+  await expect(searchStage(node, { out, signal: AbortSignal.abort() }, {})).rejects.toMatchObject({
+    code: 'interrupted',
+  });
+});
 
-test(
-  'a failed seed is stored with its node, and is still reported if the failure is expected',
-  async () => {
-    const node = { kind: 'reference', mutant: 'commits-what-anyone-holds' } as const;
-    const options = { ms: Infinity, seeds: 20, workers: 1, shrink: false };
-    const built = await buildTestbed(nodeSpec({ mutant: node.mutant }), {});
-    const failed = await searchStage(built, context, options);
-    expect(exitCodeOf(failed)).toBe(1);
-    expect(await readNodeRecord(join(out, 'latest'))).toMatchObject({ node, simulated: {} });
-    const expected = { file: 'known.yaml', entries: [], isUpdating: true };
+test('a failed seed is stored with its node, and is still reported if the failure is expected', async () => {
+  const node = { kind: 'reference', mutant: 'commits-what-anyone-holds' } as const;
+  const options = { ms: Infinity, seeds: 20, workers: 1, shrink: false };
+  const built = await buildTestbed(nodeSpec({ mutant: node.mutant }), {});
+  const failed = await searchStage(built, context, options);
+  expect(exitCodeOf(failed)).toBe(1);
+  expect(await readNodeRecord(join(out, 'latest'))).toMatchObject({ node, simulated: {} });
+  const expected = { file: 'known.yaml', entries: [], isUpdating: true };
 
-    const accepted = await searchStage(built, { ...context, expected }, { firstSeed: failed.seed, ms: 0 });
-    expect(accepted.comparison?.expected[0]?.seen).toContain(`seed ${failed.seed}:`);
-    expect(countExpected(accepted)).toBeGreaterThan(0);
-  },
-  limitMs,
-);
+  const accepted = await searchStage(built, { ...context, expected }, { firstSeed: failed.seed, ms: 0 });
+  expect(accepted.comparison?.expected[0]?.seen).toContain(`seed ${failed.seed}:`);
+  expect(countExpected(accepted)).toBeGreaterThan(0);
+});
 
-test(
-  'a campaign sums the counters of its runs, and is inconclusive if any stays at zero',
-  async () => {
-    const options = { nodes: 5, durationMs: 12_000, rate: 40, firstSeed: 1, seeds: 3, workers: 1 };
-    const stage = await campaignStage({ kind: 'reference' }, context, options);
-    const { result } = stage.evidence;
-    expect(result).toMatchObject({ runs: 3, failed: 0, undecided: 0, failures: [] });
-    expect(result.counters.operationsAnswered).toBeGreaterThan(300);
-    // Three short runs cannot cover every kind of event.
-    expect(result.neverSeen).not.toEqual([]);
-    expect(exitCodeOf(stage)).toBe(3);
-  },
-  limitMs,
-);
+test('a campaign sums the counters of its runs, and is inconclusive if any stays at zero', async () => {
+  const options = { nodes: 5, durationMs: 12_000, rate: 40, firstSeed: 1, seeds: 3, workers: 1 };
+  const stage = await campaignStage({ kind: 'reference' }, context, options);
+  const { result } = stage.evidence;
+  expect(result).toMatchObject({ runs: 3, failed: 0, undecided: 0, failures: [] });
+  expect(result.counters.operationsAnswered).toBeGreaterThan(300);
+  // Three short runs cannot cover every kind of event.
+  expect(result.neverSeen).not.toEqual([]);
+  expect(exitCodeOf(stage)).toBe(3);
+});

@@ -15,8 +15,6 @@ import { findPyodide } from '../runtime/pyodide-files.ts';
 import type { Site } from './build-site.ts';
 import { laptop, solutionOf, TutorialPage } from './testing/tutorial-page.ts';
 
-const limitMs = 600_000;
-
 describeInBrowser("editing in the tutorial's page", () => {
   let site: Site;
   let browser: Browser;
@@ -32,7 +30,7 @@ describeInBrowser("editing in the tutorial's page", () => {
       .use('/pyodide', untyped)
       .use(({ path }, response) => void response.type(extname(path)).send(site.get(path.slice(1))));
     [browser, server] = await Promise.all([launchBrowser(), listen(app, 0)]);
-  }, limitMs);
+  });
   afterEach(async () => {
     for (const context of browser.contexts()) await context.close();
     expect(errors.splice(0)).toEqual([]);
@@ -44,7 +42,6 @@ describeInBrowser("editing in the tutorial's page", () => {
 
   async function open(options: BrowserContextOptions = {}): Promise<TutorialPage> {
     const context = await browser.newContext({ viewport: laptop, ...options });
-    context.setDefaultTimeout(limitMs / 2);
     context.on('weberror', (error) => errors.push(error.error().message));
     return TutorialPage.open(context, `${server.url}index.html`);
   }
@@ -57,57 +54,49 @@ describeInBrowser("editing in the tutorial's page", () => {
     expect(site.get('licences.txt')).toMatch(/^typescript .*Apache[^]*ThirdPartyNotices/m);
   });
 
-  test(
-    'in TypeScript, the cluster and the types follow each edit, and the viewer borrows the focus',
-    async () => {
-      const tab = await open();
-      const { page } = tab;
-      const { keyboard } = page;
-      await page.locator('#live .client', { hasText: 'refused' }).waitFor();
+  test('in TypeScript, the cluster and the types follow each edit, and the viewer borrows the focus', async () => {
+    const tab = await open();
+    const { page } = tab;
+    const { keyboard } = page;
+    await page.locator('#live .client', { hasText: 'refused' }).waitFor();
 
-      // The cursor starts in `tick`.
-      await page.locator('.skip').press('Enter');
-      await keyboard.insertText('this.currentTurm = 7;');
-      await page.locator('.cm-lintRange-warning', { hasText: 'currentTurm' }).waitFor();
-      await page.locator('#live .fields li', { hasText: 'currentTurm 7' }).waitFor();
-      await keyboard.type('HEARTB');
-      await page.locator('.cm-tooltip-autocomplete li', { hasText: 'HEARTBEAT_MS' }).click();
-      await keyboard.press('ControlOrMeta+Home');
-      await page.locator('.cm-line', { hasText: /^import .*HEARTBEAT_MS/ }).waitFor();
+    // The cursor starts in `tick`.
+    await page.locator('.skip').press('Enter');
+    await keyboard.insertText('this.currentTurm = 7;');
+    await page.locator('.cm-lintRange-warning', { hasText: 'currentTurm' }).waitFor();
+    await page.locator('#live .fields li', { hasText: 'currentTurm 7' }).waitFor();
+    await keyboard.type('HEARTB');
+    await page.locator('.cm-tooltip-autocomplete li', { hasText: 'HEARTBEAT_MS' }).click();
+    await keyboard.press('ControlOrMeta+Home');
+    await page.locator('.cm-line', { hasText: /^import .*HEARTBEAT_MS/ }).waitFor();
 
-      await page.locator('#live').getByRole('button', { name: 'pause' }).click();
-      await page.selectOption('#sections', '1.2');
-      const mistyped = `${await solutionOf('typescript', '1.1')}\nconst wrong: number = '';`;
-      const { step, line } = await tab.check(mistyped);
-      expect([step, line]).toEqual(['1.2', expect.any(Number)]);
-      await page.locator('#live .leader').waitFor();
-      expect(await barriersOn(page)).toEqual([]);
+    await page.locator('#live').getByRole('button', { name: 'pause' }).click();
+    await page.selectOption('#sections', '1.2');
+    const mistyped = `${await solutionOf('typescript', '1.1')}\nconst wrong: number = '';`;
+    const { step, line } = await tab.check(mistyped);
+    expect([step, line]).toEqual(['1.2', expect.any(Number)]);
+    await page.locator('#live .leader').waitFor();
+    expect(await barriersOn(page)).toEqual([]);
 
-      const view = page.frameLocator('#viewer iframe');
-      await page.locator('#open-viewer').press('Enter');
-      await page.waitForFunction("document.activeElement.tagName === 'IFRAME'");
-      await keyboard.press('Escape');
-      await page.locator('#open-viewer:focus').waitFor();
-      await keyboard.press('Control+Enter');
-      await view.locator('[data-do=edit]').click();
-      await page.locator('.cm-focused').waitFor();
-      await page.locator('.cm-activeLineGutter').getByText(String(line), { exact: true }).waitFor();
-    },
-    limitMs,
-  );
+    const view = page.frameLocator('#viewer iframe');
+    await page.locator('#open-viewer').press('Enter');
+    await page.waitForFunction("document.activeElement.tagName === 'IFRAME'");
+    await keyboard.press('Escape');
+    await page.locator('#open-viewer:focus').waitFor();
+    await keyboard.press('Control+Enter');
+    await view.locator('[data-do=edit]').click();
+    await page.locator('.cm-focused').waitFor();
+    await page.locator('.cm-activeLineGutter').getByText(String(line), { exact: true }).waitFor();
+  });
 
-  test(
-    'Python loads without media types, and with reduced motion its cluster is a still picture',
-    async () => {
-      const tab = await open({ reducedMotion: 'reduce' });
-      const { page } = tab;
-      expect((await tab.choose('python')).verdict).not.toBe('error');
-      await tab.paste(edited(await tab.source(), 'self.current_term = 0', 'self.current_term = 7'));
-      await page.locator('#live .fields li', { hasText: 'current_term 7' }).waitFor();
-      expect(await page.innerText('#live-time')).toBe('2.00 s');
-      await page.locator('#live').getByRole('button', { name: 'kill' }).click();
-      await page.locator('#live .down[data-node=n1]').waitFor();
-    },
-    limitMs,
-  );
+  test('Python loads without media types, and with reduced motion its cluster is a still picture', async () => {
+    const tab = await open({ reducedMotion: 'reduce' });
+    const { page } = tab;
+    expect((await tab.choose('python')).verdict).not.toBe('error');
+    await tab.paste(edited(await tab.source(), 'self.current_term = 0', 'self.current_term = 7'));
+    await page.locator('#live .fields li', { hasText: 'current_term 7' }).waitFor();
+    expect(await page.innerText('#live-time')).toBe('2.00 s');
+    await page.locator('#live').getByRole('button', { name: 'kill' }).click();
+    await page.locator('#live .down[data-node=n1]').waitFor();
+  });
 });

@@ -161,7 +161,7 @@ describe('an invalid line', () => {
     const good = connect(port, '127.0.0.1', () => good.write(written(beat)));
     await until(() => received.length === 2);
     good.destroy();
-  }, 120_000);
+  });
 
   test('closes its connection once it exceeds the length limit', async () => {
     await closed(Buffer.alloc(2 ** 24 + 2 ** 20, 'a'));

@@ -2,19 +2,15 @@
 import { expect, test } from '@jest/globals';
 import { readReproducer } from '../../../conformance/reproducer/reproducer.ts';
 import { retryIf, retryTest } from '../../../support/testing/retry-test.ts';
-import { limitMs, file, fuzz, testReferenceFor } from './testdata/fuzz-stage-tests.ts';
+import { searchMsMax, file, fuzz, testReferenceFor } from './testdata/fuzz-stage-tests.ts';
 
 testReferenceFor(60_000);
 
-test(
-  'a failure is shrunk to a reproducer',
-  () =>
-    retryTest(3, async () => {
-      const { failure } = await fuzz(limitMs / 2, 'forgets-log');
-      // In real time, a plan can fail by luck, and none of the smaller ones then fails again.
-      retryIf(failure?.run === `seed-${failure?.seed}`, 'no smaller plan failed');
-      expect(failure?.run).toContain('shrunk');
-      expect((await readReproducer(file)).steps).not.toEqual([]);
-    }),
-  3 * limitMs,
-);
+test('a failure is shrunk to a reproducer', () =>
+  retryTest(3, async () => {
+    const { failure } = await fuzz(searchMsMax, 'forgets-log');
+    // In real time, a plan can fail by luck, and none of the smaller ones then fails again.
+    retryIf(failure?.run === `seed-${failure?.seed}`, 'no smaller plan failed');
+    expect(failure?.run).toContain('shrunk');
+    expect((await readReproducer(file)).steps).not.toEqual([]);
+  }));

@@ -19,8 +19,12 @@ const flags = [
 
 export const hasChromium = executablePath !== undefined;
 
-export function launchBrowser(): Promise<Browser> {
+/** Playwright's 30 s are too short for a browser with a low priority on a busy machine. */
+const waitMsMax = 450_000;
+
+export async function launchBrowser(): Promise<Browser> {
   if (executablePath === undefined)
     throw new Error('Chromium is not on the PATH (apt-get install chromium).');
-  return chromium.launch({ executablePath, args: flags });
+  const browser = await chromium.launch({ executablePath, args: flags });
+  return browser.on('context', (context) => context.setDefaultTimeout(waitMsMax));
 }

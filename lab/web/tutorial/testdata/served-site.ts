@@ -61,7 +61,6 @@ export function serveSite(): ServedSite {
     const localStorage = [{ name: 'raft-lab:tutorial:cluster-pane', value: '"closed"' }];
     const storageState = { cookies: [], origins: [{ origin: new URL(server.url).origin, localStorage }] };
     context = await browser.newContext({ viewport: laptop, storageState });
-    context.setDefaultTimeout(450_000);
     context.on('weberror', (error) => site.problems.push(error.error().message));
     context.on('request', (request) => {
       if (

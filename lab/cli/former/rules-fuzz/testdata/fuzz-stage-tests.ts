@@ -11,7 +11,9 @@ import { retryIf, retryTest } from '../../../../support/testing/retry-test.ts';
 import { fuzzStage } from '../fuzz-stage.ts';
 import type { FuzzSummary } from '../fuzz-summary.ts';
 
-export const limitMs = 600_000;
+/** For a search that ends at its first failure. */
+export const searchMsMax = 300_000;
+
 const out = mkdtempSync(join(tmpdir(), 'raft-lab-fuzz-'));
 export const file = join(out, 'small-test.json');
 afterAll(() => rmSync(out, { recursive: true }));
@@ -29,14 +31,10 @@ export async function fuzz(
 }
 
 export function testReferenceFor(ms: number): void {
-  test(
-    'the reference node passes, under faults that its messages trigger',
-    () =>
-      retryTest(3, async () => {
-        const summary = await fuzz(ms);
-        expect(summary).toMatchObject({ failure: undefined, skippedFaults: [] });
-        retryIf(!('examined' in summary && 'stepsAtEvents' in summary.examined), JSON.stringify(summary));
-      }),
-    limitMs,
-  );
+  test('the reference node passes, under faults that its messages trigger', () =>
+    retryTest(3, async () => {
+      const summary = await fuzz(ms);
+      expect(summary).toMatchObject({ failure: undefined, skippedFaults: [] });
+      retryIf(!('examined' in summary && 'stepsAtEvents' in summary.examined), JSON.stringify(summary));
+    }));
 }
