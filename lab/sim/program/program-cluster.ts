@@ -156,6 +156,9 @@ export class ProgramCluster extends VirtualCluster<ProgramNode> implements Clust
 
   protected async boot(node: ProgramNode): Promise<void> {
     const { id } = node;
+    // The first limit decides a test case. Each further attempt would take seconds to get stuck again.
+    if (this.#limit?.kind === 'stuck' && this.#fakePeers !== undefined)
+      throw new NodeStartError(id, 'exited', this.#limit.message, node.output.tail);
     const [min, max] = this.#context.conditions.startMs;
     let where = '';
     const problem = await new Promise<NodeStartError['reason'] | undefined>((resolve) => {

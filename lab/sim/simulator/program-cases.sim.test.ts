@@ -1,0 +1,38 @@
+import { mkdtempDisposable } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { selectCases } from '../../conformance/cases/all-cases.ts';
+import { buildGuest, writeSolution } from '../../tutorial/testing/solution.ts';
+import { GuestEnded, GuestError, type Guest } from '../guest/guest.ts';
+import { openGuest } from '../guest/open-guest.ts';
+import { testProgram } from './program-cases.ts';
+
+test('a guest gets stuck only twice: in its test case, and in the replay that records it', async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-stuck-'));
+  await writeSolution('python', folder.path, '1.3');
+  const { program } = await buildGuest(folder.path);
+  let timeouts = 0;
+  const launch = (): Guest => {
+    const guest = openGuest(program);
+    return {
+      exchange(event, print) {
+        const response = guest.exchange(event, print);
+        if (!response.includes('RequestVote')) return response;
+        timeouts += 1;
+        throw new GuestEnded({ stuckMs: 3_000, stack: '' });
+      },
+      close: () => guest.close(),
+    };
+  };
+  const { signal } = new AbortController();
+  const results = testProgram(
+    { ...program, launch },
+    selectCases('candidate-follows-leader'),
+    signal,
+    undefined,
+    { features: ['rpc'] },
+  );
+  await expect(results.next()).rejects.toThrow(GuestError);
+  expect(timeouts).toBe(2);
+});
