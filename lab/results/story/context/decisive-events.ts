@@ -1,12 +1,12 @@
 /** Selects the crashes, pauses and snapshot installs of the nodes that are involved in a failure. */
-import { nodeOf } from '../../check/describe-operation.ts';
-import type { Facts } from '../../check/facts/facts.ts';
-import { installsIn } from '../../check/facts/installs.ts';
-import type { Span } from '../../check/facts/periods.ts';
-import type { NodeId } from '../../formats/history/history.ts';
-import { hasWritten, type Operation } from '../../formats/history/operations.ts';
-import { nodeChange } from './step-text.ts';
-import { isCrash, type Disruption, type StoryEvent } from './story-events.ts';
+import { nodeOf } from '../../../check/describe-operation.ts';
+import type { Facts } from '../../../check/facts/facts.ts';
+import { installsIn } from '../../../check/facts/installs.ts';
+import type { Span } from '../../../check/facts/periods.ts';
+import type { NodeId } from '../../../formats/history/history.ts';
+import { hasWritten, type Operation } from '../../../formats/history/operations.ts';
+import { nodeChange } from '../step-text.ts';
+import { isCrash, type Disruption, type StoryEvent } from '../story-events.ts';
 
 /** A crash, a pause or an install of one node. A crash or a pause lasts until the node runs again. */
 interface Incident extends Span {

@@ -1,11 +1,11 @@
 /** Selects the faults that led directly to a failure, as opposed to those that only changed the leader. */
-import { nodeOf } from '../../check/describe-operation.ts';
-import type { Facts } from '../../check/facts/facts.ts';
-import { raftRules } from '../../check/rules/rules.ts';
-import { isServedWithoutQuorum } from '../../check/properties/quorum.ts';
-import type { NodeId } from '../../formats/history/history.ts';
-import type { LocatedViolation } from './locate-violation.ts';
-import { diskFaultsIn, isCrash, type Disruption, type StoryEvent } from './story-events.ts';
+import { nodeOf } from '../../../check/describe-operation.ts';
+import type { Facts } from '../../../check/facts/facts.ts';
+import { raftRules } from '../../../check/rules/rules.ts';
+import { isServedWithoutQuorum } from '../../../check/properties/quorum.ts';
+import type { NodeId } from '../../../formats/history/history.ts';
+import type { LocatedViolation } from '../locate-violation.ts';
+import { diskFaultsIn, isCrash, type Disruption, type StoryEvent } from '../story-events.ts';
 
 /** A node may report that it is ready before it reads its files. An exit this soon is part of its restart. */
 const restartNs = 5e9;

@@ -1,14 +1,14 @@
 /** Selects the faults that acted on a node while it violated a rule, or served the response that shows the failure. */
-import { nodeOf } from '../../check/describe-operation.ts';
-import type { Facts } from '../../check/facts/facts.ts';
-import type { Span } from '../../check/facts/periods.ts';
-import { injectedSteps, type StepTimes } from '../../check/facts/steps.ts';
-import type { NodeId } from '../../formats/history/history.ts';
-import { faultTraits, pausesNodes } from '../../formats/plan/plan.ts';
+import { nodeOf } from '../../../check/describe-operation.ts';
+import type { Facts } from '../../../check/facts/facts.ts';
+import type { Span } from '../../../check/facts/periods.ts';
+import { injectedSteps, type StepTimes } from '../../../check/facts/steps.ts';
+import type { NodeId } from '../../../formats/history/history.ts';
+import { faultTraits, pausesNodes } from '../../../formats/plan/plan.ts';
 import { followsRestart } from './causing-faults.ts';
-import { faultText } from './fault-text.ts';
-import type { LocatedViolation } from './locate-violation.ts';
-import type { Disruption, StoryEvent } from './story-events.ts';
+import { faultText } from '../fault-text.ts';
+import type { LocatedViolation } from '../locate-violation.ts';
+import type { Disruption, StoryEvent } from '../story-events.ts';
 
 interface Action extends Span {
   readonly node: NodeId;
