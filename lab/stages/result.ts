@@ -85,6 +85,8 @@ export interface StageResult<Evidence = unknown> {
   readonly recording?: Recording | undefined;
   /** Worst first. Absent if the failure is not one of Raft, such as a malformed response. */
   readonly findings?: readonly Finding[] | undefined;
+  /** For a run that passed: the outcomes of its scenarios, as a table in plain text. */
+  readonly scenarioLines?: readonly string[];
   /** Remarks on a stage that passed, such as a warning about low throughput. */
   readonly notes?: readonly string[] | undefined;
   /** For a run that passed: what it did not test, and the lines that show how a YAML adapter can add it. */

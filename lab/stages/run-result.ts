@@ -66,11 +66,8 @@ export function runResult(
   return {
     checks,
     summary: `${countOf(results.operations.ok, 'operation')} on ${voters.length} nodes under ${countOf(faults, 'fault')}`,
-    notes: [
-      ...(results.scenarios === undefined ? [] : [scenarioLines(results.scenarios).join('\n')]),
-      `The cluster survived ${describeSurvived(results.survived)}.`,
-      ...(info.notes ?? []),
-    ],
+    scenarioLines: scenarioLines(results.scenarios ?? []),
+    notes: [`The cluster survived ${describeSurvived(results.survived)}.`, ...(info.notes ?? [])],
     held: heldGroups(properties),
     untested: {
       topics: untestedIn(facts, results.survived).map(({ en }) => en),

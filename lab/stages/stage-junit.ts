@@ -31,7 +31,11 @@ export function toJunit({ stages, exitCode, screen }: Verdict, format: JunitForm
   const { suite, properties = {} } = format;
   const suites = stages.map((stage) => {
     const cases = stage.checks.map((check) => junitCase(check, stage, format));
-    const output = [...(stage.notes ?? []), ...comparisonLines(stage.comparison)];
+    const output = [
+      ...(stage.scenarioLines ?? []),
+      ...(stage.notes ?? []),
+      ...comparisonLines(stage.comparison),
+    ];
     return { name: suite ?? storedStageName(stage.name), ms: stage.ms, properties, cases, output };
   });
   // An interrupted call must not look green.

@@ -72,7 +72,9 @@ export function verdictLines(node: string, verdict: Verdict, options: TerminalOp
     `${word}  ${verdictHeadline(node, verdict)} ${untestedSentence(verdict)}`.trimEnd(),
     ...(shown.length === 0 ? [] : ['', ...shown]),
     ...notTestedLines(stages),
-    ...stages.flatMap(({ notes = [] }) => notes).flatMap((note) => ['', note]),
+    ...stages
+      .flatMap(({ scenarioLines = [], notes = [] }) => [scenarioLines.join('\n'), ...notes])
+      .flatMap((text) => (text === '' ? [] : ['', text])),
     ...(additions.length === 0 ? [] : ['', ...additions]),
   ];
 }

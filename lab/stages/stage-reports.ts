@@ -74,9 +74,10 @@ export function toMarkdown(node: string, verdict: Verdict): string {
       ]),
     ...stages.flatMap(({ comparison }) => comparisonMarkdown(comparison)),
     ...stages.flatMap(({ held = [] }) => heldMarkdown(held)),
-    ...stages.flatMap(({ notes = [] }) =>
-      notes.map((note) => (note.startsWith(' ') ? codeBlock(note) : markdownText(note))),
-    ),
+    ...stages.flatMap(({ scenarioLines = [], notes = [] }) => [
+      scenarioLines.length === 0 ? '' : codeBlock(scenarioLines.join('\n')),
+      ...notes.map(markdownText),
+    ]),
     skips.length === 0 && notTested === '' ? '' : '### Not tested',
     notTested === '' ? '' : codeBlock(notTested),
     skips.join('\n'),

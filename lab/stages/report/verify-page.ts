@@ -72,11 +72,7 @@ export function verifyPage(
       ...stages.map(runSection),
       ...stages.map(({ comparison }) => comparisonHtml(comparison)),
       section('Not tested', notTested(stages)),
-      // An indented note is the terminal's table of scenarios.
-      section(
-        'Notes',
-        paragraphs(stages.flatMap(({ notes = [] }) => notes.filter((note) => !note.startsWith(' ')))),
-      ),
+      section('Notes', paragraphs(stages.flatMap(({ notes = [] }) => notes))),
       markup`</main>`,
     ],
   });

@@ -40,7 +40,14 @@ export async function planStage(
     cause: 'no-evidence',
   }));
   const failed = ended.outcome === 'failed' ? ended.properties[0]?.name : undefined;
-  return { ...result, checks: [asOneCheck(checkName, result.checks), ...gaps], failed, notes: [], held: [] };
+  return {
+    ...result,
+    checks: [asOneCheck(checkName, result.checks), ...gaps],
+    failed,
+    notes: [],
+    scenarioLines: [],
+    held: [],
+  };
 }
 
 async function decide(

@@ -32,6 +32,7 @@ const insetsPx: ByState<number> = { follower: 5, candidate: 4 };
 
 export function clusterTracks({ painter, data, layout, view, state }: Timeline): DrawTrack[] {
   const { context } = painter;
+  const hues = new Map(data.faultRows);
 
   function drawRuler(colours: Colours): void {
     const { at, step } = ticks(view.from, view.to, Math.max(2, painter.plotWidth() / 80));
@@ -49,7 +50,6 @@ export function clusterTracks({ painter, data, layout, view, state }: Timeline):
   /** Shades the background of the tracks while a fault is active or the lab is stalled. */
   function drawBehind(colours: Colours): void {
     const visible = data.faults.filter(({ times }) => painter.isVisible(times[1], times[2]));
-    const hues = new Map(data.faultRows);
     for (const { times, row } of visible.length > shadedMax ? [] : visible) {
       const [left, right] = painter.extent(times[1], times[2]);
       context.fillStyle = colours.ofHue(hues.get(row) ?? 0, 0.06);

@@ -194,9 +194,13 @@ function fit(): void {
   redraw();
 }
 
+function scrollToTimeline(): void {
+  byId('timeline-section').scrollIntoView({ behavior: 'smooth', block: 'start' });
+}
+
 function zoomTo(from: number, to: number): void {
   view.show(from - (to - from) * 0.3, to + (to - from) * 0.3);
-  byId('timeline-section').scrollIntoView({ behavior: 'smooth', block: 'start' });
+  scrollToTimeline();
 }
 
 const onPoint = (x: number): void => moveCursorTo(painter.us(x));
@@ -219,7 +223,7 @@ for (const [at, key] of data.keys.entries()) keyChoice.append(new Option(`key ${
 for (const button of document.querySelectorAll<HTMLElement>('[data-lines]'))
   button.addEventListener('click', () => {
     showEvidence(button);
-    byId('timeline-section').scrollIntoView({ behavior: 'smooth', block: 'start' });
+    scrollToTimeline();
   });
 for (const button of document.querySelectorAll<HTMLElement>('[data-step]'))
   button.addEventListener('click', () => {
