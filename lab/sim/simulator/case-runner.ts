@@ -11,6 +11,7 @@ import { requireWithinLimitsOrRecord } from './recorded-limit.ts';
 import { runWithProfile } from './separate-cases.ts';
 import { beyondLimit } from './stuck-cases.ts';
 import type { SuiteWork } from './suite-work.ts';
+import { requireWithinLimits } from '../program/guest-errors.ts';
 
 const seed = 1;
 
@@ -44,10 +45,14 @@ export async function withNewRunner<Result>(
 ): Promise<Ended<Result>> {
   const [clusters, recordsStacks] = [traced ?? [], traced !== undefined];
   const open = programSingleNode(program, seed, { recordsStacks, budget: work.caseBudget() });
+  const firstLimit = (): ExceededLimit | undefined =>
+    clusters.find(({ limit }) => limit !== undefined)?.limit;
   await using runner = new TestRunner(
     {
       labSyncsWrites: !isGuest(program),
       async open(settings) {
+        // No probe can change the result of a guest that has exceeded a limit.
+        requireWithinLimits(program, firstLimit());
         const cluster = await open(settings);
         clusters.push(cluster);
         return cluster;
@@ -57,7 +62,7 @@ export async function withNewRunner<Result>(
   );
   const [end] = await Promise.allSettled([use(runner)]);
   for (const cluster of clusters) work.add(cluster);
-  const limit = clusters.find((cluster) => cluster.limit !== undefined)?.limit;
+  const limit = firstLimit();
   const replay = async (): Promise<SourceTrace['events']> => {
     const again: ProgramCluster[] = [];
     // The tracer ends an endless loop with an exception, which `use` may pass on.

@@ -2,7 +2,7 @@ import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { selectCases } from '../../conformance/cases/all-cases.ts';
+import { readSteps } from '../../tutorial/steps.ts';
 import { buildGuest, writeSolution } from '../../tutorial/testing/solution.ts';
 import { GuestEnded, GuestError, type Guest } from '../guest/guest.ts';
 import { openGuest } from '../guest/open-guest.ts';
@@ -26,13 +26,8 @@ test('a guest gets stuck only twice: in its test case, and in the replay that re
     };
   };
   const { signal } = new AbortController();
-  const results = testProgram(
-    { ...program, launch },
-    selectCases('candidate-follows-leader'),
-    signal,
-    undefined,
-    { features: ['rpc'] },
-  );
-  await expect(results.next()).rejects.toThrow(GuestError);
+  const { cases = [] } = (await readSteps()).find(({ id }) => id === '1.2') ?? {};
+  const results = testProgram({ ...program, launch }, cases, signal, undefined, { features: ['rpc'] });
+  await expect(Array.fromAsync(results)).rejects.toThrow(GuestError);
   expect(timeouts).toBe(2);
 });
