@@ -1,6 +1,7 @@
 import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import { expect, test } from '@jest/globals';
 import { readSteps } from '../../tutorial/steps.ts';
 import { buildGuest, writeSolution } from '../../tutorial/testing/solution.ts';
@@ -28,6 +29,6 @@ test('a guest gets stuck only twice: in its test case, and in the replay that re
   const { signal } = new AbortController();
   const { cases = [] } = (await readSteps()).find(({ id }) => id === '1.2') ?? {};
   const results = testProgram({ ...program, launch }, cases, signal, undefined, { features: ['rpc'] });
-  await expect(Array.fromAsync(results)).rejects.toThrow(GuestError);
+  await expect(Readable.from(results).toArray()).rejects.toThrow(GuestError);
   expect(timeouts).toBe(2);
 });
