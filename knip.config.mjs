@@ -57,6 +57,7 @@ export default {
         'openssl',
         'redis-server',
         'sinfo',
+        'taskset',
         'umount',
       ],
     },

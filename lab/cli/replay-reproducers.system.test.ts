@@ -4,13 +4,12 @@
  */
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { expect, test as jestTest } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { describeSteps } from '../conformance/report/describe-steps.ts';
 import { createReproducer, writeReproducer } from '../conformance/reproducer/reproducer.ts';
 import { nodeRecord } from '../results/run-store/node-record.ts';
 import { directory, folder, raftLab } from './testdata/command-line.ts';
-
-const test = jestTest.concurrent;
+import { rejected } from './testdata/rejected.ts';
 
 const lostLog = createReproducer({
   mistake: 'log-remembered',
@@ -39,12 +38,14 @@ test('a reproducer fails against a node with the bug, and passes against one wit
 test('rejects a file that names no node, and a file in another format', async () => {
   const file = join(directory, 'nameless.json');
   await writeReproducer(file, lostLog);
-  const nameless = await raftLab(['replay', file]);
+  const nameless = await rejected(['replay', file], directory);
   expect(nameless).toMatchObject({ exitCode: 64, stderr: expect.stringContaining('--cmd') });
   const other = join(directory, 'other.json');
   await writeFile(other, '{}');
-  const rejected = await raftLab(['replay', other]);
-  expect(rejected).toMatchObject({ exitCode: 64, stderr: expect.stringContaining(lostLog.format) });
+  expect(await rejected(['replay', other], directory)).toMatchObject({
+    exitCode: 64,
+    stderr: expect.stringContaining(lostLog.format),
+  });
 });
 
 test('asks for --cmd if the recorded folder is missing, and otherwise prints the recorded command', async () => {
@@ -77,7 +78,7 @@ test('rejects an unwritable output path before any node starts', async () => {
     ['replay', 'test.json', '--junit', 'out'],
     ['shrink', '.', '--out', 'out'],
   ])
-    expect(await raftLab([...args, '--cmd', 'no-such-program'], cwd)).toMatchObject({
+    expect(await rejected([...args, '--cmd', 'no-such-program'], cwd)).toMatchObject({
       exitCode: 64,
       stdout: '',
       stderr: expect.stringMatching(new RegExp(`${args.at(-1)?.split('/')[0]}.*${args.at(-2)}`)),
