@@ -11,7 +11,7 @@ import {
   type Election,
   type StoryEvent,
 } from '../story-events.ts';
-import { type LocatedViolation } from '../locate-violation.ts';
+import type { LocatedViolation } from '../locate-violation.ts';
 import * as wording from '../step-text.ts';
 
 /**
