@@ -7,6 +7,7 @@ import { Readable } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { run as checkHistory } from '../checker/cli/run.ts';
 import { adapterFor } from '../lab/adapters/load-adapter.ts';
+import { readExpectedFailures } from '../lab/conformance/expected/read-file.ts';
 import { grade } from '../lab/grade/grade.ts';
 import { formerDigest } from '../lab/grade/rubric/former-digest.ts';
 import { readRubric } from '../lab/grade/rubric/read-rubric.ts';
@@ -16,6 +17,9 @@ import { keyVariable } from '../lab/grade/work/journal-key.ts';
 import { generatePlan } from '../lab/formats/plan/generate/generate-plan.ts';
 import { readPlan } from '../lab/formats/plan/read-plan.ts';
 import type { Results } from '../lab/results/report/results.ts';
+import { verifyRecord } from '../lab/results/run-store/stored-verify.ts';
+import { readProgress } from '../lab/stages/progress.ts';
+import { waivedIn } from '../lab/tutorial/waivers.ts';
 import { recheckRun } from './recheck-run.ts';
 
 const stored = join(import.meta.dirname, 'testdata');
@@ -23,6 +27,7 @@ const first = join(stored, '7d7b012');
 const second = join(stored, 'd14cd4e');
 const third = join(stored, '6d462f2c');
 const withRounds = join(stored, '7a3bd828');
+const withScenarios = join(stored, '77fd8581');
 const entriesOf = (...folders: string[]): [name: string, path: string][] =>
   folders.flatMap((folder) =>
     readdirSync(folder).map((name): [string, string] => [
@@ -35,23 +40,22 @@ let copy: string;
 beforeEach(async () => (copy = await mkdtemp(join(tmpdir(), 'raft-lab-released-'))));
 afterEach(() => rm(copy, { recursive: true, force: true }));
 
-test.each(entriesOf(...[first, second, third, withRounds].map((version) => join(version, 'runs'))))(
-  'the run %s',
-  async (_, folder) => {
-    await cp(folder, copy, { recursive: true });
-    const then = JSON.parse(await readFile(join(folder, 'results.json'), 'utf8')) as Results;
-    const now = await recheckRun(copy);
-    const { verdict, exitCode, seed, cluster, nodes, operations } = then;
-    expect(now).toMatchObject({ verdict, exitCode, seed, cluster, nodes, operations });
-    expect(Object.keys(now)).toEqual(expect.arrayContaining(Object.keys(then)));
-    const verdictsOf = ({ properties }: Results): Record<string, string> =>
-      Object.fromEntries(properties.map((property) => [property.name, property.verdict]));
-    expect(verdictsOf(now)).toMatchObject(verdictsOf(then));
-    expect((await stat(join(copy, 'report.html'))).size).toBeGreaterThan(0);
-  },
-);
+test.each(
+  entriesOf(...[first, second, third, withRounds, withScenarios].map((version) => join(version, 'runs'))),
+)('the run %s', async (_, folder) => {
+  await cp(folder, copy, { recursive: true });
+  const then = JSON.parse(await readFile(join(folder, 'results.json'), 'utf8')) as Results;
+  const now = await recheckRun(copy);
+  const { verdict, exitCode, seed, cluster, nodes, operations } = then;
+  expect(now).toMatchObject({ verdict, exitCode, seed, cluster, nodes, operations });
+  expect(Object.keys(now)).toEqual(expect.arrayContaining(Object.keys(then)));
+  const verdictsOf = ({ properties }: Results): Record<string, string> =>
+    Object.fromEntries(properties.map((property) => [property.name, property.verdict]));
+  expect(verdictsOf(now)).toMatchObject(verdictsOf(then));
+  expect((await stat(join(copy, 'report.html'))).size).toBeGreaterThan(0);
+});
 
-test.each(entriesOf(join(first, 'plans'), join(second, 'plans'), join(withRounds, 'plans')))(
+test.each(entriesOf(...[first, second, withRounds, withScenarios].map((version) => join(version, 'plans'))))(
   'the plan %s',
   (_, file) => {
     const base = generatePlan({ seed: 1, nodes: 5, durationMs: 10_000, kinds: [], rate: 100 });
@@ -98,6 +102,33 @@ describe('rubrics', () => {
   });
 });
 
+test('a report that is written again keeps the recording of its run', async () => {
+  await cp(join(withScenarios, 'runs/starter-with-recording'), copy, { recursive: true });
+  const reportBytes = async (): Promise<number> => {
+    await recheckRun(copy);
+    return (await stat(join(copy, 'report.html'))).size;
+  };
+  const withRecording = await reportBytes();
+  await rm(join(copy, 'recording.json.gz'));
+  expect(withRecording).toBeGreaterThan((await reportBytes()) + 5_000);
+});
+
+test("a waiver in a starter's progress", async () => {
+  const { outcomes } = await readProgress(join(withScenarios, 'waivers'), withScenarios);
+  expect(waivedIn(outcomes.keys())).toEqual(['leader-without-majority-steps-down']);
+});
+
+test('the expected failure of an API check', async () => {
+  const list = await readExpectedFailures(join(withScenarios, 'expected-api/one-leader.yaml'), false);
+  expect(list?.entries).toMatchObject([{ api: 'one-leader' }, { rule: 'runs-on' }]);
+});
+
+test('the record of a call of verify', async () => {
+  const folder = join(withScenarios, 'verify-reports/20270102T015941-verify');
+  const record = JSON.parse(await readFile(join(folder, 'verify.json'), 'utf8'));
+  expect(verifyRecord.parse(record)).toEqual(record);
+});
+
 test('a YAML adapter with members and actions', async () => {
   expect(await adapterFor(join(withRounds, 'adapters/members.yaml'))).toMatchObject({
     members: { list: expect.any(Function), remove: expect.any(Function) },
@@ -106,7 +137,11 @@ test('a YAML adapter with members and actions', async () => {
 
 test.each([
   ...['7d7b012', 'd14cd4e', '6d462f2c'].map((version) => [version, 'class', 'class-rubric.yaml']),
-  ['7a3bd828', '7a3bd828/class', '7a3bd828/rubric/rubric.yaml'],
+  ...['7a3bd828', '77fd8581'].map((version) => [
+    version,
+    `${version}/class`,
+    `${version}/rubric/rubric.yaml`,
+  ]),
 ])('a class that version %s graded is not graded again', async (version, submissions, rubric) => {
   const grades = join(stored, version, 'grades');
   await cp(grades, copy, { recursive: true });

@@ -1,0 +1,45 @@
+/** Released scenario files of both dialects keep their meaning: they reach their states, and catch their bugs. */
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { folder, raftLab } from '../lab/cli/testdata/command-line.ts';
+import { readPlanFile } from '../lab/formats/plan/read-plan-file.ts';
+import { changedNode } from '../lab/sim/reference/changed-node.ts';
+import { generateSimRun, simDefaults } from '../lab/sim/sim-plan.ts';
+import { simulateReference } from '../lab/sim/sim-run.ts';
+
+const stored = (path: string): string => join(import.meta.dirname, 'testdata/77fd8581', path);
+const setup = generateSimRun({ ...simDefaults, seed: 1, isDefaultRun: true });
+
+test.each([
+  ['scenarios/stale-read.scenario', 'stale-reads'],
+  ['scenarios/power-cut.scenario', 'never-flushes'],
+])('%s passes the reference node, and fails %s', async (file, mutant) => {
+  const plan = await readPlanFile(stored(file), setup.plan);
+  expect((await simulateReference(undefined, { ...setup, plan })).verdict).toBe('pass');
+  expect((await simulateReference(changedNode({ mutant }), { ...setup, plan })).verdict).toBe('fail');
+});
+
+test.each(['scenarios/every-line.scenario', 'runs/scenario-fail/failed.scenario'])(
+  '%s is valid',
+  async (file) => {
+    expect((await readPlanFile(stored(file), setup.plan)).scenarios).toHaveLength(1);
+  },
+);
+
+test.each([
+  ['scenarios/every-clocked-line.scenario', 'submission_301', '', 0],
+  ['scenarios/forgotten-vote.scenario', 'submission_301', '\trf.readPersist(', 1],
+  ['counterexamples/second-vote.scenario', 'submission_302', '', 1],
+])('%s on %s, without the line %j, exits with %i', async (file, submission, omitted, exitCode) => {
+  const course = await folder();
+  cpSync(stored(`class/${submission}`), course, { recursive: true });
+  const lines = readFileSync(join(course, 'raft.go'), 'utf8').split('\n');
+  writeFileSync(
+    join(course, 'raft.go'),
+    lines.filter((line) => omitted === '' || !line.startsWith(omitted)).join('\n'),
+  );
+  expect(await raftLab(['replay', stored(file), '--course', course], await folder())).toMatchObject({
+    exitCode,
+  });
+});
