@@ -327,8 +327,7 @@ build: $(BROWSER) ## compile the published packages into dist/
 
 .PHONY: pack
 pack: build ## write tarballs to .cache/packs: the complete raft-lab, and the packages that also work standalone
-	@rm -rf .cache/packs && mkdir -p .cache/packs
-	npm pack --silent --ignore-scripts --pack-destination .cache/packs . ./checker ./workloads ./node
+	@node tools/pack.ts
 
 .PHONY: version
 version: ## set the version of all packages; VERSION=

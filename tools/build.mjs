@@ -15,6 +15,7 @@ const compiler = join(createRequire(import.meta.url).resolve('typescript-native/
 const packages = { checker: 'porcupine-ts', workloads: '@raft-lab/workloads', node: '@raft-lab/node' };
 /** Data files that the lab reads at run time. The compiler does not copy them. */
 const dataFiles = [
+  'cli/exit-on-crash.cjs',
   'cli/pinned-node.cjs',
   'cli/pinned-node.json',
   'cli/start.cjs',
@@ -49,16 +50,37 @@ function importPolyfills(path) {
   writeFileSync(path, readFileSync(path, 'utf8').replace(/^(#!.*\n)?/, `$1import './${polyfills}';`));
 }
 
+/** The compiler takes every source in a folder. This removes its output for those that are not the lab's own. */
+function removeForeignOutput(sources, out) {
+  const stemOf = (path) => path.replace(/\.(?:d\.ts|js\.map|js|ts)$/, '');
+  const own = new Set(ownFiles(sources).map(stemOf));
+  for (const path of readdirSync(out, { recursive: true, encoding: 'utf8' })) {
+    // The checker's CommonJS bundle has a copy of each declaration.
+    const stem = stemOf(path.replace(/^required\//, ''));
+    if (own.has(stem) || !/\.(?:js|json|map|ts)$/.test(path)) continue;
+    if (path.endsWith('.js'))
+      console.warn(`Left out ${relative(root, join(sources, stem))}.ts, which git does not track.`);
+    rmSync(join(out, path));
+  }
+}
+
 // The compiler would leave the output of deleted sources behind.
 for (const folder of ['.', ...Object.keys(packages)])
   rmSync(join(root, folder, 'dist'), { recursive: true, force: true });
 // `make check` checks the types. The declarations that this needs, such as Jest's, may not be installed here.
 run(compiler, '-b', 'tsconfig.build.json', '--force', '--noCheck');
 run('checker/build.mjs', join(root, 'checker/dist'), '--noCheck');
-const isData = (path) => !/\/page\/[^/]+\.ts$/.test(path);
-for (const path of dataFiles)
-  cpSync(join(root, 'lab', path), join(dist, path), { recursive: true, filter: isData });
-cpSync(join(root, 'examples/starters'), join(dist, 'starters'), { recursive: true });
+// Node 20 cannot load the source of this module.
+const { copyOwnFiles, ownFiles } = await import(
+  new URL('../dist/support/own-files.js', import.meta.url).href
+);
+removeForeignOutput(join(root, 'lab'), dist);
+for (const folder of Object.keys(packages))
+  removeForeignOutput(join(root, folder), join(root, folder, 'dist'));
+const isData = (path) =>
+  dataFiles.some((data) => `${path}/`.startsWith(`${data}/`)) && !/\/page\/[^/]+\.ts$/.test(path);
+copyOwnFiles(join(root, 'lab'), dist, isData);
+copyOwnFiles(join(root, 'examples/starters'), join(dist, 'starters'));
 for (const [folder, name] of Object.entries(packages))
   for (const part of ['package.json', 'dist'])
     cpSync(join(root, folder, part), join(dist, 'node_modules', name, part), {

@@ -7,7 +7,7 @@ import { anyPrefix, base, withRuntimeBase } from './any-prefix.ts';
 import { formerPages } from './former-pages.ts';
 import { rewriteRepositoryLinks, writeFilePages } from './links.ts';
 import { chineseNavigation, englishNavigation } from './navigation.ts';
-import { pageOnSite, playground, tutorial } from './paths.ts';
+import { pageOnSite, pagesFolder, playground, tutorial } from './paths.ts';
 import { writeRedirects } from './redirects.ts';
 import { search } from './search.ts';
 import { themePictures } from './themed-pictures.ts';
@@ -41,16 +41,11 @@ const config = defineConfig({
     ['link', { rel: 'icon', href: 'data:,' }],
     ['style', {}, `:root{${colourVariables(0)}}:root.dark{${colourVariables(1)}}`],
   ],
-  srcDir: '..',
-  srcExclude: [
-    '{store,coverage}/**',
-    'examples/class/*/**',
-    'compat/testdata/**',
-    ...Object.keys(formerPages).map((page) => `docs/${page}`),
-  ],
+  srcDir: pagesFolder,
+  srcExclude: Object.keys(formerPages).map((page) => `docs/${page}`),
   rewrites: pageOnSite,
   cacheDir: '../.cache/vitepress',
-  vite: { ...anyPrefix, publicDir: '.cache/site/files', build: { target: 'es2022' } },
+  vite: { ...anyPrefix, publicDir: '../files', build: { target: 'es2022' } },
   markdown: {
     theme: { light: 'github-light-high-contrast', dark: 'github-dark-high-contrast' },
     languageAlias: { jsonlines: 'jsonl' },

@@ -3,13 +3,13 @@
  * opens the folder's README. A link to a non-Markdown file opens a generated page with the file's text. A
  * broken link fails the build.
  */
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, relative } from 'node:path';
 import type { MarkdownRenderer, SiteConfig } from 'vitepress';
 import { joined, markup, type Markup } from '../../lab/support/escape.ts';
 import { htmlPage } from '../../lab/results/report/html-page.ts';
-import { pageOnSite, root, tutorial } from './paths.ts';
+import { pageOnSite, root, siteFiles, tutorial } from './paths.ts';
 import { isWithheld } from './solutions.ts';
 
 /** A link with one of these titles opens the program itself. Outside the site, it leads to a page about it. */
@@ -55,10 +55,10 @@ function linkOnSite(href: string, page: string): Link {
   if (path === '' || /^[a-z]+:/.test(href)) return { href };
   const hash = anchor === undefined ? '' : `#${anchor}`;
   const target = join(dirname(page), path).replace(/\/$/, '');
-  const file = existsSync(join(root, target, 'README.md')) ? join(target, 'README.md') : target;
+  const file = siteFiles.has(join(target, 'README.md')) ? join(target, 'README.md') : target;
   if (file.endsWith('.md')) return { href: relative(dirname(page), pageOnSite(file)) + hash };
-  if (!existsSync(join(root, target)))
-    throw new Error(`${page}: the target of the link ${href} does not exist`);
+  if (!siteFiles.has(target) && namesIn(target).length === 0)
+    throw new Error(`${page}: the target of the link ${href} does not exist, or git does not track it`);
   linkedPaths.add(target);
   return { href: `${path.replace(/\/$/, '')}.html`, target: '_self' };
 }
@@ -69,8 +69,7 @@ const css = 'pre{white-space:pre-wrap;overflow-wrap:anywhere}';
 export async function writeFilePages({ outDir }: SiteConfig): Promise<void> {
   for (const path of linkedPaths) {
     const file = join(outDir, `${path}.html`);
-    const isFolder = statSync(join(root, path)).isDirectory();
-    const text = isFolder ? listFolder(path) : textOf(path);
+    const text = siteFiles.has(path) ? textOf(path) : listFolder(path);
     await mkdir(dirname(file), { recursive: true });
     await writeFile(
       file,
@@ -87,10 +86,15 @@ export async function writeFilePages({ outDir }: SiteConfig): Promise<void> {
 const textOf = (path: string): string =>
   isWithheld(path) ? 'This site is built without solutions.' : readFileSync(join(root, path), 'utf8');
 
+function namesIn(folder: string): string[] {
+  const below = [...siteFiles].filter((path) => path.startsWith(`${folder}/`));
+  return [...new Set(below.map((path) => path.slice(folder.length + 1).replace(/\/.*/, '')))];
+}
+
 const listFolder = (folder: string): Markup =>
   joined(
-    readdirSync(join(root, folder))
-      .filter((name) => !/^(\..*|dist|node_modules)$/.test(name))
+    namesIn(folder)
+      .filter((name) => !name.startsWith('.'))
       .map((name) =>
         name.endsWith('.md')
           ? markup`<a href="${basename(folder)}/${name.replace(/\.md$/, '.html')}">${name}</a>`

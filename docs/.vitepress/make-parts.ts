@@ -1,13 +1,14 @@
 /**
- * Builds the generated content of the site: the playground, the tutorial's page, example failure reports for
- * well-known bugs, and the list of these reports.
+ * Collects the site's pages, and builds its generated content: the playground, the tutorial's page, example failure
+ * reports for well-known bugs, and the list of these reports.
  */
-import { cp, mkdir, writeFile } from 'node:fs/promises';
+import { cp, mkdir, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { tutorialSite, writeSite } from '../../lab/cli/handout/tutorial-site.ts';
 import { findPyodide, pyodideFiles } from '../../lab/web/runtime/pyodide-files.ts';
 import { mutantNamed } from '../../lab/support/mutants.ts';
 import { demoPage, playgroundPage } from '../../lab/web/playground/build-page.ts';
+import { pagesFolder, root, siteFiles } from './paths.ts';
 import { sampleReport } from './sample-report.ts';
 import { hasSolutions } from './solutions.ts';
 
@@ -18,7 +19,7 @@ const knownBugs = ['stale-reads', 'never-truncates', 'forgets-term', 'votes-twic
  * The output folder, which the site's configuration reads. Its subfolder `files` is copied into the site
  * unchanged.
  */
-const folder = join(import.meta.dirname, '../../.cache/site');
+const folder = dirname(pagesFolder);
 
 async function write(name: string, text: string): Promise<void> {
   const file = join(folder, name);
@@ -43,9 +44,12 @@ async function writeTutorial(target: string): Promise<void> {
   for (const file of pyodideFiles) await cp(join(pyodide, file), join(target, 'pyodide', file));
 }
 
+await rm(folder, { recursive: true, force: true });
+for (const path of siteFiles)
+  if (/\.(?:md|png|svg|webp)$/.test(path)) await cp(join(root, path), join(pagesFolder, path));
 await writeTutorial(join(folder, 'files/docs/tutorial'));
 await write('files/docs/playground/index.html', await playgroundPage('../*.html'));
 await write('files/docs/playground/demo.html', await demoPage());
 const items: string[] = [];
 for (const name of knownBugs) items.push(await writeReport(name));
-await write('reports.md', `${items.join('\n')}\n`);
+await write('pages/reports.txt', `${items.join('\n')}\n`);

@@ -2,10 +2,10 @@
  * The navigation bar, and a sidebar for each section. The lists in docs/README.md and docs/reference/README.md give
  * the pages and their order. A Chinese sidebar links to the English page where there is no translation.
  */
-import { existsSync, globSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { dirname, join, matchesGlob } from 'node:path';
 import type { DefaultTheme } from 'vitepress';
-import { pageOnSite, playground, root, tutorial } from './paths.ts';
+import { pageOnSite, playground, root, siteFiles, tutorial } from './paths.ts';
 
 interface Group {
   readonly text: string;
@@ -29,7 +29,7 @@ function groupsIn(contents: string): Group[] {
 }
 
 function groupOf(text: string, ...patterns: string[]): Group {
-  const pages = patterns.flatMap((pattern) => globSync(pattern, { cwd: root }).sort());
+  const pages = patterns.flatMap((pattern) => [...siteFiles].filter((path) => matchesGlob(path, pattern)));
   return { text, entries: pages.map((page) => ({ text: titleOf(page), page })) };
 }
 
@@ -81,7 +81,7 @@ const sidebarGroup = (group: Group): DefaultTheme.SidebarItem => ({
 
 function translationOf(page: string): string | undefined {
   const path = join('docs/zh', page.replace(/^docs\//, ''));
-  return existsSync(join(root, path)) ? path : undefined;
+  return siteFiles.has(path) ? path : undefined;
 }
 
 const apps = (text: string, tutorialText: string, playgroundText: string): DefaultTheme.NavItem => ({

@@ -10,7 +10,7 @@ import { runElsewhere, walkthroughs } from './testing/walkthroughs.ts';
 
 const firstPages = /^(?:\.\.\/README|start\/|teach\/(?:README|hand-out))/;
 /** These start real nodes, shrink a run, build course code or grade a class. `shell.soak.test.ts` runs them. */
-const slow = /^make |raft-lab test | --cmd | --stage search |~\/| grade (?!.*--list)/;
+const slow = /^make |raft-lab test | --cmd | --stage search |~\/(?!course|raft-lab)| grade (?!.*--list)/;
 
 testCommands(walkthroughs((command, page) => firstPages.test(page) && !slow.test(command)));
 

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, test } from '@jest/globals';
 import { writeSolution } from '../../../examples/mit/write-solution.ts';
 import type { ShellCommand, Walkthrough } from './walkthroughs.ts';
@@ -48,20 +48,21 @@ let givenFiles: readonly string[];
 let readerFolder: string;
 /** An instructor's copy of the course has the course's tests, which `--skeleton` requires. */
 let instructorFolder: string;
+/** Where an instructor follows the guides of the section Teach. */
+let courseFolder: string;
 
 beforeAll(async () => {
   checkout = mkdtempSync(join(tmpdir(), 'raft-lab-shell-'));
   readerFolder = join(checkout, 'own');
   instructorFolder = join(checkout, 'instructor');
+  courseFolder = join(readerFolder, 'course');
   const leftOut = ['node_modules', 'dist', 'store', '.cache', '.git'];
   // What a developer has left from following a guide would be in the way of that guide.
-  const leftOver = ['class', 'dana', 'grades', 'my-raft', 'template'].map((name) => join(home, name));
-  const filter = (source: string) => !leftOut.includes(basename(source)) && !leftOver.includes(source);
+  const leftOver = join(home, 'my-raft');
+  const filter = (source: string) => !leftOut.includes(basename(source)) && source !== leftOver;
   // Preserves timestamps, so that make considers everything installed.
   cpSync(home, checkout, { recursive: true, preserveTimestamps: true, filter });
   for (const folder of ['node_modules', '.cache']) symlinkSync(join(home, folder), join(checkout, folder));
-  cpSync(join(home, 'examples/python'), join(checkout, 'submissions/ann'), { recursive: true });
-  writeFileSync(join(checkout, 'my-rubric.yaml'), JSON.stringify(rubric));
   writeFileSync(join(checkout, 'my-node'), `#!/bin/sh\n${node}\n`, { mode: 0o755 });
   writeFileSync(join(checkout, 'my-bug.json'), JSON.stringify(reproducer));
   await writeSolution(join(readerFolder, '6.5840'));
@@ -69,22 +70,27 @@ beforeAll(async () => {
   await writeSolution(skeleton, { year: 2018 });
   cpSync(join(home, 'lab/raftgo/go-test/testdata/one-process'), join(skeleton, 'src'), { recursive: true });
   cpSync(join(home, 'examples/tinykv'), join(readerFolder, 'tinykv'), { recursive: true });
+  symlinkSync(checkout, join(readerFolder, 'raft-lab'));
   givenFiles = readdirSync(checkout);
 });
 beforeEach(() => {
   for (const name of readdirSync(checkout))
     if (!givenFiles.includes(name)) rmSync(join(checkout, name), { recursive: true });
+  rmSync(courseFolder, { recursive: true, force: true });
+  cpSync(join(home, 'examples/python'), join(courseFolder, 'submissions/ann'), { recursive: true });
+  writeFileSync(join(courseFolder, 'my-rubric.yaml'), JSON.stringify(rubric));
 });
 afterAll(() => rmSync(checkout, { recursive: true, force: true }));
 
 /** A `cd` applies to the actions after it. */
-function follow({ actions }: Walkthrough): void {
-  let cwd = checkout;
+function follow({ page, actions }: Walkthrough): void {
+  let cwd = page.startsWith('teach/') ? courseFolder : checkout;
   for (const action of actions)
     if ('file' in action) {
       mkdirSync(dirname(join(cwd, action.file)), { recursive: true });
       writeFileSync(join(cwd, action.file), `${action.text}\n`);
-    } else if (action.command.startsWith('cd ')) cwd = join(cwd, action.command.slice('cd '.length));
+    } else if (action.command.startsWith('cd '))
+      cwd = resolve(cwd, action.command.slice('cd '.length).replace('~', readerFolder));
     else run(action, cwd);
 }
 
@@ -92,7 +98,7 @@ function run({ command, ...expected }: ShellCommand, cwd: string): void {
   const [, flags = ''] = shortenedBy.find(([pattern]) => pattern.test(command)) ?? [];
   const userFolder = command.includes(' --skeleton ') ? instructorFolder : readerFolder;
   // Another HOME would lose Go's build cache.
-  const line = `exec 2>&1; ${command.replaceAll('~/', `${userFolder}/`)} ${flags}`;
+  const line = `exec 2>&1; PATH=$PATH:${checkout}; ${command.replaceAll('~/', `${userFolder}/`)} ${flags}`;
   const limit = ['--signal=INT', `--kill-after=${killAfterSeconds}`, String(finishWithinSeconds)];
   const { status, stdout } = spawnSync('timeout', [...limit, 'bash', '-c', line], { cwd, encoding: 'utf8' });
   if (status !== expected.status || !expected.output.test(stdout))

@@ -13,11 +13,14 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { unzipSync, zipSync } from 'fflate';
+import { writeSolution } from '../../../examples/mit/write-solution.ts';
 import { defaultRubric, readRubric } from '../../grade/rubric/read-rubric.ts';
 import { isRoot } from '../../os/sandbox-user.ts';
+import { readSkeleton } from '../../raftgo/go-test/skeleton.ts';
+import { writeSolutionWithTester } from '../../raftgo/go-test/testdata/with-tester.ts';
 import { labRoot } from '../../support/lab-root.ts';
 import { digestOfSources, labDigest } from '../../support/lab-version.ts';
 import { writePythonSolution } from '../../tutorial/testing/solution.ts';
@@ -66,19 +69,45 @@ test('has the rubric, with its plans from other folders', async () => {
   expect(await readRubric(at('source/rubric.yaml'))).toEqual(await readRubric(defaultRubric));
 });
 
-test("has the skeleton's whole module", async () => {
+test("has the skeleton's tests and their packages, but no solution and no other file", async () => {
   const files = {
     'go.mod': 'module 6.5840\n',
     'labrpc/labrpc.go': 'package labrpc\n',
-    'raft/raft.go': 'package raft\nimport "6.5840/labrpc"\n',
     'raft/test_test.go': 'package raft\nfunc TestElection3A(t *testing.T) {}\n',
   };
-  write('handout', { ...files, '.git/config': '' });
+  write('handout', {
+    ...files,
+    'raft/raft.go': 'package raft\nimport "6.5840/labrpc"\n// private\n',
+    'raft/election.go': 'package raft\n// private\n',
+    'kvraft/server.go': 'package kvraft\n// private\n',
+    'submissions/ada/raft.go': 'package raft\n// private\n',
+    'grades.csv': 'private\n',
+  });
   await unpack('course', { skeleton: at('handout/raft'), part: '3a' });
   for (const [path, text] of Object.entries(files)) expect(read(`course/skeleton/src/${path}`)).toBe(text);
-  expect(existsSync(at('course/skeleton/src/.git'))).toBe(false);
+  expect(spawnSync('grep', ['-rl', 'private', at('course/skeleton')], { encoding: 'utf8' })).toMatchObject({
+    stdout: '',
+    status: 1,
+  });
   expect(read('course/run_autograder')).toContain('--skeleton skeleton/src/raft --part 3a\n');
   expect(read('course/setup.sh')).toContain('languages=(go)');
+});
+
+test.each([
+  ['2018', writeSolutionWithTester],
+  [
+    '2026',
+    async (top: string) => {
+      const raft = await writeSolution(top);
+      cpSync(join(labRoot, 'lab/raftgo/go-test/testdata/processes'), dirname(raft), { recursive: true });
+      return raft;
+    },
+  ],
+])('grades with the same skeleton as the folder of %s that it was packed from', async (year, writeCourse) => {
+  const raft = await writeCourse(at(`skeleton-${year}`));
+  await unpack(year, { skeleton: raft });
+  const packed = await readSkeleton(at(year, 'skeleton/src', basename(raft)));
+  expect({ ...packed, digest: '' }).toEqual({ ...(await readSkeleton(raft)), digest: '' });
 });
 
 test.each(['step', 'part', 'rubric', 'skeleton', 'languages'])('rejects an invalid --%s', async (name) => {

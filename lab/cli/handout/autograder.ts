@@ -1,14 +1,15 @@
 /** Packs an autograder for Gradescope and Classroom 50: its scripts, this copy of the lab, and the assignment's files. */
-import { readdir, readFile, stat } from 'node:fs/promises';
+import { readFile, stat } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { parse, stringify } from 'yaml';
 import { documentMebibytesMax } from '../../formats/plan/located-document.ts';
 import { chosenRubric, type RubricChoice } from '../../grade/rubric/chosen-rubric.ts';
-import { readCourseFolder } from '../../raftgo/course-folder.ts';
+import { publishedSkeleton } from '../../raftgo/go-test/skeleton.ts';
 import { readSelectedPlan } from '../../stages/selection/selected-plan.ts';
 import { flag } from '../../support/lab-command.ts';
 import { usage } from '../../support/lab-error.ts';
 import { labRoot } from '../../support/lab-root.ts';
+import { ownFiles } from '../../support/own-files.ts';
 import { pagePython } from '../../support/page-python.ts';
 import { readText } from '../../support/read-text.ts';
 import { siblingModule } from '../../support/sibling-module.ts';
@@ -29,23 +30,18 @@ interface Packed {
 
 const isCheckout = import.meta.url.endsWith('.ts');
 /** What grading needs of the lab. Of the examples, that is only the starters, without their solutions. */
-const labFiles = isCheckout
+const labParts = isCheckout
   ? {
-      paths: [
-        'checker',
-        'examples/starters',
-        'lab',
-        'node',
-        'workloads',
+      folders: ['checker', 'examples/starters', 'lab', 'node', 'workloads'],
+      files: [
         'package-lock.json',
         'tools/package.json',
         'tools/browser/package.json',
         'tools/runtime/package.json',
       ],
-      ignored:
-        /^(?:\..*|__pycache__|classes|dist|node_modules|raft-node|store|target|testdata|testing|.*\.test\.ts)$/,
+      ignored: /(?:^|\/)(?:\.|testdata\/|testing\/)|\.test\.ts$/,
     }
-  : { paths: ['dist'], ignored: /^site$|\.(?:d\.ts|map|tsbuildinfo)$/ };
+  : { folders: ['dist'], files: [], ignored: /(?:^|\/)site\/|\.(?:d\.ts|map|tsbuildinfo)$/ };
 
 export async function packAutograder(options: AutograderOptions): Promise<Buffer> {
   const { rubric, skeleton, step, part } = options;
@@ -62,9 +58,22 @@ export async function packAutograder(options: AutograderOptions): Promise<Buffer
     path: 'autograder.py',
     content: await readFile(new URL('templates/autograder.py', import.meta.url)),
   });
-  for (const path of ['LICENSE', 'package.json', ...labFiles.paths])
-    entries.push(...(await entriesOf(join(labRoot, path), join('raft-lab', path), labFiles.ignored)));
-  return zipArchive(entries);
+  return zipArchive([...entries, ...(await packLab())]);
+}
+
+async function packLab(): Promise<ZipEntry[]> {
+  const inFolders = labParts.folders.flatMap((folder) =>
+    ownFiles(join(labRoot, folder))
+      .filter((path) => !labParts.ignored.test(path))
+      .map((path) => join(folder, path)),
+  );
+  const entries: ZipEntry[] = [];
+  for (const path of ['LICENSE', 'package.json', ...labParts.files, ...inFolders]) {
+    const source = join(labRoot, path);
+    const isExecutable = ((await stat(source)).mode & 0o100) !== 0;
+    entries.push({ path: join('raft-lab', path), content: await readFile(source), isExecutable });
+  }
+  return entries;
 }
 
 function toolchainsFor({ languages: list, skeleton }: AutograderOptions): readonly string[] {
@@ -117,24 +126,14 @@ async function packRubric(file: string): Promise<Packed> {
   };
 }
 
-/** Packs the whole Go module, even if `named` is only the folder of `raft.go`. */
 async function packSkeleton(named: string): Promise<Packed> {
-  const { root, folder } = await readCourseFolder(named);
-  const path = 'skeleton/src';
+  const { files, raft } = await publishedSkeleton(named);
+  const root = 'skeleton/src';
   return {
-    entries: await entriesOf(root, path, /^\./),
-    flags: flag('--skeleton', join(path, relative(root, folder))),
+    entries: Object.entries(files).map(([path, text]) => ({
+      path: join(root, path),
+      content: Buffer.from(text),
+    })),
+    flags: flag('--skeleton', join(root, raft)),
   };
-}
-
-/** Reads a file, or the files in a folder, for `path` in the archive. Links inside a folder are left out. */
-async function entriesOf(source: string, path: string, ignored: RegExp): Promise<ZipEntry[]> {
-  const found = await stat(source);
-  if (found.isFile())
-    return [{ path, content: await readFile(source), isExecutable: (found.mode & 0o100) !== 0 }];
-  const entries: ZipEntry[] = [];
-  for (const child of await readdir(source, { withFileTypes: true }))
-    if ((child.isFile() || child.isDirectory()) && !ignored.test(child.name))
-      entries.push(...(await entriesOf(join(source, child.name), join(path, child.name), ignored)));
-  return entries;
 }

@@ -1,5 +1,5 @@
 /** Creates a starter project. No file depends on this machine, so the folder can be a template for a class. */
-import { cp, mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { listed } from '../../check/format.ts';
 import { defaultRubric, readRubric } from '../../grade/rubric/read-rubric.ts';
@@ -7,6 +7,7 @@ import { partsNamed } from '../../grade/rubric/rubric.ts';
 import { startersFolder } from '../../prepare/starters.ts';
 import { flag } from '../../support/lab-command.ts';
 import { messageOf, usage } from '../../support/lab-error.ts';
+import { copyOwnFiles } from '../../support/own-files.ts';
 import { pagePython } from '../../support/page-python.ts';
 import { readSteps, stepsNamed } from '../../tutorial/steps.ts';
 import { fillTemplate } from './template.ts';
@@ -61,7 +62,7 @@ export async function writeStarter(
     command: ['verify', ...flag('--step', step), ...flag('--part', part)].join(' '),
   });
   await createEmptyFolder(folder);
-  await cp(join(startersFolder, language), folder, { recursive: true });
+  copyOwnFiles(join(startersFolder, language), folder);
   await writeFile(join(folder, '.gitignore'), `/store/\n${buildOutput[language]}\n`);
   await mkdir(join(folder, workflowFile, '..'), { recursive: true });
   await writeFile(join(folder, workflowFile), workflow);

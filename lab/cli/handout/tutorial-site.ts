@@ -46,18 +46,16 @@ async function starterFiles(language: string): Promise<StarterFile[]> {
   const folder = await mkdtemp(join(tmpdir(), 'raft-lab-starter-'));
   try {
     await writeStarter(language, folder, {});
-    // Running a starter inside the checkout leaves these behind.
-    return await filesIn(folder, /(?:^|\/)(?:__pycache__|node_modules|store)\//);
+    return await filesIn(folder);
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
 }
 
-async function filesIn(folder: string, ignored?: RegExp): Promise<StarterFile[]> {
+async function filesIn(folder: string): Promise<StarterFile[]> {
   const paths = (await readdir(folder, { recursive: true, withFileTypes: true }))
     .filter((entry) => entry.isFile())
-    .map((entry) => relative(folder, join(entry.parentPath, entry.name)))
-    .filter((path) => ignored?.test(path) !== true);
+    .map((entry) => relative(folder, join(entry.parentPath, entry.name)));
   return Promise.all(
     paths.sort().map(async (path) => {
       const file = join(folder, path);

@@ -14,7 +14,14 @@ import {
 } from '../course-folder.ts';
 import type { DataFiles } from '../data-files.ts';
 import { isWithin, mergeModules, readModule } from '../go-mod.ts';
-import { declarationsOf, namesDeclaredIn, testerCode, withImports, withoutComments } from '../go-source.ts';
+import {
+  declarationsOf,
+  importsOf,
+  namesDeclaredIn,
+  testerCode,
+  withImports,
+  withoutComments,
+} from '../go-source.ts';
 import { dataFilesOf, generatedModule, isTester } from '../overlay.ts';
 import { readTestSuite } from './test-suite.ts';
 
@@ -96,6 +103,18 @@ export async function readSkeleton(named: string): Promise<Skeleton> {
     packages: relative(course.root, packagesOf(course)),
     prefix: importPath(course, packagesOf(course)),
   };
+}
+
+/**
+ * Returns the files of a folder from which `readSkeleton` reads the same skeleton. The instructor's Raft may be a
+ * solution, so only its imports remain: they lead to the course's other packages.
+ */
+export async function publishedSkeleton(named: string): Promise<Pick<Skeleton, 'files' | 'raft'>> {
+  const { files, raft } = await readSkeleton(named);
+  const { course } = await readTestSuite(named);
+  const imported = new Set(course.files.flatMap(({ text }) => importsOf(text).map(({ path }) => path)));
+  const lines = [`package ${course.packageName}`, ...[...imported].map((path) => `import _ "${path}"`)];
+  return { raft, files: { ...files, [join(raft, 'raft.go')]: `${lines.join('\n')}\n` } };
 }
 
 export interface Combination {

@@ -1,8 +1,9 @@
 /** What TypeScript's language service reads besides the student's file. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { labRoot } from '../../support/lab-root.ts';
+import { ownFiles } from '../../support/own-files.ts';
 
 const starter = join(labRoot, 'examples/starters/typescript');
 const read = (path: string): string => readFileSync(join(starter, path), 'utf8');
@@ -34,7 +35,7 @@ declare class TextEncoder { encode(text?: string): Uint8Array }
 declare class TextDecoder { constructor(encoding?: string); decode(bytes?: Uint8Array): string }
 `;
 
-const plumbing = readdirSync(join(starter, 'plumbing')).map((name) => `/plumbing/${name}`);
+const plumbing = ownFiles(join(starter, 'plumbing')).map((name) => `/plumbing/${name}`);
 
 /** The text of each file, by its absolute path. */
 export const typeFiles: Readonly<Record<string, string>> = Object.fromEntries([
