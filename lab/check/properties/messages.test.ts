@@ -113,3 +113,23 @@ test.each([
     at=6ms n1 > n2 append term=1 after=1@1 commit=1`);
   expect(messages({ ...run.build(), messages: new Transcript(lines).messages })).toMatchObject({ verdict });
 });
+
+test.each([
+  ['a node with the HTTP API of the lab fails', false, 'fail'],
+  ['a store, whose requests may be asynchronous, passes', true, 'pass'],
+])('with a successful transfer whose target starts no election, %s', (_, hasAdapter, verdict) => {
+  const call = {
+    type: 'AppendEntries',
+    term: 1,
+    prevLogIndex: 0,
+    prevLogTerm: 0,
+    entries: [],
+    leaderCommit: 0,
+  } as const;
+  const facts = new RunBuilder({ nodes: ['n1', 'n2', 'n3'] })
+    .status(1, 'n1', { features: ['rpc'] })
+    .transfer(100, 'n2')
+    .build();
+  const lines = [...oneVote, { time: 5, id: 5, from: 'n1', to: 'n2', call }];
+  expect(messages({ ...facts, hasAdapter, messages: lines })).toMatchObject({ verdict });
+});

@@ -182,8 +182,10 @@ function writeResponses({ operations }: Facts): readonly WriteResponse[] {
   });
 }
 
-/** Returns the successful responses to membership changes and leadership transfers. */
-function operatorResponses({ history, stoppedAt }: Facts): readonly OperatorResponse[] {
+/** Returns the responses that promise a completed membership change or leadership transfer. */
+function operatorResponses({ history, stoppedAt, hasAdapter }: Facts): readonly OperatorResponse[] {
+  // A store may respond as soon as it has accepted the request.
+  if (hasAdapter === true) return [];
   const sentNs = new Map<number, number>();
   return history.flatMap((event): OperatorResponse[] => {
     if (event.f !== 'change-membership' && event.f !== 'transfer-leadership') return [];

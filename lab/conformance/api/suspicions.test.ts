@@ -4,11 +4,11 @@ import { EndpointError, viaAdapter, type EndpointRequest } from '../../adapters/
 import { catalogue } from './catalogue.ts';
 import { nodesElectLeader, nodesStart } from './checks/start.ts';
 import { examine } from './examine.ts';
-import { problem, refusing, rewriteResponses, status } from './testdata/faults.ts';
+import { ok, problem, refusing, rewriteResponses, status } from './testdata/faults.ts';
 import { FaultyCluster, type Fault, type Reply } from './testdata/faulty-cluster.ts';
 
-async function outcomeOf(check: string, fault: Fault): Promise<string | undefined> {
-  await using cluster = new FaultyCluster(fault);
+async function outcomeOf(check: string, fault: Fault, hasAdapter = false): Promise<string | undefined> {
+  await using cluster = Object.assign(new FaultyCluster(fault), { hasAdapter });
   const checks = catalogue.filter(({ name }) => name === check);
   for await (const { outcome } of examine(cluster, { checks })) return outcome;
   return undefined;
@@ -77,6 +77,42 @@ test('the target of a transfer may lose a later election', async () => {
     return response;
   };
   expect(await outcomeOf('transfer-leads', { reply })).toBe('skipped');
+});
+
+/** Responds to each transfer at once, and performs it after a second, except for the first `abandoned`. */
+function transfersLater(abandoned: number): Fault {
+  let requests = 0;
+  return {
+    reply: (request, forward, _node, cluster) => {
+      if (request.path !== '/leader') return forward();
+      if (++requests > abandoned) void cluster.clock.sleep(1_000).then(() => forward());
+      return ok({});
+    },
+  };
+}
+
+test.each([
+  ['a node', 0, 'passed', false],
+  ['a node', 1, 'failed', false],
+  ['a store', 0, 'passed', true],
+  ['a store', 2, 'passed', true],
+  ['a store', Infinity, 'failed', true],
+])('%s that responds before a transfer, and abandons %d: %s', async (_, abandoned, outcome, hasAdapter) => {
+  expect(await outcomeOf('transfer-leads', transfersLater(abandoned), hasAdapter)).toBe(outcome);
+});
+
+test('another node may win the election that a transfer of a store starts', async () => {
+  let isRequested = false;
+  const outvoted = rewriteResponses(({ body }) => {
+    const reported = JSON.parse(body);
+    return 'term' in reported ? ok({ ...reported, term: reported.term + 1 }) : undefined;
+  });
+  const reply: Reply = (request, forward, ...rest) => {
+    if (request.path !== '/leader') return isRequested ? outvoted(request, forward, ...rest) : forward();
+    isRequested = true;
+    return ok({});
+  };
+  expect(await outcomeOf('transfer-leads', { reply }, true)).toBe('skipped');
 });
 
 test.each<[string, NonNullable<Fault['rewriteRpcResponse']>, string]>([

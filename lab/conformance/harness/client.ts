@@ -110,7 +110,8 @@ export class HarnessClient {
     if (status !== undefined) judge.states.node = afterStatus(judge.states.node, status);
     judge.record(realNode, 'client', 'answer', `${response.status} ${response.body.slice(0, bodyShown)}`);
     countResponse?.(response.status === 200);
-    if (response.status === 200 && claim !== undefined)
+    // A store may respond as soon as it has accepted the request.
+    if (response.status === 200 && claim !== undefined && cluster.hasAdapter !== true)
       judge.responses.toOperator.push({ node: realNode, sentNs, timeNs: time.nowNs, ...claim });
     return response;
   }

@@ -80,7 +80,10 @@ export class Timeline {
     return this.#leaderships.get(term)?.leader;
   }
 
-  /** Returns whether, by `byNs`, a leader had reported the entry as committed or a majority had acknowledged it. */
+  /**
+   * Returns whether, by `byNs`, a leader had reported the entry as committed or a majority had acknowledged it. A sole
+   * voter elects itself and commits without any message, so it may have committed any entry.
+   */
   mayBeCommitted({ index, term, timeNs }: SentEntry, byNs: number, voterSets: VoterSets): boolean {
     const mayHaveCommitted = ({ leader, commitIndex, matchIndexes }: Leadership): boolean => {
       if (commitIndex.reachedNs(index) <= byNs) return true;
@@ -95,7 +98,14 @@ export class Timeline {
     // A long run has many terms, but most entries are committed in their own.
     const own = this.#leaderships.get(term);
     if (own !== undefined && mayHaveCommitted(own)) return true;
-    return [...this.#leaderships].some(([later, leadership]) => later > term && mayHaveCommitted(leadership));
+    if ([...this.#leaderships].some(([later, leadership]) => later > term && mayHaveCommitted(leadership)))
+      return true;
+    const wasReplaced = (untilIndex: number): boolean =>
+      [...this.#leaderships.values()].some(({ commitIndex }) => commitIndex.reachedNs(untilIndex) <= timeNs);
+    return voterSets.some(
+      ({ voters, untilIndex }) =>
+        voters.length === 1 && (untilIndex === undefined || !wasReplaced(untilIndex)),
+    );
   }
 
   /**

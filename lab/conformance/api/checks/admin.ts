@@ -144,6 +144,34 @@ const membershipChecks = inSection({ section: 'membership', feature: 'membership
   },
 ]);
 
+/** A store may accept a transfer and then abandon it, for example if the target responds slowly. */
+const storeTransfersMax = 3;
+
+/** Waits for the effect: a status may lag behind its node, and a store may respond before the election. */
+async function transferLeadership(nodes: ExaminedNodes, triesLeft: number): Promise<void> {
+  const to = await nodes.follower();
+  const termBefore = Number(jsonObjectOf(await nodes.status(await nodes.leader()))?.term);
+  const transfer = await sendAdminRequest(nodes, { method: 'POST', path: '/leader', json: { to } });
+  hasStatus(200)(transfer);
+  // A store does not promise that the target wins its election.
+  const termMax = termBefore + (nodes.hasAdapter ? 0 : 1);
+  if (await nodes.lacksRoles()) throw new SkipError('unreported', 'the adapter reports no role');
+  let latest = transfer;
+  const leads = await nodes.eventually(nodes.limits.effectMs, async () => {
+    latest = await nodes.status(to);
+    return jsonObjectOf(latest)?.role === 'leader';
+  });
+  if (leads) return;
+  const { role, term } = jsonObjectOf(latest) ?? {};
+  if (nodes.hasAdapter && Number.isNaN(Number(term) - termBefore))
+    throw new SkipError('unreported', 'the adapter reports no term');
+  if (Number(term) > termMax)
+    throw new SkipError('no-evidence', `another election may have kept ${to} from leading`);
+  if (triesLeft > 1) return transferLeadership(nodes, triesLeft - 1);
+  const expected = `${to} to be the leader within ${nodes.limits.effectMs} ms`;
+  throw new Mismatch(expected, `its role is ${String(role)}`, [transfer, latest]);
+}
+
 export const adminChecks: readonly Check[] = [
   requiresToken('membership', putMembership(['n1'], staleTag)),
   requiresToken('snapshot', { method: 'POST', path: '/snapshot' }),
@@ -182,21 +210,7 @@ export const adminChecks: readonly Check[] = [
     section: 'leadership-transfer',
     hint: 'Bring the target’s log up to date, send TimeoutNow to the target, and respond once the target is the leader.',
     feature: 'transfer',
-    run: async (nodes) => {
-      const to = await nodes.follower();
-      const request: ApiRequest = { method: 'POST', path: '/leader', json: { to } };
-      const termBefore = Number(jsonObjectOf(await nodes.status(await nodes.leader()))?.term);
-      const transfer = await sendAdminRequest(nodes, request);
-      hasStatus(200)(transfer);
-      const response = await nodes.status(to);
-      const { role, term } = jsonObjectOf(response) ?? {};
-      if (role === 'leader') return;
-      if (nodes.hasAdapter && (role === undefined || term === undefined))
-        throw new SkipError('unreported', 'the adapter reports no status with a role and a term');
-      if (Number(term) > termBefore + 1)
-        throw new SkipError('no-evidence', `a further election may have replaced ${to} as the leader`);
-      throw new Mismatch(`${to} to be the leader`, `its role is ${String(role)}`, [transfer, response]);
-    },
+    run: (nodes) => transferLeadership(nodes, nodes.hasAdapter ? storeTransfersMax : 1),
   },
 ];
 

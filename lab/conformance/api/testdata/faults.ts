@@ -15,7 +15,7 @@ export interface PlantedFault extends Fault {
 
 type Body = Readonly<Record<string, unknown>>;
 
-const ok = (body: unknown, status = 200): EndpointResponse => ({
+export const ok = (body: unknown, status = 200): EndpointResponse => ({
   status,
   headers: { 'content-type': 'application/json' },
   body: JSON.stringify(body),
