@@ -106,6 +106,11 @@ module.exports = {
       to: { path: 'node_modules/(testcontainers|dockerode)/' },
     },
     {
+      name: 'one-module-loads-testcontainers',
+      from: { path: '^lab/hosts/docker/', pathNot: '^lab/hosts/docker/testcontainers\\.ts$|\\.test\\.ts$' },
+      to: { path: 'node_modules/testcontainers/', dependencyTypesNot: ['type-only'] },
+    },
+    {
       name: 'express-only-in-http-servers',
       from: {
         path: '^(lab|node)/',

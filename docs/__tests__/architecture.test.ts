@@ -31,6 +31,7 @@ const planted: Record<string, { file: string; imports: string }> = {
   'core-imports-nothing': { file: 'node/core/raft.ts', imports: '../registers/map.ts' },
   'only-sim-imports-node': { file: 'lab/cli/main.ts', imports: '../../node/index.ts' },
   'docker-clients-only-in-the-docker-cluster': { file: 'lab/hosts/process/x.ts', imports: 'dockerode' },
+  'one-module-loads-testcontainers': { file: 'lab/hosts/docker/x.ts', imports: 'testcontainers' },
   'express-only-in-http-servers': { file: 'lab/check/x.ts', imports: 'express' },
   'run-uses-only-the-cluster-interface': {
     file: 'lab/run/nemesis/x.ts',

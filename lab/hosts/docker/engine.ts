@@ -3,8 +3,8 @@ import type { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import Docker from 'dockerode';
-import { getContainerRuntimeClient } from 'testcontainers';
 import { LabError, messageOf } from '../../support/lab-error.ts';
+import { getContainerRuntimeClient } from './testcontainers.ts';
 
 /** A local container engine responds within milliseconds. Two seconds are also enough for a remote one. */
 const pingTimeoutMs = 2_000;

@@ -1,13 +1,9 @@
 import type Docker from 'dockerode';
 import type { HostConfig, MountSettings } from 'dockerode';
-import {
-  GenericContainer,
-  StartupCheckStrategy,
-  type StartedTestContainer,
-  type StartupStatus,
-} from 'testcontainers';
+import type { StartedTestContainer, StartupStatus } from 'testcontainers';
 import { captureOutput, type ContainerEnd, type OutputSink } from './container-output.ts';
 import { hardened } from './limits.ts';
+import { GenericContainer, StartupCheckStrategy } from './testcontainers.ts';
 import type { MountedFolder } from './mounted-folder.ts';
 import type { LabNetwork } from './networks.ts';
 

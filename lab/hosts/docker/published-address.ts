@@ -1,4 +1,5 @@
-import { getContainerRuntimeClient, type ContainerRuntimeClient } from 'testcontainers';
+import type { ContainerRuntimeClient } from 'testcontainers';
+import { getContainerRuntimeClient } from './testcontainers.ts';
 
 export interface PublishedAddress {
   /** The address of the engine's machine on which to publish ports. */

@@ -3,7 +3,7 @@
  * If the lab is killed, the watchdog process runs this file instead, with the run ID as the argument.
  */
 import type Docker from 'dockerode';
-import { getContainerRuntimeClient } from 'testcontainers';
+import { getContainerRuntimeClient } from './testcontainers.ts';
 import { runLabel, tolerate } from './engine.ts';
 import { unmountDisks } from './volume-disks.ts';
 

@@ -1,7 +1,7 @@
 import type Docker from 'dockerode';
-import { ImageName } from 'testcontainers';
-import { getAuthConfig } from 'testcontainers/build/container-runtime/auth/get-auth-config.js';
+import { whyNoCredentials } from '../docker-settings.ts';
 import { engineStatus } from '../engine.ts';
+import { getAuthConfig, ImageName } from '../testcontainers.ts';
 import { followImage } from './image-stream.ts';
 import { LabError, messageOf } from '../../../support/lab-error.ts';
 
@@ -82,9 +82,11 @@ export async function requireImage(
     progress?.(`pulling ${image}`);
     await pullImage(engine, image, defaultTimeouts, platform);
   } catch (error) {
+    const login =
+      whyNoCredentials === undefined ? 'run docker login' : `repair your credentials: ${whyNoCredentials}`;
     throw new LabError(
       'image',
-      `The image ${image} does not exist locally and cannot be pulled (${messageOf(error)}). If it is private, run docker login. If it is yours, build it first: docker build -t ${image} .`,
+      `The image ${image} does not exist locally and cannot be pulled (${messageOf(error)}). If it is private, ${login}. If it is yours, build it first: docker build -t ${image} .`,
       { cause: error },
     );
   }
