@@ -25,6 +25,17 @@ test("the launcher falls back to the system's Node if the pinned one cannot run,
   });
 });
 
+test('an install that fails exits with the code for a failure of the lab', () => {
+  const root = join(checkout, 'offline');
+  mkdirSync(root);
+  execFileSync('cp', [join(import.meta.dirname, '../../raft-lab'), root]);
+  writeFileSync(join(root, 'Makefile'), 'node_modules/.installed-runtime:\n\t@echo ECONNREFUSED; false\n');
+  expect(spawnSync(join(root, 'raft-lab'), { encoding: 'utf8' })).toMatchObject({
+    status: 4,
+    stderr: expect.stringContaining('ECONNREFUSED'),
+  });
+});
+
 test('the launcher waits for a running install', async () => {
   const root = join(checkout, 'installing');
   mkdirSync(join(root, 'node_modules/.bin'), { recursive: true });

@@ -2,9 +2,9 @@
 /**
  * The entry point of the command line. Each command has its own file; docs/reference/results.md defines the exit codes.
  */
+import './exit-on-crash.cjs';
 import { registerHooks } from 'node:module';
 import { resolveOwnModules } from './resolve-own-modules.ts';
-import { runProgram } from './run-program.ts';
 
 const exitGraceMs = 2_000;
 
@@ -17,6 +17,8 @@ for (const stream of [process.stdout, process.stderr])
 
 if (import.meta.url.endsWith('.ts')) registerHooks({ resolve: resolveOwnModules });
 
+// A static import that fails would end the process before `exit-on-crash.cjs` has run.
+const { runProgram } = await import('./run-program.ts');
 process.exitCode = await runProgram(process.argv.slice(2));
 // Force the exit after a grace period. Otherwise a pending request to a busy container engine could keep this
 // process alive for minutes. If that request later creates a container, the watchdog process removes the

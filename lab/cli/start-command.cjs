@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 /** The command `raft-lab-exec` of the installed package. It runs a test runner on a Node.js that the lab supports. */
 'use strict';
+require('./exit-on-crash.cjs');
 const { runWithSupportedNode } = require('./start-node.cjs');
 
 const usageExitCode = 64;

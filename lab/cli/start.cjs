@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 /** The command `raft-lab` of the installed package. It also works if the system's Node.js is too old. */
 'use strict';
+require('./exit-on-crash.cjs');
 const { enableCompileCache } = require('node:module');
 const { join } = require('node:path');
 const { pathToFileURL } = require('node:url');

@@ -10,7 +10,13 @@ let folder: string;
 
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'raft-lab-start-'));
-  for (const file of ['pinned-node.cjs', 'start.cjs', 'start-command.cjs', 'start-node.cjs'])
+  for (const file of [
+    'exit-on-crash.cjs',
+    'pinned-node.cjs',
+    'start.cjs',
+    'start-command.cjs',
+    'start-node.cjs',
+  ])
     cpSync(join(import.meta.dirname, file), join(folder, 'lab/dist/cli', file));
   writeFileSync(
     join(folder, 'old.cjs'),
@@ -49,6 +55,13 @@ test('an old Node downloads the pinned one once, and both commands use it', () =
     status: 3,
   });
   expect(readFileSync(join(folder, 'downloads'), 'utf8')).toBe('fake-node@24.0.0\n');
+});
+
+test('a damaged installation exits with the code for a failure of the lab', () => {
+  expect(start('supported', 'start.cjs')).toMatchObject({
+    status: 4,
+    stderr: expect.stringContaining('main.js'),
+  });
 });
 
 test('a supported Node downloads nothing', () => {
