@@ -75,5 +75,7 @@ export function environmentEntry(
     throw usage(
       `--env cannot set ${name}. The only RAFT_ variables (docs/reference/contract.md) that you can set are ${userVariables.join(' and ')}.`,
     );
+  if (Object.hasOwn(before, name) && before[name] !== value)
+    throw usage(`--env gives ${name} two values. Remove one of them.`);
   return { ...before, [name]: value };
 }

@@ -3,6 +3,7 @@ import { labCommand } from '../support/lab-command.ts';
 import { labVersion } from '../support/lab-version.ts';
 import { commands } from './commands.ts';
 import { examplesOf, readableOptions } from './help.ts';
+import { keepRepeatedFlags } from './repeated-flags.ts';
 
 const exitCodes = `
 Exit codes: 0 pass, 1 violation, 2 no progress, 3 inconclusive,
@@ -31,5 +32,6 @@ export async function buildProgram(
     command.addHelpText('after', examplesOf(name)).showHelpAfterError(`(see ${labCommand} ${name} --help)`);
     if (name === called) (await load())(command, finish);
   }
+  keepRepeatedFlags(program);
   return program;
 }

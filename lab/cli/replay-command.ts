@@ -86,7 +86,7 @@ async function replay(command: Command, paths: Paths, options: ReplayOptions): P
   }
   if (paths.length > 1)
     throw usage(
-      `${run} is not a reproducer file. Specify either one run directory, one scenario, or only reproducer files.`,
+      `${run} is not a reproducer file. Specify either one run directory, one scenario, or only reproducer files. "test --plan" takes several scenarios.`,
     );
   rejectFlags(command, reproducerFlags, `applies only to reproducer files, but ${run} is not one`);
   return isScenarioFile(run) ? replayScenario(run, options) : replayRun(run, options);

@@ -1,5 +1,5 @@
 import { Option, type Command } from 'commander';
-import type { NodeSpec } from '../cluster/node-spec.ts';
+import { describeNode, type NodeSpec } from '../cluster/node-spec.ts';
 import { generatePlan, randomSeed, seedMax } from '../formats/plan/generate/generate-plan.ts';
 import { requestedPlan } from '../formats/plan/generate/requested-plan.ts';
 import {
@@ -8,9 +8,12 @@ import {
   selectableKinds,
   workloadNames,
   type FaultKind,
+  type Plan,
 } from '../formats/plan/plan.ts';
 import { readPlanFile } from '../formats/plan/read-plan-file.ts';
+import { isScenarioFile } from '../formats/plan/scenario/scenario-file.ts';
 import { findNode } from '../prepare/find-node.ts';
+import { openStore } from '../prepare/own-folders.ts';
 import { selectWorkload } from '../run/workload/custom-workload.ts';
 import type { ClusterEvidence } from '../stages/cluster-stage.ts';
 import { defaultRun, planRequest } from '../stages/random-runs.ts';
@@ -19,12 +22,13 @@ import { clusterSeedRun } from '../stages/search/cluster-search.ts';
 import { searchRuns } from '../stages/search/search-runs.ts';
 import { defaultSearchMs, type Searcher } from '../stages/search/search.ts';
 import { usage } from '../support/lab-error.ts';
-import { runAndPrint, type ExecuteOptions } from './execute-run.ts';
+import { executeRun, runAndPrint, type ExecuteOptions } from './execute-run.ts';
 import { addExpectedFailuresOptions } from './expected-failures.ts';
 import { logLine } from './log-line.ts';
 import { clusterOption, durationOption, nemesisList, numberOption, rateOption } from './option-values.ts';
 import { testManually } from './test-manually.ts';
-import { rejectFlags } from './reject-flags.ts';
+import { separateFolder, testPlans, type PlanFile } from './test-plans.ts';
+import { givenOptions, rejectFlags } from './reject-flags.ts';
 import { printRun } from './report.ts';
 import { addFolderArgument, addRunOptions, type RunOptions } from './run-options.ts';
 
@@ -35,7 +39,7 @@ interface TestOptions extends RunOptions {
   readonly concurrency?: number;
   readonly nemesis: readonly FaultKind[];
   readonly seed?: number;
-  readonly plan?: string;
+  readonly plan?: readonly string[];
   readonly workload?: string;
   readonly thorough: boolean;
   /** The duration of the search, in milliseconds. */
@@ -91,7 +95,10 @@ export function defineTest(command: Command, finish: (exitCode: number) => void)
     .addOption(
       numberOption('--seed <number>', 'seed of the plan and the requests (default: random)', [0, seedMax]),
     )
-    .option('--plan <file>', 'run this plan (YAML or JSON) or .scenario file instead of a generated plan')
+    .option(
+      '--plan <files...>',
+      'run these .scenario files or plans (YAML or JSON) instead of a generated plan',
+    )
     .option(
       '--thorough',
       `repeat with new seeds for ${defaultSearchMs.thorough / 60_000} minutes, until a run fails`,
@@ -116,6 +123,7 @@ export function defineTest(command: Command, finish: (exitCode: number) => void)
 }
 
 const planFlags = ['--time', '--concurrency', '--nemesis', '--seed', '--plan', '--thorough', '--for'];
+const loadFlags = ['--time', '--rate', '--concurrency', '--nemesis'];
 
 async function test(command: Command, options: TestOptions): Promise<number> {
   if (options.manual) {
@@ -127,8 +135,33 @@ async function test(command: Command, options: TestOptions): Promise<number> {
     throw usage(
       `${options.for === undefined ? '--thorough' : '--for'} generates a new plan for each run, so it cannot be combined with --plan.`,
     );
-  const spec = await findNode(options, { command: 'test' });
-  return exitCodeOf(await (options.thorough ? search(spec, options) : testOnce(spec, options)));
+  const { files, folder } = separateFolder(options.plan ?? [], options.folder);
+  if (files.length > 1)
+    rejectFlags(command, ['--update-expected-failures'], 'describes one run, so it takes only one plan');
+  const spec = await findNode({ ...options, folder }, { command: 'test' });
+  if (options.thorough) return exitCodeOf(await search(spec, options));
+  if (files.length === 0) return exitCodeOf(await testGenerated(spec, options));
+  if (files.some(isScenarioFile))
+    for (const { long } of givenOptions(command, loadFlags))
+      logLine(`${long} has no effect on a scenario, whose lines give its faults, its length and its rate.`);
+  return testFiles(spec, files, options);
+}
+
+async function testFiles(spec: NodeSpec, files: readonly string[], options: TestOptions): Promise<number> {
+  const { options: wanted } = await requestOf(spec, options);
+  const base = generatePlan({ ...wanted, requiredKinds: [] });
+  // An error in the last file must not wait for the runs of the others.
+  const plans: PlanFile[] = [];
+  for (const file of files) plans.push({ file, plan: withWorkload(await readPlanFile(file, base), options) });
+  const [first] = plans;
+  if (first !== undefined && plans.length === 1) return executeRun(spec, { ...options, plan: first.plan });
+  return testPlans(plans, {
+    node: describeNode(spec),
+    out: await openStore(options.out),
+    logLine,
+    run: (each, onInterrupt) =>
+      runAndPrint(spec, { ...options, plan: each.plan, open: options.open && each === first, onInterrupt }),
+  });
 }
 
 /** Searches with the plans that the flags describe, and shows each run. */
@@ -150,7 +183,7 @@ async function search(spec: NodeSpec, options: TestOptions): Promise<StageResult
       logLine(`Run ${shown.runs}, with ${Math.max(0, Math.round(leftMs / 1_000))} s of the search left`);
       // Open the browser only once. The page of the first run links to the others.
       const open = options.open && shown.runs === 1;
-      shown.last = await testOnce(spec, {
+      shown.last = await testGenerated(spec, {
         ...options,
         seed,
         open,
@@ -170,13 +203,28 @@ async function search(spec: NodeSpec, options: TestOptions): Promise<StageResult
   return result;
 }
 
-async function testOnce(
+async function testGenerated(
   spec: NodeSpec,
   options: TestOptions & Pick<ExecuteOptions, 'isQuietIfPassed' | 'onInterrupt'>,
 ): Promise<StageResult<ClusterEvidence>> {
-  const { nodes, rate, concurrency, nemesis, plan: file, seed = randomSeed() } = options;
-  const isDefaultPlan = nemesis === generatedKinds && file === undefined;
-  const { options: wanted, leftOut } = await planRequest(spec, {
+  const { nemesis, hasTimeOption } = options;
+  const isDefaultPlan = nemesis === generatedKinds;
+  const { options: wanted, leftOut } = await requestOf(spec, options);
+  const { plan: generated, notes } = requestedPlan(wanted, {
+    hasNemesisOption: !isDefaultPlan,
+    hasTimeOption,
+  });
+  const plan = withWorkload(generated, options);
+  // Print the notes before the run too, so that the user can restart with another --time.
+  for (const note of notes) logLine(note);
+  for (const { kinds, reason, remedy } of isDefaultPlan ? leftOut : [])
+    notes.push(`The plan has no ${kinds.join(' and no ')}, because ${reason}. ${remedy}`);
+  return runAndPrint(spec, { ...options, plan, notes, diskFaultsOptional: isDefaultPlan });
+}
+
+function requestOf(spec: NodeSpec, options: TestOptions): ReturnType<typeof planRequest> {
+  const { nodes, rate, concurrency, nemesis, seed = randomSeed() } = options;
+  return planRequest(spec, {
     seed,
     nodes,
     durationMs: options.time * 1_000,
@@ -184,17 +232,8 @@ async function testOnce(
     rate,
     ...(concurrency === undefined ? {} : { concurrency }),
   });
-  const { plan, notes } =
-    file === undefined
-      ? requestedPlan(wanted, { hasNemesisOption: !isDefaultPlan, hasTimeOption: options.hasTimeOption })
-      : {
-          plan: await readPlanFile(file, generatePlan({ ...wanted, requiredKinds: [] })),
-          notes: [],
-        };
-  if (options.workload !== undefined) plan.workload = selectWorkload(plan.workload, options.workload);
-  // Print the notes before the run too, so that the user can restart with another --time.
-  for (const note of notes) logLine(note);
-  for (const { kinds, reason, remedy } of isDefaultPlan ? leftOut : [])
-    notes.push(`The plan has no ${kinds.join(' and no ')}, because ${reason}. ${remedy}`);
-  return runAndPrint(spec, { ...options, plan, notes, diskFaultsOptional: isDefaultPlan });
+}
+
+function withWorkload(plan: Plan, { workload }: TestOptions): Plan {
+  return workload === undefined ? plan : { ...plan, workload: selectWorkload(plan.workload, workload) };
 }

@@ -13,6 +13,7 @@ import { LabError } from '../support/lab-error.ts';
 import type { CheckResult, StageResult } from './result.ts';
 import { runResult, type CheckedRun } from './run-result.ts';
 import { verdictOf, type Verdict } from './run-stages.ts';
+import { asOneCheck } from './selection/one-check.ts';
 import type { JunitFormat } from './stage-junit.ts';
 import { writeCiReports } from './stage-reports.ts';
 import type { StageContext } from './stage.ts';
@@ -73,6 +74,10 @@ export function runReport(stage: StageResult<CheckedRun>): readonly [Verdict, Ju
     if (!endedEarly || check.outcome !== 'inconclusive' || check.cause === 'lab') return check;
     return { ...check, outcome: 'skipped', cause: 'earlier-failure', remedy: 'Fix the failure first.' };
   });
+  // The runs of all scenario files have the same properties, so only this test tells a CI system which one failed.
+  const [scenario, ...others] = judgement.facts.plan.scenarios ?? [];
+  if (scenario !== undefined && others.length === 0)
+    checks.push(asOneCheck(`scenario/${scenario.name}`, checks));
   const ms = durationsMs.start + durationsMs.run + durationsMs.check;
   const properties = {
     run,

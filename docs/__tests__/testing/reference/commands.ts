@@ -10,6 +10,7 @@ export async function commandsPage(): Promise<Block[]> {
   const blocks: Block[] = [
     '# Commands',
     'This page has the same options and examples as `--help`. In a clone of the lab, the program is `./raft-lab`. In a project that has [installed the package](../start/install.md), it is `npx raft-lab`. All commands use the same [exit codes](results.md).',
+    'If you repeat a flag that takes a list, such as `--only` or `--plan`, all of its values count. Any other flag that gets two different values is a usage error.',
     markdownTable(
       ['command', 'use it to'],
       listed.map(({ name, summary }) => [`[${code(name)}](#raft-lab-${name})`, summary]),

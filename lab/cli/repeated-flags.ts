@@ -1,0 +1,30 @@
+/** Commander keeps only the last value of a repeated flag, so a result would omit something that was asked for. */
+import type { Command, Option } from 'commander';
+import { usage } from '../support/lab-error.ts';
+
+/** The flags with these placeholders take a comma-separated list. */
+const takesList = /<(?:ids|kinds|names|parts|steps|which)>/;
+
+const collectsItself = ({ variadic, long }: Option): boolean => variadic || long === '--env';
+
+/** Joins the values of a repeated flag that takes a list. Any other flag may only repeat its value. */
+export function keepRepeatedFlags(command: Command): void {
+  // A flag and its former name share an attribute.
+  const given = new Map<string, string>();
+  for (const option of command.options.filter((each) => !collectsItself(each))) {
+    const parse = option.parseArg?.bind(option) ?? ((text: string): unknown => text);
+    if (option.required || option.optional)
+      option.argParser((text, previous: unknown) => {
+        const before = given.get(option.attributeName());
+        const value = before === undefined || before === text ? text : joined(option, before, text);
+        given.set(option.attributeName(), value);
+        return parse(value, previous);
+      });
+  }
+  for (const subcommand of command.commands) keepRepeatedFlags(subcommand);
+}
+
+function joined({ flags, long }: Option, before: string, text: string): string {
+  if (takesList.test(flags)) return `${before},${text}`;
+  throw usage(`${long} takes one value, but got "${before}" and "${text}". Remove one of them.`);
+}

@@ -1,0 +1,81 @@
+/** `test --plan` with several files: one run for each, and one JUnit test for each. */
+import { statSync } from 'node:fs';
+import { basename } from 'node:path';
+import type { Plan } from '../formats/plan/plan.ts';
+import { exitCodeOf, type StageResult } from '../stages/result.ts';
+import type { CheckedRun } from '../stages/run-result.ts';
+import { verdictOf, type EndedStage } from '../stages/run-stages.ts';
+import { asOneCheck } from '../stages/selection/one-check.ts';
+import { verdictWords } from '../stages/stage-lines.ts';
+import { writeCiReports } from '../stages/stage-reports.ts';
+import { usage } from '../support/lab-error.ts';
+
+export interface PlanFile {
+  readonly file: string;
+  readonly plan: Plan;
+}
+
+interface PlanRunner {
+  /** The description of the node under test. */
+  readonly node: string;
+  /** Gets `junit.xml` and `summary.md` for all files. */
+  readonly out: string;
+  logLine(line: string): void;
+  run(planFile: PlanFile, onInterrupt: () => void): Promise<StageResult<CheckedRun>>;
+}
+
+const namesNode = (path: string): boolean =>
+  /^raft-lab\.json$|\.go$/.test(basename(path)) ||
+  statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
+
+/** `--plan` takes all words up to the next flag, and so the node's folder if that follows. */
+export function separateFolder(
+  [first, ...rest]: readonly string[],
+  given: string | undefined,
+): { readonly files: readonly string[]; readonly folder: string | undefined } {
+  const [folder, second] = [...(given === undefined ? [] : [given]), ...rest.filter(namesNode)];
+  if (second !== undefined) throw usage(`Name one folder to test, and not both ${folder} and ${second}.`);
+  const files = first === undefined ? [] : [first, ...rest.filter((path) => !namesNode(path))];
+  return { files: [...new Set(files)], folder };
+}
+
+/**
+ * Runs every file, also after a failure, until the user interrupts.
+ * @returns the worst exit code
+ */
+export async function testPlans(plans: readonly PlanFile[], runner: PlanRunner): Promise<number> {
+  const stages = plans.map(({ file }) => notRun(file));
+  const stop = new AbortController();
+  // The reports are current after each run, so those of a killed job name the files that did not run.
+  const writeReports = () =>
+    writeCiReports(runner.out, runner.node, verdictOf(stages), { suite: 'raft-lab test' });
+  await writeReports();
+  for (const [at, planFile] of plans.entries()) {
+    if (stop.signal.aborted) break;
+    runner.logLine(`${at === 0 ? '' : '\n'}Plan ${at + 1} of ${plans.length}: ${planFile.file}`);
+    stages[at] = ended(planFile.file, await runner.run(planFile, () => stop.abort()));
+    await writeReports();
+  }
+  const width = Math.max(...plans.map(({ file }) => file.length));
+  const lineOf = (stage: EndedStage): string =>
+    `${verdictWords[exitCodeOf(stage)].padEnd(9)}  ${stage.name.padEnd(width)}  ${stage.summary}`;
+  runner.logLine(['', ...stages.map(lineOf)].join('\n'));
+  return verdictOf(stages).exitCode;
+}
+
+function notRun(name: string): EndedStage {
+  const reason = 'not run';
+  return {
+    name,
+    ms: 0,
+    summary: reason,
+    checks: [{ name, outcome: 'inconclusive', reason }],
+    evidence: undefined,
+  };
+}
+
+function ended(name: string, { checks, screen, evidence }: StageResult<CheckedRun>): EndedStage {
+  const { directory, durationsMs } = evidence.info;
+  const ms = durationsMs.start + durationsMs.run + durationsMs.check;
+  return { name, ms, summary: directory, checks: [asOneCheck(name, checks)], screen, evidence: undefined };
+}
