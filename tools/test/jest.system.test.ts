@@ -82,3 +82,10 @@ test('a file runs only in its tier or by its name, and the summary has the skips
   expect(run({ TIERS: 'sim' })).toMatchObject({ loaded: ['b.sim'] });
   expect(run({}, 'b.sim.test.ts')).toMatchObject({ loaded: ['b.sim'] });
 });
+
+test('a CI log has the times of every file, and another summary only those of the slowest', () => {
+  for (const name of 'abcd') writeTest(name);
+  const timesIn = ({ stdout }: { stdout: string }) => stdout.match(/\.test\.ts \(\d+ s, \d+ s of CPU\)/g);
+  expect(timesIn(run({ CI: 'true' }, '--maxWorkers=2'))).toHaveLength(4);
+  expect(timesIn(run())).toHaveLength(3);
+});

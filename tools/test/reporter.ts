@@ -2,11 +2,13 @@
 import { relative } from 'node:path';
 import type { AggregatedResult, Test, TestResult } from '@jest/test-result';
 import type { Config } from 'jest-runner';
+import type { TimedResult } from './cpu-time.ts';
 import { resultsFolder, storeResult } from './results.ts';
 
 /** Tests write such lines to standard error: if a prerequisite is missing, from `retryTest`, and after a leak. */
 const noticeLine = /\n?\b((?:SKIPPED|RETRIED|LEAKED): .+)\n*/g;
-const slowestShown = 3;
+/** A CI log gets the time of every file. */
+const slowestShown = (process.env.CI ?? '') === '' ? 3 : Infinity;
 /** How often a log gets a line of progress. A terminal has one line that is redrawn. */
 const progressEveryMs = 30_000;
 
@@ -26,14 +28,19 @@ export default class Reporter {
     };
   }
 
-  onTestFileResult({ path }: Test, result: TestResult, all: AggregatedResult): void {
+  onTestFileResult({ path }: Test, result: TimedResult, all: AggregatedResult): void {
     const outcome = hasFailed(result) ? 'failed' : 'passed';
     const times = result.testResults.map(
       ({ fullName, duration }) => [fullName, (duration ?? 0) / 1_000] as const,
     );
     // With `-t`, only a part of the file has run.
     if (outcome === 'failed' || this.#config.testNamePattern === undefined)
-      storeResult(path, { outcome, seconds: secondsOf(result), secondsByTest: Object.fromEntries(times) });
+      storeResult(path, {
+        outcome,
+        seconds: secondsOf(result),
+        cpuSeconds: result.cpuSeconds,
+        secondsByTest: Object.fromEntries(times),
+      });
     for (const { message } of result.console ?? []) process.stderr.write(`${message}\n`);
     if (outcome === 'failed') write(`${eraseLine}FAIL ${describeFile(result)}\n${result.failureMessage}\n`);
     this.#showProgress(all);
@@ -71,8 +78,8 @@ export default class Reporter {
 const hasFailed = (result: TestResult): boolean =>
   result.numFailingTests > 0 || result.testExecError !== undefined;
 const secondsOf = ({ perfStats }: TestResult): number => perfStats.runtime / 1_000;
-const describeFile = (result: TestResult): string =>
-  `${relative('.', result.testFilePath)} (${Math.round(secondsOf(result))} s)`;
+const describeFile = (result: TimedResult): string =>
+  `${relative('.', result.testFilePath)} (${Math.round(secondsOf(result))} s, ${Math.round(result.cpuSeconds ?? 0)} s of CPU)`;
 
 function progressOf({ testResults, numTotalTestSuites, startTime }: AggregatedResult): string {
   return `${testResults.length} of ${numTotalTestSuites} files in ${Math.round((Date.now() - startTime) / 1_000)} s`;

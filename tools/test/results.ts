@@ -8,6 +8,7 @@ export interface FileResult {
   /** `pending` lasts from the start of a run until the file has ended. */
   readonly outcome: 'passed' | 'failed' | 'pending';
   readonly seconds?: number;
+  readonly cpuSeconds?: number | undefined;
   readonly secondsByTest?: Readonly<Record<string, number>>;
 }
 

@@ -11,6 +11,7 @@ import { createEmptyTestResult, type AssertionResult, type TestResult } from '@j
 import * as circus from 'jest-circus';
 import { formatResultsErrors } from 'jest-message-util';
 import type { Config } from 'jest-runner';
+import { withCpuTime } from './cpu-time.ts';
 import { hasTag } from './tiers.ts';
 
 type Arguments = [
@@ -29,7 +30,9 @@ const { default: runInSandbox } = createRequire(import.meta.url)('jest-circus/ru
 
 export default function runFile(...args: Arguments): Promise<TestResult> {
   const [globalConfig, config, , , file] = args;
-  return needsSandbox(file) ? runInSandbox(...args) : runShared(globalConfig, config, file);
+  return withCpuTime(() =>
+    needsSandbox(file) ? runInSandbox(...args) : runShared(globalConfig, config, file),
+  );
 }
 
 /** Only the sandbox has the object `jest`, with its mocks and fake timers, and what `raft-lab/jest` expects of Jest. */
