@@ -196,9 +196,12 @@ export const elections: Variants = {
   },
   'refuses-votes-silently': {
     // A refused pre-vote is still sent, because a pre-candidate has no other way to learn a higher term.
-    hooks: () => ({
+    // So is the refusal of a node that cannot campaign: only it may know that its removal is committed.
+    hooks: (state) => ({
       send: ({ to, message }) =>
-        message.kind === 'vote' && !message.granted && !message.pre ? [] : [{ to, message }],
+        message.kind === 'vote' && !message.granted && !message.pre && isVoter(state.configuration, state.id)
+          ? []
+          : [{ to, message }],
     }),
   },
   'ignores-older-terms': {

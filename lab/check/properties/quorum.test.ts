@@ -156,6 +156,24 @@ describe('the voters', () => {
     const back = changed('ok').change(1_020, 1_030, { from: ['n1'], to: five });
     expect(verdictOf(back)).toBe('fail');
   });
+
+  test('so is a majority of the previous one, until its nodes have reported the change', () => {
+    const [old, four] = [
+      ['n1', 'n2', 'n3'],
+      ['n1', 'n2', 'n3', 'n4'],
+    ];
+    const grown = () =>
+      cut(cutBetween(['n1', 'n2'], ['n3', 'n4']), base(old, four)).change(500, 600, {
+        at: 'n3',
+        from: old,
+        to: four,
+      });
+    expect(verdictOf(grown())).toBe('not judged');
+    expect(verdictOf(grown().status(700, 'n1', { voters: four }))).toBe('not judged');
+    expect(verdictOf(grown().status(700, 'n1', { voters: four }).status(700, 'n2', { voters: four }))).toBe(
+      'fail',
+    );
+  });
 });
 
 describe('a node that has sent nothing to its peers', () => {

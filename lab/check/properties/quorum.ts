@@ -20,6 +20,7 @@ import { unrefutedBypass } from '../bypass.ts';
 import { describeOperation, nodeOf, requestTargets } from '../describe-operation.ts';
 import { lacksTerms, type Facts } from '../facts/facts.ts';
 import { mayDeliver, reachableFrom, connectivityOf, type Connectivity } from '../facts/connectivity.ts';
+import { outdatedConfigurations } from '../facts/outdated-voters.ts';
 import { operationTimes } from '../operation-times.ts';
 import {
   allOf,
@@ -46,7 +47,7 @@ export const quorum = property('quorum', 'safety', (facts) => {
     while (invoke.index >= (times[at]?.endIndex ?? Infinity)) at += 1;
     const connectivity = times[at];
     if (connectivity === undefined) break;
-    const nodes = minorityInformedOf(operation, connectivity);
+    const nodes = minorityInformedOf(facts, operation, connectivity);
     if (nodes === undefined) continue;
     writesWithoutMajority += 1;
     // An operation that outlasts this interval may have committed after connectivity changed.
@@ -127,7 +128,7 @@ export function isServedWithoutQuorum(facts: Facts, operation: Operation): boole
   const { invoke, completion } = operation;
   const connectivity = connectivityOf(facts, ['possible']).find(({ endIndex }) => endIndex > invoke.index);
   if (connectivity === undefined || (completion?.index ?? Infinity) >= connectivity.endIndex) return false;
-  return minorityInformedOf(operation, connectivity) !== undefined;
+  return minorityInformedOf(facts, operation, connectivity) !== undefined;
 }
 
 /**
@@ -135,12 +136,17 @@ export function isServedWithoutQuorum(facts: Facts, operation: Operation): boole
  * undefined if they are a majority in at least one configuration that may have been in effect.
  */
 function minorityInformedOf(
+  facts: Facts,
   operation: Operation,
   connectivity: Connectivity,
 ): ReadonlySet<NodeId> | undefined {
   const targets = requestTargets(operation).map(({ node }) => node);
   const nodes = informed(connectivity, targets, nodeOf(operation));
-  return connectivity.possible.some((one) => isQuorum([one], (node) => nodes.has(node))) ? undefined : nodes;
+  const hasMajority = (one: Membership): boolean => isQuorum([one], (node) => nodes.has(node));
+  if (connectivity.possible.some(hasMajority)) return undefined;
+  return outdatedConfigurations(facts, connectivity, nodes, operation.startNs).some(hasMajority)
+    ? undefined
+    : nodes;
 }
 
 /**
