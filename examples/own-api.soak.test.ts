@@ -1,8 +1,8 @@
-/** What CI tests on other nodes, repeated on the sample service and on etcd. */
+/** The sample service on hashicorp/raft, and what CI tests on other nodes, repeated on etcd. */
 import { spawnSync } from 'node:child_process';
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, writeFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import type { Comparison } from '../lab/check/expected/expected-failures.ts';
 import { retryIf, retryTest } from '../lab/support/testing/retry-test.ts';
 import { testWith } from '../lab/support/testing/test-with.ts';
@@ -166,3 +166,40 @@ testWith('etcd')('the serializable reads of etcd are stale', () => {
 });
 
 testEtcdConformance([], 100);
+
+testWith('go')('the sample service passes its partition test', () => {
+  const service = join(ownApi, 'service');
+  build(ownApi, service);
+  const jest = join(root, 'node_modules/jest/bin/jest.js');
+  const args = [
+    '--config',
+    join(root, 'jest.config.mjs'),
+    '--testPathIgnorePatterns',
+    '/node_modules/',
+    '--runTestsByPath',
+  ];
+  const { status, stderr } = spawnSync(
+    process.execPath,
+    [...process.execArgv, jest, ...args, join(ownApi, 'partition.test.ts')],
+    {
+      cwd: ownApi,
+      encoding: 'utf8',
+    },
+  );
+  rmSync(service);
+  expect({ status, stderr }).toMatchObject({ status: 0 });
+});
+
+testWith('go')('the reproducer in the docs shows a bug of hashicorp/raft', () => {
+  const service = join(store, 'service');
+  build(ownApi, service);
+  const page = readFileSync(join(root, 'docs/reference/reproducers.md'), 'utf8');
+  const [reproducer = ''] = /^{[^`]*"behind"[^`]*^}/m.exec(page) ?? [];
+  const file = join(store, 'stuck.json');
+  writeFileSync(file, reproducer);
+  const args = ['replay', file, '--adapter', './adapter.ts', '--cmd', service];
+  expect(spawnSync(join(root, 'raft-lab'), args, { cwd: ownApi, encoding: 'utf8' })).toMatchObject({
+    status: 2,
+    stdout: expect.stringMatching(/^FAIL [^]*\bn1\b[^]*\bentry\s+\d+/m),
+  });
+});

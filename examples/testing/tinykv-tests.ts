@@ -1,4 +1,4 @@
-/** Shared by `tinykv.system.test.ts` and `tinykv.soak.test.ts`. */
+/** Shared by `tinykv.soak.test.ts` and `quirks.soak.test.ts`. */
 import { spawnSync } from 'node:child_process';
 import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -51,12 +51,12 @@ containerCases('in a container', (echoImage) => {
   });
 
   test('a correct node passes and a faulty node fails', () => {
-    const brief = ['--nodes', '1', '--time', '1', '--nemesis', 'none', '--rate', '200', '--out', directory];
+    const brief = ['--nodes', '1', '--nemesis', 'none', '--rate', '200', '--out', directory];
     const runSingleNode = (...more: string[]) =>
       raftLab(['test', '--cmd', 'node single-node.mjs', '--image', echoImage, ...brief, ...more], {
         cwd: join(home, 'lab/cli/testdata'),
       });
-    const correct = runSingleNode();
+    const correct = runSingleNode('--time', '1');
     expect(correct.stdout).toContain('containers');
     expect(correct.status).toBe(0);
     // 20 seconds are enough to find the violation even on a busy machine. The run stops as soon as it does.

@@ -25,16 +25,16 @@ import { hasGo, at, grade, writeWrongSolution } from './testdata/grade-course-te
       ([, command = '']) => command.split(' '),
     );
     // The student's folder is somewhere else than the graded one.
-    const own = ['--course', await writeWrongSolution(at('own'))];
+    const own = await writeWrongSolution(at('own'));
     const cases = outcomes.get('wrong rules');
     const seen = cases?.verdict === 'examined' ? cases.checks.flatMap((check) => check.seen ?? []) : [];
-    const testCase = await raftLab([...replayCase, ...own, '--json']);
+    const testCase = await raftLab([...replayCase.with(replayCase.indexOf('--course') + 1, own), '--json']);
     expect(testCase.exitCode).toBe(1);
     expect(JSON.parse(await readFile(at('store/conformance/rules.json'), 'utf8'))).toMatchObject({
       answers: seen.map((text) => ({ seen: text })),
     });
 
-    expect(await raftLab([...replayRun, ...own])).toMatchObject({ exitCode: 1 });
+    expect(await raftLab([...replayRun, '--course', own])).toMatchObject({ exitCode: 1 });
     const messagesIn = (run: string) => readFile(at(run, 'nodes/messages.jsonl'), 'utf8');
     expect(await messagesIn('store/latest')).toBe(
       await messagesIn('grades/submissions/wrong/runs/restarts-kill-1'),

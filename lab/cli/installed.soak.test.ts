@@ -1,10 +1,7 @@
-/** Every way to install the lab, with every version of Node.js. */
-import { beforeAll, expect, test } from '@jest/globals';
+/** Every way to install the lab, with every version of Node.js. Needs access to an npm registry. */
 import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { nodes } from './testdata/nodes.ts';
-import { succeed, userEnvironment } from './testdata/user-shell.ts';
-import { expectPlayground } from './testdata/visit-playground.ts';
+import { beforeAll, expect, test } from '@jest/globals';
 import {
   directory,
   checkout,
@@ -13,7 +10,11 @@ import {
   tarball,
   sources,
   describeInstalled,
+  root,
 } from './testdata/installed-tests.ts';
+import { nodes } from './testdata/nodes.ts';
+import { succeed, userEnvironment } from './testdata/user-shell.ts';
+import { expectPlayground } from './testdata/visit-playground.ts';
 
 beforeAll(() => createCheckout('checker-branch package-branch'));
 
@@ -39,3 +40,11 @@ test('the branch "package" installs the same files as the tarball', () => {
 });
 
 describeInstalled(sources, nodes);
+
+test('installing only the runtime removes no tools', () => {
+  const commands = succeed('make --dry-run --always-make node_modules/.installed-runtime', { cwd: root });
+  const install = commands.split('\n').find((line) => line.startsWith('npm '));
+  const output = succeed(`${install} --dry-run --json`, { cwd: root });
+  // npm lists the planned changes as text before the JSON.
+  expect(JSON.parse(output.slice(output.indexOf('{')))).toMatchObject({ remove: [] });
+});

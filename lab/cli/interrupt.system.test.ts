@@ -8,7 +8,7 @@ import { brief, folder, singleNodeCommand, raftLab } from './testdata/command-li
 test('SIGTERM stops the lab while it checks a run', async () => {
   const cwd = await folder();
   let signalled: Promise<void> | undefined;
-  const args = ['test', '--cmd', singleNodeCommand, ...brief, '--cluster', 'process', '--time', '2'];
+  const args = ['test', '--cmd', singleNodeCommand, ...brief('--cluster', 'process', '--time', '2')];
   const { exitCode, stdout } = await raftLab(args, cwd, (pid, printed) => {
     if (signalled !== undefined || !printed().includes(phaseLabels.faults)) return;
     // Create a named pipe among the node logs. The lab reads these logs while checking the finished run, and

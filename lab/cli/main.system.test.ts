@@ -210,7 +210,7 @@ describe('a run', () => {
   test('that is interrupted stops cleanly, writes its results and is inconclusive', async () => {
     let interrupted = false;
     const cwd = await folder();
-    const args = ['test', '--cmd', singleNodeCommand, ...brief, '--time', '60'];
+    const args = ['test', '--cmd', singleNodeCommand, ...brief('--time', '60')];
     const output = await raftLab(args, cwd, (pid, stdout) => {
       if (interrupted || !stdout().includes(phaseLabels.faults)) return;
       interrupted = true;

@@ -1,44 +1,18 @@
 /**
- * Runs the lab's commands and its Jest API as a non-root user. Power cuts then use the recorder, and must
- * expose a node that never flushes. Without the recorder, a check that needs a power cut must not pass or earn
- * points.
+ * Runs the lab's commands as a non-root user. Power cuts then use the recorder, and must
+ * expose a node that never flushes. Without the recorder, a check that needs a power cut must not pass.
  */
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { parse } from 'csv-parse/sync';
-import { writeClass } from '../grade/testdata/write-class.ts';
 import { referenceCommand } from '../hosts/reference-node.ts';
 import { inconclusiveExitCode } from './exit-codes.ts';
 import { user, rules } from './testdata/ordinary-user-tests.ts';
 
-const read = (file: string): string => readFileSync(join(user.checkout, file), 'utf8');
 const diskSkip = expect.objectContaining({
   reason: expect.stringContaining('power'),
   remedy: expect.stringContaining('root'),
 });
-
-const rubric = `version: 1
-title: Disks
-parts:
-  - name: persistence
-    says: Flushes.
-    judgedBy: [alive, linearizable]
-    items:
-      - { name: vote, points: 2, says: Persists its vote., rules: [vote-survives-restart] }
-      - { name: log, points: 3, says: Persists its log., plan: lab/grade/rubric/default/power-cut.yaml, seeds: [1] }
-  - name: elections
-    says: Votes.
-    items:
-      - { name: once, points: 1, says: Votes once., rules: [one-vote] }
-`;
-
-async function grade(variables = '') {
-  const { exitCode } = await user.run(
-    `${variables} ./raft-lab grade class --rubric rubric.yaml --clock real --out grades -j 1`,
-  );
-  return { exitCode, rows: parse(read(`grades/grades.csv`), { columns: true }) };
-}
 
 // This test comes first, because the recorder must not have been built yet.
 test('without a C compiler, rules skips the test cases that need a power cut, and passes others', async () => {
@@ -89,18 +63,6 @@ test('test fails a node that never flushes', async () => {
   });
 });
 
-test('grade fails items that need a power cut, but leaves them ungraded without disks', async () => {
-  await writeClass(user.checkout, { a: { name: 'A', mutant: 'never-flushes' } }, rubric);
-  expect(await grade('RAFT_LAB_DISKS=none')).toMatchObject({
-    exitCode: 3,
-    rows: [{ score: '1', maximum: '1', persistence: '', elections: '1' }],
-  });
-  expect(await grade()).toMatchObject({
-    exitCode: 0,
-    rows: [{ score: '1', maximum: '6', persistence: '0', elections: '1' }],
-  });
-});
-
 test('a node whose file operations the recorder cannot follow neither passes nor fails', async () => {
   const [node, ...words] = referenceCommand(
     join(user.checkout, 'node_modules/.bin/node'),
@@ -113,30 +75,4 @@ test('a node whose file operations the recorder cannot follow neither passes nor
     exitCode: 3,
     answers: [{ outcome: 'not-asked', skipped: diskSkip }],
   });
-});
-
-test('a Jest test can cut the power, and sees that a node which never flushes loses writes', async () => {
-  writeFileSync(
-    join(user.checkout, 'lab/mine.test.ts'),
-    `import { expect, test } from '@jest/globals';
-import { runWorkload, startCluster } from 'raft-lab/jest';
-
-test('power cut', async () => {
-  await using cluster = await startCluster({ cluster: 'process', nodes: 3, mutant: 'never-flushes' });
-  const history = await runWorkload(cluster, {
-    async during() {
-      await cluster.leader();
-      await cluster.sleep(2000);
-      await cluster.cutPower('all');
-      await cluster.restart();
-      await cluster.leader();
-      await cluster.sleep(2000);
-    },
-  });
-  expect(history).not.toBeLinearizable();
-});
-`,
-  );
-  const { stdout, stderr } = await user.run('make test TESTS=lab/mine.test.ts');
-  expect({ stdout, stderr }).toMatchObject({ stdout: expect.stringContaining('\n1 passed, 0 failed') });
 });

@@ -1,11 +1,11 @@
-/** Every entry point with the other kinds of node. */
-import { readFile } from 'node:fs/promises';
+/** Every entry point with the other kinds of node, and the evidence of further kinds of lost points. */
+import { readFile, appendFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { test } from '@jest/globals';
+import { test, expect } from '@jest/globals';
 import { writeSolution } from '../../examples/mit/write-solution.ts';
 import { programOnPath } from '../grade/submission/work-folder.ts';
-import { LabFixture } from './testdata/lab-fixture.ts';
-import { expectSameOutcome, lineOf, rubric, rubricFor } from './testdata/same-outcome-tests.ts';
+import { LabFixture, outcomeIn } from './testdata/lab-fixture.ts';
+import { expectSameOutcome, lineOf, rubric, rubricFor, gradedCases } from './testdata/same-outcome-tests.ts';
 
 const hasGo = programOnPath('go') !== undefined;
 if (!hasGo) process.stderr.write('SKIPPED: the entry points on course code need Go.\n');
@@ -30,4 +30,34 @@ test('the reference node', async () => {
     'node/raft-lab.json': { name: 'Mutant', mutant },
   });
   await expectSameOutcome(lab, { mutant }, undefined, [], bug);
+});
+
+test('a step that loses points for advice, or for a missing feature, has evidence that is no pass', async () => {
+  const lab = await LabFixture.create();
+  await lab.writeStarter('4.1');
+  expect(await lab.grade('--step', '4.2,6.1')).toMatchObject({ score: 0, replays: [3, 3] });
+  expect(await lab.read(`${gradedCases}/summary.md`)).toMatch(/^## UNDECIDED/);
+  expect(await lab.read(`${gradedCases}/rules.html`)).toContain('leader-without-majority-steps-down');
+  expect(outcomeIn(await lab.read(`${gradedCases}/rules.json`)).exitCode).toBe(3);
+});
+
+test("a starter's plan is simulated in the lab's plumbing, and a loss after a replaced edit is marked", async () => {
+  const plan = join(import.meta.dirname, '../grade/rubric/default/power-cut.yaml');
+  const part = {
+    name: 'raft',
+    says: 'Raft.',
+    items: [{ name: 'cut', points: 1, says: 'Flushes.', plan, seeds: [1] }],
+  };
+  const lab = await LabFixture.create({ 'rubric.yaml': { ...rubric, parts: [part] } });
+  await lab.writeStarter(
+    '4.4',
+    'self.journal = Journal()',
+    'self.journal = Journal()\n        self.journal.flush = lambda: None',
+  );
+  await appendFile(join(lab.node, 'simulation/node.py'), 'del SimulatedJournal.append\n');
+  expect(await lab.grade('--rubric', 'rubric.yaml')).toMatchObject({ score: 0, replays: [1] });
+  expect(JSON.parse(await lab.read('graded/submissions/node/runs/raft-cut-1/node.json'))).toHaveProperty(
+    'simulated',
+  );
+  expect(await lab.read('graded/grades.csv')).toMatch(/,needed,.*simulation\/node\.py/);
 });

@@ -1,6 +1,4 @@
 /** Every entry point gives a node the same outcome and source line, and the replay of each lost point fails. */
-import { appendFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { readSteps, stepsNamed } from '../tutorial/steps.ts';
 import { firstUnmet } from '../tutorial/testing/first-unmet.ts';
@@ -51,36 +49,6 @@ test('an advisory test case does not excuse a leader without a majority', async 
     feedback: expect.not.stringContaining('cap: no failure'),
   });
   expect(outcomeIn(await lab.read(`${gradedCases}/rules.json`))).toEqual(outcome);
-});
-
-test('a step that loses points for advice, or for a missing feature, has evidence that is no pass', async () => {
-  const lab = await LabFixture.create();
-  await lab.writeStarter('4.1');
-  expect(await lab.grade('--step', '4.2,6.1')).toMatchObject({ score: 0, replays: [3, 3] });
-  expect(await lab.read(`${gradedCases}/summary.md`)).toMatch(/^## UNDECIDED/);
-  expect(await lab.read(`${gradedCases}/rules.html`)).toContain('leader-without-majority-steps-down');
-  expect(outcomeIn(await lab.read(`${gradedCases}/rules.json`)).exitCode).toBe(3);
-});
-
-test("a starter's plan is simulated in the lab's plumbing, and a loss after a replaced edit is marked", async () => {
-  const plan = join(import.meta.dirname, '../grade/rubric/default/power-cut.yaml');
-  const part = {
-    name: 'raft',
-    says: 'Raft.',
-    items: [{ name: 'cut', points: 1, says: 'Flushes.', plan, seeds: [1] }],
-  };
-  const lab = await LabFixture.create({ 'rubric.yaml': { ...rubric, parts: [part] } });
-  await lab.writeStarter(
-    '4.4',
-    'self.journal = Journal()',
-    'self.journal = Journal()\n        self.journal.flush = lambda: None',
-  );
-  await appendFile(join(lab.node, 'simulation/node.py'), 'del SimulatedJournal.append\n');
-  expect(await lab.grade('--rubric', 'rubric.yaml')).toMatchObject({ score: 0, replays: [1] });
-  expect(JSON.parse(await lab.read('graded/submissions/node/runs/raft-cut-1/node.json'))).toHaveProperty(
-    'simulated',
-  );
-  expect(await lab.read('graded/grades.csv')).toMatch(/,needed,.*simulation\/node\.py/);
 });
 
 test('grading a lab runs its search', async () => {

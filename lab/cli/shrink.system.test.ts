@@ -26,7 +26,7 @@ test('Ctrl-C ends the search for a reproducer without changing the verdict', asy
   const cwd = await folder();
   let isInterrupted = false;
   const result = await raftLab(
-    ['test', '--cluster', 'process', '--mutant', 'elected-by-half', ...brief, '--nodes', '3'],
+    ['test', '--cluster', 'process', '--mutant', 'elected-by-half', ...brief('--nodes', '3')],
     cwd,
     (pid, _, stderr) => {
       if (isInterrupted || !stderr().includes('--no-shrink')) return;

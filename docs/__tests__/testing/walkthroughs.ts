@@ -38,17 +38,17 @@ const results: readonly (readonly [RegExp, Omit<ShellCommand, 'command'>])[] = [
  */
 export const runElsewhere: Readonly<Record<string, RegExp>> = {
   '.ci/run': /^make test$/,
-  'examples/released.system.test.ts': /^make released /,
-  'examples/own-api.system.test.ts': / --adapter |^go build /,
-  'lab/cli/installed.system.test.ts': /^npm install --save-dev "\$LAB" |^npx jest$|raft-lab playground\b/,
+  'examples/released.soak.test.ts': /^make released /,
+  'examples/own-api.soak.test.ts': / --adapter |^go build /,
+  'lab/cli/installed.soak.test.ts': /^npm install --save-dev "\$LAB" |^npx jest$|raft-lab playground\b/,
   'lab/cli/former/go-test.sim.test.ts': / --stage course-tests /,
   'lab/cli/ordinary-user-jepsen.system.test.ts': /^make jepsen$/,
-  'lab/cli/queue.system.test.ts': / --queue |_REDIS_PASSWORD=/,
+  'lab/cli/queue.soak.test.ts': / --queue |_REDIS_PASSWORD=/,
   'lab/cli/serve.system.test.ts': /raft-lab serve$/,
   'lab/cli/play.browser.system.test.ts': / --open$/,
   'lab/cli/shrink.system.test.ts': / --shrink$/,
   'docs/__tests__/tutorial.system.test.ts': /^\.\.\/raft-lab verify/,
-  'lab/cli/slurm.system.test.ts': / --slurm /,
+  'lab/cli/slurm.soak.test.ts': / --slurm /,
   'lab/grade/outputs/outputs.test.ts': /\/autograder\//,
   'lab/cli/command-in-image.system.test.ts': / --image /,
 };

@@ -8,8 +8,20 @@ import { afterAll } from '@jest/globals';
 
 export const main = join(import.meta.dirname, '../main.ts');
 export const singleNodeCommand = `${process.execPath} ${join(import.meta.dirname, 'single-node.mjs')}`;
+
+/** Returns `words`, after those of the `defaults` that they do not replace. The lab rejects a flag with two values. */
+export function withDefaults(defaults: Readonly<Record<string, string>>, words: readonly string[]): string[] {
+  return [
+    ...Object.entries(defaults)
+      .filter(([flag]) => !words.includes(flag))
+      .flat(),
+    ...words,
+  ];
+}
+
 /** Flags for a one-second run of a single node, which takes about three seconds in all. */
-export const brief = ['--nodes', '1', '--time', '1', '--nemesis', 'none', '--rate', '200', '--seed', '1'];
+export const brief = (...more: string[]): string[] =>
+  withDefaults({ '--nodes': '1', '--time': '1', '--nemesis': 'none', '--rate': '200', '--seed': '1' }, more);
 
 export const directory = mkdtempSync(join(tmpdir(), 'raft-lab-cli-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -57,7 +69,7 @@ export function raftLab(
 
 export const testSingleNode = (cwd: string, bug: string | undefined, ...more: string[]) => {
   const env = bug === undefined ? [] : ['--env', `SINGLE_NODE_BUG=${bug}`];
-  return raftLab(['test', '--cmd', singleNodeCommand, ...brief, ...env, ...more], cwd);
+  return raftLab(['test', '--cmd', singleNodeCommand, ...env, ...brief(...more)], cwd);
 };
 
 /** Reads a file of the latest run under `cwd`. */

@@ -8,7 +8,7 @@ import { bugs } from '../../../examples/mit/bugs.ts';
 import { writeSolution } from '../../../examples/mit/write-solution.ts';
 import { readGradedFolder } from '../../grade/merge/gather.ts';
 import { writeClass } from '../../grade/testdata/write-class.ts';
-import { directory, raftLab } from './command-line.ts';
+import { directory, raftLab, withDefaults } from './command-line.ts';
 
 export const hasGo = spawnSync('go', ['version']).status === 0;
 if (!hasGo)
@@ -60,17 +60,8 @@ beforeAll(async () => {
 });
 
 export async function grade(submissions: string, out: string, ...more: string[]) {
-  const output = await raftLab([
-    'grade',
-    submissions,
-    '--rubric',
-    'rubric.yaml',
-    '--out',
-    out,
-    '-j',
-    '1',
-    ...more,
-  ]);
+  const flags = withDefaults({ '--rubric': 'rubric.yaml', '--out': out, '-j': '1' }, more);
+  const output = await raftLab(['grade', submissions, ...flags]);
   expect(output).toMatchObject({ exitCode: 0 });
   const rows = parse<Record<string, string>>(await readFile(at(out, 'grades.csv')), { columns: true });
   const { gradedClass, jobs } = await readGradedFolder(at(out), () => undefined);

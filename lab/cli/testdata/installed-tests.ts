@@ -1,4 +1,4 @@
-/** Shared by `installed.system.test.ts` and `installed.soak.test.ts`. */
+/** The tests that `installed.soak.test.ts` runs on each installation. */
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import {
   cpSync,

@@ -1,7 +1,7 @@
 /** Shared by `ordinary-user-jepsen.system.test.ts` and `ordinary-user-jepsen.soak.test.ts`. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { afterAll, beforeAll, expect } from '@jest/globals';
 import type { Results } from '../../results/report/results.ts';
 import { retryIf, retryTest } from '../../support/testing/retry-test.ts';
 import { OrdinaryUser } from './ordinary-user.ts';
@@ -25,18 +25,10 @@ export async function makeJepsen(variables: string, gid?: number): Promise<Resul
   let seed = 0;
   const { exitCode, stdout, stderr } = await retryTest(attemptsMax, async () => {
     seed += 1;
-    const output = await user.run(`make jepsen NODES=3 SEED=${seed} ${variables}`, gid);
+    const output = await user.run(`make jepsen SEED=${seed} ${variables}`, gid);
     retryIf(/^UNDECIDED/m.test(output.stdout), `seed ${seed} was inconclusive\n${output.stdout}`);
     return output;
   });
   if (exitCode !== 0) throw new Error(`${stdout}${stderr}`);
   return JSON.parse(read('store/latest/results.json')) as Results;
-}
-
-export function testInProcesses(variables: string): void {
-  test('make jepsen passes with processes, and with disk faults', async () => {
-    const results = await makeJepsen(`CLUSTER=process ${variables}`);
-    expect(results).toMatchObject({ verdict: 'pass', proxy: { name: 'built-in' } });
-    expect(results.skipped).not.toContainEqual(diskSkip);
-  });
 }

@@ -53,6 +53,8 @@ const connections: readonly (readonly [name: string, change: (server: Server) =>
 describe('connection checks, when connections are', () => {
   test.each(connections)('%s', async (_name, change, fails) => {
     const server = createServer((_request, response) => response.end('{}'));
+    // On a busy machine, the first connections would be closed as idle before the last ones are open.
+    server.keepAliveTimeout = 0;
     using cleanup = new DisposableStack();
     cleanup.defer(() => server.close().closeAllConnections());
     change(server);

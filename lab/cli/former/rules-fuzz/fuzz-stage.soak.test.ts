@@ -1,10 +1,54 @@
-/** Searches and shrinks many seeds in real time. */
-import { expect, test } from '@jest/globals';
+/** Fuzzing with real processes: searches and shrinks many seeds in real time. */
+import { mkdtempSync, rmSync, existsSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from '@jest/globals';
+import { nodeSpec } from '../../../cluster/node-spec.ts';
 import { readReproducer } from '../../../conformance/reproducer/reproducer.ts';
+import { referencedRun } from '../../../conformance/reproducer/run-reference.ts';
+import { buildNode } from '../../../prepare/build-node.ts';
+import type { StageContext } from '../../../stages/stage.ts';
+import { testbedOf } from '../../../stages/testbed/build-testbed.ts';
 import { retryIf, retryTest } from '../../../support/testing/retry-test.ts';
-import { searchMsMax, file, fuzz, testReferenceFor } from './testdata/fuzz-stage-tests.ts';
+import { fuzzStage } from './fuzz-stage.ts';
+import type { FuzzSummary } from './fuzz-summary.ts';
 
-testReferenceFor(60_000);
+/** For a search that ends at its first failure. */
+const searchMsMax = 300_000;
+
+const out = mkdtempSync(join(tmpdir(), 'raft-lab-fuzz-'));
+const file = join(out, 'small-test.json');
+afterAll(() => rmSync(out, { recursive: true }));
+
+async function fuzz(ms: number, mutant?: string, context?: Partial<StageContext>): Promise<FuzzSummary> {
+  const node = await buildNode(nodeSpec({ cluster: 'process', mutant }));
+  return fuzzStage(await testbedOf(node), { out, signal: new AbortController().signal, ...context }, out, {
+    ms,
+    firstSeed: 1,
+  });
+}
+
+test('the reference node passes, under faults that its messages trigger', () =>
+  retryTest(3, async () => {
+    const summary = await fuzz(60_000);
+    expect(summary).toMatchObject({ failure: undefined, skippedFaults: [] });
+    retryIf(!('examined' in summary && 'stepsAtEvents' in summary.examined), JSON.stringify(summary));
+  }));
+
+test('fuzzing that is interrupted before its first run is no pass', async () => {
+  expect(await fuzz(searchMsMax, undefined, { signal: AbortSignal.abort() })).toHaveProperty('skipped');
+});
+
+test('a failure can be replayed, even if its shrinking is interrupted', async () => {
+  const interrupt = new AbortController();
+  const { failure } = await fuzz(searchMsMax, 'forgets-log', {
+    signal: interrupt.signal,
+    logLine: (_, kind) => kind === 'progress' && interrupt.abort(),
+  });
+  expect(failure).toMatchObject({ isUnconfirmed: true, run: `seed-${failure?.seed}` });
+  expect(failure?.transcript).not.toEqual([]);
+  expect(existsSync(`${await referencedRun(file)}/plan.json`)).toBe(true);
+});
 
 test('a failure is shrunk to a reproducer', () =>
   retryTest(3, async () => {
