@@ -23,6 +23,8 @@ export function intendedName(name: string, known: readonly string[]): string | u
   const given = letters(name);
   const editsMax = Math.min(2, Math.floor(given.length / 3));
   const [closest] = known
+    // Comparing a very long word is slow, and it resembles no shorter name.
+    .filter((each) => given.length <= each.length + editsMax)
     .map((each) => ({ each, edits: editDistance(given, letters(each)) }))
     .filter(({ each, edits }) => edits <= editsMax || (given.length >= 3 && letters(each).startsWith(given)))
     .toSorted((a, b) => a.edits - b.edits);

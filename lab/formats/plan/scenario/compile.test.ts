@@ -2,7 +2,10 @@ import { expect, test } from '@jest/globals';
 import { messageOf } from '../../../support/lab-error.ts';
 import { expectGolden } from '../../../support/testing/golden.ts';
 import { generatePlan } from '../generate/generate-plan.ts';
+import { problemsShown } from '../located-document.ts';
 import { readPlan, requireValidPlan } from '../read-plan.ts';
+import { LineError } from './line.ts';
+import { readLines } from './read-lines.ts';
 import { scenarioFileOf, scenarioPlan } from './scenario-file.ts';
 
 const base = generatePlan({ seed: 1, nodes: 3, durationMs: 1, kinds: [], rate: 1 });
@@ -68,4 +71,20 @@ test('every invalid line gets its own message', () => {
   });
   expect(messages[0]?.match(/(?<=scenario:)\d+/g)).toEqual(lines.slice(1).map((_, at) => `${at + 2}`));
   expectGolden(`${messages.join('\n\n')}\n`, new URL('../testdata/scenario-errors.txt', import.meta.url));
+});
+
+test('a file with many invalid lines is read only until the screen is full', () => {
+  const read: number[] = [];
+  const reject = (_text: string, number: number): never => {
+    read.push(number);
+    throw new LineError('invalid');
+  };
+  expect(() => readLines('x\n'.repeat(45_000), 'a.scenario', reject)).toThrow(
+    expect.objectContaining({ code: 'usage', message: expect.stringMatching(/scenario:20: .*\n.*line 21/) }),
+  );
+  expect(read).toHaveLength(problemsShown + 1);
+});
+
+test('a node that a line names twice gets one step', () => {
+  expect(planOf('kill n1 n2 n1').schedule.map(({ fault }) => fault.target)).toEqual(['n1', 'n2']);
 });

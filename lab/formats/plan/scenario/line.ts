@@ -58,15 +58,15 @@ export class Line {
   /** Takes one or more nodes, up to a keyword, a field or one of the words in `before`. */
   nodes(before: readonly string[] = []): string {
     const names = this.#scope.names();
-    const found: string[] = [];
+    const found = new Set<string>();
     const isEnd = (word = 'as'): boolean => [...keywords, ...before].includes(word) || this.peek(1) === '=';
     do {
       const name = this.accept(...names);
       const what = `a node (${names.join(', ')})${before.length > 0 ? ' or an event' : ''}`;
       if (name === undefined) throw this.#unexpected(what, [...names, ...before]);
-      found.push(name);
+      found.add(name);
     } while (!isEnd(this.peek()));
-    return found.join('+');
+    return [...found].join('+');
   }
 
   get startsWithNumber(): boolean {

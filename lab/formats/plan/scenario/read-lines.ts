@@ -1,5 +1,5 @@
-/** Splits a scenario into its lines, and reports all invalid ones together. */
-import { FileError, type Problem } from '../located-document.ts';
+/** Splits a scenario into its lines, and reports the invalid ones together. */
+import { FileError, problemsShown, type Problem } from '../located-document.ts';
 import { LineError } from './line.ts';
 
 const advice = 'The lines of a scenario are described in docs/reference/scenario-files.md.';
@@ -10,7 +10,7 @@ export function hasSeparateClocks(text: string): boolean {
 
 /**
  * Passes each line to `read`, and returns the lines.
- * @throws FileError with each line for which `read` threw a `LineError`
+ * @throws FileError with the lines for which `read` threw a `LineError`. Reading ends if they cannot all be shown
  */
 export function readLines(
   written: string,
@@ -18,15 +18,17 @@ export function readLines(
   read: (text: string, number: number) => void,
 ): string[] {
   const lines = written.split(/\r\n?|\n/);
-  const problems: Problem[] = lines.flatMap((text, at) => {
+  const problems: Problem[] = [];
+  for (const [at, text] of lines.entries()) {
     try {
       read(text, at + 1);
-      return [];
     } catch (error) {
       if (!(error instanceof LineError)) throw error;
-      return [{ line: at + 1, message: error.message }];
+      if (problems.length === problemsShown)
+        throw new FileError(file, problems, `There are more errors, from line ${at + 1} on. ${advice}`);
+      problems.push({ line: at + 1, message: error.message });
     }
-  });
+  }
   if (problems.length > 0) throw new FileError(file, problems, advice);
   return lines;
 }
