@@ -50,10 +50,13 @@ export async function readUpload(file: File): Promise<{ language: Language; sour
 }
 
 function sourceInZip(bytes: Uint8Array): readonly [string?, Uint8Array?] {
+  // Only the first match is unpacked, so that the size limit holds for the whole archive.
+  let matches = 0;
   const files = unzipSync(bytes, {
     filter: ({ name, originalSize }) =>
       originalSize <= sourceBytesMax &&
-      Object.values(languages).some(({ file }) => `/${name}`.endsWith(`/${file}`)),
+      Object.values(languages).some(({ file }) => `/${name}`.endsWith(`/${file}`)) &&
+      ++matches === 1,
   });
   return Object.entries(files)[0] ?? [];
 }
