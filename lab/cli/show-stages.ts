@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { describeNode } from '../cluster/node-spec.ts';
 import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
 import { withoutRepeating } from '../stages/findings.ts';
+import { withPythonNote } from '../stages/python-note.ts';
 import type { Finding } from '../stages/result.ts';
 import type { StageSource, Verdict } from '../stages/run-stages.ts';
 import { formatLine, notTestedLines, stageLine, verdictLines } from '../stages/stage-lines.ts';
@@ -46,7 +47,11 @@ export async function showStages(
     shown = screenSoFar?.();
     if (shown !== undefined)
       printFailure(
-        withCommands(withReportLink(shown, context.out), shown.verdict !== 'undecided', presentation),
+        withCommands(
+          withReportLink(withPythonNote(shown, built.node.spec), context.out),
+          shown.verdict !== 'undecided',
+          presentation,
+        ),
         true,
       );
   };
@@ -114,7 +119,7 @@ async function withProgress(
       if (startsVirtualStage && showEarly !== undefined) showEarly();
       else if (startsVirtualStage && first !== undefined && explained === undefined) {
         explained = first;
-        printFailure(first.screen);
+        printFailure(withPythonNote(first.screen, built.node.spec));
         print('\nThe remaining stages look for further failures. Press Ctrl-C to stop them.');
       }
       running.set(stage, { beganMs: running.get(stage)?.beganMs ?? performance.now(), summary });

@@ -4,6 +4,7 @@ import { describeNode } from '../cluster/node-spec.ts';
 import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 import { screenViewerPage } from '../results/report/screen-viewer.ts';
+import { withPythonNote } from './python-note.ts';
 import { EvidenceCopies } from './report/evidence-copies.ts';
 import { writeVerifyReport } from './report/write-verify-report.ts';
 import { runStages, type StageObserver, type StageSource, type Verdict } from './run-stages.ts';
@@ -47,7 +48,9 @@ export async function verifyStages(
     },
   );
   const shown = explain?.(ended) ?? ended.screen;
-  let screen = shown && withReportLink({ ...shown, node: description }, out, ended.findings.length);
+  let screen =
+    shown &&
+    withReportLink({ ...withPythonNote(shown, node.spec), node: description }, out, ended.findings.length);
   // A guest's error blocks all later stages.
   const last = ended.stages.at(-1);
   if (screen?.isGuestError === true && last?.recording !== undefined) {

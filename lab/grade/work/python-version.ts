@@ -1,5 +1,6 @@
 import { buildLimits } from '../../hosts/build-watch.ts';
 import { limitedCommand } from '../../prepare/limited-command.ts';
+import { pythonProgram, pythonVersionIn } from '../../prepare/older-python.ts';
 import type { JobOutcome } from './job.ts';
 import { clusterOf } from './node-under-test.ts';
 import type { Task } from './task.ts';
@@ -12,9 +13,9 @@ export async function withPythonVersion(
   signal: AbortSignal,
 ): Promise<JobOutcome> {
   if (built.verdict !== 'pass' || 'problem' in manifest || manifest.steps !== true) return built;
-  const program = /^python[\d.]*/.exec(String((built.plumbing?.manifest ?? manifest).command))?.[0];
+  const program = pythonProgram((built.plumbing?.manifest ?? manifest).command);
   if (program === undefined || clusterOf(manifest, cluster) !== 'process') return built;
   const { output } = await limitedCommand(`${program} --version`, copy, buildLimits, signal);
-  const python = /^Python (\d+\.\d+)/m.exec(output)?.[1];
+  const python = pythonVersionIn(output);
   return python === undefined ? built : { ...built, python };
 }
