@@ -1,6 +1,6 @@
 /**
  * Runs the shell steps of action.yml as an ordinary user, the way a GitHub runner does. The cache and the upload
- * are GitHub's own actions, and do not run here. `sudo` and `sysctl` are mocks that act like Ubuntu 24.04.
+ * are GitHub's own actions, and do not run here. `sudo` and `sysctl` are mocks that act like Ubuntu's.
  */
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -20,14 +20,26 @@ beforeAll(() => {
   const bin = join(user.home, 'bin');
   mkdirSync(bin);
   writeFileSync(join(bin, 'sysctl'), '#!/bin/sh\necho 1\n', { mode: 0o755 });
-  writeFileSync(join(bin, 'sudo'), '#!/bin/sh\necho "$*" >> "$RUNNER_TEMP/sudo"\n', { mode: 0o755 });
+  // Like sudo-rs, it resets the environment, and ignores --preserve-env.
+  const sudo = `#!/bin/sh
+    echo "$*" >> "$RUNNER_TEMP/sudo"
+    while [ "\${1#-}" != "$1" ]; do shift; done
+    [ "$1" = sysctl ] || exec env -i PATH=/usr/bin:/bin HOME=/nonexistent USER=root "$@"\n`;
+  writeFileSync(join(bin, 'sudo'), sudo, { mode: 0o755 });
 });
 afterAll(() => user[Symbol.dispose]());
 
 const quoted = (text: string): string => `'${text.replaceAll("'", String.raw`'\''`)}'`;
 
-/** @param cancel the signal with which to cancel the lab's step, once its clients are running */
-async function runAction(inputs: Record<string, string>, cancel?: 'INT' | 'TERM') {
+/**
+ * @param cancel the signal with which to cancel the lab's step, once its clients are running
+ * @param jobVariables the job's `env`
+ */
+async function runAction(
+  inputs: Record<string, string>,
+  cancel?: 'INT' | 'TERM',
+  jobVariables: Record<string, string> = {},
+) {
   const temp = (
     await user.run('d=$(mktemp -d ~/job.XXXX) && cd $d && touch output summary sudo && pwd')
   ).stdout.trim();
@@ -38,7 +50,9 @@ async function runAction(inputs: Record<string, string>, cancel?: 'INT' | 'TERM'
       return inputs[input] ?? action.inputs[input]?.default ?? '';
     });
   const steps = action.runs.steps.flatMap(({ id, run, env = {} }) => {
-    const variables = Object.entries(env).map(([name, value]) => `${name}=${quoted(expand(value))}`);
+    const variables = Object.entries({ ...jobVariables, ...env }).map(
+      ([name, value]) => `${name}=${quoted(expand(value))}`,
+    );
     if (run === undefined) return [];
     // Like the runner, signal only the step's entry process.
     const watcher = `(until grep -qs 'running clients' raft-lab.*/output.txt; do kill -0 $$ || exit; sleep 0.2; done; kill -${cancel} $$) &`;
@@ -99,18 +113,34 @@ test('verify stores its files with the reports, and its summary has the failure'
   ]);
 });
 
-test.each(['INT', 'TERM'] as const)(
-  'a step that is cancelled with SIG%s still has a verdict',
-  async (signal) => {
-    const node = `--cmd 'node ${user.checkout}/lab/cli/testdata/single-node.mjs'`;
-    const { outputs, summary } = await runAction(
-      { run: `test ${node} --nodes 1 --nemesis none --time 120` },
-      signal,
-    );
-    expect(outputs['exit-code']).toBe('3');
-    expect(summary).toMatch(/^## UNDECIDED[^]*interrupted/);
-  },
-);
+test("with sudo, the lab has the job's variables, and no command line has their values", async () => {
+  const token = 'a "secret" of\n$(two) lines';
+  const run = `verify --stage api --cmd 'sh -c "env > ${user.home}/seen"'`;
+  const { exitCode, outputs, sudo } = await runAction({ run, sudo: 'true' }, undefined, {
+    TOKEN: token,
+    USER: 'runner',
+  });
+  expect(exitCode).toBe(1);
+  const seen = `\n${readFileSync(join(user.home, 'seen'), 'utf8')}`;
+  for (const variable of [`TOKEN=${token}\n`, `HOME=${user.home}\n`, `${user.home}/bin:`, 'USER=root\n'])
+    expect(seen).toContain(variable);
+  expect(sudo.join()).not.toContain('secret');
+  expect(sudo.at(-1)).toMatch(`-n chown -R `);
+  expect(readdirSync(outputs.reports ?? '')).toContain('verify.html');
+});
+
+test.each([
+  ['INT', 'false'],
+  ['TERM', 'true'],
+] as const)('a step that is cancelled with SIG%s still has a verdict (sudo: %s)', async (signal, sudo) => {
+  const node = `--cmd 'node ${user.checkout}/lab/cli/testdata/single-node.mjs'`;
+  const { outputs, summary } = await runAction(
+    { run: `test ${node} --nodes 1 --nemesis none --time 120`, sudo },
+    signal,
+  );
+  expect(outputs['exit-code']).toBe('3');
+  expect(summary).toMatch(/^## UNDECIDED[^]*interrupted/);
+});
 
 test('an error of the lab goes to the summary', async () => {
   const { exitCode, summary } = await runAction({ run: 'test --no-such-flag' });

@@ -60,6 +60,17 @@ summarize() {
   sed '/^… /d; s/^/    /' "$reports/output.txt" | tail -n "$output_lines_max"
 }
 
+# Replaces this shell with a command that runs as root, and has the job's environment. sudo-rs, the sudo of Ubuntu 26.04,
+# ignores a bare --preserve-env. So the variables go through a pipe, which also keeps secrets out of sudo's log.
+exec_as_root() {
+  # shellcheck disable=SC2016 # The shell of root expands these.
+  exec sudo -n "$BASH" -c 'eval "$(cat)"; exec "$@"' bash "$@" < <(
+    # As with --preserve-env, these name root.
+    unset USER LOGNAME
+    export -p
+  )
+}
+
 # Runs a command, and copies its output to a file. If the step is cancelled or times out, the runner signals only this
 # script: SIGINT, then SIGTERM 7.5 s later, and SIGKILL after another 2.5 s. The lab gets the first of these, and
 # still writes a verdict. A second signal would make it exit without one.
@@ -91,7 +102,7 @@ run() {
 )"
   ((${#arguments[@]} > 0)) || usage_error 'The input "run" is empty. Set it to, for example: verify --cmd ./my-node'
   case ${INPUT_SUDO:-false} in
-    true) as_root=(sudo -n --preserve-env env "PATH=$PATH") ;;
+    true) as_root=(exec_as_root) ;;
     false) allow_user_namespaces ;;
     *) usage_error "The input \"sudo\" must be true or false, but is $INPUT_SUDO." ;;
   esac
