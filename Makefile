@@ -80,9 +80,10 @@ install: $(TOOLS) ## install all dependencies; other targets install what they n
 
 ##@ Development
 
+# The make of macOS, 3.81, has no --output-sync.
 .PHONY: check
 check: $(TOOLS) ## check types, lint, formatting, import rules and unused code (needs python3 and Go)
-	@$(MAKE) --no-print-directory --jobs 2 --keep-going --output-sync $(CHECKS)
+	@$(MAKE) --no-print-directory --jobs 2 --keep-going $(addprefix --,$(filter output-sync,$(.FEATURES))) $(CHECKS)
 
 CHECKS := check-oxlint check-languages check-eslint check-others check-format check-types
 ESLINT := eslint --cache --cache-strategy content --cache-location .cache/check/eslint

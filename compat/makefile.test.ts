@@ -33,3 +33,11 @@ test('an unknown benchmark is an error', () => {
     stderr: expect.stringContaining('"chequer"'),
   });
 });
+
+test('make check passes --output-sync only to a make that has it', () => {
+  // MAKE=echo prints the arguments of the inner call, and runs no check.
+  const flagsWith = (features: string): string =>
+    make('--old-file=node_modules/.installed', 'check', 'MAKE=echo', `.FEATURES=${features}`).stdout;
+  expect(flagsWith('jobserver output-sync')).toContain('--keep-going --output-sync check-');
+  expect(flagsWith('jobserver')).toContain('--keep-going check-');
+});
