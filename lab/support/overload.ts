@@ -81,6 +81,9 @@ export const stalledReplayAttemptsMax = 5;
  */
 export const timedOutReplayAttemptsMax = 2;
 
+/** On a busy machine, a container's threads may not stop in time, and the engine then reports "unable to freeze". */
+export const pauseAttemptsMax = 5;
+
 /**
  * The retry schedules of `confirm`. Each array has one entry per attempt: the factor by which that attempt
  * multiplies its time limits.

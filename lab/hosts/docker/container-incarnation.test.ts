@@ -45,3 +45,13 @@ test.each([
     expect(await running[call]().catch(engineStatus)).toBe(status);
   },
 );
+
+test('a pause is repeated if the engine cannot freeze the container at once', async () => {
+  let pauses = 0;
+  await using mock = await mockEngine((path) => {
+    if (path.endsWith('/json')) return { State: { Status: 'running' } };
+    return ++pauses < 3 ? undefined : '';
+  });
+  await incarnationOf(mock.engine, mock.engine.getContainer('x'), new Promise(() => undefined)).pause();
+  expect(pauses).toBe(3);
+});

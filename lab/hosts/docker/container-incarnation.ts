@@ -4,6 +4,8 @@
 import { text } from 'node:stream/consumers';
 import type Docker from 'dockerode';
 import { LabError } from '../../support/lab-error.ts';
+import { pauseAttemptsMax } from '../../support/overload.ts';
+import { retry } from '../../support/retry.ts';
 import { stopLimitMs, type Incarnation, type NodeEnd } from '../supervisor/node-host.ts';
 import { captureOutput, type ContainerEnd, type OutputSink } from './container-output.ts';
 import { engineStatus, tolerate } from './engine.ts';
@@ -39,7 +41,11 @@ export function incarnationOf(
       await tolerate(container.unpause(), ...notPaused);
       await tolerate(container.stop({ t: stopLimitMs / 1_000 }), 304, 404);
     },
-    pause: () => setPaused(container, true),
+    pause: () =>
+      retry(
+        () => setPaused(container, true),
+        (error, attempts) => engineStatus(error) === 500 && attempts < pauseAttemptsMax,
+      ),
     resume: () => setPaused(container, false),
   };
 }
