@@ -1,4 +1,5 @@
-import { join, relative, resolve } from 'node:path';
+import { realpath } from 'node:fs/promises';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { usage } from '../../support/lab-error.ts';
 import { inParallel } from '../../network/in-parallel.ts';
 import { outputFolders, type StudentEntries, type IgnoredEntry } from './class-entries.ts';
@@ -47,6 +48,11 @@ const whole: Share = { number: 1, of: 1 };
  */
 const readAtOnceMax = 32;
 
+/** Resolves the links in an absolute path, whose last folders need not exist yet. */
+function withoutLinks(path: string): Promise<string> {
+  return realpath(path).catch(async () => join(await withoutLinks(dirname(path)), basename(path)));
+}
+
 /**
  * Finds each student's submission in a folder or an archive (docs/reference/grading.md).
  * @throws LabError `usage` if there is nothing to grade
@@ -69,14 +75,22 @@ export async function readClass(directory: string, options: ClassOptions): Promi
       return owners.length === 0 ? submission : { ...submission, students: owners };
     }),
   );
-  const enclosing = submissions.find((submission) => !relative(submission.directory, out).startsWith('..'));
+  // A submission's directory has no links.
+  const realOut = await withoutLinks(out);
+  const enclosing = submissions.find(
+    (submission) => !relative(submission.directory, realOut).startsWith('..'),
+  );
   if (enclosing !== undefined)
     throw usage(
       `${options.out} is inside the submission ${enclosing.id}. Choose another output folder with --out.`,
     );
-  const inputs = [resolve(directory), ...submissions.map((submission) => submission.directory)];
-  const taken = outputFolders.find((name) =>
-    inputs.some((path) => `${path}/`.startsWith(join(out, name, '/'))),
+  const inputs = [
+    await withoutLinks(resolve(directory)),
+    ...submissions.map((submission) => submission.directory),
+  ];
+  const outputs = await Promise.all(outputFolders.map((name) => withoutLinks(join(out, name))));
+  const taken = outputFolders.find((_, at) =>
+    inputs.some((path) => `${path}/`.startsWith(`${outputs[at]}/`)),
   );
   if (taken !== undefined)
     throw usage(
