@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { Readable } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { testOnLinux } from '../lab/support/testing/test-with.ts';
 import { run as checkHistory } from '../checker/cli/run.ts';
 import { adapterFor } from '../lab/adapters/load-adapter.ts';
 import { readExpectedFailures } from '../lab/conformance/expected/read-file.ts';
@@ -135,7 +136,7 @@ test('a YAML adapter with members and actions', async () => {
   });
 });
 
-test.each([
+testOnLinux('grading').each([
   ...['7d7b012', 'd14cd4e', '6d462f2c'].map((version) => [version, 'class', 'class-rubric.yaml']),
   ...['7a3bd828', '77fd8581'].map((version) => [
     version,

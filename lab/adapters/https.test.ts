@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -10,12 +10,17 @@ import { HttpEndpoint } from './http-endpoint.ts';
 import { adapterFor } from './load-adapter.ts';
 import { folder, storeFile } from './yaml/testdata/store-files.ts';
 
-function certify(name: string, ...issuer: string[]): void {
-  const form = `req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=${name}`.split(' ');
-  execFileSync('openssl', [...form, ...issuer, '-keyout', `${name}.key`, '-out', `${name}.pem`], {
-    cwd: folder,
-    stdio: 'ignore',
-  });
+/** Uses only options that LibreSSL, the `openssl` of macOS, has too. Every certificate can sign others. */
+function certify(name: string, issuer?: string): void {
+  const signer =
+    issuer === undefined ? `-signkey ${name}.key` : `-CA ${issuer}.pem -CAkey ${issuer}.key -set_serial 1`;
+  writeFileSync(join(folder, 'extensions'), 'basicConstraints = critical, CA:true\n');
+  for (const line of [
+    `ecparam -name prime256v1 -genkey -noout -out ${name}.key`,
+    `req -new -key ${name}.key -subj /CN=${name} -out ${name}.csr`,
+    `x509 -req -in ${name}.csr -sha256 -extfile extensions ${signer} -out ${name}.pem`,
+  ])
+    execFileSync('openssl', line.split(' '), { cwd: folder, stdio: 'pipe' });
 }
 
 for (const name of ['server', 'client']) certify(name);
@@ -42,8 +47,8 @@ test.each([
 });
 
 test('accepts an intermediate authority, and sends the server name as Host', async () => {
-  certify('middle', '-CA', 'server.pem', '-CAkey', 'server.key');
-  certify('leaf', '-CA', 'middle.pem', '-CAkey', 'middle.key');
+  certify('middle', 'server');
+  certify('leaf', 'middle');
   const own = { key: readFileSync(join(folder, 'leaf.key')), cert: readFileSync(join(folder, 'leaf.pem')) };
   await using server = createServer(own, ({ headers }, response) => response.end(headers.host));
   await once(server.listen(0, '127.0.0.1'), 'listening');

@@ -3,8 +3,9 @@
  * is caught. `jepsen.system.test.ts` and `jepsen.soak.test.ts` have the other plans and mutants.
  */
 import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { expect, test as inTurn } from '@jest/globals';
+import { whyNoLinux } from '../support/linux-facilities.ts';
 import { caught, decided, showsLostWrite, troubles } from './testdata/jepsen-run.ts';
 
 /**
@@ -12,8 +13,13 @@ import { caught, decided, showsLostWrite, troubles } from './testdata/jepsen-run
  */
 const test = inTurn.concurrent;
 
-test('the reference node passes power-cut.yaml, and its history matches the results', async () => {
-  const results = await decided('power-cut.yaml', '--cluster', 'process');
+const noLinux = whyNoLinux();
+if (noLinux !== undefined)
+  process.stderr.write(`SKIPPED: a power cut of processes needs Linux, and ${noLinux}.\n`);
+const plan = noLinux === undefined ? 'power-cut.yaml' : join(import.meta.dirname, 'testdata/kill-all.yaml');
+
+test(`the reference node passes ${basename(plan)}, and its history matches the results`, async () => {
+  const results = await decided(plan, '--cluster', 'process');
   expect(troubles(results)).toEqual([]);
   const history = await readFile(join(results.directory, 'history.jsonl'), 'utf8');
   const okCount = history.split('\n').filter((line) => line.includes('"type":"ok"')).length;

@@ -2,6 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { testOnLinux } from '../support/testing/test-with.ts';
 import { expectGolden } from '../support/testing/golden.ts';
 import { classClock } from './class-clock.ts';
 import { merge } from './merge/merge.ts';
@@ -12,6 +13,8 @@ import type { JobOutcome } from './work/job.ts';
 import { keyVariable } from './work/journal-key.ts';
 import { beginGrading } from './work/journal.ts';
 import type { GradingClock } from './work/task.ts';
+
+const testGrading = testOnLinux('grading');
 
 const logLine = (): void => undefined;
 const student = (name: string) => submission({ name, course: '.' }, name);
@@ -48,7 +51,7 @@ test('a new class is graded in virtual time, unless real time is asked for', asy
   expect([await clockIn(directory), await clockIn(directory, 'real')]).toEqual(['virtual', 'real']);
 });
 
-test.each([
+testGrading.each([
   ['virtual', 'virtual', 'real'],
   ['real', 'real', 'virtual'],
   [undefined, 'real', 'virtual'],
@@ -61,7 +64,7 @@ test.each([
   },
 );
 
-test.each([
+testGrading.each([
   ['an earlier release', pass, 'real', /real time\./],
   ['this release', { ...pass, isSimulated: true }, 'virtual', /virtual time/],
   [
@@ -83,7 +86,7 @@ test.each([
   },
 );
 
-test('shares with different clocks are merged only if one of them has no raft.go', async () => {
+testGrading('shares with different clocks are merged only if one of them has no raft.go', async () => {
   const virtual = await graded('virtual', 'virtual');
   const real = await graded('real', undefined, student('bob'));
   const other = await graded('other', undefined, submission({}, 'eve'));

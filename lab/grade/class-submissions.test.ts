@@ -1,4 +1,5 @@
-import { expect, test } from '@jest/globals';
+import { expect } from '@jest/globals';
+import { testOnLinux } from '../support/testing/test-with.ts';
 import { gradedSoFar } from './class-rubric.ts';
 import { classSubmissions } from './class-submissions.ts';
 import { reviewedGrade } from './review/reviewed-grade.ts';
@@ -6,6 +7,8 @@ import type { FoundClass } from './submission/find-submissions.ts';
 import { classFolder, raftGo, selectedIn, skeletonGo } from './submission/testdata/class-folder.ts';
 import { progress, smallRubric } from './testdata/small-class.ts';
 import { beginGrading } from './work/journal.ts';
+
+const testGrading = testOnLinux('grading');
 
 const folder = classFolder();
 const setting = { cluster: 'process', rubric: smallRubric } as const;
@@ -17,7 +20,7 @@ async function record({ submissions }: FoundClass): Promise<string> {
   return out;
 }
 
-test('a class whose files were chosen by name keeps that choice until it is regraded', async () => {
+testGrading('a class whose files were chosen by name keeps that choice until it is regraded', async () => {
   const [first, second] = ['1-7 - A - May 1, 2026 900 AM', '1-7 - A - May 2, 2026 900 AM'];
   const files = {
     [`${first}/raft.go`]: raftGo(),
@@ -44,7 +47,7 @@ test('a class whose files were chosen by name keeps that choice until it is regr
   expect(after.submissions.at(-1)?.digest).not.toBe(before.submissions.at(-1)?.digest);
 });
 
-test('the journal keeps the students, and the doubt that makes a grade provisional', async () => {
+testGrading('the journal keeps the students, and the doubt that makes a grade provisional', async () => {
   const own = 'A_1_assignsubmission_file';
   const out = await record(
     await folder.read({ [`${own}/x/raft.go`]: raftGo('x'), [`${own}/y/raft.go`]: raftGo('y') }),

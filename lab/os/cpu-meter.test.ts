@@ -1,10 +1,10 @@
-import { expect, test } from '@jest/globals';
-import { hasLinuxFacilities } from '../support/linux-facilities.ts';
+import { expect } from '@jest/globals';
+import { testOnLinux } from '../support/testing/test-with.ts';
 import { cpuMeter } from './cpu-meter.ts';
 
-const testOnLinux = hasLinuxFacilities() ? test : test.skip;
+const test = testOnLinux('measuring CPU time with /proc');
 
-testOnLinux('counts the CPU time of the matching processes, and of no others', () => {
+test('counts the CPU time of the matching processes, and of no others', () => {
   const meters = [process.pid, -1].map((wanted) => cpuMeter(({ pid }) => pid === wanted));
   const start = process.cpuUsage();
   while (process.cpuUsage(start).user < 50_000);

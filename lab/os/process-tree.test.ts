@@ -1,4 +1,5 @@
-import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import { afterEach, beforeEach, expect, jest } from '@jest/globals';
+import { testOnLinux } from '../support/testing/test-with.ts';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,6 +7,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually } from '../support/testing/eventually.ts';
 import { ProcessTree, type NodeProcesses } from './process-tree.ts';
 import { spawnCommand, type SpawnedCommand } from '../hosts/process/spawn-command.ts';
+
+const test = testOnLinux('following a process out of its group');
 
 let directory: string;
 const trees: NodeProcesses[] = [];

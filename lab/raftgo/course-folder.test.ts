@@ -2,7 +2,7 @@
  * Tests the paths that users pass as `--course`: the folder of raft.go, a parent folder, and invalid ones.
  */
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, realpath, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { readCourseFolder } from './course-folder.ts';
@@ -11,7 +11,7 @@ const messages = 'github.com/pingcap-incubator/tinykv/proto/pkg/eraftpb';
 
 let home: string;
 beforeAll(async () => {
-  home = await mkdtemp(join(tmpdir(), 'raft-lab-folders-'));
+  home = await realpath(await mkdtemp(join(tmpdir(), 'raft-lab-folders-')));
   const files = {
     '2025/src/go.mod': 'module 6.5840\n\ngo 1.22\n',
     '2025/src/labrpc/labrpc.go': 'package labrpc',

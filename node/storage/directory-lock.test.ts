@@ -11,6 +11,7 @@ beforeEach(async () => {
 afterEach(() => rm(directory, { recursive: true }));
 
 const onLinux = process.platform === 'linux' ? test : test.skip;
+if (onLinux !== test) process.stderr.write('SKIPPED: locking a data directory needs Linux.\n');
 
 describe('the lock of a data directory', () => {
   onLinux('is exclusive, whichever path refers to the directory', async () => {

@@ -1,5 +1,5 @@
 import { constants } from 'node:fs';
-import { mkdtemp, readdir, readFile, readlink, rm } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, readlink, realpath, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
@@ -19,10 +19,11 @@ async function use(work: (disk: Disk, directory: string) => Promise<void>): Prom
 describeDisk('the real file system', use);
 
 const onLinux = process.platform === 'linux' ? test : test.skip;
+if (onLinux !== test) process.stderr.write('SKIPPED: flushing with O_DSYNC needs Linux.\n');
 
 onLinux('opens files with O_DSYNC', () =>
   use(async (disk, directory) => {
-    const path = join(directory, 'file');
+    const path = join(await realpath(directory), 'file');
     const flags: number[] = [];
     for (const state of ['new', 'existing'] as const) {
       const file = await disk.open(path, state);

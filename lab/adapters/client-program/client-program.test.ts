@@ -5,6 +5,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
 import { livingProcesses } from '../../os/proc.ts';
+import { listWithPs } from '../../os/ps.ts';
+import { hasLinuxFacilities } from '../../support/linux-facilities.ts';
 import { clientListeners } from './client-events.ts';
 import type { ClientLimits } from './client-pool.ts';
 import { clientProgram, type ClientProgramOptions } from './client-program.ts';
@@ -42,8 +44,12 @@ async function until(holds: () => boolean | Promise<boolean>): Promise<void> {
   while (!(await holds())) await sleep(10, undefined, { signal });
 }
 
-const isGone = (group: number): boolean =>
-  livingProcesses().every(({ processGroup }) => processGroup !== group);
+/** Returns those of the process groups that have a living process. */
+async function living(groups: readonly number[]): Promise<number[]> {
+  const listed = hasLinuxFacilities() ? livingProcesses() : await listWithPs();
+  expect(listed).not.toEqual([]);
+  return groups.filter((group) => listed.some(({ processGroup }) => processGroup === group));
+}
 
 test('responses become results, refusals and unknown outcomes', async () => {
   await using client = open({ operations: ['cas', 'status'] });
@@ -101,7 +107,7 @@ test('a hung process is replaced', async () => {
   await using client = open({}, { hungMs: 10 });
   const pid = await client.read(client.node(), 'x');
   await expect(client.read(client.node('n1', 20), 'hang')).rejects.toMatchObject({ code: 'timeout' });
-  await until(() => isGone(Number(pid)));
+  await until(async () => (await living([Number(pid)])).length === 0);
   expect(await client.read(client.node(), 'x')).not.toBe(pid);
   expect(client).toMatchObject({ failures: [], stalls: ['n1'] });
 });
@@ -117,7 +123,8 @@ test('blocked writes hold up neither reads nor other nodes, in a bounded number 
   await client.write(client.node('n2'), 'x', '1');
   await expect(client.read(client.node('n1', 150), 'x')).rejects.toMatchObject({ code: 'not-sent' });
   await client.dispose(client.directory);
-  expect(client.hung().map(isGone)).toEqual([true, true, true, true]);
+  expect(client.hung()).toHaveLength(4);
+  expect(await living(client.hung())).toEqual([]);
   await expect(client.read(client.node(), 'x')).rejects.toMatchObject({ code: 'not-sent' });
 });
 
@@ -126,7 +133,7 @@ test('a hung program does not outlive kill -9 of the lab', async () => {
   const script = join(import.meta.dirname, 'testdata/lab-to-kill.ts');
   const lab = spawn(process.execPath, ['--conditions=raft-lab:source', script], { cwd: client.directory });
   await until(() => client.hung().length === 1);
-  expect(client.hung().map(isGone)).toEqual([false]);
+  expect(await living(client.hung())).toHaveLength(1);
   lab.kill('SIGKILL');
-  await until(() => client.hung().every(isGone));
+  await until(async () => (await living(client.hung())).length === 0);
 });

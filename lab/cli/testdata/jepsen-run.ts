@@ -38,7 +38,7 @@ export async function jepsen(plan: string, ...args: string[]): Promise<Results> 
       join(root, 'lab/cli/main.ts'),
       'test',
       '--plan',
-      join(plans, plan),
+      resolve(plans, plan),
       '--seed',
       '11',
       '--json',

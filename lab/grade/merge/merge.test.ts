@@ -2,12 +2,15 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { testOnLinux } from '../../support/testing/test-with.ts';
 import type { GradedClass } from '../work/journal-lines.ts';
 import { examined, pass, smallRubric, submission, undecided } from '../testdata/small-class.ts';
 import type { JobOutcome } from '../work/job.ts';
 import { circumstancesOf, Journal, journalName } from '../work/journal.ts';
 import { keyVariable } from '../work/journal-key.ts';
 import { merge } from './merge.ts';
+
+const testGrading = testOnLinux('grading');
 
 const ourKey = 'a secret of thirty-two characters';
 const ada = submission({ name: 'Ada' }, 'ada');
@@ -86,7 +89,7 @@ const judged = (verdict: 'pass' | 'fail'): Done => {
 const failed = judged('fail');
 const passed = judged('pass');
 
-test('merges folders into one class with pages and evidence, and is idempotent', async () => {
+testGrading('merges folders into one class with pages and evidence, and is idempotent', async () => {
   await graded('b', all(bob));
   await graded('a', [...contract(ada), failed]);
   const { ada: first, bob: second } = await merged('b', 'a');
@@ -101,7 +104,7 @@ test('merges folders into one class with pages and evidence, and is idempotent',
   expect(printed).toEqual([]);
 });
 
-test('a second merge adds the grades that were finished in the meantime', async () => {
+testGrading('a second merge adds the grades that were finished in the meantime', async () => {
   await graded('a', contract(ada));
   expect((await merged('a')).ada?.finished).toBe(false);
   await graded('a', all(ada).slice(2));
@@ -114,7 +117,7 @@ test('a second merge adds the grades that were finished in the meantime', async 
 const withItems = (change: { points: number } | { says: string }) =>
   smallRubric.parts.map((part) => ({ ...part, items: part.items.map((item) => ({ ...item, ...change })) }));
 
-test('merges folders whose rubrics differ only in title and descriptions', async () => {
+testGrading('merges folders whose rubrics differ only in title and descriptions', async () => {
   const parts = withItems({ says: 'Reworded.' }).map((part) => ({ ...part, says: 'Reworded.' }));
   await graded('a', all(ada));
   await graded('b', all(bob), { rubric: { ...smallRubric, title: 'Reworded', parts, digest: 'other' } });
@@ -123,7 +126,7 @@ test('merges folders whose rubrics differ only in title and descriptions', async
 });
 
 describe('a submission in several folders', () => {
-  test.each([
+  testGrading.each([
     ['before', ['failing', 'passing']],
     ['after', ['passing', 'failing']],
   ] as [string, [string, string]][])(
@@ -137,7 +140,7 @@ describe('a submission in several folders', () => {
     },
   );
 
-  test('has each attempt counted once across all folders', async () => {
+  testGrading('has each attempt counted once across all folders', async () => {
     const inconclusive: Done = [ada, 'reads/deposed/1', undecided('lab')];
     await graded('once', [...contract(ada), inconclusive]);
     await graded('twice', [...contract(ada), inconclusive, inconclusive]);
@@ -148,7 +151,7 @@ describe('a submission in several folders', () => {
     expect(await state('twice')).toBe('pending');
   });
 
-  test('is graded in the version of the later folder', async () => {
+  testGrading('is graded in the version of the later folder', async () => {
     const changed = { ...ada, digest: 'changed' };
     await graded('old', all(ada));
     await graded('new', contract(changed));

@@ -53,7 +53,7 @@ describeWithRedis('a bundle', () => {
 
   test('of a missing folder fails with the error from tar', async () => {
     await expect(bundles.upload(join(directory, 'nowhere'))).rejects.toThrow(
-      /cannot pack .*nowhere: .*No such file/,
+      /cannot pack .*nowhere: tar: .*(?:No such file|could not chdir)/,
     );
   });
 });

@@ -1,5 +1,6 @@
 import { readFile, symlink, writeFile } from 'node:fs/promises';
 import { expect, test } from '@jest/globals';
+import { testOnLinux } from '../../support/testing/test-with.ts';
 import { gather } from '../merge/gather.ts';
 import { merge } from '../merge/merge.ts';
 import { overridesTemplate } from '../outputs/describe-review.ts';
@@ -74,7 +75,7 @@ test('a share accepts the ids of other shares, but no file from any submission',
     await expect(readOverrides(folder.path(file), graded)).rejects.toThrow(folder.path('007'));
 });
 
-test('merging keeps the latest decision, even if that is a withdrawal', async () => {
+testOnLinux('grading')('merging keeps the latest decision, even if that is a withdrawal', async () => {
   process.env.XDG_STATE_HOME = folder.path('../state');
   const quiet = (): void => undefined;
   const submissions = [{ ...student, manifest: { problem: 'no node' } }];

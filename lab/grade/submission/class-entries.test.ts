@@ -1,6 +1,7 @@
 import { readdir, readFile, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
+import { testWithRawNames } from '../../support/testing/test-with.ts';
 import { classListing } from './class-listing.ts';
 import { readClass, type FoundClass } from './find-submissions.ts';
 import { classFolder, manifest, raftGo, selectedIn, zipOf } from './testdata/class-folder.ts';
@@ -147,7 +148,7 @@ describe('entries with similar names', () => {
     });
   });
 
-  test('are all graded, and reported together', async () => {
+  testWithRawNames()('are all graded, and reported together', async () => {
     const names = ['A.zip', 'a (1).zip', 'a.tar.gz', 'e\u0301.zip', 's-1.zip', 's-2.zip', '\u00E9.zip'];
     const found = await folder.read(Object.fromEntries(names.map((name) => [name, raftZip()])));
     expect(idsOf(found)).toEqual(names);

@@ -4,6 +4,7 @@ import { chmod, mkdir, mkdtemp, readdir, rename, rm, symlink, truncate, writeFil
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { testWithRawNames } from '../../support/testing/test-with.ts';
 import { contentDigest } from './content-digest.ts';
 import { readFolder } from '../../support/read-folder.ts';
 import { findSubmissions } from './find-submissions.ts';
@@ -65,6 +66,19 @@ describe('a class', () => {
     await expect(
       findSubmissions(join(directory, 'ada'), join(directory, 'ada/grades')),
     ).rejects.toMatchObject(inAda);
+  });
+
+  test('may not have the output folder in a submission, whichever path has a link', async () => {
+    await submit('class/ada', '{"name": "Ada", "image": "ada:1"}');
+    await symlink('class', join(directory, 'link'));
+    for (const [named, out] of [
+      ['link', 'link'],
+      ['link', 'class'],
+      ['class', 'link'],
+    ] as const)
+      await expect(
+        findSubmissions(join(directory, named), join(directory, out, 'ada/new/grades')),
+      ).rejects.toMatchObject({ code: 'usage', message: expect.stringContaining('--out') });
   });
 
   test('may be larger than the number of files that a process may open', async () => {
@@ -160,7 +174,7 @@ describe('a class exported by a learning management system', () => {
     expect(await found()).toEqual([
       ['ada', 'Ada'],
       ['link.tar.gz', 'Ada'],
-      ['up.tar.gz', expect.stringMatching(/^up\.tar\.gz .*tar: .*\.\./)],
+      ['up.tar.gz', expect.stringMatching(/^up\.tar\.gz .*\.\.\//)],
       ['vast.tar.gz', expect.stringContaining('1024 MiB')],
     ]);
     expect((await readdir(directory)).toSorted()).toEqual([
@@ -264,7 +278,7 @@ describe('a malformed submission', () => {
     expect(await problemOfOdd()).toMatch(/1024 MiB.*core.*3072/);
   });
 
-  test('has a name that is not UTF-8', async () => {
+  testWithRawNames()('has a name that is not UTF-8', async () => {
     await submit('odd', good);
     await writeFile(Buffer.from(`${odd()}/caf\xe9`, 'latin1'), '');
     expect(await problemOfOdd()).toMatch(/caf%E9.*UTF-8/);
@@ -308,7 +322,7 @@ describe('a malformed submission', () => {
     ]);
   });
 
-  test('has a folder name that is not UTF-8, and is listed without losing points', async () => {
+  testWithRawNames()('has a folder name that is not UTF-8, and is listed without losing points', async () => {
     await submit('ada', good);
     await mkdir(Buffer.from(`${directory}/jos\xe9`, 'latin1'));
     await submit('jos%E9', good);

@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { readdir, rm, symlink, writeFile } from 'node:fs/promises';
 import { expect, test } from '@jest/globals';
+import { testWithRawNames } from '../../support/testing/test-with.ts';
 import { readFolder } from '../../support/read-folder.ts';
 import { readClass } from './find-submissions.ts';
 import { submissionLimits } from './submission.ts';
@@ -15,7 +16,7 @@ async function filesIn(archive: Buffer): Promise<string[]> {
   return (await readFolder(found?.directory ?? '', submissionLimits)).map(({ path }) => path);
 }
 
-test.each([
+testWithRawNames().each([
   ['GBK', '\xD7\xF7\xD2\xB5', '作业'],
   ['Shift-JIS, with a backslash as a second byte', '\x94\xAD\x95\x5C', '発表'],
   ['code page 437', '\x9Abung', 'Übung'],
@@ -33,12 +34,15 @@ test.each([0, 3])('backslashes separate folders in a zip of system %d', async (s
   expect(await filesIn(zip)).toEqual(['src/raft/raft.go']);
 });
 
-test('a tar with Latin-1 names is read, but a folder with the same names is not graded', async () => {
-  await folder.write({ 'a/raft.go': raftGo() });
-  await writeFile(Buffer.from(folder.path('a/caf\xE9.txt'), 'latin1'), '');
-  tar('-czf', 'b.tgz', 'a');
-  expect(selectedIn(await folder.read())).toEqual({ a: 'lab', 'b.tgz': 'b.tgz/a/raft.go' });
-});
+testWithRawNames()(
+  'a tar with Latin-1 names is read, but a folder with the same names is not graded',
+  async () => {
+    await folder.write({ 'a/raft.go': raftGo() });
+    await writeFile(Buffer.from(folder.path('a/caf\xE9.txt'), 'latin1'), '');
+    tar('-czf', 'b.tgz', 'a');
+    expect(selectedIn(await folder.read())).toEqual({ a: 'lab', 'b.tgz': 'b.tgz/a/raft.go' });
+  },
+);
 
 test('backslashes cannot be used to write outside the folder or through a link', async () => {
   await folder.write({ '../outside/': '', 'x/out\\planted': '', 'x/raft.go': raftGo() });

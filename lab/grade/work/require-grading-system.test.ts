@@ -1,13 +1,13 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { withVariables } from '../../support/testing/with-variables.ts';
 import { tmpdir } from 'node:os';
 import { smallRubric } from '../testdata/small-class.ts';
 import { beginGrading } from './journal.ts';
 import { startLocalPool } from './local-pool.ts';
 
-beforeAll(() => void (process.env.RAFT_LAB_LINUX = 'off'));
-afterAll(() => {
-  delete process.env.RAFT_LAB_LINUX;
-});
+let variables: Disposable;
+beforeAll(() => void (variables = withVariables({ RAFT_LAB_LINUX: 'off' })));
+afterAll(() => variables[Symbol.dispose]());
 
 const logLine = (): void => undefined;
 

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { hasInEnvironment } from '../../os/proc.ts';
+import { testOnLinux } from '../../support/testing/test-with.ts';
 import { submission } from '../testdata/small-class.ts';
 import { keyVariable } from './journal-key.ts';
 import type { WorkerRequest, Task } from './task.ts';
@@ -31,7 +32,7 @@ test('a crashed worker fails its task, and the next task gets a new process', as
   expect(second).not.toEqual(first);
 });
 
-test('a worker does not inherit the key that signs grades', async () => {
+testOnLinux('grading')('a worker does not inherit the key that signs grades', async () => {
   process.env[keyVariable] = 'x'.repeat(32);
   try {
     await using worker = new WorkerProcess(entry);

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { testOnLinux } from '../../support/testing/test-with.ts';
 import { ProxyProcess } from '../../network/proxy/proxy-process.ts';
 import { connectToxiproxy } from '../../network/toxiproxy-client.ts';
 import { reservePorts } from '../process/ports.ts';
@@ -48,15 +49,18 @@ test('Docker Desktop reaches the lab by name, also on Linux', () => {
   expect(labMachineOf({ OperatingSystem: 'Debian GNU/Linux 12' }, networks).name).toBe(native);
 });
 
-test('the probe distinguishes an open route from a firewall', async () => {
-  using ports = await reservePorts(1);
-  expect(await whyUnreachable(routeVia('127.0.0.1'), ports.first)).toBeUndefined();
+testOnLinux('a loopback address other than 127.0.0.1')(
+  'the probe distinguishes an open route from a firewall',
+  async () => {
+    using ports = await reservePorts(1);
+    expect(await whyUnreachable(routeVia('127.0.0.1'), ports.first)).toBeUndefined();
 
-  await using firewall = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
-  await once(firewall, 'listening');
-  const blocked = routeVia('127.0.0.1', `127.0.0.1:${(firewall.address() as AddressInfo).port}`);
-  expect(await whyUnreachable(blocked, ports.first, 100)).toContain('firewall');
-});
+    await using firewall = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
+    await once(firewall, 'listening');
+    const blocked = routeVia('127.0.0.1', `127.0.0.1:${(firewall.address() as AddressInfo).port}`);
+    expect(await whyUnreachable(blocked, ports.first, 100)).toContain('firewall');
+  },
+);
 
 describe('if the bridge is in another network namespace, as with rootless Docker', () => {
   const linksFor = async (options: { alone?: string; strikesMessages?: boolean }) => {

@@ -39,7 +39,11 @@ test('names a missing socket, and requireEngine adds the fix', async () => {
   expect(reason).toMatch(/ENOENT.*docker context inspect/);
   await expect(requireEngine()).rejects.toMatchObject({
     code: 'engine',
-    message: expect.stringMatching(/none\.sock.*\.ci\/engine\.sh.*--cluster process/),
+    message: expect.stringMatching(
+      process.platform === 'linux'
+        ? /none\.sock.*\.ci\/engine\.sh.*--cluster process/
+        : /none\.sock.*Docker Desktop/,
+    ),
   });
 });
 

@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { testOnLinux } from '../../support/testing/test-with.ts';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { ephemeralPorts } from '../../os/proc.ts';
@@ -57,13 +58,16 @@ describe('ports', () => {
     expect(found.host).toBe('127.0.0.1');
   });
 
-  test('are on 127.0.0.2 if all ports are ephemeral', async () => {
-    const outgoing = { range: [1_024, 65_535], reserved: [] } as const;
-    using found = await reservePorts(36, undefined, random, outgoing);
-    expect(found.host).toBe('127.0.0.2');
-    using requested = await reservePorts(36, 15_290, random, outgoing);
-    expect(requested).toMatchObject({ host: '127.0.0.2', first: 15_290 });
-  });
+  testOnLinux('a loopback address other than 127.0.0.1')(
+    'are on 127.0.0.2 if all ports are ephemeral',
+    async () => {
+      const outgoing = { range: [1_024, 65_535], reserved: [] } as const;
+      using found = await reservePorts(36, undefined, random, outgoing);
+      expect(found.host).toBe('127.0.0.2');
+      using requested = await reservePorts(36, 15_290, random, outgoing);
+      expect(requested).toMatchObject({ host: '127.0.0.2', first: 15_290 });
+    },
+  );
 
   test.each([0, 1000, 65_530])('cannot start at %d', async (first) => {
     await expect(reservePorts(36, first, random)).rejects.toMatchObject({ name: 'LabError', code: 'port' });

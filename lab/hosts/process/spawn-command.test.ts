@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
+import { describeOnLinux, testOnLinux } from '../../support/testing/test-with.ts';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,9 +10,6 @@ describe('a command that cannot start', () => {
   test('is a usage error that names the cause', async () => {
     await using node = await singleNode(['./run']);
     const file = join(node.directory, 'run');
-    const binary = await readFile('/bin/true');
-    const withBytes = (at: number, bytes: string) =>
-      Buffer.from(binary).fill(bytes, at, at + bytes.length, 'latin1');
     const script = (content: string | Buffer) => () => writeFile(file, content, { mode: 0o755 });
     const cases: readonly (readonly [() => Promise<unknown>, RegExp])[] = [
       [() => Promise.resolve(), /no such file/],
@@ -24,14 +22,30 @@ describe('a command that cannot start', () => {
       [script(Buffer.from('\uFEFF#!/bin/sh\n', 'utf16le')), /UTF-16/],
       [script('#!/opt/none/python\n'), /interpreter \/opt\/none\/python/],
       [script('#!/usr/bin/env no-such-python\n'), /interpreter no-such-python/],
-      [script(withBytes(18, '\x2B\0')), /built for another/],
-      [script(withBytes(0, '\xCF\xFA\xED\xFE')), /macOS/],
-      [script(withBytes(binary.indexOf('/ld-') + 4, 'none')), /loader \/.*ld-none/],
+      [script('MZ\0'), /for Windows/],
       [() => rm(node.directory, { recursive: true }), /working directory .* does not exist/],
     ];
     for (const [arrange, cause] of cases) {
       await rm(file, { recursive: true, force: true });
       await arrange();
+      await expect(node.cluster.start('n1')).rejects.toMatchObject({
+        code: 'usage',
+        message: expect.stringMatching(cause),
+      });
+    }
+  });
+
+  testOnLinux('reading a program in ELF')('because it was built for another system names that', async () => {
+    await using node = await singleNode(['./run']);
+    const binary = await readFile('/bin/sh');
+    const cases = [
+      [18, '\x2B\0', /built for another/],
+      [0, '\xCF\xFA\xED\xFE', /macOS/],
+      [binary.indexOf('/ld-') + 4, 'none', /loader \/.*ld-none/],
+    ] as const;
+    for (const [at, bytes, cause] of cases) {
+      const changed = Buffer.from(binary).fill(bytes, at, at + bytes.length, 'latin1');
+      await writeFile(join(node.directory, 'run'), changed, { mode: 0o755 });
       await expect(node.cluster.start('n1')).rejects.toMatchObject({
         code: 'usage',
         message: expect.stringMatching(cause),
@@ -56,7 +70,7 @@ describe('a command that cannot start', () => {
   });
 });
 
-describe('a failure to create the mount namespace', () => {
+describeOnLinux('a mount namespace')('a failure to create the mount namespace', () => {
   const { PATH } = process.env;
   let mocks: string;
   afterEach(async () => {
@@ -84,12 +98,12 @@ describe('a failure to create the mount namespace', () => {
     ['ENOENT', {}],
   ])('fails the cluster before a node starts: %s', async (cause, programs) => {
     await mock(programs);
-    await expect(singleNode(['/bin/true'], {}, { adapter: etcd })).rejects.toMatchObject(refusal(cause));
+    await expect(singleNode(['/bin/sh'], {}, { adapter: etcd })).rejects.toMatchObject(refusal(cause));
   });
 
   test('is not blamed on the node if it happens at the node’s start', async () => {
     await mock({ unshare: passOn, mount: '[ -z "$RAFT_TRACE" ] || { echo "No space left" >&2; exit 1; }' });
-    await using node = await singleNode(['/bin/true'], {}, { adapter: etcd });
+    await using node = await singleNode(['/bin/sh'], {}, { adapter: etcd });
     await expect(node.cluster.start('n1')).rejects.toMatchObject(refusal('No space left'));
   });
 });

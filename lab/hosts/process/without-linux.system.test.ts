@@ -1,5 +1,6 @@
 /** The process cluster as it runs on macOS. This file also runs there, so it must not read /proc itself. */
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { withVariables } from '../../support/testing/with-variables.ts';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
@@ -18,10 +19,9 @@ import { listWithPs } from '../../os/ps.ts';
 import { runDirectoryOf } from '../../os/run-directory.ts';
 import { createTopology, portsNeeded } from './topology.ts';
 
-beforeAll(() => void (process.env.RAFT_LAB_LINUX = 'off'));
-afterAll(() => {
-  delete process.env.RAFT_LAB_LINUX;
-});
+let variables: Disposable;
+beforeAll(() => void (variables = withVariables({ RAFT_LAB_LINUX: 'off' })));
+afterAll(() => variables[Symbol.dispose]());
 
 /** A wrapper that stays the node's parent, and has a second child. */
 const wrapped = ['sh', '-c', `sleep 120 & echo $$ > group; ${echoCommand}; exit $?`] as const;

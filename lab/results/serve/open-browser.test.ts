@@ -2,11 +2,12 @@
 import { chmod, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, expect } from '@jest/globals';
+import { testOnLinux } from '../../support/testing/test-with.ts';
 import { expectGolden } from '../../support/testing/golden.ts';
 import { openBrowser } from './open-browser.ts';
 
-const onLinux = process.platform === 'linux' ? test : test.skip;
+const onLinux = testOnLinux('opening a browser with xdg-open');
 const link = 'http://127.0.0.1:1/runs/a/#token=b';
 
 let directory: string;
