@@ -1,4 +1,4 @@
-/** Finds processes with `ps` and `lsof`, on systems without /proc. Both are too slow for injecting a fault. */
+/** Finds and measures processes with `ps` and `lsof`, on systems without /proc. Both are too slow for injecting a fault. */
 import { execFile } from 'node:child_process';
 
 const timeoutMs = 30_000;
@@ -20,6 +20,34 @@ export async function listWithPs(): Promise<ListedProcess[]> {
     processGroup: Number(group),
     words: `${words} `,
   }));
+}
+
+/** What the living processes of a group use together. */
+export interface GroupUsage {
+  /** Whether one of them is running, or waits for a CPU or a disk. */
+  readonly isBusy: boolean;
+  readonly cpuMs: number;
+  readonly residentBytes: number;
+}
+
+/** Returns undefined if `ps` does not work. */
+export async function usageOfGroup(group: number): Promise<GroupUsage | undefined> {
+  const columns = ['pgid', 'stat', 'rss', 'time'].flatMap((name) => ['-o', `${name}=`]);
+  return usageIn(await outputOf('ps', ['-A', ...columns]), group);
+}
+
+/** macOS prints a time as `61:02.50`, and an uninterruptible wait as U. Linux prints `01:01:02` and D. */
+export function usageIn(listing: string, group: number): GroupUsage | undefined {
+  const rows = [...listing.matchAll(/^ *(\d+) +(\S)\S* +(\d+) +([\d:.,]+) *$/gm)];
+  if (rows.length === 0) return undefined;
+  const usage = { isBusy: false, cpuMs: 0, residentBytes: 0 };
+  for (const [, , state = '', kibibytes, time = ''] of rows.filter(([, id]) => Number(id) === group)) {
+    const parts = time.replace(',', '.').split(':');
+    usage.isBusy ||= 'RUD'.includes(state);
+    usage.cpuMs += 1_000 * parts.reduce((sum, part) => 60 * sum + Number(part), 0);
+    usage.residentBytes += Number(kibibytes) * 2 ** 10;
+  }
+  return usage;
 }
 
 /** Returns the process groups that listen on a TCP port, or none if `lsof` cannot see them. */

@@ -3,9 +3,12 @@ import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { BuildEnd } from '../../hosts/build-watch.ts';
 import { signalTo } from '../../os/proc.ts';
+import { usageOfGroup } from '../../os/ps.ts';
 import { LabError } from '../../support/lab-error.ts';
+import { hasLinuxFacilities } from '../../support/linux-facilities.ts';
 import { shellWord } from '../../support/shell-word.ts';
 import { laterLabLimits, testLimits, type TestLimits } from './test-limits.ts';
 import { crash, stackLinesMax, TestOutput, type Exit, type TestEnd } from './test-output.ts';
@@ -100,9 +103,11 @@ async function runProgram(
     ...Object.entries(limits.work).map(([name, count]) => `RAFT_LAB_${name.toUpperCase()}=${count}`),
   ];
   const working = shellWord(join(run, suite.data?.workingFolder ?? 'src/lab'));
+  // Only Linux enforces this limit, and every sandbox runs there. If the user's own limit is lower, that one stays.
+  const isLimited = sandbox !== undefined || hasLinuxFacilities();
+  const memoryLimit = isLimited ? `ulimit -d ${limits.memoryBytes / 2 ** 10} 2>/dev/null; ` : '';
   const line = [
-    // If the user's own limit is lower, that one stays.
-    `ulimit -c 0; ulimit -d ${limits.memoryBytes / 2 ** 10} 2>/dev/null; top=$PWD`,
+    `ulimit -c 0; ${memoryLimit}top=$PWD`,
     `command -p mkdir -p ${working} && cd ${working}`,
     // The tester of 2026 looks for its servers in src/main.
     clock === 'real' ? 'command -p ln -s "$top/main" ../main' : `export ${seeding.join(' ')}`,
@@ -157,13 +162,40 @@ function runChild(
     };
     for (const event of streamEvents) full.on(event, resume);
   });
-  // A test that ends early leaves its servers running.
-  child.once('exit', () => child.pid !== undefined && signalTo(-child.pid, 'SIGKILL'));
+  const { pid } = child;
+  const exited = new AbortController();
+  let exceeded: Exit | undefined;
+  child.once('exit', () => {
+    exited.abort();
+    // A test that ends early leaves its servers running.
+    if (pid !== undefined) signalTo(-pid, 'SIGKILL');
+  });
+  if (pid !== undefined && !hasLinuxFacilities())
+    void watchMemory(pid, limits, exited.signal).then((exit) => {
+      exceeded = exit;
+      child.kill('SIGKILL');
+    });
   return new Promise((resolve, reject) => {
     child.on('error', (cause) => {
       if (cause.name !== 'AbortError')
         reject(new LabError('environment', `the tests could not be started: ${cause.message}`, { cause }));
     });
-    child.once('close', (code, by) => resolve(code ?? { stopped: `it was killed by ${by}` }));
+    child.once('close', (code, by) => resolve(code ?? exceeded ?? { stopped: `it was killed by ${by}` }));
   });
+}
+
+const memoryPollMs = 500;
+
+/** Resolves with the reason to stop a test, or with undefined once `exited` is aborted. */
+async function watchMemory(
+  group: number,
+  limits: TestLimits,
+  exited: AbortSignal,
+): Promise<Exit | undefined> {
+  while (await sleep(memoryPollMs, true, { signal: exited }).catch(() => false)) {
+    const usage = await usageOfGroup(group);
+    if (usage === undefined) return { stopped: 'its memory cannot be limited, because "ps" does not work' };
+    if (usage.residentBytes > limits.memoryBytes) return 'out-of-memory';
+  }
+  return undefined;
 }

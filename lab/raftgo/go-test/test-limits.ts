@@ -13,7 +13,7 @@ export interface TestLimits {
    */
   readonly tickCpuSeconds: number;
   readonly cpuSeconds: number;
-  /** Only Linux enforces this limit. */
+  /** On Linux, the kernel limits each process. Elsewhere, the lab polls the resident memory of all the test's processes. */
   readonly memoryBytes: number;
   /** Ends a test that waits for something outside the process, and thus uses no CPU time. */
   readonly realMs: number;

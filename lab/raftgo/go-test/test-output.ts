@@ -6,7 +6,7 @@ import type { TestLimits } from './test-limits.ts';
 import type { TestSuite } from './test-suite.ts';
 
 /** The test's exit code, or why it has none. */
-export type Exit = number | { readonly stopped: string };
+export type Exit = number | 'out-of-memory' | { readonly stopped: string };
 
 export interface GoTestFailure {
   readonly kind: FailureKind;
@@ -110,7 +110,7 @@ export class TestOutput {
       return inconclusive(
         `out of CPU time${place}. The limits are ${limits.tickCpuSeconds} s for 0.1 s of virtual time, and ${limits.cpuSeconds} s in all`,
       );
-    if (outOfMemory.test(first))
+    if (exit === 'out-of-memory' || outOfMemory.test(first))
       return inconclusive(`out of memory${place}: the limit is ${limits.memoryBytes / 2 ** 20} MiB`);
     if (typeof exit !== 'number') return transient(`the test was stopped: ${exit.stopped}`);
     if (exit === 0) return inconclusive('the test exited without a result');

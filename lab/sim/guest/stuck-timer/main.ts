@@ -2,6 +2,7 @@
 import { workerData } from 'node:worker_threads';
 import { cpuMeter } from '../../../os/cpu-meter.ts';
 import { isBusy, livingProcesses, signalTo, type ProcessStat } from '../../../os/proc.ts';
+import { usageOfGroup } from '../../../os/ps.ts';
 import { chargedMs } from '../../../support/overload.ts';
 import { fired, slot } from './slots.ts';
 
@@ -23,16 +24,36 @@ function tick(): void {
   Atomics.wait(never, 0, 0, tickMs);
 }
 
-/** Waits until a process group has computed or slept for `limitMs`, or until `isOver`. */
-function allow(group: number, limitMs: number, isOver: () => boolean): void {
-  if (isOver()) return;
+/** Returns a function that says how much of the latest tick counts against the limit of a process group. */
+function meterOf(group: number): () => number | Promise<number> {
   const isMember = ({ processGroup }: ProcessStat): boolean => processGroup === group;
   const cpuMs = cpuMeter(isMember);
-  for (let usedMs = 0; usedMs < limitMs && !isOver();) {
-    tick();
-    const computedMs = cpuMs?.() ?? tickMs;
-    usedMs += livingProcesses().filter(isMember).some(isBusy) ? chargedMs(computedMs, tickMs) : tickMs;
-  }
+  if (cpuMs === undefined) return psMeterOf(group);
+  return () => {
+    const computedMs = cpuMs();
+    return livingProcesses().filter(isMember).some(isBusy) ? chargedMs(computedMs, tickMs) : tickMs;
+  };
+}
+
+/** `ps` may count in steps that are longer than a tick, so the following ticks get the rest of a step. */
+function psMeterOf(group: number): () => Promise<number> {
+  let countedMs: number | undefined;
+  return async () => {
+    const usage = await usageOfGroup(group);
+    // For all that the lab knows, the guest is waiting for a CPU.
+    if (usage === undefined) return chargedMs(0, tickMs);
+    countedMs ??= usage.cpuMs;
+    const computedMs = Math.min(tickMs, usage.cpuMs - countedMs);
+    countedMs += computedMs;
+    return usage.isBusy ? chargedMs(computedMs, tickMs) : tickMs;
+  };
+}
+
+/** Waits until a process group has computed or slept for `limitMs`, or until `isOver`. */
+async function allow(group: number, limitMs: number, isOver: () => boolean): Promise<void> {
+  if (isOver()) return;
+  const chargeTick = meterOf(group);
+  for (let usedMs = 0; usedMs < limitMs && !isOver(); usedMs += await chargeTick()) tick();
 }
 
 for (;;) {
@@ -41,11 +62,15 @@ for (;;) {
   tick();
   const group = Atomics.load(shared, slot.pid);
   if (wait <= 0 || group === 0) continue;
-  allow(group, Atomics.load(shared, slot.limitMs) - tickMs, () => Atomics.load(shared, slot.wait) !== wait);
+  await allow(
+    group,
+    Atomics.load(shared, slot.limitMs) - tickMs,
+    () => Atomics.load(shared, slot.wait) !== wait,
+  );
   if (Atomics.compareExchange(shared, slot.wait, wait, fired) !== wait) continue;
   for (const [signal, limitMs] of signals) {
     if (!signalTo(-group, signal)) break;
     // The lab stops the timer once it has read the stack, and may then need it for the next guest.
-    allow(group, limitMs, () => Atomics.load(shared, slot.wait) !== fired);
+    await allow(group, limitMs, () => Atomics.load(shared, slot.wait) !== fired);
   }
 }
