@@ -12,7 +12,7 @@ concurrency:
 jobs:
   check-and-test:
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 350 || 75 }}
+    timeout-minutes: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 350 || 60 }}
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
@@ -23,6 +23,9 @@ jobs:
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       # Root installs etcd, Redis, Slurm and a browser, and mounts loop disks.
       - run: sudo --preserve-env=CI env "PATH=$PATH" .ci/run ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 'nightly' || '' }}
+      # The code for macOS. Root owns what the previous step has installed.
+      - if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+        run: sudo --preserve-env=CI env "PATH=$PATH" RAFT_LAB_LINUX=off make test
   # This job runs without root, as the runner's user.
   jepsen:
     runs-on: ubuntu-24.04
@@ -39,10 +42,10 @@ jobs:
         uses: actions/upload-artifact@v6
         continue-on-error: true
         with: { name: 'jepsen-${{ matrix.cluster }}', path: 'store/2*' }
-  # Native processes, without a container engine. Most other tests need Linux.
+  # Native processes, without a container engine. Most of the long tests need Linux.
   macos:
     runs-on: macos-15
-    timeout-minutes: 30
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
@@ -50,6 +53,7 @@ jobs:
       - uses: actions/setup-go@v6
         with: { go-version: stable, cache: false }
       - run: make jepsen
+      - run: make test
       - run: make test TESTS=lab/hosts/process/without-linux.system.test.ts
       - run: ./raft-lab verify examples/python
       - run: ./raft-lab verify examples/mit --part 3b
@@ -61,10 +65,19 @@ jobs:
           path: |
             store
             !store/latest
+  # On the runner that most users choose. Its sudo may be sudo-rs.
   action:
-    runs-on: ubuntu-24.04
+    runs-on: ubuntu-latest
     timeout-minutes: 15
     steps:
       - uses: actions/checkout@v5
       - uses: ./
         with: { run: test --cluster process --nodes 3 --time 30, sudo: true }
+      # The node starts only if the job's variable has reached it.
+      - uses: ./
+        env: { FROM_THE_JOB: kept }
+        with:
+          run: verify --stage api --cmd 'sh -c "printenv FROM_THE_JOB && exec python3 node.py"'
+          working-directory: examples/python
+          sudo: true
+          artifact: raft-lab-variables
