@@ -1,6 +1,7 @@
 /** The other example plans, with each mutant, peer protocol and kind of cluster. */
 import { describe, expect, test } from '@jest/globals';
 import { describeWithEngine } from '../hosts/docker/testing/test-engine.ts';
+import { withVariables } from '../support/testing/with-variables.ts';
 import {
   caught,
   decided,
@@ -55,6 +56,21 @@ describe('in processes', () => {
 (await describeWithEngine())('in containers', () => {
   test('the reference node passes', async () => {
     expect(troubles(await decided('power-cut.yaml', '--cluster', 'docker'))).toEqual([]);
+  });
+
+  test('as on macOS, the reference node passes, and its messages and its traffic are checked', async () => {
+    using _ = withVariables({ RAFT_LAB_LINUX: 'off' });
+    const results = await decided('power-cut.yaml', '--cluster', 'docker');
+    expect(troubles(results)).toEqual([]);
+    expect(['messages', 'budget'].map((name) => propertyOf(results, name)?.verdict)).toEqual([
+      'pass',
+      'pass',
+    ]);
+  });
+
+  test('as on macOS, a node that never flushes is caught', async () => {
+    using _ = withVariables({ RAFT_LAB_LINUX: 'off' });
+    expect((await caught('never-flushes', 'power-cut.yaml', showsLostWrite, 'docker')).exitCode).toBe(1);
   });
 
   test('a mutant is caught', async () => {

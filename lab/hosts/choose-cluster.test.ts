@@ -1,9 +1,11 @@
 /** @isolated because Testcontainers remembers the first engine that it finds. */
 import { expect, test } from '@jest/globals';
+import { hasLinuxFacilities } from '../support/linux-facilities.ts';
+import { withVariables } from '../support/testing/with-variables.ts';
 import { chooseCluster } from './choose-cluster.ts';
 import { mockEngine } from './docker/testdata/engine-mock.ts';
 
-test('with a rootless engine, the reference node runs in processes, and an image gets a warning', async () => {
+test('with a rootless engine, the reference node runs in processes, and an image gets a warning, and another without Linux', async () => {
   await using mock = await mockEngine(() => ({ SecurityOptions: ['name=rootless'], Components: [] }));
   process.env.DOCKER_HOST = mock.address;
   const lines: string[] = [];
@@ -17,5 +19,10 @@ test('with a rootless engine, the reference node runs in processes, and an image
     whyProcesses: expect.stringContaining('rootless'),
   });
   expect(await choose({ kind: 'image', image: 'mine' })).toMatchObject({ kind: 'docker' });
-  expect(lines).toEqual([expect.stringMatching(/rootless.*--cluster process/)]);
+  const rootless = expect.stringMatching(/rootless.*--cluster process/);
+  const withoutLinux = expect.stringMatching(/crash.*--cluster process/);
+  expect(lines.splice(0)).toEqual(hasLinuxFacilities() ? [rootless] : [rootless, withoutLinux]);
+  using _ = withVariables({ RAFT_LAB_LINUX: 'off' });
+  await choose({ kind: 'image', image: 'mine' });
+  expect(lines).toEqual([rootless, withoutLinux]);
 });

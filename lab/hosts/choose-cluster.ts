@@ -4,6 +4,7 @@
  */
 import { parse } from 'node:path';
 import { LabError, usage } from '../support/lab-error.ts';
+import { whyNoLinux } from '../support/linux-facilities.ts';
 import type { Adapter } from '../adapters/adapter.ts';
 import { adapterFor } from '../adapters/load-adapter.ts';
 import type { CreateCluster, NodeSource } from '../cluster/cluster.ts';
@@ -69,6 +70,11 @@ export async function chooseCluster(
   const adapter = spec.adapter === undefined ? undefined : await adapterFor(spec.adapter);
   if (program.kind === 'compose') requireComposeAdapter(adapter ?? {});
   const placement = await place(spec, program, preferences);
+  const noLinux = whyNoLinux();
+  if (placement.kind === 'docker' && noLinux !== undefined)
+    preferences.logLine(
+      `Since ${noLinux}, each crash restarts a whole container, and messages take a detour out of the engine. So the run takes longer, and has fewer operations. --cluster process is quicker, but has no power cuts (docs/reference/systems.md#macos).`,
+    );
   const create: CreateCluster = (options) =>
     placement.create({
       ...options,

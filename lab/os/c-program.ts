@@ -6,6 +6,7 @@ import { access, chmod, constants, mkdir, readdir, readFile, rename, rm } from '
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { whyNoLinux } from '../support/linux-facilities.ts';
 import { ownTemporaryFolder } from './work-folder.ts';
 
 const compilers = ['cc', 'gcc', 'clang'];
@@ -19,8 +20,9 @@ const compileTimeoutMs = 120_000;
  */
 export async function buildProgram(source: URL): Promise<string> {
   const sourceFolder = fileURLToPath(source);
-  if (process.platform !== 'linux' || !['x64', 'arm64'].includes(process.arch))
-    throw new Error(`it needs Linux on x86-64 or arm64, and this is ${process.platform} on ${process.arch}`);
+  const why =
+    whyNoLinux() ?? (['x64', 'arm64'].includes(process.arch) ? undefined : `this is ${process.arch}`);
+  if (why !== undefined) throw new Error(`it needs Linux on x86-64 or arm64, and ${why}`);
   const files = (await readdir(sourceFolder)).filter((name) => /\.[ch]$/.test(name)).sort();
   const hash = createHash('sha256').update(process.arch);
   for (const name of files) hash.update(await readFile(join(sourceFolder, name)));

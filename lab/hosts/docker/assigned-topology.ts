@@ -16,7 +16,7 @@ export async function assignedTopology(setting: TopologySetting): Promise<Topolo
     bridged: runningNodes(options),
   });
   const server = await startToxiproxy({ ...setting, networks });
-  const { servers, ...rest } = await proxyServersOf(
+  const { servers, capturedBytes, ...rest } = await proxyServersOf(
     { ...setting, networks, server, machine: labMachineOf(system, networks) },
     assignedProxies(networks, options.adapter !== undefined),
   );
@@ -25,7 +25,9 @@ export async function assignedTopology(setting: TopologySetting): Promise<Topolo
     networks,
     server,
     links: await ToxiproxyLinks.create(...servers),
-    peerBytesSent: () => readTraffic(server.pid(), networks.ofNode),
+    // The counters of a virtual machine's interfaces cannot be read from outside it.
+    peerBytesSent:
+      (networks.isRouted ? undefined : capturedBytes) ?? (() => readTraffic(server.pid(), networks.ofNode)),
     addressesOf: (id) => ({
       peers: peersOf(networks, id),
       listenPeer: `0.0.0.0:${peerPort}`,

@@ -95,7 +95,7 @@ export async function createContainerCluster(
         mountedAt: containers.mountedAt,
       }),
       originOf: (node, via) => server.urlOf(portOf(networks, node, via)),
-      // The counts also include responses to clients, because they come from the network interfaces.
+      // Counts that come from the network interfaces also include responses to clients.
       peerBytesSent,
       fakePeersOf: fakePeers && (() => fakePeers),
       async remove(supervisors) {

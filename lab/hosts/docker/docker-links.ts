@@ -6,10 +6,11 @@ import { describeSkip, type Skip } from '../../support/check-outcome.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { ProxyProcess } from '../../network/proxy/proxy-process.ts';
 import type { Flow } from '../../network/links.ts';
+import { sentBytes } from '../../network/sent-bytes.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { DirectedProxy } from '../../network/toxics-of.ts';
 import type { ProxyServer } from '../../network/toxiproxy-links.ts';
-import type { ClusterOptions } from '../../cluster/cluster.ts';
+import type { Cluster, ClusterOptions } from '../../cluster/cluster.ts';
 import { usesRpc } from '../supervisor/launch.ts';
 import { reservePorts } from '../process/ports.ts';
 import { processGroupOf } from '../../os/process-group.ts';
@@ -35,6 +36,8 @@ interface DockerLinks {
    */
   readonly fakePeers?: ReadonlyMap<NodeId, string>;
   readonly captureSkipped?: Skip;
+  /** Returns the bytes that each node has sent through the capture proxy. */
+  readonly capturedBytes?: Cluster['peerBytesSent'];
 }
 
 /**
@@ -72,8 +75,8 @@ export async function proxyServersOf(
   if (reason !== undefined) return { servers: [toxiproxyWith(pairs)], captureSkipped: { reason, remedy } };
   const beforeCapture = toLab.map((proxy): DirectedProxy => ({ ...proxy, hop: 'before-capture' }));
   const afterCapture = pairs.map((pair) => returnProxyOf(networks, pair));
-  const capture = await startCapture(setting, pairs, listenOf);
-  return { servers: [toxiproxyWith([...beforeCapture, ...afterCapture]), capture] };
+  const { capture, capturedBytes } = await startCapture(setting, pairs, listenOf);
+  return { servers: [toxiproxyWith([...beforeCapture, ...afterCapture]), capture], capturedBytes };
 }
 
 /**
@@ -84,7 +87,7 @@ async function startCapture(
   setting: LinkSetting,
   pairs: readonly Flow[],
   listenOf: (pair: Flow) => string,
-): Promise<ProxyServer> {
+): Promise<{ readonly capture: ProxyServer; readonly capturedBytes: Cluster['peerBytesSent'] }> {
   const { options, networks, server, watchdog, resources } = setting;
   const proxy = resources.use(await ProxyProcess.start('127.0.0.1:0', { RAFT_LAB_RUN: options.runId }));
   resources.defer(watchdog.guard({ kind: 'process-group', ...processGroupOf(proxy.pid) }));
@@ -93,5 +96,8 @@ async function startCapture(
     const upstream = new URL(server.urlOf(returnPortOf(networks, pair))).host;
     return { ...pair, hop: 'capture', listen: listenOf(pair), upstream };
   });
-  return proxy.recording(options, proxies);
+  return {
+    capture: await proxy.recording(options, proxies),
+    capturedBytes: async () => sentBytes(options.nodes, await proxy.traffic()),
+  };
 }

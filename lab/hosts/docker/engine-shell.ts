@@ -7,6 +7,7 @@ import type Docker from 'dockerode';
 import type { HostConfig } from 'dockerode';
 import { localShell, type RootShell } from '../../disks/loop-disk.ts';
 import { isRoot } from '../../os/sandbox-user.ts';
+import { hasLinuxFacilities } from '../../support/linux-facilities.ts';
 import { execute } from './container-exec.ts';
 import { runLabel, tolerate } from './engine.ts';
 import { prepareBaseImage, requireWorkspace } from './images/base-image.ts';
@@ -42,7 +43,7 @@ export async function openEngineShell(
   labels: Record<string, string>,
   mountPoint: string,
 ): Promise<RootShell> {
-  if (isRoot() && existsSync(mountPoint)) return localShell;
+  if (hasLinuxFacilities() && isRoot() && existsSync(mountPoint)) return localShell;
   return containerShell(engine, labels);
 }
 

@@ -6,6 +6,7 @@ import { readFile } from 'node:fs/promises';
 import type Docker from 'dockerode';
 import type { NodeId } from '../../formats/history/history.ts';
 import { LabError, messageOf } from '../../support/lab-error.ts';
+import { hasLinuxFacilities } from '../../support/linux-facilities.ts';
 import type { ClusterOptions } from '../../cluster/cluster.ts';
 import { labelsOf } from './engine.ts';
 import { freeSubnets, parseCidr, parseRoutes, type AddressRange, type Subnet } from './subnets.ts';
@@ -115,6 +116,7 @@ async function takenRanges(engine: Docker): Promise<AddressRange[]> {
   return [...ofEngine, ...(await localRoutes())];
 }
 
-function localRoutes(): Promise<AddressRange[]> {
+async function localRoutes(): Promise<AddressRange[]> {
+  if (!hasLinuxFacilities()) return [];
   return readFile('/proc/net/route', 'utf8').then(parseRoutes, () => []);
 }

@@ -4,6 +4,7 @@
  */
 import { readFile } from 'node:fs/promises';
 import type { NodeId } from '../../formats/history/history.ts';
+import { hasLinuxFacilities } from '../../support/linux-facilities.ts';
 import type { LabNetwork } from './networks.ts';
 import { parseCidr, parseRoutes } from './subnets.ts';
 
@@ -15,6 +16,7 @@ export async function readTraffic(
   toxiproxyPid: number,
   networks: ReadonlyMap<NodeId, LabNetwork>,
 ): Promise<Map<NodeId, number>> {
+  if (!hasLinuxFacilities()) return new Map();
   try {
     const [routes, counters] = await Promise.all([
       readFile(`/proc/${toxiproxyPid}/net/route`, 'utf8'),

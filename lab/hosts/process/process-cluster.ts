@@ -2,9 +2,8 @@ import { randomBytes } from 'node:crypto';
 import { chmod, chown, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { usage } from '../../support/lab-error.ts';
-import type { Traffic } from '../../network/proxy/toxic.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import { flowOfProxy } from '../../network/toxiproxy-links.ts';
+import { sentBytes } from '../../network/sent-bytes.ts';
 import type { ClusterOptions } from '../../cluster/cluster.ts';
 import { runningNodes } from '../supervisor/launch.ts';
 import { SupervisedCluster } from '../supervisor/supervised-cluster.ts';
@@ -107,19 +106,3 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
     resources: building,
   });
 };
-
-/**
- * Returns the bytes that each node has sent to its peers. A node sends upstream on the connections that it
- * opened, and downstream on those that it accepted.
- */
-function sentBytes(nodes: readonly NodeId[], traffic: ReadonlyMap<string, Traffic>): Map<NodeId, number> {
-  const sent = new Map(nodes.map((node) => [node, 0]));
-  const add = (node: string, bytes: number) => sent.set(node, (sent.get(node) ?? 0) + bytes);
-  for (const [name, counts] of traffic) {
-    const { from, to } = flowOfProxy(name);
-    if (!sent.has(from) || from === to) continue;
-    add(from, counts.upstream);
-    add(to, counts.downstream);
-  }
-  return sent;
-}

@@ -102,6 +102,8 @@ async function observe(
     case 'prints':
       return poll(context, withinMs, () => hasPrinted(context, scope, new RegExp(wait.pattern ?? '')));
     case 'traffic': {
+      if ((await context.cluster.peerBytesSent()).size === 0)
+        return unconfirmed('this cluster does not count the bytes between nodes');
       const sent = async (): Promise<number> =>
         [...(await context.cluster.peerBytesSent()).values()].reduce((a, b) => a + b, 0);
       const goal = (await sent()) + (wait.bytes ?? 0);
