@@ -136,9 +136,9 @@ clean: ## remove dependencies, build output and stored runs
 .PHONY: test-sim test-system test-soak test-nightly
 test-sim: $(TOOLS) ## run the tests that compute for long, mostly in virtual time; TESTS= FAILED=1 CHANGED=1 RESUME=1
 	@$(call run-tiers,sim)
-test-system: $(TOOLS) ## run the tests with real clusters, stores, browsers and installations; variables as above
+test-system: $(TOOLS) ## run the tests with real clusters, stores and browsers; variables as above
 	@$(call run-tiers,system)
-test-soak: $(TOOLS) ## run fresh seeds and cross products, which CI leaves out; variables as above, and FIRST_SEED=
+test-soak: $(TOOLS) ## run fresh seeds, peripheral systems and installations, which CI leaves out; variables as above, and FIRST_SEED=
 	@$(call run-tiers,soak)
 test-nightly: $(TOOLS) ## run all four tiers; TESTS= and the other variables as above
 	@$(call run-tiers,short sim system soak)

@@ -7,22 +7,13 @@ import { folder, latest, raftLab } from '../lab/cli/testdata/command-line.ts';
 import { leftoversOf } from '../lab/hosts/testdata/leftovers.ts';
 import { livingProcesses } from '../lab/os/proc.ts';
 import type { Results } from '../lab/results/report/results.ts';
-import { retry } from '../lab/support/retry.ts';
+import { eventually } from '../lab/support/testing/eventually.ts';
 import { retryIf, retryTest } from '../lab/support/testing/retry-test.ts';
 import { testWith } from '../lab/support/testing/test-with.ts';
 
 const test = testWith('etcd');
 const adapter = join(import.meta.dirname, 'etcd/etcd.yaml');
 const command = ['test', '--adapter', adapter, '--nemesis', 'membership,fall-behind', '--time', '1'];
-
-function eventually(assertion: () => void): Promise<void> {
-  const untilMs = performance.now() + 120_000;
-  return retry(
-    () => Promise.resolve().then(assertion),
-    () => performance.now() < untilMs,
-    50,
-  );
-}
 
 function descendantsOf(ancestor: number, all = livingProcesses()): number[] {
   return all

@@ -1,6 +1,6 @@
 /**
  * Tests the sample solution for MIT's course with the latest skeleton code, and checks that the lab reports
- * a bug of safety and one of progress. The soak test has the other years and bugs.
+ * a bug. The soak test has the other years and bugs.
  */
 import { expect, test } from '@jest/globals';
 import { bugs } from './bugs.ts';
@@ -13,4 +13,4 @@ test('every bug has a test', () => {
   expect(Object.keys({ ...foundBySuite, ...foundByRun }).toSorted()).toEqual(Object.keys(bugs).toSorted());
 });
 
-describeBugs(['snapshot-is-a-number', 'catches-up-with-next-write']);
+describeBugs(['snapshot-is-a-number']);

@@ -1,31 +1,26 @@
-/** Tests `raft-lab sim --course` on the sample solution, with and without its rare bugs. */
-import { spawn, spawnSync } from 'node:child_process';
+/** Tests `raft-lab sim --course` on the sample solution, with and without a rare bug. The soak test has the others. */
+import { spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { afterAll, describe, expect, test } from '@jest/globals';
+import { afterAll, expect, test } from '@jest/globals';
 import type { Judgement } from '../../lab/check/verdict.ts';
 import { allCases } from '../../lab/conformance/cases/all-cases.ts';
 import { searchPlan } from '../../lab/formats/plan/generate/plan-shape.ts';
 import { judgeItem } from '../../lab/grade/score/judge-item.ts';
-import { buildCourseWasm, canSimulate } from '../../lab/raftgo/build-wasm.ts';
+import { buildCourseWasm } from '../../lab/raftgo/build-wasm.ts';
 import type { Results } from '../../lab/results/report/results.ts';
-import { explainFailure } from '../../lab/sim/locate/explain-failure.ts';
-import { testProgram } from '../../lab/sim/simulator/program-cases.ts';
 import { loadGoProgram, type GoProgram } from '../../lab/sim/go/go-program.ts';
 import { simulateProgram } from '../../lab/sim/program/simulate-program.ts';
 import { coursePlanLimits } from '../../lab/sim/simulator/go-simulator.ts';
-import { leadsToLine, rareBugs, type RareBugName } from './bugs.ts';
+import { testProgram } from '../../lab/sim/simulator/program-cases.ts';
+import { describeWithGo, search, seedsMax } from '../testing/rare-bugs.ts';
+import { leadsToLine } from './bugs.ts';
 import { writeSolution } from './write-solution.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 const directory = mkdtempSync(join(tmpdir(), 'raft-lab-sim-course-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
-
-const [, goMinor] = /go1\.(\d+)/.exec(String(spawnSync('go', ['version']).stdout)) ?? [];
-const hasGo = canSimulate(Number(goMinor));
-if (!hasGo) process.stderr.write('\nSKIPPED: the tests of sim --course did not run. They need Go 1.24.\n\n');
-const describeWithGo = hasGo ? describe : describe.skip;
 
 /** @param interruptAt sends SIGINT once standard error matches it */
 function raftLab(args: readonly string[], interruptAt?: RegExp) {
@@ -44,48 +39,11 @@ function raftLab(args: readonly string[], interruptAt?: RegExp) {
 const latest = () =>
   JSON.parse(readFileSync(join(directory, 'store/latest/results.json'), 'utf8')) as Results;
 
-/** A seed that exposes each bug with the Go version of CI. */
-const knownSeeds: Readonly<Record<RareBugName, number>> = {
-  'goroutine-uses-current-term': 2,
-  'heartbeat-uses-current-term': 1,
-  'counts-stale-entries': 18,
-  'entries-overtake-snapshot': 6,
-  'truncates-at-absolute-index': 1,
-  'forgets-vote-in-term': 7,
-  'returns-with-lock': 2,
-  'blocks-with-lock': 1,
-  'shares-entries': 2,
-};
-/** Another version of Go, or a change of the simulator, gives each seed another run. The test then tries this many. */
-const seedsMax = 150;
-
-/** Returns the bug's folder, and the first seed from the known one whose failure leads to the bug's line. */
-async function search(bug: RareBugName): Promise<{ course: string; seed: number | undefined }> {
-  const course = await writeSolution(join(directory, bug), { bug });
-  const program = loadGoProgram(await buildCourseWasm(course));
-  for (let seed = knownSeeds[bug]; seed < knownSeeds[bug] + seedsMax; seed += 1) {
-    const plan = searchPlan(coursePlanLimits, seed);
-    // Stacks are slow to record, so any other seed must first fail without them.
-    if (seed !== knownSeeds[bug] && (await simulateProgram(program, { plan })).judgement.verdict !== 'fail')
-      continue;
-    const run = await simulateProgram(program, { plan, recordsStacks: true });
-    if (leadsToLine(await explainFailure(program, run, { shrinks: false }), bug)) return { course, seed };
-  }
-  return { course, seed: undefined };
-}
-
 const race = 'goroutine-uses-current-term';
 
 describeWithGo('a rare bug', () => {
-  test.each(Object.keys(rareBugs).filter((bug) => bug !== race) as RareBugName[])(
-    '%s leads to its line',
-    async (bug) => {
-      expect(await search(bug)).toMatchObject({ seed: expect.any(Number) });
-    },
-  );
-
   test(`${race} leads to its stall, and its stored run can be checked and replayed with prints`, async () => {
-    const { course, seed = 0 } = await search(race);
+    const { course, seed = 0 } = await search(directory, race);
     // A given plan keeps its faults, so only the stalls are shrunk.
     const plan = join(directory, 'race.json');
     writeFileSync(plan, JSON.stringify(searchPlan(coursePlanLimits, seed)));

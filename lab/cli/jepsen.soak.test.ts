@@ -19,6 +19,18 @@ const outOfDate = (results: Results): boolean =>
   );
 
 describe('in processes', () => {
+  test('the reference node passes changing-cluster.yaml, and every kind of membership change is covered', async () => {
+    const results = await decided('changing-cluster.yaml', '--cluster', 'process');
+    expect(troubles(results)).toEqual([]);
+    const seen = (prefix: string) =>
+      results.coverage.filter(({ name }) => name.startsWith(prefix)).map(({ name }) => name);
+    expect(seen('change:').length).toBeGreaterThan(3);
+    expect(seen('snapshot-installs')).toEqual(['snapshot-installs', 'snapshot-installs:joiner']);
+    expect(propertyOf(results, 'membership')?.verdict).toBe('pass');
+    const changes = results.coverage.filter(({ name }) => name.startsWith('change:'));
+    expect(changes.filter((change) => change.seen === 0)).toEqual([]);
+  });
+
   test.each(['deposed-leader.yaml', 'lost-acknowledgement.yaml'])(
     'the reference node passes %s',
     async (plan) => {

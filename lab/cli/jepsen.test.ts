@@ -1,6 +1,6 @@
 /**
  * Short end-to-end runs: six seconds of real nodes under power cuts. The reference node passes, and a mutant
- * is caught. `jepsen.system.test.ts` and `jepsen.soak.test.ts` have the other plans and mutants.
+ * is caught. `jepsen.soak.test.ts` has the other plans and mutants.
  */
 import { readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';

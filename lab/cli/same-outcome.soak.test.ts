@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { test, expect } from '@jest/globals';
 import { writeSolution } from '../../examples/mit/write-solution.ts';
 import { programOnPath } from '../grade/submission/work-folder.ts';
+import { raftLab } from './testdata/command-line.ts';
 import { LabFixture, outcomeIn } from './testdata/lab-fixture.ts';
 import { expectSameOutcome, lineOf, rubric, rubricFor, gradedCases } from './testdata/same-outcome-tests.ts';
 
@@ -60,4 +61,35 @@ test("a starter's plan is simulated in the lab's plumbing, and a loss after a re
     'simulated',
   );
   expect(await lab.read('graded/grades.csv')).toMatch(/,needed,.*simulation\/node\.py/);
+});
+
+test('an advisory test case does not excuse a leader without a majority', async () => {
+  const lab = await LabFixture.create();
+  await lab.writeStarter(
+    '1.4',
+    'self.voted_for = None\n            self.become_follower()',
+    'self.voted_for = None',
+  );
+  const outcome = await lab.run('verify', 'node', '--only', 'deposed-leader-waits');
+  expect(outcome).toMatchObject({ exitCode: 1, rule: 'elected-by-quorum', severity: 'data' });
+  expect(await lab.grade('--step', '1.3')).toMatchObject({
+    score: 0,
+    replays: [1],
+    feedback: expect.not.stringContaining('cap: no failure'),
+  });
+  expect(outcomeIn(await lab.read(`${gradedCases}/rules.json`))).toEqual(outcome);
+});
+
+test('grading a lab runs its search', async () => {
+  const lab = await LabFixture.create();
+  // Only the search runs n2 for several terms.
+  await lab.writeStarter('1.4', '"""Called every 10 ms."""', 'assert ME != "n2" or self.current_term < 5');
+  const line = lineOf(await lab.read('node/raft.py'), 'assert ME');
+  const { score, feedback, replays } = await lab.grade('--step', '1.4');
+  expect(score).toBeLessThan(5);
+  expect(feedback).toContain(`raft.py:${line}`);
+  expect(replays).toEqual([1]);
+  expect((await raftLab(['sim', 'node', '--seeds', '1', '--no-shrink'], lab.cwd)).stdout).toContain(
+    `raft.py:${line}`,
+  );
 });

@@ -41,7 +41,7 @@ export const runElsewhere: Readonly<Record<string, RegExp>> = {
   'examples/released.soak.test.ts': /^make released /,
   'examples/own-api.soak.test.ts': / --adapter |^go build /,
   'lab/cli/installed.soak.test.ts': /^npm install --save-dev "\$LAB" |^npx jest$|raft-lab playground\b/,
-  'lab/cli/former/go-test.sim.test.ts': / --stage course-tests /,
+  'lab/cli/former/go-test.soak.test.ts': / --stage course-tests /,
   'lab/cli/ordinary-user-jepsen.system.test.ts': /^make jepsen$/,
   'lab/cli/queue.soak.test.ts': / --queue |_REDIS_PASSWORD=/,
   'lab/cli/serve.system.test.ts': /raft-lab serve$/,

@@ -5,7 +5,19 @@ import { expect, test } from '@jest/globals';
 import { folder, raftLab } from '../../cli/testdata/command-line.ts';
 import { retryIf, retryTest } from '../../support/testing/retry-test.ts';
 import { writePythonSolution } from '../../tutorial/testing/solution.ts';
-import { testFullPoints } from './testdata/solutions-tests.ts';
+
+test.each(['1.4', '2.6', '3.4', '4.4', '5.5', '6.4'])(
+  'the solution up to step %s gets full points for its labs',
+  (step) =>
+    retryTest(3, async () => {
+      const cwd = await folder();
+      await writePythonSolution(cwd, step);
+      const labs = Array.from({ length: Math.floor(Number(step)) }, (_, at) => at + 1).join();
+      const { exitCode, stdout } = await raftLab(['grade', cwd, '--single', '--step', labs], await folder());
+      retryIf(exitCode === 3, stdout);
+      expect(stdout).toMatch(/ ([1-9]\d+) of \1$/m);
+    }),
+);
 
 const parts = [
   'contract',
@@ -48,5 +60,3 @@ test('the solution of lab 2 passes the part contract, although it persists nothi
   await writePythonSolution(cwd, '2.6');
   expect((await raftLab(['verify', '--part', 'contract'], cwd)).stdout).toMatch(/^PASS /m);
 });
-
-testFullPoints(['2.6', '3.4', '4.4', '5.5', '6.4']);
