@@ -62,7 +62,7 @@ export default {
       ],
     },
     tools: {
-      entry: ['*.mjs', 'test/{filter,globals,pools,reporter,run-file}.ts', tests],
+      entry: ['*.mjs', 'pack.ts', 'test/{filter,globals,pools,reporter,run-file}.ts', tests],
       ignoreBinaries: ['go'],
     },
     checker: { entry: ['cli/main.ts', 'visualize/page/main.ts', 'workers/thread.ts', tests] },

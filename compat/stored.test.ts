@@ -126,7 +126,7 @@ test('the expected failure of an API check', async () => {
 
 test('the record of a call of verify', async () => {
   const folder = join(withScenarios, 'verify-reports/20270102T015941-verify');
-  const record = JSON.parse(await readFile(join(folder, 'verify.json'), 'utf8'));
+  const record: unknown = JSON.parse(await readFile(join(folder, 'verify.json'), 'utf8'));
   expect(verifyRecord.parse(record)).toEqual(record);
 });
 

@@ -1,7 +1,7 @@
 /** Shared by `simulation.sim.test.ts` and `rare-bugs.soak.test.ts`. */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { describe, test } from '@jest/globals';
+import { describe } from '@jest/globals';
 import { searchPlan } from '../../lab/formats/plan/generate/plan-shape.ts';
 import { buildCourseWasm, canSimulate } from '../../lab/raftgo/build-wasm.ts';
 import { loadGoProgram } from '../../lab/sim/go/go-program.ts';

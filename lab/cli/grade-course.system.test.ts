@@ -4,7 +4,7 @@ import { describe, expect, test } from '@jest/globals';
 import { writeSolution } from '../../examples/mit/write-solution.ts';
 import { readGradedFolder } from '../grade/merge/gather.ts';
 import { raftLab } from './testdata/command-line.ts';
-import { hasGo, at, grade } from './testdata/grade-course-tests.ts';
+import { hasGo, at } from './testdata/grade-course-tests.ts';
 
 (hasGo ? describe : describe.skip)('with Go', () => {
   test('a counterexample leads the grade and verify, and its command and its file repeat it', async () => {

@@ -5,7 +5,7 @@ import { buildProgram } from './program.ts';
 
 async function commandOf(name: string): Promise<Command> {
   const program = await buildProgram([name], () => undefined);
-  return program.commands.find((command) => command.name() === name) as Command;
+  return program.commands.find((command) => command.name() === name) ?? program;
 }
 
 async function optionsOf(name: string, ...words: string[]) {

@@ -64,14 +64,9 @@ export async function testPlans(plans: readonly PlanFile[], runner: PlanRunner):
 }
 
 function notRun(name: string): EndedStage {
-  const reason = 'not run';
-  return {
-    name,
-    ms: 0,
-    summary: reason,
-    checks: [{ name, outcome: 'inconclusive', reason }],
-    evidence: undefined,
-  };
+  const skip = { reason: 'the command ended before this file', remedy: 'Run it again.' };
+  const check = { name, outcome: 'skipped', cause: 'no-evidence', isRequired: true, ...skip } as const;
+  return { name, ms: 0, summary: 'not run', checks: [check], evidence: undefined };
 }
 
 function ended(name: string, { checks, screen, evidence }: StageResult<CheckedRun>): EndedStage {

@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { MessageLine } from '../../formats/history/messages.ts';
+import type { Call } from '../../formats/history/rpc.ts';
 import { factsOf } from '../facts/facts.ts';
 import { linesOf, Transcript } from '../invariants/messages/testing/transcript.ts';
 import { messages } from './messages.ts';
@@ -125,11 +126,13 @@ test.each([
     prevLogTerm: 0,
     entries: [],
     leaderCommit: 0,
-  } as const;
+  } satisfies Call;
   const facts = new RunBuilder({ nodes: ['n1', 'n2', 'n3'] })
     .status(1, 'n1', { features: ['rpc'] })
     .transfer(100, 'n2')
     .build();
   const lines = [...oneVote, { time: 5, id: 5, from: 'n1', to: 'n2', call }];
-  expect(messages({ ...facts, hasAdapter, messages: lines })).toMatchObject({ verdict });
+  expect(messages({ ...facts, ...(hasAdapter && { hasAdapter }), messages: lines })).toMatchObject({
+    verdict,
+  });
 });

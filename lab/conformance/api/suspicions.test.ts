@@ -104,8 +104,8 @@ test.each([
 test('another node may win the election that a transfer of a store starts', async () => {
   let isRequested = false;
   const outvoted = rewriteResponses(({ body }) => {
-    const reported = JSON.parse(body);
-    return 'term' in reported ? ok({ ...reported, term: reported.term + 1 }) : undefined;
+    const reported = JSON.parse(body) as { term?: number };
+    return reported.term === undefined ? undefined : ok({ ...reported, term: reported.term + 1 });
   });
   const reply: Reply = (request, forward, ...rest) => {
     if (request.path !== '/leader') return isRequested ? outvoted(request, forward, ...rest) : forward();
