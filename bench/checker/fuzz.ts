@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { casRegister, checkOperations, verifyOrder } from 'porcupine-ts';
 import { chance, type Draw, seededDraw } from '../../checker/testing/draw.ts';
-import { simulate } from '../../checker/testing/simulated-history.ts';
+import { simulate, withFalseMismatch } from '../../checker/testing/simulated-history.ts';
 import { initialNumber, type RegisterOperation } from '../../checker/testing/small-history.ts';
 import { smallObjects } from '../../checker/testing/small-objects.ts';
 import { watchHistory } from '../../checker/monitor/watch-history.ts';
@@ -55,7 +55,7 @@ function fail(seed: number, what: string, history: readonly unknown[]): never {
   process.exit(1);
 }
 
-/** Generates a long history of a correct register, and in half of the cases changes one read's response. */
+/** Generates a long history of a correct register, and in half of the cases changes one response. */
 function longHistory(draw: Draw): RegisterOperation[] {
   const sizes = [100, 1_000, 5_000, 50_000];
   const size = sizes[draw(100) < 95 ? draw(3) : 3] ?? 100;
@@ -67,9 +67,10 @@ function longHistory(draw: Draw): RegisterOperation[] {
     readPercent: 20 + draw(60),
     casPercent: draw(100),
     ...(chance(draw, 30) && { values: 2 + draw(8) }),
-    hidesSeen: chance(draw, 20),
+    hidesSeen: chance(draw, 40),
   });
   if (chance(draw, 50)) return history;
+  if (chance(draw, 40)) return withFalseMismatch(draw, history);
   const reads = history.filter(({ input, outcome }) => input.f === 'read' && outcome === 'ok');
   const wrong = reads[draw(reads.length + 1)];
   const other = reads[draw(reads.length + 1)];

@@ -10,11 +10,12 @@
  * of the search, so a search state that was a dead end is never entered again.
  */
 import { Bags, emptyBag } from './bags.ts';
+import type { Lookahead } from './lookahead.ts';
 import type { Machine } from './machine.ts';
 import { alreadyVisited, Memo } from './memo.ts';
 import { emptySet, mostSmallSlots, type SlotSets, slotSets } from './slot-sets.ts';
 import { type PendingList, pendingListOf, without } from './pending-list.ts';
-import type { Order, Timeline } from './timeline.ts';
+import type { Order, Timeline, Unknown } from './timeline.ts';
 
 export type SearchResult =
   /** A linearization, as operation indices. */
@@ -50,11 +51,14 @@ interface Configuration<State> {
   readonly effects: Effects | undefined;
   /**
    * `pendingList` holds the operations with an unknown outcome that the search can still linearize. `untried`
-   * is the tail of that list that has not been tried from this search state.
+   * holds those that are still to be tried from this search state.
    */
   readonly pendingList: PendingList | undefined;
   untried: PendingList | undefined;
-  /** How many operations have already been tried as the next step from this search state. */
+  /**
+   * How many open operations have already been tried as the next step from this search state. It is one more
+   * than their number once the lookahead has chosen `untried`.
+   */
   tried: number;
   /** This search state's entry in the table of visited states. */
   entry: number;
@@ -76,6 +80,7 @@ export class Search<State> {
   readonly #machine: Machine<State>;
   readonly #timeline: Timeline;
   readonly #order: Order;
+  readonly #lookahead: Lookahead<State> | undefined;
   readonly #sets: SlotSets;
   readonly #bags: Bags;
   readonly #visited: Memo<State>;
@@ -98,10 +103,11 @@ export class Search<State> {
   /** The number of attempts to linearize an operation. */
   steps = 0;
 
-  constructor(machine: Machine<State>, timeline: Timeline, order: Order) {
+  constructor(machine: Machine<State>, timeline: Timeline, order: Order, lookahead?: Lookahead<State>) {
     this.#machine = machine;
     this.#timeline = timeline;
     this.#order = order;
+    this.#lookahead = lookahead;
     this.#sets = slotSets(timeline.slots);
     this.#bags = new Bags(timeline.unknown.length);
     this.#visited = new Memo(machine, this.#bags, 16 << Math.log2(1 + timeline.ends.length / 64));
@@ -127,6 +133,11 @@ export class Search<State> {
     return this.#at?.front ?? 0;
   }
 
+  /** The highest value that `explained` has had. */
+  get furthest(): number {
+    return this.#furthest;
+  }
+
   /**
    * Runs about this many steps. Returns undefined if there is no result yet; the next call resumes the
    * search.
@@ -142,7 +153,10 @@ export class Search<State> {
       }
       at = this.#advance(at);
     }
-    if (at === undefined) return { kind: 'illegal', completing: ends[this.#furthest] };
+    if (at === undefined) {
+      const wasForeseen = this.#lookahead !== undefined && this.#lookahead.reliedOn > this.#furthest;
+      return { kind: 'illegal', completing: wasForeseen ? undefined : ends[this.#furthest] };
+    }
     const order: number[] = [];
     for (let head = at.effects; head !== undefined; head = head.before) order.push(head.operation);
     return { kind: 'linearizable', order: order.reverse() };
@@ -198,18 +212,35 @@ export class Search<State> {
       if (
         pending !== undefined &&
         pending.head.from <= at.front &&
-        (machine.forgets ? operation === Infinity : pending.head.operation < operation) &&
+        pending.head.operation < operation &&
         machine.admitsUnknown(at.state)
       ) {
         at.untried = pending.later;
-        next = this.#follow(at, pending.head.operation, pending);
-      } else {
-        if (operation === Infinity) return undefined;
+        next = this.#follow(at, pending.head.operation, pending.head);
+      } else if (operation !== Infinity) {
         at.tried++;
         next = this.#follow(at, operation);
+      } else {
+        const lookahead = this.#lookahead;
+        if (lookahead === undefined || at.pendingList === undefined || most !== Infinity || at.tried > count)
+          return undefined;
+        // With a lookahead, operations with an unknown outcome are tried last, and only those that it selects.
+        at.tried++;
+        at.untried = lookahead.select(at.state, at.front, this.#waiting(at), at.pendingList);
       }
       if (next !== undefined) return next;
     }
+  }
+
+  /** Returns the open `ok` operations that are not linearized yet. */
+  #waiting({ front, taken }: Configuration<State>): number[] {
+    const { open, openFrom, slot } = this.#timeline;
+    const waiting: number[] = [];
+    for (let index = openFrom[front] ?? 0; index < (openFrom[front + 1] ?? 0); index++) {
+      const operation = open[index] ?? 0;
+      if (!this.#sets.has(taken, slot[operation] ?? 0)) waiting.push(operation);
+    }
+    return waiting;
   }
 
   /**
@@ -227,19 +258,16 @@ export class Search<State> {
    * operation, or if that search state was already visited.
    * @param pending the operation's entry in `pendingList`, if its outcome is unknown.
    */
-  #follow(
-    at: Configuration<State>,
-    operation: number,
-    pending?: PendingList,
-  ): Configuration<State> | undefined {
+  #follow(at: Configuration<State>, operation: number, pending?: Unknown): Configuration<State> | undefined {
     this.steps++;
     const state = this.#machine.step(at.state, operation);
-    if (state === undefined) return undefined;
+    if (state === undefined || this.#lookahead?.allows(at.state, operation, at.front) === false)
+      return undefined;
     const next = this.#reach(
       state,
       at.front,
       pending === undefined ? this.#sets.add(at.taken, this.#timeline.slot[operation] ?? 0) : at.taken,
-      pending === undefined ? at.used : this.#bags.add(at.used, pending.head.classId),
+      pending === undefined ? at.used : this.#bags.add(at.used, pending.classId),
       { operation, before: at.effects },
       pending === undefined ? at.pendingList : without(at.pendingList, pending),
     );
@@ -318,7 +346,7 @@ export class Search<State> {
       used,
       effects,
       pendingList,
-      untried: pendingList,
+      untried: this.#lookahead === undefined ? pendingList : undefined,
       tried: 0,
       entry: notLookedUp,
       resume: undefined,

@@ -4,8 +4,6 @@
 
 export interface Machine<State> {
   readonly initial: State;
-  /** Whether each change overwrites the whole state, as a write to a register does. */
-  readonly forgets: boolean;
   /** Whether this operation never changes the state. */
   isReadOnly(operation: number): boolean;
   /** The state after this operation took effect; `undefined` if that is impossible. */

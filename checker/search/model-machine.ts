@@ -12,7 +12,6 @@ const bytesPerElement = 8;
 
 export class ModelMachine implements Machine<ModelState> {
   readonly initial: ModelState;
-  readonly forgets = false;
   readonly #model: Model;
   readonly #operations: readonly Operation[];
   readonly #foreseen: ((state: ModelState) => boolean) | undefined;

@@ -24,14 +24,14 @@ export function pendingListOf(unknown: readonly Unknown[]): PendingList | undefi
  * listed one at a time, in call order. So the next operation with the effect of `taken` is added, if there is
  * one.
  */
-export function without(pendingList: PendingList | undefined, taken: PendingList): PendingList | undefined {
-  const before: PendingList = { head: taken.head, later: undefined };
+export function without(pendingList: PendingList | undefined, taken: Unknown): PendingList | undefined {
+  const before: PendingList = { head: taken, later: undefined };
   let last = before;
   const add = (head: Unknown) => (last = last.later = { head, later: undefined });
   let each = pendingList;
-  for (; each !== undefined && each !== taken; each = each.later) add(each.head);
-  each = taken.later;
-  const { next } = taken.head;
+  for (; each !== undefined && each.head !== taken; each = each.later) add(each.head);
+  each = each?.later;
+  const { next } = taken;
   if (next !== undefined) {
     for (; each !== undefined && each.head.operation < next.operation; each = each.later) add(each.head);
     add(next);

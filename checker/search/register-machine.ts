@@ -7,7 +7,6 @@ import type { Machine } from './machine.ts';
 
 export class RegisterMachine implements Machine<number> {
   readonly initial = initialValue;
-  readonly forgets = true;
   readonly #sees: Int32Array;
   readonly #leaves: Int32Array;
   readonly #misses: Int32Array | undefined;

@@ -10,7 +10,7 @@ import { type Component, componentsOf, mergeOrders } from './components.ts';
 import { Search, type SearchResult } from './depth-first.ts';
 import type { Machine } from './machine.ts';
 import { ModelMachine, takeEffect } from './model-machine.ts';
-import { RegisterMachine } from './register-machine.ts';
+import { searchRegister } from './search-register.ts';
 import { buildTimeline, type Timeline } from './timeline.ts';
 
 export type { SearchResult } from './depth-first.ts';
@@ -123,8 +123,8 @@ function searchWhole(
   allowance: Allowance,
   actions?: Actions,
 ): SearchResult {
-  if (actions?.contradiction === none)
-    return searchInTurns(new RegisterMachine(actions), operations, allowance);
+  if (model.register !== undefined && actions?.contradiction === none)
+    return searchRegister(model.register, operations, actions, allowance);
   const { foresee, settle, ...unprepared } = model;
   const isTriedBefore = foresee !== undefined && settle === undefined;
   let machine = new ModelMachine(isTriedBefore ? unprepared : model, operations);
@@ -147,19 +147,19 @@ function searchWhole(
 /**
  * Alternates between two searches, one that tries operations in order of call time and one in order of return
  * time (deadline). Each is fast on some histories that are hard for the other.
- * @param timeline the timeline in call order. If it is omitted, only the search by deadline runs.
+ * @param timeline the timeline in call order.
  */
 function searchInTurns<State>(
   machine: Machine<State>,
   operations: readonly Operation[],
   allowance: Allowance,
-  timeline?: Timeline,
+  timeline: Timeline,
 ): SearchResult {
-  const byCalls = timeline && new Search(machine, timeline, 'calls');
+  const byCalls = new Search(machine, timeline, 'calls');
   let byDeadlines: Search<State> | undefined;
-  const bytes = () => (byCalls?.bytes ?? 0) + (byDeadlines?.bytes ?? 0);
+  const bytes = () => byCalls.bytes + (byDeadlines?.bytes ?? 0);
   for (;;) {
-    const result = byCalls && allowance.run(byCalls, 4 * turn, bytes);
+    const result = allowance.run(byCalls, 4 * turn, bytes);
     if (result !== undefined) return result;
     byDeadlines ??= new Search(machine, buildTimeline(operations, machine, 'deadlines'), 'deadlines');
     const other = allowance.run(byDeadlines, turn, bytes);

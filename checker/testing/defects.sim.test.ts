@@ -73,6 +73,29 @@ const defects: Readonly<Record<string, Defect>> = {
     to: 'if (false) {',
     object: 'queue',
   },
+  'a value that is written twice may not be overwritten before its last read': {
+    file: 'search/register-lookahead.ts',
+    from: 'operation : several',
+    to: 'operation : operation',
+  },
+  'a pending operation never explains "not swapped"': {
+    file: 'search/register-lookahead.ts',
+    from: 'misses?.[operation] === value',
+    to: 'false',
+    object: 'cas-register with timeouts',
+  },
+  'a pending compare-and-set never builds on another pending operation': {
+    file: 'search/register-lookahead.ts',
+    from: 'marks[source] = mark;\n        unvisited.push(source);',
+    to: '',
+    object: 'cas-register with timeouts',
+  },
+  'all pending writes are interchangeable': {
+    file: 'search/register-lookahead.ts',
+    from: 'at(this.#lastUse, written) < front',
+    to: 'true',
+    object: 'cas-register with timeouts',
+  },
   'states with the same hash are treated as equal': {
     file: 'search/memo.ts',
     from: 'const hash = mix(event, this.#machine.hash(state), linearized);',

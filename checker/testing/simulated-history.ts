@@ -45,3 +45,43 @@ export function simulate(draw: Draw, options: SimulationOptions): RegisterOperat
     },
   );
 }
+
+/**
+ * Replaces a random read with a compare-and-set that expected the value that was read, and yet returned "not
+ * swapped". Another operation may still explain that response.
+ */
+export function withFalseMismatch(draw: Draw, history: readonly RegisterOperation[]): RegisterOperation[] {
+  const reads = history.filter(({ input, outcome }) => input.f === 'read' && outcome === 'ok');
+  const read = reads[draw(Math.max(1, reads.length))];
+  return history.map((each) => {
+    if (each !== read) return each;
+    const from = each.output?.value ?? initialNumber;
+    const input = { f: 'cas', key: each.input.key, from, to: history.length + 1 + each.id } as const;
+    return { ...each, input, output: { swapped: false } };
+  });
+}
+
+/**
+ * Generates a short history with many unknown outcomes, in which up to three compare-and-sets wrongly return
+ * "not swapped".
+ */
+export function smallHistoryWithTimeouts(draw: Draw, most: number): RegisterOperation[] {
+  let history = simulate(draw, {
+    operations: most,
+    clients: 1 + draw(3),
+    infoPercent: draw(50),
+    readPercent: 45,
+    casPercent: 50,
+    hidesSeen: true,
+    ...(chance(draw, 30) && { values: 2 + draw(3) }),
+  });
+  for (let left = draw(4); left > 0; left--) history = withFalseMismatch(draw, history);
+  if (chance(draw, 50)) return history;
+  // Let a read return any written value, which may take a chain of operations with an unknown outcome.
+  const written = history.flatMap(({ input }) =>
+    input.f === 'read' ? [] : input.f === 'cas' ? input.to : input.value,
+  );
+  const read = history.findLast(({ input, outcome }) => input.f === 'read' && outcome === 'ok');
+  const output = { value: written[draw(written.length + 1)] ?? initialNumber };
+  return history.map((each) => (each === read ? { ...each, output } : each));
+}

@@ -23,6 +23,7 @@ import type { Verdict } from '../result.ts';
 import { disagreement } from './agreement.ts';
 import { chance, type Draw } from './draw.ts';
 import { randomIntervals } from './intervals.ts';
+import { smallHistoryWithTimeouts } from './simulated-history.ts';
 import { smallEtcdHistory } from './small-etcd-history.ts';
 import { initialNumber, smallHistory } from './small-history.ts';
 
@@ -52,6 +53,8 @@ const letters = (draw: Draw) => Array.from({ length: draw(3) }, () => letter(dra
 export const smallObjects: Readonly<Record<string, SmallObject>> = {
   'cas-register': (draw, most) =>
     compare(casRegister<number>({ initial: initialNumber }), smallHistory(draw, most)),
+  'cas-register with timeouts': (draw, most) =>
+    compare(casRegister<number>({ initial: initialNumber }), smallHistoryWithTimeouts(draw, most)),
   etcd: (draw, most) => compare(etcd(), smallEtcdHistory(draw, most)),
   kv: object<string | null, KvInput, KvOutput>(kv(), {
     input: (draw) => {
