@@ -5,6 +5,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import type { Operation } from 'porcupine-ts';
 import { seededDraw } from '../../checker/testing/draw.ts';
 import { histories, type Shape } from './histories.ts';
@@ -58,6 +59,7 @@ const growing = [1_000, 4_000, 16_000, 64_000, 256_000, 1_000_000];
 const withAndWithoutFault = [undefined, 50];
 const distinct = ['queue', 'stack', 'distinctSet', 'priorityQueue'] as const;
 const faults = ['stale read', 'lost writes', 'phantom'] as const;
+const storeClients = { etcd: 60, consul: 36, 'hashicorp-raft': 52, 'etcd-raft': 52, 'own-api': 40 };
 
 export const families: Readonly<Record<string, Family>> = {
   A: generatedFamily('growth, 5 clients', [{ operations: growing, clients: 5 }]),
@@ -90,7 +92,10 @@ export const families: Readonly<Record<string, Family>> = {
     ...generatedFamily('many keys', [{ operations: [100_000, 1_000_000], clients: 10, keys: 10_000 }]),
     peerSeconds: 60,
   },
-  K: { title: 'recorded lab runs', cells: () => ['reference', 'stale-reads', 'early-ack'].map(recordedCell) },
+  K: {
+    title: 'recorded lab runs',
+    cells: () => ['reference', 'stale-reads', 'early-ack'].map((run) => recordedCell(`${run}.jsonl`, 15)),
+  },
   L: generatedFamily('queue, mutex, set, list', [
     { of: 'queue', operations: 300, clients: 4 },
     { of: 'queue', operations: 1_000, clients: 3 },
@@ -166,6 +171,12 @@ export const families: Readonly<Record<string, Family>> = {
     ]),
     peer: 'fptlin',
   },
+  // `recorded/README.md` says how each store was run.
+  X: {
+    title: 'one key of a real store, with timeouts',
+    cells: () =>
+      Object.entries(storeClients).map(([store, clients]) => recordedCell(`${store}.jsonl.gz`, clients)),
+  },
 };
 
 function generatedFamily(title: string, grids: readonly Grid[], detailOf = describeObject): Family {
@@ -198,8 +209,12 @@ function generatedCell({ of = 'register', ...shape }: CellShape, detail: string 
   return { ...shape, object, detail, history };
 }
 
-function recordedCell(run: string): Cell {
-  const file = join(import.meta.dirname, 'recorded', `${run}.jsonl`);
-  const history = () => readFileSync(file, 'utf8').trim().split('\n').map(operationOf);
-  return { object: 'register', clients: 15, detail: run, isRecorded: true, history };
+function recordedCell(file: string, clients: number): Cell {
+  const bytes = readFileSync(join(import.meta.dirname, 'recorded', file));
+  const text = (file.endsWith('.gz') ? gunzipSync(bytes) : bytes).toString();
+  const history = text.trim().split('\n').map(operationOf);
+  const unknown = history.filter(({ outcome }) => outcome === 'info');
+  const infoPercent = Math.round((100 * unknown.length) / history.length);
+  const [detail] = file.split('.');
+  return { object: 'register', clients, infoPercent, detail, isRecorded: true, history: () => history };
 }
