@@ -34,7 +34,11 @@ Exit codes: 0 linearizable, 1 illegal, 3 undecided or nothing to check, 64 usage
 
 /** Parses and validates the arguments. Each entry of `files` is a path, or `-` for standard input. */
 export function parseArguments(argv: readonly string[]) {
-  const { values, positionals } = parse(argv);
+  const { values, positionals, tokens } = parse(argv);
+  // `parseArgs` keeps only the last value of a flag.
+  for (const token of tokens)
+    if (token.kind === 'option' && token.value !== undefined && token.value !== values[token.name])
+      throw new UsageError(`--${token.name} has two values: remove one of them.`);
   const [command, file, ...more] = positionals;
   const { model, format, initial } = values;
   if (command !== 'check')
@@ -72,6 +76,7 @@ function parse(argv: readonly string[]) {
     return parseArgs({
       args: [...argv],
       allowPositionals: true,
+      tokens: true,
       options: {
         model: { type: 'string' },
         format: { type: 'string' },

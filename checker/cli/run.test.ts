@@ -140,6 +140,7 @@ test.each([
   ['check @good.jsonl --model register --format xml', /xml.* jsonl, edn/],
   ['check @good.jsonl --model register --steps few', /--steps is few/],
   ['check @good.jsonl --model register --what', /^Unknown option '--what'\.\nporcupine-ts --help/],
+  ['check @good.jsonl --model mutex --model register', /--model has two values/],
   ['check - --model register', /empty/],
   ['check @ --model register', /EISDIR/],
   ['check @none.jsonl --model register', /ENOENT.*none\.jsonl/],
