@@ -63,6 +63,7 @@ const otherFiles: Record<string, string> = {
   'checker/index.ts': '',
   'node_modules/dockerode/index.js': '',
   'node_modules/express/index.js': '',
+  'node_modules/testcontainers/index.js': '',
   'tsconfig.json': '{}',
 };
 

@@ -57,8 +57,9 @@ function hasFlag(name: string, flag: string): boolean {
 
 test('code blocks call raft-lab by its path', () => {
   // A bare `raft-lab` would fail for most readers: it is on the PATH only if they followed the hint that
-  // `make install` prints.
-  expect(fenced.filter(({ code }) => /^(?:\$ )?raft-lab /.test(code))).toEqual([]);
+  // `make install` prints. The section Teach puts it there, because its commands run outside the clone.
+  const inClone = fenced.filter(({ page }) => !/^(?:zh\/)?teach\//.test(page));
+  expect(inClone.filter(({ code }) => /^(?:\$ )?raft-lab /.test(code))).toEqual([]);
 });
 
 test('the pages show every listed command, and no other', () => {

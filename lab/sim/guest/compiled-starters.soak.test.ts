@@ -1,7 +1,7 @@
 /**
- * Each kind of bug in the other compiled languages.
+ * Each kind of bug in the compiled languages.
  * @background
  */
 import { describeStarters } from './testdata/compiled-starters-tests.ts';
 
-describeStarters(['java', 'rust']);
+describeStarters(['go', 'java', 'rust']);
