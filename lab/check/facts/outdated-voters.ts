@@ -3,9 +3,10 @@
  * of its commit, can still be elected by the previous voters, and commit further entries with them.
  */
 import type { Membership, NodeId } from '../../formats/history/history.ts';
+import type { Operation } from '../../formats/history/operations.ts';
 import { firstIndex } from '../../support/first-index.ts';
 import type { Connectivity } from './connectivity.ts';
-import type { Facts } from './facts.ts';
+import { lacksTerms, type Facts } from './facts.ts';
 
 interface Replaced {
   readonly previous: readonly Membership[];
@@ -18,23 +19,25 @@ const replacedBefore = new WeakMap<Connectivity, Replaced>();
 const hasVoters = (configurations: readonly Membership[], voters: readonly NodeId[] = []): boolean =>
   configurations.some((each) => each.voters.toSorted().join() === voters.toSorted().join());
 
-/** Returns the replaced configurations in which one of `nodes` may lead, because it is not known to have left them. */
+/** Returns the replaced configurations in which one of `nodes` may have led during an operation. */
 export function outdatedConfigurations(
   facts: Facts,
   connectivity: Connectivity,
   nodes: ReadonlySet<NodeId>,
-  atNs: number,
+  { startNs, endNs }: Operation,
 ): readonly Membership[] {
   const replaced = replacedBefore.get(connectivity) ?? findReplaced(facts, connectivity);
   replacedBefore.set(connectivity, replaced);
-  const hasLearned = (node: NodeId): boolean => {
+  const mayLead = (node: NodeId): boolean => {
     const polls = facts.pollsByNode.get(node) ?? [];
-    const latest = polls[firstIndex(polls, ({ answeredNs }) => answeredNs > atNs) - 1];
-    return node === replaced.responder || hasVoters(connectivity.possible, latest?.status.voters);
+    const before = polls[firstIndex(polls, ({ answeredNs }) => answeredNs > startNs) - 1]?.status;
+    const after = polls[firstIndex(polls, ({ askedNs }) => askedNs >= endNs)]?.status;
+    const hasLearned = node === replaced.responder || hasVoters(connectivity.possible, before?.voters);
+    // A follower needs a new term to lead.
+    const keptFollowing = before?.role === 'follower' && before.term === after?.term && !lacksTerms(facts);
+    return !hasLearned && !keptFollowing;
   };
-  return replaced.previous.filter(({ voters }) =>
-    voters.some((node) => nodes.has(node) && !hasLearned(node)),
-  );
+  return replaced.previous.filter(({ voters }) => voters.some((node) => nodes.has(node) && mayLead(node)));
 }
 
 function findReplaced({ periods, history }: Facts, { possible, endIndex }: Connectivity): Replaced {

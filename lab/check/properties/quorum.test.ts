@@ -157,7 +157,7 @@ describe('the voters', () => {
     expect(verdictOf(back)).toBe('fail');
   });
 
-  test('so is a majority of the previous one, until its nodes have reported the change', () => {
+  test('so is a majority of the previous one, unless its nodes have reported the change or kept following', () => {
     const [old, four] = [
       ['n1', 'n2', 'n3'],
       ['n1', 'n2', 'n3', 'n4'],
@@ -168,6 +168,12 @@ describe('the voters', () => {
         from: old,
         to: four,
       });
+    const following = (term: number) =>
+      grown()
+        .status(700, 'n1', { voters: four })
+        .status(700, 'n2', { role: 'follower', term: 1 })
+        .status(1_200, 'n2', { role: 'follower', term });
+    expect([1, 2].map((term) => verdictOf(following(term)))).toEqual(['fail', 'not judged']);
     expect(verdictOf(grown())).toBe('not judged');
     expect(verdictOf(grown().status(700, 'n1', { voters: four }))).toBe('not judged');
     expect(verdictOf(grown().status(700, 'n1', { voters: four }).status(700, 'n2', { voters: four }))).toBe(

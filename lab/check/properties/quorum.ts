@@ -144,9 +144,7 @@ function minorityInformedOf(
   const nodes = informed(connectivity, targets, nodeOf(operation));
   const hasMajority = (one: Membership): boolean => isQuorum([one], (node) => nodes.has(node));
   if (connectivity.possible.some(hasMajority)) return undefined;
-  return outdatedConfigurations(facts, connectivity, nodes, operation.startNs).some(hasMajority)
-    ? undefined
-    : nodes;
+  return outdatedConfigurations(facts, connectivity, nodes, operation).some(hasMajority) ? undefined : nodes;
 }
 
 /**
