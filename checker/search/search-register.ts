@@ -12,7 +12,7 @@ import type { Allowance } from './budget.ts';
 import { Search, type SearchResult } from './depth-first.ts';
 import { RegisterLookahead } from './register-lookahead.ts';
 import { RegisterMachine } from './register-machine.ts';
-import { windowOf } from './register-window.ts';
+import { windowOf } from './register-windows.ts';
 import { buildTimeline } from './timeline.ts';
 
 /**
@@ -36,15 +36,15 @@ export function searchRegister(
   function searchWindows(front: number, steps: number): SearchResult | undefined {
     const lastStep = allowance.steps + steps;
     for (let radius = 1; radius < ends.length; radius *= 2) {
-      const window = windowOf(view, operations, ends, front - radius, front + radius);
-      const { search: inside } = beginSearch(window.operations, readActions(window.view, window.operations));
+      const part = windowOf(view, operations, ends, front - radius, front + radius);
+      const { search: inside } = beginSearch(part.operations, readActions(part.view, part.operations));
       const result = allowance.run(inside, lastStep - allowance.steps, () => search.bytes + inside.bytes);
       if (result?.kind === 'linearizable') continue;
       if (result?.kind !== 'illegal') return result;
       // The history is known to be linearizable only before `front`, so a later return may not be the first.
       const stuck = ends[front] ?? 0;
       const isFirst =
-        result.completing !== undefined && window.operations[result.completing] === operations[stuck];
+        result.completing !== undefined && part.operations[result.completing] === operations[stuck];
       return { kind: 'illegal', completing: isFirst ? stuck : undefined };
     }
     return undefined;

@@ -4,7 +4,7 @@ import { casRegister } from '../models/register.ts';
 import { seededDraw } from '../testing/draw.ts';
 import { smallHistoryWithTimeouts } from '../testing/simulated-history.ts';
 import { initialNumber, type RegisterOperation, smallHistory } from '../testing/small-history.ts';
-import { windowOf } from './register-window.ts';
+import { windowOf } from './register-windows.ts';
 
 const model = casRegister<number>({ initial: initialNumber });
 
