@@ -1,7 +1,4 @@
-/**
- * Replays reproducers from the command line, against real processes.
- * @background
- */
+/** Replays reproducers from the command line, against real processes. */
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
