@@ -5,6 +5,8 @@ import { expect, test } from '@jest/globals';
 import { describeSteps } from '../conformance/report/describe-steps.ts';
 import { createReproducer, writeReproducer } from '../conformance/reproducer/reproducer.ts';
 import { nodeRecord } from '../results/run-store/node-record.ts';
+import { retryIf, retryTest } from '../support/testing/retry-test.ts';
+import { inconclusiveExitCode } from './exit-codes.ts';
 import { directory, folder, raftLab } from './testdata/command-line.ts';
 import { rejected } from './testdata/rejected.ts';
 
@@ -21,13 +23,19 @@ test('a reproducer fails against a node with the bug, and passes against one wit
   const file = join(directory, 'lostLog.json');
   const junit = join(directory, 'lostLog.xml');
   await writeReproducer(file, lostLog);
-  const faulty = await raftLab(['replay', file, '--mutant', 'forgets-log', '--junit', junit]);
+  const replayOn = (mutant: string) =>
+    retryTest(3, async () => {
+      const output = await raftLab(['replay', file, '--mutant', mutant, '--junit', junit]);
+      retryIf(output.exitCode === inconclusiveExitCode, `inconclusive\n${output.stdout}`);
+      return output;
+    });
+  const faulty = await replayOn('forgets-log');
   expect(faulty).toMatchObject({ exitCode: 1 });
   expect(faulty.stdout).toMatch(/^FAIL /m);
   for (const step of describeSteps(lostLog.steps))
     expect(faulty.stdout.replaceAll(/\s+/g, ' ')).toContain(step);
   expect(await readFile(junit, 'utf8')).toMatch(/failures="1".*type="log-/s);
-  const unaffected = await raftLab(['replay', file, '--mutant', 'stale-reads', '--junit', junit]);
+  const unaffected = await replayOn('stale-reads');
   expect(unaffected).toMatchObject({ exitCode: 0 });
   expect(await readFile(junit, 'utf8')).toContain('failures="0" errors="0"');
 });
