@@ -3,6 +3,7 @@
 /** The folders of `lab`, lowest first. Each may import only the ones before it. */
 const layers = [
   'support',
+  'search',
   'formats',
   'os',
   'adapters',

@@ -11,7 +11,7 @@ import { isSelfContained } from '../conformance/shrink/shrink-plan.ts';
 import { faultTemplates } from '../formats/plan/generate/fault-templates.ts';
 import { generatePlan, shiftedBy, scheduleOf } from '../formats/plan/generate/generate-plan.ts';
 import { faultKinds, type Plan, type Step } from '../formats/plan/plan.ts';
-import { removeChunks } from '../support/remove-chunks.ts';
+import { shrinkList } from '../search/shrinker.ts';
 import { generateSimRun } from '../sim/sim-plan.ts';
 import type { FirstFinding } from '../sim/sim-run.ts';
 import {
@@ -78,7 +78,7 @@ export async function minePlans(runs: CampaignOptions): Promise<readonly MinedPl
     );
     const noticed = (await workers.run(tries, hasFailed)).find(hasFailed);
     if (noticed === undefined) continue;
-    const task = taskOf(await removeChunks(noticed.task.schedule ?? [], stillFails));
+    const task = taskOf(await shrinkList(noticed.task.schedule ?? [], stillFails));
     const [shown] = await workers.run([task]);
     const again = await workers.run(withConsecutiveSeeds({ ...task, seed: seed + 1 }, rerunSeeds));
     if (shown?.finding === undefined) continue;

@@ -7,8 +7,8 @@ import { asAdvice, type TestResult } from '../runner/test-result.ts';
 import type { Step } from '../steps/steps.ts';
 import { examinedOf } from '../testdata/examined.ts';
 import type { Candidate } from './candidates.ts';
-import { confirmingReplays } from './confirm.ts';
 import { findReproducer } from './find-reproducer.ts';
+import { confirmingReplays } from './shrink.ts';
 
 type Result = TestResult<CheckName>;
 type FakeNode = (steps: readonly string[], cancelled: AbortSignal) => Result | Promise<Result>;

@@ -2,11 +2,11 @@
  * Searches for a reproducer of a failed run. Replays candidate scenarios until one fails in the same way as
  * the run, and then shrinks that candidate.
  */
+import { race } from '../../search/race.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import type { TestResult } from '../runner/test-result.ts';
 import type { Candidate } from './candidates.ts';
-import { race } from './race.ts';
 import { reproduces, type FailingScenario, type SearchOptions } from './search.ts';
 import { shrink } from './shrink.ts';
 
@@ -60,7 +60,7 @@ export async function findReproducer(
   for (const group of groups)
     for (;;) {
       const untried = group.filter((candidate) => !results.has(candidate));
-      const found = await race(untried, attempt, { concurrency, signal: stop });
+      const found = await race(untried, attempt, { lanes: concurrency, signal: stop });
       if (found === undefined) break;
       results.set(found.candidate, found.result);
       const smallest = await shrink(found, options);

@@ -1,9 +1,9 @@
 /** Explains why a run has no reproducer. */
 import { describeSkip } from '../../support/check-outcome.ts';
 import type { CheckName } from '../harness/outcome.ts';
-import { confirmingReplays } from './confirm.ts';
 import type { Unshrinkable } from './failed-run.ts';
 import type { NotFound } from './find-reproducer.ts';
+import { confirmingReplays } from './shrink.ts';
 
 export type NoReproducer =
   | { readonly reason: Unshrinkable }

@@ -4,7 +4,7 @@ import type { Judgement } from '../../check/verdict.ts';
 import { endedBy, stepNamed, targetsOf, type Plan, type Step } from '../../formats/plan/plan.ts';
 import { stepsBeforeFailure } from '../../results/report/failure-faults.ts';
 import { failureToExplain } from '../../results/story/build-story.ts';
-import { removeChunks } from '../../support/remove-chunks.ts';
+import { listShrinker } from '../../search/shrinker.ts';
 
 interface Judged {
   readonly judgement: Judgement;
@@ -40,32 +40,29 @@ export async function shrinkPlan<Run extends Judged>(
   const violation = violationOf(first.judgement);
   if (violation === undefined) return first;
   const { signal, runsMax = 100, shows = (run: Run) => violationOf(run.judgement) === violation } = options;
-  const isAborted = (): boolean => signal?.aborted === true;
-  const tried = new Set<string>();
   let smallest = first;
   const stillFails = async (steps: readonly Step[]): Promise<boolean> => {
-    const key = JSON.stringify(steps.map(({ id }) => id));
-    if (isAborted() || tried.size >= runsMax || tried.has(key) || !isSelfContained(steps)) return false;
-    tried.add(key);
     const run = await runPlan({ ...plan, schedule: [...steps] });
     // A run that was cut short would not replay in the same way.
-    if (run === undefined || isAborted() || !shows(run)) return false;
+    if (run === undefined || signal?.aborted === true || !shows(run)) return false;
     smallest = run;
     return true;
   };
-  const kept = (): readonly Step[] => smallest.judgement.facts.plan.schedule;
+  const shrinker = listShrinker(plan.schedule, stillFails, { signal, isSpent: (tried) => tried >= runsMax });
+  const valid = (steps: readonly Step[]): readonly Step[] | undefined =>
+    isSelfContained(steps) ? steps : undefined;
   const removeLaterSteps = async (): Promise<void> => {
     const begun = new Set(stepsBeforeFailure(smallest.judgement).map(({ step }) => step));
-    const needed = kept().findLastIndex(({ id }) => begun.has(id)) + 1;
-    if (needed < kept().length) await stillFails(kept().slice(0, needed));
+    const needed = shrinker.smallest.findLastIndex(({ id }) => begun.has(id)) + 1;
+    await shrinker.adoptFirst([valid(shrinker.smallest.slice(0, needed))]);
   };
   await removeLaterSteps();
   // A bug needs few kinds of faults, but their steps are spread over the plan.
-  const byKind = [...Map.groupBy(kept(), ({ fault }) => fault.kind)];
+  const byKind = [...Map.groupBy(shrinker.smallest, ({ fault }) => fault.kind)];
   for (const [kind] of byKind.toSorted(([, a], [, b]) => b.length - a.length))
-    await stillFails(kept().filter(({ fault }) => fault.kind !== kind));
+    await shrinker.adoptFirst([valid(shrinker.smallest.filter(({ fault }) => fault.kind !== kind))]);
   await removeLaterSteps();
-  await removeChunks(kept(), stillFails);
+  await shrinker.removeChunks((steps) => steps, valid);
   return smallest;
 }
 

@@ -11,7 +11,7 @@ import { TestRunner } from '../../conformance/runner/test-runner.ts';
 import { violationOf } from '../../conformance/shrink/shrink-plan.ts';
 import { searchPlan } from '../../formats/plan/generate/plan-shape.ts';
 import { failureToExplain } from '../../results/story/build-story.ts';
-import { removeChunks } from '../../support/remove-chunks.ts';
+import { shrinkList } from '../../search/shrinker.ts';
 import { withVariants } from '../reference/changed-node.ts';
 import { simulatedSingleNode } from '../conformance.ts';
 import { searchSetup } from '../sim-plan.ts';
@@ -94,7 +94,7 @@ async function reduce(
     );
   const failsAlone = await fails({ ...trial, cases: [testCase] });
   const cases = failsAlone ? [testCase] : trial.cases;
-  const variants = await removeChunks(trial.variants, (rest) => fails({ ...trial, cases, variants: rest }));
+  const variants = await shrinkList(trial.variants, (rest) => fails({ ...trial, cases, variants: rest }));
   return { testCase, rule, seen, seed: trial.seed, variants, failsAlone };
 }
 

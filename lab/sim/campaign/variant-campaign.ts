@@ -48,15 +48,12 @@ export async function runVariantCampaign(
     }
   }
   await using workers = new Workers(runs, seeds);
-  let saving = Promise.resolve();
-  await workers.checkCombinations(tasks(), async (result) => {
+  for await (const result of workers.checkCombinations(tasks())) {
     for (const accusation of addResult(tally, result)) logLine(describeAccusation(accusation, selection));
-    if (tally.seeds.length % saveEvery !== 0) return;
+    if (tally.seeds.length % saveEvery !== 0) continue;
     logLine(`${tally.seeds.length} combinations, ${tally.accusedSeeds.length} accused`);
-    // Two workers must not write the file at the same time.
-    saving = saving.then(() => file.keep(tally));
-    await saving;
-  });
+    await file.keep(tally);
+  }
   await file.keep(tally);
   return tally;
 }

@@ -1,7 +1,8 @@
 /** A pool of worker threads, each of which runs one seed at a time. */
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
-import { LabError } from '../../support/lab-error.ts';
+import { searchLoop, type Slot } from '../../search/search-loop.ts';
+import { LabError, messageOf } from '../../support/lab-error.ts';
 import { mutantNamed, mutants, type NamedMutant } from '../../support/mutants.ts';
 import { siblingModule, threadArguments } from '../../support/sibling-module.ts';
 import { simDefaults, type SimRunOptions } from '../sim-plan.ts';
@@ -81,45 +82,60 @@ export class Workers implements AsyncDisposable {
   ): Promise<readonly FinishedRun[]> {
     const { nodes, durationMs, rate } = { ...simDefaults, ...this.#runs };
     const finished: FinishedRun[] = [];
-    await this.#distribute(tasks, async (worker, request) => {
-      const task = { nodes, durationMs, rate, ...request };
-      const run = { ...(await oneRun<SeedSummary>(worker, task)), task };
+    let isEnough = false;
+    function* untilEnough(): Generator<SeedTask> {
+      for (const request of tasks) {
+        if (isEnough) return;
+        yield { nodes, durationMs, rate, ...request };
+      }
+    }
+    for await (const run of this.#each<SeedTask, SeedSummary>(untilEnough())) {
       finished.push(run);
-      return await onRun?.(run);
-    });
+      if ((await onRun?.(run)) === true) isEnough = true;
+    }
     return finished;
   }
 
-  /** Like `run`, for tasks that run the conformance tests against a combination of variants. */
-  checkCombinations(
-    tasks: Iterable<CombinationTask>,
-    onResult: (result: CombinationResult) => Promise<void>,
-  ): Promise<void> {
-    return this.#distribute(tasks, async (worker, task) => onResult(await oneRun(worker, task)));
+  /** Runs the conformance tests against each combination of variants. */
+  checkCombinations(tasks: Iterable<CombinationTask>): AsyncIterable<CombinationResult> {
+    return this.#each<CombinationTask, CombinationResult>(tasks);
   }
 
-  /** Runs one seed of a search on the worker with the number `lane`, which must be idle. */
-  search(lane: number, task: SearchTask): Promise<SeedResult> {
+  /** Runs one seed of a search on the worker of its lane. */
+  search(slot: Slot, task: SearchTask): Promise<SeedResult> {
+    return this.#runOn(slot, task);
+  }
+
+  #each<Task extends SeedTask | CombinationTask, Result>(
+    tasks: Iterable<Task>,
+  ): AsyncIterable<Result & { readonly task: Task }> {
+    return searchLoop(tasks, async (task, slot) => ({ ...(await this.#runOn<Result>(slot, task)), task }), {
+      lanes: this.#workers.length,
+      signal: this.#runs.signal,
+      order: 'completion',
+    });
+  }
+
+  /** A cancelled run keeps its worker busy, so the pool must then be disposed of. */
+  async #runOn<Result>(
+    { lane, cancelled }: Slot,
+    task: SeedTask | CombinationTask | SearchTask,
+  ): Promise<Result> {
     const worker = this.#workers[lane];
     if (worker === undefined) throw new RangeError(`the pool has no worker ${lane}`);
-    return oneRun(worker, task);
-  }
-
-  /** Gives each idle worker the next task, until `work` returns true. */
-  async #distribute<Task>(
-    tasks: Iterable<Task>,
-    work: (worker: Worker, task: Task) => Promise<unknown>,
-  ): Promise<void> {
-    const left = Iterator.from(tasks);
-    let isEnough = false;
-    await Promise.all(
-      this.#workers.map(async (worker) => {
-        for (const task of left) {
-          if (this.#runs.signal.aborted || isEnough) return;
-          if ((await work(worker, task)) === true) isEnough = true;
-        }
-      }),
-    );
+    worker.postMessage(task);
+    try {
+      const [result] = (await once(worker, 'message', { signal: cancelled })) as [Result];
+      return result;
+    } catch (cause) {
+      // Nobody waits for this run any more, so its error must not end the process.
+      worker.on('error', () => undefined);
+      throw new LabError(
+        'environment',
+        `The simulator could not run seed ${task.seed}: ${messageOf(cause)}`,
+        { cause },
+      );
+    }
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -133,17 +149,3 @@ export function* withConsecutiveSeeds(task: RunRequest, seeds: number): Generato
 }
 
 export const hasFailed = ({ verdict }: SeedSummary): boolean => verdict === 'fail';
-
-async function oneRun<Result>(
-  worker: Worker,
-  task: SeedTask | CombinationTask | SearchTask,
-): Promise<Result> {
-  worker.postMessage(task);
-  try {
-    const [result] = (await once(worker, 'message')) as [Result];
-    return result;
-  } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new LabError('environment', `The simulator could not run seed ${task.seed}: ${reason}`, { cause });
-  }
-}

@@ -1,5 +1,6 @@
 /** Runs tests on a program, and shrinks the first run with each kind of harm in each topic. Nothing here is timed. */
 import { isAfter, type Topic } from '../../formats/plan/scenario/clocked.ts';
+import { searchLoop } from '../../search/search-loop.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { isSameHarm } from '../clocked/harm.ts';
 import { runClocked } from '../clocked/run-clocked.ts';
@@ -26,6 +27,12 @@ export type TestOutcome =
 const workPerTest = { handwritten: 1.5e8, random: 5e7, search: 1.5e8 };
 
 const lessWork = 'Look for a loop that polls or retries without a pause.';
+const overBudget: TestOutcome = {
+  outcome: 'skipped',
+  cause: 'no-evidence',
+  reason: 'earlier tests have used up the budget of work',
+  remedy: lessWork,
+};
 
 export function featuresOfProgram(program: SimulatedProgram): readonly string[] {
   return runClocked(program, { nodes: 3, seed: 1, actions: [{ kind: 'wait-leader' }] }).features;
@@ -48,25 +55,19 @@ export async function* findCounterexamples(
     found.some((each) => !isAfter(each.needs, topic) && isSameHarm(each.harm, harm));
 
   for (const group of Map.groupBy(tests, ({ topic, kind }) => `${topic} ${kind}`).values()) {
-    let workLeft = group.reduce((sum, { kind }) => sum + workPerTest[kind], 0);
-    for (const test of group) {
-      await nextTurn();
-      if (workLeft <= 0) {
-        yield [
-          test,
-          {
-            outcome: 'skipped',
-            cause: 'no-evidence',
-            reason: 'earlier tests have used up the budget of work',
-            remedy: lessWork,
-          },
-        ];
-        continue;
-      }
-      const trial = await trialOf(program, test, signal);
+    const trials = searchLoop(
+      group,
+      async (test) => ({ test, trial: await trialOf(program, test, signal) }),
+      {
+        workMax: group.reduce((sum, { kind }) => sum + workPerTest[kind], 0),
+        workOf: ({ trial }) => trial.work,
+      },
+    );
+    let tried = 0;
+    for await (const { test, trial } of trials) {
       if (signal.aborted) return;
       requireWithinLimits(program, trial.limit);
-      workLeft -= trial.work;
+      tried += 1;
       if (trial.harm === undefined) yield [test, outcomeWithoutHarm(trial)];
       else if (test.kind !== 'handwritten' && isKnownUpTo(test.topic, trial))
         yield [test, { outcome: 'known' }];
@@ -76,6 +77,7 @@ export async function* findCounterexamples(
         yield [test, { outcome: 'failed', counterexample }];
       }
     }
+    for (const test of group.slice(tried)) yield [test, overBudget];
   }
 }
 
@@ -84,6 +86,7 @@ async function trialOf(
   test: CounterexampleTest,
   signal: AbortSignal,
 ): Promise<Trial> {
+  await nextTurn();
   if (test.kind === 'handwritten') return scenarioTrial(program, compileHandwritten(test), signal);
   if (test.kind === 'search') return searchTrial(program, test.topic, test.seed, signal);
   return scenarioTrial(program, randomScenario(test.topic, test.seed), signal);

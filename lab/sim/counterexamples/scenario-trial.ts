@@ -10,7 +10,7 @@ import {
 } from '../../formats/plan/scenario/clocked.ts';
 import type { Recording } from '../../formats/recording/recording.ts';
 import type { SourceLocation } from '../../formats/source-location.ts';
-import { removeChunks } from '../../support/remove-chunks.ts';
+import { listShrinker } from '../../search/shrinker.ts';
 import { describeRun } from '../clocked/describe-run.ts';
 import { impactOfHarm, isSameHarm, type Harm } from '../clocked/harm.ts';
 import { runClocked, type ClockedRun } from '../clocked/run-clocked.ts';
@@ -36,12 +36,15 @@ export function scenarioTrial(
   return {
     ...run,
     async shrink(harm, isKnown) {
-      const shrinker = new Shrinker(program, { ...run, harm }, signal);
-      const isRepeat = (): boolean =>
-        isKnown({ harm: shrinker.smallest.harm, needs: topicOf(shrinker.scenario) });
-      if (!isRepeat()) await shrinker.removeTopics();
-      if (!isRepeat()) await shrinker.removeLines();
-      return counterexampleOf(program, shrinker.smallest, isRepeat());
+      const rerun: Rerun = async (smaller, timeoutFactor) => {
+        await nextTurn();
+        return signal.aborted ? undefined : runClocked(program, smaller, { timeoutFactor });
+      };
+      let smallest: HarmfulRun = { ...run, harm };
+      const isRepeat = (): boolean => isKnown({ harm: smallest.harm, needs: topicOf(upToHarm(smallest)) });
+      if (!isRepeat()) smallest = await removeTopics(smallest, rerun);
+      if (!isRepeat()) smallest = await removeLines(smallest, rerun);
+      return counterexampleOf(program, smallest, isRepeat());
     },
   };
 }
@@ -123,67 +126,46 @@ function locate(
   ][0];
 }
 
-class Shrinker {
-  smallest: HarmfulRun;
-  readonly #program: SimulatedProgram;
-  readonly #signal: AbortSignal;
-  readonly #tried = new Set<string>();
-  #work = 0;
+/** Resolves with undefined after an interrupt. */
+type Rerun = (scenario: ClockedScenario, timeoutFactor: number) => Promise<ClockedRun | undefined>;
 
-  constructor(program: SimulatedProgram, first: HarmfulRun, signal: AbortSignal) {
-    this.#program = program;
-    this.smallest = first;
-    this.#signal = signal;
+/** A run needs a topic only if nothing as bad happens without it. The bug may show in another way then, or later. */
+async function removeTopics(first: HarmfulRun, rerun: Rerun): Promise<HarmfulRun> {
+  let smallest = first;
+  for (const topic of topics.toReversed()) {
+    const scenario = upToHarm(smallest);
+    if (!isAfter(topicOf(scenario), topic)) continue;
+    const actions: ClockedAction[] = [...scenario.actions, { kind: 'converge' }];
+    const run = await rerun(upToTopic({ ...scenario, actions }, topic), 1);
+    if (
+      run?.harm === undefined ||
+      worstFirst(impactOfHarm[run.harm.kind], impactOfHarm[smallest.harm.kind]) > 0
+    )
+      break;
+    smallest = { ...run, harm: run.harm };
   }
+  return smallest;
+}
 
-  get scenario(): ClockedScenario {
-    return upToHarm(this.smallest);
+/** Waiting for progress is what takes time, so only the result is confirmed with the whole limit. */
+async function removeLines(first: HarmfulRun, rerun: Rerun): Promise<HarmfulRun> {
+  const scenario = upToHarm(first);
+  let work = 0;
+  const stillFails = async (actions: readonly ClockedAction[]): Promise<boolean> => {
+    const run = await rerun({ ...scenario, actions }, shortTimeouts);
+    work += run?.work ?? 0;
+    return isSameHarm(first.harm, run?.harm);
+  };
+  const shrinker = listShrinker(scenario.actions, stillFails, { isSpent: () => work >= shrinkWorkMax });
+  // The last line shows the harm.
+  await shrinker.removeChunks(
+    (actions) => actions.slice(0, -1),
+    (rest, actions) => [...rest, ...actions.slice(-1)],
+  );
+  for (const actions of shrinker.adopted) {
+    const run = await rerun({ ...scenario, actions }, 1);
+    if (run?.harm !== undefined && isSameHarm(first.harm, run.harm))
+      return removeTopics({ ...run, harm: run.harm }, rerun);
   }
-
-  /** A run needs a topic only if nothing as bad happens without it. The bug may show in another way then, or later. */
-  async removeTopics(): Promise<void> {
-    const isAsBad = ({ kind }: Harm): boolean =>
-      worstFirst(impactOfHarm[kind], impactOfHarm[this.smallest.harm.kind]) <= 0;
-    for (const topic of topics.toReversed()) {
-      if (!isAfter(topicOf(this.scenario), topic)) continue;
-      const actions: ClockedAction[] = [...this.scenario.actions, { kind: 'converge' }];
-      if (!(await this.#adopt(upToTopic({ ...this.scenario, actions }, topic), isAsBad))) return;
-    }
-  }
-
-  /** Waiting for progress is what takes time, so only the result is confirmed with the whole limit. */
-  async removeLines(): Promise<void> {
-    const first = this.smallest;
-    const workMax = this.#work + shrinkWorkMax;
-    const isSame = (harm: Harm): boolean => isSameHarm(harm, first.harm);
-    const candidates: ClockedScenario[] = [];
-    // The last line shows the harm.
-    const { actions, ...settings } = this.scenario;
-    await removeChunks(actions.slice(0, -1), async (rest) => {
-      const scenario = { ...settings, actions: [...rest, ...actions.slice(-1)] };
-      const run = this.#work < workMax ? await this.#run(scenario, shortTimeouts) : undefined;
-      const stillFails = run !== undefined && isSame(run.harm);
-      if (stillFails) candidates.unshift(scenario);
-      return stillFails;
-    });
-    for (const scenario of candidates) if (await this.#adopt(scenario, isSame)) break;
-    await this.removeTopics();
-  }
-
-  async #adopt(scenario: ClockedScenario, counts: (harm: Harm) => boolean): Promise<boolean> {
-    const run = await this.#run(scenario, 1);
-    if (run === undefined || !counts(run.harm)) return false;
-    this.smallest = run;
-    return true;
-  }
-
-  async #run(scenario: ClockedScenario, timeoutFactor: number): Promise<HarmfulRun | undefined> {
-    const key = JSON.stringify([scenario, timeoutFactor]);
-    await nextTurn();
-    if (this.#tried.has(key) || this.#signal.aborted) return undefined;
-    this.#tried.add(key);
-    const run = runClocked(this.#program, scenario, { timeoutFactor });
-    this.#work += run.work;
-    return run.harm && { ...run, harm: run.harm };
-  }
+  return first;
 }

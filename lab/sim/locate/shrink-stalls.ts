@@ -4,6 +4,7 @@
  * Removing a stall changes everything after it, so a run with fewer early stalls usually takes another course.
  * Therefore only the stalls just before the failure are removed one by one. The earlier ones stay or go together.
  */
+import { listShrinker } from '../../search/shrinker.ts';
 import type { Stall } from '../incarnation/program-run.ts';
 
 export interface FailureMoment {
@@ -39,29 +40,22 @@ export async function shrinkStalls(
   const before = stalls.filter(({ atNs }) => atNs <= failure.atNs);
   const isRecent = ({ atNs, durationNs }: Stall): boolean => atNs + durationNs >= failure.atNs - recentNs;
   const earlier = before.filter((stall) => !isRecent(stall));
-  let needed = before
+  const suspects = before
     .filter(isRecent)
     .toSorted((a, b) => suspicion(b, failure) - suspicion(a, failure) || b.durationNs - a.durationNs);
-  let replays = 0;
-  let isMinimal = true;
-  const fails = async (kept: readonly Stall[]): Promise<boolean> => {
-    isMinimal &&= (replays += 1) <= replaysMax && signal?.aborted !== true;
-    return isMinimal && (await stillFails(kept));
-  };
-
-  if (needed.length > 0 && (await fails(earlier))) needed = [];
-  // The cause is usually among the first few suspects, so try the first 1, 2, 4, … of them.
-  for (let count = 1; count < needed.length; count *= 2)
-    if (await fails([...earlier, ...needed.slice(0, count)])) needed = needed.slice(0, count);
-  // Delta debugging: remove halves, then quarters and so on, starting with the least suspicious stalls.
-  for (let size = needed.length; size > 0; size = size === 1 ? 0 : Math.ceil(size / 2))
-    for (let end = needed.length; end > 0; end -= size) {
-      const rest = [...needed.slice(0, Math.max(0, end - size)), ...needed.slice(end)];
-      if (rest.length > 0 && (await fails([...earlier, ...rest]))) needed = rest;
-    }
-  const wasMinimal = isMinimal;
-  const needsEarlier = earlier.length > 0 && !(await fails(needed));
-  return { needed, earlier: needsEarlier ? earlier.length : 0, isMinimal: wasMinimal };
+  const shrinker = listShrinker([...earlier, ...suspects], stillFails, {
+    signal,
+    isSpent: (tried) => tried >= replaysMax,
+    keyOf: (kept) => kept.map(({ id }) => id),
+  });
+  const withEarlier = (recent: readonly Stall[]): Stall[] => [...earlier, ...recent];
+  // The cause is usually among the first few suspects, so try the first 0, 1, 2, 4, … of them.
+  const counts = [...suspects.keys()].filter((count) => count === 0 || Number.isInteger(Math.log2(count)));
+  await shrinker.adoptFirst(counts.map((count) => withEarlier(suspects.slice(0, count))));
+  await shrinker.removeChunks((kept) => kept.filter(isRecent), withEarlier);
+  const [needed, isMinimal] = [shrinker.smallest.filter(isRecent), !shrinker.wasStopped];
+  await shrinker.adoptFirst([needed]);
+  return { needed, earlier: shrinker.smallest.length - needed.length, isMinimal };
 }
 
 /** Returns a higher number for a stall that is more likely to have caused the failure. */

@@ -1,6 +1,7 @@
-/** The loop of every search, on any host. */
+/** Runs the seeds of a search on any host, and chooses the runs to report. */
 import type { OverallVerdict } from '../../check/verdict.ts';
 import { seedMax } from '../../formats/plan/generate/generate-plan.ts';
+import { searchLoop } from '../../search/search-loop.ts';
 import type { StageResult } from '../result.ts';
 import type { CheckedRun } from '../run-result.ts';
 import type { Search, Searcher, SeedRun } from './search.ts';
@@ -39,54 +40,28 @@ export async function searchRuns(
   return searcher.annotate?.(result) ?? result;
 }
 
-/** After this much work, a search no longer overruns its time to reach `runsMin`. */
-const overtimeWorkMax = 2e9;
-
-/** Yields the runs in the order of their seeds, so that the number of lanes never changes a result. */
 async function* seedRuns(
   searcher: Searcher,
   signal: AbortSignal,
   seeds = Infinity,
   workMax = Infinity,
 ): AsyncGenerator<SeedRun> {
-  const { firstSeed, runsMin, lanes } = searcher;
-  const endMs = performance.now() + searcher.ms;
-  const idle = Array.from({ length: lanes }, (_, lane) => lane);
-  const queue: {
-    readonly run: ReturnType<Searcher['run']>;
-    readonly ended: Promise<void>;
-    hasEnded?: true;
-  }[] = [];
-  let [started, work] = [0, 0];
-  const hasNext = (): boolean =>
-    !signal.aborted &&
-    started < seeds &&
-    ((started < runsMin && work < overtimeWorkMax) || performance.now() < endMs);
-  const start = (lane: number): void => {
-    const run = searcher.run((firstSeed + started) % (seedMax + 1), {
-      lane,
-      leftMs: Math.round(endMs - performance.now()),
-    });
-    const ended = Promise.allSettled([run]).then(([{ status }]) => {
-      entry.hasEnded = true;
-      if (status === 'fulfilled') idle.push(lane);
-    });
-    const entry: (typeof queue)[number] = { run, ended };
-    queue.push(entry);
-    started += 1;
-  };
+  const { firstSeed, runsMin, lanes, ms } = searcher;
+  function* consecutive(): Generator<number> {
+    for (let at = 0; at < seeds; at += 1) yield (firstSeed + at) % (seedMax + 1);
+  }
+  const runs = searchLoop(consecutive(), (seed, slot) => searcher.run(seed, slot), {
+    lanes,
+    signal,
+    ms,
+    runsMin,
+    workMax,
+    workOf: (run) => run?.work ?? 0,
+  });
   try {
-    for (;;) {
-      while (queue[0]?.hasEnded === true) {
-        const run = await queue.shift()?.run;
-        if (run === undefined) return;
-        yield run;
-        work += run.work ?? 0;
-        if (work > workMax) return;
-      }
-      for (const lane of idle.splice(0)) if (hasNext()) start(lane);
-      if (queue.length === 0) return;
-      await Promise.race(queue.filter(({ hasEnded }) => hasEnded !== true).map(({ ended }) => ended));
+    for await (const run of runs) {
+      if (run === undefined) return;
+      yield run;
     }
   } finally {
     await searcher.close?.();

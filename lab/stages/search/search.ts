@@ -2,6 +2,7 @@
 import type { PropertyResult } from '../../check/property.ts';
 import type { RaftRuleName } from '../../check/rules/rules.ts';
 import type { PlanShape } from '../../formats/plan/generate/plan-shape.ts';
+import type { Slot } from '../../search/search-loop.ts';
 import type { SeedVerdict } from '../../sim/simulator/seed-result.ts';
 import type { StageResult } from '../result.ts';
 import type { CheckedRun } from '../run-result.ts';
@@ -62,7 +63,7 @@ export interface Searcher extends Pick<SearchEvidence, 'skippedFaults'> {
   /** Whether one inconclusive run makes the search inconclusive, as it does if the machine's load cannot be the cause. */
   readonly requiresEach: boolean;
   /** Resolves with undefined if the run was interrupted before it had failed. */
-  run(seed: number, slot: { readonly lane: number; readonly leftMs: number }): Promise<SeedRun | undefined>;
+  run(seed: number, slot: Slot): Promise<SeedRun | undefined>;
   /** Adds what the host knows about a search in which no run is reported. */
   annotate?(result: SearchResult): SearchResult;
   close?(): Promise<void>;

@@ -12,7 +12,7 @@ export const threadPool: OpenPool = (
   const threads = new Workers({ workers: lanes, signal });
   return {
     lanes,
-    run: (lane, request) => threads.search(lane, { ...request, program, seed: request.plan.seed }),
+    run: (slot, request) => threads.search(slot, { ...request, program, seed: request.plan.seed }),
     close: () => threads[Symbol.asyncDispose](),
   };
 };

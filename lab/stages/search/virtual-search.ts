@@ -2,6 +2,7 @@
 import { searchPlan } from '../../formats/plan/generate/plan-shape.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import { describeUnreached, type SearchInfo } from '../../results/report/search-info.ts';
+import type { Slot } from '../../search/search-loop.ts';
 import { seedResult, type SeedResult } from '../../sim/simulator/seed-result.ts';
 import type { SimulationRequest, Simulator } from '../../sim/simulator/simulator.ts';
 import { harmlessRules } from '../findings.ts';
@@ -17,14 +18,14 @@ const seedsMin = 10;
 /** Where the seeds are simulated. */
 export interface SeedPool extends Pick<Searcher, 'lanes' | 'close'> {
   /** Resolves with undefined if the run was interrupted. */
-  run(lane: number, request: Omit<SimulationRequest, 'signal'>): Promise<SeedResult | undefined>;
+  run(slot: Slot, request: Omit<SimulationRequest, 'signal'>): Promise<SeedResult | undefined>;
 }
 
 export type OpenPool = (simulator: Simulator, search: Search, signal: AbortSignal) => SeedPool;
 
 const inThisThread: OpenPool = (simulator, _search, signal) => ({
   lanes: 1,
-  async run(_lane, request) {
+  async run(_slot, request) {
     const run = await simulator.run({ ...request, signal });
     return signal.aborted ? undefined : seedResult(run);
   },
@@ -84,9 +85,9 @@ export function virtualSearcher(
     ms: searchMs('virtual', context, search),
     runsMin: hasFailure || search.ms !== undefined ? 1 : seedsMin,
     requiresEach: true,
-    async run(seed, { lane }) {
+    async run(seed, slot) {
       const plan = searchPlan(simulator.planLimits(seed), seed, search.shape);
-      const result = await pool.run(lane, { plan, mode, expected });
+      const result = await pool.run(slot, { plan, mode, expected });
       if (result === undefined) return undefined;
       results.push(result);
       onProgress?.(countOf(results.length, 'seed'));
