@@ -4,6 +4,7 @@
 const layers = [
   'support',
   'search',
+  'scenario',
   'formats',
   'os',
   'adapters',

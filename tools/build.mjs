@@ -26,6 +26,7 @@ const dataFiles = [
   'cli/new-adapter.yaml',
   'cli/handout/templates',
   'raftgo/bridge',
+  'scenario/catalogue',
   'tutorial/steps.yaml',
   'grade/outputs/page',
   'grade/outputs/page.css',

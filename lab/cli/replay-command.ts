@@ -10,7 +10,7 @@ import { generatePlan, randomSeed } from '../formats/plan/generate/generate-plan
 import { documentMebibytesMax } from '../formats/plan/located-document.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { readPlanFile, readStoredPlan } from '../formats/plan/read-plan-file.ts';
-import { hasSeparateClocks } from '../formats/plan/scenario/read-lines.ts';
+import { hasSeparateClocks } from '../scenario/read-lines.ts';
 import { isScenarioFile } from '../formats/plan/scenario/scenario-file.ts';
 import { openStore } from '../prepare/own-folders.ts';
 import { hasReplayableFaults, pinsOf, type Pins } from '../run/nemesis/pins.ts';

@@ -1,5 +1,5 @@
 /** Warns, before grading starts, about the rubric items that will be skipped for lack of disk faults. */
-import { simulatedStarterFaults } from '../formats/plan/fault-traits.ts';
+import { simulatedStarterFaults } from '../scenario/fault-traits.ts';
 import { diskFaultItems, diskFaultNotice, type DiskFaultItem, type IsSimulated } from './disk-fault-items.ts';
 import { wholePart, type Rubric } from './rubric/rubric.ts';
 import type { Grade } from './score/grade.ts';

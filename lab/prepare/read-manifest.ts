@@ -1,7 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { decodeText, TextError } from 'porcupine-ts';
-import { LocatedDocument, problemLines } from '../formats/plan/located-document.ts';
+import { LocatedDocument } from '../formats/plan/located-document.ts';
+import { problemLines } from '../support/file-error.ts';
 import type { FolderEntry } from '../support/read-folder.ts';
 import { manifestSchema, type Manifest } from '../formats/manifest.ts';
 

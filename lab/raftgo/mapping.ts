@@ -1,6 +1,7 @@
 /** Reports the RPC fields of a student's raft.go that cannot be mapped to Figure 2, and reads `--hint` files. */
 import * as z from 'zod';
-import { documentMebibytesMax, FileError, LocatedDocument } from '../formats/plan/located-document.ts';
+import { documentMebibytesMax, LocatedDocument } from '../formats/plan/located-document.ts';
+import { FileError } from '../support/file-error.ts';
 import { readText } from '../support/read-text.ts';
 import { parseJson } from '../support/parse-json.ts';
 import type { Hints } from './overlay.ts';

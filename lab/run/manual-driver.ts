@@ -4,7 +4,7 @@
  */
 import { forkSeed, seededRandom, type RegisterRequest, type Workload } from '@raft-lab/workloads';
 import type { NodeId } from '../formats/history/history.ts';
-import { whyIncompatible } from '../formats/plan/fits-cluster.ts';
+import { whyIncompatible } from '../scenario/fits-cluster.ts';
 import {
   affectsDisks,
   faultSchema,

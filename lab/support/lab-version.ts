@@ -5,7 +5,7 @@ import { join } from 'node:path';
 
 const root = join(import.meta.dirname, '../..');
 const sourceFolders = ['checker', 'lab', 'node', 'workloads'];
-const sourceFile = /\.(c|cjs|css|go|h|json|mjs|mod|ts|yaml)$/;
+const sourceFile = /\.(c|cjs|css|go|h|json|mjs|mod|scenario|ts|yaml)$/;
 /** Hidden files, build output and tests, none of which is part of the lab's behaviour. */
 const ignored = /^(\..*|dist|node_modules|store|testdata|testing|.*\.test\.ts)$/;
 

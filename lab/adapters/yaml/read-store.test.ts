@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { FileError } from '../../formats/plan/located-document.ts';
+import type { FileError } from '../../support/file-error.ts';
 import { expectGolden } from '../../support/testing/golden.ts';
 import { readStore } from './read-store.ts';
 import { folder, storeFile } from './testdata/store-files.ts';

@@ -2,7 +2,8 @@
 import { dirname, resolve } from 'node:path';
 import { createSecureContext } from 'node:tls';
 import * as z from 'zod';
-import { FileError, LocatedDocument, type Problem } from '../../formats/plan/located-document.ts';
+import { LocatedDocument } from '../../formats/plan/located-document.ts';
+import { FileError, type Problem } from '../../support/file-error.ts';
 import { messageOf, usage } from '../../support/lab-error.ts';
 import { readText } from '../../support/read-text.ts';
 import { asWritten, hasMoreValues } from './as-written.ts';

@@ -1,6 +1,6 @@
 /** The alias `sim` on the user's node, or with `--black-box`: the stage `search`, or one of its runs. */
 import type { NodeSpec } from '../../cluster/node-spec.ts';
-import type { FaultKind } from '../../formats/plan/fault.ts';
+import type { FaultKind } from '../../scenario/fault.ts';
 import { searchPlan, type PlanShape } from '../../formats/plan/generate/plan-shape.ts';
 import { generatedKinds, storageKinds } from '../../formats/plan/plan.ts';
 import { readPlanFile } from '../../formats/plan/read-plan-file.ts';

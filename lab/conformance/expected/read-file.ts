@@ -7,7 +7,8 @@ import {
 } from '../../check/expected/expected-failures.ts';
 import { labProperties } from '../../check/judged-by.ts';
 import { propertyNames } from '../../check/verdict.ts';
-import { FileError, LocatedDocument } from '../../formats/plan/located-document.ts';
+import { LocatedDocument } from '../../formats/plan/located-document.ts';
+import { FileError } from '../../support/file-error.ts';
 import { usage } from '../../support/lab-error.ts';
 import { readText } from '../../support/read-text.ts';
 import { similarNames } from '../../support/similar-names.ts';

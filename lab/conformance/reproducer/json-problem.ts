@@ -2,8 +2,8 @@
  * Finds the line and the cause of a syntax error in a JSON file that was edited manually or copied from
  * Markdown.
  */
+import type { Problem } from '../../support/file-error.ts';
 import { messageOf } from '../../support/lab-error.ts';
-import type { Problem } from '../../formats/plan/located-document.ts';
 
 /**
  * Patterns for common syntax errors. `JSON.parse` reports no position for most of these errors. Before

@@ -3,10 +3,11 @@
  * triggers a bug in a single node.
  */
 import * as z from 'zod';
+import { FileError } from '../../support/file-error.ts';
 import { labCommand } from '../../support/lab-command.ts';
 import { usage } from '../../support/lab-error.ts';
 import { parseJson } from '../../support/parse-json.ts';
-import { FileError, LocatedDocument } from '../../formats/plan/located-document.ts';
+import { LocatedDocument } from '../../formats/plan/located-document.ts';
 import { readText } from '../../support/read-text.ts';
 import { replaceFile } from '../../support/replace-file.ts';
 import { nodeRecordSchema } from '../../results/run-store/node-record.ts';

@@ -3,13 +3,15 @@
  * a seed and options, written to `plan.json` before the run starts, and can be passed back with `--plan`.
  */
 import * as z from 'zod';
-import { eventNames } from './event-names.ts';
-import { durationMsMax, faultSchema, positiveMs } from './fault.ts';
+import { eventNames } from '../../scenario/event-names.ts';
+import { durationMsMax, faultSchema, positiveMs } from '../../scenario/fault.ts';
+import { nodesMax, votersMax } from '../../scenario/node-ids.ts';
 import { scenarioSchema } from './scenario/actions.ts';
 
-export * from './event-names.ts';
-export * from './fault.ts';
-export * from './fault-traits.ts';
+export * from '../../scenario/event-names.ts';
+export * from '../../scenario/fault.ts';
+export * from '../../scenario/fault-traits.ts';
+export { nodesMax, numberedNodes, votersMax } from '../../scenario/node-ids.ts';
 
 const nodeId = z
   .string()
@@ -144,10 +146,6 @@ const workloadSchema = z.strictObject({
 const needSchema = z.strictObject({ name: z.string(), atLeast: z.int().min(1) });
 export type CoverageNeed = z.infer<typeof needSchema>;
 
-/** The most nodes of a plan, including its spares. */
-export const nodesMax = 16;
-export const votersMax = 15;
-
 export const planSchema = z.strictObject({
   version: z.literal(1),
   seed: z
@@ -189,8 +187,3 @@ export const planSchema = z.strictObject({
   judgedBy: z.array(z.string()).min(1).readonly().optional(),
 });
 export type Plan = z.infer<typeof planSchema>;
-
-/** Returns the names n1, n2, and so on. */
-export function numberedNodes(count: number): string[] {
-  return Array.from({ length: count }, (_, at) => `n${at + 1}`);
-}

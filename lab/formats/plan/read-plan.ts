@@ -1,7 +1,8 @@
 import { z } from 'zod';
+import { FileError, type Problem } from '../../support/file-error.ts';
 import { usage } from '../../support/lab-error.ts';
-import { whyIncompatible, whyUnfit } from './fits-cluster.ts';
-import { FileError, LocatedDocument, type Path, type Problem } from './located-document.ts';
+import { whyIncompatible, whyUnfit } from '../../scenario/fits-cluster.ts';
+import { LocatedDocument, type Path } from './located-document.ts';
 import {
   endedBy,
   faultTraits,

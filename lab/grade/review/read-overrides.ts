@@ -2,13 +2,8 @@
 import { realpath } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import * as z from 'zod';
-import {
-  documentMebibytesMax,
-  FileError,
-  LocatedDocument,
-  problemsShown,
-  type Path,
-} from '../../formats/plan/located-document.ts';
+import { documentMebibytesMax, LocatedDocument, type Path } from '../../formats/plan/located-document.ts';
+import { FileError, problemsShown } from '../../support/file-error.ts';
 import { usage } from '../../support/lab-error.ts';
 import { readText } from '../../support/read-text.ts';
 import { intendedName, similarNames } from '../../support/similar-names.ts';

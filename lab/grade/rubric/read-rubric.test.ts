@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { contractSections } from '../../conformance/api/doctor.ts';
-import { FileError } from '../../formats/plan/located-document.ts';
+import { FileError } from '../../support/file-error.ts';
 import { courseRubric, readRubric } from './read-rubric.ts';
 import { rubricPoints } from './rubric.ts';
 

@@ -1,10 +1,11 @@
 import { dirname, join, resolve } from 'node:path';
 import type { Rule } from '../../check/rules/rules.ts';
 import { contractSections } from '../../conformance/api/doctor.ts';
-import { documentMebibytesMax, FileError, LocatedDocument } from '../../formats/plan/located-document.ts';
+import { documentMebibytesMax, LocatedDocument } from '../../formats/plan/located-document.ts';
 import { topics } from '../../formats/plan/scenario/clocked.ts';
 import { scenarioNames } from '../../sim/counterexamples/tests.ts';
 import { readSelectedPlan } from '../../stages/selection/selected-plan.ts';
+import { FileError } from '../../support/file-error.ts';
 import { readText } from '../../support/read-text.ts';
 import { casesOfItem } from './cases-of-item.ts';
 import { withDigest, type Item, type Part, type PlanItem, type Rubric } from './rubric.ts';

@@ -1,6 +1,6 @@
 /** A student's raft.go in virtual time, as WebAssembly. */
 import { commandFor, type NodeSpec } from '../../cluster/node-spec.ts';
-import { kindsWhere } from '../../formats/plan/fault-traits.ts';
+import { kindsWhere } from '../../scenario/fault-traits.ts';
 import type { PlanLimits } from '../../formats/plan/generate/plan-shape.ts';
 import type { CourseFolder } from '../../raftgo/course-folder.ts';
 import { withoutComments } from '../../raftgo/go-source.ts';

@@ -1,5 +1,5 @@
 /** A starter, or any other node that implements docs/reference/simulation-protocol.md, in virtual time. */
-import { simulatedStarterFaults } from '../../formats/plan/fault-traits.ts';
+import { simulatedStarterFaults } from '../../scenario/fault-traits.ts';
 import type { PlanLimits } from '../../formats/plan/generate/plan-shape.ts';
 import { findForbiddenCall } from '../guest/forbidden-calls.ts';
 import type { GuestProgram } from '../guest/guest.ts';

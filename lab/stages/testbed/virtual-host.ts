@@ -1,7 +1,7 @@
 /** The host that runs a node in the simulator. */
 import { reportedJudgement } from '../../check/expected/compare-run.ts';
 import type { Judgement } from '../../check/verdict.ts';
-import { kindsWhere } from '../../formats/plan/fault-traits.ts';
+import { kindsWhere } from '../../scenario/fault-traits.ts';
 import type { Simulator } from '../../sim/simulator/simulator.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import type { Simulation } from '../search/simulated-run.ts';

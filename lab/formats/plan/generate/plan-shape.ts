@@ -1,7 +1,7 @@
 /** What the plans of a search have in common. Callers pass a shape whole, so a new option changes only this file. */
 import * as z from 'zod';
-import { faultTraits } from '../fault-traits.ts';
-import { faultKinds, type FaultKind } from '../fault.ts';
+import { faultTraits } from '../../../scenario/fault-traits.ts';
+import { faultKinds, type FaultKind } from '../../../scenario/fault.ts';
 import { planSchema, type Plan } from '../plan.ts';
 import { generateTriggeredPlan, type TriggeredPlanOptions } from './triggered-plan.ts';
 

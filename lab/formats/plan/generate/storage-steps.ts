@@ -1,7 +1,7 @@
 /** Adds file damage and kills during maintenance to a generated plan. Each pauses the schedule of the other faults. */
 import { forkSeed, seededRandom } from '@raft-lab/workloads';
 import { usage } from '../../../support/lab-error.ts';
-import { whyIncompatible } from '../fits-cluster.ts';
+import { whyIncompatible } from '../../../scenario/fits-cluster.ts';
 import { faultTraits, type FaultKind, type Plan, type Step } from '../plan.ts';
 
 /** Enough for a store to close its first files and compact its log, from which it could otherwise repair them. */

@@ -1,6 +1,6 @@
 /** Generates plans whose faults are triggered by protocol events. */
 import { forkSeed, seededRandom } from '@raft-lab/workloads';
-import { whyUnfit } from '../fits-cluster.ts';
+import { whyUnfit } from '../../../scenario/fits-cluster.ts';
 import { faultTraits, type Fault, type FaultKind, type Plan, type Step } from '../plan.ts';
 import { generatePlan, type Times } from './generate-plan.ts';
 import { generateRound, roundTimeoutsMin } from './triggered-round.ts';

@@ -8,7 +8,7 @@ import {
   selectors,
   type ScenarioAction,
 } from './actions.ts';
-import { keywords, LineError, type Line } from './line.ts';
+import { keywords, LineError, type Line } from '../../../scenario/line.ts';
 
 const nodeEvents = [...nodeStates, ...eventNames, 'prints'] as const;
 

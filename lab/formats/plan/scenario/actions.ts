@@ -1,8 +1,8 @@
 /** A compiled scenario (docs/reference/scenario-files.md), as a plan stores it. Its faults are the steps of one round. */
 import * as z from 'zod';
 import { features } from '../features.ts';
-import { eventNames } from '../event-names.ts';
-import { positiveMs } from '../fault.ts';
+import { eventNames } from '../../../scenario/event-names.ts';
+import { positiveMs } from '../../../scenario/fault.ts';
 
 /** The words for nodes that every scenario knows. They are resolved again on each line. */
 export const roleNames = ['leader', 'followers', 'all'] as const;

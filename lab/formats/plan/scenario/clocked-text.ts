@@ -1,8 +1,8 @@
 /** Reads and writes the lines of a scenario with separate clocks. */
 import { numberedNodes, votersMax } from '../plan.ts';
 import { clockedTimes, goals, type ClockedAction, type ClockedScenario } from './clocked.ts';
-import { Line, LineError } from './line.ts';
-import { readLines, scenarioError } from './read-lines.ts';
+import { Line, LineError } from '../../../scenario/line.ts';
+import { readLines, scenarioError } from '../../../scenario/read-lines.ts';
 
 const settings = ['clocks', 'nodes', 'seed', 'compact'] as const;
 const verbs = [
@@ -26,7 +26,11 @@ export function readClockedScenario(written: string, file: string): ClockedScena
   let scenario: ClockedScenario = { nodes: 3, seed: 1, actions };
   readLines(written, file, (text) => {
     const all = numberedNodes(scenario.nodes);
-    const line = new Line(text, { names: () => [...all, 'all'], timeoutMs: clockedTimes.electionMs[1] });
+    const line = new Line(text, {
+      names: new Map([['all', true]]),
+      size: all.length,
+      timeoutMs: clockedTimes.electionMs[1],
+    });
     if (line.peek() === undefined) return;
     const setting = line.accept(...settings);
     if (setting === undefined) {

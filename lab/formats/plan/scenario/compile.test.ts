@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals';
+import { problemsShown } from '../../../support/file-error.ts';
 import { messageOf } from '../../../support/lab-error.ts';
 import { expectGolden } from '../../../support/testing/golden.ts';
 import { generatePlan } from '../generate/generate-plan.ts';
-import { problemsShown } from '../located-document.ts';
 import { readPlan, requireValidPlan } from '../read-plan.ts';
-import { LineError } from './line.ts';
-import { readLines } from './read-lines.ts';
+import { LineError } from '../../../scenario/line.ts';
+import { readLines } from '../../../scenario/read-lines.ts';
 import { scenarioFileOf, scenarioPlan } from './scenario-file.ts';
 
 const base = generatePlan({ seed: 1, nodes: 3, durationMs: 1, kinds: [], rate: 1 });

@@ -1,11 +1,10 @@
 /** Compiles the text of a scenario (docs/reference/scenario-files.md) into the steps of a round, and the actions around them. */
 import type { Feature } from '../features.ts';
-import { whyUnfit } from '../fits-cluster.ts';
+import { whyUnfit } from '../../../scenario/fits-cluster.ts';
 import {
   affectsLinks,
   faultTraits,
   isRequest,
-  numberedNodes,
   pausesNodes,
   restartsNodes,
   votersMax,
@@ -14,9 +13,9 @@ import {
 } from '../plan.ts';
 import { actionVerbs, newName } from './action-verbs.ts';
 import { roleNames, type PlannedScenario, type ScenarioAction } from './actions.ts';
-import { faultVerbs, readFault } from './fault-verbs.ts';
-import { Line, LineError } from './line.ts';
-import { hasSeparateClocks, readLines, scenarioError } from './read-lines.ts';
+import { faultVerbs, readFault } from '../../../scenario/fault-verbs.ts';
+import { Line, LineError } from '../../../scenario/line.ts';
+import { hasSeparateClocks, readLines, scenarioError } from '../../../scenario/read-lines.ts';
 import { leaveLatestWriteWith } from './two-majorities.ts';
 
 export interface CompiledScenario {
@@ -97,8 +96,7 @@ class Compiler {
   }
 
   add(text: string, number: number): void {
-    const names = (): string[] => [...this.#names.keys(), ...numberedNodes(this.nodes)];
-    const line = new Line(text, { names, timeoutMs: this.#options.timeoutMs });
+    const line = new Line(text, { names: this.#names, size: this.nodes, timeoutMs: this.#options.timeoutMs });
     if (line.peek() === undefined) return;
     const origin: Origin = { line: number, ...(line.has('try') && { isOptional: true }) };
     const verb = line.oneOf(verbs, 'an action, such as kill, write or wait');

@@ -92,6 +92,11 @@ export function affectsLinks({ kind }: Fault): boolean {
   return affects === 'peer-links' || affects === 'client-links';
 }
 
+/** Returns whether the fault acts on each target's own process or disk. */
+export function affectsProcesses(fault: Fault): boolean {
+  return impairsNodes(fault) && !affectsLinks(fault);
+}
+
 export function impairsNodes({ kind }: Fault): boolean {
   return faultTraits[kind].affects !== 'requests';
 }

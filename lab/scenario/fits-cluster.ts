@@ -1,5 +1,6 @@
 /** Checks that a fault is meaningful for a given cluster size, which the plan schema cannot express. */
-import { faultTraits, namedNodes, type CorruptFault, type Fault, type FaultKind } from './plan.ts';
+import { faultTraits } from './fault-traits.ts';
+import { namedNodes, type CorruptFault, type Fault, type FaultKind } from './fault.ts';
 
 /** Returns why the fault is invalid in a cluster of `size` nodes, or undefined if it is valid. */
 export function whyUnfit(fault: Fault, size: number): string | undefined {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
+import type { Fault } from './fault.ts';
 import { whyUnfit } from './fits-cluster.ts';
-import type { Fault } from './plan.ts';
-import { expectGolden } from '../../support/testing/golden.ts';
+import { expectGolden } from '../support/testing/golden.ts';
 
 type Partition = Extract<Fault, { kind: 'partition' }>;
 type Message = Extract<Fault, { kind: 'message' }>;

@@ -110,7 +110,10 @@ export const faultSchema = z.discriminatedUnion(
      * Sends SIGKILL, and restarts the node with the same disk when the step ends. Several nodes restart one
      * at a time.
      */
-    fault('kill', {}),
+    fault('kill', {
+      /** Sends SIGTERM first, and SIGKILL only if the node has not exited in time. */
+      graceful: z.literal(true).optional(),
+    }),
     fault('pause', {}),
     /**
      * Isolates the target so that it needs a snapshot to catch up. The isolation lasts until the other nodes

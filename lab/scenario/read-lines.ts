@@ -1,11 +1,11 @@
 /** Splits a scenario into its lines, and reports the invalid ones together. */
-import { FileError, problemsShown, type Problem } from '../located-document.ts';
+import { FileError, problemsShown, type Problem } from '../support/file-error.ts';
 import { LineError } from './line.ts';
 
 const advice = 'The lines of a scenario are described in docs/reference/scenario-files.md.';
 
 export function hasSeparateClocks(text: string): boolean {
-  return /^[^\S\r\n]*clocks\s/m.test(text);
+  return /^[^\S\r\n\u2028\u2029]*clocks\s/m.test(text);
 }
 
 /**

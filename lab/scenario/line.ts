@@ -1,9 +1,10 @@
 /** Reads the words of one line of a scenario, from left to right. */
-import { parseJson } from '../../../support/parse-json.ts';
-import { intendedName } from '../../../support/similar-names.ts';
-import { durationMsMax } from '../plan.ts';
+import { parseJson } from '../support/parse-json.ts';
+import { intendedName } from '../support/similar-names.ts';
+import { durationMsMax } from './fault.ts';
+import { numberedNodes } from './node-ids.ts';
 
-/** What is wrong with a line. The compiler adds its number. */
+/** What is wrong with a line. The parser adds its number. */
 export class LineError extends Error {}
 
 /** The words that end a list of nodes. */
@@ -11,30 +12,41 @@ export const keywords = ['->', '=', 'as', 'at', 'by', 'except', 'from', 'of', 't
 
 const token = /"(?:[^"\\]|\\.)*"|\/(?:[^/\\]|\\.)+\/|#.*|->|=|(?:(?!->)[^\s=,])+/g;
 
+const namesShown = 20;
+
 interface Scope {
-  /** Everything that can stand for nodes on this line. */
-  readonly names: () => readonly string[];
+  /** The roles, and the names that `let` has given. */
+  readonly names: ReadonlyMap<string, unknown>;
+  /** How many nodes there are, from n1 on. */
+  readonly size: number;
   /** The nodes' longest election timeout. */
   readonly timeoutMs: number;
 }
 
 export class Line {
+  /** The line without its comment. */
+  readonly written: string;
+  /** The words that are left, the next one last. */
   readonly #words: string[];
   readonly #scope: Scope;
 
   constructor(text: string, scope: Scope) {
-    this.#words = (text.match(token) ?? []).filter((word) => !word.startsWith('#'));
+    const words: string[] = text.match(token) ?? [];
+    const comment = words.find((word) => word.startsWith('#')) ?? '';
+    this.written = text.slice(0, text.length - comment.length).trim();
+    this.#words = words.filter((word) => !word.startsWith('#')).toReversed();
     this.#scope = scope;
   }
 
   peek(ahead = 0): string | undefined {
-    return this.#words[ahead];
+    return this.#words.at(-1 - ahead);
   }
 
   /** Takes the next word if it is one of these. */
   accept<Word extends string>(...words: readonly Word[]): Word | undefined {
-    const found = words.find((word) => word === this.peek());
-    if (found !== undefined) this.#words.shift();
+    const next = this.peek();
+    const found = words.find((word) => word === next);
+    if (found !== undefined) this.#words.pop();
     return found;
   }
 
@@ -51,19 +63,23 @@ export class Line {
   match(pattern: RegExp, what: string): RegExpExecArray {
     const found = pattern.exec(this.peek() ?? '');
     if (found === null) throw this.#unexpected(what);
-    this.#words.shift();
+    this.#words.pop();
     return found;
   }
 
   /** Takes one or more nodes, up to a keyword, a field or one of the words in `before`. */
-  nodes(before: readonly string[] = []): string {
-    const names = this.#scope.names();
+  nodes(before: readonly string[] = [], orElse = ''): string {
+    const { names, size } = this.#scope;
+    const ids = numberedNodes(size);
     const found = new Set<string>();
     const isEnd = (word = 'as'): boolean => [...keywords, ...before].includes(word) || this.peek(1) === '=';
     do {
-      const name = this.accept(...names);
-      const what = `a node (${names.join(', ')})${before.length > 0 ? ' or an event' : ''}`;
-      if (name === undefined) throw this.#unexpected(what, [...names, ...before]);
+      const name = this.peek() ?? '';
+      if (!names.has(name) && !ids.includes(name)) {
+        const known = [...names.keys().take(namesShown), ...ids];
+        throw this.#unexpected(`a node (${known.join(', ')})${orElse}`, [...known, ...before]);
+      }
+      this.#words.pop();
       found.add(name);
     } while (!isEnd(this.peek()));
     return [...found].join('+');

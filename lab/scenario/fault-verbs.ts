@@ -1,6 +1,7 @@
 /** The lines of a scenario that inject a fault. Each reads the rest of its line. */
-import { parseJson } from '../../../support/parse-json.ts';
-import { faultKinds, faultSchema, messageEffectSchema, runsAlone, type Fault } from '../plan.ts';
+import { parseJson } from '../support/parse-json.ts';
+import { runsAlone } from './fault-traits.ts';
+import { faultKinds, faultSchema, messageEffectSchema, type Fault } from './fault.ts';
 import { LineError, type Line } from './line.ts';
 
 type Verb = (line: Line) => Record<string, unknown>;
@@ -56,6 +57,8 @@ const anyFault: Verb = (line) => {
 
 const verbs = {
   kill: onNodes('kill'),
+  stop: onNodes('kill', { graceful: true }),
+  wipe: onNodes('corrupt', { how: 'wipe' }),
   pause: onNodes('pause'),
   'power-cut': onNodes('power-cut'),
   'stall-disk': onNodes('stalled-disk'),
@@ -97,7 +100,7 @@ export function readFault(verb: FaultVerb, line: Line): Fault {
     const [issue] = read.error.issues;
     throw new LineError(`${[...(issue?.path ?? []), issue?.message].join(': ')} (docs/reference/plan.md)`);
   }
-  if (runsAlone(read.data))
+  if (runsAlone(read.data) && verb === 'inject')
     throw new LineError(`${read.data.kind} must run alone, so only a plan can have it`);
   if (read.data.kind === 'membership' && verb === 'inject')
     throw new LineError('use add, add-learner, promote, demote or remove');

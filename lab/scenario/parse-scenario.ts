@@ -1,0 +1,146 @@
+/** The parser of scenarios (docs/reference/scenario-files.md). Its time is linear in the length of the text. */
+import { actionVerbs, newName } from './action-verbs.ts';
+import { whyUnavailable } from './clock-modes.ts';
+import { Effects } from './effects.ts';
+import { faultVerbs, readFault } from './fault-verbs.ts';
+import type { Fault, FaultKind } from './fault.ts';
+import { whyIncompatible, whyUnfit } from './fits-cluster.ts';
+import { Line, LineError } from './line.ts';
+import { nodesMax, numberedNodes } from './node-ids.ts';
+import { readLines, scenarioError } from './read-lines.ts';
+import {
+  clockedTimes,
+  roleNames,
+  type Action,
+  type Nodes,
+  type Scenario,
+  type ScenarioLine,
+  type Settings,
+} from './scenario.ts';
+import { settingVerbs } from './settings.ts';
+
+export interface ParseOptions {
+  /** What errors call the text. */
+  readonly file?: string;
+  /** The number of voters, unless the text gives it. Default 3. */
+  readonly nodes?: number;
+  /** The nodes' longest election timeout on a shared clock, which is the unit `timeouts`. Default 300. */
+  readonly timeoutMs?: number;
+  /** If set, this gets the number of each line that can have no effect, and such a line is no error. */
+  readonly onNoEffect?: (line: number) => void;
+}
+
+/** @throws FileError with every invalid line */
+export function parseScenario(text: string, options: ParseOptions = {}): Scenario {
+  const { file = 'scenario' } = options;
+  const parser = new Parser(options);
+  const lines = readLines(text, file, (line, number) => parser.add(line, number));
+  const { settings, actions, spares, changesJointly, effects } = parser;
+  if (actions.length === 0) throw scenarioError(file, 'the scenario has no action');
+  const { endsFaultsPartly } = effects;
+  return { ...settings, text: lines.join('\n'), actions, spares, changesJointly, endsFaultsPartly };
+}
+
+const keysOf = <Table extends object>(table: Table): (keyof Table)[] => Object.keys(table) as (keyof Table)[];
+const isIn = <Table extends object>(table: Table, key: PropertyKey): key is keyof Table => key in table;
+const verbs = [...faultVerbs, ...keysOf(actionVerbs), ...keysOf(settingVerbs)];
+
+class Parser {
+  readonly actions: ScenarioLine[] = [];
+  readonly effects = new Effects();
+  settings: Settings;
+  spares = 0;
+  changesJointly = false;
+  readonly #options: ParseOptions;
+  /** Whether each name can stand for several nodes. */
+  readonly #names = new Map<string, boolean>(roleNames.map((name) => [name, name !== 'leader']));
+  /** The line of each setting. */
+  readonly #stated = new Map<string, number>();
+  readonly #kinds = new Set<FaultKind>();
+
+  constructor(options: ParseOptions) {
+    this.#options = options;
+    this.settings = { clocks: 'shared', nodes: options.nodes ?? 3 };
+  }
+
+  add(text: string, number: number): void {
+    const { clocks, nodes } = this.settings;
+    const timeoutMs = clocks === 'separate' ? clockedTimes.electionMs[1] : (this.#options.timeoutMs ?? 300);
+    const scope = { names: this.#names, size: nodes + this.spares, timeoutMs };
+    const line = new Line(text, scope);
+    if (line.peek() === undefined) return;
+    const isOptional = line.has('try');
+    const verb = line.oneOf(verbs, 'an action, such as kill, write or wait');
+    if (isIn(settingVerbs, verb)) {
+      this.#set(verb, line, number);
+      return;
+    }
+    if (verb === 'add' || verb === 'add-learner') scope.size = nodesMax;
+    const action: Action = isIn(actionVerbs, verb)
+      ? actionVerbs[verb](line, isOptional)
+      : { kind: 'inject', fault: readFault(verb, line), ...(line.has('as') && { label: newName(line) }) };
+    this.#declare(action);
+    line.requireEnd();
+    const invalid = whyUnavailable(action, clocks) ?? this.#whyInvalid(action);
+    if (invalid !== undefined) throw new LineError(invalid);
+    this.actions.push({ ...action, line: number, text: line.written, isOptional });
+    const reason = this.effects.add(action);
+    if (reason !== undefined && !isOptional) this.#noEffect(number, `this line has no effect: ${reason}`);
+  }
+
+  #set(verb: keyof typeof settingVerbs, line: Line, number: number): void {
+    if (this.actions.length > 0) throw new LineError(`${verb} must come before the first action`);
+    const settings = { ...this.settings, ...settingVerbs[verb](line) };
+    line.requireEnd();
+    if (settings.clocks === 'separate' && settings.rate !== undefined)
+      throw new LineError('separate clocks have no random clients; remove the line "rate"');
+    this.settings = settings;
+    const earlier = this.#stated.get(verb);
+    this.#stated.set(verb, number);
+    if (earlier !== undefined)
+      this.#noEffect(earlier, `line ${earlier} already sets ${verb}; remove one of them`);
+  }
+
+  #noEffect(line: number, message: string): void {
+    if (this.#options.onNoEffect === undefined) throw new LineError(message);
+    this.#options.onNoEffect(line);
+  }
+
+  /** Notes the names and the nodes that the action introduces. */
+  #declare(action: Action): void {
+    const { nodes } = this.settings;
+    if (action.kind === 'let') {
+      const { name, selector, count } = action;
+      this.#names.set(name, count !== 1 && ['followers', 'minority', 'voters'].includes(selector));
+      if (selector === 'spare') this.spares += 1;
+    }
+    if (action.kind === 'inject' && action.fault.kind === 'membership') {
+      const { target } = action.fault;
+      this.spares = Math.max(this.spares, numberedNodes(nodesMax).indexOf(target) + 1 - nodes);
+      this.changesJointly ||= this.#whyNotOne(target) !== undefined;
+    }
+    this.spares = Math.min(this.spares, nodesMax - nodes);
+  }
+
+  #whyInvalid(action: Action): string | undefined {
+    if ('node' in action) return this.#whyNotOne(action.node);
+    if (action.kind !== 'inject') return undefined;
+    const { kind } = action.fault;
+    const reason = this.#whyUnfit(action.fault) ?? whyIncompatible([...this.#kinds, kind]);
+    if (reason === undefined) this.#kinds.add(kind);
+    return reason;
+  }
+
+  #whyUnfit(fault: Fault): string | undefined {
+    if (fault.kind === 'membership')
+      return fault.change === 'add' ? this.#whyNotOne(fault.target) : undefined;
+    const unfit = whyUnfit(fault, this.settings.nodes + this.spares);
+    return unfit ?? (fault.kind === 'transfer' ? this.#whyNotOne(fault.target) : undefined);
+  }
+
+  #whyNotOne(nodes: Nodes): string | undefined {
+    return nodes.includes('+') || this.#names.get(nodes) === true
+      ? `this action takes one node, but "${nodes.replaceAll('+', ' ')}" can be several`
+      : undefined;
+  }
+}

@@ -1,0 +1,44 @@
+/** Reads and writes the lines that precede the actions. */
+import type { Line } from './line.ts';
+import { votersMax } from './node-ids.ts';
+import type { Settings } from './scenario.ts';
+
+export const settingVerbs = {
+  clocks: (line) => ({ clocks: line.oneOf(['separate']) }),
+  nodes: (line) => ({ nodes: line.count(votersMax) }),
+  rate: (line) => ({ rate: line.count(100_000) }),
+  seed: (line) => ({ seed: line.has('0') ? 0 : line.count(2 ** 32 - 1) }),
+  compact(line) {
+    line.oneOf(['every']);
+    return { compactEvery: line.count(1_000_000_000) };
+  },
+} satisfies Record<string, (line: Line) => Partial<Settings>>;
+
+const settingLine = new RegExp(String.raw`^\s*(?:${Object.keys(settingVerbs).join('|')})\s`);
+
+/**
+ * Replaces all settings of a text. The new ones follow its leading comments.
+ * @param firstActions lines to put before the text's own actions
+ */
+export function withSettings(
+  text: string,
+  { clocks, nodes, rate, seed, compactEvery }: Partial<Settings>,
+  firstActions: readonly string[] = [],
+): string {
+  const values = {
+    clocks: clocks === 'shared' ? undefined : clocks,
+    nodes,
+    rate,
+    seed,
+    'compact every': compactEvery,
+  };
+  const settings = Object.entries(values).flatMap(([name, value]) =>
+    value === undefined ? [] : `${name} ${value}`,
+  );
+  const lines = `${text.trimEnd()}\n`.split('\n');
+  const first = lines.findIndex((line) => !line.startsWith('#'));
+  return lines
+    .filter((line) => !settingLine.test(line))
+    .toSpliced(first, 0, ...settings, ...firstActions)
+    .join('\n');
+}
