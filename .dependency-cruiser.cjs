@@ -14,8 +14,8 @@ const layers = [
   'hosts',
   'raftgo',
   'prepare',
-  'run',
   'check',
+  'run',
   'results',
   'conformance',
   'sim',
@@ -63,6 +63,11 @@ module.exports = {
   forbidden: [
     ...importsOnlyDownwards('lab', layers),
     ...Object.entries(sublayers).flatMap(([layer, folders]) => importsOnlyDownwards(`lab/${layer}`, folders)),
+    {
+      name: 'engine-never-imports-legacy',
+      from: { path: '^lab/[^/]+/', pathNot: '^lab/(legacy|grade|testkit|jest|cli)/|\\.test\\.ts$' },
+      to: { path: '^lab/legacy/' },
+    },
     {
       name: 'no-cycles',
       from: {},
